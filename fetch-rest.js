@@ -1,5 +1,5 @@
 // Fetches the code that a new world does not call. The build moves it to another file (`rest`) and adds this text to
-// the script of its module, after a line with `rest` (xtask/src/rest.rs).
+// the script of its module, after a line with `rest` (xtask/src/rest).
 const place = new URL(rest.file, import.meta.url);
 
 // Links the file with the module. It uses functions that are in the module's table.

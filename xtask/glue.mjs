@@ -8,7 +8,7 @@
 // import some of its exports by name. The script that fetches the parts (FETCHES) then maps the old names to the new
 // ones; without it, all names are kept.
 //
-// With --names, the names of functions stay in the module, which is then cut in two (xtask/src/rest.rs).
+// With --names, the names of functions stay in the module, which is then cut in two (xtask/src/rest).
 import { execFileSync } from "node:child_process";
 import { readFileSync, writeFileSync } from "node:fs";
 

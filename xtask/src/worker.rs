@@ -17,7 +17,7 @@ pub fn pair(module: &str) -> [String; 2] {
     [format!("{module}.js"), format!("{module}_bg.wasm")]
 }
 
-/// The file with the code of a cluster's module that a new world does not call (`rest.rs`).
+/// The file with the code of a cluster's module that a new world does not call (`rest/`).
 pub fn rest(module: &str) -> String {
     format!("{module}_rest.wasm")
 }

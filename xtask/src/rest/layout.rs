@@ -1,0 +1,159 @@
+//! Reads the functions, tables and globals of a wasm module.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use wasmparser::{
+    Data, DataKind, ElementItems, ElementKind, ExternalKind, FuncType, FunctionBody, KnownCustom, Name, Operator,
+    Parser, Payload, TypeRef,
+};
+
+use super::Error;
+
+/// What a module contains.
+pub struct Layout<'a> {
+    /// The number of imported functions, which have the first indexes.
+    pub imported: u32,
+    pub globals: Vec<wasmparser::GlobalType>,
+    pub(super) types: Vec<FuncType>,
+    /// The index of each function's type.
+    pub(super) functions: Vec<u32>,
+    pub(super) bodies: Vec<FunctionBody<'a>>,
+    pub(super) tables: Vec<wasmparser::TableType>,
+    pub(super) memory: Option<wasmparser::MemoryType>,
+    /// The names of the functions, as in the linker's output.
+    pub(super) names: BTreeMap<u32, &'a str>,
+    /// The functions that scripts call.
+    pub(super) exported: BTreeSet<u32>,
+    /// The functions in the table, by slot.
+    pub(super) slots: BTreeMap<u32, u32>,
+}
+
+impl<'a> Layout<'a> {
+    /// The number of functions.
+    pub fn functions(&self) -> u32 {
+        index(self.functions.len())
+    }
+
+    /// The code of a function that is not imported.
+    pub(super) fn body(&self, function: u32) -> &FunctionBody<'a> {
+        &self.bodies[(function - self.imported) as usize]
+    }
+
+    /// The functions that `of` refers to.
+    pub(super) fn references(&self, of: &BTreeSet<u32>) -> Result<BTreeSet<u32>, Error> {
+        self.find(of, |operator| match operator {
+            Operator::Call { function_index } | Operator::RefFunc { function_index } => Some(*function_index),
+            _ => None,
+        })
+    }
+
+    /// The numbers in the code of these functions.
+    pub(super) fn constants(&self, of: &BTreeSet<u32>) -> Result<Vec<u32>, Error> {
+        let found = self.find(of, |operator| match operator {
+            Operator::I32Const { value } => Some(value.cast_unsigned()),
+            _ => None,
+        });
+        found.map(|found| found.into_iter().collect())
+    }
+
+    fn find(&self, of: &BTreeSet<u32>, wanted: fn(&Operator) -> Option<u32>) -> Result<BTreeSet<u32>, Error> {
+        let mut found = BTreeSet::new();
+        for function in of.iter().filter(|function| **function >= self.imported) {
+            for operator in self.body(*function).get_operators_reader()? {
+                found.extend(wanted(&operator?));
+            }
+        }
+        Ok(found)
+    }
+}
+
+pub(super) fn index(length: usize) -> u32 {
+    u32::try_from(length).unwrap_or(u32::MAX)
+}
+
+/// Reads a module that wasm-bindgen has written.
+pub fn layout(module: &[u8]) -> Result<Layout<'_>, Error> {
+    let mut layout = Layout {
+        imported: 0,
+        globals: Vec::new(),
+        types: Vec::new(),
+        functions: Vec::new(),
+        bodies: Vec::new(),
+        tables: Vec::new(),
+        memory: None,
+        names: BTreeMap::new(),
+        exported: BTreeSet::new(),
+        slots: BTreeMap::new(),
+    };
+    for payload in Parser::new(0).parse_all(module) {
+        match payload? {
+            Payload::TypeSection(section) => {
+                layout.types = section.into_iter_err_on_gc_types().collect::<Result<_, _>>()?;
+            }
+            Payload::ImportSection(section) => {
+                for import in section.into_imports() {
+                    let TypeRef::Func(of) = import?.ty else { return Err(Error::UnexpectedNonCoreModuleSection) };
+                    layout.functions.push(of);
+                }
+                layout.imported = layout.functions();
+            }
+            Payload::FunctionSection(section) => {
+                section.into_iter().try_for_each(|of| of.map(|of| layout.functions.push(of)))?;
+            }
+            Payload::TableSection(section) => {
+                section.into_iter().try_for_each(|table| table.map(|table| layout.tables.push(table.ty)))?;
+            }
+            Payload::MemorySection(section) => layout.memory = section.into_iter().next().transpose()?,
+            Payload::GlobalSection(section) => {
+                section.into_iter().try_for_each(|global| global.map(|global| layout.globals.push(global.ty)))?;
+            }
+            Payload::ExportSection(section) => {
+                for export in section {
+                    let export = export?;
+                    if export.kind == ExternalKind::Func {
+                        layout.exported.insert(export.index);
+                    }
+                }
+            }
+            Payload::ElementSection(section) => {
+                for element in section {
+                    let element = element?;
+                    let (ElementKind::Active { offset_expr, .. }, ElementItems::Functions(items)) =
+                        (element.kind, element.items)
+                    else {
+                        return Err(Error::InvalidConstExpr);
+                    };
+                    for (slot, function) in (address(&offset_expr)?..).zip(items) {
+                        layout.slots.insert(slot, function?);
+                    }
+                }
+            }
+            Payload::CodeSectionEntry(body) => layout.bodies.push(body),
+            Payload::CustomSection(section) => {
+                let KnownCustom::Name(names) = section.as_known() else { continue };
+                for part in names {
+                    let Name::Function(functions) = part? else { continue };
+                    for function in functions {
+                        let function = function?;
+                        layout.names.insert(function.index, function.name);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok(layout)
+}
+
+/// The bytes of initialized memory, with their address.
+pub fn active(data: Data<'_>) -> Result<(&[u8], u32), Error> {
+    let DataKind::Active { offset_expr, .. } = data.kind else { return Err(Error::InvalidConstExpr) };
+    Ok((data.data, address(&offset_expr)?))
+}
+
+fn address(expression: &wasmparser::ConstExpr) -> Result<u32, Error> {
+    match expression.get_operators_reader().read()? {
+        Operator::I32Const { value } => Ok(value.cast_unsigned()),
+        _ => Err(Error::InvalidConstExpr),
+    }
+}
