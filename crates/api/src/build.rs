@@ -1,6 +1,6 @@
 //! How programs of Kubernetes describe themselves.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 /// The origin of a program.
 #[derive(Clone, Copy, Debug)]

@@ -1,6 +1,6 @@
 //! API objects: JSON that is immutable once it is shared.
 
-use serde_json::{Map, Value};
+use json::{Map, Value};
 use sim::Digest;
 use std::ops::Deref;
 use std::sync::Arc;
@@ -25,7 +25,7 @@ impl Deref for Object {
 }
 
 impl Object {
-    /// Returns a changed copy.
+    /// Returns a changed copy, which shares all unchanged parts with this object.
     #[must_use]
     pub fn edit(&self, change: impl FnOnce(&mut Value)) -> Self {
         let mut value = (*self.0).clone();
@@ -33,24 +33,17 @@ impl Object {
         Self::from(value)
     }
 
-    /// Returns a copy with a new value in one field, which is appended if the object has no such field. The old value
-    /// is not copied first: a status is half of the object.
+    /// Returns a copy with a new value in one field, which is appended if the object has no such field.
     #[must_use]
     pub fn with(&self, field: &str, value: Value) -> Self {
-        let Value::Object(fields) = &*self.0 else { return self.clone() };
-        let others =
-            |(name, old): (&String, &Value)| (name.clone(), if name == field { Value::Null } else { old.clone() });
-        let mut fields: Map<String, Value> = fields.iter().map(others).collect();
-        fields.insert(field.to_owned(), value);
-        Self::from(Value::Object(fields))
+        self.edit(|object| object[field] = value)
     }
 
-    /// Changes the object itself. Its JSON is copied only if the object is shared.
+    /// Changes this holder's object. Other holders keep the old one.
     pub fn change(&mut self, change: impl FnOnce(&mut Value)) {
         change(Arc::make_mut(&mut self.0));
     }
 
-    /// Returns the JSON. It is copied only if the object is shared.
     pub fn into_value(self) -> Value {
         Arc::unwrap_or_clone(self.0)
     }
@@ -58,34 +51,6 @@ impl Object {
     /// Whether both are the same allocation, and so equal without a comparison.
     pub fn is(&self, other: &Self) -> bool {
         Arc::ptr_eq(&self.0, &other.0)
-    }
-
-    /// The object as JSON text. Unlike `to_string`, it does not pass each part through a formatter.
-    pub fn to_json(&self) -> String {
-        serde_json::to_string(&*self.0).unwrap_or_default()
-    }
-
-    /// The value at a JSON pointer. [`Value::pointer`] allocates a string for each part, which is too slow for such
-    /// frequent calls.
-    pub fn pointer(&self, pointer: &str) -> Option<&Value> {
-        let Some(mut path) = pointer.strip_prefix('/') else { return pointer.is_empty().then_some(&*self.0) };
-        let mut value = &*self.0;
-        loop {
-            let end = path.bytes().position(|byte| matches!(byte, b'/' | b'~')).unwrap_or(path.len());
-            let (part, rest) = path.split_at(end);
-            if rest.starts_with('~') {
-                return self.0.pointer(pointer);
-            }
-            value = match value {
-                Value::Object(fields) => field(fields, part)?,
-                Value::Array(list) => list.get(part.parse::<usize>().ok()?)?,
-                _ => return None,
-            };
-            match rest.strip_prefix('/') {
-                Some(rest) => path = rest,
-                None => return Some(value),
-            }
-        }
     }
 
     /// The string at a JSON pointer such as `/metadata/name`; empty if there is none.
@@ -109,17 +74,17 @@ impl Object {
     }
 
     /// The fields of the object at a JSON pointer; `None` if there is none.
-    pub fn map(&self, pointer: &str) -> Option<&Map<String, Value>> {
+    pub fn map(&self, pointer: &str) -> Option<&Map> {
         self.pointer(pointer).and_then(Value::as_object)
     }
 
     pub fn kind(&self) -> &str {
-        self.text("/kind")
+        self.0["kind"].as_str().unwrap_or_default()
     }
 
     /// A field of the metadata. These are read much more often than other fields, so this does not parse a pointer.
     fn metadata(&self, name: &str) -> Option<&Value> {
-        field(field(self.0.as_object()?, "metadata")?.as_object()?, name)
+        self.0.get("metadata")?.get(name)
     }
 
     fn metadata_text(&self, name: &str) -> &str {
@@ -152,12 +117,12 @@ impl Object {
 
     /// The value of a label.
     pub fn label(&self, key: &str) -> Option<&str> {
-        field(self.metadata("labels")?.as_object()?, key)?.as_str()
+        self.metadata("labels")?.get(key)?.as_str()
     }
 
     /// The value of an annotation.
     pub fn annotation(&self, key: &str) -> Option<&str> {
-        field(self.metadata("annotations")?.as_object()?, key)?.as_str()
+        self.metadata("annotations")?.get(key)?.as_str()
     }
 
     /// Whether it is being deleted. It exists until its finalizers are removed and its grace period has ended.
@@ -187,17 +152,6 @@ impl Object {
             version => [self.uid(), self.name(), version].iter().for_each(|text| digest.str(text)),
         }
     }
-}
-
-/// The most fields that are compared one by one, which is then faster than the map's hash function.
-const FEW: usize = 16;
-
-/// The field with this name.
-fn field<'a>(fields: &'a Map<String, Value>, name: &str) -> Option<&'a Value> {
-    if fields.len() > FEW {
-        return fields.get(name);
-    }
-    fields.iter().find(|(known, _)| *known == name).map(|(_, value)| value)
 }
 
 /// Hashes every part of a value. Serializing it first would cost more than all other processing of a message.

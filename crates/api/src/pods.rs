@@ -1,7 +1,7 @@
 //! Derives the properties of pods from their objects.
 
 use calendar::rfc3339;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::{Object, quantity};
 

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use serde_json::Value;
+use json::Value;
 
 /// Quantities are stored in billionths, which is their highest precision.
 const ONE: i128 = 1_000_000_000;

@@ -2,7 +2,7 @@
 //! reports the usage (`pkg/quota/v1/evaluator/core`).
 
 use super::{Object, pods::has_resources, quantity, selector::set_based};
-use serde_json::Value;
+use json::Value;
 
 /// What a quota measures for objects of a kind.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -191,7 +191,7 @@ fn is_best_effort(spec: &Value) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(what: &str, plural: &str, object: Value, expected: Option<&str>) {

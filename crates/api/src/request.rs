@@ -1,7 +1,7 @@
 //! A parsed request to the API server: what Kubernetes calls the request info, with the body.
 
 use super::Object;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Digest, Payload};
 use std::borrow::Cow;
 use std::fmt;

@@ -1,6 +1,6 @@
 //! Label and field selectors (`staging/src/k8s.io/apimachinery/pkg/labels`, `pkg/fields`).
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use super::validate::check_requirement;
 use crate::{Object, Reason, Status};
@@ -108,8 +108,8 @@ impl Requirement {
 impl Field {
     fn matches(&self, object: &Object) -> bool {
         let found = match object.pointer(&self.pointer) {
-            Some(serde_json::Value::String(text)) => text == &self.value,
-            Some(serde_json::Value::Null) | None => self.value.is_empty() || self.absent_is(&self.value),
+            Some(json::Value::String(text)) => text == &self.value,
+            Some(json::Value::Null) | None => self.value.is_empty() || self.absent_is(&self.value),
             Some(other) => other.to_string().as_str() == self.value,
         };
         found == self.equal
@@ -126,7 +126,7 @@ impl Field {
 }
 
 /// The labels of an object, or the pairs of a selector.
-type Labels = Map<String, Value>;
+type Labels = Map;
 
 /// Whether labels match a selector with `matchLabels` and `matchExpressions`. A missing selector matches nothing, an
 /// empty one everything.
@@ -139,7 +139,7 @@ pub fn selects(selector: &Value, labels: Option<&Labels>) -> bool {
 
 /// Whether labels contain every pair of a plain selector such as a Service's. A missing selector matches everything.
 pub fn matches(pairs: &Value, labels: Option<&Labels>) -> bool {
-    let has = |(key, value): (&String, &Value)| labels.and_then(|labels| labels.get(key)) == Some(value);
+    let has = |(key, value): (&json::Key, &Value)| labels.and_then(|labels| labels.get(key)) == Some(value);
     pairs.as_object().is_none_or(|pairs| pairs.iter().all(has))
 }
 
@@ -206,8 +206,8 @@ pub fn show(selector: &Value) -> String {
 }
 
 fn pairs(labels: &Value) -> impl Iterator<Item = (String, String)> {
-    let pair = |(key, value): (&String, &Value)| {
-        (key.clone(), format!("{key}={}", value.as_str().map_or_else(|| value.to_string(), str::to_owned)))
+    let pair = |(key, value): (&json::Key, &Value)| {
+        (key.to_string(), format!("{key}={}", value.as_str().map_or_else(|| value.to_string(), str::to_owned)))
     };
     labels.as_object().into_iter().flatten().map(pair)
 }
@@ -347,7 +347,7 @@ fn parse_requirement<'a>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     fn check(labels: &str, fields: &str, expected: bool) {
         let object = json!({

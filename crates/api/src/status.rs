@@ -1,6 +1,6 @@
 //! Errors of the API: the `Status` object, with the messages of `k8s.io/apimachinery/pkg/api/errors`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 use std::fmt;
 
 /// The reason of an error, which determines its HTTP code.

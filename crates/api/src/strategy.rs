@@ -1,7 +1,7 @@
 //! Prepares objects for creation and updates (`staging/src/k8s.io/apiserver/pkg/registry/rest`): which parts of an
 //! object a request may set, and when the generation increases.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::Resource;
 
@@ -24,8 +24,8 @@ pub fn prepare_create(resource: &Resource, value: &mut Value) {
         && let Some(fields) = value.as_object_mut()
     {
         // The status is the last field of an object.
-        let asked = fields.shift_remove("status").unwrap_or_else(|| json!({}));
-        fields.insert("status".into(), (resource.strategy.first_status)(&asked));
+        let asked = fields.remove("status").unwrap_or_else(|| json!({}));
+        fields.insert("status", (resource.strategy.first_status)(&asked));
     }
     (resource.strategy.prepare_create)(value);
 }
@@ -37,18 +37,18 @@ pub fn prepare_update(resource: &Resource, subresource: &str, with_status: bool,
             fields.insert(field.to_owned(), value.clone());
         }
         (Some(fields), None) => {
-            fields.shift_remove(field);
+            fields.remove(field);
         }
         _ => {}
     };
     match subresource {
         "" if with_status => keep(new, "status"),
         "status" => {
-            let fields: Vec<String> = old.as_object().into_iter().flatten().map(|(name, _)| name.clone()).collect();
-            let others: Vec<String> = new.as_object().into_iter().flatten().map(|(name, _)| name.clone()).collect();
-            for field in fields.iter().chain(&others).filter(|field| *field != "status" && *field != "metadata") {
-                keep(new, field);
-            }
+            let is_given = |field: &str| matches!(field, "status" | "metadata");
+            let fields = new.make_object();
+            fields.retain(|field, _| is_given(field) || old.get(field).is_some());
+            let kept = old.as_object().into_iter().flatten().filter(|(field, _)| !is_given(field));
+            fields.extend(kept.map(|(field, value)| (field, value.clone())));
         }
         _ => {}
     }
@@ -63,7 +63,7 @@ pub fn prepare_update(resource: &Resource, subresource: &str, with_status: bool,
 }
 
 /// Everything in an object except its metadata and status.
-fn wanted(value: &Value) -> Vec<(&String, &Value)> {
+fn wanted(value: &Value) -> Vec<(&json::Key, &Value)> {
     let fields = value.as_object().into_iter().flatten();
     let mut fields: Vec<_> = fields
         .filter(|(name, value)| {

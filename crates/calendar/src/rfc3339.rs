@@ -42,8 +42,10 @@ fn date_time(seconds: i64) -> String {
 
 /// Appends the last `digits` digits of a number.
 fn push(text: &mut String, number: i64, digits: u32) {
-    let digit = |place: u32| char::from_digit((number / 10_i64.pow(place) % 10) as u32, 10);
-    text.extend((0..digits).rev().filter_map(digit));
+    if digits > 1 {
+        push(text, number / 10, digits - 1);
+    }
+    text.extend(char::from_digit((number % 10) as u32, 10));
 }
 
 /// Parses a time in UTC, with or without a fraction, to seconds; `None` if it is invalid.

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
+use json::Value;
 use lab::World;
-use serde_json::Value;
 
 /// An object, with accessors for common fields.
 pub struct Object {
@@ -66,7 +66,7 @@ impl Cache {
         let mut before = std::mem::take(&mut self.0);
         for kv in world.stored(&format!("/registry/{folder}/")) {
             let known = before.remove(&*kv.key).filter(|object| object.revision == kv.mod_revision);
-            let parse = || serde_json::from_slice(&kv.value).ok();
+            let parse = || json::from_slice(&kv.value).ok();
             let object = known.or_else(|| Some(Rc::new(Object { revision: kv.mod_revision, value: parse()? })));
             self.0.extend(object.map(|object| (kv.key.to_vec(), object)));
         }

@@ -245,7 +245,7 @@ pub fn find(image: &str) -> Image {
         Some((folder, last)) => last == name && image.contains(&format!("{folder}/{last}")),
         None => known.name == name,
     };
-    let known = *IMAGES.iter().find(is_it).unwrap_or(&UNKNOWN);
+    let known = *IMAGES.iter().filter(|known| known.name.ends_with(name)).find(is_it).unwrap_or(&UNKNOWN);
     if image.contains("/distroless/") {
         return Image { base: Base::Bare, ..known };
     }

@@ -4,7 +4,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
-use serde_json::Value;
+use json::Value;
 
 fn root() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../..")
@@ -36,7 +36,7 @@ pub fn pages() -> Vec<Vec<u8>> {
 
 fn cases(tool: &str) -> Vec<Value> {
     let folder = format!("crates/lab/testdata/corpus/{tool}");
-    files(&folder).iter().filter_map(|text| serde_json::from_slice(text).ok()).collect()
+    files(&folder).iter().filter_map(|text| json::from_slice(text).ok()).collect()
 }
 
 /// The commands in the recorded cases of a tool.
@@ -69,7 +69,7 @@ pub fn manifests() -> Vec<Vec<u8>> {
 /// Sessions stored by earlier releases.
 pub fn sessions() -> Vec<Vec<u8>> {
     let files = files("crates/lab/testdata/sessions");
-    let stored = files.iter().filter_map(|text| serde_json::from_slice::<Value>(text).ok());
+    let stored = files.iter().filter_map(|text| json::from_slice(text).ok());
     let links = stored.filter_map(|value| Some(value["fragment"].as_str()?.strip_prefix("#s=")?.to_owned()));
     links.filter_map(|text| URL_SAFE_NO_PAD.decode(text).ok()).collect()
 }

@@ -99,6 +99,11 @@ impl Desk {
         Self::open_drifting(session, machines, kubernetes, Drift::default(), out)
     }
 
+    /// See [`World::stop_hashing`].
+    pub fn stop_hashing(&mut self) {
+        self.world.stop_hashing();
+    }
+
     /// Like [`Desk::open`], in a world that deviates from the one in which the session was stored, as the world of
     /// another release does.
     pub fn open_drifting(

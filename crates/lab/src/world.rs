@@ -125,6 +125,11 @@ impl World {
         self.cluster.sim.trace().hash()
     }
 
+    /// Stops updating [`World::trace_hash`], which saves time where nobody compares it.
+    pub fn stop_hashing(&mut self) {
+        self.cluster.sim.set_hashing(false);
+    }
+
     /// Lets time pass until `until`, including all events at that time. Returns `false` if `in_time` interrupted it or
     /// the code of a program has to load first. The events do not depend on where it was interrupted.
     pub fn advance(&mut self, until: u64, in_time: &mut dyn FnMut() -> bool) -> bool {

@@ -67,7 +67,7 @@ impl Worker {
         let mut out = Vec::new();
         match message {
             ToLab::Start(session) => {
-                self.desk = Some(Desk::open(session, &self.machines, self.kubernetes, &mut out));
+                self.desk.insert(Desk::open(session, &self.machines, self.kubernetes, &mut out)).stop_hashing();
                 self.pumped_at = self.wall();
             }
             other => {

@@ -1,7 +1,7 @@
 //! Parses YAML to JSON values, document by document. Fields keep their order.
 
+use json::{Map, Value};
 use saphyr_parser::{Event, Parser, ScalarStyle, StrInput};
-use serde_json::{Map, Value};
 
 use super::scalar::resolve;
 
@@ -24,7 +24,7 @@ pub fn documents(text: &str) -> Result<Vec<Value>, String> {
 /// Parses the documents before the first invalid one, and returns its error, too; otherwise like [`documents`].
 pub fn stream(text: &str) -> (Vec<Value>, Option<String>) {
     if text.trim_start().starts_with('{')
-        && let Ok(objects) = serde_json::Deserializer::from_str(text).into_iter().collect()
+        && let Ok(objects) = json::sequence(text.as_bytes()).collect()
     {
         return (objects, None);
     }
@@ -130,7 +130,7 @@ impl<'a> Reader<'a> {
         }
     }
 
-    fn mapping(&mut self, depth: usize) -> Result<Map<String, Value>, String> {
+    fn mapping(&mut self, depth: usize) -> Result<Map, String> {
         let mut fields = Map::new();
         let mut merged = Vec::new();
         loop {
@@ -239,7 +239,7 @@ fn go_words(info: &str, mut line: usize, text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(text: &str, expected: &[Value]) {

@@ -1,7 +1,7 @@
 //! Resolves the type of an unquoted scalar (`go.yaml.in/yaml/v2`: resolve.go) by the rules of YAML 1.1, in which `yes`
 //! is a boolean.
 
-use serde_json::{Number, Value};
+use json::{Number, Value};
 
 /// The value of a plain scalar.
 pub fn resolve(text: &str) -> Value {
@@ -97,7 +97,7 @@ fn is_sexagesimal(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(text: &str, expected: Value) {

@@ -1,7 +1,7 @@
 //! Formats JSON values as YAML (`go.yaml.in/yaml/v2`: encode.go, emitterc.go, sorter.go): sorted keys, an indent of two
 //! blanks, lists in the column of their key, and long lines folded at eighty columns.
 
-use serde_json::Value;
+use json::Value;
 use std::cmp::Ordering;
 
 use super::scalar::is_text;
@@ -47,7 +47,7 @@ impl Writer {
     fn node(&mut self, value: &Value, column: usize, fresh: bool) {
         match value {
             Value::Object(fields) if !fields.is_empty() => {
-                let mut keys: Vec<&String> = fields.keys().collect();
+                let mut keys: Vec<_> = fields.keys().collect();
                 keys.sort_by(|a, b| natural(a, b));
                 for (i, key) in keys.iter().enumerate() {
                     if i > 0 || !fresh {
@@ -293,7 +293,7 @@ fn natural(a: &str, b: &str) -> Ordering {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(value: Value, expected: &str) {
@@ -307,7 +307,7 @@ mod tests {
             "e: {}\nitems:\n- a:\n  - 1\n  - - 2\n  b: 1\n- x\nkind: List\nl: []\n",
         );
         let long = "k".repeat(129);
-        check(json!({&long: 1, "z": {&long: {"a": 2}}}), &format!("? {long}\n: 1\nz:\n  ? {long}\n  :\n    a: 2\n"));
+        check(json!({long: 1, "z": {long: {"a": 2}}}), &format!("? {long}\n: 1\nz:\n  ? {long}\n  :\n    a: 2\n"));
         check(json!({"a10": 1, "a9": 2, ".": 3, "f:x": null}), ".: 3\na9: 2\na10: 1\nf:x: null\n");
     }
 

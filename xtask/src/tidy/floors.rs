@@ -11,8 +11,9 @@ enum May {
 }
 
 /// Every crate of the workspace, with its floor and its allowed dependencies.
-const FLOORS: [(&str, u8, May); 30] = [
+const FLOORS: [(&str, u8, May); 31] = [
     ("kubarium-sorted", 0, May::Below),
+    (JSON, 0, May::Below),
     ("kubarium-calendar", 0, May::Below),
     ("kubarium-certificate", 0, May::Below),
     ("kubarium-headroom", 0, May::Below),
@@ -44,6 +45,9 @@ const FLOORS: [(&str, u8, May); 30] = [
     ("kubarium-site", 8, May::Only(&["kubarium-protocol", "kubarium-lesson"])),
     ("xtask", 8, May::Only(&["kubarium-http", "kubarium-lesson", "kubarium-protocol", "kubarium-tar"])),
 ];
+
+/// Like a library from outside, this crate is available on every floor.
+const JSON: &str = "kubarium-json";
 
 /// The tests also run the programs in containers.
 const KUBE: [&str; 10] = [
@@ -119,7 +123,7 @@ fn broken_floors(package: &Package) -> Vec<String> {
         return vec![format!("{name} has no floor: give it one in xtask/src/tidy/floors.rs and ARCHITECTURE.md")];
     };
     let is_below = |used: &str| super::floors::floor(used).is_some_and(|(lower, _)| lower < floor);
-    let shipped = package.ours.iter().filter(|used| match may {
+    let shipped = package.ours.iter().filter(|used| *used != JSON).filter(|used| match may {
         May::Below => !is_below(used),
         May::Only(these) => !these.contains(&used.as_str()),
     });

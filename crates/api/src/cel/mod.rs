@@ -16,7 +16,7 @@ pub use value::Value;
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     fn check(expression: &str, expected: Result<&str, &str>) {
         let object = json!({

@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::cmp::Ordering;
 use std::rc::Rc;
 
-use serde_json::{Value as Json, json};
+use json::{Value as Json, json};
 
 /// A value. Lists and maps of an object are borrowed from it.
 #[derive(Clone, Debug)]

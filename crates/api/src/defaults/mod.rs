@@ -2,7 +2,7 @@
 
 pub mod pods;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::Resource;
 
@@ -14,7 +14,7 @@ pub fn apply(resource: &Resource, value: &mut Value) {
         fields.retain(|name, value| !value.is_null() || kept.contains(&name.as_str()));
         fields.values_mut().for_each(tidy);
         for name in kept {
-            fields.entry(*name).or_insert(Value::Null);
+            fields.get_or_insert(*name, Value::Null);
         }
     }
 }
@@ -45,6 +45,10 @@ pub fn template(value: &mut Value) {
 
 /// Removes the null fields that indexing into a missing field has created.
 pub fn tidy(value: &mut Value) {
+    // Most parts have none, and stay shared.
+    if !has_null_field(value) {
+        return;
+    }
     match value {
         Value::Object(fields) => {
             fields.retain(|_, value| !value.is_null());
@@ -52,5 +56,13 @@ pub fn tidy(value: &mut Value) {
         }
         Value::Array(items) => items.iter_mut().for_each(tidy),
         _ => {}
+    }
+}
+
+fn has_null_field(value: &Value) -> bool {
+    match value {
+        Value::Object(fields) => fields.values().any(|value| value.is_null() || has_null_field(value)),
+        Value::Array(items) => items.iter().any(has_null_field),
+        _ => false,
     }
 }

@@ -1,6 +1,6 @@
 //! Defaults of pods and pod templates (`pkg/apis/core/v1/defaults.go`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::{items, protocol, set};
 use crate::pods::has_resources;
@@ -32,7 +32,7 @@ pub fn spec(spec: &mut Value) {
             if let Some(fields) = constraint.as_object_mut() {
                 let default = if field == "nodeAffinityPolicy" { "Honor" } else { "Ignore" };
                 if fields.get(field).is_some_and(|value| value == default) {
-                    fields.shift_remove(field);
+                    fields.remove(field);
                 }
             }
         }
@@ -174,7 +174,7 @@ pub fn volume_source(volume: &mut Value) {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use json::json;
 
     #[test]
     fn volume_without_a_source_is_an_empty_directory() {

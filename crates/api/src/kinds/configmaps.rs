@@ -32,6 +32,6 @@ pub(super) fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faul
 }
 
 fn config_size(object: &Object, _: i64) -> Value {
-    let count = |field: &str| object.map(field).map_or(0, serde_json::Map::len);
+    let count = |field: &str| object.map(field).map_or(0, json::Map::len);
     (count("/data") + count("/binaryData")).into()
 }

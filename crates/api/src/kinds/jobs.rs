@@ -52,7 +52,7 @@ fn job_defaults(spec: &mut Value) {
 const UID_LABEL: &str = "batch.kubernetes.io/controller-uid";
 
 /// The labels that only the pods of this Job have.
-fn own_labels(job: &Value) -> serde_json::Map<String, Value> {
+fn own_labels(job: &Value) -> json::Map {
     let (uid, name) = (&job["metadata"]["uid"], &job["metadata"]["name"]);
     let labels =
         [(UID_LABEL, uid), ("batch.kubernetes.io/job-name", name), ("controller-uid", uid), ("job-name", name)];
@@ -71,7 +71,7 @@ fn generate_selector(job: &mut Value) {
     let uid = job["metadata"]["uid"].clone();
     set(&mut job["spec"]["selector"]["matchLabels"], UID_LABEL, || uid);
     // A Job without labels gets those of its template.
-    if job["metadata"]["labels"].as_object().is_none_or(serde_json::Map::is_empty) {
+    if job["metadata"]["labels"].as_object().is_none_or(json::Map::is_empty) {
         job["metadata"]["labels"] = job["spec"]["template"]["metadata"]["labels"].clone();
     }
 }

@@ -4,7 +4,7 @@
 
 use std::fmt;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::Object;
 use crate::table::{Column, PLAIN as PLAIN_COLUMNS};

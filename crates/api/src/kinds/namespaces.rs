@@ -16,7 +16,7 @@ pub static STRATEGY: Strategy = Strategy {
 fn prepare_namespace(value: &mut Value) {
     let name = value["metadata"]["name"].clone();
     value["metadata"]["labels"]["kubernetes.io/metadata.name"] = name;
-    let status = value.as_object_mut().and_then(|fields| fields.shift_remove("status"));
+    let status = value.as_object_mut().and_then(|fields| fields.remove("status"));
     value["spec"] = json!({ "finalizers": ["kubernetes"] });
     value["status"] = status.unwrap_or_else(|| json!({ "phase": "Active" }));
 }

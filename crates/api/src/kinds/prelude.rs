@@ -1,7 +1,7 @@
 //! Common imports for the files of kinds.
 
 pub(crate) use calendar::rfc3339;
-pub(crate) use serde_json::{Value, json};
+pub(crate) use json::{Value, json};
 
 pub(crate) use super::{PLAIN, Strategy};
 pub(crate) use crate::defaults::{self, items, protocol, set};

@@ -36,7 +36,7 @@ fn defaults(value: &mut Value) {
 
 fn replication_controller(spec: &Value, faults: &mut Faults) {
     let selector = spec["selector"].as_object();
-    if selector.is_none_or(serde_json::Map::is_empty) {
+    if selector.is_none_or(json::Map::is_empty) {
         faults.required("spec.selector", "");
     }
     at_least_zero(spec, "replicas", "spec", faults);

@@ -15,7 +15,7 @@ pub static STRATEGY: Strategy = Strategy {
 /// Moves `stringData` to `data`, encoded in base64.
 fn encode_strings(value: &mut Value) {
     use base64::Engine;
-    let Some(strings) = value.as_object_mut().and_then(|fields| fields.shift_remove("stringData")) else { return };
+    let Some(strings) = value.as_object_mut().and_then(|fields| fields.remove("stringData")) else { return };
     for (name, text) in strings.as_object().into_iter().flatten() {
         let encoded = base64::engine::general_purpose::STANDARD.encode(text.as_str().unwrap_or_default());
         value["data"][name] = encoded.into();
@@ -58,7 +58,7 @@ fn secret(value: &Value, faults: &mut Faults) {
 fn not_json(encoded: &Value) -> Option<String> {
     use base64::Engine;
     let text = base64::engine::general_purpose::STANDARD.decode(encoded.as_str()?).ok()?;
-    let error = serde_json::from_slice::<Value>(&text).err()?;
+    let error = json::from_slice(&text).err()?;
     Some(crate::json_words::syntax_error(&text, &error.to_string()))
 }
 
@@ -70,5 +70,5 @@ fn check_change(subresource: &str, new: &Value, old: &Object, faults: &mut Fault
 }
 
 fn secret_size(object: &Object, _: i64) -> Value {
-    object.map("/data").map_or(0, serde_json::Map::len).into()
+    object.map("/data").map_or(0, json::Map::len).into()
 }

@@ -30,7 +30,7 @@ fn service_defaults(spec: &mut Value) {
     if spec["sessionAffinity"] == "ClientIP" {
         set(spec, "sessionAffinityConfig", || json!({ "clientIP": { "timeoutSeconds": 10_800 } }));
     } else if let Some(fields) = spec.as_object_mut() {
-        fields.shift_remove("sessionAffinityConfig");
+        fields.remove("sessionAffinityConfig");
     }
     for port in items(spec, "ports") {
         protocol(port);
@@ -41,12 +41,12 @@ fn service_defaults(spec: &mut Value) {
     if matches!(kind.as_str(), "NodePort" | "LoadBalancer") {
         set(spec, "externalTrafficPolicy", || "Cluster".into());
     } else if let Some(fields) = spec.as_object_mut() {
-        fields.shift_remove("externalTrafficPolicy");
+        fields.remove("externalTrafficPolicy");
     }
     if kind == "LoadBalancer" {
         set(spec, "allocateLoadBalancerNodePorts", || true.into());
     } else if let Some(fields) = spec.as_object_mut() {
-        fields.shift_remove("allocateLoadBalancerNodePorts");
+        fields.remove("allocateLoadBalancerNodePorts");
     }
     if kind != "ExternalName" {
         set(spec, "internalTrafficPolicy", || "Cluster".into());
@@ -57,7 +57,7 @@ fn service_defaults(spec: &mut Value) {
 /// Whether a Service has neither an address nor a selector. Only such a Service can have both IP families in a cluster
 /// that has one.
 fn is_free(spec: &Value) -> bool {
-    spec["clusterIP"] == "None" && spec["selector"].as_object().is_none_or(serde_json::Map::is_empty)
+    spec["clusterIP"] == "None" && spec["selector"].as_object().is_none_or(json::Map::is_empty)
 }
 
 /// Sets the IP families (`pkg/registry/core/service/storage/alloc.go`, `initIPFamilyFields`).

@@ -1,7 +1,7 @@
 //! Computes patches from three states of an object: the last applied, the desired and the current one
 //! (`strategicpatch.CreateThreeWayMergePatch`, `jsonmergepatch.CreateThreeWayJSONMergePatch`).
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use crate::schema::{List, Place};
 
@@ -69,7 +69,7 @@ fn list_patch(
     wanted: &[Value],
     now: &[Value],
     place: Option<Place>,
-    patch: &mut Map<String, Value>,
+    patch: &mut Map,
 ) -> Option<Value> {
     let how = place.map_or(List::Atomic, |place| place.list(field));
     let has_keys = |item: &Value| how.keys().all(|key| item.get(key).is_some());

@@ -1,6 +1,6 @@
 //! JSON patches (RFC 6902).
 
-use serde_json::Value;
+use json::Value;
 
 /// Applies the operations of `patch` in order.
 ///
@@ -87,7 +87,7 @@ fn remove(document: &mut Value, path: &str, operation: &str) -> Result<Value, St
     };
     let (parent, last) = split(path).ok_or_else(missing)?;
     let removed = match document.pointer_mut(parent) {
-        Some(Value::Object(fields)) => fields.shift_remove(&last),
+        Some(Value::Object(fields)) => fields.remove(&last),
         Some(Value::Array(items)) => {
             let at = last.parse::<usize>().ok().filter(|at| *at < items.len());
             at.map(|at| items.remove(at))

@@ -4,7 +4,7 @@ mod difference;
 mod json;
 mod strategic;
 
-use serde_json::{Map, Value};
+use ::json::{Map, Value};
 
 pub use difference::three_way;
 pub use json::apply as json;
@@ -19,15 +19,15 @@ pub fn merge(value: &mut Value, patch: &Value) {
     let fields = fields_of(value);
     for (name, change) in patch {
         if change.is_null() {
-            fields.shift_remove(name);
+            fields.remove(name);
         } else {
-            merge(fields.entry(name.as_str()).or_insert(Value::Null), change);
+            merge(fields.get_or_insert(name.as_str(), Value::Null), change);
         }
     }
 }
 
 /// The fields of a value, which becomes an empty object if it is not an object.
-fn fields_of(value: &mut Value) -> &mut Map<String, Value> {
+fn fields_of(value: &mut Value) -> &mut Map {
     if !value.is_object() {
         *value = Value::Object(Map::new());
     }
@@ -57,7 +57,7 @@ pub fn go_map(value: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use crate::schema::{Place, Rules, types};
-    use serde_json::{Value, json};
+    use json::{Value, json};
 
     fn check(how: &str, value: Value, patch: Value, expected: Value) {
         let mut patched = value;

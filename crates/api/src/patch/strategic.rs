@@ -2,7 +2,7 @@
 //! but lists whose items have a key are merged item by item. Server-side apply merges configurations in the same way,
 //! with its own keys.
 
-use serde_json::{Map, Value};
+use json::{Map, Value};
 
 use super::fields_of;
 use crate::schema::{List, Place};
@@ -16,7 +16,7 @@ pub fn apply(value: &mut Value, patch: &Value, place: Place) -> Result<(), Strin
     object(place, fields_of(value), patch)
 }
 
-fn object(place: Place, fields: &mut Map<String, Value>, patch: &Map<String, Value>) -> Result<(), String> {
+fn object(place: Place, fields: &mut Map, patch: &Map) -> Result<(), String> {
     match patch.get("$patch").and_then(Value::as_str) {
         Some("replace") => {
             *fields = patch.iter().filter(|(name, _)| *name != "$patch").map(|(n, v)| (n.clone(), v.clone())).collect();
@@ -56,10 +56,10 @@ fn object(place: Place, fields: &mut Map<String, Value>, patch: &Map<String, Val
     Ok(())
 }
 
-fn field(place: Place, fields: &mut Map<String, Value>, name: &str, change: &Value) -> Result<(), String> {
+fn field(place: Place, fields: &mut Map, name: &str, change: &Value) -> Result<(), String> {
     match change {
         Value::Null => {
-            fields.shift_remove(name);
+            fields.remove(name);
         }
         Value::Object(patch) => {
             let inner = place.field(name);
@@ -71,10 +71,10 @@ fn field(place: Place, fields: &mut Map<String, Value>, name: &str, change: &Val
             if !known && patch.get("$patch").and_then(Value::as_str) == Some("delete") {
                 return Ok(());
             }
-            object(inner, fields_of(fields.entry(name).or_insert(Value::Null)), patch)?;
+            object(inner, fields_of(fields.get_or_insert(name, Value::Null)), patch)?;
         }
         Value::Array(items) => {
-            let known = fields.entry(name).or_insert_with(|| Value::Array(Vec::new()));
+            let known = fields.get_or_insert(name, Value::Array(Vec::new()));
             match (place.list(name), known.as_array_mut()) {
                 (List::Set, Some(known)) => {
                     for item in items {

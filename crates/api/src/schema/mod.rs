@@ -9,7 +9,7 @@ mod validations;
 mod words;
 
 use base64::Engine;
-use serde_json::Value;
+use json::{Map, Value};
 
 use crate::path::Path;
 use crate::{Reason, Resource, Status, quantity};
@@ -31,16 +31,25 @@ struct Found {
 
 /// Decodes an object of a kind. Quantities are converted to canonical form, and unknown fields are dropped.
 /// Gives warnings for what the client wants to be warned of; `validation` is `fieldValidation` of the request.
+/// The parts that the object shares with its `stored` version were decoded before; use null if there is none.
 ///
 /// # Errors
 /// `BadRequest` if a value has the wrong type, or if there are unknown fields and the client requested `Strict`.
-pub fn decode(validation: &str, resource: &Resource, mut value: Value) -> Result<(Value, Vec<String>), Status> {
+pub fn decode(
+    validation: &str,
+    resource: &Resource,
+    mut value: Value,
+    stored: &Value,
+) -> Result<(Value, Vec<String>), Status> {
     let mut found = Found::default();
-    match (type_of(resource), value.get_mut("metadata")) {
-        (Some(name), _) => read(&mut value, name, name, &Path::Top, &mut found),
+    match (type_of(resource), value.get("metadata")) {
+        (Some(name), _) => value = read(&value, stored, name, name, &Path::Top, &mut found).unwrap_or(value),
         // The schema of a custom resource describes all its fields except for these.
         (None, Some(metadata)) if resource.custom => {
-            read(metadata, "ObjectMeta", "ObjectMeta", &Path::Field(&Path::Top, "metadata"), &mut found);
+            let place = Path::Field(&Path::Top, "metadata");
+            if let Some(changed) = read(metadata, &stored["metadata"], "ObjectMeta", "ObjectMeta", &place, &mut found) {
+                value["metadata"] = changed;
+            }
         }
         _ => return Ok((value, Vec::new())),
     }
@@ -114,58 +123,65 @@ fn go_type(kind: &str) -> String {
     }
 }
 
-/// Decodes `value` as `kind`. `place` is its path, and `of` the type that contains the field.
-fn read(value: &mut Value, kind: &'static str, of: &str, place: &Path, found: &mut Found) {
-    if value.is_null() || found.error.is_some() {
-        return;
+/// Decodes `value` as `kind`. `place` is its path, and `of` the type that contains the field. Returns the decoded value
+/// only if it differs, so that everything else stays shared.
+fn read(value: &Value, stored: &Value, kind: &'static str, of: &str, place: &Path, found: &mut Found) -> Option<Value> {
+    let is_stored = value.as_object().zip(stored.as_object()).is_some_and(|(new, old)| new.is(old));
+    if value.is_null() || is_stored || found.error.is_some() {
+        return None;
     }
     if kind.len() == 1 {
         return scalar(value, kind, of, place, found);
     }
     let inner = kind.get(1..).unwrap_or_default();
-    match (kind.as_bytes().first(), &mut *value) {
+    let mut changed: Option<Value> = None;
+    match (kind.as_bytes().first(), value) {
         (Some(b'['), Value::Array(items)) => {
-            for (at, item) in items.iter_mut().enumerate() {
-                read(item, inner, of, &Path::Item(place, at), found);
+            for (at, item) in items.iter().enumerate() {
+                if let Some(item) = read(item, &stored[at], inner, of, &Path::Item(place, at), found) {
+                    changed.get_or_insert_with(|| value.clone())[at] = item;
+                }
             }
         }
         (Some(b'{'), Value::Object(fields)) => {
-            for (name, item) in fields.iter_mut() {
-                read(item, inner, of, &Path::Field(place, name), found);
+            for (name, item) in fields {
+                if let Some(item) = read(item, &stored[name], inner, of, &Path::Field(place, name), found) {
+                    changed.get_or_insert_with(|| value.clone())[name] = item;
+                }
             }
         }
         (Some(b'[' | b'{'), _) => found.error = Some(mismatch(value, kind, of, place)),
-        _ => match types().get(kind) {
-            Some(known) => object(value, known, kind, of, place, found),
-            None => scalar(value, kind, of, place, found),
+        _ => match (types().get(kind), value) {
+            (Some(known), Value::Object(fields)) => return object(fields, stored, known, kind, place, found),
+            (Some(_), _) => found.error = Some(mismatch(value, kind, of, place)),
+            (None, _) => return scalar(value, kind, of, place, found),
         },
     }
+    changed
 }
 
-fn object(value: &mut Value, known: &Type, kind: &str, of: &str, place: &Path, found: &mut Found) {
-    let Value::Object(map) = value else {
-        found.error = Some(mismatch(value, kind, of, place));
-        return;
-    };
-    let mut dropped = Vec::new();
-    for (name, value) in map.iter_mut() {
+fn object(fields: &Map, stored: &Value, known: &Type, kind: &str, place: &Path, found: &mut Found) -> Option<Value> {
+    let mut decoded = fields.clone();
+    let mut dropped = Map::new();
+    for (name, value) in fields {
         let at = Path::Field(place, name);
         match known.field(name) {
-            Some(field) => {
-                read(value, field.kind(), kind, &at, found);
-                if is_omitted(value, field, kind) {
-                    dropped.push(name.clone());
+            Some(field) if !is_omitted(value, field, kind) => {
+                // Only objects can be shared.
+                let stored = if value.is_object() || value.is_array() { &stored[name] } else { &Value::Null };
+                if let Some(value) = read(value, stored, field.kind(), kind, &at, found) {
+                    decoded.insert(name, value);
                 }
+                continue;
             }
-            None => {
-                found.unknown.push(at.to_string());
-                dropped.push(name.clone());
-            }
+            // An empty list is an error where a map belongs.
+            Some(field) => drop(read(value, &Value::Null, field.kind(), kind, &at, found)),
+            None => found.unknown.push(at.to_string()),
         }
+        dropped.insert(name, Value::Null);
     }
-    for name in dropped {
-        map.shift_remove(&name);
-    }
+    decoded.retain(|name, _| !dropped.contains_key(name));
+    (!decoded.is(fields)).then(|| decoded.into())
 }
 
 /// Whether Go leaves out the field of a type because its list or map is empty (`omitempty`).
@@ -181,7 +197,7 @@ fn is_omitted(value: &Value, field: &Field, of: &str) -> bool {
     is_empty && field.kind() != "?" && !field.is_required() && !is_written.contains(&of)
 }
 
-fn scalar(value: &mut Value, kind: &str, of: &str, place: &Path, found: &mut Found) {
+fn scalar(value: &Value, kind: &str, of: &str, place: &Path, found: &mut Found) -> Option<Value> {
     let fits = match kind {
         "s" | "t" => value.is_string(),
         "i" => value.as_i64().is_some_and(|number| i32::try_from(number).is_ok()),
@@ -195,12 +211,13 @@ fn scalar(value: &mut Value, kind: &str, of: &str, place: &Path, found: &mut Fou
     if !fits {
         found.error = Some(mismatch(value, kind, of, place));
     }
+    None
 }
 
-fn read_quantity(value: &mut Value, found: &mut Found) {
+fn read_quantity(value: &Value, found: &mut Found) -> Option<Value> {
     let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     match quantity::canonical(&text) {
-        Some(text) => *value = text.into(),
+        Some(text) => (*value != text).then(|| text.into()),
         None => {
             let unit = text.trim_start_matches(['+', '-']).trim_start_matches(|c: char| c.is_ascii_digit() || c == '.');
             let has_unit = unit.len() < text.trim_start_matches(['+', '-']).len()
@@ -212,14 +229,15 @@ fn read_quantity(value: &mut Value, found: &mut Found) {
                     format!("quantities must match the regular expression {pattern}")
                 }
             });
+            None
         }
     }
 }
 
-fn read_base64(value: &mut Value, kind: &str, of: &str, place: &Path, found: &mut Found) {
+fn read_base64(value: &Value, kind: &str, of: &str, place: &Path, found: &mut Found) -> Option<Value> {
     let Some(text) = value.as_str() else {
         found.error = Some(mismatch(value, kind, of, place));
-        return;
+        return None;
     };
     // Line breaks are not stored.
     let whole = text.replace(['\n', '\r'], "");
@@ -228,9 +246,8 @@ fn read_base64(value: &mut Value, kind: &str, of: &str, place: &Path, found: &mu
         // If only padding is missing, the error is at the last group of four characters.
         let at = text.find(|c: char| !letter(c)).unwrap_or(text.len() / 4 * 4);
         found.error = Some(format!("illegal base64 data at input byte {at}"));
-    } else if whole.len() < text.len() {
-        *value = whole.into();
     }
+    (whole.len() < text.len()).then(|| whole.into())
 }
 
 /// `json: cannot unmarshal string into Go struct field DeploymentSpec.spec.replicas of type int32`
@@ -262,13 +279,13 @@ fn mismatch(value: &Value, kind: &str, of: &str, place: &Path) -> String {
 mod tests {
     use super::*;
     use crate::built_in;
-    use serde_json::json;
+    use json::json;
 
     fn check(plural: &str, object: Value, expected: Result<&[&str], &str>) {
         let validation = if expected.is_err() { "Strict" } else { "" };
         let resources = built_in();
         let resource = resources.iter().find(|known| known.plural == plural).expect("a resource");
-        match (decode(validation, resource, object), expected) {
+        match (decode(validation, resource, object, &Value::Null), expected) {
             (Ok((_, warnings)), Ok(expected)) => assert_eq!(warnings, expected),
             (Err(status), Err(expected)) => {
                 let words =
@@ -319,7 +336,7 @@ mod tests {
         let resources = built_in();
         let decoded = |plural: &str, value: Value| {
             let resource = resources.iter().find(|known| known.plural == plural).expect("a resource");
-            decode("Strict", resource, value).expect("it is valid").0
+            decode("Strict", resource, value, &Value::Null).expect("it is valid").0
         };
         let pod =
             json!({ "spec": { "containers": [{ "args": [], "name": "c", "resources": {} }], "nodeSelector": {} } });

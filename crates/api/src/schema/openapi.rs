@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use super::{short_name, type_of, types};
 use crate::Resource;
@@ -37,7 +37,7 @@ pub fn document(resources: &[&Resource], custom: &dyn Fn(&Resource) -> Option<Va
             json!([{ "group": resource.group, "kind": resource.kind, "version": resource.version }]);
         document.schemas.insert(name_of(resource), schema);
     }
-    let schemas: Map<String, Value> = document.schemas.into_iter().collect();
+    let schemas: Map = document.schemas.into_iter().collect();
     json!({
         "openapi": "3.0.0", "info": { "title": "Kubernetes", "version": crate::RELEASE }, "paths": {},
         "components": { "schemas": schemas },

@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
+use json::Value;
 use regex_lite::Regex;
-use serde_json::Value;
 
 use super::validations::{Items, item_key};
 use crate::validate::Faults;
@@ -132,7 +132,7 @@ pub fn check_lists(value: &Value, schema: &Value, place: &str, faults: &mut Faul
     for (name, inner) in value.as_object().into_iter().flatten() {
         let known = [&schema["properties"][name], &schema["additionalProperties"]];
         if let Some(schema) = known.into_iter().find(|schema| schema.is_object()) {
-            let place = if place.is_empty() { name.clone() } else { format!("{place}.{name}") };
+            let place = if place.is_empty() { name.to_string() } else { format!("{place}.{name}") };
             check_lists(inner, schema, &place, faults);
         }
     }
@@ -168,7 +168,7 @@ fn choices(value: &Value, schema: &Value, place: &str, faults: &mut Faults) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check_one(value: Value, schema: Value, expected: &[&str]) {

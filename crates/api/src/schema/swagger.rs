@@ -1,7 +1,7 @@
 //! The OpenAPI 2.0 document with the types and paths of all kinds, served at `/openapi/v2`
 //! (`k8s.io/kube-openapi/pkg/builder`).
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use super::openapi;
 use crate::Resource;
@@ -28,7 +28,7 @@ pub fn document(release: &str, resources: &[Resource], custom: &dyn Fn(&Resource
         let list = json!({ "type": "object", "properties": { "items": {
             "description": format!("List of {}", resource.plural), "type": "array", "items": openapi::refer(&kind),
         } }, "required": ["items"] });
-        let operations = |of: &[(&str, &str)], to: &str| -> Map<String, Value> {
+        let operations = |of: &[(&str, &str)], to: &str| -> Map {
             let known = of.iter().filter(|(verb, _)| resource.can(verb));
             known
                 .map(|(verb, method)| {
@@ -66,7 +66,7 @@ mod tests {
     #[test]
     fn every_reference_leads_to_a_definition() {
         let text = document(crate::RELEASE, &built_in(), &|_| None);
-        let document: Value = serde_json::from_str(&text).expect("JSON");
+        let document: Value = json::from_str(&text).expect("JSON");
         for reference in text.split("\"#/definitions/").skip(1) {
             let name = reference.split('"').next().unwrap_or_default();
             assert!(document["definitions"][name].is_object(), "{name}");

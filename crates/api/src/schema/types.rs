@@ -1,9 +1,8 @@
 //! The types of the API: their fields, and how patches merge them.
 
-use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::facts;
 
@@ -26,7 +25,10 @@ pub fn is_cluster_scoped(kind: &str) -> bool {
 
 /// Types by name: `Deployment`, or `events.Event` if several groups have a type of that name.
 #[derive(Debug)]
-pub struct Types(BTreeMap<&'static str, Type>);
+pub struct Types(Vec<(Name<'static>, Type)>);
+
+/// A name after its length, so that a search compares few texts.
+type Name<'a> = (usize, &'a str);
 
 /// A type with fields.
 #[derive(Debug)]
@@ -50,26 +52,32 @@ impl Types {
             let mut words = line.split(' ');
             let name = words.next().unwrap_or_default();
             let is_atomic = name.ends_with('*');
-            (name.trim_end_matches('*'), Type { is_atomic, fields: words.filter_map(Field::read).collect() })
+            let name = name.trim_end_matches('*');
+            ((name.len(), name), Type { is_atomic, fields: words.filter_map(Field::read).collect() })
         };
-        Self(lines.map(line).collect())
+        let mut types: Vec<_> = lines.map(line).collect();
+        types.sort_unstable_by_key(|(name, _)| *name);
+        Self(types)
     }
 
     pub fn get(&self, name: &str) -> Option<&Type> {
-        self.0.get(name)
+        self.find(name).map(|(_, known)| known)
+    }
+
+    fn find(&self, name: &str) -> Option<&(Name<'static>, Type)> {
+        self.0.get(self.0.binary_search_by(|(known, _)| known.cmp(&(name.len(), name))).ok()?)
     }
 
     /// The name of the type of a built-in kind.
     pub fn name_of(&self, group: &str, kind: &str) -> Option<&'static str> {
         let own = [group.split('.').next().unwrap_or_default(), ".", kind].concat();
-        let known = self.0.get_key_value(own.as_str()).or_else(|| self.0.get_key_value(kind));
-        known.map(|(name, _)| *name)
+        self.find(&own).or_else(|| self.find(kind)).map(|((_, name), _)| *name)
     }
 }
 
 impl Type {
     pub fn field(&self, name: &str) -> Option<&Field> {
-        self.fields.iter().find(|field| field.name() == name)
+        self.fields.iter().find(|field| usize::from(field.name) == name.len() && field.name() == name)
     }
 }
 
@@ -235,7 +243,7 @@ impl Place {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(rules: Rules, kind: &str, path: &str, expected: List) {

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use serde_json::{Map, Value};
+use json::{Map, Value};
 
 use crate::cel::{self, Scope};
 use crate::validate::Faults;
@@ -30,7 +30,7 @@ pub fn check_rules(
     for (name, inner) in value.as_object().into_iter().flatten() {
         let known = [&schema["properties"][name], &schema["additionalProperties"]];
         if let Some(schema) = known.into_iter().find(|schema| schema.is_object()) {
-            let place = if place.is_empty() { name.clone() } else { format!("{place}.{name}") };
+            let place = if place.is_empty() { name.to_string() } else { format!("{place}.{name}") };
             check_rules(inner, old.and_then(|old| old.get(name)), schema, &place, (&mut *faults, &mut *warnings));
         }
     }
@@ -68,7 +68,7 @@ pub(super) fn item_key(schema: &Value, item: &Value) -> Option<Value> {
         }
         "map" => {
             let keys = schema["x-kubernetes-list-map-keys"].as_array()?.iter().filter_map(Value::as_str);
-            Some(Value::Object(keys.map(|key| (key.to_owned(), item[key].clone())).collect::<Map<_, _>>()))
+            Some(Value::Object(keys.map(|key| (key.to_owned(), item[key].clone())).collect::<Map>()))
         }
         _ => None,
     }
@@ -110,7 +110,7 @@ fn check_rule(value: &Value, old: Option<&Value>, rule: &Value) -> Result<(), St
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(old: Value, new: Value, expected: &[&str]) {

@@ -1,7 +1,7 @@
 //! Descriptions of types and fields for `kubectl explain`. They are our own short ones, because the real ones fill
 //! pages.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 const WORDS: &str = include_str!("words.txt");
 

@@ -2,7 +2,7 @@
 //! in seconds.
 
 use calendar::rfc3339;
-use serde_json::Value;
+use json::Value;
 
 use super::human;
 use crate::{Object, selector as selectors};

@@ -1,7 +1,7 @@
 //! The columns of a custom resource: `additionalPrinterColumns` of its definition
 //! (`staging/src/k8s.io/apiextensions-apiserver/pkg/registry/customresource/tableconvertor`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::since;
 use crate::Object;

@@ -4,7 +4,7 @@ pub(crate) mod cells;
 mod custom;
 mod duration;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::{Object, Resource, pods};
 use cells::{age, containers, created, images, name, number, phase, selector, since};

@@ -14,57 +14,92 @@
 
 use std::sync::OnceLock;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::{Faults, names, pods, rules};
 use crate::path::Path;
-use crate::schema::{Field, types};
+use crate::schema::{Field, Type, types};
 
-/// The fields of a type, if there are any to check.
-fn fields(name: &str) -> Option<&'static str> {
-    static LINES: OnceLock<Vec<(&str, &str)>> = OnceLock::new();
-    let read = || include_str!("fields.txt").lines().skip(1).filter_map(|line| line.split_once(' ')).collect();
-    let lines = LINES.get_or_init(read);
-    lines.binary_search_by_key(&name, |(name, _)| name).ok().map(|at| lines[at].1)
+/// A word of the table.
+enum Step {
+    /// Exactly one of the following fields must specify this.
+    Choice(&'static str),
+    EndOfChoice,
+    Rule(&'static str),
+    Field {
+        name: &'static str,
+        known: Option<&'static Field>,
+        /// The first character of the word, which can say where errors are reported.
+        mark: Option<char>,
+        checks: Vec<&'static str>,
+    },
+}
+
+impl Step {
+    fn read(word: &'static str, of: Option<&'static Type>) -> Self {
+        if let Some(what) = word.strip_prefix("1:") {
+            Self::Choice(what)
+        } else if word == "." {
+            Self::EndOfChoice
+        } else if let Some(rule) = word.strip_prefix('@') {
+            Self::Rule(rule)
+        } else {
+            let (word, checks) = word.split_once(':').unwrap_or((word, ""));
+            let name = word.trim_start_matches(['^', '<', '~', '-']);
+            let checks = checks.split(';').filter(|check| !check.is_empty()).collect();
+            Self::Field { name, known: of.and_then(|of| of.field(name)), mark: word.chars().next(), checks }
+        }
+    }
+}
+
+/// The steps for a type; none if it has no fields to check. A line is parsed when it is first needed.
+fn steps(name: &str) -> &'static [Step] {
+    type Line = (&'static str, &'static str, OnceLock<Vec<Step>>);
+    static LINES: OnceLock<Vec<Line>> = OnceLock::new();
+    let lines = LINES.get_or_init(|| {
+        let lines = include_str!("fields.txt").lines().skip(1).filter_map(|line| line.split_once(' '));
+        lines.map(|(name, words)| (name, words, OnceLock::new())).collect()
+    });
+    let Ok(at) = lines.binary_search_by_key(&name, |(name, ..)| name) else { return &[] };
+    let (_, words, steps) = &lines[at];
+    steps.get_or_init(|| {
+        let known = types().get(name.split('/').next().unwrap_or_default());
+        words.split(' ').map(|word| Step::read(word, known)).collect()
+    })
 }
 
 /// Checks the fields of a value of this type.
 pub(crate) fn check(name: &str, object: &Value, place: &Path, faults: &mut Faults) {
-    let Some(words) = fields(name) else { return };
-    let known = types().get(name.split('/').next().unwrap_or_default());
     let list = place.outer();
     let owner = list.outer();
     // What exactly one of the fields must specify, and whether one did.
     let mut choice: Option<(&str, bool)> = None;
-    for word in words.split(' ') {
-        if let Some(what) = word.strip_prefix("1:") {
-            choice = Some((what, false));
-        } else if word == "." {
-            if let Some((what, false)) = choice.take() {
-                faults.required(&place.to_string(), &format!("must specify a {}", what.replace('_', " ")));
+    for step in steps(name) {
+        match step {
+            Step::Choice(what) => choice = Some((what, false)),
+            Step::EndOfChoice => {
+                if let Some((what, false)) = choice.take() {
+                    faults.required(&place.to_string(), &format!("must specify a {}", what.replace('_', " ")));
+                }
             }
-        } else if let Some(rule) = word.strip_prefix('@') {
-            rules::check(rule, object, place, faults);
-        } else {
-            let (word, checks) = word.split_once(':').unwrap_or((word, ""));
-            let name = word.trim_start_matches(['^', '<', '~', '-']);
-            let at = match word.as_bytes().first() {
-                Some(b'^') => *place,
-                Some(b'<') => list,
-                Some(b'~') => Path::Field(&list, name),
-                Some(b'-') => Path::Field(&owner, name),
-                _ => Path::Field(place, name),
-            };
-            let (field, value) = (known.and_then(|known| known.field(name)), &object[name]);
-            if let Some((what, is_found)) = choice.as_mut().filter(|_| value.is_object())
-                && std::mem::replace(is_found, true)
-            {
-                faults.forbidden(&at.to_string(), &format!("may not specify more than 1 {}", what.replace('_', " ")));
-                continue;
-            }
-            let mut checks = checks.split(';').filter(|check| !check.is_empty());
-            if checks.all(|check| passes(check, value, field, &at, faults)) {
-                inner(field.map_or("", Field::kind), value, &at, faults);
+            Step::Rule(rule) => rules::check(rule, object, place, faults),
+            Step::Field { name, known, mark, checks } => {
+                let at = match mark {
+                    Some('^') => *place,
+                    Some('<') => list,
+                    Some('~') => Path::Field(&list, name),
+                    Some('-') => Path::Field(&owner, name),
+                    _ => Path::Field(place, name),
+                };
+                let value = &object[name];
+                if let Some((what, is_found)) = choice.as_mut().filter(|_| value.is_object())
+                    && std::mem::replace(is_found, true)
+                {
+                    let what = what.replace('_', " ");
+                    faults.forbidden(&at.to_string(), &format!("may not specify more than 1 {what}"));
+                } else if checks.iter().all(|check| passes(check, value, *known, &at, faults)) {
+                    inner(known.map_or("", Field::kind), value, &at, faults);
+                }
             }
         }
     }
@@ -222,10 +257,11 @@ mod tests {
     #[test]
     fn every_volume_source_of_the_api_is_accepted() {
         for name in ["PersistentVolumeSpec", "Volume"] {
-            let words: Vec<&str> = fields(name).expect("a line").split(' ').collect();
+            let has =
+                |wanted| steps(name).iter().any(|step| matches!(step, Step::Field { name, .. } if *name == wanted));
             for field in &types().get(name).expect("a type").fields {
                 let is_source = field.kind().ends_with("VolumeSource");
-                assert!(!is_source || words.contains(&field.name()), "{name} refuses {}", field.name());
+                assert!(!is_source || has(field.name()), "{name} refuses {}", field.name());
             }
         }
     }

@@ -1,6 +1,6 @@
 //! Values as upstream's messages show them: as the structures that the API server works with, and their differences.
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use crate::schema::{Field, types};
 
@@ -12,7 +12,7 @@ pub(crate) fn shown(kind: &str, value: &Value) -> Value {
     if kind == "PodTemplateSpec" {
         // The Go type embeds its metadata, so their fields are on the same level.
         let mut fields = value["metadata"].as_object().cloned().unwrap_or_default();
-        fields.insert("Spec".into(), shown("PodSpec", &value["spec"]));
+        fields.insert("Spec", shown("PodSpec", &value["spec"]));
         return fields.into();
     }
     let table = include_str!("internal.txt").lines().skip(2);
@@ -29,7 +29,7 @@ pub(crate) fn shown(kind: &str, value: &Value) -> Value {
         let mut inner = given.map_or(Value::Null, |(_, given)| given.clone());
         if let ("PodSpec", "SecurityContext", Value::Object(context)) = (kind, name, &mut inner) {
             for field in ["hostNetwork", "hostPID", "hostIPC", "shareProcessNamespace", "hostUsers"] {
-                context.insert(field.into(), value[field].clone());
+                context.insert(field, value[field].clone());
             }
         }
         let field = known.and_then(|known| known.fields.iter().find(|field| field.name().eq_ignore_ascii_case(name)));

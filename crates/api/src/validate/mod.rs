@@ -10,7 +10,7 @@ pub(crate) mod rules;
 mod warnings;
 pub(crate) mod workloads;
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use crate::path::Path;
 use crate::schema::type_of;
@@ -25,7 +25,7 @@ pub(crate) const IMMUTABLE: &str = "field is immutable";
 pub struct Faults {
     all: Vec<Fault>,
     /// The messages in `all`, to find out whether an error is new. An object can have a hundred thousand errors.
-    known: Map<String, Value>,
+    known: Map,
 }
 
 #[derive(Debug)]

@@ -1,6 +1,6 @@
 //! Names, labels and keys (`staging/src/k8s.io/apimachinery/pkg/util/validation/validation.go`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::Faults;
 use crate::Resource;

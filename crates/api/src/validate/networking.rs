@@ -1,6 +1,6 @@
 //! Validates NetworkPolicies and Ingresses (`pkg/apis/networking/validation`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 use std::net::IpAddr;
 
 use super::rules::{list, text};

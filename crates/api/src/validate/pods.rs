@@ -1,6 +1,6 @@
 //! Validates pods and pod templates (`pkg/apis/core/validation/validation.go`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::rules::{list, text};
 use super::{Faults, fields};

@@ -1,6 +1,6 @@
 //! Validates resource names and quantities: those of containers, ResourceQuotas and LimitRanges.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::rules::{list, text};
 use super::{Faults, internal, names};

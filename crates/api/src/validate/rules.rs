@@ -1,6 +1,6 @@
 //! Rules about several fields of an object, which `fields.txt` names after `@`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::{Faults, internal, names, pods, resources};
 use crate::path::Path;

@@ -1,6 +1,6 @@
 //! Warnings about valid pods and pod templates that are probably not what their author meant (`pkg/api/pod/warnings.go`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::rules::{list, text};
 use crate::{Resource, quantity};

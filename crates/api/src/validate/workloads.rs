@@ -1,6 +1,6 @@
 //! Validates workloads (`pkg/apis/apps/validation`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::{Faults, fields, names, pods};
 use crate::path::Path;
@@ -34,7 +34,7 @@ pub(crate) fn workload(kind: &str, spec: &Value, faults: &mut Faults) {
             // The template is not checked without a selector to compare it with.
             return;
         }
-        if selector.as_object().is_none_or(serde_json::Map::is_empty) {
+        if selector.as_object().is_none_or(json::Map::is_empty) {
             faults.invalid("spec.selector", selector.clone(), &format!("empty selector is invalid for {kind}"));
         } else if !selects(selector, labels.as_object()) {
             faults.invalid("spec.template.metadata.labels", labels.clone(), mismatch);

@@ -5,10 +5,10 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
+use json::{Value, json};
 use kube::api::{Object, User};
 use kube::client::{Client, Notification, Out, Settings, kinds};
 use kube::{Clock, Msg, Note, Placed, Summary};
-use serde_json::{Value, json};
 use sim::{Actor, Input, NodeId, Time};
 
 /// The address of the API server, and the first address of the clients.

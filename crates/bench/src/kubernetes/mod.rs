@@ -48,6 +48,8 @@ impl Cluster {
         let setup = WorldSetup::of_nodes(Default::default());
         let layout = kube::Layout { control_planes: 1, workers, rates, set_up: true };
         let mut world = World::new(1, &setup, &Near::maker(Box::new(Nobody)));
+        // As in the worker.
+        world.stop_hashing();
         world.wait_until_settled(30_000_000);
         world.place(kube::placed(&world.etcd(), setup.epoch, layout));
         let seen = Rc::new(Seen::default());

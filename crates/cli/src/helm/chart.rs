@@ -1,6 +1,6 @@
 //! Loads charts from directories, archives and repositories (`pkg/chart/loader`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::{Process, path};
 
 use super::functions::merged;

@@ -7,7 +7,7 @@ use std::cmp::Ordering;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use calendar::Moment;
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 use sha2::{Digest, Sha256};
 
 use super::version;
@@ -103,7 +103,7 @@ impl Library for Functions {
                     "AsConfig" => value.clone(),
                     _ => STANDARD.encode(shown(value)).into(),
                 };
-                let all: Map<String, Value> =
+                let all: Map =
                     files().map(|(path, value)| (shell::path::file_name(path).to_owned(), content(value))).collect();
                 to_yaml(&Value::Object(all)).into()
             }
@@ -279,9 +279,7 @@ fn text(name: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
             Ok(bytes) => String::from_utf8_lossy(&bytes).into_owned().into(),
             Err(why) => why.to_string().into(),
         },
-        ("sha256sum", [_]) => {
-            Sha256::digest(last.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect::<String>().into()
-        }
+        ("sha256sum", [_]) => format!("{:x}", Sha256::digest(last.as_bytes())).into(),
         ("base", [_]) => shell::path::file_name(&last).into(),
         ("dir", [_]) => shell::path::parent(&last).into(),
         ("ext", [_]) => last.rfind('.').map_or("", |at| &last[at..]).into(),
@@ -478,11 +476,11 @@ fn data(name: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
         }
         ("unset" | "omit", [map, keys @ ..]) => {
             let keys: Vec<String> = keys.iter().map(shown).collect();
-            Value::Object(fields(map).into_iter().filter(|(key, _)| !keys.contains(key)).collect())
+            Value::Object(fields(map).into_iter().filter(|(key, _)| !keys.iter().any(|known| known == key)).collect())
         }
         ("pick", [map, keys @ ..]) => {
             let keys: Vec<String> = keys.iter().map(shown).collect();
-            Value::Object(fields(map).into_iter().filter(|(key, _)| keys.contains(key)).collect())
+            Value::Object(fields(map).into_iter().filter(|(key, _)| keys.iter().any(|known| known == key)).collect())
         }
         ("pluck", [key, maps @ ..]) => maps.iter().filter_map(|map| map.get(shown(key)).cloned()).collect(),
         ("keys", maps) => maps.iter().flat_map(fields).map(|(key, _)| Value::from(key)).collect(),
@@ -492,7 +490,7 @@ fn data(name: &str, arguments: &[Value]) -> Option<Result<Value, String>> {
         ("mergeOverwrite" | "mustMergeOverwrite", maps) => maps.iter().fold(json!({}), |all, one| merged(&all, one)),
         ("toYaml", [value]) => to_yaml(value).into(),
         ("toJson" | "toRawJson" | "mustToJson", [value]) => sorted(value).to_string().into(),
-        ("toPrettyJson", [value]) => serde_json::to_string_pretty(&sorted(value)).unwrap_or_default().into(),
+        ("toPrettyJson", [value]) => sorted(value).to_pretty_text().into(),
         ("fromYaml" | "fromJson", [text]) => parsed(text).unwrap_or_else(|why| json!({"Error": why})),
         ("fromYamlArray" | "fromJsonArray", [text]) => parsed(text).unwrap_or_else(|why| json!([why])),
         _ => return None,

@@ -1,6 +1,6 @@
 //! `helm install`, `upgrade` and `template` (`pkg/action/install.go`, `upgrade.go`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::chart::{self, Chart};
 use super::functions::merged;

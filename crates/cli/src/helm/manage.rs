@@ -1,7 +1,7 @@
 //! Commands for installed releases: `list`, `status`, `history`, `get`, `rollback`, `uninstall` and `test`.
 
 use calendar::rfc3339;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::functions::{merged, to_yaml};
 use super::install::{carry_out, hooks};

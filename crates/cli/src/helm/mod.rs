@@ -18,7 +18,7 @@ mod version;
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 use shell::{Candidate, LocalBoxFuture, Process};
 
 use crate::apart::Surroundings;

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use calendar::rfc3339;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::chart::Chart;
 use super::render::documents;
@@ -87,7 +87,7 @@ impl Release {
     fn of_secret(secret: &Value) -> Option<Self> {
         let text = STANDARD.decode(secret["data"]["release"].as_str()?).ok()?;
         let json = shell::gunzip(&STANDARD.decode(text).ok()?)?;
-        serde_json::from_slice(&json).ok().map(Self)
+        json::from_slice(&json).ok().map(Self)
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::cell::Cell;
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use super::chart::Chart;
 use super::functions::Functions;
@@ -159,8 +159,8 @@ fn collect(
         let path = format!("{path}/charts/{}", below.name());
         collect(below, &path, &values[below.name()], place, templates, all)?;
     }
-    let titled = |(key, value): (&String, &Value)| (key[..1].to_uppercase() + &key[1..], value.clone());
-    let about: Map<String, Value> = chart
+    let titled = |(key, value): (&json::Key, &Value)| (key[..1].to_uppercase() + &key[1..], value.clone());
+    let about: Map = chart
         .metadata
         .as_object()
         .into_iter()
@@ -172,7 +172,7 @@ fn collect(
         !["templates/", "charts/", "crds/"].iter().any(|folder| path.starts_with(folder))
             && !["Chart.yaml", "values.yaml"].contains(&path)
     };
-    let files: Map<String, Value> =
+    let files: Map =
         chart.below("").filter(|(path, _)| is_file(path)).map(|(path, text)| (path.to_owned(), text.into())).collect();
     let [major, minor, _] = super::version::numbers(&place.kubernetes).unwrap_or_default();
     let scope = json!({

@@ -1,6 +1,6 @@
 //! Chart repositories (`pkg/repo`, `cmd/helm/repo*.go`, `cmd/helm/search_repo.go`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::functions::{by_version, to_yaml};
 use super::{Table, chart, version};
@@ -305,7 +305,7 @@ pub async fn of(cli: &Cli, given: &str, name: &str, range: &str) -> Result<Vec<u
         })?;
         let version = chart::unpacked(&archive).and_then(|files| chart::Chart::of(files).ok());
         let title = version.map_or(String::new(), |chart| chart.text("version").to_owned());
-        let digest: String = Sha256::digest(&archive).iter().map(|byte| format!("{byte:02x}")).collect();
+        let digest = format!("{:x}", Sha256::digest(&archive));
         cli.process.eprint(format!("Pulled: {folder}/{chart}:{title}\nDigest: sha256:{digest}\n"));
         return Ok(archive);
     }

@@ -144,7 +144,7 @@ async fn show(cli: &Cli, files: &[&str]) -> Result<(), Failure> {
 }
 
 /// The findings of `lint`, with whether each is an error.
-fn findings(cli: &Cli, at: &str, set: &serde_json::Value) -> Vec<(&'static str, String)> {
+fn findings(cli: &Cli, at: &str, set: &json::Value) -> Vec<(&'static str, String)> {
     let files = directory(&cli.process, at);
     let mut found = Vec::new();
     let chart = match Chart::of(files) {

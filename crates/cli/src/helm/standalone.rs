@@ -1,6 +1,6 @@
 //! `kustomize` as a separate program: `build`, `create` and `edit` (`sigs.k8s.io/kustomize/kustomize/v5`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::Process;
 
 use crate::apart::Surroundings;

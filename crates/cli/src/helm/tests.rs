@@ -3,7 +3,7 @@
 use super::chart::{Chart, unpacked};
 use super::render::{Place, render};
 use crate::kubectl::tests::run;
-use serde_json::json;
+use json::json;
 
 #[track_caller]
 fn check(script: &str, expected: &str) {

@@ -1,6 +1,6 @@
 //! Values from files and flags (`pkg/cli/values`, `pkg/strvals`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::functions::merged;
 use crate::kubectl::cli::Cli;
@@ -43,13 +43,13 @@ pub async fn given(cli: &Cli) -> Result<Value, Failure> {
         }
     }
     for text in cli.flags.list("set-json") {
-        let wrong = |why: serde_json::Error| Failure::plain(format!("failed parsing --set-json data {text}: {why}"));
+        let wrong = |why: json::Error| Failure::plain(format!("failed parsing --set-json data {text}: {why}"));
         match text.split_once('=').filter(|_| !text.trim_start().starts_with('{')) {
             Some((key, value)) => {
-                let value: Value = serde_json::from_str(value).map_err(wrong)?;
+                let value: Value = json::from_str(value).map_err(wrong)?;
                 put(&mut values, &keys(key), value).map_err(Failure::plain)?;
             }
-            None => values = merged(&values, &serde_json::from_str(&text).map_err(wrong)?),
+            None => values = merged(&values, &json::from_str(&text).map_err(wrong)?),
         }
     }
     for (flag, is_text) in [("set", false), ("set-string", true)] {

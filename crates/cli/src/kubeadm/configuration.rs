@@ -1,7 +1,7 @@
 //! The cluster configuration in kubeadm's format, for `kubeadm-config` and as a starting point for users
 //! (`cmd/kubeadm/app/apis/kubeadm/v1beta4`).
 
-use serde_json::Value;
+use json::Value;
 
 use crate::go::quote;
 use crate::kubectl::cli::Cli;
@@ -110,7 +110,7 @@ impl File {
 pub fn merge(own: &mut Value, given: &Value) {
     match (own, given) {
         (Value::Object(own), Value::Object(given)) => {
-            given.iter().for_each(|(key, value)| merge(own.entry(key.clone()).or_insert(Value::Null), value));
+            given.iter().for_each(|(key, value)| merge(own.get_or_insert(key, Value::Null), value));
             own.sort_keys();
         }
         (own, given) => *own = given.clone(),
@@ -122,7 +122,7 @@ pub fn arguments(component: &Value) -> Vec<(String, String)> {
     let text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     match &component["extraArgs"] {
         Value::Array(all) => all.iter().map(|one| (text(&one["name"]), text(&one["value"]))).collect(),
-        Value::Object(all) => all.iter().map(|(name, value)| (name.clone(), text(value))).collect(),
+        Value::Object(all) => all.iter().map(|(name, value)| (name.to_string(), text(value))).collect(),
         _ => Vec::new(),
     }
 }

@@ -63,7 +63,7 @@ pub fn with(cli: &Cli, session: Session) -> Result<Rc<Client>, Failure> {
 ///
 /// # Errors
 /// The server rejects the request.
-pub async fn put(client: &Client, path: &str, object: &serde_json::Value) -> Result<(), Failure> {
+pub async fn put(client: &Client, path: &str, object: &json::Value) -> Result<(), Failure> {
     use crate::kubectl::client::Body;
     let name = object["metadata"]["name"].as_str().unwrap_or_default();
     let mut tries = 0;

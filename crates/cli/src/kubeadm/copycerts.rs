@@ -3,7 +3,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sha2::{Digest, Sha256};
 use shell::Process;
 

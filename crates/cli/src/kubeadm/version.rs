@@ -1,11 +1,11 @@
 //! `kubeadm version` (`cmd/kubeadm/app/cmd/version.go`).
 
-use serde_json::json;
+use json::json;
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};
 use crate::kubectl::failure::Failure;
-use crate::kubectl::print::json::{Order, pretty};
+use crate::kubectl::print::go_json::{Order, pretty};
 
 static FLAGS: [Flag; 1] =
     [Flag::text("output", "output format; available options are 'yaml', 'json' and 'short'").short('o')];

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 
 use super::cli::{Cli, LOCAL};
 use super::client::{Body, Client, Resource, query};
@@ -204,7 +204,7 @@ pub async fn list(
         let path = list_path(resource, namespace, wanted, &pairs);
         let bytes = client.call("GET", &path, accept, Body::None).await;
         let bytes = bytes.map_err(|failure| unable_to_list(failure, resource, wanted))?;
-        let part: Value = serde_json::from_slice(&bytes).map_err(Failure::plain)?;
+        let part: Value = json::from_slice(&bytes).map_err(Failure::plain)?;
         page = part["metadata"]["continue"].as_str().unwrap_or_default().to_owned();
         whole = Some(match whole {
             None => part,
@@ -327,7 +327,7 @@ pub fn of_list(resource: &Rc<Resource>, mut list: Value) -> Vec<Info> {
     let items = std::mem::take(items).into_iter();
     items
         .map(|item| {
-            let mut object = serde_json::json!({"apiVersion": api_version, "kind": kind});
+            let mut object = json::json!({"apiVersion": api_version, "kind": kind});
             if let (Some(fields), Value::Object(item)) = (object.as_object_mut(), item) {
                 fields.extend(item);
             }

@@ -1,6 +1,6 @@
 //! Common functions of commands that change objects.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::builder::{Info, NOTHING_NAMED, Wanted, find};
 use super::cli::Cli;
@@ -49,7 +49,7 @@ pub async fn write(cli: &Cli, method: &str, path: &str, manager: &str, body: Bod
     record(cli, &mut object);
     if let ("POST", Some(Value::Object(metadata))) = (method, object.get_mut("metadata")) {
         // Objects saved with `get -o yaml` contain a resource version.
-        metadata.shift_remove("resourceVersion");
+        metadata.remove("resourceVersion");
     }
     client.send(method, &path, Body::Json(&object)).await
 }
@@ -109,14 +109,14 @@ pub async fn update(cli: &Cli, info: &Info, modified: &Value, manager: &str) -> 
     let mut modified = modified.clone();
     record(cli, &mut modified);
     let difference = merge::three_way(&info.object, &modified, &info.object, keyed);
-    if difference.as_object().is_some_and(serde_json::Map::is_empty) {
+    if difference.as_object().is_some_and(json::Map::is_empty) {
         return Ok(None);
     }
     if !DryRun::of(cli)?.is_sent() {
         return Ok(Some(modified));
     }
     let kind = if keyed { STRATEGIC } else { MERGE };
-    patch(cli, &info.path(), kind, super::print::json::compact(&difference), manager).await.map(Some)
+    patch(cli, &info.path(), kind, super::print::go_json::compact(&difference), manager).await.map(Some)
 }
 
 /// The JSON pointer to the pod spec in a kind; `None` if it has none.

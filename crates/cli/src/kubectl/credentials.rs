@@ -1,6 +1,6 @@
 //! Credentials from a plugin that the kubeconfig names for a user (`k8s.io/client-go/plugin/pkg/client/auth/exec`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::{Process, Reader, pipe};
 
 use super::failure::Failure;
@@ -66,7 +66,7 @@ pub async fn fetch(process: &Process, user: &str, exec: &Value) -> Result<Value,
         code => return Err(failed(format!("exec: executable {command} failed with exit code {code}"))),
     }
     let words = "decoding stdout: couldn't get version/kind; json parse error";
-    let answer: Value = serde_json::from_slice(&output).map_err(|error| failed(format!("{words}: {error}")))?;
+    let answer: Value = json::from_slice(&output).map_err(|error| failed(format!("{words}: {error}")))?;
     let given = answer["apiVersion"].as_str().unwrap_or_default();
     if given != version || !given.starts_with(GROUP) {
         let words = format!("exec plugin is configured to use API version {version}, plugin returned version {given}");

@@ -1,6 +1,6 @@
 //! Errors of commands and their messages (`k8s.io/kubectl/pkg/cmd/util/helpers.go`).
 
-use serde_json::Value;
+use json::Value;
 
 use crate::go;
 
@@ -168,7 +168,7 @@ fn invalid(status: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(failure: Failure, expected: &str) {

@@ -1,14 +1,14 @@
 //! Common functions of commands that create objects: dry runs, the annotation of `apply`, and printing the results
 //! (`k8s.io/kubectl/pkg/cmd/util`, `pkg/util/apply.go`).
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use super::change::write;
 use super::cli::Cli;
 use super::client::{Body, Resource};
 use super::cmdline::Flag;
 use super::failure::Failure;
-use super::print::json::{Order, compact, compact_kept};
+use super::print::go_json::{Order, compact, compact_kept};
 use super::print::{Format, name};
 
 /// The annotation with the last applied configuration.
@@ -225,7 +225,7 @@ pub fn applied(object: &Value) -> String {
         object["metadata"]["annotations"] = json!({});
     }
     if let Some(annotations) = object["metadata"]["annotations"].as_object_mut() {
-        annotations.shift_remove(LAST_APPLIED);
+        annotations.remove(LAST_APPLIED);
     }
     compact(&object) + "\n"
 }
@@ -245,7 +245,7 @@ pub fn one_name(cli: &Cli) -> Result<String, Failure> {
 ///
 /// # Errors
 /// The error for an invalid pair.
-pub fn pairs(text: &str) -> Result<Map<String, Value>, Failure> {
+pub fn pairs(text: &str) -> Result<Map, Failure> {
     let mut map = Map::new();
     for part in text.split(',').filter(|part| !part.is_empty()) {
         let (key, value) =

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 use shell::{Process, path};
 use std::cell::RefCell;
 
@@ -149,7 +149,7 @@ impl KubeConfig {
     ///
     /// # Errors
     /// If the requested context does not exist.
-    pub fn context(&self, flags: &Flags) -> Result<Map<String, Value>, Failure> {
+    pub fn context(&self, flags: &Flags) -> Result<Map, Failure> {
         let name = if flags.changed("context") { flags.text("context") } else { self.current() };
         match self.find("contexts", name) {
             Some(context) => Ok(context.as_object().cloned().unwrap_or_default()),
@@ -195,7 +195,7 @@ fn impersonation(flags: &Flags, user_name: &str, user: &Value) -> Result<Vec<(St
     }
     if extra.is_empty() {
         let own = user["as-user-extra"].as_object().into_iter().flatten();
-        extra = own.flat_map(|(key, all)| texts(all).into_iter().map(|value| (key.clone(), value))).collect();
+        extra = own.flat_map(|(key, all)| texts(all).into_iter().map(|value| (key.to_string(), value))).collect();
     }
     if name.is_empty() && uid.is_empty() && groups.is_empty() && extra.is_empty() {
         return Ok(Vec::new());
@@ -367,7 +367,7 @@ fn subject(pem: &[u8]) -> Option<String> {
     let text = str::from_utf8(pem).ok()?;
     let body: String = text.lines().filter(|line| !line.starts_with("-----")).collect();
     let bytes = STANDARD.decode(body.trim()).ok()?;
-    let fields: Value = serde_json::from_slice(&bytes).ok()?;
+    let fields: Value = json::from_slice(&bytes).ok()?;
     let subject = fields["subject"].as_str()?;
     let subject = if subject.contains('=') { subject.to_owned() } else { format!("CN={subject}") };
     Some(format!("{subject},issuer={}", fields["issuer"].as_str().unwrap_or_default()))

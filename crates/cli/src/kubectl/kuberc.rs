@@ -1,6 +1,6 @@
 //! Preferences: aliases for commands, and default values of flags (`k8s.io/kubectl/pkg/kuberc`).
 
-use serde_json::Value;
+use json::Value;
 use shell::Process;
 
 use super::cli::klog;

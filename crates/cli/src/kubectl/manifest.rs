@@ -3,13 +3,13 @@
 use std::rc::Rc;
 
 use etcd::rpc::HttpRequest;
-use serde_json::Value;
+use json::Value;
 
 use super::builder::Info;
 use super::cli::Cli;
 use super::failure::Failure;
 use super::generate::{known, validation};
-use super::print::json;
+use super::print::go_json;
 use crate::http::{HttpError, Url, visit};
 
 /// An object in a file.
@@ -222,7 +222,7 @@ fn flatten(object: Value, source: &str, is_checked: bool, found: &mut Vec<Docume
     }
     for (field, name) in [("kind", "Kind"), ("apiVersion", "apiVersion")] {
         if object[field].as_str().is_none_or(str::is_empty) {
-            let shown = json::compact(&object);
+            let shown = go_json::compact(&object);
             let source = crate::go::quote(source);
             failures
                 .push(Failure::plain(format!("unable to decode {source}: Object '{name}' is missing in '{shown}'")));
@@ -277,7 +277,7 @@ async fn info(cli: &Cli, document: Document) -> Result<Info, Failure> {
     }
     let namespace = if own.is_empty() { namespace } else { own };
     if !object["metadata"].is_object() {
-        object["metadata"] = serde_json::json!({});
+        object["metadata"] = json::json!({});
     }
     object["metadata"]["namespace"] = namespace.clone().into();
     Ok(Info { resource, namespace, name, object, source })

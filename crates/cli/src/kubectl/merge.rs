@@ -2,7 +2,7 @@
 
 use api::patch;
 use api::schema::{Place, Rules, merged};
-use serde_json::Value;
+use json::Value;
 
 /// The type of an object, which determines how its lists are merged.
 fn place(object: &Value) -> Place {

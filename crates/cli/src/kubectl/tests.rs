@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use etcd::rpc::{HttpRequest, HttpResponse, Request, Response};
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::{Os, Vfs};
 
 use super::merge;
@@ -38,7 +38,7 @@ impl Server {
             self.asked.borrow_mut().push(format!("{} {}", request.method, request.target));
         }
         let mut objects = self.objects.borrow_mut();
-        let body: Value = serde_json::from_slice(&request.body).unwrap_or_default();
+        let body: Value = json::from_slice(&request.body).unwrap_or_default();
         let (status, answer) = match (request.method.as_str(), path) {
             ("GET", "/api") => (200, groups(true)),
             ("GET", "/apis") => (200, groups(false)),

@@ -2,8 +2,8 @@
 //! them for requests and for a CA.
 
 use calendar::Moment;
+use json::{Value, json};
 use rsa::PrivateKey;
-use serde_json::{Value, json};
 use x509_cert::ext::Extension;
 use x509_cert::request::CertReq;
 use x509_cert::spki::SubjectPublicKeyInfoOwned;
@@ -93,7 +93,7 @@ fn log(tool: &Tool, text: &str) {
 }
 
 async fn describe(tool: &Tool<'_>, name: Option<&str>) -> Result<Value, String> {
-    serde_json::from_slice(&tool.input(name).await?).map_err(|why| format!("Failed to parse input: {why}"))
+    json::from_slice(&tool.input(name).await?).map_err(|why| format!("Failed to parse input: {why}"))
 }
 
 /// A number of hours such as `8760h`.
@@ -145,7 +145,7 @@ fn profile(tool: &Tool, options: &Options) -> Result<Value, String> {
         );
     };
     let config: Value =
-        serde_json::from_slice(&tool.file(name)?).map_err(|why| format!("Failed to load config file: {why}"))?;
+        json::from_slice(&tool.file(name)?).map_err(|why| format!("Failed to load config file: {why}"))?;
     let signing = &config["signing"];
     let named = options.value("--profile").map(|name| &signing["profiles"][name]).filter(|profile| profile.is_object());
     Ok(named.unwrap_or(&signing["default"]).clone())

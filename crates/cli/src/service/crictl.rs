@@ -1,7 +1,7 @@
 //! `crictl`: the contents of this node's container runtime (`sigs.k8s.io/cri-tools`).
 
 use calendar::rfc3339;
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::Process;
 
 use super::node::Node;
@@ -273,7 +273,7 @@ async fn remove_images(process: &Process, node: &Node, line: &Options, rest: &[S
 }
 
 fn pretty(value: &Value) -> String {
-    serde_json::to_string_pretty(value).unwrap_or_default() + "\n"
+    value.to_pretty_text() + "\n"
 }
 
 async fn list(process: &Process, node: &Node, line: &Options, kind: &Kind) -> Result<String, String> {
@@ -304,7 +304,7 @@ async fn list(process: &Process, node: &Node, line: &Options, kind: &Kind) -> Re
     }
     if line.value("-o --output") == Some("json") {
         let all: Vec<Value> = found.iter().map(|row| (kind.of_row)(process, row)).collect();
-        return Ok(pretty(&json!({ kind.list: all })));
+        return Ok(pretty(&json!({ (kind.list): all })));
     }
     let head = kind.head.iter().map(|word| (*word).to_owned()).collect();
     let now = process.now();

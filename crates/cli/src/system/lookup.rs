@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use container::{QueryKind, Record};
 use etcd::rpc::HttpRequest;
-use serde_json::Value;
+use json::Value;
 use shell::{Either, Process, race};
 
 use super::hosts::listed;
@@ -89,7 +89,7 @@ async fn ask(process: &Process, found: &Rc<Surroundings>, question: &Question) -
         let request = HttpRequest { method: "GET".into(), target, headers, ..HttpRequest::default() };
         let asked = exchange(&found.transport, process.command_id(), &url, None, request);
         if let Either::First(Ok(mut response)) = race(asked, process.sleep(PATIENCE)).await {
-            answer = serde_json::from_slice(&response.body().await).unwrap_or_default();
+            answer = json::from_slice(&response.body().await).unwrap_or_default();
         }
     }
     let status = match answer["Status"].as_u64() {

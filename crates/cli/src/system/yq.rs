@@ -1,7 +1,7 @@
 //! `yq`: `jq` for YAML. There are two programs with this name. Both use the filters of `jq`. `mikefarah/yq` prints YAML
 //! and changes files with `-i`; `kislyuk/yq` prints JSON, or YAML with `-y`.
 
-use serde_json::Value;
+use json::Value;
 use shell::{Process, Reader, pipe};
 
 use crate::options::Options;
@@ -92,7 +92,7 @@ pub async fn run(process: &Process) -> i32 {
             let shown = match value {
                 Value::String(plain) if !as_json || options.has("-r --raw-output --unwrapScalar") => plain.clone(),
                 value if as_json && in_one_line => value.to_string(),
-                value if as_json => serde_json::to_string_pretty(value).unwrap_or_default(),
+                value if as_json => value.to_pretty_text(),
                 value => yaml::write(value),
             };
             text.push_str(shown.trim_end_matches('\n'));
@@ -126,5 +126,5 @@ async fn filtered(process: &Process, filter: &str, more: &[String], input: Strin
         process.eprint(String::from_utf8_lossy(&why).replace("jq: ", "Error: "));
         return Err(1);
     }
-    Ok(serde_json::Deserializer::from_slice(&printed).into_iter().filter_map(Result::ok).collect())
+    Ok(json::sequence(&printed).filter_map(Result::ok).collect())
 }

@@ -1,6 +1,6 @@
 //! `etcdctl auth`, and common functions for `user` and `role` (etcd 3.4: client/auth_user.go).
 
-use serde_json::Value;
+use json::Value;
 
 use super::client::{Action, Body, Client, Deadline, connect};
 use super::response::read_message;
@@ -71,7 +71,7 @@ impl<'a> AuthService<'a> {
         if !matches!(status, 200 | 201) {
             return Err(read_message(&body));
         }
-        Ok(serde_json::from_slice(&body).unwrap_or_default())
+        Ok(json::from_slice(&body).unwrap_or_default())
     }
 }
 

@@ -1,7 +1,7 @@
 //! `etcdctl cluster-health`.
 
 use etcd::rpc::HttpRequest;
-use serde_json::Value;
+use json::Value;
 use shell::{Either, race};
 
 use crate::http::{Url, exchange};
@@ -89,7 +89,7 @@ async fn ask(context: &Context, client: &Client, base: &str) -> Result<bool, Str
     let answer = exchange(&context.transport, context.process.command_id(), &url, client.tls(), request).await;
     let mut answer = answer.map_err(|error| format!("Get {quoted}: {}", error.go_words(&url)))?;
     let body = answer.body().await;
-    let json: Value = serde_json::from_slice(&body).map_err(|_| {
+    let json: Value = json::from_slice(&body).map_err(|_| {
         let first = body.first().map_or_else(String::new, |byte| char::from(*byte).to_string());
         format!("invalid character '{first}' looking for beginning of value")
     })?;

@@ -1,6 +1,6 @@
 //! `etcdctl member`.
 
-use serde_json::Value;
+use json::Value;
 
 use super::client::{Action, Body, Deadline, connect};
 use super::failure::Failure;
@@ -40,7 +40,7 @@ async fn list(context: Context) -> Ended {
     let action = Action { method: "GET", path: format!("{MEMBERS}/leader"), ..Action::default() };
     let failure = match client.act(&action, deadline).await {
         Ok((200, _, body)) => {
-            let leader = serde_json::from_slice::<Value>(&body).as_ref().map(read_member).unwrap_or_default();
+            let leader = json::from_slice(&body).as_ref().map(read_member).unwrap_or_default();
             for member in members {
                 let leads = member.id == leader.id;
                 context.println(member.line(leads));
@@ -74,7 +74,7 @@ async fn add(context: Context) -> Ended {
     let deadline = Deadline::total(&context);
     let action = Action { method: "POST", path: MEMBERS.into(), body: Some(body), ..Action::default() };
     let added = match client.act(&action, deadline).await {
-        Ok((201, _, body)) => serde_json::from_slice::<Value>(&body).as_ref().map(read_member).unwrap_or_default(),
+        Ok((201, _, body)) => json::from_slice(&body).as_ref().map(read_member).unwrap_or_default(),
         Ok((409, _, body)) => return Err(context.refuse(read_message(&body))),
         Ok((status, ..)) => return Err(context.refuse(Failure::Status(status))),
         Err(failure) => return Err(context.refuse(failure)),

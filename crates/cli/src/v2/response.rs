@@ -1,7 +1,7 @@
 //! Parses and prints the responses of API version 2 (etcd: client/keys.go, etcdctl/ctlv2/command/format.go).
 
 use etcd::rpc::HttpResponse;
-use serde_json::Value;
+use json::Value;
 
 use crate::print::{Object, array, json_quote};
 
@@ -106,7 +106,7 @@ impl KeyResponse {
         if body.is_empty() {
             return Err(Failure::EmptyBody);
         }
-        let json: Value = serde_json::from_slice(body).map_err(|_| Failure::InvalidJson)?;
+        let json: Value = json::from_slice(body).map_err(|_| Failure::InvalidJson)?;
         Ok(KeyResponse {
             action: text(&json, "action"),
             node: json.get("node").map(Node::read).unwrap_or_default(),
@@ -146,7 +146,7 @@ impl KeyResponse {
 
 /// The error in a body.
 fn refusal(body: &[u8]) -> Failure {
-    match serde_json::from_slice::<Value>(body) {
+    match json::from_slice(body) {
         Ok(json) if json.is_object() => Failure::Refused {
             code: number(&json, "errorCode"),
             message: text(&json, "message"),
@@ -159,7 +159,7 @@ fn refusal(body: &[u8]) -> Failure {
 
 /// The members in a response.
 pub fn read_members(body: &[u8]) -> Result<Vec<Member>, Failure> {
-    let json: Value = serde_json::from_slice(body).map_err(|_| Failure::InvalidJson)?;
+    let json: Value = json::from_slice(body).map_err(|_| Failure::InvalidJson)?;
     let members = json.get("members").and_then(Value::as_array);
     Ok(members.into_iter().flatten().map(read_member).collect())
 }
@@ -176,5 +176,5 @@ pub fn read_member(json: &Value) -> Member {
 
 /// The message in an error response.
 pub fn read_message(body: &[u8]) -> String {
-    serde_json::from_slice::<Value>(body).map(|json| text(&json, "message")).unwrap_or_default()
+    json::from_slice(body).map(|json| text(&json, "message")).unwrap_or_default()
 }

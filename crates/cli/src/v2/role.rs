@@ -1,6 +1,6 @@
 //! `etcdctl role`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::auth::{AuthService, field_of_each};
 use super::spec::{Command, FlagSpec};

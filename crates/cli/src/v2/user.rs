@@ -1,6 +1,6 @@
 //! `etcdctl user`.
 
-use serde_json::json;
+use json::json;
 
 use super::auth::{AuthService, field_of_each};
 use super::spec::{Command, FlagSpec, Kind};

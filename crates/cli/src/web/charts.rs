@@ -1,6 +1,6 @@
 //! Chart repositories, with charts of this project that install the same programs as the published ones.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::manifests;
 use crate::helm::{packed, scaffold};

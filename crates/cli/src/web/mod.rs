@@ -150,7 +150,7 @@ fn kubernetes(path: &str) -> Option<HttpResponse> {
         if !is_sum {
             return page(200, "application/octet-stream", image);
         }
-        let sum: String = Sha256::digest(&image).iter().map(|byte| format!("{byte:02x}")).collect();
+        let sum = format!("{:x}", Sha256::digest(&image));
         page(200, "text/plain", sum)
     })
 }

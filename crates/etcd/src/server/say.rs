@@ -69,7 +69,7 @@ pub fn log_line_of(logger: &str, at: i64, level: &str, caller: &str, text: &str,
 
 /// A JSON string. Unlike Go's own encoder, zap does not escape `<`, `>` and `&`.
 fn quoted(text: &str) -> String {
-    serde_json::Value::from(text).to_string()
+    json::Value::from(text).to_string()
 }
 
 /// `3.5` of `3.5.0`.

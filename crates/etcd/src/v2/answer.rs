@@ -1,6 +1,6 @@
 //! Converts the results of key requests to HTTP responses (etcd: v2http/client.go, `writeKeyEvent`, `writeKeyError`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::auth::{AuthAnswer, Refusal};
 use super::error::Error;
@@ -51,7 +51,7 @@ pub fn auth_answer(answer: AuthAnswer) -> HttpResponse {
     let response = match answer {
         Ok((status, Value::Null)) => HttpResponse::json(status, ""),
         Ok((status, json)) => HttpResponse::json(status, to_json_text(&json) + "\n"),
-        Err(Refusal(status, words)) => HttpResponse::json(status, to_json_text(&serde_json::json!({"message": words}))),
+        Err(Refusal(status, words)) => HttpResponse::json(status, to_json_text(&json::json!({"message": words}))),
     };
     response.with(CLUSTER_ID, "")
 }

@@ -4,8 +4,8 @@
 
 use sorted::{SortedMap, SortedSet};
 
+use json::{Value, json};
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
 
 use super::store::Store;
 use crate::auth::password_matches;
@@ -106,7 +106,8 @@ impl Permissions {
     }
 
     fn to_json(&self) -> Value {
-        json!({"kv": {"read": self.read, "write": self.write}})
+        let list = |patterns: &SortedSet<String>| patterns.iter().cloned().collect::<Value>();
+        json!({"kv": {"read": self.read.as_ref().map(list), "write": self.write.as_ref().map(list)}})
     }
 
     /// Adds patterns. Adding an existing one is an error.

@@ -76,15 +76,15 @@ impl Error {
     }
 
     /// The body of the response.
-    pub fn to_json(&self) -> serde_json::Value {
+    pub fn to_json(&self) -> json::Value {
         let (number, message, _) = self.code.facts();
-        let mut json = serde_json::Map::new();
-        json.insert("errorCode".into(), number.into());
-        json.insert("message".into(), message.into());
+        let mut json = json::Map::new();
+        json.insert("errorCode", number.into());
+        json.insert("message", message.into());
         if !self.cause.is_empty() {
-            json.insert("cause".into(), self.cause.as_str().into());
+            json.insert("cause", self.cause.as_str().into());
         }
-        json.insert("index".into(), self.index.into());
+        json.insert("index", self.index.into());
         json.into()
     }
 }

@@ -1,7 +1,7 @@
 //! Changes of keys, as reported to clients (etcd: v2store/event.go, node_extern.go).
 
+use json::{Map, Value};
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
 
 use calendar::rfc3339;
 
@@ -60,26 +60,26 @@ impl NodeView {
         let mut json = Map::new();
         // The root has no name.
         if self.key != "/" {
-            json.insert("key".into(), self.key.as_str().into());
+            json.insert("key", self.key.as_str().into());
         }
         if let Some(value) = &self.value {
-            json.insert("value".into(), value.as_str().into());
+            json.insert("value", value.as_str().into());
         }
         if self.dir {
-            json.insert("dir".into(), true.into());
+            json.insert("dir", true.into());
         }
         if let Some(expiration) = self.expiration {
-            json.insert("expiration".into(), rfc3339::shortest(expiration.cast_signed()).into());
+            json.insert("expiration", rfc3339::shortest(expiration.cast_signed()).into());
         }
         if self.ttl != 0 {
-            json.insert("ttl".into(), self.ttl.into());
+            json.insert("ttl", self.ttl.into());
         }
         if !self.nodes.is_empty() {
-            json.insert("nodes".into(), self.nodes.iter().map(NodeView::to_json).collect());
+            json.insert("nodes", self.nodes.iter().map(NodeView::to_json).collect());
         }
         for (name, index) in [("modifiedIndex", self.modified_index), ("createdIndex", self.created_index)] {
             if index != 0 {
-                json.insert(name.into(), index.into());
+                json.insert(name, index.into());
             }
         }
         json.into()
@@ -121,11 +121,11 @@ impl Event {
     pub fn to_json(&self, without_nodes: bool) -> Value {
         use Action::{CompareAndSwap, Create, Set, Update};
         let mut json = Map::new();
-        json.insert("action".into(), self.action.name().into());
+        json.insert("action", self.action.name().into());
         if !(without_nodes && matches!(self.action, Set | CompareAndSwap | Create | Update)) {
-            json.insert("node".into(), self.node.to_json());
+            json.insert("node", self.node.to_json());
             if let Some(prev) = &self.prev_node {
-                json.insert("prevNode".into(), prev.to_json());
+                json.insert("prevNode", prev.to_json());
             }
         }
         json.into()

@@ -1,7 +1,7 @@
 //! JSON in the format of Go's encoder.
 
 /// Formats a JSON value. Go also escapes characters that could end a script in a web page.
-pub fn to_json_text(value: &serde_json::Value) -> String {
+pub fn to_json_text(value: &json::Value) -> String {
     let text = value.to_string();
     if !text.contains(['<', '>', '&', '\u{2028}', '\u{2029}']) {
         return text;

@@ -1,7 +1,7 @@
 //! Operation counters of the store (etcd: v2store/stats.go).
 
+use json::{Map, Value};
 use serde::{Deserialize, Serialize};
-use serde_json::{Map, Value};
 
 use super::event::Action;
 
@@ -54,11 +54,11 @@ impl Stats {
             (self.compared_deletes, "compareAndDeleteSuccess", "compareAndDeleteFail"),
         ];
         for (tally, success, fail) in pairs {
-            json.insert(success.into(), tally.success.into());
-            json.insert(fail.into(), tally.fail.into());
+            json.insert(success, tally.success.into());
+            json.insert(fail, tally.fail.into());
         }
-        json.insert("expireCount".into(), self.expired.into());
-        json.insert("watchers".into(), watchers.into());
+        json.insert("expireCount", self.expired.into());
+        json.insert("watchers", watchers.into());
         json.into()
     }
 }

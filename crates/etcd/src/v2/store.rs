@@ -72,7 +72,7 @@ impl Store {
     }
 
     /// The counters in the format of `/v2/stats/store`.
-    pub fn stats(&self, watchers: u64) -> serde_json::Value {
+    pub fn stats(&self, watchers: u64) -> json::Value {
         self.stats.to_json(watchers)
     }
 

@@ -41,7 +41,7 @@ pub struct Step {
     ms: Vec<u64>,
     /// The streams from one recording. In the others, placeholders mark the parts that differ.
     #[serde(default)]
-    sample: BTreeMap<String, serde_json::Value>,
+    sample: BTreeMap<String, json::Value>,
     pub bg: Option<String>,
     pub end: Option<String>,
     pub signal: Option<String>,

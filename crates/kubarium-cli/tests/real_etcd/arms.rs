@@ -1,8 +1,8 @@
 //! The two clusters that are compared: Debian's etcd on this machine, and the simulated one. Both get the same command
 //! lines and the same requests to the JSON gateway.
 
+use json::Value;
 use lab::{SessionId, World, WorldSetup};
-use serde_json::Value;
 use std::{
     io::{Read, Write},
     net::{TcpListener, TcpStream},
@@ -72,7 +72,7 @@ impl Arm for Ours {
 
     fn post(&mut self, path: &str, body: &Value) -> Value {
         let answer = self.line(&format!("curl -s -X POST http://127.0.0.1:2379{path} -d '{body}'"));
-        serde_json::from_str(&answer.stdout).unwrap_or_else(|_| Value::String(answer.stdout + &answer.stderr))
+        json::from_str(&answer.stdout).unwrap_or_else(|_| Value::String(answer.stdout + &answer.stderr))
     }
 }
 
@@ -149,7 +149,7 @@ impl Arm for Real {
         let mut answer = String::new();
         stream.read_to_string(&mut answer).expect("etcd answers");
         let body = answer.split_once("\r\n\r\n").map_or("", |(_, body)| body);
-        serde_json::from_str(body).unwrap_or_else(|_| Value::String(body.to_string()))
+        json::from_str(body).unwrap_or_else(|_| Value::String(body.to_string()))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Masks values that differ between two clusters: ids, addresses and times. Everything else has to be the same.
 
 use crate::arms::Answer;
-use serde_json::Value;
+use json::Value;
 
 /// Ids in the order of their first occurrence. The n-th id of one cluster corresponds to the n-th of the other.
 #[derive(Default)]

@@ -2,7 +2,7 @@
 //! key, and reads of existing, compacted and future revisions.
 
 use base64::{Engine, engine::general_purpose::STANDARD};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 /// At most this many keys: with more than twelve, the real server sorts equal elements in an undefined order.
 const KEYS: [&str; 10] = ["a", "a/1", "a/2", "b", "b/1", "b\u{0}", "c", "ca", "d", "\u{7f}"];
@@ -17,7 +17,7 @@ fn without_keys_that_go(txn: &Value) -> Value {
     let text = ["ignore_value", "ignore_lease"]
         .iter()
         .fold(text, |text, flag| text.replace(&format!("\"{flag}\":true"), &format!("\"{flag}\":false")));
-    serde_json::from_str(&text).expect("it was JSON before")
+    json::from_str(&text).expect("it was JSON before")
 }
 
 /// A sequence of requests to the JSON gateway.

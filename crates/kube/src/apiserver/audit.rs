@@ -1,6 +1,6 @@
 //! The audit log (`staging/src/k8s.io/apiserver/pkg/audit`): who made which requests, as far as a policy requires it.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 use sha2::{Digest, Sha256};
 use sim::{NodeId, Time};
 
@@ -184,7 +184,7 @@ impl Server {
                 Err(status) => {
                     let mut status = status.to_value();
                     for field in ["kind", "apiVersion"] {
-                        status.as_object_mut().and_then(|fields| fields.shift_remove(field));
+                        status.as_object_mut().and_then(|fields| fields.remove(field));
                     }
                     status
                 }
@@ -267,11 +267,11 @@ impl Server {
     fn write_event(&mut self, mut event: Value, stage: Stage, out: &mut Out) {
         let Some(path) = self.config.audit.path.clone() else { return };
         // The timestamps are at the end of the event.
-        let received = event.as_object_mut().and_then(|event| event.shift_remove("requestReceivedTimestamp"));
+        let received = event.as_object_mut().and_then(|event| event.remove("requestReceivedTimestamp"));
         event["requestReceivedTimestamp"] = received.unwrap_or_default();
         event["stageTimestamp"] = self.clock.micros(self.now).into();
         if stage == Stage::RequestReceived {
-            event.as_object_mut().and_then(|event| event.shift_remove("responseStatus"));
+            event.as_object_mut().and_then(|event| event.remove("responseStatus"));
         } else {
             let message = event["responseStatus"]["message"].as_str().unwrap_or_default();
             let decision = if message.contains("forbidden: User") { "forbid" } else { "allow" };

@@ -6,7 +6,7 @@ use std::ops::Bound;
 use std::sync::Arc;
 
 use etcd::rpc::KeyValue;
-use serde_json::Value;
+use json::Value;
 
 use super::authz::{Grants, Modes};
 use super::encryption::Encryption;
@@ -242,7 +242,7 @@ impl Cache {
         } else {
             self.stale.remove(&key);
         }
-        let value: Value = serde_json::from_slice(&text).ok()?;
+        let value: Value = json::from_slice(&text).ok()?;
         value.is_object().then(|| with_resource_version(value.into(), kv.mod_revision))
     }
 
@@ -271,7 +271,7 @@ fn set_resource_version(object: &mut Object, revision: i64) {
 #[cfg(test)]
 mod tests {
     use super::Cache;
-    use serde_json::json;
+    use json::json;
 
     #[test]
     fn response_to_a_write_contains_the_object_of_that_request() {

@@ -1,7 +1,7 @@
 //! `ComponentStatus`: the health of the control plane components, determined for each request
 //! (`pkg/registry/core/componentstatus`). The API server knows the components by their connections.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::NodeId;
 
 use super::server::Server;

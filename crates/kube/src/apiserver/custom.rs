@@ -2,7 +2,7 @@
 //! (`staging/src/k8s.io/apiextensions-apiserver`).
 
 use etcd::rpc::{DeleteRangeRequest, RequestOp};
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use super::backend::range_end;
 use super::cache::Cache;
@@ -86,7 +86,7 @@ pub(super) fn establish(definition: &mut Value, now: &str) {
     let names = definition["spec"]["names"].clone();
     let given = ["plural", "singular", "shortNames", "kind", "listKind", "categories"].into_iter();
     let given = given.filter(|field| !names[*field].is_null());
-    let names: Value = given.map(|field| (field.to_owned(), names[field].clone())).collect::<Map<_, _>>().into();
+    let names: Value = given.map(|field| (field.to_owned(), names[field].clone())).collect::<Map>().into();
     let condition = |kind: &str, reason: &str, message: &str| json!({ "type": kind, "status": "True", "lastTransitionTime": now, "reason": reason, "message": message });
     let versions = definition["spec"]["versions"].as_array().cloned().unwrap_or_default();
     let stored: Vec<&Value> =
@@ -169,7 +169,7 @@ fn prune(value: &mut Value, schema: &Value, place: &str, unknown: &mut Vec<Strin
             let keeps = schema["x-kubernetes-preserve-unknown-fields"] == true;
             let more = &schema["additionalProperties"];
             for name in fields.keys().cloned().collect::<Vec<_>>() {
-                let at = if place.is_empty() { name.clone() } else { format!("{place}.{name}") };
+                let at = if place.is_empty() { name.to_string() } else { format!("{place}.{name}") };
                 let is_object = place.is_empty() || schema["x-kubernetes-embedded-resource"] == true;
                 let root = is_object && matches!(name.as_str(), "apiVersion" | "kind" | "metadata");
                 let known = &schema["properties"][&name];
@@ -179,7 +179,7 @@ fn prune(value: &mut Value, schema: &Value, place: &str, unknown: &mut Vec<Strin
                     Some(inner) if more.is_object() => prune(inner, more, &at, unknown),
                     _ if keeps || more == true => {}
                     _ => {
-                        fields.shift_remove(&name);
+                        fields.remove(&name);
                         unknown.push(at);
                     }
                 }
@@ -209,7 +209,7 @@ fn apply_defaults(value: &mut Value, schema: &Value) {
                 if fields.get(name).is_none_or(|field| field.is_null() && inner["nullable"] != true) {
                     match inner.get("default") {
                         Some(default) => fields.insert(name.clone(), default.clone()),
-                        None => fields.shift_remove(name),
+                        None => fields.remove(name),
                     };
                 }
                 if let Some(field) = fields.get_mut(name) {

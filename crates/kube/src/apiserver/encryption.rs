@@ -8,7 +8,7 @@ use std::borrow::Cow;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::Value;
+use json::Value;
 use sha2::{Digest, Sha256};
 
 use crate::api::built_in;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use etcd::rpc::{HttpRequest, HttpResponse, Response};
 use etcd::server::Msg as EtcdMsg;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::NodeId;
 
 use super::http;

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use etcd::rpc::Response;
-use serde_json::Value;
+use json::Value;
 use sim::Micros;
 
 use super::audit::Stage;

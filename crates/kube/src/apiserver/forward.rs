@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use etcd::rpc::{HttpResponse, Response};
 use etcd::server::Msg as EtcdMsg;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::cache::Cache;
 use super::read;
@@ -308,7 +308,7 @@ impl Server {
             self.remove_task(number);
             return;
         }
-        let result = match (code, serde_json::from_str::<Value>(body)) {
+        let result = match (code, json::from_str(body)) {
             (200, Ok(mut object)) => {
                 // The objects of this group have the labels of the pods and nodes they describe.
                 let selector = self.tasks.get(&number).map(|task| read::selector(&task.request));

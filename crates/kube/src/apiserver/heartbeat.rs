@@ -5,7 +5,7 @@
 use std::sync::Arc;
 
 use etcd::rpc::{LeaseGrantRequest, PutRequest};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sha2::{Digest, Sha256};
 use sim::{Micros, Time};
 

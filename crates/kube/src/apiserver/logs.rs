@@ -6,7 +6,7 @@
 
 use std::sync::Arc;
 
-use serde_json::Value;
+use json::Value;
 use sim::NodeId;
 
 use super::exec::unreachable_backend;
@@ -39,7 +39,7 @@ impl Server {
     pub(super) fn kubelet_of(&self, request: &Request) -> Result<Option<(NodeId, Request)>, Status> {
         let key = format!("/registry/pods/{}/{}", request.namespace, request.name);
         let pod = self.cache.get(&key).ok_or_else(|| Status::not_found("pods", &request.name))?;
-        let options = request.body.as_ref().map(|body| (**body).clone()).unwrap_or_else(|| serde_json::json!({}));
+        let options = request.body.as_ref().map(|body| (**body).clone()).unwrap_or_else(|| json::json!({}));
         let requested = match request.subresource.as_ref() {
             // The containers of a pod share its ports, so any container will do.
             "portforward" => pod.text("/spec/containers/0/name"),

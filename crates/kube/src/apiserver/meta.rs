@@ -1,6 +1,6 @@
 //! The metadata of objects: names, UIDs and timestamps (`staging/src/k8s.io/apiserver/pkg/registry/rest`).
 
-use serde_json::{Map, Value};
+use json::{Map, Value};
 use sim::{Actor, Random, Sim};
 
 use crate::api::Request;
@@ -29,22 +29,15 @@ const ORDER: [&str; 15] = [
 const LETTERS: &[u8; 27] = b"bcdfghjklmnpqrstvwxz2456789";
 
 /// The `metadata` of an object, which is created if it is missing.
-pub(super) fn of(value: &mut Value) -> &mut Map<String, Value> {
-    if !value["metadata"].is_object() {
-        value["metadata"] = Value::Object(Map::new());
-    }
-    match value.get_mut("metadata") {
-        Some(Value::Object(metadata)) => metadata,
-        // It became an object above.
-        _ => unreachable!("metadata is an object"),
-    }
+pub(super) fn of(value: &mut Value) -> &mut Map {
+    value["metadata"].make_object()
 }
 
 /// Sorts the fields like real objects: `kind`, `apiVersion` and `metadata` first, and the metadata in storage order.
 pub(super) fn order(value: Value) -> Value {
     let Value::Object(mut fields) = value else { return value };
     // Stored objects are usually sorted already.
-    let first = fields.keys().map(String::as_str).zip(["kind", "apiVersion", "metadata"]);
+    let first = fields.keys().map(json::Key::as_str).zip(["kind", "apiVersion", "metadata"]);
     let is_ordered = first.filter(|(name, expected)| name == expected).count() == 3
         && fields.get("metadata").and_then(Value::as_object).is_some_and(is_in_order);
     if is_ordered {
@@ -52,7 +45,7 @@ pub(super) fn order(value: Value) -> Value {
     }
     let mut ordered = Map::new();
     for name in ["kind", "apiVersion", "metadata"] {
-        if let Some(value) = fields.shift_remove(name) {
+        if let Some(value) = fields.remove(name) {
             let value = if name == "metadata" { order_metadata(value) } else { value };
             ordered.insert(name.to_owned(), value);
         }
@@ -62,7 +55,7 @@ pub(super) fn order(value: Value) -> Value {
 }
 
 /// Sets the resource version, at its place in the storage order.
-pub(super) fn set_resource_version(metadata: &mut Map<String, Value>, revision: i64) {
+pub(super) fn set_resource_version(metadata: &mut Map, revision: i64) {
     let version = Value::from(revision.to_string());
     if let Some(old) = metadata.get_mut("resourceVersion") {
         *old = version;
@@ -70,18 +63,18 @@ pub(super) fn set_resource_version(metadata: &mut Map<String, Value>, revision: 
     }
     let earlier = ORDER.iter().take_while(|name| **name != "resourceVersion");
     let at = earlier.filter(|name| metadata.contains_key(**name)).count();
-    metadata.shift_insert(at, "resourceVersion".to_owned(), version);
+    metadata.insert_at(at, "resourceVersion", version);
 }
 
-fn is_in_order(metadata: &Map<String, Value>) -> bool {
+fn is_in_order(metadata: &Map) -> bool {
     let mut order = ORDER.iter();
     metadata.iter().all(|(name, value)| !is_empty(value) && order.any(|one| one == name))
 }
 
 fn order_metadata(value: Value) -> Value {
     let Value::Object(mut fields) = value else { return value };
-    let taken = ORDER.iter().filter_map(|name| fields.remove_entry(*name)).collect::<Vec<_>>();
-    let mut ordered: Map<_, _> = taken.into_iter().filter(|(_, value)| !is_empty(value)).collect();
+    let taken = ORDER.iter().filter_map(|name| Some((*name, fields.remove(name)?))).collect::<Vec<_>>();
+    let mut ordered: Map = taken.into_iter().filter(|(_, value)| !is_empty(value)).collect();
     ordered.extend(fields);
     Value::Object(ordered)
 }

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::api::{Reason, Status};
 
@@ -20,7 +20,7 @@ pub(super) fn token(last: &str, prefix: &str, revision: i64) -> String {
 /// `BadRequest` for an invalid token.
 pub(super) fn start(token: &str, prefix: &str) -> Result<(String, i64), Status> {
     let read = || {
-        let token: Value = serde_json::from_slice(&URL_SAFE_NO_PAD.decode(token).ok()?).ok()?;
+        let token: Value = json::from_slice(&URL_SAFE_NO_PAD.decode(token).ok()?).ok()?;
         let start = token["start"].as_str()?.trim_end_matches('\0').to_owned();
         Some((format!("{prefix}{start}"), token["rv"].as_i64()?)).filter(|_| token["v"] == VERSION)
     };

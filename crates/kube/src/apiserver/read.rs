@@ -1,6 +1,6 @@
 //! Answers `get` and `list` requests and starts watches from the cache.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::cache::Cache;
 use super::selector::Selector;

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
 use etcd::server::Msg as EtcdMsg;
-use serde_json::json;
+use json::json;
 use sim::{Cause, Input, NodeId, Random, Time};
 use sorted::{SortedMap, SortedSet};
 
@@ -45,7 +45,7 @@ pub(super) struct Server {
     pub(super) ready: bool,
     /// Whether etcd has refused the last connection since the start.
     pub(super) lacks_etcd: bool,
-    pub(super) tasks: SortedMap<u64, Task>,
+    pub(super) tasks: SortedMap<u64, Box<Task>>,
     last_task: u64,
     pub(super) by_caller: SortedMap<(NodeId, u64), u64>,
     pub(super) deadlines: SortedSet<(Time, u64)>,
@@ -211,12 +211,12 @@ impl Server {
             made_up: None,
         };
         self.audit(number, &task, Stage::RequestReceived, None, out);
-        self.tasks.insert(number, task);
+        self.tasks.insert(number, Box::new(task));
         if self.ready && can_use_cache { self.process(number, out) } else { self.need_revision.push(number) }
     }
 
     pub(super) fn remove_task(&mut self, number: u64) -> Option<Task> {
-        let task = self.tasks.remove(&number)?;
+        let task = *self.tasks.remove(&number)?;
         self.deadlines.remove(&(task.deadline, number));
         // No one needs the result any more.
         if let Some(pending) = &task.pending {
@@ -477,7 +477,7 @@ impl Server {
         };
         let mut ops = vec![match value {
             Some(value) => {
-                let bytes = etcd::Bytes::from(self.config.encryption.encrypt(&key, value.to_json()));
+                let bytes = etcd::Bytes::from(self.config.encryption.encrypt(&key, value.to_text()));
                 let lease = if key.starts_with("/registry/events/") { self.lease_for_event(out) } else { 0 };
                 let put = PutRequest { key: key.as_str().into(), value: bytes.clone(), lease, ..PutRequest::default() };
                 self.cache.add_pending(&key, number, bytes, value);

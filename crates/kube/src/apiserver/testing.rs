@@ -5,7 +5,7 @@ use std::fmt;
 
 use etcd::rpc::{HttpRequest, HttpResponse, Response};
 use etcd::server::{Config as EtcdConfig, Msg as EtcdMsg, Server as EtcdServer};
-use serde_json::Value;
+use json::Value;
 use sim::{Actor, Cause, EventId, Fault, Input, Micros, NodeId, Out, Sim, Time};
 
 use super::{ApiServer, Config};
@@ -186,7 +186,7 @@ impl World {
         world.run(Micros::secs(1));
         // A controller normally creates these service accounts. Without them, pods are rejected.
         for namespace in ["default", "kube-system"] {
-            world.create("serviceaccounts", namespace, serde_json::json!({ "metadata": { "name": "default" } }));
+            world.create("serviceaccounts", namespace, json::json!({ "metadata": { "name": "default" } }));
         }
         world
     }

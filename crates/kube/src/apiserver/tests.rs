@@ -1,6 +1,6 @@
 //! The API server from the view of its clients.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::Config;
 use super::testing::{World, request};
@@ -101,7 +101,7 @@ fn concurrent_patches_are_all_applied() {
     world.create("configmaps", "default", json!({ "metadata": { "name": "a" } }));
     let ids: Vec<_> = (0..20)
         .map(|n| {
-            let patch = json!({ "data": { format!("k{n}"): "v" } });
+            let patch = json!({ "data": { (format!("k{n}")): "v" } });
             world.send(request(Verb::Patch(Patch::Merge), "configmaps", "default", "a", patch))
         })
         .collect();
@@ -109,7 +109,7 @@ fn concurrent_patches_are_all_applied() {
         world.wait(id).expect("a patch without a revision does not conflict");
     }
     let stored = world.get("configmaps", "default", "a").expect("it is there");
-    assert_eq!(stored.map("/data").map(serde_json::Map::len), Some(20));
+    assert_eq!(stored.map("/data").map(json::Map::len), Some(20));
 }
 
 #[test]
@@ -321,7 +321,7 @@ fn resource_claim_keeps_its_device_requests() {
 fn discovered(world: &mut World, target: &str) -> Vec<Value> {
     let kind = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
     let answer = world.http("GET", target, &[("accept", kind)], "");
-    let list: Value = serde_json::from_slice(&answer.body).expect("JSON");
+    let list: Value = json::from_slice(&answer.body).expect("JSON");
     let versions = list["items"].as_array().into_iter().flatten().filter_map(|group| group["versions"].as_array());
     versions.flatten().filter_map(|version| version["resources"].as_array()).flatten().cloned().collect()
 }
@@ -360,7 +360,7 @@ fn discovery_lists_each_resource_once_and_the_kinds_of_its_subresources() {
 fn root_path_lists_all_served_paths() {
     let mut world = World::new();
     let answer = world.http("GET", "/", &[], "");
-    let list: Value = serde_json::from_slice(&answer.body).expect("JSON");
+    let list: Value = json::from_slice(&answer.body).expect("JSON");
     let has = |path: &str| list["paths"].as_array().is_some_and(|paths| paths.iter().any(|one| one == path));
     for path in ["/api/v1", "/apis/apps", "/apis/apps/v1", "/healthz", "/livez/ping", "/readyz", "/version"] {
         assert!(has(path), "{path}");
@@ -379,7 +379,7 @@ fn custom_resources_are_deleted_with_their_definition() {
     let names = |world: &mut World| {
         let answer = world.http("GET", widgets, &[], "");
         // The error for an unknown path is plain text.
-        let list: Value = serde_json::from_slice(&answer.body).unwrap_or_default();
+        let list: Value = json::from_slice(&answer.body).unwrap_or_default();
         list["items"]
             .as_array()
             .map(|items| items.iter().map(|item| item["metadata"]["name"].clone()).collect::<Vec<_>>())
@@ -424,7 +424,7 @@ fn status_of_a_rejected_request_contains_its_reason() {
     let mut world = World::new();
     let mut reason = |method: &str, target: &str, body: &str| {
         let answer = world.http(method, target, &[], body);
-        let status: Value = serde_json::from_slice(&answer.body).expect("JSON");
+        let status: Value = json::from_slice(&answer.body).expect("JSON");
         (answer.status, status["reason"].as_str().unwrap_or_default().to_owned())
     };
     let pods = "/api/v1/namespaces/default/pods";

@@ -4,7 +4,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use calendar::rfc3339;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use super::cache::Cache;
@@ -89,7 +89,7 @@ pub(super) fn user(cache: &Cache, token: &str, audience: &str, now: i64) -> Opti
         return of_secret(cache, token).map(|user| (user, String::new()));
     }
     let (_, payload) = signed.split_once('.')?;
-    let claims: Value = serde_json::from_slice(&URL_SAFE_NO_PAD.decode(payload).ok()?).ok()?;
+    let claims: Value = json::from_slice(&URL_SAFE_NO_PAD.decode(payload).ok()?).ok()?;
     if claims["exp"].as_i64()? <= now || !claims["aud"].as_array()?.iter().any(|known| known == audience) {
         return None;
     }

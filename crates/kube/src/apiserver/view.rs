@@ -1,6 +1,6 @@
 //! The representation of objects that a client requests: unchanged, or as rows of a table.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::cache::Cache;
 use super::{custom, http, table};

@@ -3,7 +3,7 @@
 use super::Change;
 use super::pods::Tally;
 use crate::api::Object;
-use serde_json::Value;
+use json::Value;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
@@ -179,10 +179,10 @@ impl Cache {
 
 /// Whether two states of an object have the same index entries.
 fn has_place_of(object: &Object, other: &Object) -> bool {
-    let same = |pointer: &str| object.pointer(pointer) == other.pointer(pointer);
-    same("/metadata/ownerReferences")
+    let same = |part: &str, field: &str| object[part][field] == other[part][field];
+    same("metadata", "ownerReferences")
         && (object.kind() != "Pod"
-            || (same("/spec/nodeName") && same("/metadata/labels") && Tally::counts_alike(object, other)))
+            || (same("spec", "nodeName") && same("metadata", "labels") && Tally::counts_alike(object, other)))
 }
 
 fn enter(index: &mut Index, of: &str, key: &Key, is_in: bool) {
@@ -199,7 +199,7 @@ fn enter(index: &mut Index, of: &str, key: &Key, is_in: bool) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     fn pod(name: &str, version: u64, node: &str) -> Object {
         json!({ "kind": "Pod", "metadata": { "name": name, "namespace": "dev", "uid": format!("u-{name}"),

@@ -4,7 +4,7 @@
 use super::kinds;
 use crate::Clock;
 use crate::api::{Object, Patch, Request, Status, Words};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Cause, Micros, Time};
 use sorted::SortedMap;
 use std::collections::VecDeque;

@@ -1,7 +1,7 @@
 //! The kinds of objects that components use, and the requests for them.
 
 use crate::api::{Object, Options, Patch, Request, Resource, User, Verb, Words};
-use serde_json::Value;
+use json::Value;
 use std::sync::Arc;
 
 /// A kind of object, with its path.

@@ -5,7 +5,7 @@ use super::{Client, EventSpec, Out, kinds};
 use crate::Note;
 use crate::api::{Object, Status, Verb, Words};
 use crate::log::Log;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Micros, Time};
 
 const LEASE: Micros = Micros::secs(15);

@@ -31,7 +31,7 @@ pub type Out = sim::Out<crate::Msg, crate::Note>;
 #[cfg(test)]
 pub mod testing {
     use super::Cache;
-    use serde_json::Value;
+    use json::Value;
 
     /// Creates a cache with these objects.
     pub fn cache(objects: impl IntoIterator<Item = Value>) -> Cache {

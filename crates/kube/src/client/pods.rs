@@ -2,7 +2,7 @@
 //! `pkg/controller/controller_utils.go`).
 
 use crate::api::Object;
-use serde_json::Value;
+use json::Value;
 
 /// Whether all containers have ended and will not restart.
 pub fn is_done(pod: &Object) -> bool {

@@ -2,7 +2,7 @@
 
 use super::{selects, units};
 use crate::api::Object;
-use serde_json::Value;
+use json::Value;
 
 /// The claims that a pod uses.
 pub fn claims(pod: &Object) -> impl Iterator<Item = String> {
@@ -52,7 +52,7 @@ pub fn is_free(volume: &Object) -> bool {
 
 /// The volume with a reference to a claim.
 pub fn taken(volume: &Object, claim: &Object) -> Object {
-    let reference = serde_json::json!({ "kind": "PersistentVolumeClaim", "namespace": claim.namespace(), "name": claim.name(),
+    let reference = json::json!({ "kind": "PersistentVolumeClaim", "namespace": claim.namespace(), "name": claim.name(),
         "uid": claim.uid(), "apiVersion": "v1", "resourceVersion": claim.resource_version() });
     volume.edit(|volume| {
         volume["spec"]["claimRef"] = reference;

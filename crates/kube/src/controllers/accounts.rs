@@ -4,7 +4,7 @@
 
 use super::controller::{Controller, Enqueued, Plan, View};
 use crate::client::{Change, Key, Kind, kinds};
-use serde_json::json;
+use json::json;
 use sim::Micros;
 
 pub(super) static ACCOUNTS: Controller = Controller {

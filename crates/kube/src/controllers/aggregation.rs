@@ -3,7 +3,7 @@
 use super::controller::{Controller, Enqueued, Plan, View};
 use crate::api::Object;
 use crate::client::{Change, key, kinds, selects};
-use serde_json::Value;
+use json::Value;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =

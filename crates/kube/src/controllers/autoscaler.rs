@@ -8,7 +8,7 @@ use super::controller::{Call, Controller, Enqueued, Memory, Plan, View};
 use super::replica_calculator::{Proposal, propose};
 use crate::api::{Object, Verb};
 use crate::client::{Change, Client, EventSpec, Key, Kind, key, kinds, matches, selects, split};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 const VOICE: &str = "horizontal-pod-autoscaler";
@@ -121,7 +121,7 @@ fn proposals(
         _ => selects(&selector, pod.map("/metadata/labels")),
     };
     let pods: Vec<&Object> = all.filter(fits).collect();
-    let measured: Value = serde_json::from_str(text).unwrap_or_default();
+    let measured: Value = json::from_str(text).unwrap_or_default();
     let measured = measured["items"].as_array().cloned().unwrap_or_default();
     let measured: Vec<Value> = measured
         .into_iter()

@@ -5,7 +5,7 @@ use super::pods;
 use crate::api::{Object, schedule};
 use crate::client::{Change, EventSpec, key, kinds, split};
 use calendar::{Moment, Zone, rfc3339};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -149,7 +149,7 @@ fn update_active_jobs(cron: &Object, jobs: &[&Object], status: &mut Value, plan:
         }
     }
     match (running.is_empty(), status.as_object_mut()) {
-        (true, Some(fields)) => drop(fields.shift_remove("active")),
+        (true, Some(fields)) => drop(fields.remove("active")),
         _ => status["active"] = running.into(),
     }
 }
@@ -224,7 +224,7 @@ fn next_job(view: &View, cron: &Object, schedule: &Schedule, status: &mut Value,
                 }
             }
             if let Some(fields) = status.as_object_mut() {
-                fields.shift_remove("active");
+                fields.remove("active");
             }
         }
         _ => {}

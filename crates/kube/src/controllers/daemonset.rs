@@ -5,7 +5,7 @@ use super::deployment::scaled_value;
 use super::{history, pods, replicaset};
 use crate::api::Object;
 use crate::client::{Change, EventSpec, expression, key, kinds, matches, split};
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 use sim::Micros;
 use sorted::SortedMap;
 
@@ -85,7 +85,7 @@ impl<'a> SchedulingConstraints<'a> {
     /// Whether a node should run a pod, and whether an existing pod can stay there.
     fn node_should_run_pod(&self, node: &Object) -> (bool, bool) {
         let term_fits = |term: &Value| {
-            let own_name: Map<String, Value> = [("metadata.name".to_owned(), node.name().into())].into_iter().collect();
+            let own_name: Map = [("metadata.name".to_owned(), node.name().into())].into_iter().collect();
             let list = |field: &str| term[field].as_array().cloned().unwrap_or_default();
             let (labels, fields) = (list("matchExpressions"), list("matchFields"));
             !(labels.is_empty() && fields.is_empty())

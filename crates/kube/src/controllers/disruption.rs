@@ -5,7 +5,7 @@ use super::deployment::scaled_value;
 use super::pods;
 use crate::api::Object;
 use crate::client::{Change, key, kinds, selects, split};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 use sorted::SortedSet;
 
@@ -77,8 +77,8 @@ fn sync(view: &mut View, place: &str) -> Plan {
     let mut status = json!({ "observedGeneration": generation });
     // Evicted pods are listed until they are being deleted.
     if let Some(let_go) = budget.map("/status/disruptedPods") {
-        let still = |name: &&String| all.iter().any(|pod| pod.name() == name.as_str() && !pod.is_terminating());
-        let kept: serde_json::Map<String, Value> =
+        let still = |name: &str| all.iter().any(|pod| pod.name() == name && !pod.is_terminating());
+        let kept: json::Map =
             let_go.iter().filter(|(name, _)| still(name)).map(|(name, at)| (name.clone(), at.clone())).collect();
         if !kept.is_empty() {
             status["disruptedPods"] = kept.into();

@@ -4,7 +4,7 @@ use super::controller::{Call, Controller, Plan, View};
 use super::services::{self, Port};
 use crate::api::Object;
 use crate::client::{Key, kinds, split};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sorted::SortedMap;
 
 pub(super) static CONTROLLER: Controller = Controller {
@@ -54,14 +54,14 @@ fn sync(view: &mut View, key: &str) -> Plan {
             None => {
                 if let Some(annotations) = endpoints.pointer_mut("/metadata/annotations").and_then(Value::as_object_mut)
                 {
-                    annotations.shift_remove(TRIGGER);
+                    annotations.remove(TRIGGER);
                 }
             }
         }
         if !subsets.is_empty() {
             endpoints["subsets"] = subsets.clone().into();
         } else if let Some(fields) = endpoints.as_object_mut() {
-            fields.shift_remove("subsets");
+            fields.remove("subsets");
         }
     };
     let request = match stored {

@@ -4,7 +4,7 @@ use super::controller::{Call, Controller, Plan, View};
 use super::{pods, services};
 use crate::api::Object;
 use crate::client::{Key, kinds, split};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sorted::SortedMap;
 
 pub(super) static CONTROLLER: Controller = Controller {

@@ -5,7 +5,7 @@ use super::controller::{Call, Controller, Enqueued, Plan, View};
 use super::{pods, services};
 use crate::api::Object;
 use crate::client::{Change, key as key_of, kinds, split};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -128,7 +128,7 @@ mod tests {
     fn mirrored_endpoint_slice_has_the_contents_of_the_subset() {
         let endpoints: Object = json!({
             "kind": "Endpoints", "apiVersion": "v1",
-            "metadata": { "name": "ext", "namespace": "dev", "annotations": { OWN[0]: "{}", "mine": "kept" } },
+            "metadata": { "name": "ext", "namespace": "dev", "annotations": { (OWN[0]): "{}", "mine": "kept" } },
         })
         .into();
         let subset = json!({

@@ -4,7 +4,7 @@
 use super::controller::{Controller, Enqueued, Memory, Plan, View};
 use crate::api::{Object, Patch};
 use crate::client::{Change, EventSpec, key, kinds};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =

@@ -4,7 +4,7 @@
 use super::controller::{Call, Controller, Enqueued, Plan, View};
 use crate::api::{Object, Patch};
 use crate::client::{Change, Key, Kind, key};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =

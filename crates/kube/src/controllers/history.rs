@@ -5,7 +5,7 @@ use super::deployment::encoded_hash;
 use super::{pods, replicaset};
 use crate::api::{Object, Patch};
 use crate::client::{Kind, kinds};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 pub(super) const HASH: &str = "controller-revision-hash";
 

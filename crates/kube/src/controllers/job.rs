@@ -6,7 +6,7 @@ use super::{pods, replicaset};
 use crate::api::{Object, Patch};
 use crate::client::{Change, EventSpec, Key, key, kinds, split};
 use calendar::rfc3339;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 use sorted::SortedSet;
 
@@ -378,7 +378,7 @@ fn update_status(view: &View, job: &Object, inputs: StatusInputs, plan: &mut Pla
         status["startTime"] = now.as_str().into();
     }
     let set = |status: &mut Value, field: &str, count: i64| match (count, status.as_object_mut()) {
-        (0, Some(fields)) => drop(fields.shift_remove(field)),
+        (0, Some(fields)) => drop(fields.remove(field)),
         _ => status[field] = count.into(),
     };
     set(&mut status, "active", active);
@@ -453,7 +453,7 @@ fn update_status(view: &View, job: &Object, inputs: StatusInputs, plan: &mut Pla
     let updated = job.edit(|job| {
         job["status"] = status;
         if let Some(metadata) = job["metadata"].as_object_mut() {
-            metadata.shift_remove("resourceVersion");
+            metadata.remove("resourceVersion");
         }
     });
     let mut call = Call::new(kinds::JOBS.update_status(updated));
@@ -475,7 +475,7 @@ fn suspend(job: &Object, status: &mut Value, now: &str, is_suspended: bool, plan
     status["conditions"] = list.into();
     if is_suspended {
         if let Some(fields) = status.as_object_mut() {
-            fields.shift_remove("startTime");
+            fields.remove("startTime");
         }
     } else {
         status["startTime"] = now.into();

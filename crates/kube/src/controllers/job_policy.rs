@@ -4,7 +4,7 @@
 use super::job::PodsByState;
 use super::pods;
 use crate::api::Object;
-use serde_json::Value;
+use json::Value;
 use sorted::{SortedMap, SortedSet};
 
 pub(super) const INDEX: &str = "batch.kubernetes.io/job-completion-index";
@@ -166,7 +166,7 @@ pub(super) fn ranges(numbers: &SortedSet<i64>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[test]
     fn completed_indexes_are_written_as_ranges() {

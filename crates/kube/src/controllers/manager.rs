@@ -17,7 +17,7 @@ use crate::kubeadm::files::{AUTHORITY, authority};
 use crate::log::Log;
 use crate::node::Invocation;
 use crate::{Msg, Note};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Actor, Input, Micros, NodeId, Time};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;

@@ -4,7 +4,7 @@
 use super::controller::{Call, Controller, Enqueued, Plan, View};
 use crate::api::{Object, Verb};
 use crate::client::{Change, Key, kinds};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 use std::collections::BTreeMap;
 

@@ -5,7 +5,7 @@ use super::controller::{Call, Controller, Enqueued, Memory, Plan, View};
 use super::pods;
 use crate::api::{Object, Patch};
 use crate::client::{Change, EventSpec, key, kinds};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 use sorted::SortedSet;
 

@@ -5,7 +5,7 @@ use super::controller::{Call, Controller, Memory, Plan, View};
 use super::{eviction, pods};
 use crate::api::Object;
 use crate::client::kinds;
-use serde_json::json;
+use json::json;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =

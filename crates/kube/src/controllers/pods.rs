@@ -4,7 +4,7 @@ use super::controller::View;
 use crate::api::Object;
 use crate::client::Kind;
 pub(super) use crate::client::pods::{condition, is, is_active, is_done};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 /// Whether the pod can receive requests.

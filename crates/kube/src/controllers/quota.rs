@@ -5,7 +5,7 @@ use super::pods;
 use crate::api::quota::{Measure, covers};
 use crate::api::{Object, quantity};
 use crate::client::{Change, key, kinds, split};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =

@@ -2,7 +2,7 @@
 
 use crate::api::Object;
 use crate::client::{milli, units};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 /// `--horizontal-pod-autoscaler-tolerance` in percent: a smaller deviation from the target does not change the scale.
 const TOLERANCE: i64 = 10;

@@ -5,7 +5,7 @@ use super::{job, pods};
 use crate::api::{Object, Patch};
 use crate::client::{Change, EventSpec, Kind, kinds, matches, selects, split};
 use calendar::rfc3339;
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 use sim::Micros;
 use sorted::SortedMap;
 
@@ -56,7 +56,7 @@ pub(super) fn enqueue_owners(view: &View, change: &Change, kind: &Kind, enqueued
 }
 
 /// Whether labels match the selector of a ReplicaSet or ReplicationController.
-pub(super) fn fits(set: &Object, labels: Option<&Map<String, Value>>) -> bool {
+pub(super) fn fits(set: &Object, labels: Option<&Map>) -> bool {
     let selector = set.pointer("/spec/selector").unwrap_or(&Value::Null);
     if set.kind() == "ReplicationController" { matches(selector, labels) } else { selects(selector, labels) }
 }

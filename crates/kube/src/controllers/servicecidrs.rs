@@ -5,7 +5,7 @@ use super::controller::{Controller, Enqueued, Plan, View};
 use super::pods;
 use crate::api::Object;
 use crate::client::{Change, key, kinds};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 use std::net::Ipv4Addr;
 

@@ -3,7 +3,7 @@
 use super::controller::{Enqueued, View};
 use crate::api::Object;
 use crate::client::{Change, Key, Kind, key, kinds, matches};
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 use sim::Micros;
 
 /// A port of a Service, resolved for a pod.
@@ -29,7 +29,7 @@ pub(super) fn pods<'a>(view: &'a View, service: &'a Object) -> impl Iterator<Ite
     view.client.cache(&kinds::PODS).in_namespace(service.namespace()).filter(fits)
 }
 
-fn selects(service: &Object, labels: Option<&Map<String, Value>>) -> bool {
+fn selects(service: &Object, labels: Option<&Map>) -> bool {
     has_selector(service) && matches(service.pointer("/spec/selector").unwrap_or(&Value::Null), labels)
 }
 

@@ -6,7 +6,7 @@ use crate::api::Object;
 use crate::client::{key, kinds};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller = Controller {
@@ -102,7 +102,7 @@ fn requested_subject(request: &Object) -> Option<Value> {
     let pem = STANDARD.decode(request.text("/spec/request")).ok()?;
     let body: String = std::str::from_utf8(&pem).ok()?.lines().filter(|line| !line.starts_with("-----")).collect();
     let body = STANDARD.decode(body).ok()?;
-    serde_json::from_slice(&body).ok().or_else(|| {
+    json::from_slice(&body).ok().or_else(|| {
         let name = named(&body, COMMON_NAME).next()?;
         let groups: Vec<String> = named(&body, ORGANIZATION).collect();
         // Only the requester has the private key.

@@ -4,7 +4,7 @@ use super::controller::{Call, Controller, Enqueued, Plan, View};
 use super::{history, pods, replicaset};
 use crate::api::Object;
 use crate::client::{Change, EventSpec, key, kinds, split};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -261,7 +261,7 @@ fn claims(set: &Object, number: i64, plan: &mut Plan) {
             }
         }
         if let Some(fields) = claim.as_object_mut() {
-            fields.shift_remove("status");
+            fields.remove("status");
         }
         let message = format!("Claim {name} Pod {}-{number} in StatefulSet {}", set.name(), set.name());
         let mut call = Call::new(kinds::CLAIMS.create(claim)).with_events(

@@ -6,7 +6,7 @@ use crate::api::Object;
 use crate::client::{Change, key, kinds, split};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sha2::{Digest, Sha256};
 use sim::Micros;
 

@@ -6,7 +6,7 @@ use super::pods;
 use crate::api::Object;
 use crate::client::volumes::{capacity, claims, class, ephemeral_claim, fits, is_free, taken};
 use crate::client::{Change, EventSpec, Key, key, kinds, split, units};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 pub(super) static BINDER: Controller =
@@ -53,9 +53,9 @@ pub(super) static EPHEMERAL: Controller = Controller {
             let template = &volume["ephemeral"]["volumeClaimTemplate"];
             let mut metadata = template["metadata"].as_object().cloned().unwrap_or_default();
             if view.client.cache(&kinds::CLAIMS).get(pod.namespace(), &name).is_none() {
-                metadata.insert("name".into(), name.into());
-                metadata.insert("namespace".into(), pod.namespace().into());
-                metadata.insert("ownerReferences".into(), json!([pods::owner(&kinds::PODS, pod)]));
+                metadata.insert("name", name.into());
+                metadata.insert("namespace", pod.namespace().into());
+                metadata.insert("ownerReferences", json!([pods::owner(&kinds::PODS, pod)]));
                 let claim = json!({ "kind": "PersistentVolumeClaim", "apiVersion": "v1", "metadata": metadata,
                     "spec": template["spec"] });
                 plan.then(kinds::CLAIMS.create(claim));
@@ -239,7 +239,7 @@ fn bind(claim: &Object, volume: &Object, now: &str, plan: &mut Plan) {
     let unversioned = |object: Object| {
         object.edit(|object| {
             if let Some(metadata) = object["metadata"].as_object_mut() {
-                metadata.shift_remove("resourceVersion");
+                metadata.remove("resourceVersion");
             }
         })
     };

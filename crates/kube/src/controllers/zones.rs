@@ -6,7 +6,7 @@ use super::controller::{Call, Controller, Enqueued, Memory, Plan, View};
 use super::nodes::{failure, set_taints};
 use crate::api::Object;
 use crate::client::{Change, Key, kinds};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 use std::collections::BTreeMap;
 

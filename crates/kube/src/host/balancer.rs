@@ -5,7 +5,7 @@ use crate::Msg;
 use crate::api::Object;
 use crate::client::{Change, Client, EventSpec, Kind, Notification, Out, kinds};
 use crate::proxy::number;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Input, Time};
 use sorted::SortedSet;
 

@@ -8,7 +8,7 @@ use crate::Msg;
 use crate::api::Object;
 use crate::client::{Client, Out, kinds};
 use container::{Answer, Query, QueryKind, ServiceRecord, Volume};
-use serde_json::Value;
+use json::Value;
 use sha2::{Digest, Sha512};
 use sim::{Input, Micros, Time};
 use sorted::SortedMap;
@@ -311,6 +311,6 @@ fn of_kind(answer: Answer, kind: QueryKind) -> Answer {
 
 /// The log message in which `reload` identifies a configuration.
 fn config_message(config: &Corefile) -> String {
-    let sum: String = Sha512::digest(config.text().as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect();
+    let sum = format!("{:x}", Sha512::digest(config.text().as_bytes()));
     format!("[INFO] plugin/reload: Running configuration SHA512 = {sum}")
 }

@@ -10,8 +10,8 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use container::{CERTIFICATE, Packet, SECURED};
 use etcd::rpc::{HttpRequest, HttpResponse};
+use json::{Value, json};
 use regex_lite::RegexBuilder;
-use serde_json::{Value, json};
 use sim::{Input, Time};
 
 const CONTROLLER: &str = "k8s.io/ingress-nginx";

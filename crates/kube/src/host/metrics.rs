@@ -7,7 +7,7 @@ use crate::api::Object;
 use crate::client::{Client, Out, kinds};
 use container::flag;
 use etcd::rpc::{HttpRequest, HttpResponse};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Input, Micros, Time};
 use sorted::SortedMap;
 

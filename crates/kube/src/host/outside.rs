@@ -7,7 +7,7 @@ use crate::client::Out;
 use container::{Answer, DESTINATION, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Record};
 use etcd::rpc::{HttpRequest, HttpResponse, Response};
 use etcd::server::Msg as EtcdMsg;
-use serde_json::json;
+use json::json;
 use sim::NodeId;
 
 impl Host {

@@ -6,7 +6,7 @@ use crate::Msg;
 use crate::api::Object;
 use crate::client::{Cache, Client, Notification, Out, kinds, selects};
 use crate::proxy::is_in;
-use serde_json::Value;
+use json::Value;
 use sim::{Input, Time};
 
 /// A connection between addresses, after Services have been resolved.
@@ -136,7 +136,7 @@ fn is_port(port: &Value, receiver: Option<&Object>, connection: &Connection) -> 
 mod tests {
     use super::*;
     use crate::client::testing::cache;
-    use serde_json::json;
+    use json::json;
 
     fn pod(namespace: &str, name: &str, ip: &str) -> Value {
         json!({ "kind": "Pod", "metadata": { "name": name, "namespace": namespace, "labels": { "app": name } },

@@ -3,7 +3,7 @@
 use crate::Msg;
 use crate::api::Object;
 use crate::client::{Client, EventSpec, Notification, Out, kinds};
-use serde_json::json;
+use json::json;
 use sim::{Input, Time};
 
 const PROVISIONER: &str = "rancher.io/local-path";

@@ -6,7 +6,7 @@ use super::{Host, Running};
 use crate::client::Out;
 use crate::{Clock, Msg};
 use container::{Channel, Task, find};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Micros, NodeId, Time};
 use sorted::SortedMap;
 use std::fmt::Write;

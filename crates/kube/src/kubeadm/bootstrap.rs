@@ -2,8 +2,8 @@
 //! `cluster-info`, and the permissions to read them (`cmd/kubeadm/app/phases/bootstraptoken`, `phases/uploadconfig`).
 
 use super::files;
+use json::{Value, json};
 use protocol::Nodes;
-use serde_json::{Value, json};
 
 const RBAC: &str = "rbac.authorization.k8s.io";
 /// The groups of bootstrap tokens from kubeadm, and of nodes.

@@ -11,8 +11,8 @@ pub(crate) use phases::objects;
 use crate::balancer::{Balancer, Server};
 use crate::node::{Containerd, Process, Systemd};
 use crate::{Placed, apiserver, component::Component, controllers, host, kubelet, proxy, scheduler};
+use json::json;
 use protocol::Nodes;
-use serde_json::json;
 use sim::NodeId;
 use std::sync::Arc;
 

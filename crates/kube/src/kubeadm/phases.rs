@@ -10,8 +10,8 @@ use crate::api::{Patch, Reason, Request, User};
 use crate::client::{Client, Kind, Notification, Settings, kinds};
 use crate::component::{Daemon, Summary};
 use crate::{Msg, Note};
+use json::{Value, json};
 use protocol::Nodes;
-use serde_json::{Value, json};
 use sim::{Actor, Input, Micros, NodeId, Out, Time};
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -163,7 +163,7 @@ fn name_endpoint(object: &mut Value, endpoint: &str) {
 
 /// The objects to install, in order.
 pub(crate) fn objects() -> Vec<Value> {
-    serde_json::from_str(&OBJECTS.replace("RELEASE", crate::api::RELEASE)).unwrap_or_default()
+    json::from_str(&OBJECTS.replace("RELEASE", crate::api::RELEASE)).unwrap_or_default().into_items()
 }
 
 /// The kinds of these objects.
@@ -188,7 +188,7 @@ mod tests {
 
     #[test]
     fn kubeadm_creates_every_object_of_the_list() {
-        let objects: Vec<Value> = serde_json::from_str(OBJECTS).expect("the list is JSON");
+        let objects = json::from_str(OBJECTS).expect("the list is JSON").into_items();
         let count = objects.len() + bootstrap::objects(Nodes::FEW).len();
         assert_eq!(steps(Nodes::FEW).len(), count + 1);
         assert_eq!(steps(Nodes::HIGHLY_AVAILABLE).len(), count + 3);

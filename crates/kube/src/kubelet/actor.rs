@@ -20,7 +20,7 @@ use crate::client::{Change, Client, Notification, Out, Settings, kinds};
 use crate::host::HostMsg;
 use crate::log::Log;
 use crate::node::health;
-use serde_json::Value;
+use json::Value;
 use sim::{Actor, Input, Micros, NodeId, Time};
 use sorted::{SortedMap, SortedSet};
 use std::sync::Arc;
@@ -383,9 +383,9 @@ impl Kubelet {
         };
         // The status is computed from the stored pod.
         let own = std::mem::replace(&mut worker.pod, view);
-        let status = status(&place, worker, self.runtime.sandbox(uid));
+        let mut status = status(&place, worker, self.runtime.sandbox(uid));
         worker.pod = own;
-        if stored.pointer("/status") == Some(&status) {
+        if status.share(&stored["status"]) || stored["status"] == status {
             return;
         }
         let request = kinds::PODS.update_status(stored.with("status", status));

@@ -7,7 +7,7 @@ use crate::api::Object;
 use crate::api::quota::Measure;
 use crate::client::{EventSpec, Out, milli, units};
 use crate::node::SYSCTLS;
-use serde_json::Value;
+use json::Value;
 use sim::Time;
 
 /// The kernel settings that pods can change by default, besides those that the baseline security standard allows

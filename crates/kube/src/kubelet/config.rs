@@ -7,7 +7,7 @@ use crate::api::{Object, Verb};
 use crate::client::volumes::claims;
 use crate::client::{EventSpec, Kind, Out, kinds};
 use base64::Engine;
-use serde_json::Value;
+use json::Value;
 use sim::{Micros, Time};
 use sorted::SortedMap;
 
@@ -289,7 +289,7 @@ impl Kubelet {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     fn check(container: Value, expected: Option<&str>) {
         let pod: Object = json!({ "metadata": { "namespace": "dev" }, "spec": { "containers": [container] } }).into();

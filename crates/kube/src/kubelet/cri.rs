@@ -8,7 +8,7 @@ use super::worker::Lifecycle;
 use crate::Msg;
 use crate::client::Out;
 use crate::host::HostMsg;
-use serde_json::Value;
+use json::Value;
 use sim::{Micros, NodeId, Time};
 
 /// The exit code of a process after SIGKILL.
@@ -67,7 +67,7 @@ impl Kubelet {
                     let (id, made) = (uid.replace('-', ""), sandbox.made.0.to_string());
                     let labels = self.workers.get(uid).and_then(|worker| worker.pod.map("/metadata/labels"));
                     let label =
-                        |(key, value): (&String, &Value)| format!("{key}={}", value.as_str().unwrap_or_default());
+                        |(key, value): (&json::Key, &Value)| format!("{key}={}", value.as_str().unwrap_or_default());
                     let labels = labels.into_iter().flatten().map(label).collect::<Vec<_>>().join(",");
                     line(&[&id, &made, state, pod, namespace, "0", uid, &sandbox.ip, &labels])
                 };

@@ -6,7 +6,7 @@ use super::host::Tokens;
 use super::startup::Settings;
 use crate::api::Object;
 use crate::client::{milli, units};
-use serde_json::Value;
+use json::Value;
 
 /// The context for the variables of a container.
 pub(super) struct Surroundings<'a> {
@@ -84,7 +84,8 @@ impl Surroundings<'_> {
             "spec.serviceAccountName" => own(self.pod.text("/spec/serviceAccountName")),
             "metadata.labels" | "metadata.annotations" => {
                 let map = self.pod.map(&format!("/{}", path.replace('.', "/")));
-                let line = |(key, value): (&String, &Value)| format!("{key}={:?}", value.as_str().unwrap_or_default());
+                let line =
+                    |(key, value): (&json::Key, &Value)| format!("{key}={:?}", value.as_str().unwrap_or_default());
                 Some(map.into_iter().flatten().map(line).collect::<Vec<_>>().join("\n"))
             }
             path => self.pod.pointer(&format!("/{}", path.replace('.', "/")))?.as_str().map(str::to_owned),
@@ -183,7 +184,7 @@ fn of_service(service: &Object, set: &mut impl FnMut(&str, String)) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[test]
     fn variable_references_in_values_are_expanded() {

@@ -10,7 +10,7 @@ use crate::api::Object;
 use crate::client::{EventSpec, Out, units};
 use crate::clock::parse_duration;
 use crate::host::{HostMsg, Stats};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Micros, Time};
 use sorted::SortedSet;
 use std::cmp::Reverse;

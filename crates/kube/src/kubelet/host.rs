@@ -14,7 +14,7 @@ use crate::api::{Object, Status, Verb};
 use crate::client::{Out, kinds, milli, units};
 use crate::host::{Container, Exec, HostMsg};
 use container::{Channel, Command, Neighbour, Volume};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{NodeId, Time};
 use sorted::SortedMap;
 use std::sync::Arc;

@@ -6,7 +6,7 @@ use super::volumes::keys;
 use crate::api::User;
 use crate::node::Invocation;
 use container::File;
-use serde_json::Value;
+use json::Value;
 
 impl Kubelet {
     /// The parameters for the program of a pod's container.

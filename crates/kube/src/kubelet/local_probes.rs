@@ -8,7 +8,7 @@ use crate::client::Out;
 use crate::node::{Listener, listener};
 use etcd::rpc::{HttpRequest, Request, Response};
 use etcd::server::Msg as EtcdMsg;
-use serde_json::Value;
+use json::Value;
 use sim::{Input, Micros, NodeId, Time};
 
 /// The ids of these requests begin here, so that they differ from those of the client for the API server.

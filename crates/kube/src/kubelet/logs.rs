@@ -9,7 +9,7 @@ use crate::Msg;
 use crate::api::{EventKind, Object, Reason, Request, Status, Verb};
 use crate::client::{Out, kinds};
 use container::Command;
-use serde_json::Value;
+use json::Value;
 use sim::{Micros, NodeId, Time};
 
 /// A client that follows a log.
@@ -63,7 +63,7 @@ impl Kubelet {
 
     /// The whole log of a container as text, or the error if there is none.
     pub(super) fn log_text(&self, now: Time, namespace: &str, pod: &str, container: &str) -> Result<String, String> {
-        let options: Object = serde_json::json!({ "container": container }).into();
+        let options: Object = json::json!({ "container": container }).into();
         let request = kinds::PODS.request(Verb::Get, namespace, pod);
         let (uid, container) = self.find_container(now, &request, &options)?;
         Ok(written(&self.log_of(&uid, &container, now), &options, self.client.clock()))

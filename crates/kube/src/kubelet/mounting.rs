@@ -4,7 +4,7 @@ use super::actor::Kubelet;
 use super::host::Tokens;
 use crate::api::Object;
 use container::{Mount, Volume};
-use serde_json::Value;
+use json::Value;
 
 /// The path of a volume on the node.
 fn source(pod: &Object, container: &str, (at, mount): (usize, &Value)) -> Option<String> {

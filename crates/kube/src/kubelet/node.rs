@@ -7,7 +7,7 @@ use super::runtime::Runtime;
 use crate::api::{Object, Status, Verb};
 use crate::client::{Client, EventSpec, Out, kinds};
 use crate::log::Log;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Micros, Time};
 
 /// The interval at which the lease is renewed. It is valid four times as long.
@@ -233,7 +233,7 @@ impl NodeAgent {
             let mut status = status.clone();
             for condition in status["conditions"].as_array_mut().into_iter().flatten() {
                 if let Some(fields) = condition.as_object_mut() {
-                    fields.shift_remove("lastHeartbeatTime");
+                    fields.remove("lastHeartbeatTime");
                 }
             }
             status

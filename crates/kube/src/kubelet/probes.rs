@@ -9,7 +9,7 @@ use super::worker::{Lifecycle, Probe, container};
 use crate::client::{EventSpec, Out};
 use crate::clock::format_duration;
 use container::{Command, Health};
-use serde_json::Value;
+use json::Value;
 use sim::{Micros, Time};
 
 /// The delay between the start of a container and its `postStart` hook, so that its first process is running.
@@ -357,7 +357,7 @@ fn result(spec: &Value, probe: &Value, ip: &str, printed: &str, ending: &Result<
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     fn check(probe: Value, printed: &str, ending: Result<i64, &str>, expected: Result<(), &str>) {
         let spec = json!({ "image": "nginx", "ports": [{ "name": "web", "containerPort": 80 }] });

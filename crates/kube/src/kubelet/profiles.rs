@@ -5,7 +5,7 @@ use super::security::setting;
 use super::startup::Disk;
 use crate::api::Object;
 use container::{Profiles, SECCOMP_PROFILES, SYSTEM_CALLS, apparmor_profile};
-use serde_json::Value;
+use json::Value;
 
 /// Before there was a field, an annotation named the AppArmor profile of a container.
 const ANNOTATION: &str = "container.apparmor.security.beta.kubernetes.io";
@@ -45,7 +45,7 @@ pub(super) fn of(pod: &Object, spec: &Value, disk: &Disk) -> Result<Profiles, St
         let failed =
             |why: &str| format!("failed to create containerd container: cannot load seccomp profile \"{path}\": {why}");
         let text = disk.file(&path).ok_or_else(|| failed(&format!("open {path}: no such file or directory")))?;
-        let profile: Value = serde_json::from_slice(text).map_err(|_| failed("decoding seccomp profile failed"))?;
+        let profile: Value = json::from_slice(text).map_err(|_| failed("decoding seccomp profile failed"))?;
         refused = refused_calls(&profile);
     }
     let is_filtered = !matches!(seccomp, "" | "Unconfined");
@@ -77,7 +77,7 @@ pub(super) fn start_error(profiles: &Profiles) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     fn check(context: Value, expected: Result<(&str, &str), &str>) {
         let files = [

@@ -6,7 +6,7 @@ use super::runtime::Container;
 use super::worker::{Lifecycle, PodWorker};
 use crate::api::Object;
 use crate::client::{EventSpec, Out};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Time;
 use std::collections::BTreeMap;
 
@@ -18,7 +18,7 @@ fn resources(container: &Value) -> Value {
     let mut ordered = json!({});
     for list in ["limits", "requests"] {
         let amounts = container["resources"][list].as_object().into_iter().flatten();
-        let amounts: BTreeMap<&String, &Value> = amounts.collect();
+        let amounts: BTreeMap<_, _> = amounts.collect();
         if !amounts.is_empty() {
             ordered[list] = json!(amounts);
         }

@@ -3,7 +3,7 @@
 
 use crate::api::Object;
 use container::User;
-use serde_json::Value;
+use json::Value;
 
 /// The capabilities, ordered by number (`capabilities(7)`).
 const NAMES: &str = "CHOWN DAC_OVERRIDE DAC_READ_SEARCH FOWNER FSETID KILL SETGID SETUID SETPCAP LINUX_IMMUTABLE \
@@ -74,7 +74,7 @@ pub(super) fn error(pod: &Object, spec: &Value) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     fn check(pod: Value, container: Value, (uid, gid, groups, capabilities): (u32, u32, &[u32], u64)) {
         let pod: Object = json!({ "spec": { "securityContext": pod } }).into();

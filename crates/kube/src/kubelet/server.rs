@@ -8,8 +8,8 @@ use crate::client::Out;
 use crate::host::{Exec, HostMsg};
 use crate::kubeadm::files;
 use container::Channel;
+use json::{Value, json};
 use protocol::Nodes;
-use serde_json::{Value, json};
 use sim::{NodeId, Time};
 use sorted::SortedSet;
 
@@ -77,7 +77,7 @@ impl Kubelet {
             let text = all.iter().find(|(path, _)| path == super::startup::CONFIG).map_or("", |(_, text)| text);
             yaml::documents(text).unwrap_or_default().into_iter().next().unwrap_or_default()
         });
-        let mut config = serde_json::from_str(DEFAULTS).unwrap_or_default();
+        let mut config = json::from_str(DEFAULTS).unwrap_or_default();
         merge(&mut config, &own);
         config["maxPods"] = self.config.max_pods.into();
         if !self.setup.settings.signs_serving && own.get("tlsCertFile").is_none() {
@@ -164,7 +164,7 @@ mod tests {
 
     #[test]
     fn kubelet_configuration_keeps_the_defaults_of_omitted_fields() {
-        let mut config: Value = serde_json::from_str(DEFAULTS).expect("it is JSON");
+        let mut config: Value = json::from_str(DEFAULTS).expect("it is JSON");
         let own = json!({ "kind": "KubeletConfiguration", "syncFrequency": "0s", "maxPods": 9,
             "evictionHard": { "memory.available": "5%" }, "authentication": { "x509": { "clientCAFile": "ca" } } });
         merge(&mut config, &own);

@@ -6,7 +6,7 @@ use super::actor::Kubelet;
 use super::setup::signing_request;
 use crate::api::{Object, Status, Verb};
 use crate::client::{Out, kinds};
-use serde_json::json;
+use json::json;
 use sim::{Micros, Time};
 
 /// The interval at which the state of the request is checked.

@@ -9,7 +9,7 @@ use crate::api::{Object, Request, Status, User, Verb};
 use crate::client::{Out, kinds};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Micros, Time};
 use std::sync::Arc;
 

@@ -5,7 +5,7 @@
 use super::eviction::Thresholds;
 use crate::kubeadm::files;
 use crate::node::{kubelet_flags, value_of};
-use serde_json::Value;
+use json::Value;
 use sorted::SortedMap;
 
 /// The default paths of its files.

@@ -10,7 +10,7 @@ use crate::Msg;
 use crate::api::Object;
 use crate::client::{Out, kinds};
 use crate::node::Invocation;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Micros, NodeId, Time};
 use std::sync::Arc;
 
@@ -264,7 +264,7 @@ impl Kubelet {
         for (uid, pod) in missing {
             let mut pod = (*pod).clone();
             if let Some(metadata) = pod["metadata"].as_object_mut() {
-                metadata.shift_remove("uid");
+                metadata.remove("uid");
             }
             pod["metadata"]["annotations"]["kubernetes.io/config.mirror"] = uid.as_str().into();
             pod["metadata"]["ownerReferences"] = json!([node]);

@@ -4,7 +4,7 @@ use super::admission::REJECTED;
 use super::runtime::{Container, Sandbox};
 use super::worker::{Lifecycle, PodWorker};
 use crate::Clock;
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 use sim::Time;
 
 /// The common context for the statuses of a node's pods.
@@ -94,8 +94,10 @@ fn statuses(place: &Place, worker: &PodWorker, sandbox: Option<&Sandbox>, list: 
     let pod = &worker.pod;
     let is_ephemeral = list == "ephemeralContainers";
     let has_init = !pod.list("/spec/initContainers").is_empty();
-    pod.list(&format!("/spec/{list}"))
-        .iter()
+    pod["spec"][list]
+        .as_array()
+        .into_iter()
+        .flatten()
         .map(|spec| {
             let name = spec["name"].as_str().unwrap_or_default();
             let (last, before) =
@@ -106,7 +108,7 @@ fn statuses(place: &Place, worker: &PodWorker, sandbox: Option<&Sandbox>, list: 
                 // Ephemeral containers are never ready.
                 status["ready"] = false.into();
                 if let Some(fields) = status.as_object_mut() {
-                    fields.shift_remove("started");
+                    fields.remove("started");
                 }
             }
             status
@@ -192,14 +194,14 @@ fn resources(spec: &Value, status: &mut Value) {
 }
 
 fn mount(mount: &Value) -> Value {
-    let mut status: Map<String, Value> = Map::new();
+    let mut status: Map = Map::new();
     for field in ["name", "mountPath", "readOnly"] {
         if let Some(value) = mount.get(field) {
-            status.insert(field.into(), value.clone());
+            status.insert(field, value.clone());
         }
     }
     if mount["readOnly"] == true {
-        status.insert("recursiveReadOnly".into(), "Disabled".into());
+        status.insert("recursiveReadOnly", "Disabled".into());
     }
     status.into()
 }
@@ -249,9 +251,7 @@ pub(super) fn normalized(image: &str) -> String {
 /// A value in the format of a digest, which is the same for the same image.
 pub(super) fn image_id(image: &str) -> String {
     use sha2::Digest;
-    let digest = sha2::Sha256::digest(normalized(image).as_bytes());
-    let hex: String = digest.iter().map(|byte| format!("{byte:02x}")).collect();
-    format!("sha256:{hex}")
+    format!("sha256:{:x}", sha2::Sha256::digest(normalized(image)))
 }
 
 /// Whether one of the containers has started, which requires that all init containers are finished. Sidecars may have
@@ -361,13 +361,12 @@ fn conditions(
         let value = if *is_true { "True" } else { "False" };
         let old = before.iter().find(|condition| condition["type"] == *kind && condition["status"] == value);
         let since = old.map(|old| old["lastTransitionTime"].clone()).filter(|since| !since.is_null());
-        let mut condition = json!({ "type": kind });
-        if let Some(generation) = generation {
-            condition["observedGeneration"] = generation.into();
+        let since = since.unwrap_or_else(|| place.clock.stamp(place.now).into());
+        let mut condition = json!({ "type": kind, "observedGeneration": generation, "status": value,
+            "lastProbeTime": null, "lastTransitionTime": since });
+        if generation.is_none() {
+            condition.make_object().remove("observedGeneration");
         }
-        condition["status"] = value.into();
-        condition["lastProbeTime"] = Value::Null;
-        condition["lastTransitionTime"] = since.unwrap_or_else(|| place.clock.stamp(place.now).into());
         if !reason.is_empty() {
             condition["reason"] = (*reason).into();
         }

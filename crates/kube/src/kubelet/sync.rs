@@ -573,6 +573,6 @@ pub(super) fn pull_error(image: &str) -> String {
 /// The path of a container in the pod's spec.
 pub(super) fn field_path(pod: &crate::api::Object, name: &str) -> String {
     let lists = ["initContainers", "ephemeralContainers"];
-    let has = |list: &&str| pod.list(&format!("/spec/{list}")).iter().any(|container| container["name"] == name);
+    let has = |list: &&str| pod["spec"][list].as_array().is_some_and(|all| all.iter().any(|one| one["name"] == name));
     format!("spec.{}{{{name}}}", lists.into_iter().find(has).unwrap_or("containers"))
 }

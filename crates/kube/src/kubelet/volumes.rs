@@ -11,7 +11,7 @@ use crate::client::Out;
 use crate::client::volumes::ephemeral_claim;
 use crate::host::HostMsg;
 use container::{File, Mount, Volume};
-use serde_json::Value;
+use json::Value;
 use sim::Time;
 
 type Files = Vec<File>;

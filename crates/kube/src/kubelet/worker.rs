@@ -6,7 +6,7 @@ use super::hooks::PreStop;
 use super::resize::Pending;
 use super::runtime::Pull;
 use crate::api::Object;
-use serde_json::Value;
+use json::Value;
 use sim::{Cause, Micros, Time};
 use sorted::SortedMap;
 

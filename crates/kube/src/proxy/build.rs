@@ -5,7 +5,7 @@ use super::names::{of_endpoint, of_port};
 use super::rules::{Recent, Rule, Ruleset, Table, Target};
 use crate::api::Object;
 use crate::client::Cache;
-use serde_json::Value;
+use json::Value;
 use sorted::SortedMap;
 
 /// The pod addresses (`clusterCIDR`). Other senders are outside the cluster.
@@ -344,7 +344,7 @@ fn filter() -> Table {
 mod tests {
     use super::*;
     use crate::client::testing::cache;
-    use serde_json::json;
+    use json::json;
 
     fn service(spec: Value) -> Value {
         let mut whole = json!({ "clusterIP": "10.96.0.7", "ports": [{ "name": "", "protocol": "TCP", "port": 80 }] });

@@ -1,7 +1,7 @@
 //! Programs that people add to a cluster, or configure: an ingress controller, and CoreDNS.
 
 use super::cluster::{Cluster, deployment, pod_spec, service};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 /// Checks the output of a script in the pod `tmp`.
 #[track_caller]

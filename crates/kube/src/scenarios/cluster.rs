@@ -8,7 +8,7 @@ use crate::host::{self, Host};
 use crate::kubelet::{self, Kubelet};
 use crate::proxy::{self, Proxy};
 use crate::scheduler::{self, Scheduler};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{EventId, Kind, Micros, NodeId, Time};
 
 pub const MANAGER: NodeId = NodeId(101);
@@ -125,7 +125,7 @@ impl Cluster {
                 Some(1) => seen.0.push_str(&text[1..]),
                 Some(2) => seen.1.push_str(&text[1..]),
                 Some(3) => {
-                    let status: Value = serde_json::from_str(&text[1..]).expect("a status");
+                    let status: Value = json::from_str(&text[1..]).expect("a status");
                     let code = status.pointer("/details/causes/0/message").or(status.get("status"));
                     seen.2 = code.and_then(Value::as_str).unwrap_or_default().to_owned();
                 }

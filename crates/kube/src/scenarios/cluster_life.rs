@@ -3,7 +3,7 @@
 use super::cluster::{Cluster, KUBELETS, MANAGER, deployment, pod_spec};
 use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Fault, Micros};
 
 fn names(objects: &[Object]) -> Vec<String> {

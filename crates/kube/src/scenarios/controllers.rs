@@ -4,7 +4,7 @@ use super::cluster::{Cluster, job, pod_spec, service};
 use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
 use calendar::rfc3339;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 #[test]
 fn stateful_set_updates_its_pods_from_the_last_down_to_the_partition() {

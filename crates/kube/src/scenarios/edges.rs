@@ -3,7 +3,7 @@
 use super::cluster::{Cluster, deployment, job, pod_spec, service};
 use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
-use serde_json::json;
+use json::json;
 use sim::Micros;
 
 fn nodes_of_pods(cluster: &mut Cluster) -> Vec<String> {

@@ -1,7 +1,7 @@
 //! The servers of kubelets, which clients reach through the API server.
 
 use super::cluster::{Cluster, KUBELETS, pod_spec};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Fault, Micros};
 
 /// The status code and the body of the response of a node.
@@ -14,7 +14,7 @@ fn read(cluster: &mut Cluster, path: &str) -> (u16, String) {
 fn read_json(cluster: &mut Cluster, path: &str) -> Value {
     let (code, body) = read(cluster, path);
     assert_eq!(code, 200, "{path}: {body}");
-    serde_json::from_str(&body).expect("it is JSON")
+    json::from_str(&body).expect("it is JSON")
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Nodes that run out of memory, and pods that exceed their storage limits.
 
 use super::cluster::{Cluster, pod_spec};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 fn pod(cluster: &mut Cluster, name: &str, node: &str, resources: Value, words: &[&str]) {
     let image = if words[0] == "stress" { "polinux/stress" } else { "busybox" };

@@ -3,7 +3,7 @@
 use super::cluster::{Cluster, KUBELETS, pod_spec};
 use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Fault;
 
 fn delete(cluster: &mut Cluster, resource: &str, namespace: &str, name: &str) -> Result<Object, String> {

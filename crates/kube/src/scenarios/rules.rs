@@ -3,7 +3,7 @@
 use super::cluster::{Cluster, MANAGER, deployment, job, pod_spec};
 use crate::api::Verb;
 use crate::apiserver::testing::{API, request};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Fault;
 
 #[test]
@@ -50,7 +50,7 @@ fn custom_resources_are_deleted_with_their_namespace_and_with_dependents() {
     let mut uids = Vec::new();
     for namespace in ["bay", "default"] {
         let made = cluster.world.http("POST", &ships(namespace), &[], &ship);
-        let made: Value = serde_json::from_slice(&made.body).expect("an object");
+        let made: Value = json::from_slice(&made.body).expect("an object");
         uids.push(made["metadata"]["uid"].clone());
     }
     let owner = json!([{ "apiVersion": "sea.test/v1", "kind": "Ship", "name": "a", "uid": uids[1] }]);

@@ -1,7 +1,7 @@
 //! Scheduling decisions, and the messages for pods that cannot be scheduled.
 
 use super::cluster::{Cluster, deployment, pod_spec};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 /// A pod with a change in its spec.
 fn pod(name: &str, change: Value) -> Value {

@@ -3,7 +3,7 @@
 
 use super::cluster::{Cluster, KUBELETS, PROXIES, deployment, pod_spec, service};
 use crate::api::Object;
-use serde_json::json;
+use json::json;
 use sim::Fault;
 
 /// A cluster with a Deployment of nginx behind a Service, and a pod for requests.

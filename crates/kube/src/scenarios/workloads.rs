@@ -3,7 +3,7 @@
 use super::cluster::{Cluster, deployment, job, pod_spec, service};
 use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 fn is_ready(pod: &Object) -> bool {
     pod.list("/status/conditions").iter().any(|condition| condition["type"] == "Ready" && condition["status"] == "True")

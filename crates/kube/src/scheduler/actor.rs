@@ -14,7 +14,7 @@ use crate::component::{Daemon, Summary};
 use crate::log::Log;
 use crate::node::Invocation;
 use crate::{Msg, Note};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Actor, Input, NodeId, Time};
 use sorted::{SortedMap, SortedSet};
 use std::collections::VecDeque;

@@ -1,5 +1,7 @@
 //! A scheduling cycle: filter and score the nodes, and choose one (`pkg/scheduler/schedule_one.go`).
 
+use std::fmt::Write;
+
 use sorted::{SortedMap, SortedSet};
 
 use super::filters::{Plugin, PreFilterState, Rejection, Volumes, node_names, run_filters};
@@ -106,9 +108,11 @@ fn select_host(
     let scores = scores::all(pod, feasible, nodes, profile);
     let total = |index: usize| scores.iter().map(|scores| scores.of_nodes[index]).sum::<i64>();
     for (index, node) in feasible.iter().enumerate().take(MAX_EXPLAINED_NODES) {
-        let each: Vec<String> =
-            scores.iter().map(|score| format!("{} {}", score.plugin, score.of_nodes[index])).collect();
-        explained.push(format!("{}: {} ({})", node.name(), total(index), each.join(", ")));
+        let mut line = format!("{}: {} (", node.name(), total(index));
+        for (at, score) in scores.iter().enumerate() {
+            let _ = write!(line, "{}{} {}", if at > 0 { ", " } else { "" }, score.plugin, score.of_nodes[index]);
+        }
+        explained.push(line + ")");
     }
     let most = (0..feasible.len()).map(total).max().unwrap_or(0);
     let best: Vec<usize> = (0..feasible.len()).filter(|index| total(*index) == most).collect();
@@ -128,7 +132,7 @@ fn feasible_nodes_to_find(nodes: usize) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     /// Checks the number of visited nodes for a pod that fits on all of them.
     fn check(count: usize, expected: usize) {

@@ -4,7 +4,7 @@ use super::preempt::priority;
 use super::resources::{Amounts, allocatable, assumed_requests, requests};
 use crate::api::Object;
 use crate::client::{Key, key, selects};
-use serde_json::Value;
+use json::Value;
 use sorted::SortedMap;
 use std::sync::Arc;
 
@@ -141,7 +141,7 @@ impl Node {
         self.has_taints = !object.list("/spec/taints").is_empty();
         self.unschedulable = object.flag("/spec/unschedulable");
         let labels = object.map("/metadata/labels").into_iter().flatten();
-        self.labels = labels.filter_map(|(key, value)| Some((key.clone(), value.as_str()?.to_owned()))).collect();
+        self.labels = labels.filter_map(|(key, value)| Some((key.to_string(), value.as_str()?.to_owned()))).collect();
         self.object = object;
     }
 

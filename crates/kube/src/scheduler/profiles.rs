@@ -3,7 +3,7 @@
 
 use crate::api::Words;
 use crate::node::Invocation;
-use serde_json::Value;
+use json::Value;
 
 const API: &str = "kubescheduler.config.k8s.io/v1";
 const FIELDS: &str = "apiVersion kind parallelism leaderElection clientConnection healthzBindAddress metricsBindAddress \

@@ -2,7 +2,7 @@
 
 use crate::api::Object;
 use crate::client::{milli, units};
-use serde_json::Value;
+use json::Value;
 use sorted::SortedMap;
 
 /// Quantities by resource: `cpu` in thousandths, all others in units.
@@ -15,13 +15,15 @@ const SOME_MEMORY: i64 = 200 * 1024 * 1024;
 
 impl Amounts {
     fn read(list: &Value) -> Self {
-        let amount =
-            |(name, value): (&String, &Value)| (name.clone(), if name == "cpu" { milli(value) } else { units(value) });
+        let amount = |(name, value): (&json::Key, &Value)| {
+            (name.to_string(), if name == "cpu" { milli(value) } else { units(value) })
+        };
         Self(list.as_object().into_iter().flatten().map(amount).collect())
     }
 
     pub(super) fn of(&self, name: &str) -> i64 {
-        self.0.get(name).copied().unwrap_or(0)
+        // The few names differ in length, so this compares fewer texts than a search in the map.
+        self.0.iter().find(|(known, _)| *known == name).map_or(0, |(_, amount)| *amount)
     }
 
     pub(super) fn add(&mut self, other: &Self) {

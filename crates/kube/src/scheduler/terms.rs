@@ -2,7 +2,7 @@
 
 use crate::api::Object;
 use crate::client::selects;
-use serde_json::Value;
+use json::Value;
 
 /// The required terms of a pod: `podAffinity` or `podAntiAffinity`.
 pub(super) fn required<'a>(pod: &'a Object, which: &str) -> &'a [Value] {

@@ -7,7 +7,7 @@ use super::profiles::{Profile, Profiles};
 use super::scores;
 use crate::api::Object;
 use crate::node::Invocation;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 /// A node `n1`, `n2`, … with a hostname label, large capacity and a change, and the pods on it.
 type Place = (Value, Vec<Value>);
@@ -15,7 +15,7 @@ type Place = (Value, Vec<Value>);
 fn merge(into: &mut Value, change: &Value) {
     match (into.as_object_mut(), change.as_object()) {
         (Some(fields), Some(changes)) => {
-            changes.iter().for_each(|(name, value)| merge(fields.entry(name.clone()).or_insert(Value::Null), value));
+            changes.iter().for_each(|(name, value)| merge(fields.get_or_insert(name, Value::Null), value));
         }
         _ => *into = change.clone(),
     }
@@ -153,7 +153,7 @@ fn pods_with_affinity(app: &str) -> Value {
 }
 
 fn affinity(which: &str, when: &str, terms: Value) -> Value {
-    json!({ "spec": { "affinity": { which: { format!("{when}DuringSchedulingIgnoredDuringExecution"): terms } } } })
+    json!({ "spec": { "affinity": { which: { (format!("{when}DuringSchedulingIgnoredDuringExecution")): terms } } } })
 }
 
 fn with(mut pod: Value, change: Value) -> Value {

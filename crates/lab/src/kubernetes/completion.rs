@@ -6,7 +6,6 @@ use border::Named;
 use etcd::rpc::KeyValue;
 use kube::api::{Scope, built_in, find};
 use protocol::Candidate;
-use serde_json::Value;
 
 /// The most names that are offered.
 const NAMES_MAX: usize = 100;
@@ -18,7 +17,7 @@ fn containers(world: &World, namespace: &str, pod: &str) -> Vec<String> {
     let folder = format!("/registry/pods/{namespace}");
     let is_it = |kv: &&KeyValue| kv.key.rsplit(|byte| *byte == b'/').next() == Some(pod.as_bytes());
     let found = stored(&world.cluster, &folder);
-    let object = found.iter().find(is_it).and_then(|kv| serde_json::from_slice::<Value>(&kv.value).ok());
+    let object = found.iter().find(is_it).and_then(|kv| json::from_slice(&kv.value).ok());
     let spec = object.map(|object| object["spec"].clone()).unwrap_or_default();
     let lists = ["containers", "initContainers", "ephemeralContainers"];
     let all = lists.iter().flat_map(|list| spec[*list].as_array().into_iter().flatten());

@@ -4,12 +4,12 @@ use super::registry::store;
 use crate::cluster::Cluster;
 use etcd::rpc::KeyValue;
 use etcd::store::{KeyRange, RangeOptions};
+use json::Value;
 use kube::api::{Object, pods};
 use protocol::{Details, Fact, NodeView, PodPhase, PodView};
-use serde_json::Value;
 
 pub(super) fn object(stored: &[u8]) -> Option<Object> {
-    serde_json::from_slice::<Value>(stored).ok().map(Object::from).filter(|object| !object.name().is_empty())
+    json::from_slice(stored).ok().map(Object::from).filter(|object| !object.name().is_empty())
 }
 
 /// The summary of a node.
@@ -138,7 +138,7 @@ fn warning(events: &[KeyValue]) -> Option<String> {
 
 /// `a=1, b=2`
 fn pairs(object: &Object, pointer: &str) -> String {
-    let pair = |(key, value): (&String, &Value)| format!("{key}={}", value.as_str().unwrap_or_default());
+    let pair = |(key, value): (&json::Key, &Value)| format!("{key}={}", value.as_str().unwrap_or_default());
     object.map(pointer).into_iter().flatten().map(pair).collect::<Vec<_>>().join(", ")
 }
 
@@ -224,7 +224,7 @@ fn container_state(status: &Value) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     fn check(status: Value, deleted: bool, expected: &str) {
         let mut pod = json!({"kind": "Pod", "metadata": {"name": "web", "namespace": "default"}, "status": status});

@@ -2,9 +2,9 @@
 //! ready.
 
 use super::objects::{object, text};
+use json::Value;
 use kube::api::Object;
 use protocol::ServiceView;
-use serde_json::Value;
 
 /// The specification of a Service.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,9 +1,9 @@
 //! Stored sessions as files: the session written by a release, and its output.
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use json::{Value, json};
 use kubarium_lab::{Desk, Kubernetes};
 use protocol::{CommandState, CommandView, Ended, FromLab, Input, Inside, Logged, Session, Stream, TerminalId, ToLab};
-use serde_json::{Value, json};
 use sim::Drift;
 
 /// The time between two frames of the page, in microseconds.
@@ -22,7 +22,7 @@ pub struct Stored {
 impl Stored {
     pub fn read(path: &std::path::Path) -> Self {
         let text = std::fs::read_to_string(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
-        let value: Value = serde_json::from_str(&text).expect("it is JSON");
+        let value: Value = json::from_str(&text).expect("it is JSON");
         let word = |name: &str| value[name].as_str().unwrap_or_default().to_owned();
         let seen = value["seen"].as_array().into_iter().flatten();
         Self {
@@ -35,9 +35,9 @@ impl Stored {
 
     pub fn write(&self, folder: &std::path::Path) {
         let fragment = format!("#s={}", URL_SAFE_NO_PAD.encode(&self.bytes));
-        let text = serde_json::to_string_pretty(&json!({ "fragment": fragment, "see": self.see, "seen": self.seen }));
+        let text = json!({ "fragment": fragment, "see": self.see, "seen": self.seen }).to_pretty_text();
         let path = folder.join(format!("{}.json", self.name));
-        std::fs::write(&path, text.expect("it can be written") + "\n").expect("the folder is there");
+        std::fs::write(&path, text + "\n").expect("the folder is there");
     }
 }
 

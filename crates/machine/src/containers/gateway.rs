@@ -4,8 +4,8 @@
 use super::nginx::{Outcome, page};
 use container::{CERTIFICATE, SECURED};
 use etcd::rpc::HttpRequest;
+use json::Value;
 use regex_lite::Regex;
-use serde_json::Value;
 
 /// The port and path to which the controller sends the configuration.
 pub(super) const CONFIGURE: (u16, &str) = (8_443, "/configuration");
@@ -232,7 +232,7 @@ impl Hit<'_> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     /// The result of a request: the backend's address with the path, or the status with the location of a redirect.
     fn ask(routes: &Value, host: &str, target: &str, header: Option<(&str, &str)>) -> String {

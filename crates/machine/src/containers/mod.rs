@@ -23,10 +23,10 @@ use crate::ssh::{self, RemoteCall};
 use border::Setup;
 use container::{Channel, Event, Neighbour, PacketAnswer, PacketRequest, Serves, Spec, Task, Volume};
 use etcd::rpc::{HttpRequest, HttpResponse};
+use json::Value;
 use net::{Listening, PodNet};
 use nginx::Outcome;
 use programs::Store;
-use serde_json::Value;
 use shell::{
     Child, ExitStatus, Files, Limits, LocalBoxFuture, Os, Progress, Pty, Session, Signal, Stdio, Stream, Used, Vfs,
 };
@@ -500,7 +500,7 @@ impl Container {
     /// Handles a request to the data plane of a gateway. The request can contain a new configuration.
     fn gateway(&mut self, flow: u64, request: &HttpRequest, (source, port): (&str, u16)) -> Vec<Event> {
         if (port, request.target.as_str()) == gateway::CONFIGURE {
-            let config: Value = serde_json::from_slice(&request.body).unwrap_or_default();
+            let config: Value = json::from_slice(&request.body).unwrap_or_default();
             // The old ports are closed before the new ones are opened. Otherwise, ports that are in both sets would be
             // closed, too.
             self.gateway = None;

@@ -4,7 +4,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use container::{CERTIFICATE, SECURED};
 use etcd::rpc::{HttpRequest, HttpResponse};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 /// The label, key and part of a name that mark objects to reject.
 const MARK: &str = "webhook-e2e-test";
@@ -12,7 +12,7 @@ const UNWANTED: &str = "webhook-disallow";
 
 /// Responds to an AdmissionReview. For a TLS connection, the response includes the server's certificate.
 pub(super) fn answer(request: &HttpRequest, path: &str, certificate: Option<Vec<u8>>) -> HttpResponse {
-    let review: Value = serde_json::from_slice(&request.body).unwrap_or_default();
+    let review: Value = json::from_slice(&request.body).unwrap_or_default();
     let response = match decide(path, &review["request"]["object"]) {
         None if path == "/readyz" => HttpResponse::new(200, "text/plain; charset=utf-8", "ok"),
         None => HttpResponse::new(404, "text/plain; charset=utf-8", "404 page not found\n"),

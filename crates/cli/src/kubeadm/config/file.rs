@@ -4,7 +4,7 @@ use crate::kubeadm::configuration::{CURRENT, Cluster, DEPRECATED, File, argument
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};
 use crate::kubectl::failure::Failure;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 static FILE: [Flag; 1] = [Flag::text("config", "path of a configuration file for kubeadm")];
 static FILES: [Flag; 2] = [

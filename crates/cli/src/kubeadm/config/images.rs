@@ -4,8 +4,8 @@ use crate::kubeadm::images::{REPOSITORY, images, version};
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};
 use crate::kubectl::failure::Failure;
-use crate::kubectl::print::json::{Order, pretty};
-use serde_json::json;
+use crate::kubectl::print::go_json::{Order, pretty};
+use json::json;
 
 static FLAGS: [Flag; 2] = [
     Flag::text("image-repository", "registry to pull the control plane's images from").default(REPOSITORY),

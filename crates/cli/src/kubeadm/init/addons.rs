@@ -1,6 +1,6 @@
 //! The phase `addon`: CoreDNS and kube-proxy (`cmd/kubeadm/app/phases/addons`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::Init;
 use super::files::address;
@@ -71,7 +71,7 @@ async fn apply(init: &Init, part: &str) -> Result<(), Failure> {
     let client = init.client()?;
     let names = address(&init.settings.service_subnet, 10);
     let objects = OBJECTS.replace("10.96.0.10", &names).replace("RELEASE", &init.settings.version);
-    let mut objects: Vec<Value> = serde_json::from_str(&objects).unwrap_or_default();
+    let mut objects = json::from_str(&objects).unwrap_or_default().into_items();
     objects.iter_mut().for_each(|object| adapt(object, init));
     for object in objects.iter().filter(|object| is_of(object, part)) {
         let Some((_, root, plural)) = KINDS.iter().find(|(kind, ..)| object["kind"] == *kind) else { continue };

@@ -1,7 +1,7 @@
 //! The phases that write the manifests of static pods: `etcd` and `control-plane`
 //! (`cmd/kubeadm/app/phases/controlplane`, `phases/etcd`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::Init;
 use crate::kubeadm::configuration::arguments;
@@ -109,11 +109,11 @@ fn aim_probes(pod: &mut Value, name: &str) {
         let Some(action) = container.get_mut(probe).and_then(|probe| probe["httpGet"].as_object_mut()) else {
             continue;
         };
-        action.insert("scheme".into(), scheme.to_uppercase().into());
+        action.insert("scheme", scheme.to_uppercase().into());
         // Without a host, the kubelet uses the pod's address.
         match host {
-            "0.0.0.0" => drop(action.shift_remove("host")),
-            host => drop(action.insert("host".into(), host.into())),
+            "0.0.0.0" => drop(action.remove("host")),
+            host => drop(action.insert("host", host.into())),
         }
     }
     if let Ok(port) = port.parse::<u16>() {

@@ -1,7 +1,7 @@
 //! The phase `bootstrap-token`: creates a token with its permissions, and a public ConfigMap about the cluster
 //! (`cmd/kubeadm/app/phases/bootstraptoken`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::Init;
 use super::upload::BOOTSTRAPPERS;

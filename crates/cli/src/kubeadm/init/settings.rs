@@ -5,7 +5,7 @@ use crate::kubeadm::images::version;
 use crate::kubeadm::{Node, invalid, token};
 use crate::kubectl::cli::Cli;
 use crate::kubectl::failure::Failure;
-use serde_json::Value;
+use json::Value;
 
 /// The directory for the files of `--dry-run`.
 const DRY_RUN: &str = "/etc/kubernetes/tmp/kubeadm-init-dryrun";

@@ -1,6 +1,6 @@
 //! The phases that store settings in the cluster: `upload-config`, `upload-certs` and `mark-control-plane`.
 
-use serde_json::json;
+use json::json;
 
 use super::files::kubelet_config;
 use super::{Init, Settings};
@@ -115,6 +115,6 @@ pub async fn mark(init: &Init) -> Result<(), Failure> {
     if !taints.iter().any(|taint| taint["key"] == LABELS[0]) {
         taints.push(json!({ "key": LABELS[0], "effect": "NoSchedule" }));
     }
-    let patch = json!({ "metadata": { "labels": { LABELS[0]: "", LABELS[1]: "" } }, "spec": { "taints": taints } });
+    let patch = json!({ "metadata": { "labels": { (LABELS[0]): "", (LABELS[1]): "" } }, "spec": { "taints": taints } });
     client.send("PATCH", &path, Body::Patch("application/merge-patch+json", patch.to_string())).await.map(|_| ())
 }

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubeadm::copycerts::{self, setting};
 use crate::kubeadm::etcd::Etcd;

@@ -1,6 +1,6 @@
 //! `kubeadm token list`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::SECRETS;
 use super::secret::Token;
@@ -9,7 +9,7 @@ use crate::kubeadm::table::{short, table};
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};
 use crate::kubectl::failure::Failure;
-use crate::kubectl::print::json::{Order, pretty};
+use crate::kubectl::print::go_json::{Order, pretty};
 
 static FLAGS: [Flag; 1] = [Flag::text("output", "output format: text, json or yaml").short('o').default("text")];
 

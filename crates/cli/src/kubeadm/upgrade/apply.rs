@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 
 use super::policy::faults;
 use super::{CONFIGURATION, check_health, cluster_version, read_configuration};
@@ -69,7 +69,7 @@ pub(super) async fn apply(cli: &Rc<Cli>) -> Result<(), Failure> {
     upgrade_control_plane(cli, &client, &text, &wanted).await?;
     cli.println("[upload-config] Storing the configuration used in ConfigMap \"kubeadm-config\" in the \"kube-system\" Namespace");
     let text = with_version(&text, &wanted);
-    patch(&client, CONFIGURATION, &serde_json::json!({ "data": { "ClusterConfiguration": text } })).await?;
+    patch(&client, CONFIGURATION, &json::json!({ "data": { "ClusterConfiguration": text } })).await?;
     cli.println("[kubelet] Creating a ConfigMap \"kubelet-config\" in namespace kube-system with the configuration for the kubelets in the cluster");
     cli.println("[upgrade/kubeconfig] The kubeconfig files for this node were successfully upgraded!");
     write_kubelet_config(cli, &client).await?;

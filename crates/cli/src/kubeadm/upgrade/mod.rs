@@ -8,7 +8,7 @@ mod policy;
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 
 use super::connection::KUBECONFIG;
 use super::preflight::IGNORE;

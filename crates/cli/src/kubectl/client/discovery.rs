@@ -3,7 +3,7 @@
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::{Body, Client};
 use crate::kubectl::cli::klog;
@@ -159,7 +159,7 @@ impl Discovery {
 
     async fn aggregated(&self, path: &str) -> Result<Value, Failure> {
         let bytes = self.client.call("GET", path, AGGREGATED, Body::None).await?;
-        serde_json::from_slice(&bytes).map_err(Failure::plain)
+        json::from_slice(&bytes).map_err(Failure::plain)
     }
 
     /// Requests each API version separately, for a server without aggregated discovery.
@@ -324,7 +324,7 @@ fn cache_file(client: &Client) -> String {
 }
 
 fn remembered(client: &Client) -> Option<Value> {
-    let kept: Value = serde_json::from_slice(&client.process().fs().read(&cache_file(client)).ok()?).ok()?;
+    let kept: Value = json::from_slice(&client.process().fs().read(&cache_file(client)).ok()?).ok()?;
     let age = client.process().now().checked_sub(kept["asked"].as_u64()?)?;
     (age < KEPT).then(|| kept["groups"].clone())
 }

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use etcd::Bytes;
 use etcd::rpc::{HttpRequest, HttpResponse};
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::{Either, Process, race};
 
 use super::log::Log;
@@ -251,7 +251,7 @@ impl Client {
     /// Like [`Client::call`].
     pub async fn send(&self, method: &str, path: &str, body: Body<'_>) -> Result<Value, Failure> {
         let bytes = self.call(method, path, "application/json", body).await?;
-        serde_json::from_slice(&bytes).map_err(|error| Failure::plain(format!("unable to decode the answer: {error}")))
+        json::from_slice(&bytes).map_err(|error| Failure::plain(format!("unable to decode the answer: {error}")))
     }
 
     pub async fn get(&self, path: &str) -> Result<Value, Failure> {
@@ -262,7 +262,7 @@ impl Client {
 /// The error from a rejected request: the `Status` in the body, or one created from the HTTP status
 /// (`errors.NewGenericServerResponse`).
 pub fn refusal(code: u16, body: &[u8]) -> Failure {
-    if let Ok(status) = serde_json::from_slice::<Value>(body)
+    if let Ok(status) = json::from_slice(body)
         && status["kind"] == "Status"
     {
         return Failure::Status(status);

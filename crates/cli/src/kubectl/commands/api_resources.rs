@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::client::Resource;
 use crate::kubectl::cmdline::{Command, Flag};
 use crate::kubectl::commands::rare::Rare;
 use crate::kubectl::failure::Failure;
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 use crate::kubectl::print::{Format, table};
 
 static FLAGS: [Flag; 9] = [

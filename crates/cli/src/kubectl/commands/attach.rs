@@ -1,6 +1,6 @@
 //! `kubectl attach` (`k8s.io/kubectl/pkg/cmd/attach`), and attaching to a new pod for `kubectl run`.
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::builder::Info;
 use crate::kubectl::cli::Cli;

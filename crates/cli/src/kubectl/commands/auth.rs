@@ -1,6 +1,6 @@
 //! `kubectl auth` (`k8s.io/kubectl/pkg/cmd/auth`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::Info;
 use crate::kubectl::change::write;
@@ -12,7 +12,7 @@ use crate::kubectl::commands::rules;
 use crate::kubectl::failure::Failure;
 use crate::kubectl::generate::{DRY_RUN, DryRun, FILES, PRINT, known};
 use crate::kubectl::manifest;
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 use crate::kubectl::print::{Format, report, table};
 
 static CAN_FLAGS: [Flag; 5] = [
@@ -201,7 +201,7 @@ pub async fn who_am_i(cli: &Cli) -> Result<(), Failure> {
     if user["groups"].as_array().is_some_and(|groups| !groups.is_empty()) {
         rows.push(vec!["Groups".to_owned(), list(&user["groups"])]);
     }
-    let mut extra: Vec<(&String, &Value)> = user["extra"].as_object().into_iter().flatten().collect();
+    let mut extra: Vec<(&json::Key, &Value)> = user["extra"].as_object().into_iter().flatten().collect();
     extra.sort_by_key(|(key, _)| *key);
     rows.extend(extra.into_iter().map(|(key, value)| vec![format!("Extra: {key}"), list(value)]));
     cli.print(table(&rows));

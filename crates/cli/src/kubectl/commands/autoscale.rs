@@ -1,6 +1,6 @@
 //! `kubectl autoscale` (`k8s.io/kubectl/pkg/cmd/autoscale`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::{NOTHING_NAMED, Wanted, find};
 use crate::kubectl::change::write;

@@ -1,6 +1,6 @@
 //! `kubectl certificate` (`k8s.io/kubectl/pkg/cmd/certificates`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::{Wanted, find};
 use crate::kubectl::cli::Cli;

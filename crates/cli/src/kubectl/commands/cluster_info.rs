@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::builder::{Wanted, list};
 use crate::kubectl::cli::Cli;
@@ -12,7 +12,7 @@ use crate::kubectl::commands::rare::Rare;
 use crate::kubectl::failure::Failure;
 use crate::kubectl::generate::known;
 use crate::kubectl::print::Format;
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 
 static DUMP_FLAGS: [Flag; 8] = [
     Flag::switch("all-namespaces", "use all namespaces").short('A'),

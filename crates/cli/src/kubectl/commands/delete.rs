@@ -1,6 +1,6 @@
 //! `kubectl delete` (`k8s.io/kubectl/pkg/cmd/delete`).
 
-use serde_json::json;
+use json::json;
 use shell::{Either, race};
 
 use crate::kubectl::builder::{Info, NOTHING_NAMED, Target, Wanted, fetch, targets};

@@ -1,6 +1,6 @@
 //! `kubectl cordon`, `uncordon` and `drain` (`k8s.io/kubectl/pkg/cmd/drain`, `pkg/drain`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::{Either, race};
 
 use crate::kubectl::builder::{Info, NOTHING_NAMED, Wanted, find, list, of_list};

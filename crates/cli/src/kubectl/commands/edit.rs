@@ -1,6 +1,6 @@
 //! `kubectl edit` (`k8s.io/kubectl/pkg/cmd/util/editor`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::{Info, NOTHING_NAMED, Wanted, find};
 use crate::kubectl::change::{MERGE, patch, update, write};
@@ -14,7 +14,7 @@ use crate::kubectl::failure::Failure;
 use crate::kubectl::generate::{FILES, LAST_APPLIED, PRINT, RECORD, annotate, applied};
 use crate::kubectl::manifest;
 use crate::kubectl::merge;
-use crate::kubectl::print::{items, json, report};
+use crate::kubectl::print::{go_json, items, report};
 
 static FLAGS: [Flag; 6] = [
     Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-edit"),
@@ -80,7 +80,7 @@ pub async fn edit(cli: &Cli) -> Result<(), Failure> {
     }
     for info in &mut infos {
         if let Some(metadata) = info.object["metadata"].as_object_mut() {
-            metadata.shift_remove("managedFields");
+            metadata.remove("managedFields");
         }
     }
     if cli.command.name != "create" {
@@ -234,7 +234,7 @@ async fn save(cli: &Cli, infos: &mut [Info], documents: &[Value]) -> Result<Resu
                 if cli.flags.bool("output-patch") {
                     let keyed = merges_by_key(&info.resource);
                     let difference = merge::three_way(&info.object, &modified, &info.object, keyed);
-                    cli.println(format_args!("Patch: {}", json::compact(&difference)));
+                    cli.println(format_args!("Patch: {}", go_json::compact(&difference)));
                 }
                 (update(cli, info, &modified, "kubectl-edit").await, "edited")
             }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::age;
 use crate::kubectl::builder::{Wanted, list, of_list};
@@ -12,7 +12,7 @@ use crate::kubectl::commands::get::Follow;
 use crate::kubectl::commands::rare::Rare;
 use crate::kubectl::failure::Failure;
 use crate::kubectl::generate::{PRINT, known};
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 use crate::kubectl::print::{Format, TableWriter, list_of};
 
 static FLAGS: [Flag; 6] = [

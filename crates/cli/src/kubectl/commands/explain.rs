@@ -1,6 +1,6 @@
 //! `kubectl explain`: describes fields with the server's schema (`k8s.io/kubectl/pkg/explain/v2`).
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};
@@ -197,8 +197,7 @@ impl<'a> Schemas<'a> {
         seen.push(reference);
         let here = self.resolved(schema);
         let mut out = String::new();
-        let mut names: Vec<&String> =
-            here["properties"].as_object().map(|map| map.keys().collect()).unwrap_or_default();
+        let mut names: Vec<_> = here["properties"].as_object().map(|map| map.keys().collect()).unwrap_or_default();
         names.sort();
         for name in names {
             let field = &here["properties"][name.as_str()];

@@ -1,6 +1,6 @@
 //! `kubectl expose`: creates a Service for a workload (`k8s.io/kubectl/pkg/cmd/expose`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::{Info, NOTHING_NAMED, Wanted, find};
 use crate::kubectl::change::{pod_spec, write};
@@ -78,7 +78,7 @@ fn service(cli: &Cli, info: &Info) -> Result<Value, Failure> {
         ("", _) => object["metadata"]["labels"].clone(),
         (text, _) => Value::Object(pairs(text)?),
     };
-    if selector.as_object().is_none_or(serde_json::Map::is_empty) {
+    if selector.as_object().is_none_or(json::Map::is_empty) {
         let why = match kind {
             "Pod" => "the pod has no labels and cannot be exposed".to_owned(),
             "Service" => "the service has no pod selector set".to_owned(),

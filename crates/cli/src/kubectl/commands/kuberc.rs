@@ -1,13 +1,13 @@
 //! `kubectl kuberc` (`k8s.io/kubectl/pkg/cmd/kuberc`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};
 use crate::kubectl::commands::rare::Rare;
 use crate::kubectl::failure::Failure;
 use crate::kubectl::kuberc;
-use crate::kubectl::print::json::{Order, pretty};
+use crate::kubectl::print::go_json::{Order, pretty};
 
 static SET_FLAGS: [Flag; 9] = [
     Flag::array("allowlist-entry", "for credentialplugin: allowed plugin as command=PROGRAM"),
@@ -125,7 +125,7 @@ fn set_policy(cli: &Cli) -> Result<(), Failure> {
     let (file, mut preferences) = own(cli)?;
     preferences["credentialPluginPolicy"] = policy.into();
     if let Some(fields) = preferences.as_object_mut() {
-        fields.shift_remove("credentialPluginAllowlist");
+        fields.remove("credentialPluginAllowlist");
     }
     if !allowed.is_empty() {
         preferences["credentialPluginAllowlist"] = allowed.into();

@@ -1,6 +1,6 @@
 //! `kubectl label` and `kubectl annotate` (`k8s.io/kubectl/pkg/cmd/label`, `pkg/cmd/annotate`).
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use crate::kubectl::builder::Info;
 use crate::kubectl::change::{MERGE, chosen, patch, record, split_pairs};
@@ -113,7 +113,7 @@ async fn one(
     field: &Field,
     info: &Info,
     single: bool,
-    set: &Map<String, Value>,
+    set: &Map,
     removed: &[String],
 ) -> Result<(), Failure> {
     let dry = DryRun::of(cli)?;
@@ -154,7 +154,7 @@ async fn one(
     let mut new = old.clone();
     let mut changes = Map::new();
     for key in removed {
-        match new.shift_remove(key) {
+        match new.remove(key) {
             Some(_) => {
                 changes.insert(key.clone(), Value::Null);
             }
@@ -169,7 +169,7 @@ async fn one(
     }
     // Upstream compares the lengths of the objects, which after every change contain the field.
     // Each key also has two quotes, a colon and a comma.
-    let length = |(key, value): (&String, &Value)| key.len() + value.to_string().len() + 4;
+    let length = |(key, value): (&json::Key, &Value)| key.len() + value.to_string().len() + 4;
     let is_shorter = new.iter().map(length).sum::<usize>() < old.iter().map(length).sum::<usize>();
     let done = match field.one {
         "label" if changes.is_empty() && info.object["metadata"][field.name].is_object() => "not labeled",
@@ -181,7 +181,7 @@ async fn one(
     if !dry.is_sent() {
         object["metadata"][field.name] = new.into();
     } else if !changes.is_empty() {
-        let mut patched = json!({"metadata": {field.name: changes}});
+        let mut patched = json!({"metadata": {(field.name): changes}});
         record(cli, &mut patched);
         if !cli.flags.text("resource-version").is_empty() {
             patched["metadata"]["resourceVersion"] = cli.flags.text("resource-version").into();

@@ -96,9 +96,7 @@ async fn run(cli: &Cli) -> Result<(), Failure> {
 
 /// Text that looks like JSON is sent unchanged, and the server reports syntax errors.
 fn as_json(text: &str) -> Result<String, Failure> {
-    if text.trim_start().starts_with(['{', '[']) && serde_json::from_str::<serde_json::Value>(text).is_ok()
-        || text.trim_start().starts_with('{')
-    {
+    if text.trim_start().starts_with(['{', '[']) && json::from_str(text).is_ok() || text.trim_start().starts_with('{') {
         return Ok(text.to_owned());
     }
     let words = |why: String| Failure::plain(format!("unable to parse {}: {why}", crate::go::quote(text)));
@@ -106,8 +104,8 @@ fn as_json(text: &str) -> Result<String, Failure> {
     Ok(documents.into_iter().next().unwrap_or_default().to_string())
 }
 
-fn local(object: &serde_json::Value, kind: &str, text: &str) -> Result<serde_json::Value, Failure> {
-    let patch = serde_json::from_str(text).map_err(Failure::plain)?;
+fn local(object: &json::Value, kind: &str, text: &str) -> Result<json::Value, Failure> {
+    let patch = json::from_str(text).map_err(Failure::plain)?;
     match kind {
         STRATEGIC => merge::strategic(object.clone(), &patch).map_err(Failure::plain),
         MERGE => Ok(merge::merge(object.clone(), &patch)),

@@ -1,6 +1,6 @@
 //! Functions shared by the commands that access containers.
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::builder::{Info, Wanted, find, list, of_list};
 use crate::kubectl::cli::Cli;

@@ -4,7 +4,7 @@
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use etcd::rpc::{HttpRequest, HttpResponse};
-use serde_json::Value;
+use json::Value;
 use shell::{Either, race};
 
 use crate::kubectl::builder::Info;
@@ -206,7 +206,7 @@ async fn carry(
         match frame.split_first() {
             Some((1, text)) => port.answer(id, Some(response(text))),
             Some((3, status)) => {
-                let status: Value = serde_json::from_slice(status).unwrap_or_default();
+                let status: Value = json::from_slice(status).unwrap_or_default();
                 port.answer(id, None);
                 if status["status"] == "Success" {
                     return Ok(());

@@ -6,7 +6,7 @@
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 use shell::Process;
 
 use super::{

@@ -1,6 +1,6 @@
 //! Formats the rules of roles for `describe` and `auth can-i --list` (`k8s.io/kubectl/pkg/util/rbac`).
 
-use serde_json::Value;
+use json::Value;
 
 /// A rule for one resource, one name and all verbs.
 #[derive(Clone, PartialEq)]

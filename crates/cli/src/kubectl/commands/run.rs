@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::Info;
 use crate::kubectl::change::write;
@@ -12,7 +12,7 @@ use crate::kubectl::cmdline::{Command, Flag, Kind};
 use crate::kubectl::failure::Failure;
 use crate::kubectl::generate::{DRY_RUN, DryRun, PRINT, RECORD, known, pairs, save_config};
 use crate::kubectl::merge;
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 use crate::kubectl::print::{Format, name};
 
 static FLAGS: [Flag; 24] = [
@@ -217,7 +217,7 @@ pub fn overridden(cli: &Cli, object: Value) -> Result<Value, Failure> {
     if text.is_empty() {
         return Ok(object);
     }
-    let patch: Value = serde_json::from_str(text).map_err(|_| Failure::plain("Invalid JSON Patch"))?;
+    let patch: Value = json::from_str(text).map_err(|_| Failure::plain("Invalid JSON Patch"))?;
     Ok(match cli.flags.text("override-type") {
         "merge" => merge::merge(object, &patch),
         "strategic" => merge::strategic(object, &patch).map_err(Failure::plain)?,

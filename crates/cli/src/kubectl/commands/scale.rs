@@ -1,6 +1,6 @@
 //! `kubectl scale` (`k8s.io/kubectl/pkg/cmd/scale`, `pkg/scale`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::Info;
 use crate::kubectl::change::{MERGE, chosen, patch, record_after, write};

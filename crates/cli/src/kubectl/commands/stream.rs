@@ -1,7 +1,7 @@
 //! Streams to a program in a container, with the protocol `v5.channel.k8s.io` (`k8s.io/client-go/tools/remotecommand`).
 //! The first byte of a frame is its channel.
 
-use serde_json::Value;
+use json::Value;
 use shell::{Either, Relay, race};
 
 use crate::http::Exchange;
@@ -57,7 +57,7 @@ pub async fn open(cli: &Cli, pod: &Info, wanted: &Wanted<'_>) -> Result<Exchange
     let mut answer = cli.client().await?.open("POST", &path, "*/*", Body::None).await?;
     if answer.head.status >= 400 {
         let body = answer.body().await;
-        if serde_json::from_slice::<Value>(&body).is_ok() {
+        if json::from_slice(&body).is_ok() {
             return Err(refusal(answer.head.status, &body));
         }
         let why = String::from_utf8_lossy(&body).into_owned();
@@ -104,7 +104,7 @@ pub async fn talk(cli: &Cli, mut answer: Exchange, stdin: bool, tty: bool) -> Re
                 None => cli.process.print(text).await,
             },
             Some((&ERRORS, text)) => cli.eprint(text),
-            Some((&STATUS, text)) => return ending(cli, &serde_json::from_slice(text).unwrap_or_default()),
+            Some((&STATUS, text)) => return ending(cli, &json::from_slice(text).unwrap_or_default()),
             _ => return Err(Failure::plain(BROKEN)),
         }
     }
@@ -147,7 +147,7 @@ pub async fn collect(mut answer: Exchange, input: Option<&[u8]>) -> Result<Said,
             Some((&OUTPUT, text)) => out.extend_from_slice(text),
             Some((&ERRORS, text)) => errors.extend_from_slice(text),
             Some((&STATUS, text)) => {
-                return Ok(Said { out, errors, status: serde_json::from_slice(text).unwrap_or_default() });
+                return Ok(Said { out, errors, status: json::from_slice(text).unwrap_or_default() });
             }
             _ => return Err(Failure::plain(BROKEN)),
         }

@@ -1,6 +1,6 @@
 //! `kubectl taint` (`k8s.io/kubectl/pkg/cmd/taint`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::Info;
 use crate::kubectl::change::{MERGE, chosen, patch};

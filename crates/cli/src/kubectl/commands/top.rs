@@ -1,7 +1,7 @@
 //! `kubectl top`: shows the resource usage of nodes and pods from the metrics API (`k8s.io/kubectl/pkg/cmd/top`,
 //! `…/metricsutil`).
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::client::query;

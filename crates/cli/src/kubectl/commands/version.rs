@@ -1,11 +1,11 @@
 //! `kubectl version` (`k8s.io/kubectl/pkg/cmd/version`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};
 use crate::kubectl::failure::Failure;
-use crate::kubectl::print::json::{Order, pretty};
+use crate::kubectl::print::go_json::{Order, pretty};
 use crate::kubectl::{BUILD, VERSION};
 
 static FLAGS: [Flag; 2] =

@@ -1,6 +1,6 @@
 //! `kubectl wait` (`k8s.io/kubectl/pkg/cmd/wait`).
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::builder::{Info, NOTHING_NAMED, Wanted, fetch, targets};
 use crate::kubectl::cli::Cli;

@@ -1,7 +1,7 @@
 //! Generates ConfigMaps and Secrets from literals and files (`api/internal/generators`).
 
 use base64::Engine;
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use super::{Directory, Item, list, text};
 use crate::kubectl::failure::Failure;
@@ -61,7 +61,7 @@ fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Ite
         let words = format!("generator of a {kind} without a name");
         return Err(Failure::plain(words));
     }
-    let (mut data, mut binary): (Map<String, Value>, Map<String, Value>) = Default::default();
+    let (mut data, mut binary): (Map, Map) = Default::default();
     let mut put = |key: &str, value: &[u8]| {
         if data.contains_key(key) || binary.contains_key(key) {
             let words = format!("cannot add key {key}, another key by that name already exists: {name}");

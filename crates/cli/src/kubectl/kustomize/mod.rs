@@ -11,7 +11,7 @@ mod transform;
 
 use std::cell::RefCell;
 
-use serde_json::{Map, Value};
+use json::{Map, Value};
 use shell::{Process, path};
 
 use super::failure::Failure;

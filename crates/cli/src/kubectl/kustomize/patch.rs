@@ -1,6 +1,6 @@
 //! Strategic merge patches and JSON patches (`api/internal/builtins/PatchTransformer.go`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::{Directory, Item, id, list, text};
 use crate::kubectl::failure::Failure;
@@ -74,7 +74,7 @@ fn apply(patch: &str, target: &Value, items: &mut Vec<Item>) -> Result<(), Failu
                 match item.object["metadata"].get(field) {
                     Some(value) => part["metadata"][field] = value.clone(),
                     None => {
-                        part["metadata"].as_object_mut().and_then(|fields| fields.shift_remove(field));
+                        part["metadata"].as_object_mut().and_then(|fields| fields.remove(field));
                     }
                 }
             }

@@ -1,7 +1,7 @@
 //! Copies values between objects: `replacements`, and the older `vars` (`api/filters/replacement`,
 //! `api/filters/refvar`).
 
-use serde_json::{Map, Value};
+use json::{Map, Value};
 
 use super::{Directory, Item, list, text};
 use crate::kubectl::failure::Failure;
@@ -197,7 +197,7 @@ fn put(field: &mut Value, value: &Value, options: &Value) {
             parts.join(delimiter).into()
         }
         (Some(_), Some(new)) if field.is_string() => new.into(),
-        (Some(_), Some(new)) => serde_json::from_str(&new).unwrap_or_else(|_| new.into()),
+        (Some(_), Some(new)) => json::from_str(&new).unwrap_or_else(|_| new.into()),
         _ => value.clone(),
     };
 }
@@ -252,7 +252,7 @@ fn fill_in(value: &mut Value, here: bool, values: &[(String, String)]) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(path: &str, create: bool, expected: (usize, Value)) {

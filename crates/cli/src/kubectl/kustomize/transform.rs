@@ -2,7 +2,7 @@
 //! objects (`api/internal/accumulator/namereferencetransformer.go`).
 
 use api::schema::is_cluster_scoped;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use super::{Item, list, text};
@@ -248,8 +248,8 @@ fn hash(object: &Value, name: &str) -> String {
     if object["kind"] == "Secret" {
         hashed["type"] = object["type"].clone();
     }
-    let text = crate::kubectl::print::json::compact(&hashed);
-    let hex: String = Sha256::digest(text.as_bytes()).iter().map(|byte| format!("{byte:02x}")).collect();
+    let text = crate::kubectl::print::go_json::compact(&hashed);
+    let hex = format!("{:x}", Sha256::digest(text.as_bytes()));
     // Replaces characters that could form words.
     let letter = |c: char| match c {
         '0' => 'g',

@@ -1,6 +1,6 @@
 //! `-o custom-columns` (`k8s.io/kubectl/pkg/cmd/get/customcolumn.go`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::jsonpath::{JsonPath, relaxed, text};
 use crate::kubectl::failure::Failure;

@@ -1,8 +1,8 @@
 //! KYAML: a subset of YAML with braces and quoted strings, which avoids ambiguous types (`sigs.k8s.io/yaml/kyaml`).
 
-use serde_json::Value;
+use json::Value;
 
-use super::json::Order;
+use super::go_json::Order;
 
 /// A document, beginning with a separator line.
 pub fn write(value: &Value, order: Order) -> String {
@@ -122,7 +122,7 @@ fn quoted(text: &str, depth: Option<usize>, out: &mut String) {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
+    use json::json;
 
     use super::{Order, write};
 

@@ -1,19 +1,19 @@
 //! The output formats of `-o` (`k8s.io/cli-runtime/pkg/genericclioptions`, `k8s.io/kubectl/pkg/cmd/get`).
 
 mod columns;
-pub mod json;
+pub mod go_json;
 pub mod jsonpath;
 mod kyaml;
 mod table;
 pub(crate) mod template;
 
-use serde_json::{Value, json as object};
+use json::{Value, json as object};
 
 use super::cli::Cli;
 use super::client::Resource;
 use super::failure::Failure;
 use columns::Columns;
-use json::Order;
+use go_json::Order;
 use jsonpath::JsonPath;
 use template::Template;
 
@@ -108,12 +108,12 @@ impl Format {
         let is_strict =
             cli.flags.changed("allow-missing-template-keys") && !cli.flags.bool("allow-missing-template-keys");
         Ok(match self {
-            Self::Json => json::pretty(&bare(), order, 4) + "\n",
+            Self::Json => go_json::pretty(&bare(), order, 4) + "\n",
             Self::Yaml => yaml::write(&bare()),
             Self::Kyaml => kyaml::write(&bare(), order),
             Self::Name => names(value),
             Self::JsonPath(path) => path.print(value, is_strict)?,
-            Self::JsonPathList(path) => json::pretty(&Value::Array(path.find(value)?), Order::Sorted, 4) + "\n",
+            Self::JsonPathList(path) => go_json::pretty(&Value::Array(path.find(value)?), Order::Sorted, 4) + "\n",
             Self::Template(template) => template.print(value, is_strict, &|words| cli.print(words))?,
             Self::Columns(columns) => {
                 let mut rows = Vec::new();

@@ -3,7 +3,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::Value;
+use json::Value;
 
 use super::members::{line, message};
 use super::pending::Pending;
@@ -75,7 +75,7 @@ impl Process {
             ("DELETE", "users") => Ok(AuthChange::DeleteUser(name.unwrap_or_default().to_owned())),
             ("DELETE", _) => Ok(AuthChange::DeleteRole(name.unwrap_or_default().to_owned())),
             (_, kind) => {
-                let json = serde_json::from_slice::<Value>(&asked.request.body).ok().filter(Value::is_object);
+                let json = json::from_slice(&asked.request.body).ok().filter(Value::is_object);
                 match (json, kind) {
                     (None, _) => Err("Invalid JSON in request body."),
                     (Some(json), "users") => put_user(&json, name.unwrap_or_default(), out.random()),

@@ -1,6 +1,6 @@
 //! `/v2/members` and `/v2/machines` (etcd: v2http/client.go, `membersHandler`, httptypes/member.go).
 
-use serde_json::Value;
+use json::Value;
 
 use super::pending::{Pending, object};
 use super::{Asked, check_method, gateway::not_json};
@@ -158,7 +158,7 @@ fn peer_urls(request: &HttpRequest) -> Result<Vec<String>, HttpResponse> {
     if kind != "application/json" {
         return Err(message(415, &format!("Bad Content-Type {kind}, accept application/json")));
     }
-    let json: Value = serde_json::from_slice(&request.body).map_err(|_| message(400, &not_json(&request.body)))?;
+    let json: Value = json::from_slice(&request.body).map_err(|_| message(400, &not_json(&request.body)))?;
     let urls = json.get("peerURLs").and_then(Value::as_array);
     let urls: Vec<String> = urls.into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect();
     let without_scheme = |url: &&String| {

@@ -1,6 +1,6 @@
 //! Pending calls, and the conversion of each kind of response to HTTP.
 
-use serde_json::{Map, Value};
+use json::{Map, Value};
 
 use super::health::{Probe, health_answer};
 use super::{gateway, members};
@@ -49,5 +49,5 @@ fn raft_error(cause: &str) -> HttpResponse {
 
 /// A JSON object of these fields.
 pub(super) fn object(fields: impl IntoIterator<Item = (&'static str, Value)>) -> Value {
-    fields.into_iter().map(|(name, value)| (name.to_owned(), value)).collect::<Map<_, _>>().into()
+    fields.into_iter().map(|(name, value)| (name.to_owned(), value)).collect::<Map>().into()
 }

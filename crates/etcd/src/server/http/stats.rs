@@ -1,7 +1,7 @@
 //! `/v2/stats`: the statistics of a member (etcd: etcdserver/api/v2stats).
 
 use calendar::rfc3339;
-use serde_json::{Map, Value};
+use json::Map;
 use sim::Time;
 
 use super::members::{line, message};
@@ -43,7 +43,7 @@ impl Process {
         if !self.is_leader() {
             return message(403, "not current leader");
         }
-        let followers: Map<String, Value> = self
+        let followers: Map = self
             .members
             .ids()
             .filter(|id| *id != self.me())

@@ -1,7 +1,7 @@
 //! Classes that objects name or get by default (`plugin/pkg/admission/storage/storageclass/setdefault`,
 //! `network/defaultingressclass`, `runtimeclass`, `storage/persistentvolume/resize`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::super::quantity;
 use super::super::write::Context;

@@ -1,7 +1,7 @@
 //! LimitRanges: default requests and limits of containers, and bounds for containers, pods and claims
 //! (`plugin/pkg/admission/limitranger`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::quantity;
 use super::super::write::Context;
@@ -88,7 +88,7 @@ fn sum<'a>(containers: impl Iterator<Item = &'a Value>, which: &str) -> Value {
     total
         .into_iter()
         .map(|(name, sum)| (name.to_owned(), quantity::show(name, sum).into()))
-        .collect::<serde_json::Map<_, _>>()
+        .collect::<json::Map>()
         .into()
 }
 

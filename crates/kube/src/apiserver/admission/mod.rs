@@ -15,7 +15,7 @@ mod services;
 mod tests;
 mod webhooks;
 
-use serde_json::Value;
+use json::Value;
 
 use super::write::Context;
 use crate::api::{Object, Reason, Request, Resource, Status};
@@ -74,7 +74,7 @@ pub(super) fn create(
         ("certificates.k8s.io", "certificatesigningrequests") => {
             let user = &request.user;
             value["spec"]["username"] = user.name.as_str().into();
-            value["spec"]["groups"] = serde_json::json!(user.groups);
+            value["spec"]["groups"] = json::json!(user.groups);
             if !user.uid.is_empty() {
                 value["spec"]["uid"] = user.uid.as_str().into();
             }

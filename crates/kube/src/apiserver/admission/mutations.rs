@@ -1,7 +1,7 @@
 //! Mutating admission policies (`staging/src/k8s.io/apiserver/pkg/admission/plugin/policy/mutating`): expressions that
 //! change an object before it is validated.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::cel::Scope;
 use super::super::schema::{List, Place, Rules, types};
@@ -83,7 +83,8 @@ fn apply_policy(
                 apply_mutation(mutation, &scope, value)?
             };
             // The result must still be a valid object of its kind.
-            let (mut changed, _) = schema::decode("Strict", resource, changed).map_err(|status| status.message)?;
+            let (mut changed, _) =
+                schema::decode("Strict", resource, changed, &Value::Null).map_err(|status| status.message)?;
             defaults::apply(resource, &mut changed);
             *value = changed;
             is_touched = true;

@@ -1,6 +1,6 @@
 //! Limits what a kubelet may write to nodes and pods (`plugin/pkg/admission/noderestriction`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::forbidden;
 use crate::api::{Object, Request, Status};
@@ -41,14 +41,14 @@ pub(super) fn check(request: &Request, old: Option<&Object>, node: &Value) -> Re
         return Err(forbidden("nodes", name, &format!("node {node_name:?} is not allowed to modify node {name:?}")));
     }
     let before = old.and_then(|old| old.map("/metadata/labels"));
-    let empty = serde_json::Map::new();
+    let empty = json::Map::new();
     let after = node["metadata"]["labels"].as_object().unwrap_or(&empty);
     let before = before.unwrap_or(&empty);
     let mut changed: Vec<&str> = after
         .iter()
         .filter(|(key, value)| before.get(*key) != Some(*value))
         .map(|(key, _)| key.as_str())
-        .chain(before.keys().filter(|key| !after.contains_key(*key)).map(String::as_str))
+        .chain(before.keys().filter(|key| !after.contains_key(*key)).map(json::Key::as_str))
         .filter(|key| is_restricted(key))
         .collect();
     changed.sort_unstable();

@@ -1,7 +1,7 @@
 //! The enabled admission plugins (`--enable-admission-plugins`, `--disable-admission-plugins`), and those plugins that
 //! are disabled by default (`pkg/kubeapiserver/options/plugins.go`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::super::write::Context;
 use super::forbidden;

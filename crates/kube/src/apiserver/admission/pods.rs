@@ -1,7 +1,7 @@
 //! Admission of pods: service account, priority and tolerations (`plugin/pkg/admission/serviceaccount`, `priority`,
 //! `defaulttolerationseconds`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::meta;
 use super::super::write::Context;
@@ -63,7 +63,7 @@ fn mount_token(context: &mut Context, pod: &mut Value) {
         if pod["spec"][list].is_null()
             && let Some(spec) = pod["spec"].as_object_mut()
         {
-            spec.shift_remove(list);
+            spec.remove(list);
         }
     }
     if used && volume.is_none() {

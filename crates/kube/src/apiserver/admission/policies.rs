@@ -2,7 +2,7 @@
 //! variables of their expressions, and validating policies, whose conditions are written in the Common Expression
 //! Language.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::cache::Cache;
 use super::super::cel::{self, Scope};

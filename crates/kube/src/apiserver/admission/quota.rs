@@ -1,7 +1,7 @@
 //! ResourceQuotas, which limit the total resources of a namespace
 //! (`staging/src/k8s.io/apiserver/pkg/admission/plugin/resourcequota`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::super::write::Context;
 use super::forbidden;
@@ -42,7 +42,7 @@ pub(super) fn check(context: &Context, resource: &Resource, old: Option<&Object>
             let used: i128 = known.filter(|other| covers(quota, other)).map(|other| measure.amount(other)).sum();
             let most = most.as_str().unwrap_or_default();
             if quantity::milli(most).is_some_and(|most| used + wanted > most) {
-                over.push([what.clone(), measure.show(wanted), measure.show(used), most.to_owned()]);
+                over.push([what.to_string(), measure.show(wanted), measure.show(used), most.to_owned()]);
             }
         }
         missing.sort();

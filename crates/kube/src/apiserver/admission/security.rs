@@ -1,7 +1,7 @@
 //! Pod Security Admission: checks pods against the level in their namespace's labels
 //! (`staging/src/k8s.io/pod-security-admission`). Every version of the Pod Security Standards is treated as the latest.
 
-use serde_json::Value;
+use json::Value;
 
 use super::super::write::Context;
 use super::forbidden;
@@ -309,7 +309,7 @@ fn violations(spec: &Value, level: usize) -> Vec<Violation> {
     add("unrestricted capabilities", (!capabilities.is_empty()).then(|| capabilities.join("; ")));
     let kind = |volume: &Value| {
         let fields = volume.as_object().into_iter().flatten();
-        fields.map(|(field, _)| field.clone()).find(|field| field != "name").unwrap_or_default()
+        fields.map(|(field, _)| field.to_string()).find(|field| field != "name").unwrap_or_default()
     };
     let restricted: Vec<&Value> = volumes.iter().filter(|volume| !VOLUMES.contains(&kind(volume).as_str())).collect();
     add(
@@ -343,7 +343,7 @@ fn violations(spec: &Value, level: usize) -> Vec<Violation> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(level: usize, spec: Value, expected: &str) {

@@ -3,7 +3,7 @@
 use std::net::Ipv4Addr;
 
 use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::meta;
 use super::super::validate::Faults;
@@ -72,14 +72,14 @@ pub(in super::super) fn allocate(
         // If the new type has no node ports, the allocated ones are released.
         for port in service["spec"]["ports"].as_array_mut().into_iter().flatten() {
             if let Some(port) = port.as_object_mut() {
-                port.shift_remove("nodePort");
+                port.remove("nodePort");
             }
         }
     }
     let spec = &mut service["spec"];
     let is_checked = kind == "LoadBalancer" && spec["externalTrafficPolicy"] == "Local";
     if let Some(fields) = spec.as_object_mut().filter(|_| !is_checked) {
-        fields.shift_remove("healthCheckNodePort");
+        fields.remove("healthCheckNodePort");
     }
     allocated
 }

@@ -1,6 +1,6 @@
 //! Admission from the view of clients.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::api::Verb;
 use crate::apiserver::testing::{World, request};
@@ -23,7 +23,7 @@ fn warned(world: &mut World, line: &str, kind: &str, body: Value) -> (Vec<String
     let (method, target) = line.split_once(' ').expect("a method and a target");
     let answer = world.http(method, target, &[("content-type", kind)], &body.to_string());
     let warnings = answer.headers.iter().filter(|(name, _)| name == "Warning").map(|(_, text)| text.clone());
-    (warnings.collect(), serde_json::from_slice(&answer.body).unwrap_or_default())
+    (warnings.collect(), json::from_slice(&answer.body).unwrap_or_default())
 }
 
 const MERGE: &str = "application/merge-patch+json";
@@ -123,7 +123,7 @@ fn managed_fields_of_a_new_object_contain_its_optional_lists() {
     let spec = &made["metadata"]["managedFields"][0]["fieldsV1"]["f:spec"];
     let container = &spec["f:containers"]["k:{\"name\":\"c\"}"];
     assert_eq!((&spec["f:containers"]["."], &container["f:ports"]["."]), (&Value::Null, &json!({})), "{made}");
-    let names: Vec<&String> = made["metadata"].as_object().expect("an object").keys().collect();
+    let names: Vec<_> = made["metadata"].as_object().expect("an object").keys().collect();
     assert_eq!(names[..4], ["name", "namespace", "uid", "resourceVersion"]);
 }
 

@@ -8,7 +8,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use certificate::Certificate;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 use super::super::forward::{ForwardedRequest, ForwardedResponse, find_backend};
@@ -278,7 +278,7 @@ impl Server {
                 Err(format!("dial tcp {}: connect: connection refused", address.unwrap_or_default()))
             }
             "200" => webhook.check_certificate(head).and_then(|()| {
-                let review = serde_json::from_str::<Value>(body).map_err(|error| error.to_string())?;
+                let review = json::from_str(body).map_err(|error| error.to_string())?;
                 let response = review["response"].clone();
                 let uid = uid(number);
                 match response["uid"] == uid {
@@ -325,7 +325,7 @@ impl Server {
     fn apply_webhook_patch(&mut self, number: u64, patch: &str) -> Result<(), String> {
         let Some(request) = self.tasks.get(&number).map(|task| task.request.clone()) else { return Ok(()) };
         let patch = STANDARD.decode(patch).map_err(|error| error.to_string())?;
-        let patch: Value = serde_json::from_slice(&patch).map_err(|error| error.to_string())?;
+        let patch: Value = json::from_slice(&patch).map_err(|error| error.to_string())?;
         let sent = self.tasks.get_mut(&number).and_then(|task| task.webhooks.reviewed.take());
         let mut object = sent.as_ref().map(|sent| (**sent).clone()).unwrap_or_default();
         patch::json(&mut object, &patch)?;

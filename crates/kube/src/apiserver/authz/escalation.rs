@@ -1,7 +1,7 @@
 //! Prevents privilege escalation: users can only grant permissions that they have
 //! (`pkg/registry/rbac/escalation_check.go`, `validation/rule.go`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::cache::Cache;
 use super::{Attributes, covers, decide, rules_of};

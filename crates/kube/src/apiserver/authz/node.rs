@@ -2,7 +2,7 @@
 
 use super::super::cache::Cache;
 use super::Attributes;
-use serde_json::Value;
+use json::Value;
 
 /// Decides about a kubelet's request. Returns `None` for other users. RBAC can still allow a request that is denied
 /// here.

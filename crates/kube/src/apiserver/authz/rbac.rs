@@ -1,6 +1,6 @@
 //! Role-based access control (`plugin/pkg/auth/authorizer/rbac`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::super::cache::Cache;
 use super::Attributes;
@@ -202,7 +202,7 @@ pub(in super::super) fn covers(owned: &[Value], wanted: &Value) -> bool {
 #[cfg(test)]
 mod tests {
     use super::covers_resource;
-    use serde_json::json;
+    use json::json;
 
     #[test]
     fn a_rule_for_a_resource_does_not_cover_its_subresources() {

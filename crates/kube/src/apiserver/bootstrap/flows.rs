@@ -1,7 +1,7 @@
 //! The FlowSchemas and PriorityLevelConfigurations of a new cluster (`pkg/registry/flowcontrol`,
 //! `bootstrap/default.go`). They are only for inspection: the API server does not limit requests.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::RequiredObject;
 

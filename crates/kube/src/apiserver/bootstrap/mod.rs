@@ -4,7 +4,7 @@
 mod flows;
 mod rbac;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::server::{Out, Server};
 use super::task::Caller;

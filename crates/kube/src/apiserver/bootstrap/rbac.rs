@@ -1,6 +1,6 @@
 //! The roles and bindings of a new cluster, from a table.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::RequiredObject;
 
@@ -112,7 +112,7 @@ fn object(entry: &Entry, all: &[Entry]) -> RequiredObject {
     } else {
         body["rules"] = rules(entry, all).into();
         if !entry.collects.is_empty() {
-            let selector = |label: &&str| json!({ "matchLabels": { format!("{GROUP}/{label}"): "true" } });
+            let selector = |label: &&str| json!({ "matchLabels": { (format!("{GROUP}/{label}")): "true" } });
             body["aggregationRule"] =
                 json!({ "clusterRoleSelectors": entry.collects.iter().map(selector).collect::<Vec<_>>() });
         }

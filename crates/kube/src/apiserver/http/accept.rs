@@ -3,7 +3,6 @@
 use std::cmp::Reverse;
 
 use etcd::rpc::{HttpRequest, HttpResponse};
-use serde_json::Value;
 
 use crate::api::{Reason, Status};
 
@@ -76,7 +75,7 @@ pub(super) fn accepted(http: &HttpRequest, is_watch: bool) -> Result<Accepted<'_
 
 /// Converts a response from JSON to YAML.
 pub(super) fn to_yaml(response: HttpResponse) -> HttpResponse {
-    let Ok(mut value) = serde_json::from_slice::<Value>(&response.body) else { return response };
+    let Ok(mut value) = json::from_slice(&response.body) else { return response };
     value.sort_all_objects();
     let others = response.headers.iter().filter(|(name, _)| !name.eq_ignore_ascii_case("content-type"));
     let headers = std::iter::once(("Content-Type".to_owned(), YAML.to_owned())).chain(others.cloned()).collect();

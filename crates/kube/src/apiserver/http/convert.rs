@@ -1,7 +1,7 @@
 //! Converts objects to the representation that a client requested: only their metadata, and HorizontalPodAutoscalers
 //! between `autoscaling/v1` and the stored version (`pkg/apis/autoscaling/v1/conversion.go`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::api::{Object, Request};
 
@@ -21,9 +21,7 @@ pub(super) fn read(request: &mut Request) {
     if let Some(version) = body.get_mut("apiVersion") {
         *version = "autoscaling/v2".into();
     }
-    if let Some(percent) =
-        body.get_mut("spec").and_then(Value::as_object_mut).and_then(|spec| spec.shift_remove(TARGET))
-    {
+    if let Some(percent) = body.get_mut("spec").and_then(Value::as_object_mut).and_then(|spec| spec.remove(TARGET)) {
         let target = json!({ "type": "Utilization", "averageUtilization": percent });
         body["spec"]["metrics"] = json!([{ "type": "Resource", "resource": { "name": "cpu", "target": target } }]);
     }
@@ -66,7 +64,7 @@ fn older(scaler: &mut Value) {
         [("spec", "metrics", "target", TARGET), ("status", "currentMetrics", "current", CURRENT)]
     {
         let Some(fields) = scaler.get_mut(part).and_then(Value::as_object_mut) else { continue };
-        let metrics = fields.shift_remove(list).unwrap_or_default();
+        let metrics = fields.remove(list).unwrap_or_default();
         let share = |metric: &Value| {
             let resource = &metric["resource"];
             resource[of]["averageUtilization"].as_i64().filter(|_| resource["name"] == "cpu")

@@ -3,7 +3,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use etcd::rpc::HttpResponse;
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 use sha2::{Digest, Sha256};
 
 use super::super::server::Server;
@@ -211,12 +211,12 @@ fn storage_hash(resource: &Resource) -> String {
     STANDARD.encode(&Sha256::digest(kind)[..LENGTH])
 }
 
-fn add_names(resource: &Resource, entry: &mut Map<String, Value>) {
+fn add_names(resource: &Resource, entry: &mut Map) {
     if !resource.short_names.is_empty() {
-        entry.insert("shortNames".into(), json!(resource.short_names));
+        entry.insert("shortNames", json!(resource.short_names));
     }
     if !resource.categories.is_empty() {
-        entry.insert("categories".into(), json!(resource.categories));
+        entry.insert("categories", json!(resource.categories));
     }
 }
 

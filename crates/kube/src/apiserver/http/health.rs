@@ -1,7 +1,7 @@
 //! Version, health and the list of paths (`staging/src/k8s.io/apiserver/pkg/server/healthz`, `routes`).
 
 use etcd::rpc::HttpResponse;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::server::Server;
 use super::super::tokens::ISSUER;
@@ -88,7 +88,7 @@ pub(super) fn answer(server: &Server, path: &str, query: &Query) -> Option<HttpR
 
 /// JSON with an indentation of two spaces, like Go's `MarshalIndent`.
 fn json_text(value: &Value) -> HttpResponse {
-    HttpResponse::json(200, serde_json::to_string_pretty(value).unwrap_or_default())
+    HttpResponse::json(200, value.to_pretty_text())
 }
 
 /// What programs outside of the cluster need to know of the issuer of service account tokens

@@ -12,7 +12,7 @@ mod tests;
 
 use etcd::rpc::{Code, HttpRequest, HttpResponse, Response, Status as RpcStatus};
 use etcd::server::Msg as EtcdMsg;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::NodeId;
 
 use super::authz::{self, Attributes};
@@ -157,11 +157,9 @@ fn json_response(code: u16, value: &Value) -> HttpResponse {
 /// Indents the JSON for programs whose output people read (`handlers/negotiation`, `isPrettyPrint`).
 fn indented(response: HttpResponse, agent: &str) -> HttpResponse {
     let is_read = ["curl", "Wget", "Mozilla"].iter().any(|name| agent.starts_with(name));
-    let parsed = || serde_json::from_slice::<Value>(&response.body).ok();
+    let parsed = || json::from_slice(&response.body).ok();
     match is_read.then(parsed).flatten() {
-        Some(value) => {
-            HttpResponse { body: serde_json::to_string_pretty(&value).unwrap_or_default().as_str().into(), ..response }
-        }
+        Some(value) => HttpResponse { body: value.to_pretty_text().as_str().into(), ..response },
         None => response,
     }
 }

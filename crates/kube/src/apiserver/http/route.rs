@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use etcd::rpc::HttpRequest;
-use serde_json::Value;
+use json::Value;
 
 use super::super::server::Server;
 use super::super::validate::Faults;
@@ -110,7 +110,7 @@ fn proxied_path(http: &HttpRequest, parts: &[&str]) -> Object {
         ""
     };
     let query = http.target.split_once('?').map_or(String::new(), |(_, query)| format!("?{query}"));
-    serde_json::json!({ "method": http.method, "path": format!("/{rest}{end}{query}") }).into()
+    json::json!({ "method": http.method, "path": format!("/{rest}{end}{query}") }).into()
 }
 
 fn nowhere() -> Status {
@@ -195,7 +195,7 @@ fn body(http: &HttpRequest) -> Result<Object, Status> {
         let failed = |why| Status::new(Reason::BadRequest, format!("error decoding YAML: {why}"));
         return Ok(documents.map_err(failed)?.into_iter().next().unwrap_or_default().into());
     }
-    let value: Result<Value, _> = serde_json::from_slice(&http.body);
+    let value: Result<Value, _> = json::from_slice(&http.body);
     value.map(Object::from).map_err(|error| {
         Status::new(Reason::BadRequest, crate::api::json_words::syntax_error(&http.body, &error.to_string()))
     })
@@ -257,7 +257,7 @@ fn delete_options(http: &HttpRequest, options: &mut Options) -> Result<(), Statu
 
 /// Parses `PodLogOptions` from the query.
 fn log_options(query: &Query) -> Object {
-    let mut options = serde_json::json!({});
+    let mut options = json::json!({});
     for name in ["container", "sinceTime"] {
         if query.has(name) {
             options[name] = query.get(name).into();
@@ -283,7 +283,7 @@ fn stream_options(query: &Query, body: &[u8]) -> Object {
         true => query.all("command").collect(),
         false => vec![&bytes],
     };
-    serde_json::json!({
+    json::json!({
         "container": query.get("container"), "command": command, "stdin": query.flag("stdin"), "tty": query.flag("tty"),
         "port": query.number("ports"),
     })

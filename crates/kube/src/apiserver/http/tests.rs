@@ -1,6 +1,6 @@
 //! Tests the API as kubectl and curl use it.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::apiserver::testing::World;
 
@@ -15,7 +15,7 @@ struct Answer {
 
 impl Answer {
     fn json(&self) -> Value {
-        serde_json::from_str(&self.body).unwrap_or_default()
+        json::from_str(&self.body).unwrap_or_default()
     }
 }
 
@@ -285,7 +285,7 @@ fn token_of_a_pod_contains_its_name_and_expires_after_a_year() {
     let token = ask(world, target, &[], spec("Pod")).json();
     let payload = token["status"]["token"].as_str().and_then(|token| token.split('.').nth(1)).expect("a token");
     let claims = base64::Engine::decode(&base64::engine::general_purpose::URL_SAFE_NO_PAD, payload).expect("base64");
-    let claims: Value = serde_json::from_slice(&claims).expect("JSON");
+    let claims: Value = json::from_slice(&claims).expect("JSON");
     let since = |time: &Value| time.as_i64().expect("a time") - claims["iat"].as_i64().expect("a time");
     assert_eq!([since(&claims["exp"]), since(&claims["kubernetes.io"]["warnafter"])], [31_536_000, 3_607]);
     assert_eq!(claims["kubernetes.io"]["pod"]["name"], "web");

@@ -5,7 +5,7 @@
 //! set, and `.` the item itself. Managers are recorded from the first write on. Objects of the cluster's own components
 //! have none until another client changes them, because nobody inspects the managers of thousands of pods.
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use super::super::schema::{self, List, Place, Rules, key_of, types};
 use super::super::{custom, patch};
@@ -67,7 +67,7 @@ pub(super) fn applied(context: &Context, request: &Request, old: Option<&Object>
         // Fields from an earlier client-side apply cause no conflicts (`lastappliedmanager.go`).
         let remembered = old.annotation(LAST_APPLIED).filter(|_| name == "kubectl");
         let mut contested = wanted.clone();
-        if let Some(last) = remembered.and_then(|text| serde_json::from_str::<Value>(text).ok()) {
+        if let Some(last) = remembered.and_then(|text| json::from_str(text).ok()) {
             subtract(&mut contested, &fields(place, &last));
         }
         conflicts(&mut entries, &contested, &is_own, force)?;
@@ -108,7 +108,9 @@ pub(super) fn applied(context: &Context, request: &Request, old: Option<&Object>
 pub(super) fn check_fields(context: &Context, request: &Request, resource: &Resource) -> Result<(), Status> {
     let config = super::body(request)?;
     // A value of the wrong type is reported later.
-    let Ok((mut value, words)) = schema::decode("Warn", resource, (**config).clone()) else { return Ok(()) };
+    let Ok((mut value, words)) = schema::decode("Warn", resource, (**config).clone(), &Value::Null) else {
+        return Ok(());
+    };
     let mut unknown: Vec<String> = words.iter().filter_map(|word| Some(word.split('"').nth(1)?.to_owned())).collect();
     if resource.custom {
         unknown.extend(custom::remove_unknown(context.cache, resource, &mut value));
@@ -171,7 +173,7 @@ pub(super) fn track_creation(context: &Context, request: &Request, with_status: 
     }
     let mut own = changed(schema_of(value), &Value::Null, value, "", false);
     if let Some(fields) = own.as_object_mut().filter(|_| with_status) {
-        fields.shift_remove("f:status");
+        fields.remove("f:status");
     }
     let entry = entry(context, request, manager(request), "Update", "", own);
     set_entries(value, vec![entry]);
@@ -224,11 +226,11 @@ pub(super) fn track_update(context: &Context, request: &Request, subresource: &s
 /// Removes fields from the tree that do not exist in the object.
 fn retain_existing(tree: &mut Value, value: &Value) {
     let Some(fields) = tree.as_object_mut() else { return };
-    fields.retain(|name, inner| {
+    fields.retain_mut(|name, inner| {
         let found = match name.split_once(':') {
             Some(("f", field)) => value.get(field),
             Some(("k", keys)) => {
-                let keys: Value = serde_json::from_str(keys).unwrap_or_default();
+                let keys: Value = json::from_str(keys).unwrap_or_default();
                 value.as_array().and_then(|items| items.iter().find(|item| has_keys(item, &keys)))
             }
             Some((_, text)) => {
@@ -342,7 +344,7 @@ fn fields(place: Place, value: &Value) -> Value {
 fn without_marks(tree: &mut Value) {
     for (name, inner) in tree.as_object_mut().into_iter().flatten() {
         if let Some(fields) = inner.as_object_mut().filter(|_| name.starts_with("f:")) {
-            fields.shift_remove(".");
+            fields.remove(".");
         }
         without_marks(inner);
     }
@@ -420,17 +422,17 @@ fn is_member(tree: &Value) -> bool {
 }
 
 /// Sets whether a tree contains the field itself.
-fn set_member(fields: &mut Map<String, Value>, is_member: bool) {
-    fields.shift_remove(".");
+fn set_member(fields: &mut Map, is_member: bool) {
+    fields.remove(".");
     if is_member && !fields.is_empty() {
-        fields.shift_insert(0, ".".to_owned(), json!({}));
+        fields.insert_at(0, ".", json!({}));
     }
 }
 
 /// Removes the fields of another tree.
 fn subtract(tree: &mut Value, other: &Value) {
     let (Some(fields), Some(other)) = (tree.as_object_mut(), other.as_object()) else { return };
-    fields.retain(|name, inner| {
+    fields.retain_mut(|name, inner| {
         let Some(removed) = other.get(name).filter(|_| name != ".") else { return true };
         let is_kept = is_member(inner) && !is_member(removed);
         subtract(inner, removed);
@@ -483,13 +485,13 @@ fn remove(value: &mut Value, tree: &Value) {
             (Some(("f", field)), Value::Object(fields)) => {
                 let leaf = is_empty(inner);
                 if leaf {
-                    fields.shift_remove(field);
+                    fields.remove(field);
                 } else if let Some(value) = fields.get_mut(field) {
                     remove(value, inner);
                 }
             }
             (Some(("k", keys)), Value::Array(items)) => {
-                let keys: Value = serde_json::from_str(keys).unwrap_or_default();
+                let keys: Value = json::from_str(keys).unwrap_or_default();
                 let is_it = |item: &Value| has_keys(item, &keys);
                 if inner.get(".").is_some() {
                     items.retain(|item| !is_it(item));

@@ -1,6 +1,6 @@
 //! Creates objects.
 
-use serde_json::Value;
+use json::Value;
 
 use super::super::task::ChangeResponse;
 use super::super::validate::{self, Faults};
@@ -36,7 +36,7 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
     }
     strategy::prepare_create(resource, &mut value);
     if let Some(fields) = value.as_object_mut().filter(|_| with_status && resource.custom) {
-        fields.shift_remove("status");
+        fields.remove("status");
     }
     authz::check_escalation(context.cache, request, resource, &value)?;
     admission::create(context, request, resource, &mut value)?;
@@ -74,7 +74,8 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
 fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Result<Value, Status> {
     let given = body(request)?;
     check_type(given, resource)?;
-    let (mut value, warnings) = schema::decode(&request.options.field_validation, resource, (**given).clone())?;
+    let (mut value, warnings) =
+        schema::decode(&request.options.field_validation, resource, (**given).clone(), &Value::Null)?;
     context.warnings.extend(warnings);
     if resource.custom {
         let warnings = custom::decode(context.cache, request, resource, &mut value)?;
@@ -96,16 +97,16 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
             let message = "the namespace of the provided object does not match the namespace sent on the request";
             return Err(Status::new(Reason::BadRequest, message));
         }
-        metadata.insert("namespace".into(), request.namespace.as_ref().into());
+        metadata.insert("namespace", request.namespace.as_ref().into());
         namespace_is_open(context, request, resource, &text(metadata.get("name")))?;
     } else {
-        metadata.shift_remove("namespace");
+        metadata.remove("namespace");
     }
     let generate = text(metadata.get("generateName"));
     if text(metadata.get("name")).is_empty() && !generate.is_empty() {
         // A name has at most 63 characters, five of which are generated.
         let kept: String = generate.chars().take(58).collect();
-        metadata.insert("name".into(), format!("{kept}{}", context.name.take().unwrap_or(drawn)).into());
+        metadata.insert("name", format!("{kept}{}", context.name.take().unwrap_or(drawn)).into());
     }
     if text(metadata.get("name")).is_empty() {
         let mut faults = Faults::default();
@@ -113,12 +114,12 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
         faults.into_result(resource, "")?;
     }
     for field in ["deletionTimestamp", "deletionGracePeriodSeconds", "generation", "selfLink", "managedFields"] {
-        metadata.shift_remove(field);
+        metadata.remove(field);
     }
-    metadata.insert("uid".into(), uid.into());
-    metadata.insert("creationTimestamp".into(), now.into());
+    metadata.insert("uid", uid.into());
+    metadata.insert("creationTimestamp", now.into());
     if strategy::has_generation(resource) || resource.custom {
-        metadata.insert("generation".into(), 1.into());
+        metadata.insert("generation", 1.into());
     }
     Ok(value)
 }
@@ -156,7 +157,7 @@ fn namespace_is_open(context: &Context, request: &Request, resource: &Resource, 
     let resource = resource.qualified();
     let why = format!("unable to create new content in namespace {namespace} because it is being terminated");
     let mut status = Status::of(Reason::Forbidden, &resource, name, format!("{resource} {name:?} is forbidden: {why}"));
-    status.details["causes"] = serde_json::json!([
+    status.details["causes"] = json::json!([
         { "reason": "NamespaceTerminating", "message": format!("namespace {namespace} is being terminated"), "field": "metadata.namespace" },
     ]);
     Err(status)

@@ -2,7 +2,7 @@
 //! (`staging/src/k8s.io/apiserver/pkg/registry/rest/delete.go`).
 
 use calendar::rfc3339;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Micros, Time};
 
 use super::super::task::ChangeResponse;
@@ -33,12 +33,12 @@ pub(super) fn delete_object(
     let key = resource.key(old.namespace(), old.name());
     let revision = old.revision();
     let mut new: Value = (**old).clone();
-    meta::of(&mut new).shift_remove("resourceVersion");
+    meta::of(&mut new).remove("resourceVersion");
     let finalizers = finalizers(request, old);
     let has_finalizers = !finalizers.is_empty();
     match finalizers.is_empty() {
-        true => meta::of(&mut new).shift_remove("finalizers"),
-        false => meta::of(&mut new).insert("finalizers".into(), json!(finalizers)),
+        true => meta::of(&mut new).remove("finalizers"),
+        false => meta::of(&mut new).insert("finalizers", json!(finalizers)),
     };
     let grace = grace_seconds(request, resource, old);
     let pending = old.number("/metadata/deletionGracePeriodSeconds");
@@ -95,15 +95,15 @@ fn terminate(context: &Context, resource: &Resource, new: &mut Value, grace: i64
     let counts = super::super::strategy::has_generation(resource);
     let metadata = meta::of(new);
     let first = !metadata.contains_key("deletionTimestamp");
-    metadata.insert("deletionTimestamp".into(), at.into());
+    metadata.insert("deletionTimestamp", at.into());
     if resource.plural != "namespaces" {
-        metadata.insert("deletionGracePeriodSeconds".into(), grace.into());
+        metadata.insert("deletionGracePeriodSeconds", grace.into());
     }
     if let Some(generation) = metadata.get("generation").and_then(Value::as_i64)
         && counts
         && first
     {
-        metadata.insert("generation".into(), (generation + 1).into());
+        metadata.insert("generation", (generation + 1).into());
     }
 }
 

@@ -1,7 +1,7 @@
 //! Evicts a pod: deletes it unless this violates a disruption budget (`pkg/registry/core/pod/storage/eviction.go`).
 
 use etcd::rpc::{PutRequest, RequestOp};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::selector::selects;
 use super::{Context, Plan, current, delete};
@@ -82,7 +82,7 @@ fn use_disruption(context: &Context, pod: &Object, plan: Plan) -> Result<Plan, S
         return Err(status);
     }
     let mut spent: Value = (**budget).clone();
-    super::meta::of(&mut spent).shift_remove("resourceVersion");
+    super::meta::of(&mut spent).remove("resourceVersion");
     spent["status"]["disruptionsAllowed"] = (allowed - 1).into();
     spent["status"]["disruptedPods"][pod.name()] = context.clock.stamp(context.now).into();
     let key = format!("{prefix}{}", budget.name());

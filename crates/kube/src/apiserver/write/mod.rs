@@ -10,7 +10,7 @@ mod scale;
 mod update;
 
 use etcd::rpc::RequestOp;
-use serde_json::Value;
+use json::Value;
 use sim::Time;
 
 use super::Config;

@@ -1,6 +1,6 @@
 //! Binds pods to nodes (`pkg/registry/core/pod/storage/storage.go`, `BindingREST`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::meta;
 use super::super::task::ChangeResponse;
@@ -33,10 +33,10 @@ pub(super) fn bind(context: &mut Context, request: &Request, resource: &Resource
     let mut new: Value = (*old).clone();
     new["spec"]["nodeName"] = node.into();
     let metadata = meta::of(&mut new);
-    metadata.shift_remove("resourceVersion");
+    metadata.remove("resourceVersion");
     for field in ["labels", "annotations"] {
         for (key, value) in binding.map(&format!("/metadata/{field}")).into_iter().flatten() {
-            metadata.entry(field).or_insert_with(|| json!({}))[key] = value.clone();
+            metadata.get_or_insert(field, json!({}))[key] = value.clone();
         }
     }
     // Binding a pod does not change its desired state, so the generation stays the same.

@@ -1,7 +1,7 @@
 //! Requests that store nothing: reviews of access, of the current user and of tokens (`pkg/registry/authorization`,
 //! `pkg/registry/authentication`), and requests for a token.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::{Micros, Time};
 
 use super::super::authz::{Attributes, decide, rules_of};
@@ -88,7 +88,7 @@ fn user_info(context: &Context, request: &Request) -> Value {
     if !user.extra.is_empty() {
         info["extra"] = user.extra();
     } else if !credential.is_empty() {
-        info["extra"] = json!({ tokens::CREDENTIAL: [credential] });
+        info["extra"] = json!({ (tokens::CREDENTIAL): [credential] });
     }
     info
 }
@@ -111,7 +111,7 @@ fn token_review(context: &Context, _: &Request, body: &Object) -> Value {
             if !user.extra.is_empty() {
                 info["extra"] = user.extra();
             } else if !id.is_empty() {
-                info["extra"] = json!({ tokens::CREDENTIAL: [id] });
+                info["extra"] = json!({ (tokens::CREDENTIAL): [id] });
             }
             json!({ "authenticated": true, "user": info, "audiences": audiences })
         }

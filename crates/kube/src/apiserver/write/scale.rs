@@ -1,7 +1,7 @@
 //! The subresource `scale`, which reads and sets only the number of replicas
 //! (`pkg/registry/apps/deployment/storage/storage.go`, `ScaleREST`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::cache::Cache;
 use super::super::task::ChangeResponse;

@@ -1,6 +1,6 @@
 //! Replaces or patches an object, or one of its subresources.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::super::schema::{Place, Rules, types};
 use super::super::task::ChangeResponse;
@@ -38,15 +38,13 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
     let new = match request.verb {
         Verb::Patch(Patch::Apply { .. }) => apply::applied(context, request, Some(&old))?,
         Verb::Patch(kind) => patched(&old, request, kind)?,
-        // The rest of the object does not change.
-        Verb::Update if subresource == "status" && !resource.custom => changed(body(request)?, &old),
         _ => (**body(request)?).clone(),
     };
     // A strategic merge patch changes an object whose kind is known.
     if request.verb != Verb::Patch(Patch::Strategic) {
         create::check_type(&new, resource)?;
     }
-    let decoded = schema::decode(&request.options.field_validation, resource, new);
+    let decoded = schema::decode(&request.options.field_validation, resource, new, &old);
     let (mut new, warnings) = decoded.map_err(|status| patch_error(request, status))?;
     context.warnings.extend(warnings);
     if resource.custom {
@@ -54,19 +52,6 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
         context.warnings.extend(warnings);
     }
     replace(context, request, resource, &old, new, ChangeResponse::Stored)
-}
-
-/// A copy of an object in which null replaces unchanged values. When a kubelet updates a pod's status, only the status
-/// has to be validated, because the rest was validated before.
-fn changed(given: &Object, old: &Object) -> Value {
-    let Some(fields) = given.as_object() else { return (**given).clone() };
-    let is_old = |name: &str, value: &Value| {
-        !matches!(name, "kind" | "apiVersion" | "metadata" | "status") && old.get(name) == Some(value)
-    };
-    let copied = |(name, value): (&String, &Value)| {
-        (name.clone(), if is_old(name, value) { Value::Null } else { value.clone() })
-    };
-    Value::Object(fields.iter().map(copied).collect())
 }
 
 fn patched(old: &Object, request: &Request, kind: Patch) -> Result<Value, Status> {
@@ -202,6 +187,7 @@ pub(super) fn replace(
     admission::check(context, &attributes, Some(old))?;
     let part = if matches!(response, ChangeResponse::Scale(_)) { "scale" } else { request.subresource.as_ref() };
     apply::track_update(context, request, part, old, &mut new);
+    new.share(old);
     Ok(Plan::store(key, revision, new, response).with(allocated.other_ops, allocated.other_revisions))
 }
 
@@ -247,13 +233,13 @@ fn carry_over(new: &mut Value, request: &Request, resource: &Resource, old: &Obj
         "generation",
     ] {
         match old["metadata"].get(field) {
-            Some(value) => metadata.insert(field.into(), value.clone()),
-            None => metadata.shift_remove(field),
+            Some(value) => metadata.insert(field, value.clone()),
+            None => metadata.remove(field),
         };
     }
-    metadata.shift_remove("resourceVersion");
+    metadata.remove("resourceVersion");
     if let Some(managers) = old["metadata"].get("managedFields").filter(|_| !metadata.contains_key("managedFields")) {
-        metadata.insert("managedFields".into(), managers.clone());
+        metadata.insert("managedFields", managers.clone());
     }
     Ok(())
 }
@@ -273,7 +259,7 @@ fn leaves_when_done(resource: &Resource, value: &Value) -> bool {
 /// Whether the stored object would not change.
 fn same(new: &Value, old: &Object) -> bool {
     let (Some(new), Some(before)) = (new.as_object(), old.as_object()) else { return false };
-    type Fields = serde_json::Map<String, Value>;
+    type Fields = json::Map;
     // The resource version is not stored.
     let counts = |name: &str| name != "resourceVersion";
     let same_metadata = |new: Option<&Fields>, before: Option<&Fields>| {

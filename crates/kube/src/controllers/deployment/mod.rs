@@ -10,7 +10,7 @@ pub(super) use sets::{encoded_hash, scaled_value};
 use super::controller::{Controller, Enqueued, Plan, View, controller_key};
 use crate::api::Object;
 use crate::client::{Change, key, kinds, selects, split};
-use serde_json::Value;
+use json::Value;
 use sets::Sets;
 use sim::Micros;
 

@@ -6,7 +6,7 @@ use super::super::pods;
 use super::VOICE;
 use crate::api::{Object, Patch};
 use crate::client::{EventSpec, kinds, selects};
-use serde_json::{Value, json};
+use json::{Value, json};
 
 pub(super) const REVISION: &str = "deployment.kubernetes.io/revision";
 const HISTORY: &str = "deployment.kubernetes.io/revision-history";
@@ -127,7 +127,7 @@ impl Sets {
         }
         new.copied = copied(deployment)
             .filter(|(key, value)| new.object.annotation(key) != value.as_str())
-            .map(|(key, value)| (key.clone(), value.clone()))
+            .map(|(key, value)| (key.to_string(), value.clone()))
             .collect();
     }
 
@@ -170,7 +170,7 @@ fn scaled(deployment: &Object, name: &str, before: i64, now: i64) -> EventSpec {
 }
 
 /// The annotations of the Deployment that its ReplicaSets get.
-fn copied(deployment: &Object) -> impl Iterator<Item = (&String, &Value)> {
+fn copied(deployment: &Object) -> impl Iterator<Item = (&json::Key, &Value)> {
     let own = [REVISION, HISTORY, DESIRED, MAXIMUM, "deprecated.deployment.rollback.to"];
     let skipped = move |key: &str| key == "kubectl.kubernetes.io/last-applied-configuration" || own.contains(&key);
     deployment.map("/metadata/annotations").into_iter().flatten().filter(move |(key, _)| !skipped(key))
@@ -180,7 +180,7 @@ fn copied(deployment: &Object) -> impl Iterator<Item = (&String, &Value)> {
 fn template(template: Option<&Value>) -> Value {
     let mut template = template.cloned().unwrap_or_default();
     if let Some(labels) = template.pointer_mut("/metadata/labels").and_then(Value::as_object_mut) {
-        labels.shift_remove(HASH);
+        labels.remove(HASH);
     }
     template
 }
@@ -200,10 +200,10 @@ pub(super) fn create(deployment: &Object, sets: &Sets) -> (Call, String, i64) {
         false => wanted,
     };
     let revision = sets.old.iter().map(Set::revision).max().unwrap_or(0) + 1;
-    let mut annotations = serde_json::Map::new();
+    let mut annotations = json::Map::new();
     annotations.extend(copied(deployment).map(|(key, value)| (key.clone(), value.clone())));
     for (key, value) in [(DESIRED, wanted), (MAXIMUM, wanted + surge), (REVISION, revision)] {
-        annotations.insert(key.into(), value.to_string().into());
+        annotations.insert(key, value.to_string().into());
     }
     let mut set = json!({
         "kind": "ReplicaSet", "apiVersion": "apps/v1",

@@ -5,7 +5,7 @@ use super::super::pods::condition;
 use super::sets::{REVISION, Sets, max_unavailable, replicas};
 use crate::api::Object;
 use crate::client::kinds;
-use serde_json::{Value, json};
+use json::{Value, json};
 use sim::Micros;
 
 /// The value that disables the deadline.

@@ -56,7 +56,7 @@ impl Counts {
         let is_in = |domains: &Domains, key: &str| {
             node.label(key).is_some_and(|value| domains.contains_key(&(key.to_owned(), value.to_owned())))
         };
-        let key = |term: &serde_json::Value| term["topologyKey"].as_str().unwrap_or_default().to_owned();
+        let key = |term: &json::Value| term["topologyKey"].as_str().unwrap_or_default().to_owned();
         for term in required(pod, "podAffinity") {
             let has_domain = domain(term, &node.object).is_some();
             if !has_domain || !(is_in(&self.wanted, &key(term)) || self.is_first_of_its_kind) {
@@ -75,7 +75,7 @@ impl Counts {
     }
 }
 
-fn add(domains: &mut Domains, term: &serde_json::Value, node: &Object) {
+fn add(domains: &mut Domains, term: &json::Value, node: &Object) {
     if let Some(value) = domain(term, node) {
         let key = term["topologyKey"].as_str().unwrap_or_default().to_owned();
         *domains.entry((key, value.to_owned())).or_default() += 1;

@@ -4,7 +4,7 @@ use super::{Plugin, Rejection};
 use crate::api::Object;
 use crate::client::{expression, matches};
 use crate::scheduler::nodes::Node;
-use serde_json::{Map, Value};
+use json::{Map, Value};
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     if matches_node(pod, &node.object) {
@@ -49,7 +49,7 @@ pub(super) fn matches_node(pod: &Object, node: &Object) -> bool {
 pub(in super::super) fn term_matches(term: &Value, node: &Object) -> bool {
     let labels = term["matchExpressions"].as_array().map_or(&[][..], Vec::as_slice);
     let fields = term["matchFields"].as_array().map_or(&[][..], Vec::as_slice);
-    let name: Map<String, Value> = [("metadata.name".to_owned(), node.name().into())].into_iter().collect();
+    let name: Map = [("metadata.name".to_owned(), node.name().into())].into_iter().collect();
     !(labels.is_empty() && fields.is_empty())
         && labels.iter().all(|label| expression(label, node.map("/metadata/labels")))
         && fields.iter().all(|field| expression(field, Some(&name)))

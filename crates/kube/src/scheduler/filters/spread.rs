@@ -4,7 +4,7 @@ use super::{Plugin, Rejection, node_affinity, tolerates};
 use crate::api::Object;
 use crate::client::selects;
 use crate::scheduler::nodes::{Counter, Node, Nodes};
-use serde_json::{Value, json};
+use json::{Value, json};
 use sorted::SortedMap;
 
 /// A constraint with the number of matching pods in each domain.

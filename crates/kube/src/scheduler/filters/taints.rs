@@ -3,7 +3,7 @@
 use super::{Plugin, Rejection};
 use crate::api::Object;
 use crate::scheduler::nodes::Node;
-use serde_json::Value;
+use json::Value;
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     if !node.has_taints {

@@ -3,7 +3,7 @@
 use super::{Plugin, Rejection, tolerates};
 use crate::api::Object;
 use crate::scheduler::nodes::Node;
-use serde_json::json;
+use json::json;
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     if !node.unschedulable {

@@ -3,7 +3,7 @@
 use crate::api::Object;
 use crate::scheduler::nodes::{Node, Nodes, has_pod_affinity};
 use crate::scheduler::terms::{domain, matches_pod, preferred, required};
-use serde_json::Value;
+use json::Value;
 use sorted::SortedMap;
 
 /// The weight of an existing pod's required affinity.

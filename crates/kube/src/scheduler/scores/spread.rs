@@ -3,7 +3,7 @@
 use crate::api::Object;
 use crate::scheduler::filters::{by_default, selector};
 use crate::scheduler::nodes::{Counter, Node, Nodes};
-use serde_json::Value;
+use json::Value;
 use sorted::SortedMap;
 
 const HOSTNAME: &str = "kubernetes.io/hostname";

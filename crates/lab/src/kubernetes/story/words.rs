@@ -2,8 +2,8 @@
 
 use super::super::objects;
 use crate::story::{list, number};
+use json::Value;
 use kube::api::{Object, Resource, find};
-use serde_json::Value;
 
 /// The kind of change.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

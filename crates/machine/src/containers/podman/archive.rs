@@ -6,7 +6,7 @@ use super::{Failure, fail, operand};
 use crate::containers::files;
 use calendar::rfc3339;
 use cli::options::Options;
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::{Files, Os, Process, path};
 use tar::Entry;
 
@@ -62,12 +62,12 @@ impl Engine {
         let entries = tar::unpack(&plain)?;
         let content =
             |name: &str| entries.iter().find(|entry| entry.name == name).map(|entry| entry.content.as_slice());
-        let manifest: Value = serde_json::from_slice(content("manifest.json")?).ok()?;
+        let manifest: Value = json::from_slice(content("manifest.json")?).ok()?;
         let text = |value: &Value| value.as_str().map(str::to_owned);
         let mut images = Vec::new();
         for one in manifest.as_array()? {
             let name = one["Config"].as_str()?;
-            let about: Value = serde_json::from_slice(content(name)?).ok()?;
+            let about: Value = json::from_slice(content(name)?).ok()?;
             let history = about["history"].as_array()?;
             let base = history.first()?["comment"].as_str()?.strip_prefix("FROM ")?.to_owned();
             let os = self.base(&base);
@@ -117,10 +117,8 @@ fn extract_layer(files: &Files, layer: &[Entry]) {
 
 pub(super) fn config_json(config: &Config) -> Value {
     let env: Vec<String> = config.env.iter().map(|(name, value)| format!("{name}={value}")).collect();
-    let ports: serde_json::Map<String, Value> =
-        config.ports.iter().map(|port| (format!("{port}/tcp"), json!({}))).collect();
-    let labels: serde_json::Map<String, Value> =
-        config.labels.iter().map(|(name, value)| (name.clone(), json!(value))).collect();
+    let ports: json::Map = config.ports.iter().map(|port| (format!("{port}/tcp"), json!({}))).collect();
+    let labels: json::Map = config.labels.iter().map(|(name, value)| (name.to_string(), json!(value))).collect();
     json!({ "User": config.user, "ExposedPorts": ports, "Env": env, "Entrypoint": config.entry, "Cmd": config.command,
         "WorkingDir": config.cwd, "Labels": labels })
 }
@@ -130,8 +128,8 @@ fn config_of(value: &Value) -> Config {
         value.as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect::<Vec<_>>()
     };
     let pair = |text: String| text.split_once('=').map(|(name, value)| (name.to_owned(), value.to_owned()));
-    let port = |(name, _): (&String, &Value)| name.split('/').next()?.parse().ok();
-    let label = |(name, value): (&String, &Value)| (name.clone(), value.as_str().unwrap_or_default().to_owned());
+    let port = |(name, _): (&json::Key, &Value)| name.split('/').next()?.parse().ok();
+    let label = |(name, value): (&json::Key, &Value)| (name.to_string(), value.as_str().unwrap_or_default().to_owned());
     Config {
         entry: texts(&value["Entrypoint"]),
         command: texts(&value["Cmd"]),

@@ -68,7 +68,7 @@ pub(super) fn steps(text: &str) -> Result<Vec<Step>, String> {
 
 /// The words of an instruction in exec form, a JSON array.
 pub(super) fn exec_form(text: &str) -> Option<Vec<String>> {
-    serde_json::from_str(text).ok()
+    json::from_str(text).ok()?.as_array()?.iter().map(|word| word.as_str().map(str::to_owned)).collect()
 }
 
 /// The command of `RUN`, `CMD` and `ENTRYPOINT`, in exec form or for the shell.

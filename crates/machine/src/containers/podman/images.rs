@@ -6,7 +6,7 @@ use super::image::{self, Image, Layer, digest, own_name, span};
 use super::{Failure, fail, formatted, operand, table};
 use calendar::rfc3339;
 use cli::options::Options;
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::Process;
 
 impl Engine {
@@ -214,7 +214,7 @@ pub(super) async fn inspect(engine: &Engine, process: &Process, args: &[String])
                 Phase::Running { since } => ("running", 0, since),
                 Phase::Exited { code, at } => ("exited", code, at),
             };
-            let ports: serde_json::Map<String, Value> = record.ports.iter().map(|(outside, inside)| (format!("{inside}/tcp"), json!([{ "HostIp": "0.0.0.0", "HostPort": outside.to_string() }]))).collect();
+            let ports: json::Map = record.ports.iter().map(|(outside, inside)| (format!("{inside}/tcp"), json!([{ "HostIp": "0.0.0.0", "HostPort": outside.to_string() }]))).collect();
             json!({ "Id": record.id, "Name": record.name, "Created": rfc3339::seconds(record.created), "Path": spec.args.first(),
                 "Args": spec.args.get(1..), "Image": record.image.1, "ImageName": record.image.0,
                 "State": { "Status": status, "Running": status == "running", "ExitCode": code, "StartedAt": rfc3339::seconds(started) },
@@ -235,7 +235,7 @@ pub(super) async fn inspect(engine: &Engine, process: &Process, args: &[String])
     }
     let text = match options.value("-f --format") {
         Some(format) => found.iter().map(|object| formatted(format, object) + "\n").collect(),
-        None => serde_json::to_string_pretty(&found).unwrap_or_default().replace("  ", "     ") + "\n",
+        None => Value::from(found).to_pretty_text().replace("  ", "     ") + "\n",
     };
     process.print(text).await;
     Ok(())

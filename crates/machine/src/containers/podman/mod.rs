@@ -171,7 +171,7 @@ fn table(rows: &[Vec<String>]) -> String {
 
 /// Formats an object with a template from `--format`: `{{.Names}}`, `{{.Config.Cmd}}`, `{{json .Ports}}`. `\t` and `\n`
 /// are replaced.
-fn formatted(format: &str, object: &serde_json::Value) -> String {
+fn formatted(format: &str, object: &json::Value) -> String {
     let (mut done, mut rest) = (String::new(), format);
     while let Some((before, (inside, after))) =
         rest.split_once("{{").and_then(|(before, rest)| Some((before, rest.split_once("}}")?)))
@@ -183,7 +183,7 @@ fn formatted(format: &str, object: &serde_json::Value) -> String {
         };
         let place = path.split('.').filter(|name| !name.is_empty()).map(|name| format!("/{name}")).collect::<String>();
         match object.pointer(&place) {
-            Some(serde_json::Value::String(text)) if !is_json => done.push_str(text),
+            Some(json::Value::String(text)) if !is_json => done.push_str(text),
             Some(value) => done.push_str(&value.to_string()),
             None => done.push_str("<no value>"),
         }

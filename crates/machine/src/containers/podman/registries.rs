@@ -8,7 +8,7 @@ use base64::engine::general_purpose::STANDARD;
 use cli::options::Options;
 use cli::transport::{Call, CallError, Endpoint, Transport};
 use etcd::rpc::{HttpRequest, HttpResponse, Request, Response};
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::{Process, path};
 
 impl Engine {
@@ -183,11 +183,11 @@ fn auth_file(process: &Process) -> String {
 
 fn logins(process: &Process) -> Value {
     let text = process.fs().read(&auth_file(process)).unwrap_or_default();
-    serde_json::from_slice::<Value>(&text).unwrap_or_default()["auths"].clone()
+    json::from_slice(&text).unwrap_or_default()["auths"].clone()
 }
 
 fn save_logins(process: &Process, all: &Value) -> Result<(), Failure> {
-    let (file, text) = (auth_file(process), serde_json::to_string_pretty(&json!({ "auths": all })).unwrap_or_default());
+    let (file, text) = (auth_file(process), json!({ "auths": all }).to_pretty_text());
     let files = process.fs();
     let kept = files.mkdir_all(path::parent(&file)).and_then(|()| files.write(&file, text.replace("  ", "\t")));
     kept.map_err(|why| Failure(125, format!("{file}: {why}")))

@@ -6,7 +6,7 @@ use super::{Failure, fail, formatted, operand, table};
 use crate::containers::{FIRST, volumes};
 use cli::options::Options;
 use container::{Channel, Mount, Task, User, Volume};
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::{Either, Files, Process, path, race};
 
 /// The default capabilities of a container (`containers/common`, `DefaultCapabilities`).

@@ -3,7 +3,7 @@
 use crate::containers::net::PodNet;
 use cli::transport::{Call, Endpoint, LocalBoxFuture, Tls};
 use etcd::rpc::{HttpRequest, HttpResponse, Request};
-use serde_json::Value;
+use json::Value;
 use shell::Process;
 use std::future::poll_fn;
 use std::task::Poll;
@@ -53,7 +53,7 @@ impl Api<'_> {
     /// Lists the objects of a kind. The returned future completes when they may have changed.
     async fn list(&self, kind: &str) -> Option<(Vec<Value>, Watch)> {
         let answer = self.send("GET", kind, None).await?;
-        let mut list: Value = serde_json::from_slice(&answer.body).ok()?;
+        let mut list: Value = json::from_slice(&answer.body).ok()?;
         let version = list["metadata"]["resourceVersion"].as_str().unwrap_or_default();
         let target = format!("{kind}?watch=true&resourceVersion={version}&timeoutSeconds={WATCH}");
         let watch = self.net.clone().request(self.call("GET", &target, None));

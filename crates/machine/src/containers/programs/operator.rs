@@ -3,7 +3,7 @@
 
 use super::api::{Api, Watched};
 use crate::containers::net::PodNet;
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::Process;
 
 const GROUP: &str = "/apis/operator.tigera.io/v1";
@@ -84,7 +84,7 @@ async fn install(api: &Api<'_>, installation: &Value) {
         installation.pointer("/spec/calicoNetwork/ipPools/0").cloned().unwrap_or_else(|| json!({ "cidr": POOL }));
     let cidr = pool["cidr"].as_str().unwrap_or(POOL);
     let objects = OBJECTS.replace("VERSION", release(api)).replace("CIDR", cidr);
-    let objects: Vec<Value> = serde_json::from_str(&objects).unwrap_or_default();
+    let objects = json::from_str(&objects).unwrap_or_default().into_items();
     // Existing objects are not changed.
     for object in &objects {
         api.send("POST", &place(object), Some(object)).await;

@@ -1,7 +1,7 @@
 //! `kubectl diff`: shows the changes of an apply (`k8s.io/kubectl/pkg/cmd/diff`). It writes both states of each object
 //! to files and compares them with `diff`, or with the program in `KUBECTL_EXTERNAL_DIFF`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::One;
 use super::prune::{Visited, left};
@@ -97,7 +97,7 @@ fn write(
         if let Some(metadata) = object.get_mut("metadata").and_then(Value::as_object_mut)
             && !cli.flags.bool("show-managed-fields")
         {
-            metadata.shift_remove("managedFields");
+            metadata.remove("managedFields");
         }
     }
     let [live, merged] = &mut states;
@@ -138,7 +138,7 @@ async fn states(one: &One<'_>, object: Value) -> Result<(Value, Value), Failure>
         return Ok((live, client.send("POST", &path, Body::Json(&object)).await?));
     }
     // The last applied configuration is recomputed, but a change of its annotation is not a difference.
-    let wanted: Value = serde_json::from_str(&applied(&object)).unwrap_or(object);
+    let wanted: Value = json::from_str(&applied(&object)).unwrap_or(object);
     let patch = one.difference(&wanted, &live);
     if patch == json!({}) {
         return Ok((live.clone(), live));
@@ -159,7 +159,7 @@ fn file_name(resource: &Resource, namespace: &str, object: &Value) -> String {
 /// Masks the values of a Secret, so that only the fact of a change is visible.
 fn mask(live: &mut Value, merged: &mut Value) {
     let keys = |object: &Value| -> Vec<String> {
-        object["data"].as_object().into_iter().flatten().map(|(key, _)| key.clone()).collect()
+        object["data"].as_object().into_iter().flatten().map(|(key, _)| key.to_string()).collect()
     };
     for key in keys(live).into_iter().chain(keys(merged)) {
         let (before, after) = (live["data"].get(&key).cloned(), merged["data"].get(&key).cloned());

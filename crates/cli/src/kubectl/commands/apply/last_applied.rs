@@ -1,6 +1,6 @@
 //! `kubectl apply view-last-applied`, `set-last-applied` and `edit-last-applied`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::{Info, NOTHING_NAMED};
 use crate::kubectl::change::{MERGE, chosen, patch};
@@ -10,7 +10,7 @@ use crate::kubectl::commands::rare::Rare;
 use crate::kubectl::failure::Failure;
 use crate::kubectl::generate::{DRY_RUN, DryRun, FILES, LAST_APPLIED, PRINT, RECORD, applied};
 use crate::kubectl::manifest;
-use crate::kubectl::print::json::{Order, pretty};
+use crate::kubectl::print::go_json::{Order, pretty};
 use crate::kubectl::print::report;
 
 static VIEW_FLAGS: [Flag; 3] = [
@@ -61,7 +61,7 @@ pub fn last_applied(info: &Info) -> Result<Value, Failure> {
         let name = &info.name;
         return Err(Failure::plain(format!("no last-applied-configuration annotation found on resource: {name}")));
     };
-    serde_json::from_str(text).map_err(Failure::plain)
+    json::from_str(text).map_err(Failure::plain)
 }
 
 pub async fn view(cli: &Cli) -> Result<(), Failure> {

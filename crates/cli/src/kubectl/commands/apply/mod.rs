@@ -4,7 +4,7 @@ pub mod diff;
 pub mod last_applied;
 mod prune;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::Info;
 use crate::kubectl::change::{self, JSON, MERGE, STRATEGIC, record, remove, write};
@@ -16,7 +16,7 @@ use crate::kubectl::generate::{DRY_RUN, DryRun, FILES, LAST_APPLIED, PRINT, RECO
 use crate::kubectl::manifest;
 use crate::kubectl::merge;
 use crate::kubectl::print::Format;
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 
 static FLAGS: [Flag; 16] = [
     Flag::switch("all", "with --prune: every object of the allowed kinds"),
@@ -305,14 +305,14 @@ impl One<'_> {
     /// The patch for an object, with the last applied configuration taken into account.
     fn difference(&self, wanted: &Value, live: &Value) -> Value {
         let remembered = live["metadata"]["annotations"][LAST_APPLIED].as_str();
-        let original = remembered.and_then(|text| serde_json::from_str(text).ok()).unwrap_or_default();
+        let original = remembered.and_then(|text| json::from_str(text).ok()).unwrap_or_default();
         merge::three_way(&original, wanted, live, built_in(self.resource))
     }
 
     /// The content type and text of a patch.
     fn patch(&self, patch: &Value) -> (&'static str, String) {
         let kind = if built_in(self.resource) { STRATEGIC } else { MERGE };
-        (kind, crate::kubectl::print::json::compact(patch))
+        (kind, crate::kubectl::print::go_json::compact(patch))
     }
 
     async fn patched(&self, path: &str, current: Value, patch: &Value) -> Result<Value, Failure> {

@@ -1,6 +1,6 @@
 //! `kubectl apply --prune` (`k8s.io/kubectl/pkg/cmd/apply/prune.go`, `pkg/util/prune/prune.go`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::builder::{Info, Wanted, list, of_list};
 use crate::kubectl::cli::Cli;

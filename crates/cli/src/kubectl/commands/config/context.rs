@@ -1,6 +1,6 @@
 //! Contexts: combinations of a cluster, a user and a namespace.
 
-use serde_json::Value;
+use json::Value;
 
 use super::{Editor, one_name, unexpected};
 use crate::kubectl::cli::Cli;

@@ -4,7 +4,7 @@ pub mod context;
 pub mod set;
 pub mod view;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::GLOBAL_FLAGS;
 use crate::kubectl::cli::Cli;

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Value, json};
+use json::{Value, json};
 use shell::path;
 
 use super::{Editor, one_name, unexpected};
@@ -117,7 +117,7 @@ pub fn credentials(cli: &Cli) -> Result<(), Failure> {
                     (ways.iter().any(is_set), is_set(&way), user.as_object_mut())
                 {
                     // One way to authenticate replaces the other.
-                    fields.shift_remove(*field);
+                    fields.remove(*field);
                 }
             }
         }
@@ -217,7 +217,7 @@ pub fn unset(cli: &Cli) -> Result<(), Failure> {
             } else {
                 editor.change(&part, &name, |fields| {
                     if let Some(fields) = fields.as_object_mut() {
-                        fields.shift_remove(&field);
+                        fields.remove(&field);
                     }
                 })?;
             }

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};
@@ -10,7 +10,7 @@ use crate::kubectl::commands::rare::Rare;
 use crate::kubectl::failure::Failure;
 use crate::kubectl::kubeconfig::{KubeConfig, PARTS};
 use crate::kubectl::print::Format;
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 
 static FLAGS: [Flag; 8] = [
     Flag::switch("allow-missing-template-keys", "ignore missing fields in templates").default("true"),
@@ -90,7 +90,7 @@ fn flatten(cli: &Cli, config: &mut Value) -> Result<(), Failure> {
         for item in config[part].as_array_mut().into_iter().flatten() {
             let Some(fields) = item[field].as_object_mut() else { continue };
             for name in ["certificate-authority", "client-certificate", "client-key"] {
-                if let Some(Value::String(file)) = fields.shift_remove(name) {
+                if let Some(Value::String(file)) = fields.remove(name) {
                     let content = cli.read(&file).map_err(|why| Failure::plain(format!("open {file}: {why}")))?;
                     fields.insert(format!("{name}-data"), STANDARD.encode(content).into());
                 }
@@ -107,7 +107,7 @@ fn redact(config: &mut Value) {
         } else if let Some(fields) = fields.as_object_mut() {
             // Indexing a missing field has created a null value.
             if fields.get(name).is_some_and(Value::is_null) {
-                fields.shift_remove(name);
+                fields.remove(name);
             }
         }
     };

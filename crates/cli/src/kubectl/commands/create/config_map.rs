@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Map, Value, json};
+use json::{Map, json};
 
 use super::config_source::{KEY_WORDS, SOURCES, entries, hashed, is_key};
 use crate::kubectl::cli::Cli;
@@ -31,7 +31,7 @@ fn run(cli: Rc<Cli>) -> RunFuture {
 
 async fn create(cli: &Cli) -> Result<(), Failure> {
     let name = one_name(cli)?;
-    let (mut data, mut binary): (Map<String, Value>, Map<String, Value>) = Default::default();
+    let (mut data, mut binary): (Map, Map) = Default::default();
     entries(cli, &mut |key, bytes| {
         if !is_key(&key) {
             let words = format!("{} is not a valid key name for a ConfigMap: {KEY_WORDS}", crate::go::quote(&key));

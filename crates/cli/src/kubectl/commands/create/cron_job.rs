@@ -1,6 +1,6 @@
 //! `kubectl create cronjob`.
 
-use serde_json::json;
+use json::json;
 
 use super::job::pod_template;
 use crate::kubectl::cli::Cli;

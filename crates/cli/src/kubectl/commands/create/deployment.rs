@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag, RunFuture};

@@ -1,6 +1,6 @@
 //! `kubectl create ingress`.
 
-use serde_json::{Map, Value, json};
+use json::{Map, Value, json};
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use serde_json::json;
+use json::json;
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, RunFuture};

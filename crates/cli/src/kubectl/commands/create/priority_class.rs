@@ -1,6 +1,6 @@
 //! `kubectl create priorityclass`.
 
-use serde_json::json;
+use json::json;
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};

@@ -1,6 +1,6 @@
 //! `kubectl create role` and `kubectl create clusterrole`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};

@@ -1,6 +1,6 @@
 //! `kubectl create rolebinding` and `kubectl create clusterrolebinding`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag};

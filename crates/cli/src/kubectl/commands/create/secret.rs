@@ -4,14 +4,14 @@ use std::rc::Rc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Map, Value, json};
+use json::{Map, json};
 
 use super::config_source::{KEY_WORDS, SOURCES, entries, hashed, is_key};
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag, RunFuture};
 use crate::kubectl::failure::Failure;
 use crate::kubectl::generate::{DRY_RUN, MAKE, Made, PRINT, known, one_name};
-use crate::kubectl::print::json::compact_kept;
+use crate::kubectl::print::go_json::compact_kept;
 
 static TYPE: [Flag; 1] = [Flag::text("type", "type of the secret")];
 static TLS_FLAGS: [Flag; 3] = [
@@ -65,7 +65,7 @@ fn run_registry(cli: Rc<Cli>) -> RunFuture {
     Box::pin(async move { registry(&cli).await })
 }
 
-async fn make(cli: &Cli, name: &str, data: Map<String, Value>, kind: &str) -> Result<(), Failure> {
+async fn make(cli: &Cli, name: &str, data: Map, kind: &str) -> Result<(), Failure> {
     let mut fields = json!({});
     if !data.is_empty() {
         let mut data = data;

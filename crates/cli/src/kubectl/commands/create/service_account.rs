@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, RunFuture};

@@ -1,6 +1,6 @@
 //! `kubectl create token`.
 
-use serde_json::json;
+use json::json;
 
 use crate::kubectl::cli::Cli;
 use crate::kubectl::client::Body;
@@ -8,7 +8,7 @@ use crate::kubectl::cmdline::{Command, Flag, Kind};
 use crate::kubectl::failure::Failure;
 use crate::kubectl::generate::{PRINT, known, one_name};
 use crate::kubectl::print::Format;
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 
 static FLAGS: [Flag; 5] = [
     Flag::array("audience", "intended audience of the token"),
@@ -48,8 +48,8 @@ async fn create(cli: &Cli) -> Result<(), Failure> {
     }
     let audiences = cli.flags.list("audience");
     let mut spec = json!({"audiences": if audiences.is_empty() { None } else { Some(audiences) }});
-    spec["expirationSeconds"] = if seconds > 0 { seconds.into() } else { serde_json::Value::Null };
-    spec["boundObjectRef"] = serde_json::Value::Null;
+    spec["expirationSeconds"] = if seconds > 0 { seconds.into() } else { json::Value::Null };
+    spec["boundObjectRef"] = json::Value::Null;
     if !cli.flags.text("bound-object-kind").is_empty() {
         spec["boundObjectRef"] = json!({
             "kind": cli.flags.text("bound-object-kind"), "apiVersion": "v1",

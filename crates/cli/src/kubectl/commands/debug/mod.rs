@@ -5,7 +5,7 @@ mod profile;
 
 use std::rc::Rc;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::attach;
 use super::rare::Rare;
@@ -180,14 +180,14 @@ fn fill(cli: &Cli, command: &[String], container: &mut Value) {
         let by_argument = flags.bool("arguments-only");
         container[if by_argument { "args" } else { "command" }] = command.into();
         if let (false, Some(fields)) = (by_argument, container.as_object_mut()) {
-            fields.shift_remove("args");
+            fields.remove("args");
         }
     }
     for (field, flag) in [("stdin", "stdin"), ("tty", "tty")] {
         if flags.bool(flag) {
             container[field] = true.into();
         } else if let Some(fields) = container.as_object_mut() {
-            fields.shift_remove(field);
+            fields.remove(field);
         }
     }
 }
@@ -269,9 +269,9 @@ async fn copied(cli: &Cli, pod: &Info, command: &[String], profile: Profile) -> 
     let mut metadata = json!({"name": flags.text("copy-to"), "namespace": pod.namespace});
     let mut spec = pod.object["spec"].clone();
     if let Some(fields) = spec.as_object_mut() {
-        fields.shift_remove("ephemeralContainers");
+        fields.remove("ephemeralContainers");
         if !flags.bool("same-node") {
-            fields.shift_remove("nodeName");
+            fields.remove("nodeName");
         }
     }
     if flags.changed("share-processes") {

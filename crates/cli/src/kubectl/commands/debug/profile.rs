@@ -1,6 +1,6 @@
 //! The changes of each profile to a pod and its debugging container (`k8s.io/kubectl/pkg/cmd/debug/profiles.go`).
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::kubectl::cmdline::Flags;
 use crate::kubectl::failure::Failure;
@@ -58,7 +58,7 @@ impl Profile {
         }
         let clears = matches!(self, Self::Baseline | Self::Restricted) || self == Self::General && on_host;
         if let (true, Some(fields)) = (clears, container.as_object_mut()) {
-            fields.shift_remove("securityContext");
+            fields.remove("securityContext");
         }
         let mut add = |capabilities: &[&str]| {
             let added = &mut container["securityContext"]["capabilities"]["add"];
@@ -108,11 +108,11 @@ impl Keeps {
     /// Removes all other parts.
     pub fn strip(&self, spec: &mut Value, containers: &mut [Value]) {
         if let (false, Some(fields)) = (self.init_containers, spec.as_object_mut()) {
-            fields.shift_remove("initContainers");
+            fields.remove("initContainers");
         }
         for container in containers.iter_mut().filter_map(Value::as_object_mut) {
             for (probe, _) in self.probes.iter().filter(|(_, kept)| !kept) {
-                container.shift_remove(*probe);
+                container.remove(*probe);
             }
         }
     }

@@ -3,7 +3,7 @@
 use api::kinds::signing_status;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::Value;
+use json::Value;
 
 use super::writer::{Writer, formatted, items, keys, plain, string, time};
 use super::{head, marks};

@@ -1,7 +1,7 @@
 //! Containers of pods and templates.
 
 use api::quantity::milli;
-use serde_json::Value;
+use json::Value;
 
 use super::writer::{Writer, items, joined, keys, number, plain, string, time, truth};
 

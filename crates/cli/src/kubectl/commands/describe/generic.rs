@@ -1,6 +1,6 @@
 //! Objects of unknown kinds, with all of their fields (`printUnstructuredContent`).
 
-use serde_json::Value;
+use json::Value;
 
 use super::marks;
 use super::writer::{Writer, keys, plain, string};

@@ -14,7 +14,7 @@ mod writer;
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::age;
 use crate::kubectl::builder::{Info, Wanted, fetch, list, of_list, targets};

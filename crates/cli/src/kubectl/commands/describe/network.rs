@@ -1,6 +1,6 @@
 //! Services, Endpoints, Ingresses and NetworkPolicies.
 
-use serde_json::Value;
+use json::Value;
 
 use super::writer::{Writer, formatted, items, joined, number, plain, selector, string};
 use super::{Context, head, listed, marks};

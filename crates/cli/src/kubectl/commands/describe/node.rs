@@ -1,6 +1,6 @@
 //! Describes nodes, with their pods.
 
-use serde_json::Value;
+use json::Value;
 
 use super::writer::{Writer, items, joined, keys, plain, string, time};
 use super::{Context, listed, marks};

@@ -1,6 +1,6 @@
 //! Namespaces, ResourceQuotas, HorizontalPodAutoscalers, PodDisruptionBudgets and PriorityClasses.
 
-use serde_json::Value;
+use json::Value;
 
 use super::writer::{Writer, items, keys, number, plain, selector, string, time};
 use super::{Context, head, listed, marks};

@@ -1,6 +1,6 @@
 //! Pods and pod templates.
 
-use serde_json::Value;
+use json::Value;
 
 use super::container::{containers, resources};
 use super::volume::volumes;

@@ -1,6 +1,6 @@
 //! PersistentVolumes and PersistentVolumeClaims.
 
-use serde_json::Value;
+use json::Value;
 
 use super::volume::source;
 use super::writer::{Writer, bracketed, formatted, items, plain, string};

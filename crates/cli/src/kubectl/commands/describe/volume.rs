@@ -1,6 +1,6 @@
 //! Volumes of pods and pod templates.
 
-use serde_json::Value;
+use json::Value;
 
 use super::writer::{Writer, items, number, plain, string};
 

@@ -1,6 +1,6 @@
 //! Workloads: Deployments, ReplicaSets, DaemonSets, StatefulSets and Jobs.
 
-use serde_json::Value;
+use json::Value;
 
 use super::pod::template;
 use super::writer::{Writer, controller, formatted, items, number, plain, selector, string, time, truth};
@@ -67,7 +67,7 @@ async fn replica_sets(context: &Context<'_>, object: &Value) -> Result<(Vec<Valu
 pub fn same_template(set: &Value, deployment: &Value) -> bool {
     let mut set = set.clone();
     if let Some(labels) = set["metadata"]["labels"].as_object_mut() {
-        labels.shift_remove("pod-template-hash");
+        labels.remove("pod-template-hash");
     }
     set == *deployment
 }

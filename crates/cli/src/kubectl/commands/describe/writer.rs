@@ -2,11 +2,11 @@
 
 use std::fmt::Display;
 
-use serde_json::{Map, Value};
+use json::{Map, Value};
 
 use crate::flags::tabwriter::{Fill, align};
 use crate::kubectl::age;
-use crate::kubectl::print::json;
+use crate::kubectl::print::go_json;
 
 pub use api::selector::{show as selector, show_labels as formatted};
 
@@ -101,9 +101,9 @@ impl Writer {
     }
 }
 
-fn pairs(map: Option<&Map<String, Value>>) -> Vec<(String, String)> {
+fn pairs(map: Option<&Map>) -> Vec<(String, String)> {
     let mut pairs: Vec<(String, String)> =
-        map.into_iter().flatten().map(|(key, value)| (key.clone(), plain(value))).collect();
+        map.into_iter().flatten().map(|(key, value)| (key.to_string(), plain(value))).collect();
     pairs.sort();
     pairs
 }
@@ -118,7 +118,7 @@ pub fn plain(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         Value::Null => String::new(),
-        other => json::compact(other),
+        other => go_json::compact(other),
     }
 }
 
@@ -149,7 +149,8 @@ pub fn bracketed(value: &Value) -> String {
 
 /// The keys of a map, sorted.
 pub fn keys(value: &Value) -> Vec<String> {
-    let mut keys: Vec<String> = value.as_object().map(|map| map.keys().cloned().collect()).unwrap_or_default();
+    let mut keys: Vec<String> =
+        value.as_object().map(|map| map.keys().map(ToString::to_string).collect()).unwrap_or_default();
     keys.sort_unstable();
     keys
 }

@@ -6,14 +6,14 @@ mod watch;
 
 use std::rc::Rc;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::builder::{Info, Target, Wanted, fetch, list, named_missing, targets};
 use crate::kubectl::cli::Cli;
 use crate::kubectl::client::{Body, Client, Resource};
 use crate::kubectl::cmdline::{Command, Flag, RunFuture};
 use crate::kubectl::failure::Failure;
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 use crate::kubectl::print::{Format, TableWriter, list_of};
 use rows::{Layout, TABLE};
 
@@ -230,7 +230,7 @@ async fn table_of(
     };
     let path = if sorts { format!("{path}?includeObject=Object") } else { path };
     let bytes = named_missing(client, namespace, client.call("GET", &path, accept, Body::None).await).await;
-    let table = bytes.and_then(|bytes| serde_json::from_slice(&bytes).map_err(Failure::plain));
+    let table = bytes.and_then(|bytes| json::from_slice(&bytes).map_err(Failure::plain));
     (resource.clone(), table)
 }
 

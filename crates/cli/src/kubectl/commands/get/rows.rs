@@ -1,11 +1,11 @@
 //! Converts the server's Tables to rows of text (`k8s.io/cli-runtime/pkg/printers/tableprinter.go`).
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::builder::Wanted;
 use crate::kubectl::cli::Cli;
 use crate::kubectl::client::Resource;
-use crate::kubectl::print::json;
+use crate::kubectl::print::go_json;
 
 /// Requests a Table, or objects if the server does not support Tables.
 pub const TABLE: &str = "application/json;as=Table;v=v1;g=meta.k8s.io,application/json;as=Table;v=v1beta1;g=meta.k8s.io,\
@@ -123,7 +123,7 @@ fn cell(value: &Value) -> String {
     let text = match value {
         Value::String(text) => text.clone(),
         Value::Null => String::new(),
-        other => json::compact(other),
+        other => go_json::compact(other),
     };
     match text.find(['\n', '\r', '\u{c}']) {
         Some(at) => format!("{}...", &text[..at]),

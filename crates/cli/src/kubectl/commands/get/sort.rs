@@ -2,7 +2,7 @@
 
 use std::cmp::Ordering;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::builder::Info;
 use crate::kubectl::failure::Failure;

@@ -2,14 +2,14 @@
 
 use std::rc::Rc;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use crate::http::Exchange;
 use crate::kubectl::builder::{Target, Wanted, list, list_path, targets};
 use crate::kubectl::cli::Cli;
 use crate::kubectl::client::{Body, Client, Resource, query, refusal};
 use crate::kubectl::failure::Failure;
-use crate::kubectl::print::json::Order;
+use crate::kubectl::print::go_json::Order;
 use crate::kubectl::print::{Format, TableWriter, items};
 
 use super::rows::{Layout, TABLE};
@@ -40,7 +40,7 @@ pub async fn watch(cli: &Cli, format: &Format, wanted: &Wanted) -> Result<(), Fa
             let bytes = client.call("GET", &resource.at(&namespace, name), accept, Body::None).await;
             match bytes {
                 Err(failure) if failure.is_not_found() && cli.flags.bool("ignore-not-found") => return Ok(()),
-                bytes => serde_json::from_slice(&bytes?).map_err(Failure::plain)?,
+                bytes => json::from_slice(&bytes?).map_err(Failure::plain)?,
             }
         }
     };
@@ -132,7 +132,7 @@ impl Events {
         loop {
             if let Some(end) = self.left.iter().position(|byte| *byte == b'\n') {
                 let line: Vec<u8> = self.left.drain(..=end).collect();
-                match serde_json::from_slice(&line) {
+                match json::from_slice(&line) {
                     Ok(event) => return Some(event),
                     Err(_) => continue,
                 }

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::{SELECTOR, chosen, named};
 use crate::flags::tabwriter::{Fill, align};

@@ -1,6 +1,6 @@
 //! `kubectl rollout pause`, `resume` and `restart`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::{SELECTOR, chosen, named};
 use crate::kubectl::builder::Info;

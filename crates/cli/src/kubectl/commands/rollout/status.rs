@@ -1,6 +1,6 @@
 //! `kubectl rollout status` (`k8s.io/kubectl/pkg/polymorphichelpers/rollout_status.go`).
 
-use serde_json::Value;
+use json::Value;
 use shell::{Either, race};
 
 use super::{SELECTOR, chosen, named};

@@ -1,6 +1,6 @@
 //! `kubectl rollout undo` (`k8s.io/kubectl/pkg/polymorphichelpers/rollback.go`).
 
-use serde_json::json;
+use json::json;
 
 use super::history::{Revision, revisions};
 use super::{SELECTOR, chosen, named};
@@ -96,7 +96,7 @@ async fn deployment(cli: &Cli, info: &Info, target: &Revision) -> Result<String,
     }
     let mut template = target.template.clone();
     if let Some(labels) = template["metadata"]["labels"].as_object_mut() {
-        labels.shift_remove("pod-template-hash");
+        labels.remove("pod-template-hash");
     }
     let mut annotations = json!({});
     let old = info.object["metadata"]["annotations"].as_object().cloned().unwrap_or_default();
@@ -135,7 +135,7 @@ fn failed(failure: Failure, target: &Revision) -> Failure {
 mod tests {
     use std::rc::Rc;
 
-    use serde_json::Value;
+    use json::Value;
 
     use super::{Info, Revision, target};
     use crate::kubectl::generate::known;

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::{COMMON, all, pod_template, selects, send};
 use crate::kubectl::builder::Info;
@@ -129,7 +129,7 @@ fn apply(container: &mut Value, wanted: &[Value], removed: &[String]) {
     all.retain(|known| !removed.iter().any(|name| known["name"] == name.as_str()));
     match (all.is_empty(), container.as_object_mut()) {
         (true, Some(fields)) => {
-            fields.shift_remove("env");
+            fields.remove("env");
         }
         _ => container["env"] = all.into(),
     }
@@ -200,8 +200,10 @@ async fn from(cli: &Cli) -> Result<Vec<Value>, Failure> {
             "Secret" => "secretKeyRef",
             _ => return Err(Failure::plain("unsupported resource specified in --from")),
         };
-        let mut keys: Vec<String> =
-            info.object["data"].as_object().map(|data| data.keys().cloned().collect()).unwrap_or_default();
+        let mut keys: Vec<String> = info.object["data"]
+            .as_object()
+            .map(|data| data.keys().map(ToString::to_string).collect())
+            .unwrap_or_default();
         keys.sort_unstable();
         for key in keys.into_iter().filter(|key| only.is_empty() || only.contains(key)) {
             let name: String =

@@ -40,7 +40,7 @@ async fn image(cli: &Cli) -> Result<(), Failure> {
                 if spec[list].is_null()
                     && let Some(fields) = spec.as_object_mut()
                 {
-                    fields.shift_remove(list);
+                    fields.remove(list);
                 }
             }
             if !found {

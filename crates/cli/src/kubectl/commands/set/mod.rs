@@ -5,7 +5,7 @@ mod image;
 mod other;
 mod resources;
 
-use serde_json::Value;
+use json::Value;
 
 use crate::kubectl::builder::Info;
 use crate::kubectl::change::{pod_spec, update};

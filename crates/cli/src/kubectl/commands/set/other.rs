@@ -1,6 +1,6 @@
 //! `kubectl set selector`, `serviceaccount` and `subject`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::{COMMON, all, pod_template, send};
 use crate::kubectl::change::chosen;

@@ -1,6 +1,6 @@
 //! `kubectl set resources`.
 
-use serde_json::{Value, json};
+use json::{Value, json};
 
 use super::{COMMON, all, pod_template, selects, send};
 use crate::kubectl::change::chosen;

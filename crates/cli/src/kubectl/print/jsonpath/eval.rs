@@ -1,6 +1,6 @@
 //! Evaluates JSONPath templates.
 
-use serde_json::Value;
+use json::Value;
 use std::cmp::Ordering;
 
 use super::{Comparison, Node, Operand, Step, text};

@@ -3,9 +3,9 @@
 mod eval;
 mod parse;
 
-use serde_json::Value;
+use json::Value;
 
-use super::json;
+use super::go_json;
 use crate::kubectl::failure::Failure;
 use eval::Root;
 
@@ -105,7 +105,7 @@ impl JsonPath {
             "error executing jsonpath {}: Error executing template: {why}. Printing more information for debugging \
              the template:\n\ttemplate was:\n\t\t{source}\n\tobject given to jsonpath engine was:\n\t\t{}\n\n\n",
             crate::go::quote(source),
-            json::go_syntax(object)
+            go_json::go_syntax(object)
         ))
     }
 }
@@ -137,14 +137,14 @@ pub fn text(value: &Value) -> String {
     match value {
         Value::String(text) => text.clone(),
         Value::Null => String::new(),
-        other => json::compact(other),
+        other => go_json::compact(other),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(template: &str, expected: &str) {

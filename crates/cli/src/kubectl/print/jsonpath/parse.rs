@@ -1,6 +1,6 @@
 //! Parses JSONPath templates.
 
-use serde_json::Value;
+use json::Value;
 
 use super::{Comparison, Node, Operand, Step};
 
@@ -123,7 +123,7 @@ pub fn path(text: &str) -> Result<Vec<Step>, String> {
         return Ok(vec![Step::Literal(Value::String(unquoted(text)?))]);
     }
     if text.starts_with(|c: char| c.is_ascii_digit()) || text == "true" || text == "false" {
-        return serde_json::from_str(text).map(|value| vec![Step::Literal(value)]).map_err(|e| e.to_string());
+        return json::from_str(text).map(|value| vec![Step::Literal(value)]).map_err(|e| e.to_string());
     }
     let mut steps = Vec::new();
     let mut rest = text;
@@ -277,7 +277,7 @@ fn filtered(text: &str) -> Result<Step, String> {
     } else if right.starts_with(['"', '\'']) {
         Operand::Value(Value::String(unquoted(right)?))
     } else {
-        Operand::Value(serde_json::from_str(right).map_err(|_| format!("unrecognized identifier {right}"))?)
+        Operand::Value(json::from_str(right).map_err(|_| format!("unrecognized identifier {right}"))?)
     };
     Ok(Step::Filter(path(left)?, op, right))
 }

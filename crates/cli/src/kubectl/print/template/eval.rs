@@ -5,7 +5,7 @@ use std::cmp::Ordering;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::Value;
+use json::Value;
 
 use super::{Node, Pipeline, Templates, Term, knows, parse};
 

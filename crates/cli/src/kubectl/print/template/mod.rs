@@ -6,9 +6,9 @@ mod parse;
 
 use std::collections::BTreeMap;
 
-use serde_json::Value;
+use json::Value;
 
-use super::json;
+use super::go_json;
 use crate::kubectl::failure::Failure;
 
 pub(crate) use eval::{shown, truth};
@@ -119,7 +119,7 @@ impl Template {
     /// output.
     pub fn print(&self, object: &Value, is_strict: bool, out: &dyn Fn(&str)) -> Result<String, Failure> {
         eval::run(&self.nodes, object, is_strict).map_err(|why| {
-            let (source, raw) = (&self.source, json::compact_kept(object));
+            let (source, raw) = (&self.source, go_json::compact_kept(object));
             let why = format!("template: output:1{}: {why}", self.column(&why));
             out(&format!(
                 "Error executing template: {why}. Printing more information for debugging the template:\n\ttemplate \
@@ -142,7 +142,7 @@ impl Template {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
+    use json::json;
 
     #[track_caller]
     fn check(template: &str, expected: &str) {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use serde_json::Value;
+use json::Value;
 
 use super::{Node, Pipeline, Term};
 
@@ -340,7 +340,7 @@ impl Reader<'_> {
                     text.push(c);
                     self.at += 1;
                 }
-                serde_json::from_str(&text).map(Term::Literal).map_err(|_| format!("bad number syntax: {text:?}"))
+                json::from_str(&text).map(Term::Literal).map_err(|_| format!("bad number syntax: {text:?}"))
             }
             _ => match self.name().as_str() {
                 "true" => Ok(Term::Literal(Value::Bool(true))),

@@ -1,6 +1,6 @@
 //! Converts responses to JSON.
 
-use serde_json::Value;
+use json::Value;
 
 use super::fields::Writer;
 use crate::rpc::*;

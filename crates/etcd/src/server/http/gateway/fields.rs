@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Map, Value};
+use json::{Map, Value};
 
 use crate::Bytes;
 use crate::rpc::ResponseHeader;
@@ -10,7 +10,7 @@ use crate::rpc::ResponseHeader;
 /// Reads a message. Fields may be missing, be named in either style, and contain numbers as text. Errors are collected
 /// until the end. Unknown fields are ignored, as in the gateway's first version.
 pub(super) struct Reader<'a> {
-    given: Option<&'a Map<String, Value>>,
+    given: Option<&'a Map>,
     wrong: Option<String>,
 }
 
@@ -141,7 +141,7 @@ fn same_name(field: &str, given: &str) -> bool {
 }
 
 /// Writes a message. Fields with their default value are omitted.
-pub(super) struct Writer(Map<String, Value>);
+pub(super) struct Writer(Map);
 
 impl Writer {
     pub fn new() -> Self {

@@ -8,7 +8,6 @@ mod answers;
 mod fields;
 mod requests;
 
-use serde_json::Value;
 use sim::NodeId;
 
 use super::pending::{Pending, object};
@@ -36,7 +35,7 @@ impl Process {
         }
         let path = asked.path.trim_start_matches("/v3beta").trim_start_matches("/v3");
         let body: &[u8] = if asked.request.body.is_empty() { b"{}" } else { &asked.request.body };
-        let Ok(body) = serde_json::from_slice::<Value>(body) else {
+        let Ok(body) = json::from_slice(body) else {
             return Some(failure(&Status::new(Code::InvalidArgument, not_json(body)), old));
         };
         let request = match requests::request(path, &body) {
@@ -104,7 +103,7 @@ pub(super) fn answer(result: Result<Response, Status>, old: bool) -> HttpRespons
             let mut shown = answers::shown(&response);
             // Release 3.4 lists alarms without a header.
             if let (true, Response::Alarm(_), Some(fields)) = (old, &response, shown.as_object_mut()) {
-                fields.shift_remove("header");
+                fields.remove("header");
             }
             success(&to_json_text(&shown))
         }

@@ -1,6 +1,6 @@
 //! Converts JSON to requests.
 
-use serde_json::Value;
+use json::Value;
 
 use super::fields::Reader;
 use crate::rpc::*;

@@ -1,9 +1,9 @@
-use serde_json::json;
+use json::json;
 
 use super::{answers, requests};
 use crate::rpc::*;
 
-fn check(path: &str, body: serde_json::Value, expected: Result<Request, &str>) {
+fn check(path: &str, body: json::Value, expected: Result<Request, &str>) {
     let found = requests::request(path, &body).unwrap_or_else(|| panic!("no call {path}"));
     assert_eq!(found, expected.map_err(str::to_owned), "{path} {body}");
 }

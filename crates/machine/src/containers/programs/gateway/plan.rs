@@ -3,7 +3,7 @@
 use crate::containers::gateway::fits_host;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use serde_json::{Value, json};
+use json::{Value, json};
 
 /// The objects of each watched kind.
 pub(super) type State = [Vec<Value>; 9];

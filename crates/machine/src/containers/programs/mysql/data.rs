@@ -1,6 +1,6 @@
 //! The data directory of a MySQL server: a directory for each database, with a file for each table.
 
-use serde_json::{Value as Json, json};
+use json::{Value as Json, json};
 use shell::{Files, FsError};
 
 const DIRECTORY: &str = "/var/lib/mysql";
@@ -50,7 +50,7 @@ impl Data {
 
     pub(super) fn load(files: &Files) -> Self {
         let content = files.read(&format!("{DIRECTORY}/mysql/users.json")).unwrap_or_default();
-        let content: Json = serde_json::from_slice(&content).unwrap_or_default();
+        let content: Json = json::from_slice(&content).unwrap_or_default();
         let text = |value: &Json| value.as_str().unwrap_or_default().to_owned();
         let user = |user: &Json| User {
             name: text(&user["name"]),
@@ -100,7 +100,7 @@ fn path(database: &str, table: &str) -> String {
 
 impl Table {
     pub(super) fn load(files: &Files, database: &str, table: &str) -> Option<Self> {
-        let content: Json = serde_json::from_slice(&files.read(&path(database, table)).ok()?).ok()?;
+        let content: Json = json::from_slice(&files.read(&path(database, table)).ok()?).ok()?;
         let text = |value: &Json| value.as_str().map(str::to_owned);
         let column = |column: &Json| Column {
             name: text(&column["name"]).unwrap_or_default(),

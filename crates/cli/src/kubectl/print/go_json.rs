@@ -1,6 +1,6 @@
 //! Formats JSON like Go's encoder, with an indentation of four blanks, and `<`, `>` and `&` escaped.
 
-use serde_json::Value;
+use json::Value;
 
 /// Whether fields keep their order or are sorted, as in Go's maps.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -1,0 +1,154 @@
+//! Reads and writes JSON text with `serde_json`.
+
+use std::fmt::{self, Write};
+
+use serde::de::{self, Deserialize, Deserializer, MapAccess, SeqAccess};
+use serde::{Serialize, Serializer};
+
+use crate::{Error, Key, Map, Value};
+
+/// Reads one value.
+///
+/// # Errors
+/// If the text is not JSON, or nests more than 128 levels. The message names line and column.
+pub fn from_slice(text: &[u8]) -> Result<Value, Error> {
+    serde_json::from_slice(text)
+}
+
+/// Like [`from_slice`].
+pub fn from_str(text: &str) -> Result<Value, Error> {
+    from_slice(text.as_bytes())
+}
+
+/// Reads values that follow each other, up to the first error.
+pub fn sequence(text: &[u8]) -> impl Iterator<Item = Result<Value, Error>> {
+    serde_json::Deserializer::from_slice(text).into_iter()
+}
+
+impl Value {
+    /// The value as text without spaces.
+    pub fn to_text(&self) -> String {
+        let mut text = String::new();
+        self.write(&mut text);
+        text
+    }
+
+    /// Appends the value as text. The API server does this for each change, and hardly any string needs an escape.
+    fn write(&self, out: &mut String) {
+        match self {
+            Self::Null => out.push_str("null"),
+            Self::Bool(is_true) => out.push_str(if *is_true { "true" } else { "false" }),
+            Self::Number(number) => drop(write!(out, "{number}")),
+            Self::String(text) => quote(text, out),
+            Self::Array(items) => {
+                out.push('[');
+                for (at, item) in items.iter().enumerate() {
+                    out.extend((at > 0).then_some(','));
+                    item.write(out);
+                }
+                out.push(']');
+            }
+            Self::Object(fields) => {
+                out.push('{');
+                for (at, (name, value)) in fields.iter().enumerate() {
+                    out.extend((at > 0).then_some(','));
+                    quote(name, out);
+                    out.push(':');
+                    value.write(out);
+                }
+                out.push('}');
+            }
+        }
+    }
+
+    /// The value as text with a line for each field and item, indented by two spaces.
+    pub fn to_pretty_text(&self) -> String {
+        // Writing only fails for names that are not strings.
+        serde_json::to_string_pretty(self).unwrap_or_default()
+    }
+}
+
+fn quote(text: &str, out: &mut String) {
+    if text.bytes().any(|byte| byte < b' ' || byte == b'"' || byte == b'\\') {
+        return out.push_str(&serde_json::to_string(text).unwrap_or_default());
+    }
+    out.reserve(text.len() + 2);
+    out.push('"');
+    out.push_str(text);
+    out.push('"');
+}
+
+impl fmt::Display for Value {
+    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        f.write_str(&if f.alternate() { self.to_pretty_text() } else { self.to_text() })
+    }
+}
+
+impl Serialize for Value {
+    fn serialize<S: Serializer>(&self, out: S) -> Result<S::Ok, S::Error> {
+        match self {
+            Self::Null => out.serialize_unit(),
+            Self::Bool(is_true) => out.serialize_bool(*is_true),
+            Self::Number(number) => number.serialize(out),
+            Self::String(text) => out.serialize_str(text),
+            Self::Array(items) => items.serialize(out),
+            Self::Object(fields) => out.collect_map(fields),
+        }
+    }
+}
+
+impl<'de> Deserialize<'de> for Value {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
+        input.deserialize_any(Visitor)
+    }
+}
+
+struct Visitor;
+
+impl<'de> de::Visitor<'de> for Visitor {
+    type Value = Value;
+
+    fn expecting(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        f.write_str("any valid JSON value")
+    }
+
+    fn visit_unit<E>(self) -> Result<Value, E> {
+        Ok(Value::Null)
+    }
+
+    fn visit_bool<E>(self, is_true: bool) -> Result<Value, E> {
+        Ok(is_true.into())
+    }
+
+    fn visit_i64<E>(self, number: i64) -> Result<Value, E> {
+        Ok(number.into())
+    }
+
+    fn visit_u64<E>(self, number: u64) -> Result<Value, E> {
+        Ok(number.into())
+    }
+
+    fn visit_f64<E>(self, number: f64) -> Result<Value, E> {
+        Ok(number.into())
+    }
+
+    fn visit_str<E>(self, text: &str) -> Result<Value, E> {
+        Ok(text.into())
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut input: A) -> Result<Value, A::Error> {
+        let mut items = Vec::new();
+        while let Some(item) = input.next_element()? {
+            items.push(item);
+        }
+        Ok(Value::Array(items))
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut input: A) -> Result<Value, A::Error> {
+        let mut fields = Map::new();
+        while let Some((name, value)) = input.next_entry::<Key, Value>()? {
+            fields.insert(name, value);
+        }
+        Ok(Value::Object(fields))
+    }
+}
