@@ -25,6 +25,17 @@ addEventListener('keydown', ({ key }) => {
 
 const { default: start } = await import(new URL(site.content, document.baseURI).href);
 await shown;
+// The first access to the storage waits for another process of the browser. Here, it does so while the code is loading.
+// An embedded page stores nothing.
+if (!document.body.classList.contains('embedded')) {
+  setTimeout(() => {
+    try {
+      localStorage.length;
+    } catch {
+      // The storage is disabled; the site works without it.
+    }
+  });
+}
 await start({ module_or_path: new URL(site.dataset.wasm, document.baseURI).href });
 
 // After everything has loaded, the browser can store the site for offline use. If that fails, nothing else is affected.

@@ -6,13 +6,18 @@ use crate::{
     embed::{self, Event},
     lab_link::{Lab, Phase, REPLAY_PARAMETER},
     new_cluster::World,
-    notes::{catalog::Catalog, prerendered::Prerendered, search::SearchButton, worlds},
+    notes::{
+        catalog::{Catalog, Loaded},
+        prerendered::Prerendered,
+        search::SearchButton,
+        worlds,
+    },
     parts::{Dialogs, Part, Parts},
     practice::progress::Progress,
     route::Route,
     router::Router,
     theme::ThemeButton,
-    workbench::{Stage, Workbench},
+    workbench::{Stage, Workbench, piece},
 };
 use leptos::prelude::*;
 use protocol::Setup;
@@ -24,23 +29,44 @@ const WORKER_DELAY_MS: i32 = 50;
 
 #[component]
 pub fn App(prerendered: Prerendered) -> impl IntoView {
-    let router = Router::start();
+    let stage = Stage::new();
+    provide_context(stage);
+    provide_context(prerendered);
+    provide_context(Router::start());
+    let site = piece(|| view! { <Site /> }.into_any());
+    stage.build(prerendered);
+    site
+}
+
+/// Connects the page to the lab.
+#[component]
+fn Site() -> impl IntoView {
+    let router: Router = expect_context();
+    let stage: Stage = expect_context();
     // An embedded page begins in the world that its author expects.
     let lab = Lab::new(router, if router.embedded { Setup::default() } else { worlds::first() });
-    let catalog = Catalog::fetch(router);
-    provide_context(router);
     provide_context(lab);
+    Effect::new(move |_| {
+        if stage.is_built() {
+            dom::after(WORKER_DELAY_MS, move || lab.load());
+        }
+    });
+    piece(|| view! { <Page /> }.into_any())
+}
+
+#[component]
+fn Page() -> impl IntoView {
+    let router: Router = expect_context();
+    let lab: Lab = expect_context();
+    let catalog = Catalog::fetch(router);
     provide_context(catalog);
     provide_context(Progress::restore());
     let parts = Parts::new();
     provide_context(parts);
-    provide_context(prerendered);
-    let stage = Stage::new();
-    provide_context(stage);
-    stage.go_on(move || dom::after(WORKER_DELAY_MS, move || lab.load()));
     // Everything else has loaded by then, and start.js can let the browser cache the site.
     Effect::new(move |_| {
         if lab.phase.get() == Phase::Ready {
+            parts.fetch(Part::Picture);
             parts.fetch(Part::Views);
             embed::tell(router, Event::Ready);
             // Visitors of another site did not ask for this one to be cached.
@@ -62,7 +88,7 @@ pub fn App(prerendered: Prerendered) -> impl IntoView {
         }
     });
     title(router, catalog);
-    let workbench = stage.at(Stage::WORKBENCH, || view! { <Workbench /> }.into_any());
+    let workbench = piece(|| view! { <Workbench /> }.into_any());
     if router.embedded {
         embed::start(router, lab);
         if let Some(body) = dom::document().and_then(|page| page.body()) {
@@ -71,7 +97,7 @@ pub fn App(prerendered: Prerendered) -> impl IntoView {
         return view! { {workbench}<EmbedBar /><Dialogs /> }.into_any();
     }
     view! {
-        {stage.at(Stage::HEADER, || view! { <Header /> }.into_any())}
+        {piece(|| view! { <Header /> }.into_any())}
         {workbench}
         <Dialogs />
     }
@@ -89,17 +115,23 @@ fn Header() -> impl IntoView {
                 <BrandMark />
                 <span class="brand-name">"Kubarium"</span>
             </a>
-            <nav class="site-nav" aria-label="Site">
-                <HeaderLink route=Route::Tour label="Tour" />
-                <HeaderLink route=Route::Notes label="Notes" />
-                <HeaderLink route=Route::Labs label="Labs" />
-                <HeaderLink route=Route::Cluster label="Cluster" class="has-tab" />
-                <HeaderLink route=Route::Console label="Console" class="has-tab" />
-            </nav>
-            <World />
-            <SearchButton />
-            <ThemeButton />
+            {piece(|| view! { <SiteNav /> }.into_any())}
+            {piece(|| view! { <World /> }.into_any())}
+            {piece(|| view! { <SearchButton /><ThemeButton /> }.into_any())}
         </header>
+    }
+}
+
+#[component]
+fn SiteNav() -> impl IntoView {
+    view! {
+        <nav class="site-nav" aria-label="Site">
+            <HeaderLink route=Route::Tour label="Tour" />
+            <HeaderLink route=Route::Notes label="Notes" />
+            <HeaderLink route=Route::Labs label="Labs" />
+            <HeaderLink route=Route::Cluster label="Cluster" class="has-tab" />
+            <HeaderLink route=Route::Console label="Console" class="has-tab" />
+        </nav>
     }
 }
 
@@ -161,6 +193,8 @@ fn title(router: Router, catalog: Catalog) {
     Effect::new(move |_| {
         let place = match router.route.get() {
             Route::Tour => None,
+            // Until the index has loaded, the prerendered title is the better one.
+            Route::Note(_) | Route::Lab(_) if catalog.index.with(|index| *index == Loaded::Loading) => return,
             Route::Notes => Some("Notes".to_owned()),
             Route::Note(slug) => Some(catalog.title(&slug).unwrap_or(slug)),
             Route::Labs => Some("Labs".to_owned()),
@@ -173,7 +207,7 @@ fn title(router: Router, catalog: Catalog) {
             Some(place) => format!("{place} · Kubarium"),
             None => "Kubarium: a Kubernetes cluster in your browser".to_owned(),
         };
-        if let Some(document) = dom::document() {
+        if let Some(document) = dom::document().filter(|document| document.title() != title) {
             document.set_title(&title);
         }
     });

@@ -1,5 +1,6 @@
 //! Helpers for the browser's document, for the parts that draw without the reactive system.
 
+use crate::reactive::RwSignal;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use web_sys::{Blob, BlobPropertyBag, Document, Element, EventTarget, HtmlAnchorElement, Url, Window};
 
@@ -69,6 +70,19 @@ pub fn after(milliseconds: i32, call: impl FnOnce() + 'static) {
     }
 }
 
+/// Calls a function in a new task. Unlike a timer, which browsers delay by at least 4 ms when timers start each other,
+/// the task only waits for other tasks.
+pub fn in_next_task(call: impl FnOnce() + 'static) {
+    let Ok(channel) = web_sys::MessageChannel::new() else { return after(0, call) };
+    let port = channel.port1();
+    let callback = Closure::once_into_js(move || {
+        port.close();
+        call();
+    });
+    channel.port1().set_onmessage(Some(callback.unchecked_ref()));
+    let _ = channel.port2().post_message(&wasm_bindgen::JsValue::NULL);
+}
+
 /// Calls a function once in the next frame.
 pub fn on_next_frame(call: impl FnOnce(f64) + 'static) {
     if let Some(window) = window() {
@@ -85,6 +99,15 @@ pub fn now() -> f64 {
 /// Whether a media query matches.
 pub fn matches_media(query: &str) -> bool {
     window().and_then(|window| window.match_media(query).ok().flatten()).is_some_and(|media| media.matches())
+}
+
+/// Whether a media query matches, now and after each change.
+pub fn follow_media(query: &str) -> RwSignal<bool> {
+    let matches = RwSignal::new(matches_media(query));
+    if let Some(media) = window().and_then(|window| window.match_media(query).ok().flatten()) {
+        listen(&media, "change", move |event: web_sys::MediaQueryListEvent| matches.set(event.matches()));
+    }
+    matches
 }
 
 /// Whether the user prefers reduced motion.

@@ -137,7 +137,8 @@ impl Parts {
                 Part::Picture => fetch_picture().await,
                 Part::Views => fetch_views().await,
             };
-            state.set(if fetched.is_ok() { State::Here } else { State::Failed });
+            // Instantiating the part has taken a while, so its views are drawn in another task.
+            crate::dom::in_next_task(move || state.set(if fetched.is_ok() { State::Here } else { State::Failed }));
         });
     }
 }

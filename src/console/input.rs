@@ -8,7 +8,6 @@ use super::{
 };
 use crate::lab_link::{Lab, Phase};
 use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on};
-use crate::router::Router;
 use leptos::prelude::*;
 use protocol::{Candidate, PromptState, TerminalId};
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
@@ -58,7 +57,6 @@ pub struct Keys {
 #[component]
 pub fn InputLine() -> impl IntoView {
     let lab: Lab = expect_context();
-    let router: Router = expect_context();
     let keys: Keys = expect_context();
     let output = keys.output;
     let mut before = None;
@@ -86,13 +84,6 @@ pub fn InputLine() -> impl IntoView {
                 crate::dom::focus_element(&area);
             }
             lab.draft.set(None);
-        }
-    });
-    // The link that skips to the console may have been used before this element existed.
-    Effect::new(move |_| {
-        let asked = router.fragment.with_untracked(|fragment| fragment == ID);
-        if let Some(area) = keys.area.get().filter(|_| asked && crate::dom::nobody_has_focus()) {
-            crate::dom::focus_element(&area);
         }
     });
     let ready = Memo::new(move |_| lab.phase.get() == Phase::Ready);

@@ -21,7 +21,7 @@ use crate::{
     lab_link::{Lab, Phase},
     parts::{View, late},
     waterfall::WaterfallPane,
-    workbench::{FillButton, Pane},
+    workbench::{FillButton, Pane, piece},
 };
 use input::{InputLine, Keys};
 use key_row::KeyRow;
@@ -191,7 +191,7 @@ pub fn Console() -> impl IntoView {
         <section class="console" aria-label="Console" on:keydown=on(key)>
             <div class="pane-bar">
                 <h2 class="pane-title visually-hidden">"Console"</h2>
-                <TerminalTabs />
+                {piece(|| view! { <TerminalTabs /> }.into_any())}
                 <span class="running" class:on=live_flag(move || running.get() || lab.queued.get() > 0) aria-live="off">
                     {live_text(move || match (running.get(), lab.queued.get()) {
                         (false, 0) => String::new(),
@@ -217,15 +217,15 @@ pub fn Console() -> impl IntoView {
                 </button>
                 <FillButton pane=Pane::Console />
             </div>
-            <WaterfallPane />
+            {piece(|| view! { <WaterfallPane /> }.into_any())}
             <div class="flow" on:click=on(click)>
                 <div class="flow-text">
-                    {each_terminal(lab, Arc::new(move |terminal| terminal_log(terminal, output)))}
-                    <InputLine />
+                    {piece(move || each_terminal(lab, Arc::new(move |terminal| terminal_log(terminal, output))))}
+                    {piece(|| view! { <InputLine /> }.into_any())}
                 </div>
             </div>
-            {each_terminal(lab, Arc::new(move |terminal| full_screen_view(terminal, output)))}
-            <KeyRow />
+            {piece(move || each_terminal(lab, Arc::new(move |terminal| full_screen_view(terminal, output))))}
+            {piece(|| view! { <KeyRow /> }.into_any())}
         </section>
     }
 }

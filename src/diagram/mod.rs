@@ -23,7 +23,7 @@ use crate::{
     parts::{View, late},
     share::ShareButton,
     timeline::Timeline,
-    workbench::{FillButton, Layout, Pane, Tab, TabList},
+    workbench::{FillButton, Layout, Pane, Tab, TabList, piece},
 };
 pub use draw::{NOBODY, cut, letters, role_word};
 pub use kinds::mark;
@@ -76,43 +76,45 @@ pub fn ClusterPane() -> impl IntoView {
                 <div class="views">
                     <TabList label="Cluster views" tabs=&VIEWS chosen=Signal::derive(move || chosen.get()) choose=Callback::new(move |view| chosen.set(view)) />
                 </div>
-                <NewCluster />
-                <ShareButton />
-                <Timeline />
+                {piece(|| view! { <NewCluster /><ShareButton /> }.into_any())}
+                {piece(|| view! { <Timeline /> }.into_any())}
                 <FillButton pane=Pane::Cluster />
             </div>
             <div class="stage">
                 <div class="stage-picture" id="view-diagram" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != DIAGRAM)>
-                    {late(View::Diagram(shows(DIAGRAM)))}
+                    {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows(DIAGRAM)))}
                 </div>
-                {inside("view-raft", shows(RAFT), View::Raft(shows(RAFT)))}
-                {inside("view-keys", shows(KEYS), View::Keys(shows(KEYS), query))}
-                <Starting />
-                <Announcer />
-                <Messages open=listing />
-                <Panel />
+                {piece(move || inside("view-raft", shows(RAFT), View::Raft(shows(RAFT))).into_any())}
+                {piece(move || inside("view-keys", shows(KEYS), View::Keys(shows(KEYS), query)).into_any())}
+                {piece(|| view! { <Starting /><Announcer /> }.into_any())}
+                {piece(move || view! { <Messages open=listing /><Panel /> }.into_any())}
             </div>
             {live_view(move || lab.playback.story.get().map(|story| late(View::Replay(story))))}
             <div hidden=live_flag(move || chosen.get() == KEYS || lab.playback.story.with(Option::is_some))>
-                <Legend listing=listing />
+                {piece(move || view! { <Legend listing=listing /> }.into_any())}
             </div>
         </section>
     }
 }
 
-/// The panel of a view, which is created when the view is first opened.
+/// The panel of a view.
 fn inside(id: &'static str, shown: Signal<bool>, view: View) -> impl IntoView {
+    view! {
+        <div class="inside" id=id role="tabpanel" aria-labelledby=format!("tab-{id}") tabindex="0" hidden=live_flag(move || !shown.get())>
+            {once_opened(shown, view)}
+        </div>
+    }
+}
+
+/// A view that is created when it is first shown. On a phone, even the diagram is not visible at first.
+fn once_opened(shown: Signal<bool>, view: View) -> impl IntoView {
     let opened = RwSignal::new(false);
     Effect::new(move |_| {
         if shown.get() && !opened.get_untracked() {
             opened.set(true);
         }
     });
-    view! {
-        <div class="inside" id=id role="tabpanel" aria-labelledby=format!("tab-{id}") tabindex="0" hidden=live_flag(move || !shown.get())>
-            {live_view(move || opened.get().then(|| late(view.clone())))}
-        </div>
-    }
+    live_view(move || opened.get().then(|| late(view.clone())))
 }
 
 /// Announces changes of the leader and of nodes that are not ready to screen readers, and nothing else: everything else

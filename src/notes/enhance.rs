@@ -11,7 +11,7 @@ use crate::{
     dom,
     lab_link::{Lab, Phase},
     practice::hints,
-    workbench::{Layout, Pane},
+    workbench::{Layout, Pane, Stage},
 };
 use leptos::prelude::*;
 use protocol::Setup;
@@ -25,12 +25,19 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
     let layout: Layout = expect_context();
     let prerendered: Prerendered = expect_context();
     let body = NodeRef::<leptos::html::Div>::new();
+    let stage: Stage = expect_context();
     Effect::new(move |_| {
-        if let Some(body) = body.get() {
-            if !prerendered.move_into(&body, &html) {
-                body.set_inner_html(&html);
-            }
-            enliven(&body);
+        // The reader sees the prerendered elements where they are until the page is built.
+        let Some(body) = body.get().filter(|_| !prerendered.has_elements(&html) || stage.is_built()) else { return };
+        if !prerendered.move_into(&body, &html) {
+            body.set_inner_html(&html);
+        }
+        enliven(&body);
+    });
+    Effect::new(move |_| {
+        // Measuring at once would cause an additional layout.
+        if let Some(body) = body.get().filter(|_| stage.is_built()) {
+            dom::after(SETTLED, move || make_wide_blocks_focusable(&body));
         }
     });
     // A reopened world reports its pods with a delay, and the learner can also create the Deployment.
@@ -135,14 +142,6 @@ fn enliven(body: &Element) {
     for callout in all(body, "aside") {
         dom::set(&callout, "role", "note");
     }
-    // Elements that are wider than the page can be scrolled, which must also work with the keyboard. Measuring them now
-    // would cause an additional layout.
-    let page = body.clone();
-    dom::after(SETTLED, move || {
-        let mut wide = all(&page, "pre, .table");
-        wide.retain(|wide| wide.scroll_width() > wide.client_width());
-        wide.iter().for_each(|wide| dom::set(wide, "tabindex", "0"));
-    });
     for typed in all(body, ".typed") {
         // While it is collapsed, it has no width, so it is unknown whether it will scroll.
         if let Ok(Some(code)) = typed.query_selector("pre") {
@@ -159,6 +158,13 @@ fn enliven(body: &Element) {
     for section in all(body, ".quiz") {
         quiz::build(&section);
     }
+}
+
+/// Blocks that are wider than the page can be scrolled, which must also work with the keyboard.
+fn make_wide_blocks_focusable(body: &Element) {
+    let mut wide = all(body, "pre, .table");
+    wide.retain(|wide| wide.scroll_width() > wide.client_width());
+    wide.iter().for_each(|wide| dom::set(wide, "tabindex", "0"));
 }
 
 /// Whether a block can run in the current cluster. If not, a hint below the block says so.

@@ -20,7 +20,7 @@ use crate::{
     practice::{DESK, PageWithDesk},
     route::Route,
     router::{Router, TEXT},
-    workbench::{FillButton, Layout, Pane},
+    workbench::{FillButton, Layout, Pane, Stage, piece},
 };
 use catalog::{Catalog, Loaded};
 pub use enhance::{Body, all};
@@ -45,10 +45,14 @@ pub fn NotesPane() -> impl IntoView {
     let page = RwSignal::new(Page::Loading);
     let pane = NodeRef::<leptos::html::Div>::new();
     follow_route(router, catalog, page);
+    let stage: Stage = expect_context();
     let prerendered: Prerendered = expect_context();
     // A new page is scrolled to its top, or to the heading in the address. Whoever is already reading the prerendered page
     // keeps their place.
     Effect::new(move |_| {
+        if !stage.is_built() {
+            return;
+        }
         let top = page.with(|page| match page {
             Page::Opened(html) => prerendered.take_scrolled(html),
             _ => 0,
@@ -66,7 +70,7 @@ pub fn NotesPane() -> impl IntoView {
     });
     view! {
         <div class="notes">
-            <NotesNav />
+            {piece(|| view! { <NotesNav /> }.into_any())}
             <div class="note-scroll" id=TEXT tabindex="-1" node_ref=pane>
                 <div class="note-tools">
                     <FillButton pane=Pane::Notes />

@@ -2,9 +2,12 @@
 
 use super::catalog::{Catalog, Loaded};
 use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on};
-use crate::{practice::progress::Progress, route::Route, router::Router};
+use crate::{dom, practice::progress::Progress, route::Route, router::Router, workbench::piece};
 use leptos::prelude::*;
 use lesson::Index;
+
+/// On a screen of this width, the notes are too narrow for a list beside the text (`style/notes.css`).
+const COLLAPSED: &str = "(max-width: 36rem)";
 
 #[component]
 pub fn NotesNav() -> impl IntoView {
@@ -13,8 +16,11 @@ pub fn NotesNav() -> impl IntoView {
     // In a narrow pane, the list is collapsed while a note is open.
     let open = RwSignal::new(false);
     Effect::new(move |_| open.set(matches!(router.route.get(), Route::Notes)));
+    let is_collapsed = dom::follow_media(COLLAPSED);
     // On lab pages, the list contains the labs.
     let labs = Memo::new(move |_| matches!(router.route.get(), Route::Labs | Route::Lab(_)));
+    // A phone only shows the list on request.
+    let is_needed = Memo::new(move |_| open.get() || !is_collapsed.get());
     view! {
         <nav class="notes-nav" aria-label=live_text(move || if labs.get() { "Labs" } else { "Notes" }) class:open=live_flag(move || open.get())>
             <button
@@ -38,6 +44,7 @@ pub fn NotesNav() -> impl IntoView {
                         }
                             .into_any()
                     }
+                    Loaded::Here(_) if !is_needed.get() => ().into_any(),
                     Loaded::Here(index) => list(&index, labs.get(), router),
                 })}
             </div>
@@ -53,32 +60,32 @@ fn SolvedMark() -> impl IntoView {
 
 fn list(index: &Index, labs: bool, router: Router) -> AnyView {
     let progress: Progress = expect_context();
-    let link = move |route: Route, title: String| {
+    let link = move |route: Route, title: String, is_solved: bool| {
         let href = router.href(&route);
-        let here = route.clone();
         let current = move || (router.route.get() == route).then_some("page");
-        let solved = match &here {
-            Route::Lab(name) if progress.of(name) == Some(true) => Some(view! { <SolvedMark /> }),
-            _ => None,
-        };
+        let solved = is_solved.then(|| view! { <SolvedMark /> });
         view! { <li><a href=href aria-current=live_option(current)>{title}</a>{solved}</li> }.into_any()
     };
     let (sections, route): (_, fn(String) -> Route) =
         if labs { (index.lab_sections(), Route::Lab) } else { (index.sections(), Route::Note) };
     let sections = each(sections.iter().map(|section| {
-        let links = each(section.pages.iter().map(|page| link(route(page.slug.clone()), page.title.clone())));
-        view! {
-            <p class="nav-section">{section.title.to_owned()}</p>
-            <ul>{links}</ul>
-        }
+        let title = section.title.to_owned();
+        let is_solved = |slug: &str| labs && progress.of(slug) == Some(true);
+        let pages =
+            section.pages.iter().map(|page| (route(page.slug.clone()), page.title.clone(), is_solved(&page.slug)));
+        let pages: Vec<_> = pages.collect();
+        piece(move || {
+            let links = each(pages.iter().cloned().map(|(route, title, is_solved)| link(route, title, is_solved)));
+            view! { <p class="nav-section">{title.clone()}</p><ul>{links}</ul> }.into_any()
+        })
     }));
     view! {
         <ul>
-            {(!labs).then(|| link(Route::Tour, "Tour".to_owned()))}
+            {(!labs).then(|| link(Route::Tour, "Tour".to_owned(), false))}
             {if labs {
-                link(Route::Labs, "All labs".to_owned())
+                link(Route::Labs, "All labs".to_owned(), false)
             } else {
-                link(Route::Notes, "All notes".to_owned())
+                link(Route::Notes, "All notes".to_owned(), false)
             }}
         </ul>
         {sections}

@@ -15,7 +15,7 @@ struct Page {
     html: String,
     /// The element in the document, until its content has been moved to the notes pane.
     element: Option<Element>,
-    /// How far the reader has already scrolled, in pixels.
+    /// How far the reader has scrolled in the prerendered copy, in pixels.
     scrolled: i32,
 }
 
@@ -25,10 +25,21 @@ impl Prerendered {
         let element = dom::document().and_then(|page| page.query_selector("#shell [data-page]").ok().flatten());
         Self(StoredValue::new_local(element.and_then(|element| {
             let name = element.get_attribute("data-page")?;
-            let pane = element.closest(".note-scroll").ok().flatten();
-            let scrolled = pane.map_or(0, |pane| pane.scroll_top());
-            Some(Page { name, html: element.inner_html(), element: Some(element), scrolled })
+            Some(Page { name, html: element.inner_html(), element: Some(element), scrolled: 0 })
         })))
+    }
+
+    /// Removes the prerendered copy from the document, and remembers how far the reader has scrolled in it.
+    pub fn remove(self) {
+        let Some(shell) = dom::document().and_then(|page| page.get_element_by_id("shell")) else { return };
+        let scrolled = dom::query(&shell, ".note-scroll").map_or(0, |pane| pane.scroll_top());
+        self.0.update_value(|page| page.iter_mut().for_each(|page| page.scrolled = scrolled));
+        shell.remove();
+    }
+
+    /// Whether [`Self::move_into`] has the elements of this page.
+    pub fn has_elements(self, html: &str) -> bool {
+        self.0.with_value(|page| page.as_ref().is_some_and(|page| page.element.is_some() && page.html == html))
     }
 
     /// The HTML of a page, if it is the prerendered one.

@@ -20,6 +20,7 @@ use crate::{
     parts::{View, late},
     route::Route,
     router::Router,
+    workbench::{once_built, piece},
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use exam::{Bar, Sitting};
@@ -40,9 +41,9 @@ pub fn PageWithDesk(html: String) -> impl IntoView {
     let (before, after) = (before.to_owned(), after.to_owned());
     view! {
         <div class="note lab-page">
-            <Body html=before class="lab-part" />
-            {late(if is_list { View::Labs } else { View::Desk })}
-            <Body html=after class="lab-part" />
+            {piece(move || view! { <Body html=before.clone() class="lab-part" /> }.into_any())}
+            {once_built(move || late(if is_list { View::Labs } else { View::Desk }))}
+            {piece(move || view! { <Body html=after.clone() class="lab-part" /> }.into_any())}
             {is_list.then(|| late(View::Progress))}
         </div>
     }

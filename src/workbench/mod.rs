@@ -17,7 +17,7 @@ use crate::{
 use banner::Banner;
 use leptos::prelude::*;
 use separator::{Axis, Separator};
-pub use stage::Stage;
+pub use stage::{Stage, once_built, piece};
 use tabs::Tabs;
 pub use tabs::{Tab, TabList};
 
@@ -73,12 +73,7 @@ pub struct Layout {
 
 impl Layout {
     fn new(router: Router) -> Self {
-        let narrow = RwSignal::new(dom::matches_media(NARROW));
-        if let Some(media) = dom::window().and_then(|window| window.match_media(NARROW).ok().flatten()) {
-            dom::listen(&media, "change", move |event: web_sys::MediaQueryListEvent| {
-                narrow.set(event.matches());
-            });
-        }
+        let narrow = dom::follow_media(NARROW);
         // Embedded pages without notes need no tabs, regardless of their width.
         let alone = move || router.embedded && matches!(router.route.get(), Route::Cluster | Route::Console);
         let layout = Self {
@@ -99,8 +94,9 @@ impl Layout {
             });
         });
         // The link that skips to the console works in any pane.
+        let stage: Stage = expect_context();
         Effect::new(move |_| {
-            if router.fragment.get() == PROMPT {
+            if stage.is_built() && router.fragment.get() == PROMPT {
                 layout.reveal(Pane::Console);
                 dom::on_next_frame(|_| dom::focus(PROMPT));
             }
@@ -155,9 +151,12 @@ impl Layout {
 #[component]
 pub fn Workbench() -> impl IntoView {
     let router: Router = expect_context();
-    let stage: Stage = expect_context();
     let layout = Layout::new(router);
     provide_context(layout);
+    piece(move || panes(layout))
+}
+
+fn panes(layout: Layout) -> AnyView {
     // The shares of the window in percent.
     let across = RwSignal::new(46);
     let down = RwSignal::new(if dom::matches_media(HIGH) { 60 } else { 70 });
@@ -171,7 +170,7 @@ pub fn Workbench() -> impl IntoView {
     };
     let both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
     view! {
-        <Banner />
+        {piece(|| view! { <Banner /> }.into_any())}
         <main
             id="main"
             class="workbench"
@@ -181,13 +180,13 @@ pub fn Workbench() -> impl IntoView {
             style:--across=live_text(move || format!("{}%", across.get()))
             style:--down=live_text(move || format!("{}%", down.get()))
         >
-            <Tabs layout=layout />
+            {piece(move || view! { <Tabs layout=layout /> }.into_any())}
             {live_view(move || alone().map(|pane| view! { <h1 class="visually-hidden">{pane.label()}</h1> }))}
             <div class="pane pane-notes" id=Pane::Notes.id() role=live_option(role) aria-labelledby=labelled(Pane::Notes) hidden=hidden(Pane::Notes)>
-                {stage.at(Stage::NOTES, || view! { <NotesPane /> }.into_any())}
+                {piece(|| view! { <NotesPane /> }.into_any())}
             </div>
             <div class="separator-slot" hidden=live_flag(move || !split())>
-                <Separator axis=Axis::Across label="Width of the notes" share=across controls=Pane::Notes.id() />
+                {piece(move || view! { <Separator axis=Axis::Across label="Width of the notes" share=across controls=Pane::Notes.id() /> }.into_any())}
             </div>
             <div class="column" hidden=live_flag(move || !layout.shows(Pane::Cluster) && !layout.shows(Pane::Console))>
                 {live_view(move || layout.has_more_below().then(|| {
@@ -198,17 +197,18 @@ pub fn Workbench() -> impl IntoView {
                     }
                 }))}
                 <div class="pane pane-cluster" class:alone=live_flag(move || !both()) id=Pane::Cluster.id() role=live_option(role) aria-labelledby=labelled(Pane::Cluster) hidden=hidden(Pane::Cluster)>
-                    {stage.at(Stage::CLUSTER, || view! { <ClusterPane /> }.into_any())}
+                    {piece(|| view! { <ClusterPane /> }.into_any())}
                 </div>
                 <div class="separator-slot" hidden=live_flag(move || !both())>
-                    <Separator axis=Axis::Down label="Height of the diagram" share=down controls=Pane::Cluster.id() />
+                    {piece(move || view! { <Separator axis=Axis::Down label="Height of the diagram" share=down controls=Pane::Cluster.id() /> }.into_any())}
                 </div>
                 <div class="pane pane-console" id=Pane::Console.id() role=live_option(role) aria-labelledby=labelled(Pane::Console) hidden=hidden(Pane::Console)>
-                    {stage.at(Stage::CONSOLE, || view! { <Console /> }.into_any())}
+                    {piece(|| view! { <Console /> }.into_any())}
                 </div>
             </div>
         </main>
     }
+    .into_any()
 }
 
 /// The button that expands a pane to the whole screen, or restores it.

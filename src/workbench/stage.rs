@@ -1,58 +1,61 @@
-//! Builds the page in steps, each in a separate task, so that slow phones stay responsive.
+//! Builds the page in pieces, each in a separate task, so that slow phones stay responsive.
+//!
+//! The prerendered copy of the page covers the pieces until the last one is built, so nothing moves on the screen.
 
 use crate::dom;
+use crate::notes::prerendered::Prerendered;
 use crate::reactive::{Memo, RwSignal, live_view};
 use leptos::prelude::*;
 
-/// The parts of the page that are built; a handle that can be copied.
+/// The progress of building the page; a handle that can be copied.
 #[derive(Clone, Copy)]
-pub struct Stage(RwSignal<u8>);
+pub struct Stage {
+    /// The number of pieces that have asked for a turn.
+    pieces: StoredValue<u32>,
+    /// The number of turns so far.
+    turns: RwSignal<u32>,
+    is_built: RwSignal<bool>,
+}
 
 impl Stage {
-    /// What the views share, such as the router and the connection to the lab.
-    const CONTEXT: u8 = 0;
-    pub const HEADER: u8 = 1;
-    pub const WORKBENCH: u8 = 2;
-    /// The notes replace the prerendered copy of the page, which covers the first parts until then.
-    pub const NOTES: u8 = 3;
-    pub const CLUSTER: u8 = 4;
-    pub const CONSOLE: u8 = 5;
-
     pub fn new() -> Self {
-        Self(RwSignal::new(Self::CONTEXT))
+        Self { pieces: StoredValue::new(0), turns: RwSignal::new(0), is_built: RwSignal::new(false) }
     }
 
-    /// Draws a part as soon as its turn has come.
-    pub fn at(self, part: u8, draw: fn() -> AnyView) -> impl IntoView {
-        let Self(stage) = self;
-        // A memo, so that a part is not rebuilt when the next one is added.
-        let has = Memo::new(move |_| stage.get() >= part);
-        live_view(move || has.get().then(draw))
+    /// Whether all pieces are built and visible. Before, they have no size and cannot get the focus.
+    pub fn is_built(self) -> bool {
+        self.is_built.get()
     }
 
-    /// Builds the remaining parts, each in a task of its own, and calls `done` at the end.
-    pub fn go_on(self, done: impl FnOnce() + 'static) {
-        let Self(stage) = self;
-        let next = move || {
-            stage.update(|stage| *stage += 1);
-            let built = stage.get_untracked();
-            if built == Self::NOTES {
-                uncover();
+    /// Gives each piece its turn, also those that other pieces add. Then shows the page.
+    pub fn build(self, prerendered: Prerendered) {
+        dom::in_next_task(move || {
+            if self.turns.get_untracked() < self.pieces.get_value() {
+                self.turns.update(|turns| *turns += 1);
+                return self.build(prerendered);
             }
-            if built < Self::CONSOLE { self.go_on(done) } else { done() }
-        };
-        if stage.get_untracked() < Self::NOTES {
-            dom::after(0, next);
-        } else {
-            // Code in a frame's callback still belongs to that frame; a deferred task runs after the paint.
-            dom::on_next_frame(move |_| dom::after(0, next));
-        }
+            // The text moves from the prerendered copy to the notes before the browser paints again.
+            prerendered.remove();
+            self.is_built.set(true);
+        });
     }
 }
 
-/// Removes the prerendered copy of the page. The notes are drawn before the browser paints again.
-fn uncover() {
-    if let Some(shell) = dom::document().and_then(|document| document.get_element_by_id("shell")) {
-        shell.remove();
+/// A piece of the page that is drawn in a task of its own while the page is being built, and at once afterwards.
+pub fn piece(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
+    let stage: Stage = expect_context();
+    if stage.is_built.get_untracked() {
+        return draw();
     }
+    stage.pieces.update_value(|pieces| *pieces += 1);
+    let turn = stage.pieces.get_value();
+    // A memo, so that a piece is not rebuilt at the turn of the next one.
+    let is_due = Memo::new(move |_| stage.turns.get() >= turn);
+    live_view(move || is_due.get().then(|| untrack(&mut draw))).into_any()
+}
+
+/// A part of the page that needs the other pieces, so it is drawn when all of them are built.
+pub fn once_built(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
+    let stage: Stage = expect_context();
+    live_view(move || stage.is_built().then(|| untrack(&mut draw))).into_any()
 }
