@@ -95,7 +95,7 @@ fn kubernetes(words: Vec<String>) -> Result<(), String> {
     Ok(())
 }
 
-/// The profile in index.html for the module with Kubernetes.
+/// The profile of the module with Kubernetes (`modules.rs`).
 const KUBERNETES_PROFILE: &str = "wasm";
 
 /// The results for a cluster size: the name, processor seconds, MiB, and seconds of world time.
