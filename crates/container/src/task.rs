@@ -44,6 +44,13 @@ pub struct Spec {
     pub started: u64,
 }
 
+impl Spec {
+    /// The id of the first process on its node.
+    pub fn host_pid(&self) -> u32 {
+        11_000 + (self.started / 1_000 % 20_000) as u32
+    }
+}
+
 /// Another container whose process 1 is visible in this container.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Neighbour {

@@ -3,6 +3,7 @@
 use calendar::Moment;
 use shell::Process;
 
+use super::dmesg;
 use super::node::{Node, UNITS};
 use super::unit::{full_name, hostname, journal};
 
@@ -33,8 +34,20 @@ async fn of_node(process: &Process, node: &Node, unit: &str) -> String {
     text.lines().map(line).collect()
 }
 
+/// The kernel's log in the format of the journal.
+async fn of_kernel(process: &Process, node: &Node) -> String {
+    let line = |line: &dmesg::Line| {
+        let (at, host) = (line.moment(process), hostname(process));
+        format!("{} {:02} {} {host} {KERNEL}: {}\n", at.month_name(), at.day, at.time(), line.text)
+    };
+    dmesg::lines(node).await.iter().map(line).collect()
+}
+
 /// The journal of a unit.
 pub async fn of_unit(process: &Process, node: &Node, unit: &str) -> String {
+    if unit == KERNEL {
+        return of_kernel(process, node).await;
+    }
     if node.has(unit) {
         return of_node(process, node, unit).await;
     }
@@ -143,7 +156,7 @@ impl Wanted {
     }
 
     fn shown<'a>(&self, line: &'a str) -> &'a str {
-        let message = || line.split_once("]: ").map(|(_, message)| message);
+        let message = || line.split_once(": ").map(|(_, message)| message);
         if self.bare { message().unwrap_or(line) } else { line }
     }
 }
@@ -229,6 +242,7 @@ pub async fn run(process: Process, node: Node) -> i32 {
         let known = process.fs().list("/var/log/journal").unwrap_or_default();
         units.extend(known.iter().filter_map(|(name, _)| name.strip_suffix(".log").map(str::to_owned)));
         units.extend(UNITS.iter().filter(|unit| node.has(unit)).map(|unit| (*unit).to_owned()));
+        units.insert(0, KERNEL.to_owned());
     }
     let mut newest: Option<String> = None;
     loop {

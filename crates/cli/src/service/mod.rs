@@ -4,6 +4,7 @@
 
 mod crictl;
 mod ctr;
+mod dmesg;
 mod executor;
 mod journalctl;
 mod kubelet;
@@ -24,6 +25,7 @@ use node::Node;
 pub enum Tool {
     Systemctl,
     Journalctl,
+    Dmesg,
     Executor,
     Kubelet,
     Crictl,
@@ -38,6 +40,7 @@ impl Tool {
         match self {
             Self::Systemctl => Box::pin(systemctl::run(process, Node(node))),
             Self::Journalctl => Box::pin(journalctl::run(process, Node(node))),
+            Self::Dmesg => Box::pin(dmesg::run(process, Node(node))),
             Self::Executor => Box::pin(executor::run(process)),
             Self::Kubelet => Box::pin(kubelet::run(process)),
             Self::Crictl => Box::pin(crictl::run(process, Node(node))),
@@ -66,6 +69,7 @@ pub fn install(os: &Os, apart: Apart, node: Option<Rc<dyn Host>>) -> Result<(), 
         ("crictl", "/usr/bin/crictl", Tool::Crictl),
         ("ctr", "/usr/bin/ctr", Tool::Ctr),
         ("containerd", "/usr/bin/containerd", Tool::Containerd),
+        ("dmesg", "/usr/bin/dmesg", Tool::Dmesg),
         ("reboot", "/usr/sbin/reboot", Tool::Reboot),
     ];
     for (name, path, tool) in programs.into_iter().chain(of_node.into_iter().filter(|_| node.is_some())) {

@@ -10,6 +10,7 @@ mod balancer;
 mod corefile;
 mod dns;
 mod ingress;
+mod kernel_log;
 mod metrics;
 mod msg;
 mod outside;
@@ -31,6 +32,7 @@ use addon::Addon;
 use container::{Packet, PacketAnswer, Serves, short};
 use dns::Dns;
 use etcd::rpc::HttpResponse;
+use kernel_log::KernelLog;
 use metrics::Metrics;
 use policy::Plugin;
 use process::StartOptions;
@@ -157,6 +159,7 @@ pub struct Host {
     last: u64,
     /// Messages for the kubelet while it was stopped.
     backlog: VecDeque<HostMsg>,
+    kernel_log: KernelLog,
 }
 
 impl Host {
@@ -174,6 +177,7 @@ impl Host {
             sessions: SortedMap::new(),
             last: 0,
             backlog: VecDeque::new(),
+            kernel_log: KernelLog::default(),
         }
     }
 
@@ -482,6 +486,7 @@ impl Daemon for Host {
     fn answer(&self, words: &[&str], now: Time) -> Option<String> {
         match words {
             ["rules", table] => Some(self.rules.to_iptables_save((!table.is_empty()).then_some(*table))),
+            ["dmesg"] => Some(self.kernel_log.lines()),
             ["stats"] => Some(self.usage_lines(now)),
             _ => None,
         }

@@ -146,6 +146,9 @@ impl Host {
             Event::Exited { id: FIRST, result, message, out_of_memory } => {
                 let last = std::mem::take(&mut container.partial);
                 (container.end, container.is_reported) = (Some(self.now), true);
+                if out_of_memory {
+                    self.kernel_log.oom_kill(self.now, &container.spec);
+                }
                 if !last.is_empty() {
                     self.notify_kubelet(HostMsg::Printed { id: id.clone(), at: self.now, line: last }, out);
                 }

@@ -79,7 +79,7 @@ impl Kubelet {
             for one in sandbox.containers.iter().filter(|container| container.is_running(now)) {
                 let Some(container) = self.container_of(uid, &one.id, &Tokens::default()) else { continue };
                 let line = container.spec.args.join(" ");
-                let pid = one.process.map_or_else(|| 11_000 + (one.started.0 / 1_000 % 20_000) as u32, number);
+                let pid = one.process.map_or_else(|| container.spec.host_pid(), number);
                 lines.push_str(&format!("{pid} {line}\n"));
             }
         }
