@@ -15,6 +15,12 @@ pub fn of_certificate(server: &str, authority: &str, user: &str, identity: &(Str
     with(server, authority, Some((user, &credentials)))
 }
 
+/// A file for a user with a key in PEM format, to which an external CA has to add the certificates.
+pub fn of_key(server: &str, user: &str, key: &str) -> String {
+    let file = with(server, "", Some((user, &format!("    client-key-data: {}\n", STANDARD.encode(key)))));
+    file.replace("    certificate-authority-data: \n", "")
+}
+
 /// A file for a user with a bootstrap token.
 pub fn of_token(server: &str, authority: &str, user: &str, token: &str) -> String {
     with(server, authority, Some((user, &format!("    token: {token}\n"))))
@@ -53,6 +59,11 @@ users:{users}"
 /// The host and port of the server in a file.
 pub fn endpoint_of(config: &str) -> Option<&str> {
     config.lines().find_map(|line| line.trim().strip_prefix("server: https://"))
+}
+
+/// The client certificate that a file contains, in PEM format.
+pub fn certificate_of(config: &str) -> Option<String> {
+    config.lines().find_map(|line| line.trim().strip_prefix("client-certificate-data: ")).map(decode)
 }
 
 /// The decoded content of a PEM file; empty if it is invalid.

@@ -203,17 +203,21 @@ impl Paper {
         self.file.ends_with(".conf")
     }
 
+    /// The URL in a user's kubeconfig file. The node's own components use the local API server (`phases/kubeconfig`,
+    /// `getKubeConfigSpecsBase`).
+    pub fn server(&self, at: &Place) -> String {
+        match self.file.ends_with("admin.conf") {
+            true => format!("https://{}", at.endpoint),
+            false => format!("https://{}:6443", at.address),
+        }
+    }
+
     /// Its files with their contents. `authority` is the cluster's CA certificate in PEM format.
     pub fn files(&self, at: &Place, authority: &str, issue: Issue) -> Vec<(String, String)> {
         let certificate = self.certificate(at);
         let identity = issue(&certificate);
         if self.is_user() {
-            // The node's own components use the local API server (`phases/kubeconfig`, `getKubeConfigSpecsBase`).
-            let server = match self.file.ends_with("admin.conf") {
-                true => format!("https://{}", at.endpoint),
-                false => format!("https://{}:6443", at.address),
-            };
-            let content = kubeconfig::of_certificate(&server, authority, &certificate.subject, &identity);
+            let content = kubeconfig::of_certificate(&self.server(at), authority, &certificate.subject, &identity);
             return vec![(self.path(), content)];
         }
         vec![(self.path(), identity.0), (format!("{DIR}/{}.key", self.file), identity.1)]

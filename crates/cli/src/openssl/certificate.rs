@@ -332,6 +332,24 @@ pub fn pin(pem: &str) -> Option<String> {
     Some(format!("sha256:{hex}"))
 }
 
+/// When a certificate expires, in microseconds since 1970. One in the short form is valid from `began` on.
+pub fn expiry(pem: &[u8], began: i64) -> Option<i64> {
+    let seconds = match border::Certificate::read_short(pem) {
+        Some(short) => return Some(began + lifetime(&short) * 1_000_000),
+        None => read(pem, 0)?.tbs_certificate().validity().not_after.to_unix_duration().as_secs(),
+    };
+    i64::try_from(seconds).ok()?.checked_mul(1_000_000)
+}
+
+/// Creates a signing request and its key for kubeadm in PEM format. The request only names the subject and its hosts.
+pub fn request_of_kubeadm(certificate: &border::Certificate, random: u64) -> Option<(String, String)> {
+    let key = keys::generate(2_048, random)?;
+    let info = SubjectPublicKeyInfoOwned::from_key(&key.to_public_key()).ok()?;
+    let Wanted { subject, mut extensions, .. } = wanted(certificate, info)?;
+    extensions.retain(|extension| kind_of(extension) == "subjectAltName");
+    Some((to_pem(&request(subject, &key, extensions)?), keys::to_pem(&key, true)))
+}
+
 /// Creates a certificate and key for kubeadm in PEM format, signed by the given CA or self-signed. The validity
 /// period is in seconds since 1970.
 pub fn of_kubeadm(

@@ -17,7 +17,7 @@ use shell::{LocalBoxFuture, Process};
 
 use crate::options::Options;
 
-pub use certificate::{lifetime, of_kubeadm, pin};
+pub use certificate::{expiry, lifetime, of_kubeadm, pin, request_of_kubeadm};
 
 /// The names of the programs.
 pub const NAMES: [&str; 4] = ["cfssl", "cfssljson", "openssl", "ssh-keygen"];

@@ -1,6 +1,6 @@
 //! `kubeadm certs check-expiration`.
 
-use super::{expires, read_configuration};
+use super::{expires, is_external, read_configuration};
 use crate::kubeadm::connection::KUBECONFIG;
 use crate::kubeadm::pki::{AUTHORITIES, CERTIFICATES, Paper, USERS};
 use crate::kubeadm::table::{short, table};
@@ -43,7 +43,7 @@ fn row(cli: &Cli, paper: &Paper, authority: Option<&str>) -> Vec<String> {
     let left = (expires - cli.process.wall_clock()).div_euclid(1_000_000);
     let mut row = vec![paper.name.to_owned(), date(expires.div_euclid(1_000_000)), short(left)];
     row.extend(authority.map(str::to_owned));
-    row.push("no      ".to_owned());
+    row.push(if is_external(cli, paper) { "yes     " } else { "no      " }.to_owned());
     row
 }
 

@@ -3,29 +3,35 @@
 mod expiration;
 mod key;
 mod renew;
+mod requests;
 
-use crate::kubeadm::pki::Paper;
+use crate::kubeadm::kubeconfig;
+use crate::kubeadm::pki::{AUTHORITIES, Paper};
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::Command;
+use crate::openssl;
 
 pub static CERTS: Command = Command::group(
     "certs",
     "",
     "Commands related to handling Kubernetes certificates",
-    &[&key::CERTIFICATE_KEY, &expiration::CHECK_EXPIRATION, &renew::RENEW],
+    &[&key::CERTIFICATE_KEY, &expiration::CHECK_EXPIRATION, &requests::GENERATE_CSR, &renew::RENEW],
 );
 
-/// The validity period in seconds: a year for certificates, and ten years for CAs (`certificateValidityPeriod`,
-/// `caCertificateValidityPeriod`).
-const VALID: i64 = 8_760 * 3_600;
-const VALID_AUTHORITY: i64 = 87_600 * 3_600;
-
-/// The expiry time of a certificate in microseconds since 1970; `None` if its file does not exist.
+/// The expiry time of a certificate in microseconds since 1970; `None` if there is no certificate.
 fn expires(cli: &Cli, paper: &Paper) -> Option<i64> {
-    let written = cli.process.fs().metadata(&paper.path()).ok()?.modified;
+    let files = cli.process.fs();
+    let (written, content) = (files.metadata(&paper.path()).ok()?.modified, files.read(&paper.path()).ok()?);
+    let content = String::from_utf8_lossy(&content);
+    let pem = if paper.is_user() { kubeconfig::certificate_of(&content)? } else { content.into_owned() };
     let ago = (cli.process.now() as i64).saturating_sub(written).max(0);
-    let valid = if paper.name == paper.authority { VALID_AUTHORITY } else { VALID };
-    Some(cli.process.wall_clock() - ago + valid * 1_000_000)
+    openssl::expiry(pem.as_bytes(), cli.process.wall_clock() - ago)
+}
+
+/// Whether the key of a certificate's CA is not on the node, so that kubeadm cannot renew the certificate.
+fn is_external(cli: &Cli, paper: &Paper) -> bool {
+    let signer = AUTHORITIES.iter().find(|authority| authority.name == paper.authority);
+    signer.is_some_and(|signer| !cli.process.fs().exists(&signer.path().replace(".crt", ".key")))
 }
 
 /// Reads the cluster's configuration and prints messages about that. The command continues without a cluster.

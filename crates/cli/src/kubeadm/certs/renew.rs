@@ -1,6 +1,6 @@
 //! `kubeadm certs renew`.
 
-use super::read_configuration;
+use super::{is_external, read_configuration};
 use crate::kubeadm::connection::KUBECONFIG;
 use crate::kubeadm::kubeconfig;
 use crate::kubeadm::pki::{AUTHORITIES, CERTIFICATES, Paper, Place, USERS};
@@ -66,8 +66,15 @@ async fn renew(cli: &Cli) -> Result<(), Failure> {
         USERS.iter().filter(|user| user.name != "kubelet.conf").chain(&CERTIFICATES).collect();
     papers.sort_by_key(|paper| paper.name);
     for paper in papers.into_iter().filter(|paper| wanted == "all" || paper.name == wanted) {
-        write(cli, paper)?;
-        cli.println(format_args!("{} renewed", paper.purpose));
+        let Paper { purpose, authority, .. } = paper;
+        if !cli.process.fs().exists(&paper.path()) {
+            cli.println(format_args!("MISSING! {purpose}"));
+        } else if is_external(cli, paper) {
+            cli.println(format_args!("Detected external {authority}, {purpose} can't be renewed"));
+        } else {
+            write(cli, paper)?;
+            cli.println(format_args!("{purpose} renewed"));
+        }
     }
     if wanted == "all" {
         cli.println("\nDone renewing certificates. You must restart the kube-apiserver, kube-controller-manager, kube-scheduler and etcd, so that they can use the new certificates.");
@@ -80,20 +87,6 @@ fn write(cli: &Cli, paper: &Paper) -> Result<(), Failure> {
     let Some(node) = &cli.node else { return Ok(()) };
     let files = cli.process.fs();
     let path = paper.path();
-    if !files.exists(&path) {
-        return Err(Failure::plain(format!(
-            "failed to renew certificate {}: unable to load the certificate: open {path}: no such file or directory",
-            paper.name
-        )));
-    }
-    let signer = AUTHORITIES.iter().find(|authority| authority.name == paper.authority);
-    let key = signer.map(|signer| signer.path().replace(".crt", ".key")).unwrap_or_default();
-    if !files.exists(&key) {
-        return Err(Failure::plain(format!(
-            "failed to renew certificate {}: the {} key {key} is not there",
-            paper.name, paper.authority
-        )));
-    }
     let authority = files.read(&AUTHORITIES[0].path()).map(|pem| String::from_utf8_lossy(&pem).into_owned());
     let authority = authority.unwrap_or_default();
     // The hosts of the old certificate are kept.

@@ -49,29 +49,11 @@ pub async fn certificates(init: &Init) -> Result<(), Failure> {
     Ok(())
 }
 
-/// The address of the Service `kubernetes`: the first one of the Service network.
-fn first_service(init: &Init) -> String {
-    address(&init.settings.service_subnet, 1)
-}
-
 /// The address with this number in a network.
 pub fn address(network: &str, number: u32) -> String {
     let first = network.split(['/', ',']).next().and_then(|first| first.parse::<std::net::Ipv4Addr>().ok());
     let first = first.unwrap_or(std::net::Ipv4Addr::new(10, 96, 0, 0));
     std::net::Ipv4Addr::from(u32::from(first).saturating_add(number)).to_string()
-}
-
-/// Adds the names of this cluster to the API server's certificate.
-fn named(init: &Init, paper: &Paper, certificate: &Certificate) -> Certificate {
-    let mut certificate = certificate.clone();
-    if paper.name == "apiserver" {
-        let first = first_service(init);
-        certificate.hosts.iter_mut().filter(|host| *host == "10.96.0.1").for_each(|host| host.clone_from(&first));
-        let new = init.settings.names.iter().filter(|name| !certificate.hosts.contains(name)).cloned();
-        let new: Vec<String> = new.collect();
-        certificate.hosts.extend(new);
-    }
-    certificate
 }
 
 /// Creates a certificate. An existing one is kept, so you can provide your own CA.
@@ -86,7 +68,7 @@ fn write(init: &Init, paper: &Paper) -> Result<(), Failure> {
         return Ok(());
     }
     init.say(format_args!("[certs] Generating \"{}\" certificate and key", paper.file));
-    let certificate = named(init, paper, &paper.certificate(&init.place()));
+    let certificate = settings.named(paper, &paper.certificate(&init.place()));
     let issue = |_: &Certificate| issue(init, &certificate);
     for (path, content) in paper.files(&init.place(), "", &issue) {
         init.write(&path, content)?;
@@ -103,7 +85,7 @@ fn write(init: &Init, paper: &Paper) -> Result<(), Failure> {
             .collect();
         let own = settings.address.as_str();
         let is_address = |host: &&String| host.parse::<std::net::IpAddr>().is_ok();
-        let first = first_service(init);
+        let first = settings.first_service();
         let outer = hosts.iter().filter(is_address).filter(|host| ![own, "127.0.0.1", &first].contains(&host.as_str()));
         let outer: String = outer.map(|host| format!(" {host}")).collect();
         let addresses = if serves_all { format!("{first} {own}{outer}") } else { format!("{own} 127.0.0.1 ::1") };

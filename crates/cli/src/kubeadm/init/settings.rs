@@ -2,9 +2,11 @@
 
 use crate::kubeadm::configuration::File;
 use crate::kubeadm::images::version;
+use crate::kubeadm::pki::Paper;
 use crate::kubeadm::{Node, invalid, token};
 use crate::kubectl::cli::Cli;
 use crate::kubectl::failure::Failure;
+use border::Certificate;
 use json::Value;
 
 /// The directory for the files of `--dry-run`.
@@ -134,6 +136,24 @@ impl Settings {
     /// The address of the cluster with its port: `172.18.0.10:6443`.
     pub fn outside(&self) -> String {
         if self.endpoint.is_empty() { format!("{}:6443", self.address) } else { self.endpoint.clone() }
+    }
+
+    /// The address of the Service `kubernetes`: the first one of the Service network.
+    pub fn first_service(&self) -> String {
+        super::files::address(&self.service_subnet, 1)
+    }
+
+    /// Adds the names of this cluster to the API server's certificate.
+    pub fn named(&self, paper: &Paper, certificate: &Certificate) -> Certificate {
+        let mut certificate = certificate.clone();
+        if paper.name == "apiserver" {
+            let first = self.first_service();
+            certificate.hosts.iter_mut().filter(|host| *host == "10.96.0.1").for_each(|host| host.clone_from(&first));
+            let new: Vec<String> =
+                self.names.iter().filter(|name| !certificate.hosts.contains(name)).cloned().collect();
+            certificate.hosts.extend(new);
+        }
+        certificate
     }
 }
 
