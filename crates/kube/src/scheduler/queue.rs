@@ -22,6 +22,8 @@ pub(super) struct QueuedPodInfo {
     /// The plugins that rejected it, and when.
     rejected_by: SortedSet<Plugin>,
     since: Time,
+    /// Its latest place among the active pods.
+    order: Option<QueueOrder>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -57,15 +59,23 @@ impl Queue {
             }
             return;
         }
-        let pod_info =
-            QueuedPodInfo { pod: pod.clone(), cause, attempts: 0, rejected_by: SortedSet::new(), since: now };
+        let pod_info = QueuedPodInfo {
+            pod: pod.clone(),
+            cause,
+            attempts: 0,
+            rejected_by: SortedSet::new(),
+            since: now,
+            order: None,
+        };
         self.pods.insert(key.clone(), pod_info);
         self.push(key);
     }
 
     pub(super) fn remove(&mut self, key: &Key) {
         let Some(pod_info) = self.pods.remove(key) else { return };
-        self.active.retain(|_, queued| queued != key);
+        if let Some(order) = pod_info.order {
+            self.active.remove(&order);
+        }
         self.backoff.retain(|(_, queued)| queued != key);
         self.unschedulable.remove(key);
         self.unschedulable_since.remove(&(pod_info.since, key.clone()));
@@ -131,10 +141,14 @@ impl Queue {
     }
 
     fn push(&mut self, key: Key) {
-        let Some(pod_info) = self.pods.get(&key) else { return };
+        let Some(pod_info) = self.pods.get_mut(&key) else { return };
         let priority = std::cmp::Reverse(pod_info.pod.number("/spec/priority").unwrap_or(0));
         self.number += 1;
-        self.active.insert(QueueOrder { priority, number: self.number }, key);
+        let order = QueueOrder { priority, number: self.number };
+        if let Some(earlier) = pod_info.order.replace(order) {
+            self.active.remove(&earlier);
+        }
+        self.active.insert(order, key);
     }
 
     fn flush_due(&mut self, now: Time) {
