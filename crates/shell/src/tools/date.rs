@@ -31,6 +31,12 @@ pub fn format(seconds: i64, nanos: u32, format: &str) -> String {
     format_in((0, "UTC"), seconds, nanos, format)
 }
 
+/// Formats a time in the time zone of a process.
+pub fn format_local(process: &Process, seconds: i64, format: &str) -> String {
+    let local = TimeZone::of(process);
+    format_in((local.offset(seconds), &local.abbreviation(seconds)), seconds, 0, format)
+}
+
 /// Formats a time in a time zone, given by its offset in seconds and its abbreviation.
 fn format_in((offset, zone): (i64, &str), seconds: i64, nanos: u32, format: &str) -> String {
     let Moment { year, month, day, hour, minute, second, weekday } = Moment::of(seconds + offset);

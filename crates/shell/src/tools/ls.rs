@@ -240,11 +240,11 @@ impl Listing<'_> {
             // Times in the future or more than half a year ago are shown with their year.
             let now = self.process.wall_clock() / 1_000_000;
             let when = match (0..=15_778_476).contains(&(now - seconds)) {
-                _ if self.options.has('D') => "%Y-%m-%d %H:%M:%S.%N +0000",
+                _ if self.options.has('D') => "%Y-%m-%d %H:%M:%S.%N %z",
                 true => "%b %e %H:%M",
                 false => "%b %e  %Y",
             };
-            let when = super::date::format(seconds, 0, when);
+            let when = super::date::format_local(self.process, seconds, when);
             let full = if dir.is_empty() { self.process.path(name) } else { path::join(dir, name) };
             let target = match meta.kind {
                 Kind::Link => self.process.fs().with(|vfs| vfs.read_link(&full)).map(|to| format!(" -> {to}")),

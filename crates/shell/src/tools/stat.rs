@@ -141,8 +141,7 @@ impl File<'_> {
             'X' | 'Y' | 'Z' => seconds.to_string(),
             'x' | 'y' | 'z' => {
                 let fraction = meta.modified.rem_euclid(1_000_000);
-                let date = super::date::format(seconds, 0, "%Y-%m-%d %H:%M:%S");
-                format!("{date}.{fraction:06}000 +0000")
+                super::date::format_local(self.process, seconds, &format!("%F %T.{fraction:06}000 %z"))
             }
             '%' => "%".to_owned(),
             _ => "?".to_owned(),

@@ -1,6 +1,7 @@
 //! The directives of `find -printf`.
 
 use super::{File, Search};
+use crate::tools::date::format_local;
 use crate::tools::owners::Names;
 use crate::vfs::{Kind, path};
 
@@ -53,9 +54,9 @@ impl Search<'_> {
                         if kind == 't' { "%c".to_owned() } else { format!("%{}", chars.next().unwrap_or('c')) };
                     out.push_str(&match format.as_str() {
                         "%@" => format!("{seconds}.{micros:06}0000"),
-                        "%+" => crate::tools::date::format(seconds, 0, "%F+%T") + &format!(".{micros:06}0000"),
-                        "%T" | "%S" => crate::tools::date::format(seconds, 0, &format) + &format!(".{micros:06}0000"),
-                        format => crate::tools::date::format(seconds, 0, format),
+                        "%+" => format_local(self.process, seconds, "%F+%T") + &format!(".{micros:06}0000"),
+                        "%T" | "%S" => format_local(self.process, seconds, &format) + &format!(".{micros:06}0000"),
+                        format => format_local(self.process, seconds, format),
                     });
                 }
                 ('%', Some('%')) => out.push('%'),
