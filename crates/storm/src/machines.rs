@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use etcd::rpc::Member;
-use etcd::server::{Config, MemberId, Server};
+use etcd::server::{Config, MemberId, Server, View};
 use sim::{Fault, Micros, NodeId, Power};
 
 use crate::plan::{Plan, SPARES, Trouble, Who};
@@ -101,8 +101,11 @@ impl Machines {
     /// only `--force-new-cluster` helps then.
     pub(crate) fn wait_for_removed(&self, scene: &Scene) -> bool {
         let runs = |node: &NodeId| scene.sim.power(*node) == Some(Power::Running);
+        // A learner may know of the removal, but it cannot become the leader to tell the others.
+        let is_voter = |view: &View| !view.members.iter().any(|member| member.id == view.id && member.is_learner);
         let running = scene.sim.nodes().filter(runs).filter_map(|node| scene.sim.actor(node));
-        let Some(view) = running.map(|server| server.view()).max_by_key(|view| view.commit) else { return false };
+        let views = running.map(Server::view).filter(is_voter);
+        let Some(view) = views.max_by_key(|view| view.commit) else { return false };
         let voters = view.members.iter().filter(|member| !member.is_learner);
         let removed = |member: &&Member| {
             let own = |config: &Config| member.peer_urls.contains(&config.advertise_peer_urls[0]);

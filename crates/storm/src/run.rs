@@ -219,16 +219,19 @@ impl<'a> Storm<'a> {
             self.pass_until(self.scene.now() + Micros::millis(500));
             self.check_processes();
             Admin::start_added(&mut self.scene, &mut self.machines);
+            let is_late = self.scene.now() >= patience;
+            // A removed member that has just been restarted does not know of its removal yet.
+            let is_stuck = is_late && self.plan.cuts_power() && self.machines.wait_for_removed(&self.scene);
             self.restart_joining();
             let revision = self.scene.revision;
             let answered = self.workers.iter().all(|(_, worker)| worker.finished);
             if answered && self.watchers.iter().all(|(_, watcher)| watcher.has_heard(&self.scene, revision)) {
                 break;
             }
-            if self.scene.now() >= patience {
-                if self.plan.cuts_power() && self.machines.wait_for_removed(&self.scene) {
-                    break;
-                }
+            if is_stuck {
+                break;
+            }
+            if is_late {
                 let waiting = if answered { "a watcher hears nothing" } else { "a client is not answered" };
                 self.broken = Some(Violation::Stalled(format!("{waiting} {RECOVERY} after everything was put right")));
             }

@@ -20,6 +20,14 @@ fn no_storm_breaks_a_promise() {
     assert!(answered > 2_000 && unknown > 5, "{answered} calls answered, {unknown} without an answer");
 }
 
+/// Of two voters, one is removed and the other loses power before it has stored the commit index. It then waits for the
+/// removed one, as in etcd. Only a learner knows better.
+#[test]
+fn a_voter_that_has_forgotten_a_removal_is_no_violation_even_if_a_learner_knows_of_it() {
+    let course = run(&Plan::new(2_100_177_527), &Options::default());
+    assert_eq!(course.violation.map(|violation| violation.to_string()), None);
+}
+
 #[test]
 fn the_same_seed_gives_the_same_storm() {
     let hash = || run(&Plan::new(7), &Options::default()).hash;
