@@ -228,6 +228,8 @@ fn each_setup_has_its_members_and_replays() {
     check(of_members(3), "", &["etcd-0", "etcd-1", "etcd-2"], &["etcd-0", "etcd-1", "etcd-2"]);
     let five = ["etcd-0", "etcd-1", "etcd-2", "etcd-3", "etcd-4"];
     check(of_members(5), "", &five, &five);
+    let seven = [&five[..], &["etcd-5", "etcd-6"]].concat();
+    check(of_members(7), "", &seven, &seven);
     check(Setup::Bare, "etcd", &[], &[]);
     check(Setup::Bare, quick_start, &[], &["default"]);
     check(Setup::ControlPlane, "ls", &[], &["controlplane"]);
