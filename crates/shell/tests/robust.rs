@@ -269,3 +269,22 @@ fn numbers_of_any_size_are_taken_or_refused() {
         }
     }
 }
+
+#[test]
+fn a_syntax_error_in_a_long_line_is_cut_between_two_characters() {
+    let os = Os::new(Vfs::new(1 << 20), 1);
+    for padding in ["", "a", "aa"] {
+        survive(&os, &format!("echo {padding}{} )", "€".repeat(2_000)));
+    }
+}
+
+#[test]
+fn exec_without_a_program_and_broken_escapes_in_json_are_no_panic() {
+    let os = Os::new(Vfs::new(1 << 20), 1);
+    for line in ["exec & wait", "command exec; builtin exec"] {
+        survive(&os, line);
+    }
+    for text in [r"\€", r"\u00€", r"\ud800\u0041", r"\ud800\u€€"] {
+        survive(&os, &format!("jq . <<< '\"{text}\"'"));
+    }
+}

@@ -121,6 +121,7 @@ fn ctrl_c_ends_what_runs_and_nothing_else() {
         "read x",
         "(sleep 100; echo no)",
         "wait; sleep 50 & wait",
+        "bash -c 'sleep 50 & wait $!; echo no'",
         "f() { sleep 9; f; }; f",
         "timeout 50 sleep 60",
         "x=$(sleep 40)",

@@ -159,7 +159,10 @@ fn collect(
         let path = format!("{path}/charts/{}", below.name());
         collect(below, &path, &values[below.name()], place, templates, all)?;
     }
-    let titled = |(key, value): (&json::Key, &Value)| (key[..1].to_uppercase() + &key[1..], value.clone());
+    let titled = |(key, value): (&json::Key, &Value)| {
+        let (first, rest) = key.split_at(key.ceil_char_boundary(1));
+        (first.to_uppercase() + rest, value.clone())
+    };
     let about: Map = chart
         .metadata
         .as_object()

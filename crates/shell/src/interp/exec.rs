@@ -240,7 +240,7 @@ impl Shell {
         let group = if interactive { None } else { Some(self.process.record.group.get()) };
         let item = Rc::clone(item);
         let single = item.rest.is_empty() && item.first.commands.len() == 1 && !item.first.negated;
-        self.fork(&own, group, move |shell, io| {
+        let child = self.fork(&own, group, move |shell, io| {
             Box::pin(async move {
                 if !interactive {
                     shell.process.record.ignore(Signal::Int);
@@ -250,6 +250,8 @@ impl Shell {
                     _ => shell.chain(&item, &io).await,
                 }
             })
-        })
+        })?;
+        child.record.is_background.set(true);
+        Ok(child)
     }
 }

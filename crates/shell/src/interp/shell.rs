@@ -263,7 +263,7 @@ impl Shell {
                 format!("{prefix}{}\n", error.message)
             }
         };
-        text.truncate(4096);
+        text.truncate(text.floor_char_boundary(4096));
         self.io.stderr().put(text);
     }
 
@@ -387,7 +387,7 @@ impl Shell {
                     // The script checks for the signal between its commands.
                     std::future::pending::<()>().await;
                 }
-                if !self.kernel().has_children(self.process.pid()) {
+                if !self.kernel().has_foreground_children(self.process.pid()) {
                     return signal;
                 }
             }

@@ -199,13 +199,13 @@ impl Kernel {
         self.signal(shell, Signal::Kill);
     }
 
-    /// Whether a descendant in the process' own group is still running.
-    pub fn has_children(&self, pid: u32) -> bool {
+    /// Whether a descendant in the process' own group is still running in the foreground.
+    pub fn has_foreground_children(&self, pid: u32) -> bool {
         let processes = self.processes.borrow();
         let Some(group) = processes.get(&pid).map(|own| own.group.get()) else { return false };
         // Children have higher process ids than their parents, so one pass finds all descendants.
         let mut family = vec![pid];
-        for process in processes.values().filter(|p| p.group.get() == group) {
+        for process in processes.values().filter(|p| p.group.get() == group && !p.is_background.get()) {
             if family.contains(&process.parent) {
                 family.push(process.pid);
             }

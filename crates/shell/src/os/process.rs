@@ -34,6 +34,8 @@ pub(crate) struct Proc {
     ignored: Cell<u32>,
     /// Whether its shell has released it (`disown`), so that it survives the end of the terminal.
     pub disowned: Cell<bool>,
+    /// Whether a shell has started it with `&`.
+    pub is_background: Cell<bool>,
     /// Whether it is the first process of a container, which ignores signals that it does not catch.
     pub is_init: Cell<bool>,
     /// In a copy of a machine, how long it had already run in the original, in microseconds.
@@ -502,6 +504,7 @@ pub(crate) fn start_with(
         caught: Cell::new(0),
         ignored: Cell::new(if ignores_hangup { Signal::Hup.bit() } else { 0 }),
         disowned: Cell::new(false),
+        is_background: Cell::new(false),
         is_init: Cell::new(false),
         elapsed: Cell::new(0),
         script: RefCell::default(),

@@ -117,7 +117,9 @@ pub fn source<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a>
 pub fn exec<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
     Box::pin(async move {
         let argv = args[1..].to_vec();
-        if let Some(name) = argv.first().filter(|name| !name.contains('/') && shell.program_path(name).is_none()) {
+        // `exec &` and `command exec` have nothing to run.
+        let Some(name) = argv.first() else { return Ok(0) };
+        if !name.contains('/') && shell.program_path(name).is_none() {
             shell.complain(io, &format!("exec: {name}: not found"));
             // A terminal stays open.
             return if shell.interactive() && !shell.is_subshell { Ok(127) } else { Err(Flow::Exit(127)) };

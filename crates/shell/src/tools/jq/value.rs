@@ -239,7 +239,7 @@ impl<'a> Reader<'a> {
     }
 
     fn fail<T>(&self, what: &str) -> Result<T, String> {
-        let before = &self.text[..self.at.min(self.text.len())];
+        let before = &self.text[..self.text.floor_char_boundary(self.at)];
         let line = before.matches('\n').count() + 1;
         let column = before.len() - before.rfind('\n').map_or(0, |at| at + 1);
         let end = if self.at >= self.text.len() && what.starts_with("Unfinished") { "at EOF " } else { "" };
@@ -421,8 +421,8 @@ impl<'a> Reader<'a> {
         if (0xd800..0xdc00).contains(&unit) && self.text[self.at..].starts_with("\\u") {
             self.at += 2;
             let low = self.hex()?;
-            let code = 0x10000 + ((unit - 0xd800) << 10) + low.wrapping_sub(0xdc00);
-            return Ok(char::from_u32(code).unwrap_or('\u{fffd}'));
+            let code = (0xdc00..0xe000).contains(&low).then(|| 0x10000 + ((unit - 0xd800) << 10) + (low - 0xdc00));
+            return Ok(code.and_then(char::from_u32).unwrap_or('\u{fffd}'));
         }
         Ok(char::from_u32(unit).unwrap_or('\u{fffd}'))
     }
