@@ -3,7 +3,7 @@ import init, { run, run_kubernetes } from './kubarium_bench.js';
 
 self.onmessage = async ({ data }) => {
   try {
-    await init();
+    await init({ module_or_path: new URL('kubarium_bench_bg.wasm', import.meta.url) });
     const tell = (line) => self.postMessage(line);
     const [large, number] = data.nodes ? [data.nodes, data.pods] : [data.keys, data.puts];
     const bench = data.nodes ? run_kubernetes : run;
