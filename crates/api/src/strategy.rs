@@ -34,7 +34,7 @@ pub fn prepare_create(resource: &Resource, value: &mut Value) {
 pub fn prepare_update(resource: &Resource, subresource: &str, with_status: bool, new: &mut Value, old: &Value) {
     let keep = |new: &mut Value, field: &str| match (new.as_object_mut(), old.get(field)) {
         (Some(fields), Some(value)) => {
-            fields.insert(field.to_owned(), value.clone());
+            fields.insert(field, value.clone());
         }
         (Some(fields), None) => {
             fields.remove(field);

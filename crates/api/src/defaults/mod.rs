@@ -14,7 +14,7 @@ pub fn apply(resource: &Resource, value: &mut Value) {
         fields.retain(|name, value| !value.is_null() || kept.contains(&name.as_str()));
         fields.values_mut().for_each(tidy);
         for name in kept {
-            fields.get_or_insert(*name, Value::Null);
+            fields.get_or_insert(name, Value::Null);
         }
     }
 }

@@ -64,7 +64,7 @@ fn field(place: Place, fields: &mut Map, name: &str, change: &Value) -> Result<(
         Value::Object(patch) => {
             let inner = place.field(name);
             if inner.is_atomic {
-                fields.insert(name.to_owned(), change.clone());
+                fields.insert(name, change.clone());
                 return Ok(());
             }
             let known = fields.get(name).is_some_and(Value::is_object);
@@ -88,7 +88,7 @@ fn field(place: Place, fields: &mut Map, name: &str, change: &Value) -> Result<(
             }
         }
         other => {
-            fields.insert(name.to_owned(), other.clone());
+            fields.insert(name, other.clone());
         }
     }
     Ok(())

@@ -83,7 +83,7 @@ impl Document {
             if let Some(values) = field.values() {
                 schema["enum"] = values.collect();
             }
-            properties.insert(field.name().to_owned(), schema);
+            properties.insert(field.name(), schema);
             if field.is_required() {
                 required.push(Value::from(field.name()));
             }

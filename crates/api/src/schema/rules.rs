@@ -92,7 +92,7 @@ pub fn check(value: &Value, old: Option<&Value>, schema: &Value, place: &str, fa
         }
         let at = |name: &str| if place.is_empty() { name.to_owned() } else { format!("{place}.{name}") };
         let is_object = schema["x-kubernetes-embedded-resource"] == true;
-        for name in ["apiVersion", "kind"].into_iter().filter(|name| is_object && fields.get(*name).is_none()) {
+        for name in ["apiVersion", "kind"].into_iter().filter(|name| is_object && fields.get(name).is_none()) {
             faults.required(&at(name), "must not be empty");
         }
         for name in schema["required"].as_array().into_iter().flatten().filter_map(Value::as_str) {

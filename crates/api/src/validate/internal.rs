@@ -40,7 +40,7 @@ pub(crate) fn shown(kind: &str, value: &Value) -> Value {
             (Value::Null, last) if last != Some(&b'{') => Value::Null,
             (inner, _) => shown(field.map_or("", Field::kind), &inner),
         };
-        fields.insert(name.to_owned(), inner);
+        fields.insert(name, inner);
     }
     fields.into()
 }

@@ -149,9 +149,9 @@ impl Made {
     /// The configuration is invalid.
     pub fn new(cli: &Cli, resource: Resource, name: &str, fields: Value) -> Result<Self, Failure> {
         let mut metadata = Map::new();
-        metadata.insert("name".to_owned(), name.into());
+        metadata.insert("name", name.into());
         if resource.namespaced && cli.explicit_namespace() {
-            metadata.insert("namespace".to_owned(), cli.namespace()?.into());
+            metadata.insert("namespace", cli.namespace()?.into());
         }
         let mut object = json!({"kind": resource.kind, "apiVersion": resource.api_version(), "metadata": metadata});
         let Value::Object(fields) = fields else { return Ok(Self { resource, object }) };
@@ -250,7 +250,7 @@ pub fn pairs(text: &str) -> Result<Map, Failure> {
     for part in text.split(',').filter(|part| !part.is_empty()) {
         let (key, value) =
             part.split_once('=').ok_or_else(|| Failure::plain(format!("unexpected label spec: {part}")))?;
-        map.insert(key.to_owned(), value.into());
+        map.insert(key, value.into());
     }
     Ok(map)
 }

@@ -47,7 +47,7 @@ pub(super) fn order(value: Value) -> Value {
     for name in ["kind", "apiVersion", "metadata"] {
         if let Some(value) = fields.remove(name) {
             let value = if name == "metadata" { order_metadata(value) } else { value };
-            ordered.insert(name.to_owned(), value);
+            ordered.insert(name, value);
         }
     }
     ordered.extend(fields);
@@ -62,7 +62,7 @@ pub(super) fn set_resource_version(metadata: &mut Map, revision: i64) {
         return;
     }
     let earlier = ORDER.iter().take_while(|name| **name != "resourceVersion");
-    let at = earlier.filter(|name| metadata.contains_key(**name)).count();
+    let at = earlier.filter(|name| metadata.contains_key(name)).count();
     metadata.insert_at(at, "resourceVersion", version);
 }
 

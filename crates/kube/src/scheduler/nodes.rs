@@ -214,7 +214,7 @@ impl Node {
 /// Whether a pod has affinity or anti-affinity terms.
 pub(super) fn has_pod_affinity(pod: &Object) -> bool {
     ["podAffinity", "podAntiAffinity"].iter().any(|which| {
-        pod.map("/spec/affinity").is_some_and(|affinity| affinity.get(*which).is_some_and(|terms| !terms.is_null()))
+        pod.map("/spec/affinity").is_some_and(|affinity| affinity.get(which).is_some_and(|terms| !terms.is_null()))
     })
 }
 

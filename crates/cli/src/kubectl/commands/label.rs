@@ -74,13 +74,13 @@ async fn change(cli: &Cli, field: &'static Field) -> Result<(), Failure> {
                         crate::go::quote(pair)
                     )));
                 }
-                set.insert(key.to_owned(), value.into());
+                set.insert(key, value.into());
             }
             Some(_) => return Err(Failure::plain(format!("invalid {} spec: {pair}", field.one))),
             None => removed.push(pair.trim_end_matches('-').to_owned()),
         }
     }
-    let both: Vec<&str> = removed.iter().filter(|key| set.contains_key(*key)).map(String::as_str).collect();
+    let both: Vec<&str> = removed.iter().filter(|key| set.contains_key(key)).map(String::as_str).collect();
     if !both.is_empty() {
         return Err(Failure::plain(match field.one {
             "label" => "can not both modify and remove a label in the same command".to_owned(),
@@ -134,7 +134,7 @@ async fn one(
     }
     if !cli.flags.bool("overwrite") {
         let taken =
-            set.iter().filter(|(key, value)| *key != CAUSE && old.get(*key).is_some_and(|known| known != *value));
+            set.iter().filter(|(key, value)| *key != CAUSE && old.get(key).is_some_and(|known| known != *value));
         let mut taken: Vec<String> = taken
             .map(|(key, _)| format!("'{key}' already has a value ({})", old[key].as_str().unwrap_or_default()))
             .collect();

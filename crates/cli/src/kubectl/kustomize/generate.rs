@@ -68,9 +68,9 @@ fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Ite
             return Err(Failure::plain(words));
         }
         match std::str::from_utf8(value) {
-            Ok(text) if kind == "ConfigMap" => data.insert(key.to_owned(), text.into()),
-            Err(_) if kind == "ConfigMap" => binary.insert(key.to_owned(), encoded(value).into()),
-            _ => data.insert(key.to_owned(), encoded(value).into()),
+            Ok(text) if kind == "ConfigMap" => data.insert(key, text.into()),
+            Err(_) if kind == "ConfigMap" => binary.insert(key, encoded(value).into()),
+            _ => data.insert(key, encoded(value).into()),
         };
         Ok(())
     };

@@ -279,7 +279,7 @@ impl Directory<'_> {
             };
             return Err(Failure::plain(format!("{words}: `\n{}`: {why}", yaml::write(chart))));
         }
-        for (field, instead) in OLD.iter().filter(|(field, _)| fields.contains_key(*field)) {
+        for (field, instead) in OLD.iter().filter(|(field, _)| fields.contains_key(field)) {
             self.process.eprint(format!(
                 "# Warning: '{field}' is deprecated. Please use {instead} 'kustomize edit fix' to update your Kustomization \
                  automatically.\n"

@@ -195,7 +195,7 @@ fn follow(value: &mut Value, under: &str, renamed: &[(String, String, String)]) 
                     fields.get("name").and_then(Value::as_str).unwrap_or_default(),
                 );
                 if let Some(name) = name {
-                    fields.insert("name".to_owned(), name);
+                    fields.insert("name", name);
                 }
             }
             for (field, inner) in fields.iter_mut() {

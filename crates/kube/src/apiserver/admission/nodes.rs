@@ -46,9 +46,9 @@ pub(super) fn check(request: &Request, old: Option<&Object>, node: &Value) -> Re
     let before = before.unwrap_or(&empty);
     let mut changed: Vec<&str> = after
         .iter()
-        .filter(|(key, value)| before.get(*key) != Some(*value))
+        .filter(|(key, value)| before.get(key) != Some(*value))
         .map(|(key, _)| key.as_str())
-        .chain(before.keys().filter(|key| !after.contains_key(*key)).map(json::Key::as_str))
+        .chain(before.keys().filter(|key| !after.contains_key(key)).map(json::Key::as_str))
         .filter(|key| is_restricted(key))
         .collect();
     changed.sort_unstable();

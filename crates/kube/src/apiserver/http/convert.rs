@@ -70,7 +70,7 @@ fn older(scaler: &mut Value) {
             resource[of]["averageUtilization"].as_i64().filter(|_| resource["name"] == "cpu")
         };
         if let Some(share) = metrics.as_array().into_iter().flatten().find_map(share) {
-            fields.insert(field.to_owned(), share.into());
+            fields.insert(field, share.into());
         }
     }
     if scaler["status"]["currentReplicas"].is_null() && scaler["status"].is_object() {

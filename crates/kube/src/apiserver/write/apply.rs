@@ -358,7 +358,7 @@ const ALWAYS: [&str; 7] = ["metadata", "spec", "status", "template", "strategy",
 fn changed(place: Place, old: &Value, new: &Value, within: &str, is_new: bool) -> Value {
     let mut tree = Map::new();
     if is_new {
-        tree.insert(".".to_owned(), json!({}));
+        tree.insert(".", json!({}));
     }
     for (name, value) in new.as_object().into_iter().flatten() {
         let skipped = match within {
@@ -398,7 +398,7 @@ fn changed(place: Place, old: &Value, new: &Value, within: &str, is_new: bool) -
 fn items_changed(place: Place, list: List, before: &Value, items: &[Value], name: &str, is_new: bool) -> Value {
     let mut tree = Map::new();
     if is_new {
-        tree.insert(".".to_owned(), json!({}));
+        tree.insert(".", json!({}));
     }
     let known = before.as_array().map_or(&[][..], Vec::as_slice);
     for item in items {

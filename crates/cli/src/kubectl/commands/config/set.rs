@@ -117,7 +117,7 @@ pub fn credentials(cli: &Cli) -> Result<(), Failure> {
                     (ways.iter().any(is_set), is_set(&way), user.as_object_mut())
                 {
                     // One way to authenticate replaces the other.
-                    fields.remove(*field);
+                    fields.remove(field);
                 }
             }
         }

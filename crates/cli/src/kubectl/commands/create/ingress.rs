@@ -46,7 +46,7 @@ async fn create(cli: &Cli) -> Result<(), Failure> {
         let Some((key, value)) = text.split_once('=') else {
             return Err(Failure::plain(format!("annotation {text} is invalid and should be in format key=[value]")));
         };
-        annotations.insert(key.to_owned(), value.into());
+        annotations.insert(key, value.into());
     }
     let mut spec = json!({});
     if !cli.flags.text("class").is_empty() {

@@ -34,7 +34,7 @@ fn label_selector(text: &str) -> Result<Value, Failure> {
             return Err(Failure::plain("\"!=\" is not a valid label selector operator"));
         }
         if let Some((key, value)) = requirement.split_once('=') {
-            labels.insert(key.trim().to_owned(), value.trim_start_matches('=').trim().into());
+            labels.insert(key.trim(), value.trim_start_matches('=').trim().into());
         } else if let Some((key, values)) = requirement.split_once('(') {
             let (key, operator) = key.trim().rsplit_once(' ').unwrap_or((key, ""));
             let mut one = expression(key, if operator == "notin" { "NotIn" } else { "In" });

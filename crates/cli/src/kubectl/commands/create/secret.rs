@@ -115,7 +115,7 @@ async fn tls(cli: &Cli) -> Result<(), Failure> {
                 "tls: failed to find any PEM data in key input"
             }));
         }
-        data.insert(key.to_owned(), STANDARD.encode(bytes).into());
+        data.insert(key, STANDARD.encode(bytes).into());
     }
     make(cli, &name, data, "kubernetes.io/tls").await
 }
@@ -128,7 +128,7 @@ async fn registry(cli: &Cli) -> Result<(), Failure> {
     if let [file, ..] = &files[..] {
         let file = file.rsplit('=').next().unwrap_or(file);
         let bytes = cli.read(file).map_err(|why| Failure::plain(format!("error reading {file}: {why}")))?;
-        data.insert(".dockerconfigjson".to_owned(), STANDARD.encode(bytes).into());
+        data.insert(".dockerconfigjson", STANDARD.encode(bytes).into());
     } else {
         if flag("docker-username").is_empty() || flag("docker-password").is_empty() || flag("docker-server").is_empty()
         {
@@ -144,7 +144,7 @@ async fn registry(cli: &Cli) -> Result<(), Failure> {
         let mut auths = Map::new();
         auths.insert(flag("docker-server"), entry);
         let text = compact_kept(&json!({"auths": auths}));
-        data.insert(".dockerconfigjson".to_owned(), STANDARD.encode(text).into());
+        data.insert(".dockerconfigjson", STANDARD.encode(text).into());
     }
     make(cli, &name, data, "kubernetes.io/dockerconfigjson").await
 }

@@ -112,7 +112,7 @@ impl Keeps {
         }
         for container in containers.iter_mut().filter_map(Value::as_object_mut) {
             for (probe, _) in self.probes.iter().filter(|(_, kept)| !kept) {
-                container.remove(*probe);
+                container.remove(probe);
             }
         }
     }

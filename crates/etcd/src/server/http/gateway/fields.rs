@@ -165,7 +165,7 @@ impl Writer {
     }
 
     pub fn set(&mut self, name: &str, value: Value) {
-        self.0.insert(name.to_owned(), value);
+        self.0.insert(name, value);
     }
 
     /// Writes a 64-bit integer as text, because a JSON number would lose precision.
