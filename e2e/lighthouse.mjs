@@ -1,4 +1,5 @@
-// Runs Lighthouse with a phone's settings, and compares the median of three runs with thresholds. Single runs vary.
+// Runs Lighthouse with a phone's settings on the tour, a note and a lab. Usage: node lighthouse.mjs [RUNS]
+// Single runs vary, so with several runs of each page, the median counts.
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,8 +8,9 @@ import lighthouse from 'lighthouse';
 
 const THRESHOLDS = { accessibility: 1 };
 // Reported, but not required: on a busy machine, the score halves.
-const GOALS = { performance: 0.95 };
-const RUNS = 3;
+const GOALS = { performance: 0.99 };
+const PAGES = ['', 'notes/pods', 'labs/first-pod'];
+const RUNS = Number(process.argv[2] ?? 1);
 // The number of page loads that the browser may fail to record before the script gives up.
 const UNRECORDED = 3;
 
@@ -29,10 +31,13 @@ const chrome = await launcher.launch({
   ],
 });
 
-const results = [];
-try {
-  for (let unrecorded = 0; results.length < RUNS; ) {
-    const { lhr } = await lighthouse(url, { port: chrome.port, logLevel: 'error' });
+const median = (numbers) => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)];
+
+let unrecorded = 0;
+async function measure(page) {
+  const results = [];
+  while (results.length < RUNS) {
+    const { lhr } = await lighthouse(new URL(page, url).href, { port: chrome.port, logLevel: 'error' });
     if (!lhr.runtimeError) {
       results.push(lhr);
     } else {
@@ -41,25 +46,34 @@ try {
       if (++unrecorded > UNRECORDED) throw new Error(words);
     }
   }
+  return results;
+}
+
+// Prints the scores of a page, and returns whether they reach the thresholds.
+function report(page, results) {
+  console.log(`/${page}`);
+  let passes = true;
+  for (const name of Object.keys(results[0].categories)) {
+    const scores = results.map((result) => result.categories[name].score);
+    const [wanted, goal] = [THRESHOLDS[name], GOALS[name]];
+    const short = wanted !== undefined && median(scores) < wanted;
+    passes &&= !short;
+    const remarks = [RUNS > 1 && `of ${scores.join(', ')}`, wanted && `wanted ${wanted.toFixed(2)}`, short && 'FAILED', goal && `goal ${goal}`];
+    console.log(`  ${name.padEnd(26)} ${median(scores).toFixed(2)}  ${remarks.filter(Boolean).join('  ')}`);
+  }
+  for (const name of ['first-contentful-paint', 'largest-contentful-paint', 'total-blocking-time', 'cumulative-layout-shift']) {
+    console.log(`  ${name.padEnd(26)} ${results.map((result) => result.audits[name].displayValue).join(', ')}`);
+  }
+  const audits = Object.values(results[0].audits).filter((audit) => audit.score !== null && audit.score < 0.9);
+  for (const audit of passes ? [] : audits) console.log(`    ${audit.id}: ${audit.displayValue ?? audit.title}`);
+  return passes;
+}
+
+let failed = false;
+try {
+  for (const page of PAGES) if (!report(page, await measure(page))) failed = true;
 } finally {
   await chrome.kill();
   rmSync(profile, { recursive: true, force: true, maxRetries: 5 });
-}
-
-const median = (numbers) => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)];
-let failed = false;
-for (const name of Object.keys(results[0].categories)) {
-  const score = median(results.map((result) => result.categories[name].score));
-  const wanted = THRESHOLDS[name];
-  const short = wanted !== undefined && score < wanted;
-  failed ||= short;
-  console.log(`${name.padEnd(16)} ${score.toFixed(2)}${wanted === undefined ? '' : `  wanted ${wanted.toFixed(2)}`}${short ? '  FAILED' : ''}${GOALS[name] === undefined ? '' : `  goal ${GOALS[name].toFixed(2)}`}`);
-}
-for (const name of ['first-contentful-paint', 'largest-contentful-paint', 'total-blocking-time', 'cumulative-layout-shift']) {
-  console.log(`${name.padEnd(26)} ${results.map((result) => result.audits[name].displayValue).join(', ')}`);
-}
-if (failed) {
-  const audits = Object.values(results[0].audits).filter((audit) => audit.score !== null && audit.score < 0.9);
-  for (const audit of audits) console.log(`  ${audit.id}: ${audit.displayValue ?? audit.title}`);
 }
 process.exit(failed ? 1 : 0);

@@ -45,3 +45,15 @@ test('what a command of the notes does is seen below them', async ({ site, page 
   await expect(site.log).toBeHidden();
   await expect(block).toBeVisible();
 });
+
+test('the list of notes opens on request, and stays open beside the text on a wider screen', async ({ site, page }) => {
+  await site.open('notes/pods');
+  const link = page.getByRole('navigation', { name: 'Notes' }).getByRole('link', { name: 'Deployments', exact: true });
+  const contents = page.getByRole('button', { name: /Contents$/ });
+  await contents.tap();
+  await expect(link).toBeVisible();
+  await contents.tap();
+  await expect(link).toBeHidden();
+  await page.setViewportSize({ width: 844, height: 390 });
+  await expect(link).toBeVisible();
+});
