@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use etcd::rpc::*;
-use etcd::server::{Config, Msg};
+use etcd::server::{Config, Msg, Server};
 use sim::{Input, NodeId, Random};
 
 use crate::history::Outcome;
@@ -110,10 +110,12 @@ impl Admin {
         }
     }
 
-    /// Starts a member that was added although the administrator got no response.
+    /// Starts a member that was added although the administrator got no response. There may be no leader to ask,
+    /// because the cluster can need the new member for its quorum.
     pub(crate) fn start_added(scene: &mut Scene, machines: &mut Machines) {
-        if let Some(leader) = Machines::leader(scene) {
-            let members = members(scene, leader);
+        let servers = scene.sim.nodes().filter_map(|node| scene.sim.actor(node));
+        let furthest = || servers.map(Server::view).max_by_key(|view| view.commit).map(|view| view.members);
+        if let Some(members) = Machines::leader(scene).map(|leader| members(scene, leader)).or_else(furthest) {
             machines.join(scene, &members);
         }
     }

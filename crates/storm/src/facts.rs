@@ -30,6 +30,8 @@ pub(crate) struct Facts<'a> {
     snapshots: BTreeMap<Revision, Vec<usize>>,
     /// For each watcher, the revision up to which it received everything, and the changes that it received.
     heard: Vec<(Revision, BTreeSet<(Revision, Key)>)>,
+    /// Whether the events of watchers also count against calls that were answered.
+    trusts_watchers: bool,
 }
 
 impl<'a> Facts<'a> {
@@ -44,6 +46,7 @@ impl<'a> Facts<'a> {
             known: history.known().into_iter().map(|(at, revision)| (revision, at)).collect(),
             snapshots: BTreeMap::new(),
             heard: history.watches.iter().map(|watch| (watch.heard(), watch.told().collect())).collect(),
+            trusts_watchers: true,
         };
         // The writer of each value; `None` if there may be several.
         let mut writers: BTreeMap<Value, Option<usize>> = BTreeMap::new();
@@ -99,10 +102,12 @@ impl<'a> Facts<'a> {
         facts
     }
 
-    /// Discards the items seen by watchers. Returns false if there were none.
+    /// Discards the items seen by watchers, and what they did not see. Returns false if there are no watchers.
     pub(crate) fn doubt_watchers(&mut self) -> bool {
-        let deleted = core::mem::take(&mut self.deleted);
-        !core::mem::take(&mut self.written).is_empty() || !deleted.is_empty()
+        self.deleted.clear();
+        self.written.clear();
+        self.trusts_watchers = false;
+        !self.heard.is_empty()
     }
 
     /// The last revision that was certainly reached.
@@ -131,15 +136,19 @@ impl<'a> Facts<'a> {
     /// The reason why these changes cannot have led to a state, if there is one.
     pub(crate) fn objection(&self, state: &State, changes: &[Change]) -> Option<String> {
         let revision = state.revision;
-        if !self.claimed.contains_key(&revision) {
+        let is_claimed = self.claimed.contains_key(&revision);
+        if !is_claimed {
             let value = |change: &Change| change.now.exists().then_some(change.now.value);
             let made = |told: &(Key, Option<Value>)| changes.iter().any(|c| (c.key, value(c)) == *told);
             if let Some(told) = self.told.get(&revision).into_iter().flatten().find(|told| !made(told)) {
                 return Some(format!("somebody was told of another change of {}", crate::text::key(told.0)));
             }
-            if let Some(change) = changes.iter().find(|change| self.was_silent(revision, change)) {
-                return Some(format!("a watcher of {} was told of nothing", crate::text::key(change.key)));
-            }
+        }
+        // The response to a deletion does not name the keys, so a watcher's silence may be the only sign of them.
+        if (self.trusts_watchers || !is_claimed)
+            && let Some(change) = changes.iter().find(|change| self.was_silent(revision, change))
+        {
+            return Some(format!("a watcher of {} was told of nothing", crate::text::key(change.key)));
         }
         let differs = |change: &&Change| {
             let told = self.written.get(&(revision, change.key));

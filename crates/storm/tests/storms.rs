@@ -24,8 +24,24 @@ fn no_storm_breaks_a_promise() {
 /// removed one, as in etcd. Only a learner knows better.
 #[test]
 fn a_voter_that_has_forgotten_a_removal_is_no_violation_even_if_a_learner_knows_of_it() {
-    let course = run(&Plan::new(2_100_177_527), &Options::default());
-    assert_eq!(course.violation.map(|violation| violation.to_string()), None);
+    assert_eq!(violation(2_100_177_527), None);
+}
+
+/// Two calls without a response may have written different keys before a range is deleted. Only the silence of a
+/// watcher shows which one did.
+#[test]
+fn the_keys_of_a_deleted_range_are_inferred_from_what_watchers_did_not_see() {
+    assert_eq!(violation(2_100_298_257), None);
+}
+
+/// A single member crashes while it adds a second one, commits the addition after its restart, and loses its quorum.
+#[test]
+fn an_added_member_is_started_although_there_is_no_leader() {
+    assert_eq!(violation(2_100_313_428), None);
+}
+
+fn violation(seed: u64) -> Option<String> {
+    run(&Plan::new(seed), &Options::default()).violation.map(|violation| violation.to_string())
 }
 
 #[test]
