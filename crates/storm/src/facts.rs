@@ -30,8 +30,8 @@ pub(crate) struct Facts<'a> {
     snapshots: BTreeMap<Revision, Vec<usize>>,
     /// For each watcher, the revision up to which it received everything, and the changes that it received.
     heard: Vec<(Revision, BTreeSet<(Revision, Key)>)>,
-    /// Whether the events of watchers also count against calls that were answered.
-    trusts_watchers: bool,
+    /// Whether watchers and local reads also count against calls that were answered.
+    trusts_observers: bool,
 }
 
 impl<'a> Facts<'a> {
@@ -46,7 +46,7 @@ impl<'a> Facts<'a> {
             known: history.known().into_iter().map(|(at, revision)| (revision, at)).collect(),
             snapshots: BTreeMap::new(),
             heard: history.watches.iter().map(|watch| (watch.heard(), watch.told().collect())).collect(),
-            trusts_watchers: true,
+            trusts_observers: true,
         };
         // The writer of each value; `None` if there may be several.
         let mut writers: BTreeMap<Value, Option<usize>> = BTreeMap::new();
@@ -102,17 +102,18 @@ impl<'a> Facts<'a> {
         facts
     }
 
-    /// Discards the items seen by watchers, and what they did not see. Returns false if there are no watchers.
-    pub(crate) fn doubt_watchers(&mut self) -> bool {
+    /// Stops relying on what watchers saw and did not see, and on the revisions of local reads.
+    pub(crate) fn doubt_observers(&mut self) {
         self.deleted.clear();
         self.written.clear();
-        self.trusts_watchers = false;
-        !self.heard.is_empty()
+        self.trusts_observers = false;
     }
 
     /// The last revision that was certainly reached.
     pub(crate) fn last(&self) -> Revision {
-        self.told.last_key_value().map_or(0, |(revision, _)| *revision)
+        // A local read may be the only sign of the last revision.
+        let known = self.known.last_key_value().filter(|_| self.trusts_observers).map(|(revision, _)| *revision);
+        self.told.last_key_value().map(|(revision, _)| *revision).max(known).unwrap_or(0)
     }
 
     /// Whether a call whose response does not prove a change, or that has none, may have created this revision.
@@ -145,7 +146,7 @@ impl<'a> Facts<'a> {
             }
         }
         // The response to a deletion does not name the keys, so a watcher's silence may be the only sign of them.
-        if (self.trusts_watchers || !is_claimed)
+        if (self.trusts_observers || !is_claimed)
             && let Some(change) = changes.iter().find(|change| self.was_silent(revision, change))
         {
             return Some(format!("a watcher of {} was told of nothing", crate::text::key(change.key)));

@@ -138,9 +138,12 @@ pub fn linearize(history: &History, most_states: usize) -> Result<Vec<Step>, Fai
         Search { calls, facts, answered, by_revision, tried: BTreeSet::new(), most_states }.run()
     };
     match search(&facts) {
-        // A watcher may have received a wrong event. If the calls fit without it, the check of the watchers will find
-        // out.
-        Err(failure) if !failure.undecided && facts.doubt_watchers() => search(&facts),
+        // A watcher or a local read may have received something wrong. If the calls fit without it, the check of the
+        // watchers finds out.
+        Err(failure) if !failure.undecided => {
+            facts.doubt_observers();
+            search(&facts)
+        }
         found => found,
     }
 }

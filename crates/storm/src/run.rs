@@ -1,7 +1,7 @@
 //! Runs a storm from beginning to end.
 
 use core::fmt;
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use etcd::invariants::{self, Checker};
 use etcd::server::{Msg, Server};
@@ -139,8 +139,10 @@ struct Storm<'a> {
     workers: Vec<(u32, Worker)>,
     watchers: Vec<(u32, Watcher)>,
     checker: Checker,
-    /// The members that consider themselves the leader.
-    leaders: BTreeSet<NodeId>,
+    /// The members that consider themselves the leader, with the terms in which they lead.
+    leaders: BTreeMap<NodeId, u64>,
+    /// The latest term that has had a leader.
+    latest_term: u64,
     broken: Option<Violation>,
 }
 
@@ -171,7 +173,8 @@ impl<'a> Storm<'a> {
             workers: Vec::new(),
             watchers: Vec::new(),
             checker: Checker::default(),
-            leaders: BTreeSet::new(),
+            leaders: BTreeMap::new(),
+            latest_term: 0,
             broken: None,
         }
     }
@@ -315,7 +318,8 @@ impl<'a> Storm<'a> {
                 self.scene.sim.nodes().collect::<Vec<_>>().into_iter().for_each(|node| self.look_at(node))
             }
         }
-        if self.leaders.len() > 1 {
+        // A leader that is cut off does not know of its successor, which may have crashed again.
+        if self.leaders.len() > 1 || self.leaders.values().any(|term| *term < self.latest_term) {
             self.scene.rivals_at = Some(self.scene.now());
         }
     }
@@ -323,7 +327,9 @@ impl<'a> Storm<'a> {
     fn look_at(&mut self, node: NodeId) {
         let Some(server) = self.scene.sim.actor(node) else { return };
         if server.believes_to_lead() {
-            self.leaders.insert(node);
+            let term = self.leaders.entry(node).or_default();
+            *term = server.inspect().filter(|member| member.leads).map_or(*term, |member| member.term);
+            self.latest_term = self.latest_term.max(*term);
         } else {
             self.leaders.remove(&node);
         }

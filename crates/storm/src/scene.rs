@@ -21,7 +21,7 @@ pub(crate) struct Scene {
     pub(crate) leases: Vec<Lease>,
     /// The highest revision that any client has seen.
     pub(crate) revision: Revision,
-    /// When two members last considered themselves the leader at the same time.
+    /// When a member last considered itself the leader although it had a successor.
     pub(crate) rivals_at: Option<Time>,
     /// Whether the faults have ended.
     pub(crate) calm: bool,
@@ -99,7 +99,7 @@ impl Scene {
         call.outcome = outcome;
     }
 
-    /// Whether no second member has considered itself the leader since `then`.
+    /// Whether no former leader has still considered itself the leader since `then`.
     pub(crate) fn had_one_leader_since(&self, then: Time) -> bool {
         self.rivals_at.is_none_or(|rivals| rivals < then)
     }

@@ -40,6 +40,19 @@ fn an_added_member_is_started_although_there_is_no_leader() {
     assert_eq!(violation(2_100_313_428), None);
 }
 
+/// A lease expires after the last linearizable read, and a delayed local read sees that revision.
+#[test]
+fn a_local_read_may_be_the_only_sign_of_the_last_revision() {
+    assert_eq!(violation(2_200_243_288), None);
+}
+
+/// A leader is cut off. Its successor revokes a lease and crashes, and the old leader still renews the lease. As in
+/// etcd, renewals do not go through the log.
+#[test]
+fn a_former_leader_may_renew_a_lease_while_its_successor_is_down() {
+    assert_eq!(violation(2_200_335_788), None);
+}
+
 fn violation(seed: u64) -> Option<String> {
     run(&Plan::new(seed), &Options::default()).violation.map(|violation| violation.to_string())
 }
