@@ -16,6 +16,7 @@ mod run;
 mod runs;
 mod serve;
 
+pub use conformance::check_recorded_case;
 pub use console::console;
 
 use std::process::ExitCode;

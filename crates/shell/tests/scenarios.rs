@@ -1,9 +1,13 @@
 //! Scenarios recorded from bash 5.2, GNU coreutils, mawk and jq: scripts with their output.
 //!
-//! Each case consists of `== name`, the script, `-- stdout` with the text, `-- stderr` with the text, and `-- code N`.
-//! `-- no newline` means that the text before it does not end with one.
+//! Each file in `scenarios/` is a test. A case consists of `== name`, the script, `-- stdout` with the text,
+//! `-- stderr` with the text, and `-- code N`. `-- no newline` means that the text before it does not end with one.
+
+use std::fs;
+use std::path::Path;
 
 use kubarium_shell::{Os, Progress, Reader, Session, Vfs};
+use libtest_mimic::{Arguments, Failed, Trial};
 
 #[derive(Debug, PartialEq, Eq, Default)]
 struct Outcome {
@@ -59,65 +63,30 @@ fn run(script: &str) -> Outcome {
     Outcome { stdout: text(job.stdout()), stderr: text(job.stderr()), code: job.code().unwrap_or(-1) }
 }
 
-#[track_caller]
-fn check(text: &str) {
-    let cases = parse(text);
-    assert!(!cases.is_empty(), "no cases");
-    let mut failures = String::new();
-    for case in &cases {
-        let actual = run(&case.script);
-        if actual != case.expected {
-            failures.push_str(&format!(
-                "== {}\n{}\n real {:?}\n ours {actual:?}\n\n",
-                case.name, case.script, case.expected
-            ));
-        }
+fn check(path: &Path) -> Result<(), Failed> {
+    let cases = parse(&fs::read_to_string(path)?);
+    if cases.is_empty() {
+        return Err("no cases".into());
     }
-    let failed = failures.matches("\n ours ").count();
-    assert!(failures.is_empty(), "{failed} of {} differ:\n\n{failures}", cases.len());
+    let differs = |case: &Case| {
+        let (Case { name, script, expected }, actual) = (case, run(&case.script));
+        (actual != *expected).then(|| format!("== {name}\n{script}\n real {expected:?}\n ours {actual:?}\n"))
+    };
+    let failures: Vec<String> = cases.iter().filter_map(differs).collect();
+    if failures.is_empty() {
+        return Ok(());
+    }
+    Err(format!("{} of {} differ:\n\n{}", failures.len(), cases.len(), failures.join("\n")).into())
 }
 
-#[test]
-fn words_expand_as_in_bash() {
-    check(include_str!("scenarios/words.txt"));
-}
-
-#[test]
-fn commands_run_as_in_bash() {
-    check(include_str!("scenarios/commands.txt"));
-}
-
-#[test]
-fn syntax_errors_are_bash_s() {
-    check(include_str!("scenarios/syntax.txt"));
-}
-
-#[test]
-fn jq_filters_as_jq_1_6() {
-    check(include_str!("scenarios/jq.txt"));
-}
-
-#[test]
-fn tools_print_what_coreutils_print() {
-    check(include_str!("scenarios/tools.txt"));
-}
-
-#[test]
-fn scripts_from_tutorials_run_as_in_bash() {
-    check(include_str!("scenarios/scripts.txt"));
-}
-
-#[test]
-fn texts_and_files_are_handled_as_by_the_real_tools() {
-    check(include_str!("scenarios/texts.txt"));
-}
-
-#[test]
-fn options_of_the_tools_work_as_documented() {
-    check(include_str!("scenarios/options.txt"));
-}
-
-#[test]
-fn less_common_parts_of_the_language_work_as_in_bash() {
-    check(include_str!("scenarios/language.txt"));
+fn main() {
+    let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/scenarios"));
+    let files = files.expect("the scenarios are part of the project");
+    let mut paths: Vec<_> = files.map(|file| file.expect("the folder is readable").path()).collect();
+    paths.sort();
+    let trials = paths.into_iter().map(|path| {
+        let name = path.file_stem().unwrap_or_default().display().to_string();
+        Trial::test(name, move || check(&path))
+    });
+    libtest_mimic::run(&Arguments::from_args(), trials.collect()).exit()
 }

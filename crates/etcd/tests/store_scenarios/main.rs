@@ -9,8 +9,8 @@ use std::path::Path;
 
 use bench::Bench;
 
-/// Replays a scenario and compares all results. With `REWRITE=1` in the environment, the file is updated instead, for
-/// you to review.
+/// Replays a scenario and compares all results. If `KUBARIUM_REWRITE` is set, the file is updated instead, for you to
+/// review.
 fn check(name: &str) {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/store_scenarios").join(name);
     let text = std::fs::read_to_string(&path).unwrap_or_else(|e| panic!("{}: {e}", path.display()));
@@ -28,7 +28,7 @@ fn check(name: &str) {
         replayed += "----\n";
         replayed += &bench.run(line);
     }
-    if std::env::var_os("REWRITE").is_some() {
+    if std::env::var_os("KUBARIUM_REWRITE").is_some() {
         std::fs::write(&path, &replayed).unwrap_or_else(|e| panic!("{}: {e}", path.display()));
     }
     assert_eq!(text, replayed, "{name}");

@@ -1,9 +1,8 @@
 //! Replays the recorded cases of `kubectl`, each in a fork of the same idle cluster.
 
-use super::Report;
 use super::case::{Answer, Answers};
 use super::known::{self, Known};
-use super::{recorded, texts};
+use super::{Report, read, recorded, texts};
 use crate::parallel;
 use lab::{Job, Operation, SessionId, World};
 use serde::Deserialize;
@@ -65,19 +64,11 @@ struct Meanwhile {
 /// # Errors
 /// If a file cannot be read or is invalid, or an answer cannot be written.
 pub fn run(paths: &[std::path::PathBuf], answers: Option<&Path>) -> io::Result<Report> {
-    let mut cases = Vec::new();
-    for path in paths {
-        let case: Case = serde_json::from_slice(&fs::read(path)?)
-            .map_err(|error| io::Error::other(format!("{} is no case: {error}", path.display())))?;
-        cases.push((path, case));
-    }
+    let cases = paths.iter().map(|path| Ok((path, read(path)?))).collect::<io::Result<Vec<(_, Case)>>>()?;
     let (mut report, mut written) = (Report::default(), Ok(()));
     parallel::each(
         &cases,
-        || {
-            let first = recorded::cluster();
-            move |(_, case): &(_, Case)| Replay::new(first.fork(), case).play(case)
-        },
+        || |(_, case): &(_, Case)| replay(case),
         |(path, case), ours| {
             count(&mut report, case, &ours);
             if let (Some(out), Some(name), Ok(())) = (answers, path.file_name(), &written) {
@@ -90,6 +81,20 @@ pub fn run(paths: &[std::path::PathBuf], answers: Option<&Path>) -> io::Result<R
     written.map(|()| report)
 }
 
+/// Replays one case, and compares it with the list of known differences.
+pub fn check(case: &Case) -> Result<(), String> {
+    let mut report = Report::default();
+    count(&mut report, case, &replay(case));
+    known::KUBECTL.compare(&case.name, &report)
+}
+
+fn replay(case: &Case) -> Vec<Option<Answer>> {
+    thread_local! {
+        static IDLE: World = recorded::cluster();
+    }
+    Replay::new(IDLE.with(World::fork), case).play(case)
+}
+
 fn count(report: &mut Report, case: &Case, ours: &[Option<Answer>]) {
     let mut whole = true;
     for (index, (step, answer)) in case.steps.iter().zip(ours).enumerate() {
@@ -99,10 +104,10 @@ fn count(report: &mut Report, case: &Case, ours: &[Option<Answer>]) {
         if let Err(why) = &compared
             && !offers
         {
-            report.failed.push(format!("{} {index}", case.name));
+            report.failed.insert(format!("{} {index}", case.name), format!("{cmd}\n{why}"));
             report.failures.push(format!("=== {} step {index}: {cmd}\n{why}\n", case.name));
         }
-        if known::find(&case.name, index) == Some(Known::StandIn) {
+        if known::KUBECTL.find(&case.name, index) == Some(Known::StandIn) {
             report.stand_ins += 1;
             continue;
         }
@@ -185,7 +190,7 @@ impl Replay {
     }
 
     fn play(mut self, case: &Case) -> Vec<Option<Answer>> {
-        let step = |(index, step)| self.step(step, known::find(&case.name, index));
+        let step = |(index, step)| self.step(step, known::KUBECTL.find(&case.name, index));
         case.steps.iter().enumerate().map(step).collect()
     }
 

@@ -8,13 +8,13 @@ mod kubectl;
 mod recorded;
 mod replay;
 mod score;
-#[cfg(test)]
-mod tests;
 mod texts;
 
 use crate::parallel;
 use case::{Answers, Case};
-use std::{collections::BTreeMap, fs, io, path::Path};
+use serde::de::DeserializeOwned;
+use std::path::{Path, PathBuf};
+use std::{collections::BTreeMap, fs, io};
 
 /// The number of passed steps, and of all steps.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -43,8 +43,8 @@ pub struct Report {
     pub stand_ins: u32,
     /// Whether the folder contains only help texts, which are all compared in that way.
     all_help: bool,
-    /// Steps of `kubectl` with differences other than the sentences of help texts, as `CASE STEP`.
-    pub failed: Vec<String>,
+    /// The steps with differences other than the sentences of help texts, as `CASE STEP`, with the differences.
+    pub failed: BTreeMap<String, String>,
     /// The differences: for each failing case its first failing step, and for `kubectl` every failing step, because its
     /// steps depend less on each other.
     pub failures: Vec<String>,
@@ -71,28 +71,17 @@ pub fn command(words: &[String]) -> Result<(), String> {
 /// # Errors
 /// If a file cannot be read or is invalid, or an answer cannot be written.
 pub fn run(folder: &Path, answers: Option<&Path>) -> io::Result<Report> {
-    let mut paths: Vec<_> =
-        fs::read_dir(folder)?.map(|entry| entry.map(|entry| entry.path())).collect::<Result<_, _>>()?;
-    paths.retain(|path| path.extension().is_some_and(|extension| extension == "json"));
-    paths.sort();
+    let paths = case_files(folder)?;
     if let Some(out) = answers {
         fs::create_dir_all(out)?;
     }
-    let is_of_kubectl =
-        |path: &&std::path::PathBuf| fs::read_to_string(path).is_ok_and(|text| text.contains("\"group\""));
-    if paths.first().as_ref().is_some_and(is_of_kubectl) {
+    if paths.first().is_some_and(|path| is_of_kubectl(path)) {
         return kubectl::run(&paths, answers);
     }
-    let all_help = folder.file_name().is_some_and(|name| name.to_string_lossy().ends_with("-help"));
+    let all_help = has_only_help(folder);
     let mut report = Report { all_help, ..Report::default() };
-    let mut cases = Vec::new();
-    for path in paths {
-        let case: Case = serde_json::from_slice(&fs::read(&path)?)
-            .map_err(|error| io::Error::other(format!("{} is no case: {error}", path.display())))?;
-        cases.push((path, case));
-    }
-    // A case without a time is assumed to be from the beginning of the recordings.
-    let first = cases.iter().filter_map(|(_, case)| case.began()).min().unwrap_or(lab::EPOCH);
+    let cases = paths.iter().map(|path| Ok((path, read(path)?))).collect::<io::Result<Vec<(_, Case)>>>()?;
+    let first = first_recording(&paths);
     let mut written = Ok(());
     parallel::each(
         &cases,
@@ -111,6 +100,52 @@ pub fn run(folder: &Path, answers: Option<&Path>) -> io::Result<Report> {
     written.map(|()| report)
 }
 
+/// Replays one of the project's recorded cases, and checks that only the steps differ that are known to.
+///
+/// # Errors
+/// The unexpected differences, or why the file cannot be read.
+pub fn check_recorded_case(path: &Path) -> Result<(), String> {
+    if is_of_kubectl(path) {
+        return kubectl::check(&read(path).map_err(|error| error.to_string())?);
+    }
+    let case: Case = read(path).map_err(|error| error.to_string())?;
+    let folder = path.parent().unwrap_or(path);
+    let all_help = has_only_help(folder);
+    let mut report = Report { all_help, ..Report::default() };
+    if case.scored() {
+        let others = case_files(folder).map_err(|error| error.to_string())?;
+        let began = case.began().unwrap_or_else(|| first_recording(&others));
+        report.add(&case, &replay::replay(&case, began, all_help));
+    }
+    known::ETCDCTL.compare(&case.name, &report)
+}
+
+/// The cases of a folder, in order of their names.
+fn case_files(folder: &Path) -> io::Result<Vec<PathBuf>> {
+    let mut paths: Vec<_> = fs::read_dir(folder)?.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>()?;
+    paths.retain(|path| path.extension().is_some_and(|extension| extension == "json"));
+    paths.sort();
+    Ok(paths)
+}
+
+/// When the first of these cases was recorded, in seconds since 1970. A case without a time is assumed to be from then.
+fn first_recording(cases: &[PathBuf]) -> u64 {
+    cases.iter().filter_map(|path| read::<Case>(path).ok()?.began()).min().unwrap_or(lab::EPOCH)
+}
+
+fn is_of_kubectl(case: &Path) -> bool {
+    fs::read_to_string(case).is_ok_and(|text| text.contains("\"group\""))
+}
+
+fn has_only_help(folder: &Path) -> bool {
+    folder.file_name().is_some_and(|name| name.to_string_lossy().ends_with("-help"))
+}
+
+fn read<C: DeserializeOwned>(case: &Path) -> io::Result<C> {
+    serde_json::from_slice(&fs::read(case)?)
+        .map_err(|error| io::Error::other(format!("{} is no case: {error}", case.display())))
+}
+
 impl Report {
     fn add(&mut self, case: &Case, outcome: &replay::Outcome) {
         let all_help = self.all_help;
@@ -121,6 +156,9 @@ impl Report {
             self.steps.count(passed);
             self.by_offers.count(scored.offers_failure.is_none());
             self.by.entry(scored.label.clone()).or_default().count(passed);
+            if let Some(why) = &scored.offers_failure {
+                self.failed.insert(format!("{} {}", case.name, scored.step), why.clone());
+            }
         }
         let first = outcome.scored.iter().find_map(|scored| Some((scored.step, failure(scored)?)));
         self.cases.count(first.is_none());
