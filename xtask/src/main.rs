@@ -20,6 +20,7 @@ mod glue;
 mod install;
 mod labs;
 mod modules;
+mod mutants;
 mod offline;
 mod package;
 mod page;
@@ -69,6 +70,8 @@ usage: cargo xtask COMMAND
   conformance DIR [--answers OUT]        replay a folder of recorded cases
   fuzz [--runs N] [--from SEED] [TARGET...]
                                          damaged inputs for everything that reads what comes from outside
+  mutants [--sample N] [--seed N] [--since COMMIT] [--skip TEST] [PATH...]
+                                         make small mistakes in the code, and count how many the tests notice
   chaos [--seeds N] [--from SEED]        Kubernetes under random work and faults: what always holds, where it rests
   storm --seeds N [--from SEED]          random faults against clients, and what they were told checked";
 
@@ -92,6 +95,7 @@ fn main() -> ExitCode {
         "conformance" => conformance::main(rest),
         "chaos" => chaos::main(rest),
         "fuzz" => fuzz::main(rest),
+        "mutants" => mutants::main(rest),
         "storm" => storm::main(rest),
         "" | "help" | "-h" | "--help" => {
             println!("{USAGE}");

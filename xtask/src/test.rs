@@ -11,11 +11,11 @@ use serde_json::Value;
 
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::site::{self, Build};
-use crate::{install, modules, package, setup, sh, size, storm, tidy};
+use crate::{install, modules, mutants, package, setup, sh, size, storm, tidy};
 use http::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 18] = [
+static STEPS: [Step; 19] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),
@@ -40,6 +40,7 @@ static STEPS: [Step; 18] = [
     step(Lane::Site, "package", &["build", "chromium"], npm_package, "the npm package in a project of its own"),
     step(Lane::Last, "stutter", &["build", "chromium"], stutter, "browser tests that measure time"),
     step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores for the site"),
+    step(Lane::Last, "mutants", &[], changed_lines, "the tests notice mistakes in the lines that you changed"),
 ];
 
 /// All packages except xtask. Cargo unifies the features of the packages in one build, so with xtask, the libraries
@@ -128,6 +129,10 @@ fn built(folder: &str) -> PathBuf {
 
 fn storms() -> Result<Outcome, String> {
     one(storm::test())
+}
+
+fn changed_lines() -> Result<Outcome, String> {
+    mutants::test()?.map_or_else(|| one(Ok(())), |reason| Ok(Outcome::Skipped(reason.to_string())))
 }
 
 /// Compares native and wasm runs: with the same seed and inputs, both must print the same hash of their trace.

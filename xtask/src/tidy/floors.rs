@@ -11,7 +11,7 @@ enum May {
 }
 
 /// Every crate of the workspace, with its floor and its allowed dependencies.
-const FLOORS: [(&str, u8, May); 31] = [
+const FLOORS: [(&str, u8, May); 32] = [
     ("kubarium-sorted", 0, May::Below),
     (JSON, 0, May::Below),
     ("kubarium-calendar", 0, May::Below),
@@ -42,6 +42,7 @@ const FLOORS: [(&str, u8, May); 31] = [
     ("kubarium-fuzz", 7, May::Below),
     ("kubarium-storm", 7, May::Below),
     ("kubarium-bench", 7, May::Below),
+    ("kubarium-mutants", 7, May::Only(&[])),
     ("kubarium-site", 8, May::Only(&["kubarium-protocol", "kubarium-lesson"])),
     ("xtask", 8, May::Only(&["kubarium-http", "kubarium-lesson", "kubarium-protocol", "kubarium-tar"])),
 ];

@@ -1,0 +1,154 @@
+//! The mutants of each source file, as `cargo-mutants` lists them. A cache keeps them for unchanged files, together with
+//! the knowledge of which ones do not compile.
+
+use std::collections::BTreeMap;
+use std::fs;
+use std::ops::Range;
+use std::process::Command;
+
+use serde::{Deserialize, Serialize};
+
+use crate::copy::Workspace;
+use crate::sites::{Site, Sites};
+use crate::{Result, lister, parts, process, switch};
+
+const CACHE: &str = "listing.json";
+
+/// The kind of a mutant, with the names of `cargo-mutants`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Genre {
+    FnValue,
+    BinaryOperator,
+    UnaryOperator,
+    MatchArm,
+    MatchArmGuard,
+    StructField,
+}
+
+/// One mistake.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Mutant {
+    /// Its place and description, as `FILE:LINE:COLUMN: replace + with -`.
+    pub name: String,
+    /// The lines that it replaces, from 1 on.
+    pub lines: Range<usize>,
+    /// Its number in the copy, from 1 on.
+    pub number: usize,
+    /// The number of its switch, which it shares with the other mutants of the same expression.
+    pub switch: usize,
+    /// The bytes that it replaces.
+    pub(crate) span: Range<usize>,
+    pub(crate) replacement: String,
+    pub(crate) site: Site,
+    pub(crate) is_viable: bool,
+}
+
+/// A source file with its mutants.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub(crate) struct Source {
+    pub(crate) text: String,
+    pub(crate) mutants: Vec<Mutant>,
+}
+
+/// The mutants of all parts, by the path of their file from the project's root.
+#[derive(Debug, Default, Serialize, Deserialize)]
+pub struct Listing {
+    pub(crate) sources: BTreeMap<String, Source>,
+}
+
+/// An entry in the output of `cargo mutants --list --json`.
+#[derive(Deserialize)]
+struct Entry {
+    name: String,
+    file: String,
+    genre: Genre,
+    span: Span,
+    replacement: String,
+}
+
+#[derive(Deserialize)]
+struct Span {
+    start: Position,
+    end: Position,
+}
+
+/// Both count from 1, and the column counts characters.
+#[derive(Deserialize)]
+struct Position {
+    line: usize,
+    column: usize,
+}
+
+impl Listing {
+    /// Lists the mutants of all parts. `cargo-mutants` only reads the files that have changed since the last run.
+    ///
+    /// # Errors
+    /// If a file cannot be read or parsed, or `cargo-mutants` fails.
+    pub fn new(workspace: &Workspace) -> Result<Listing> {
+        let Workspace { root, out, files } = workspace;
+        let cached = fs::read(out.join(CACHE)).ok().and_then(|json| serde_json::from_slice(&json).ok());
+        let mut cached: Listing = cached.unwrap_or_default();
+        let (mut listing, mut patterns) = (Listing::default(), Vec::new());
+        for file in files.iter().filter(|file| parts::of(file).is_some()) {
+            let text = fs::read_to_string(root.join(file))?;
+            let source = cached.sources.remove(file).filter(|source| source.text == text);
+            if source.is_none() {
+                patterns.push(format!("--file={file}"));
+            }
+            listing.sources.insert(file.clone(), source.unwrap_or(Source { text, mutants: Vec::new() }));
+        }
+        if !patterns.is_empty() {
+            let mut list = Command::new(lister::ensure(&out.join("tools"))?);
+            list.current_dir(root).args(["mutants", "--workspace", "--list", "--json"]).args(patterns);
+            listing.add(serde_json::from_str(&process::output(&mut list)?)?)?;
+        }
+        listing.number()?;
+        listing.save(workspace)?;
+        Ok(listing)
+    }
+
+    /// The mutants that are not known to be compile errors, each with its file.
+    pub fn viable(&self) -> impl Iterator<Item = (&str, &Mutant)> {
+        let all = self.sources.iter().flat_map(|(file, source)| source.mutants.iter().map(move |one| (&**file, one)));
+        all.filter(|(_, mutant)| mutant.is_viable)
+    }
+
+    pub(crate) fn save(&self, workspace: &Workspace) -> Result<()> {
+        Ok(fs::write(workspace.out.join(CACHE), serde_json::to_vec(self)?)?)
+    }
+
+    fn add(&mut self, mut entries: Vec<Entry>) -> Result<()> {
+        entries.sort_by(|one, other| one.file.cmp(&other.file));
+        for entries in entries.chunk_by(|one, other| one.file == other.file) {
+            let file = &entries[0].file;
+            let Some(Source { text, mutants }) = self.sources.get_mut(file) else { continue };
+            let sites = Sites::of(text).map_err(|error| format!("{file}: {error}"))?;
+            for Entry { name, genre, span, replacement, .. } in entries {
+                let lines = span.start.line..span.end.line + 1;
+                let span = offset(text, &span.start)..offset(text, &span.end);
+                let Some(site) = sites.find(*genre, &span) else { continue };
+                let (name, replacement) = (name.clone(), replacement.clone());
+                mutants.push(Mutant { name, lines, number: 0, switch: 0, span, replacement, site, is_viable: true });
+            }
+        }
+        Ok(())
+    }
+
+    /// Numbers all mutants. A switch has the number of its first mutant.
+    fn number(&mut self) -> Result<()> {
+        let mut numbers = 1..switch::LIMIT;
+        for source in self.sources.values_mut() {
+            let mut switches = BTreeMap::new();
+            for mutant in &mut source.mutants {
+                mutant.number = numbers.next().ok_or("too many mutants; raise `switch::LIMIT`")?;
+                mutant.switch = *switches.entry(mutant.site).or_insert(mutant.number);
+            }
+        }
+        Ok(())
+    }
+}
+
+fn offset(text: &str, position: &Position) -> usize {
+    let line: usize = text.split_inclusive('\n').take(position.line - 1).map(str::len).sum();
+    line + text[line..].chars().take(position.column - 1).map(char::len_utf8).sum::<usize>()
+}

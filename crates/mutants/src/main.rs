@@ -1,0 +1,106 @@
+//! The program behind `cargo xtask mutants`. It runs in the project's root.
+
+#![forbid(unsafe_code)]
+
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+use lexopt::prelude::*;
+use mutants::changes::Changes;
+use mutants::copy::Workspace;
+use mutants::listing::{Listing, Mutant};
+use mutants::trial::{self, Verdict};
+use mutants::{Result, compile, parts, report};
+
+const USAGE: &str = "usage: cargo xtask mutants [--sample N] [--seed N] [--since COMMIT] [--skip TEST] [PATH...]";
+
+struct Options {
+    out: PathBuf,
+    sample: usize,
+    seed: u64,
+    since: Option<String>,
+    /// Tests whose names contain one of these texts do not run.
+    skip: Vec<String>,
+    /// Files and folders from the project's root; none stands for all parts.
+    paths: Vec<String>,
+}
+
+fn main() -> ExitCode {
+    match options().map_err(|error| format!("{error}\n{USAGE}").into()).and_then(|options| run(&options)) {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            eprintln!("error: {error}");
+            ExitCode::FAILURE
+        }
+    }
+}
+
+fn options() -> std::result::Result<Options, lexopt::Error> {
+    let mut options = Options {
+        out: "target/mutants".into(),
+        sample: 200,
+        seed: 1,
+        since: None,
+        skip: Vec::new(),
+        paths: Vec::new(),
+    };
+    let mut parser = lexopt::Parser::from_env();
+    while let Some(word) = parser.next()? {
+        match word {
+            Long("out") => options.out = parser.value()?.into(),
+            Long("sample") => options.sample = parser.value()?.parse()?,
+            Long("seed") => options.seed = parser.value()?.parse()?,
+            Long("since") => options.since = Some(parser.value()?.string()?),
+            Long("skip") => options.skip.push(parser.value()?.string()?),
+            Value(path) => options.paths.push(path.string()?),
+            other => return Err(other.unexpected()),
+        }
+    }
+    Ok(options)
+}
+
+fn run(options: &Options) -> Result<()> {
+    let root = std::env::current_dir()?;
+    let changes = options.since.as_deref().map(|commit| Changes::since(&root, commit)).transpose()?;
+    if changes.as_ref().is_some_and(|changes| changes.files().all(|file| parts::of(file).is_none())) {
+        println!("no line has changed in the parts that have mutants");
+        return Ok(());
+    }
+    let workspace = Workspace::new(root.clone(), root.join(&options.out))?;
+    println!("listing the mutants");
+    let mut listing = Listing::new(&workspace)?;
+    let is_chosen = |(file, mutant): &(&str, &Mutant)| {
+        (options.paths.is_empty() || options.paths.iter().any(|path| file.starts_with(path)))
+            && changes.as_ref().is_none_or(|changes| changes.touch(file, &mutant.lines))
+    };
+    if !listing.viable().any(|mutant| is_chosen(&mutant)) {
+        if changes.is_none() {
+            let folders = parts::PARTS.map(|(_, folder)| folder).join(", ");
+            return Err(format!("these paths have no mutants; choose among {folders}").into());
+        }
+        println!("the changed lines have no mutants");
+        return Ok(());
+    }
+    println!("compiling them in one copy of the project (the first time, about 20 minutes on two cores)");
+    let programs = compile::tests(&workspace, &mut listing)?;
+    println!("running the tests without a mutant");
+    let tests = trial::baseline(&programs, &options.skip, &workspace.out)?;
+
+    let mut chosen: Vec<(&str, &Mutant)> = listing.viable().filter(is_chosen).collect();
+    println!("running {} of {} mutants, with seed {}", options.sample.min(chosen.len()), chosen.len(), options.seed);
+    fastrand::Rng::with_seed(options.seed).shuffle(&mut chosen);
+    let verdicts = trial::in_parallel(chosen.into_iter().take(options.sample), |(file, mutant)| {
+        let verdict = trial::judge(mutant, &tests)?;
+        match &verdict {
+            Verdict::Caught(test) => println!("caught     {} ({test})", mutant.name),
+            Verdict::Missed => println!("MISSED     {}", mutant.name),
+            Verdict::Unreached => println!("UNREACHED  {}", mutant.name),
+        }
+        Ok((file, verdict))
+    })?;
+    print!("\n{}", report::table(&verdicts));
+    if !report::meets_goal(&verdicts) {
+        return Err(format!("the tests catch less than {} % of these mutants; add tests", report::GOAL).into());
+    }
+    Ok(())
+}
