@@ -301,3 +301,60 @@ fn a_snapshot_arrives_in_parts_that_count_down() {
     let (full, last) = (256 * 1024, parts[2].0);
     assert_eq!(parts, [(full, full + last), (full, last), (last, 0), (32, 0)]);
 }
+
+#[test]
+fn a_read_that_was_sent_to_a_dead_leader_fails_when_there_is_a_new_one() {
+    let mut cluster = cluster(3, 1);
+    cluster.fault(kill(0));
+    assert_eq!(cluster.get(1, "a"), Err("etcdserver: leader changed".into()));
+    assert_eq!(cluster.server(1).view().term, 3);
+    assert_eq!(metric(&mut cluster, 1, "etcd_server_leader_changes_seen_total"), "2");
+}
+
+#[test]
+fn a_read_waits_until_its_member_has_applied_the_confirmed_entries() {
+    let mut cluster = cluster(3, 1);
+    cluster.fault(slow_disk(2, Micros::millis(100)));
+    cluster.send(0, put("a", "1"));
+    cluster.run(Micros::millis(10));
+    cluster.put(0, "a", "2").expect("two of three are a majority");
+    assert_eq!(cluster.get(2, "a"), Ok(Some("2".into())));
+}
+
+#[test]
+fn a_health_check_fails_if_the_leader_does_not_answer_in_time() {
+    let cases = [
+        ("3.4.23", 1_200, r#"{"health":"false"}"#),
+        ("3.5.30", 7_200, r#"{"health":"false","reason":"RANGE ERROR:etcdserver: request timed out"}"#),
+    ];
+    for (version, millis, body) in cases {
+        let mut cluster = configured(3, |config| Config { version: version.into(), ..config });
+        [0, 1].into_iter().for_each(|node| cluster.fault(pause(node)));
+        let id = cluster.send(2, HttpRequest { method: "GET".into(), target: "/health".into(), ..Default::default() });
+        disconnect(&mut cluster, 2, OTHER_CLIENT);
+        cluster.run(Micros::millis(millis - 300));
+        assert_eq!(cluster.take_reply(id), None);
+        let Ok(Response::Http(page)) = cluster.wait(id, Micros::millis(300)) else { panic!("no answer") };
+        assert_eq!((page.status, page.body.to_lossy().trim_end()), (503, body));
+    }
+}
+
+#[test]
+fn a_header_has_the_revision_except_for_members_and_compacted_watches() {
+    let mut cluster = cluster(1, 1);
+    cluster.put(0, "a", "1").expect("the member runs");
+    cluster.call(0, CompactionRequest { revision: 2, physical: false }).expect("the revision exists");
+    let header = |revision| ResponseHeader {
+        cluster_id: 0x1c45_a069_f3a1_d796,
+        member_id: 0xb71f_7532_0dc0_6a6c,
+        revision,
+        raft_term: 2,
+    };
+    assert_eq!(cluster.status(0).header, header(2));
+    assert_eq!(cluster.call(0, MemberListRequest::default()).map(|list| *list.header()), Ok(header(0)));
+    let from_the_start = WatchCreateRequest { key: "a".into(), start_revision: 1, ..Default::default() };
+    let stream = cluster.send(0, WatchRequest::Create(from_the_start));
+    cluster.run(Micros::millis(200));
+    let headers: Vec<_> = cluster.take_stream(stream).into_iter().flatten().map(|item| *item.header()).collect();
+    assert_eq!(headers, [header(2), header(0)]);
+}

@@ -202,3 +202,33 @@ fn the_checker_notices_a_member_whose_database_was_replaced() {
     assert_eq!(checker.observe([cluster.server(0), cluster.server(2)]), Err(violation));
     assert_eq!([0, 2].map(|node| cluster.server(node).inspect().map(|member| member.life)), [Some(1), Some(2)]);
 }
+
+#[test]
+fn a_member_that_has_lost_acknowledged_entries_stops() {
+    let mut cluster = cluster(3, 1);
+    let mut earlier = cluster.clone();
+    earlier.fault(kill(2));
+    write(&mut cluster, 2);
+    cluster.fault(kill(2));
+    cluster.server_mut(2).set_data_dir(disk(&earlier, 2));
+    cluster.fault(start(2));
+    cluster.run(Micros::secs(1));
+    let view = cluster.server(2).view();
+    let failure = "tocommit(10) is out of range [lastIndex(8)]. Was the raft log corrupted, truncated, or lost?";
+    assert_eq!((view.running, view.failure.as_deref()), (false, Some(failure)));
+}
+
+#[test]
+fn a_watcher_gets_the_changes_that_its_member_receives_as_a_snapshot() {
+    let mut cluster = with_short_log(3);
+    let stream = cluster.send(2, WatchRequest::Create(WatchCreateRequest { key: "a".into(), ..Default::default() }));
+    cluster.run(Micros::millis(10));
+    cluster.fault(Fault::Cut { from: NodeId(0), to: NodeId(2) });
+    write(&mut cluster, 20);
+    let mark = cluster.mark();
+    cluster.fault(Fault::HealAll);
+    cluster.run(Micros::secs(1));
+    assert!(cluster.notes(mark, 2).iter().any(|note| note.starts_with("installed a snapshot")));
+    let events = |item| if let Ok(Response::Watch(response)) = item { response.events.len() } else { 0 };
+    assert_eq!(cluster.take_stream(stream).into_iter().map(events).sum::<usize>(), 20);
+}

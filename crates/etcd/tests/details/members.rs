@@ -73,7 +73,7 @@ fn a_member_cannot_take_the_url_of_another() {
 
 #[test]
 fn a_removal_must_leave_a_healthy_majority() {
-    // The size of the cluster, how many of its last members are down, the member to remove, and whether that is allowed.
+    // The size of the cluster, how many of its last members are down, the one to remove, and whether that is allowed.
     let cases =
         [(3, 1, 1, false), (3, 1, 0, false), (3, 1, 2, true), (4, 1, 1, true), (5, 1, 1, true), (5, 2, 1, false)];
     for (members, down, removed, allowed) in cases {

@@ -76,7 +76,10 @@ fn the_log_keeps_its_last_200_lines_and_can_be_read_from_a_cursor() {
         (lines.first().map(|line| line.text.clone()), lines.len(), next)
     };
     assert_eq!([0, 203, 205].map(from), [(Some("5".into()), 200, 205), (Some("203".into()), 2, 205), (None, 0, 205)]);
-    let line = r#"{"level":"fatal","ts":"1970-01-01T00:01:01.5Z","caller":"etcdmain/etcd.go:204","msg":"discovery failed","error":"5"}"#;
+    let line = concat!(
+        r#"{"level":"fatal","ts":"1970-01-01T00:01:01.5Z","caller":"etcdmain/etcd.go:204","#,
+        r#""msg":"discovery failed","error":"5"}"#
+    );
     assert_eq!(server.view().log[0].json(60), line);
 }
 
@@ -126,4 +129,30 @@ fn a_downgrade_is_shown_in_the_status_until_it_is_canceled() {
         .call(0, DowngradeRequest { action: DowngradeAction::Cancel, version: String::new() })
         .expect("it does nothing");
     assert_eq!(cluster.status(0).raft_index, 6);
+}
+
+#[test]
+fn compaction_by_age_drops_the_history_before_the_period() {
+    let mut cluster =
+        configured(1, |config| Config { auto_compaction: AutoCompaction::Periodic(Micros::secs(10)), ..config });
+    cluster.run(Micros::millis(500));
+    while cluster.said(0, "completed auto periodic compaction").len() < 2 {
+        cluster.put(0, "a", "1").expect("the member runs");
+        cluster.run(Micros::secs(1));
+    }
+    let view = cluster.server(0).view();
+    assert_eq!(view.revision - view.compact_revision, 11, "a write for each second of the period and the current one");
+}
+
+#[test]
+fn an_automatic_compaction_completes_even_if_a_client_was_faster() {
+    let mut cluster =
+        configured(1, |config| Config { auto_compaction: AutoCompaction::Periodic(Micros::secs(2)), ..config });
+    cluster.put(0, "a", "1").expect("the member runs");
+    cluster.call(0, CompactionRequest { revision: 2, physical: false }).expect("the revision exists");
+    cluster.run(Micros::secs(2));
+    assert_eq!(["completed auto", "failed auto"].map(|words| cluster.said(0, words).len()), [1, 0]);
+    cluster.fault(crate::slow_disk(0, Micros::secs(60)));
+    cluster.run(Micros::secs(10));
+    assert_eq!(cluster.said(0, "failed auto").len(), 1, "it fails if it times out");
 }

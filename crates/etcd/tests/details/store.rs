@@ -42,8 +42,18 @@ fn pages(store: &Store) -> (i64, i64) {
 }
 
 fn assert_holds(store: &Store, model: &BTreeSet<usize>) {
-    let ranges =
-        [(0, 9_000), (62, 64), (63, 127), (100, 4_100), (4_030, 4_035), (1_000, 8_000), (4_500, 9_000), (8_400, 8_401)];
+    let ranges = [
+        (0, 9_000),
+        (62, 64),
+        (63, 127),
+        (100, 4_100),
+        (4_030, 4_035),
+        (1_000, 8_000),
+        (4_500, 9_000),
+        (8_400, 8_401),
+        (0, 64),
+        (60, 8_499),
+    ];
     for (from, to) in ranges {
         let request = RangeRequest { key: key(from), range_end: key(to), limit: 150, ..Default::default() };
         let found = store.range_request(&request).expect("the revision exists");

@@ -97,3 +97,16 @@ fn bytes_are_the_same_from_every_source() {
     let refusal = Bytes::deserialize(BoolDeserializer::<value::Error>::new(true)).expect_err("it is a flag");
     assert_eq!(refusal.to_string(), "invalid type: boolean `true`, expected bytes");
 }
+
+#[test]
+fn a_change_of_one_member_survives_its_encoding() {
+    let change = raft::ConfChange {
+        id: 128,
+        change_type: raft::ConfChangeType::RemoveNode,
+        node_id: 1 << 14,
+        context: Bytes::EMPTY,
+    };
+    assert_eq!(raft::ConfChange::decode(&change.encode()), Ok(change.clone()));
+    let entry = Entry { term: 1, index: 128, kind: raft::EntryKind::ConfChange, data: change.encode() };
+    assert_eq!(entry.encoded_size(), 2 + 3 + 2 + 2 + 9, "term, index, kind, and the data with its length");
+}

@@ -173,3 +173,12 @@ fn an_old_confirmation_does_not_release_a_later_read() {
         earlier = context;
     }
 }
+
+#[test]
+fn reads_wait_for_the_first_commit_of_a_new_leader_up_to_a_limit() {
+    let mut node = new_leader(config());
+    (0..4_097).for_each(|_| node.read_index("a").expect("the member works"));
+    assert_eq!(drive(&mut node), []);
+    let sent = acknowledge(&mut node, 2, 2);
+    assert_eq!(sent.iter().filter(|message| message.kind == Heartbeat && message.to == 2).count(), 4_096);
+}

@@ -201,3 +201,9 @@ fn a_member_cannot_have_applied_more_than_is_committed() {
     let error = RawNode::new(Config { applied: 1, ..config() }, MemStorage::new()).err();
     assert_eq!(error, Some(Error::Fatal("applied(1) is out of range [prevApplied(0), committed(0)]".into())));
 }
+
+#[test]
+fn with_synchronous_storage_committed_entries_are_ready_together_with_their_write() {
+    let ready = receive(&mut follower(config()), append(2, (1, 1), entries(2, 2..=3), 3));
+    assert_eq!((ready.entries, ready.committed_entries), (entries(2, 2..=3), entries(2, 2..=3)));
+}
