@@ -3,13 +3,16 @@
 /// The maximum nesting depth of parentheses, and of variables that contain expressions.
 const MAX_DEPTH: u32 = 60;
 
-/// Access to the variables of an expression. `index` is the value in `[…]` after the name.
+/// Access to the variables of an expression. `index` is the number or key in `[…]` after the name.
 pub trait Variables {
-    fn read(&self, name: &str, index: Option<i64>) -> Option<String>;
+    /// Whether it is an associative array, whose keys are not evaluated.
+    fn is_map(&self, name: &str) -> bool;
+
+    fn read(&self, name: &str, index: Option<&str>) -> Option<String>;
 
     /// # Errors
     /// The variable is read-only.
-    fn write(&mut self, name: &str, index: Option<i64>, value: i64) -> Result<(), String>;
+    fn write(&mut self, name: &str, index: Option<&str>, value: i64) -> Result<(), String>;
 }
 
 /// Evaluates an expression. An empty one is zero.
@@ -56,7 +59,7 @@ struct Reader<'a> {
 
 struct Place {
     name: String,
-    index: Option<i64>,
+    index: Option<String>,
 }
 
 /// Binary operators, those with the lowest precedence first. Longer operators precede their prefixes.
@@ -187,7 +190,9 @@ impl<'a> Reader<'a> {
         if exponent < 0 {
             return Err(self.fail("exponent less than 0"));
         }
-        Ok((0..exponent.min(64)).fold(1i64, |value, _| value.wrapping_mul(base)))
+        // Squares and multiplies, because `wrapping_pow` only takes 32 bits.
+        let factor = |bit: u32| if exponent >> bit & 1 == 1 { base } else { 1 };
+        Ok((0..63).rev().fold(1i64, |value, bit| value.wrapping_mul(value).wrapping_mul(factor(bit))))
     }
 
     fn apply(&mut self, operator: &str, left: i64, right: i64) -> Result<i64, String> {
@@ -331,7 +336,7 @@ impl<'a> Reader<'a> {
         let mut index = None;
         if let Some(inner) = self.rest.strip_prefix('[') {
             self.rest = inner;
-            index = Some(self.comma()?);
+            index = Some(if self.variables.is_map(&name) { self.key() } else { self.comma()?.to_string() });
             if !self.accept("]") {
                 return Err(self.fail("bad array subscript"));
             }
@@ -339,11 +344,23 @@ impl<'a> Reader<'a> {
         Ok(Some(Place { name, index }))
     }
 
+    /// Reads the key of an associative array, up to the bracket that closes it.
+    fn key(&mut self) -> String {
+        let mut depth = 0;
+        let end = self.rest.find(|c| {
+            depth += i32::from(c == '[') - i32::from(c == ']');
+            depth < 0
+        });
+        let (key, rest) = self.rest.split_at(end.unwrap_or(self.rest.len()));
+        self.rest = rest;
+        key.strip_prefix('\'').and_then(|key| key.strip_suffix('\'')).unwrap_or(key).to_owned()
+    }
+
     fn load(&mut self, place: &Place) -> Result<i64, String> {
         if self.skip > 0 {
             return Ok(0);
         }
-        let text = self.variables.read(&place.name, place.index).unwrap_or_default();
+        let text = self.variables.read(&place.name, place.index.as_deref()).unwrap_or_default();
         match text.trim().parse() {
             Ok(value) if !text.trim().starts_with('0') => Ok(value),
             _ => evaluate_at(&text, self.variables, self.depth + 1),
@@ -351,6 +368,6 @@ impl<'a> Reader<'a> {
     }
 
     fn store(&mut self, place: &Place, value: i64) -> Result<(), String> {
-        if self.skip > 0 { Ok(()) } else { self.variables.write(&place.name, place.index, value) }
+        if self.skip > 0 { Ok(()) } else { self.variables.write(&place.name, place.index.as_deref(), value) }
     }
 }

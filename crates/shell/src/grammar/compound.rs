@@ -14,7 +14,7 @@ impl Parser {
             if self.at(0) == Some('(') && self.chars.get(self.pos.wrapping_sub(1)) == Some(&'(') {
                 self.pos -= 1;
                 if let Some(text) = self.arith_text(2) {
-                    return Ok(Some(Kind::Arith(self.nested(&text).here_text()?)));
+                    return Ok(Some(Kind::Arith(self.nested(&text).arith_word()?)));
                 }
                 self.pos += 1;
             }
@@ -178,9 +178,9 @@ impl Parser {
         let (Some(init), Some(test), Some(step)) = (pieces.next(), pieces.next(), pieces.next()) else {
             return Err(ParseError::other("syntax error: arithmetic expression required", self.line));
         };
-        let init = self.nested(&init).here_text()?;
-        let test = self.nested(&test).here_text()?;
-        let step = self.nested(&step).here_text()?;
+        let init = self.nested(&init).arith_word()?;
+        let test = self.nested(&test).arith_word()?;
+        let step = self.nested(&step).arith_word()?;
         self.accept(";")?;
         self.skip_newlines()?;
         let body = self.loop_body()?;

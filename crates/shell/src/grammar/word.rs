@@ -13,8 +13,10 @@ enum Within {
     Plain,
     /// Inside double quotes.
     Double,
-    /// The body of a here-document, or an arithmetic expression: the rules of double quotes, without a closing one.
+    /// The body of a here-document: the rules of double quotes, without a closing one.
     Here,
+    /// An arithmetic expression: the same, but double quotes are dropped.
+    Arith,
     /// An operand in `${ }`, which ends at `}` or one of two other characters.
     Brace { quoted: bool, stops: [char; 2] },
     /// The inside of `@( )` and the other groups of an extended pattern.
@@ -28,7 +30,7 @@ impl Within {
         match self {
             Within::Plain => is_meta(c),
             Within::Double => c == '"',
-            Within::Here => false,
+            Within::Here | Within::Arith => false,
             Within::Group => c == ')',
             Within::Brace { stops, .. } => c == '}' || stops.contains(&c),
             Within::Regex => matches!(c, ' ' | '\t' | '\n'),
@@ -36,7 +38,7 @@ impl Within {
     }
 
     fn double_rules(self) -> bool {
-        matches!(self, Within::Double | Within::Here | Within::Brace { quoted: true, .. })
+        matches!(self, Within::Double | Within::Here | Within::Arith | Within::Brace { quoted: true, .. })
     }
 }
 
@@ -103,6 +105,12 @@ impl Parser {
         Ok(self.written(0, parts))
     }
 
+    /// Parses the whole text as an arithmetic expression.
+    pub(super) fn arith_word(mut self) -> Parsed<Word> {
+        let parts = self.parts(Within::Arith)?;
+        Ok(self.written(0, parts))
+    }
+
     fn parts(&mut self, within: Within) -> Parsed<Vec<Part>> {
         let mut parts = Parts::default();
         let start = self.line;
@@ -136,6 +144,7 @@ impl Parser {
                     let text = self.until_quote('\'')?;
                     parts.quoted(&text);
                 }
+                '"' if within == Within::Arith => {}
                 '"' if within != Within::Here && within != Within::Double => {
                     let inner = self.parts(Within::Double)?;
                     if self.step().is_none() {
@@ -242,7 +251,7 @@ impl Parser {
             Some('(') if self.at(1) == Some('(') => {
                 if let Some(text) = self.arith_text(2) {
                     self.enter()?;
-                    let word = self.nested(&text).here_text()?;
+                    let word = self.nested(&text).arith_word()?;
                     self.depth -= 1;
                     parts.0.push(Part::Arith(Rc::new(word)));
                 } else {
@@ -261,7 +270,7 @@ impl Parser {
                 };
                 let text: String = self.chars[self.pos + 1..self.pos + length].iter().collect();
                 self.pos += length + 1;
-                parts.0.push(Part::Arith(Rc::new(self.nested(&text).here_text()?)));
+                parts.0.push(Part::Arith(Rc::new(self.nested(&text).arith_word()?)));
             }
             Some('{') => {
                 self.pos += 1;
@@ -314,7 +323,7 @@ impl Parser {
                     let text: String = self.chars[self.pos + skip..at].iter().collect();
                     self.line += text.matches('\n').count() as u32;
                     self.pos = at + 2;
-                    return Some(text.replace('"', ""));
+                    return Some(text);
                 }
                 _ => {}
             }
@@ -343,7 +352,8 @@ impl Parser {
             return self.bad_substitution(begin, start);
         }
         let index = self.index()?;
-        let op = if length { Some(ParamOp::Length) } else { self.param_op(quoted, indirect, index.is_some())? };
+        let all = matches!(index, Some(Index::All | Index::Star));
+        let op = if length { Some(ParamOp::Length) } else { self.param_op(quoted, indirect, all)? };
         let Some(op) = op else { return self.bad_substitution(begin, start) };
         if self.step() != Some('}') {
             return self.bad_substitution(begin, start);
@@ -416,14 +426,14 @@ impl Parser {
         Ok(Word { parts: self.parts(Within::Brace { quoted, stops: [stop, stop] })? })
     }
 
-    fn param_op(&mut self, quoted: bool, indirect: bool, indexed: bool) -> Parsed<Option<ParamOp>> {
+    fn param_op(&mut self, quoted: bool, indirect: bool, all: bool) -> Parsed<Option<ParamOp>> {
         let Some(c) = self.at(0) else { return Ok(Some(ParamOp::Plain)) };
         if indirect && (c == '*' || c == '@') && self.at(1) == Some('}') {
             self.pos += 1;
             return Ok(Some(ParamOp::Names));
         }
         if c == '}' {
-            return Ok(Some(if indirect && indexed { ParamOp::Keys } else { ParamOp::Plain }));
+            return Ok(Some(if indirect && all { ParamOp::Keys } else { ParamOp::Plain }));
         }
         let colon = c == ':' && matches!(self.at(1), Some('-' | '=' | '+' | '?'));
         if colon {
@@ -464,7 +474,7 @@ impl Parser {
                 let mut with = Word::default();
                 if self.at(0) == Some('/') {
                     self.pos += 1;
-                    with = self.operand(quoted, '}')?;
+                    with = self.operand(false, '}')?;
                 }
                 ParamOp::Replace { pattern, with, mode }
             }

@@ -22,6 +22,8 @@ const ARGUMENTS_LIMIT: usize = 8 << 20;
 pub(super) enum Mode {
     /// Unquoted: values are split, and can match file names.
     Split,
+    /// The same in the operand of `${x:-a b}`, whose own text is split, too.
+    Operand,
     /// Unquoted, but without splitting: in assignments, `case` and `[[ ]]`.
     Whole,
     /// Inside double quotes.
@@ -148,13 +150,13 @@ impl Shell {
                         let end = text.find('/').map_or("", |at| &text[at..]);
                         if expanded != *text && mode != Mode::Quoted {
                             out.quoted(expanded.strip_suffix(end).unwrap_or(&expanded));
-                            out.text(end);
+                            literal(out, end, mode);
                         } else {
-                            out.text(text);
+                            literal(out, text, mode);
                         }
                     }
                     Part::Text(text) if mode == Mode::Quoted => out.quoted(text),
-                    Part::Text(text) => out.text(text),
+                    Part::Text(text) => literal(out, text, mode),
                     Part::Quoted(text) => out.quoted(text),
                     Part::Double(inner) => {
                         // `"$@"` without parameters expands to no word, all other quotes to at least one.
@@ -373,20 +375,29 @@ fn only_reads(list: &List) -> Option<&[Redirect]> {
 
 /// The variables of a shell, including the dynamic ones (`SECONDS`, `RANDOM`).
 impl arith::Variables for &Shell {
-    fn read(&self, name: &str, index: Option<i64>) -> Option<String> {
+    fn is_map(&self, name: &str) -> bool {
+        self.session.borrow().is_map(name)
+    }
+
+    fn read(&self, name: &str, index: Option<&str>) -> Option<String> {
         let known = self.session.borrow().read(name, index);
         if known.is_some() || index.is_some() { known } else { self.scalar(name) }
     }
 
-    fn write(&mut self, name: &str, index: Option<i64>, value: i64) -> Result<(), String> {
+    fn write(&mut self, name: &str, index: Option<&str>, value: i64) -> Result<(), String> {
         self.session.borrow_mut().write(name, index, value)
     }
+}
+
+/// Adds unquoted text from the script.
+fn literal(out: &mut Fields, text: &str, mode: Mode) {
+    if mode == Mode::Operand { out.split(text) } else { out.text(text) }
 }
 
 /// Adds the value of an expansion.
 pub(super) fn emit(out: &mut Fields, text: &str, mode: Mode) {
     match mode {
-        Mode::Split => out.split(text),
+        Mode::Split | Mode::Operand => out.split(text),
         Mode::Whole if text.is_empty() => {}
         // In `case` and `[[ ]]`, an unquoted value can contain pattern characters.
         Mode::Whole => out.text(text),

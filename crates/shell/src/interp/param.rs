@@ -80,8 +80,10 @@ impl Shell {
     }
 
     async fn find(&self, name: &str, param: &Param, io: &Io) -> Result<Found, Flow> {
+        // The index in `${!a[1]}` has already chosen the name.
+        let index = param.index.as_ref().filter(|index| !param.indirect || !matches!(index, Index::At(_)));
         if let Some(all) = self.shell_list(name) {
-            return Ok(match &param.index {
+            return Ok(match index {
                 Some(Index::All | Index::Star) => Found::List(all, matches!(param.index, Some(Index::Star))),
                 Some(Index::At(word)) => {
                     let at = self.arith(word, io).await?;
@@ -90,7 +92,7 @@ impl Shell {
                 None => all.first().cloned().map_or(Found::Nothing, Found::Text),
             });
         }
-        Ok(match &param.index {
+        Ok(match index {
             None if name == "@" || name == "*" => Found::List(self.session.borrow().positional.clone(), name == "*"),
             None => self.scalar(name).map_or(Found::Nothing, Found::Text),
             Some(Index::All | Index::Star) => {
@@ -145,13 +147,14 @@ impl Shell {
             Found::Text(text) => text.is_empty(),
             Found::List(items, _) => items.iter().all(String::is_empty) && items.len() <= 1,
         };
+        let operand = if mode == Mode::Split { Mode::Operand } else { mode };
         match &param.op {
             ParamOp::Default(word, colon) if if *colon { empty } else { missing } => {
-                return self.parts(&word.parts, io, mode, true, out).await;
+                return self.parts(&word.parts, io, operand, true, out).await;
             }
             ParamOp::Alternative(word, colon) => {
                 if !(if *colon { empty } else { missing }) {
-                    return self.parts(&word.parts, io, mode, true, out).await;
+                    return self.parts(&word.parts, io, operand, true, out).await;
                 }
                 return Ok(());
             }
@@ -299,11 +302,13 @@ impl Shell {
             }
             ParamOp::Replace { pattern, with, mode } => {
                 let pattern = self.word_pattern(pattern, io).await?;
-                let with = self.word_text(with, io).await?;
+                let with = self.word_pattern(with, io).await?;
+                let refers = self.session.borrow().options.shopt("patsub_replacement");
+                let with = |found: &[char]| replacement(&with, if refers { found } else { &['&'] });
                 match mode {
                     // `${x/#/y}` adds a prefix.
-                    ReplaceMode::Start if pattern.is_empty() => with + &text,
-                    ReplaceMode::End if pattern.is_empty() => text + &with,
+                    ReplaceMode::Start if pattern.is_empty() => with(&[]) + &text,
+                    ReplaceMode::End if pattern.is_empty() => text + &with(&[]),
                     _ if pattern.is_empty() => text,
                     _ => replace(&text, &self.pattern(&pattern), &with, *mode),
                 }
@@ -368,15 +373,28 @@ impl Shell {
     }
 }
 
-fn replace(text: &str, pattern: &Pattern, with: &str, mode: ReplaceMode) -> String {
+/// The text that replaces a match. The match takes the place of each unquoted `&`.
+fn replacement(with: &str, found: &[char]) -> String {
+    let (mut out, mut chars) = (String::new(), with.chars());
+    while let Some(c) = chars.next() {
+        match c {
+            '\\' => out.extend(chars.next()),
+            '&' => out.extend(found),
+            c => out.push(c),
+        }
+    }
+    out
+}
+
+fn replace(text: &str, pattern: &Pattern, with: &dyn Fn(&[char]) -> String, mode: ReplaceMode) -> String {
     let chars: Vec<char> = text.chars().collect();
     match mode {
         ReplaceMode::Start => match pattern.prefix(&chars, true) {
-            Some(end) => with.chars().chain(chars[end..].iter().copied()).collect(),
+            Some(end) => with(&chars[..end]).chars().chain(chars[end..].iter().copied()).collect(),
             None => text.to_owned(),
         },
         ReplaceMode::End => match pattern.suffix(&chars, true) {
-            Some(start) => chars[..start].iter().copied().chain(with.chars()).collect(),
+            Some(start) => chars[..start].iter().copied().chain(with(&chars[start..]).chars()).collect(),
             None => text.to_owned(),
         },
         ReplaceMode::First | ReplaceMode::All => {
@@ -387,7 +405,7 @@ fn replace(text: &str, pattern: &Pattern, with: &str, mode: ReplaceMode) -> Stri
                 let found = if done { None } else { longest_at(pattern, &chars[at..]) };
                 match found {
                     Some(length) => {
-                        out.push_str(with);
+                        out.push_str(&with(&chars[at..at + length]));
                         at += length;
                         done = mode == ReplaceMode::First;
                     }

@@ -32,7 +32,7 @@ pub struct Pattern(Vec<Piece>);
 /// Escapes every special character of a text.
 pub fn escape(text: &str, out: &mut String) {
     for c in text.chars() {
-        if matches!(c, '*' | '?' | '[' | ']' | '\\' | '!' | '^' | '-' | '(' | '|' | ')') {
+        if matches!(c, '*' | '?' | '[' | ']' | '\\' | '!' | '^' | '-' | '(' | '|' | ')' | '&') {
             out.push('\\');
         }
         out.push(c);

@@ -232,13 +232,13 @@ impl Session {
 
     pub(crate) fn unset_element(&mut self, name: &str, key: &str) {
         let name = &self.resolved(name).to_owned();
-        let index = crate::grammar::arith::evaluate(key, self).ok().and_then(|i| u64::try_from(i).ok());
+        let index = crate::grammar::arith::evaluate(key, self).ok();
         match self.vars.get_mut(name).map(|var| &mut var.value) {
             Some(Value::Map(items)) => {
                 items.remove(key);
             }
             Some(Value::Array(items)) => {
-                if let Some(index) = index {
+                if let Some(index) = index.and_then(|index| place(items, index)) {
                     items.remove(&index);
                 }
             }
@@ -280,19 +280,23 @@ impl Session {
 }
 
 impl Variables for Session {
-    fn read(&self, name: &str, index: Option<i64>) -> Option<String> {
+    fn is_map(&self, name: &str) -> bool {
+        matches!(self.vars.get(self.resolved(name)), Some(Var { value: Value::Map(_), .. }))
+    }
+
+    fn read(&self, name: &str, index: Option<&str>) -> Option<String> {
         let name = self.resolved(name);
         match (index, self.vars.get(name).map(|var| &var.value)) {
-            (Some(index), Some(Value::Array(items))) => items.get(&place(items, index)?).cloned(),
-            (Some(index), Some(Value::Map(items))) => items.get(&index.to_string()).cloned(),
+            (Some(index), Some(Value::Array(items))) => items.get(&place(items, index.parse().ok()?)?).cloned(),
+            (Some(index), Some(Value::Map(items))) => items.get(index).cloned(),
             _ => self.get(name).map(str::to_owned),
         }
     }
 
-    fn write(&mut self, name: &str, index: Option<i64>, value: i64) -> Result<(), String> {
+    fn write(&mut self, name: &str, index: Option<&str>, value: i64) -> Result<(), String> {
         let text = value.to_string();
         match index {
-            Some(index) => self.assign_element(name, &index.to_string(), &text, false),
+            Some(index) => self.assign_element(name, index, &text, false),
             None => self.assign(name, &text, false),
         }
         .map_err(|refused| refused.0)
