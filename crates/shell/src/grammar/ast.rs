@@ -103,6 +103,8 @@ pub enum Kind {
 pub struct Simple {
     pub assignments: Vec<Assignment>,
     pub words: Vec<Word>,
+    /// The aliases from whose text it comes. They are not expanded again.
+    pub aliases: Vec<String>,
 }
 
 #[derive(Debug)]
@@ -133,7 +135,7 @@ pub enum CaseEnd {
     Resume,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Assignment {
     pub name: String,
     pub index: Option<Word>,
@@ -141,14 +143,14 @@ pub struct Assignment {
     pub value: AssignValue,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub enum AssignValue {
     Word(Word),
     /// Elements with their optional `[index]=`.
     Array(Vec<(Option<Word>, Word)>),
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub struct Redirect {
     pub fd: u32,
     /// The variable that receives the descriptor, or contains the one to close: `{name}>`.
@@ -156,7 +158,7 @@ pub struct Redirect {
     pub target: Target,
 }
 
-#[derive(Debug)]
+#[derive(Debug, Clone)]
 pub enum Target {
     Read(Word),
     Write(Word),

@@ -31,6 +31,8 @@ pub struct Parser {
     pub(super) verbatim: bool,
     /// Warnings that bash prints before it runs the text.
     pub warnings: Vec<String>,
+    /// The aliases from which the text comes.
+    aliases: Vec<String>,
 }
 
 impl Parser {
@@ -43,6 +45,13 @@ impl Parser {
     /// A parser whose tree contains every word as it was written.
     pub fn verbatim(text: &str) -> Self {
         Self { extended: true, verbatim: true, ..Self::new(text, false) }
+    }
+
+    /// Parses the whole text of an alias, which is the last of `aliases`.
+    pub fn alias(text: &str, aliases: Vec<String>, line: u32) -> Option<List> {
+        let mut parser = Self { line, aliases, ..Self::new(text, false) };
+        let list = parser.list_until(false, &[]).ok()?;
+        matches!(parser.next(), Ok(Token::End)).then_some(list)
     }
 
     pub(super) fn over(chars: Rc<[char]>, interactive: bool) -> Self {
@@ -58,13 +67,15 @@ impl Parser {
             extended: interactive,
             verbatim: false,
             warnings: Vec::new(),
+            aliases: Vec::new(),
         }
     }
 
     /// Creates a parser for a part of this text.
     pub(super) fn nested(&self, text: &str) -> Parser {
         let Self { line, depth, extended, verbatim, .. } = *self;
-        Parser { line, depth, extended, verbatim, ..Parser::over(text.chars().collect(), false) }
+        let aliases = self.aliases.clone();
+        Parser { line, depth, extended, verbatim, aliases, ..Parser::over(text.chars().collect(), false) }
     }
 
     /// The text of a line, for error messages.
@@ -242,7 +253,7 @@ impl Parser {
     }
 
     fn simple(&mut self, line: u32) -> Parsed<Command> {
-        let mut simple = Simple::default();
+        let mut simple = Simple { aliases: self.aliases.clone(), ..Simple::default() };
         let mut redirects = Vec::new();
         loop {
             if let Some(redirect) = self.redirect()? {

@@ -6,7 +6,7 @@ use super::script::Step;
 use super::session::Var;
 use super::shell::{Called, Dialect, MAX_NESTING, Shell};
 use super::{Flow, Ran};
-use crate::grammar::ast::{AssignValue, Assignment, Function, Kind, Part, Redirect, Simple, Word};
+use crate::grammar::ast::{AssignValue, Assignment, Function, Part, Redirect, Simple, Word};
 use crate::grammar::{Parser, is_name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::loader;
@@ -18,8 +18,8 @@ impl Shell {
     /// Runs a simple command. `last` means that this shell has no further commands.
     pub(super) async fn simple(&self, simple: &Simple, redirects: &[Redirect], io: &Io, last: bool) -> Ran {
         let outer = self.process_files.borrow().len();
-        let ran = match self.alias(simple) {
-            Some(expanded) => Box::pin(self.expanded_simple(&expanded, redirects, io, last)).await,
+        let ran = match self.alias(simple, redirects) {
+            Some(list) => self.run_alias(&list, io, last).await,
             None => self.expanded_simple(simple, redirects, io, last).await,
         };
         if self.process_files.borrow().len() > outer {
@@ -91,34 +91,6 @@ impl Shell {
         };
         self.session.borrow_mut().restore(saved);
         ran
-    }
-
-    /// Expands the command's alias, which only works in interactive shells and with `shopt -s expand_aliases`.
-    fn alias(&self, simple: &Simple) -> Option<Simple> {
-        let first = simple.words.first()?.plain()?;
-        let session = self.session.borrow();
-        let value = session
-            .aliases
-            .get(first)
-            .filter(|_| session.options.interactive || session.options.shopt("expand_aliases"))?;
-        let list = Parser::new(value, false).next_command().ok()??;
-        let [item] = list.items.as_slice() else { return None };
-        let [command] = item.first.commands.as_slice() else { return None };
-        let Kind::Simple(inner) = &command.kind else { return None };
-        if inner.words.is_empty() || !item.rest.is_empty() || !inner.assignments.is_empty() {
-            return None;
-        }
-        let mut words = inner.words.clone();
-        let mut rest = &simple.words[1..];
-        // A blank at the end of an alias makes the next word an alias, too: `alias watch='watch '`.
-        if let Some(next) = rest.first().and_then(Word::plain).filter(|_| value.ends_with(' '))
-            && let Some(next) = session.aliases.get(next)
-        {
-            words.extend(next.split_whitespace().map(|word| Word { parts: vec![Part::Text(word.to_owned())] }));
-            rest = &rest[1..];
-        }
-        words.extend_from_slice(rest);
-        Some(Simple { assignments: simple.assignments.iter().map(copy_assignment).collect(), words })
     }
 
     /// Expands the words of `export` and similar builtins. Words that look like assignments are expanded like those.
@@ -382,14 +354,6 @@ impl Shell {
         self.complain(io, &if is_known { format!("{name}: {error}") } else { format!("{name}: not found") });
         error.code()
     }
-}
-
-fn copy_assignment(assignment: &Assignment) -> Assignment {
-    let value = match &assignment.value {
-        AssignValue::Word(word) => AssignValue::Word(word.clone()),
-        AssignValue::Array(items) => AssignValue::Array(items.clone()),
-    };
-    Assignment { name: assignment.name.clone(), index: assignment.index.clone(), append: assignment.append, value }
 }
 
 /// A word in the output of `set -x`.

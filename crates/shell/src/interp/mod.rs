@@ -1,5 +1,6 @@
 //! Runs parsed commands.
 
+mod alias;
 mod brace;
 pub(crate) mod builtins;
 mod command;

@@ -163,10 +163,12 @@ async fn one(shell: &Shell, arg: &str, flags: Flags, io: &Io) -> Result<Result<(
             }
             return Ok(Ok(()));
         }
+        // A string becomes the first element.
+        let old = if let Value::Text(text) = &var.value { Some(text.clone()) } else { None };
         if flags.map && !matches!(var.value, Value::Map(_)) {
-            var.value = Value::Map(Default::default());
+            var.value = Value::Map(old.map(|text| ("0".to_owned(), text)).into_iter().collect());
         } else if flags.array && !matches!(var.value, Value::Array(_)) {
-            var.value = Value::Array(Default::default());
+            var.value = Value::Array(old.map(|text| (0, text)).into_iter().collect());
         }
     }
     if let Some(value) = value {
