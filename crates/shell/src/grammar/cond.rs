@@ -9,7 +9,7 @@ use super::parser::{Parsed, Parser};
 pub fn is_unary(text: &str) -> bool {
     let mut chars = text.chars();
     chars.next() == Some('-')
-        && chars.next().is_some_and(|c| "abcdefghknoprstuvwxzLSGON".contains(c))
+        && chars.next().is_some_and(|c| "abcdefghknoprstuvwxzLSGONR".contains(c))
         && chars.next().is_none()
 }
 

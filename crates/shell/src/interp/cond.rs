@@ -40,11 +40,6 @@ impl Shell {
                 Cond::Unary(operator, word) => {
                     let text = self.word_text(word, io).await?;
                     self.trace_command(io, || format!("[[ {operator} {} ]]", trace_word(&text))).await;
-                    match operator.as_str() {
-                        "-v" => return Ok(Ok(self.session.borrow_mut().is_set(&text))),
-                        "-R" => return Ok(Ok(self.session.borrow().vars.get(&text).is_some_and(|var| var.refers))),
-                        _ => {}
-                    }
                     test::unary(&self.as_process(Vec::new(), io), operator, &text)
                 }
                 Cond::Binary(left, operator, right) => self.cond_binary(left, operator, right, io).await?,

@@ -29,15 +29,14 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 continue;
             }
             for letter in arg.chars().skip(1) {
-                match letter {
-                    'c' => command_string = true,
-                    's' => reads_script = true,
-                    'e' => session.options.exit_on_error = true,
-                    'u' => session.options.unset_is_error = true,
-                    'x' => session.options.trace = true,
-                    'n' => session.options.no_exec = true,
-                    'o' if !rest.is_empty() => session.options.pipefail |= rest.remove(0) == "pipefail",
-                    _ => {}
+                command_string |= letter == 'c';
+                reads_script |= letter == 's';
+                let option = match letter {
+                    'o' if !rest.is_empty() => session.options.named(&rest.remove(0)),
+                    _ => session.options.flag(letter),
+                };
+                if let Some(option) = option {
+                    *option = arg.starts_with('-');
                 }
             }
         }

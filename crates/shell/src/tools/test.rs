@@ -160,7 +160,16 @@ pub fn unary(process: &Process, operator: &str, operand: &str) -> Result<bool, S
         },
         // Sockets are empty files with a name that ends in `.sock`.
         "-S" => meta.is_some_and(|meta| meta.kind == Kind::File && meta.size == 0) && operand.ends_with(".sock"),
-        "-v" | "-o" | "-b" | "-p" => false,
+        // Only the builtin has a shell with variables and options.
+        "-v" | "-R" | "-o" => process.record.script.borrow().as_ref().is_some_and(|script| {
+            let mut session = script.session.borrow_mut();
+            match operator {
+                "-v" => session.is_set(operand),
+                "-R" => session.vars.get(operand).is_some_and(|var| var.refers),
+                _ => session.options.named(operand).is_some_and(|is_on| *is_on),
+            }
+        }),
+        "-b" | "-p" => false,
         _ => return Err(format!("{operator}: unary operator expected")),
     })
 }
@@ -170,7 +179,8 @@ pub fn unary(process: &Process, operator: &str, operand: &str) -> Result<bool, S
 /// # Errors
 /// An operand is not a number, or the operator is unknown.
 pub fn binary(process: &Process, left: &str, operator: &str, right: &str) -> Result<bool, String> {
-    let modified = |name: &str| process.fs().metadata(&process.path(name)).ok().map(|meta| (meta.modified, meta.id));
+    let meta = |name: &str| process.fs().metadata(&process.path(name)).ok();
+    let modified = |name: &str| meta(name).map(|meta| meta.modified);
     Ok(match operator {
         "=" | "==" => left == right,
         "!=" => left != right,
@@ -178,7 +188,7 @@ pub fn binary(process: &Process, left: &str, operator: &str, right: &str) -> Res
         ">" => left > right,
         "-nt" => modified(left) > modified(right),
         "-ot" => modified(left) < modified(right),
-        "-ef" => modified(left).is_some() && modified(left) == modified(right),
+        "-ef" => meta(left).zip(meta(right)).is_some_and(|(a, b)| (a.modified, a.id) == (b.modified, b.id)),
         _ => {
             let number =
                 |text: &str| text.trim().parse::<i64>().map_err(|_| format!("{text}: integer expression expected"));

@@ -10,7 +10,7 @@ use crate::os::future::LocalBoxFuture;
 type Future<'a> = LocalBoxFuture<'a, Ran>;
 
 impl Options {
-    fn flag(&mut self, letter: char) -> Option<&mut bool> {
+    pub fn flag(&mut self, letter: char) -> Option<&mut bool> {
         Some(match letter {
             'e' => &mut self.exit_on_error,
             'u' => &mut self.unset_is_error,
@@ -25,7 +25,7 @@ impl Options {
         })
     }
 
-    fn named(&mut self, name: &str) -> Option<&mut bool> {
+    pub fn named(&mut self, name: &str) -> Option<&mut bool> {
         match name {
             "pipefail" => Some(&mut self.pipefail),
             "errexit" => self.flag('e'),
