@@ -179,22 +179,25 @@ fn listed(vfs: &mut Vfs, full: &str, name: &str, out: &mut String) {
     out.push_str(&format!("removed {}'{name}'\n", if is_dir { "directory " } else { "" }));
 }
 
-/// The path of a link in `target`, which can be a directory.
-fn inside(process: &Process, source: &str, target: &str) -> String {
+/// The path of a link in `target`, which can be a directory, or with `follows` a link to one.
+fn inside(process: &Process, source: &str, target: &str, follows: bool) -> String {
     let full = process.path(target);
-    if process.fs().is_dir(&full) { path::join(&full, path::file_name(&process.path(source))) } else { full }
+    let follows = follows || target.ends_with(['/', '.']) || process.fs().with(|vfs| vfs.read_link(&full)).is_none();
+    if follows && process.fs().is_dir(&full) { path::join(&full, path::file_name(&process.path(source))) } else { full }
 }
 
 pub fn ln(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) = read(&process, &accepts("sfnv", "", &[("symbolic", 's'), ("force", 'f')])) else {
+        let Some(options) =
+            read(&process, &accepts("sfnv", "", &[("symbolic", 's'), ("force", 'f'), ("no-dereference", 'n')]))
+        else {
             return 1;
         };
         let [target, rest @ ..] = options.operands.as_slice() else {
             process.eprint("ln: missing file operand\nTry 'ln --help' for more information.\n");
             return 1;
         };
-        let link = inside(&process, target, rest.first().map_or(".", String::as_str));
+        let link = inside(&process, target, rest.first().map_or(".", String::as_str), !options.has('n'));
         let result = process.fs().with(|vfs| {
             if options.has('f') {
                 let _ = vfs.remove_file(&link);

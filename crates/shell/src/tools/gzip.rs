@@ -49,7 +49,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         let mut complain = |text: String, severity: i32| {
             process.eprint(format!("gzip: {text}\n"));
             // An error outweighs a warning, which has the higher exit code.
-            code = if code == 1 { 1 } else { severity };
+            code = if code == 1 || severity == 0 { code } else { severity };
         };
         for operand in &options.operands {
             let files = process.fs();
@@ -81,7 +81,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                     continue;
                 }
                 Some(_) if !prints => {
-                    complain(format!("{source} already has .gz suffix -- unchanged"), 2);
+                    complain(format!("{source} already has .gz suffix -- unchanged"), 0);
                     continue;
                 }
                 _ => format!("{source}.gz"),

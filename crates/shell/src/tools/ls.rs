@@ -127,7 +127,7 @@ impl Listing<'_> {
             } else {
                 std::cmp::Ordering::Equal
             };
-            let extension = |name: &str| name.rfind('.').filter(|at| *at > 0).map(|at| name[at..].to_owned());
+            let extension = |name: &str| name.rfind('.').map(|at| name[at..].to_owned());
             let order = if self.options.has('X') { extension(&a.0).cmp(&extension(&b.0)) } else { order };
             order.then_with(|| a.0.cmp(&b.0))
         });
@@ -289,12 +289,13 @@ pub fn permissions(meta: &Metadata) -> String {
 pub fn human(size: u64) -> String {
     let mut value = size as f64;
     for unit in ["", "K", "M", "G"] {
-        if value < 1024.0 || unit == "G" {
-            return if unit.is_empty() || value >= 10.0 {
-                format!("{:.0}{unit}", value.ceil())
-            } else {
-                format!("{value:.1}{unit}")
-            };
+        // Rounding up comes first, because it can lead to another digit or the next unit.
+        let tenths = (value * 10.0).ceil() / 10.0;
+        if tenths < 10.0 && !unit.is_empty() {
+            return format!("{tenths:.1}{unit}");
+        }
+        if value.ceil() < 1024.0 || unit == "G" {
+            return format!("{:.0}{unit}", value.ceil());
         }
         value /= 1024.0;
     }

@@ -2,6 +2,7 @@
 //! `readlink`, `realpath`, `mktemp` and `nohup`.
 
 use super::options::{Accepts, name, read};
+use super::regex::Regex;
 use crate::interp::redirect::{Open, open_writer};
 use crate::io::Reader;
 use crate::os::future::LocalBoxFuture;
@@ -111,11 +112,14 @@ pub fn pkill(process: Process) -> Running {
         let (killing, is_exact) = (name(&process) == "pkill", name(&process) == "pidof");
         let mut signal = Signal::Term;
         let mut wanted = None;
-        let (mut whole, mut with_line) = (false, false);
+        let (mut whole, mut with_line, mut anchored) = (false, false, false);
         for arg in &process.args[1..] {
             match arg.strip_prefix('-') {
-                Some("f") => whole = true,
-                Some("a" | "af" | "fa") => (whole, with_line) = (arg.len() > 2, true),
+                Some(letters) if letters.chars().all(|letter| "afx".contains(letter)) => {
+                    whole |= letters.contains('f');
+                    with_line |= letters.contains('a');
+                    anchored |= letters.contains('x');
+                }
                 Some(text) => signal = Signal::parse(text).unwrap_or(signal),
                 None => wanted = Some(arg.clone()),
             }
@@ -124,10 +128,16 @@ pub fn pkill(process: Process) -> Running {
             process.eprint(format!("{}: no matching criteria specified\n", name(&process)));
             return 2;
         };
+        let pattern = if anchored { format!("^({wanted})$") } else { wanted.clone() };
+        let regex = Regex::extended(&pattern, false);
+        if let (Err(error), false) = (&regex, is_exact) {
+            process.eprint(format!("{}: regex error: {error}\n", name(&process)));
+            return 2;
+        }
         let all: Vec<_> = process.kernel.processes.borrow().values().cloned().collect();
         let fits = |line: &str| match is_exact {
             true => program_of(line) == wanted,
-            false => (if whole { line } else { program_of(line) }).contains(&wanted),
+            false => regex.as_ref().is_ok_and(|regex| regex.is_match(if whole { line } else { program_of(line) })),
         };
         let found: Vec<_> =
             all.into_iter().filter(|record| record.pid != process.pid() && fits(&record.line.borrow())).collect();
@@ -237,24 +247,35 @@ pub fn realpath(process: Process) -> Running {
 
 pub fn mktemp(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) =
-            read(&process, &Accepts { flags: "dqut", valued: "p", long: &[("directory", 'd')], mixed: true })
-        else {
+        let long = &[("directory", 'd'), ("dry-run", 'u'), ("tmpdir", 't')];
+        let Some(options) = read(&process, &Accepts { flags: "dqut", valued: "p", long, mixed: true }) else {
             return 1;
         };
-        let template = options.operands.first().map_or("/tmp/tmp.XXXXXXXXXX", String::as_str);
+        let mut template = options.operands.first().map_or("tmp.XXXXXXXXXX", String::as_str).to_owned();
+        // The template can end with a suffix such as `.yaml`.
+        let suffix = template.split_off(template.rfind('X').map_or(0, |at| at + 1));
         const LETTERS: &[u8] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789";
         let count = template.len() - template.trim_end_matches('X').len();
         if count < 3 {
-            process.eprint(format!("mktemp: too few X's in template '{template}'\n"));
+            process.eprint(format!("mktemp: too few X's in template '{template}{suffix}'\n"));
             return 1;
+        }
+        if options.operands.is_empty() || options.has('p') || options.has('t') {
+            let places = [options.value('p'), options.value('t'), process.var("TMPDIR")];
+            template =
+                path::join(places.into_iter().flatten().find(|dir| !dir.is_empty()).unwrap_or("/tmp"), &template);
         }
         let letter = || char::from(LETTERS[(process.random() % LETTERS.len() as u64) as usize]);
         let made: String = template[..template.len() - count].chars().chain((0..count).map(|_| letter())).collect();
+        let made = made + &suffix;
         let full = process.path(&made);
-        let result = process.fs().with(|vfs| if options.has('d') { vfs.mkdir(&full) } else { vfs.write(&full, "") });
+        let result = process.fs().with(|vfs| match (options.has('u'), options.has('d')) {
+            (true, _) => Ok(()),
+            (_, true) => vfs.mkdir(&full),
+            _ => vfs.write(&full, ""),
+        });
         if let Err(error) = result {
-            process.eprint(format!("mktemp: failed to create file via template '{template}': {error}\n"));
+            process.eprint(format!("mktemp: failed to create file via template '{template}{suffix}': {error}\n"));
             return 1;
         }
         process.print(format!("{made}\n")).await;

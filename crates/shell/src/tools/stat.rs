@@ -36,7 +36,8 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                     process.print(format!("{}\n", format.replace("%n", operand).replace("%T", kind))).await;
                 }
                 Ok(meta) => {
-                    let file = File { process: &process, name: operand, path: &path, meta };
+                    let quote = if options.has('c') { "'" } else { "" };
+                    let file = File { process: &process, name: operand, path: &path, meta, quote };
                     let text = match options.value('c') {
                         Some(format) => file.formatted(format),
                         None => file.formatted(WHOLE) + &file.formatted(DATES),
@@ -61,6 +62,17 @@ fn file_system(path: &str) -> &'static str {
     known.iter().find(|(folder, _)| is_in(folder)).map_or("ext2/ext3", |(_, kind)| kind)
 }
 
+/// The type of a file in words.
+pub fn kind_of(meta: &Metadata) -> &'static str {
+    match meta.kind {
+        Kind::File if meta.size == 0 => "regular empty file",
+        Kind::File => "regular file",
+        Kind::Dir => "directory",
+        Kind::Link => "symbolic link",
+        Kind::Device => "character special file",
+    }
+}
+
 const WHOLE: &str = "  File: %N\n  Size: %-10s\tBlocks: %-10b IO Block: %-6o %F\nDevice: 0,48\tInode: %-11i Links: %h\n\
     Access: (%04a/%A)  Uid: (%5u/%8U)   Gid: (%5g/%8G)\n";
 const DATES: &str = "Access: %x\nModify: %y\nChange: %z\n Birth: -";
@@ -70,6 +82,8 @@ struct File<'a> {
     name: &'a str,
     path: &'a str,
     meta: Metadata,
+    /// Surrounds the names of `%N`, except in the default format.
+    quote: &'a str,
 }
 
 impl File<'_> {
@@ -117,22 +131,15 @@ impl File<'_> {
                 };
                 format!("{:x}", kind | meta.mode)
             }
-            'F' => match meta.kind {
-                Kind::File if meta.size == 0 => "regular empty file",
-                Kind::File => "regular file",
-                Kind::Dir => "directory",
-                Kind::Link => "symbolic link",
-                Kind::Device => "character special file",
-            }
-            .to_owned(),
+            'F' => kind_of(meta).to_owned(),
             'g' => gid.to_string(),
             'G' => Names::groups(self.process).of(gid).unwrap_or("UNKNOWN").to_owned(),
             'h' => if meta.kind == Kind::Dir { "2" } else { "1" }.to_owned(),
             'i' => meta.id.to_string(),
             'n' => self.name.to_owned(),
             'N' => match self.process.fs().with(|vfs| vfs.read_link(self.path)).filter(|_| meta.kind == Kind::Link) {
-                Some(target) => format!("{} -> {target}", self.name),
-                None => self.name.to_owned(),
+                Some(target) => format!("{0}{1}{0} -> {0}{target}{0}", self.quote, self.name),
+                None => format!("{0}{1}{0}", self.quote, self.name),
             },
             'o' => BLOCK.to_string(),
             's' => meta.size.to_string(),

@@ -288,8 +288,8 @@ async fn read(process: &Process, request: &Request) -> i32 {
 
 fn extract(process: &Process, base: &str, strip: usize, entry: &Entry) -> bool {
     // Like the real `tar`, never extracts files outside of the target directory.
-    let parts = entry.name.split('/').filter(|part| !part.is_empty() && *part != "." && *part != "..");
-    let relative = parts.skip(strip).collect::<Vec<_>>().join("/");
+    let parts = entry.name.split('/').filter(|part| !part.is_empty() && *part != "..");
+    let relative = parts.skip(strip).filter(|part| *part != ".").collect::<Vec<_>>().join("/");
     if relative.is_empty() {
         return true;
     }
@@ -313,6 +313,10 @@ pub fn gzip(plain: &[u8]) -> Vec<u8> {
         out.extend_from_slice(&length.to_le_bytes());
         out.extend_from_slice(&(!length).to_le_bytes());
         out.extend_from_slice(block);
+    }
+    if blocks == 0 {
+        // Even an empty file needs a last block.
+        out.extend_from_slice(&[1, 0, 0, 0xff, 0xff]);
     }
     out.extend_from_slice(&crc32(plain).to_le_bytes());
     out.extend_from_slice(&(plain.len() as u32).to_le_bytes());

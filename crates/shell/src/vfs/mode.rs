@@ -3,7 +3,9 @@
 /// The permission bits after a mode is applied to `old`. Returns `None` if the mode is invalid.
 pub(crate) fn parse(text: &str, old: u32, is_dir: bool) -> Option<u32> {
     if let Ok(bits) = u32::from_str_radix(text, 8) {
-        return (bits <= 0o7777).then_some(bits);
+        // A directory keeps its set-ID bits, unless the mode has five digits.
+        let kept = if is_dir && text.len() < 5 { old & 0o6000 } else { 0 };
+        return (bits <= 0o7777).then_some(bits | kept);
     }
     text.split(',').try_fold(old, |bits, clause| apply(clause, bits, is_dir))
 }
