@@ -36,7 +36,12 @@ pub fn cmp(process: Process) -> LocalBoxFuture<'static, i32> {
             let (name, short) = if a.len() < b.len() { (first.as_str(), &a) } else { (second, &b) };
             process.eprint(match short.len() {
                 0 => format!("cmp: EOF on {name} which is empty\n"),
-                bytes => format!("cmp: EOF on {name} after byte {bytes}\n"),
+                bytes if options.has('l') => format!("cmp: EOF on {name} after byte {bytes}\n"),
+                bytes => {
+                    let line = 1 + short[..bytes - 1].iter().filter(|byte| **byte == b'\n').count();
+                    let within = if short.ends_with(b"\n") { "" } else { "in " };
+                    format!("cmp: EOF on {name} after byte {bytes}, {within}line {line}\n")
+                }
             });
         }
         i32::from(a != b)

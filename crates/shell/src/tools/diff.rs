@@ -3,6 +3,8 @@
 use super::input::{lines, open};
 use super::options::{Accepts, Options, read};
 use super::sides::side_by_side;
+use super::stat::kind_of;
+use crate::interp::pattern::Pattern;
 use crate::io::Capture;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -23,6 +25,7 @@ const ACCEPTS: Accepts = Accepts {
         ("side-by-side", 'y'),
         ("suppress-common-lines", 'S'),
         ("width", 'W'),
+        ("exclude", 'x'),
         ("ignore-all-space", 'w'),
         ("ignore-space-change", 'b'),
     ],
@@ -75,19 +78,12 @@ fn folders<'a>(process: &'a Process, options: &'a Options, left: &'a str, right:
         let mut names: Vec<&String> = ours.iter().chain(&theirs).map(|(name, _)| name).collect();
         crate::order::sort_by(&mut names, |a, b| a.cmp(b));
         names.dedup();
+        names.retain(|name| !options.values('x').any(|pattern| Pattern::new(pattern).matches(name)));
         let mut code = 0;
         for name in names {
             let kind = |all: &[(String, Metadata)]| all.iter().find(|(own, _)| own == name).map(|(_, meta)| meta.kind);
             let (a, b) = (path::join(left, name), path::join(right, name));
             let differs = match (kind(&ours), kind(&theirs)) {
-                (Some(Kind::Dir), Some(Kind::Dir)) if options.has('r') => folders(process, options, &a, &b).await,
-                (Some(Kind::Dir), None) | (None, Some(Kind::Dir)) if options.has('r') && options.has('N') => {
-                    folders(process, options, &a, &b).await
-                }
-                (Some(Kind::Dir), Some(Kind::Dir)) => {
-                    process.print(format!("Common subdirectories: {a} and {b}\n")).await;
-                    0
-                }
                 (Some(_), None) if !options.has('N') => {
                     process.print(format!("Only in {left}: {name}\n")).await;
                     1
@@ -96,15 +92,29 @@ fn folders<'a>(process: &'a Process, options: &'a Options, left: &'a str, right:
                     process.print(format!("Only in {right}: {name}\n")).await;
                     1
                 }
-                (Some(one), Some(other)) if one != other => compare(process, options, &a, &b).await,
+                // With `-N`, a missing directory counts as an empty one.
+                (Some(Kind::Dir) | None, Some(Kind::Dir) | None) if options.has('r') => {
+                    folders(process, options, &a, &b).await
+                }
+                (Some(Kind::Dir) | None, Some(Kind::Dir) | None) => {
+                    process.print(format!("Common subdirectories: {a} and {b}\n")).await;
+                    0
+                }
+                (Some(Kind::Dir), Some(Kind::File)) | (Some(Kind::File), Some(Kind::Dir)) => {
+                    let what =
+                        |name: &str| process.fs().metadata(&process.path(name)).map_or("", |meta| kind_of(&meta));
+                    process.print(format!("File {a} is a {} while file {b} is a {}\n", what(&a), what(&b))).await;
+                    1
+                }
                 _ => {
                     let (writer, capture) = Capture::new(super::input::WHOLE_LIMIT);
                     let inner = Process { stdout: writer, ..process.clone() };
                     let code = compare(&inner, options, &a, &b).await;
                     let text = capture.take();
                     if !text.is_empty() && !options.has('q') && !text.starts_with(b"Files ") {
-                        let flags = process.args[1..].iter().filter(|word| word.starts_with('-'));
-                        let flags: String = flags.map(|flag| format!(" {flag}")).collect();
+                        let flags = process.args[1..].iter().filter(|word| !options.operands.contains(word));
+                        let quote = |flag: &str| if flag.contains(['*', '?', '[', '=', ' ']) { "'" } else { "" };
+                        let flags: String = flags.map(|flag| format!(" {0}{flag}{0}", quote(flag))).collect();
                         process.print(format!("diff{flags} {a} {b}\n")).await;
                     }
                     process.print(text).await;
@@ -133,9 +143,10 @@ async fn compare(process: &Process, options: &Options, left_name: &str, right_na
     if failed {
         return 2;
     }
+    let verdict = |words: &str| format!("Files {left_name} and {right_name} {words}\n");
     if texts[0] == texts[1] {
         if options.has('s') {
-            process.print(format!("Files {left_name} and {right_name} are identical\n")).await;
+            process.print(verdict("are identical")).await;
         }
         if options.has('y') && !options.has('S') {
             let lines = shown(&texts[0]);
@@ -143,8 +154,8 @@ async fn compare(process: &Process, options: &Options, left_name: &str, right_na
         }
         return 0;
     }
-    if options.has('q') {
-        process.print(format!("Files {left_name} and {right_name} differ\n")).await;
+    if options.has('q') && options.last_of("wbiB").is_none() {
+        process.print(verdict("differ")).await;
         return 1;
     }
     let normal = |line: &String| {
@@ -161,7 +172,7 @@ async fn compare(process: &Process, options: &Options, left_name: &str, right_na
     };
     let (left, right) = (shown(&texts[0]), shown(&texts[1]));
     if left.len() + right.len() > MAX_LINES {
-        process.print(format!("Files {left_name} and {right_name} differ\n")).await;
+        process.print(verdict("differ")).await;
         return 1;
     }
     let mut changes =
@@ -172,7 +183,11 @@ async fn compare(process: &Process, options: &Options, left_name: &str, right_na
         changes.retain(|one| !(all_blank(&left, one.left) && all_blank(&right, one.right)));
     }
     let context = options.value('U').and_then(|n| n.parse().ok()).unwrap_or(3);
-    let out = if options.has('u') || options.value('U').is_some() {
+    let out = if changes.is_empty() && (options.has('q') || !options.has('y')) {
+        if options.has('s') { verdict("are identical") } else { String::new() }
+    } else if options.has('q') {
+        verdict("differ")
+    } else if options.has('u') || options.value('U').is_some() {
         let stamp = super::date::format(process.wall_clock() / 1_000_000, 0, "%Y-%m-%d %H:%M:%S.%N %z");
         let head = format!("--- {left_name}\t{stamp}\n+++ {right_name}\t{stamp}\n");
         head + &unified(&changes, &left, &right, context)
