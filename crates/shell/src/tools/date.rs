@@ -136,6 +136,20 @@ fn month_of(word: &str) -> Option<i64> {
     found.map(|(_, number)| number)
 }
 
+/// A year with two digits is between 1969 and 2068.
+fn full_year(year: i64) -> i64 {
+    if (0..100).contains(&year) { 1969 + (year + 31) % 100 } else { year }
+}
+
+/// The nanoseconds in the value of `-d`, as in `@1.5` and `10:00:00.25`.
+fn fraction(text: &str) -> u32 {
+    let after = text.rsplit_once('.').filter(|(before, _)| before.contains([':', '@'])).map_or("", |(_, after)| after);
+    let digits = after.chars().map_while(|c| c.to_digit(10)).chain(std::iter::repeat(0));
+    let nanos = digits.take(9).fold(0, |nanos, digit| nanos * 10 + digit);
+    // The seconds of a negative time are rounded down.
+    if text.contains("@-") { (1_000_000_000 - nanos) % 1_000_000_000 } else { nanos }
+}
+
 /// Clocks and files count microseconds, which must not overflow.
 fn is_near(seconds: i64) -> bool {
     seconds.unsigned_abs() <= i64::MAX as u64 / 4_000_000
@@ -285,7 +299,9 @@ fn moment(text: &str, now: i64, local: &TimeZone) -> Option<i64> {
             _ if word.matches('-').count() >= 2 && !word.starts_with('-') => {
                 let (date, time) = word.split_once('t').unwrap_or((word, ""));
                 let mut parts = date.split('-').map(str::parse::<i64>);
-                found.date = Some((parts.next()?.ok()?, parts.next()?.ok()?, parts.next()?.ok()?));
+                let year = parts.next()?.ok()?;
+                let year = if date.find('-') == Some(2) { full_year(year) } else { year };
+                found.date = Some((year, parts.next()?.ok()?, parts.next()?.ok()?));
                 if !time.is_empty() {
                     let end = time.find(['z', '+', '-']).unwrap_or(time.len());
                     found.clock = Some(clock(&time[..end])?);
@@ -296,7 +312,7 @@ fn moment(text: &str, now: i64, local: &TimeZone) -> Option<i64> {
                 let parts: Vec<i64> = word.split('/').map(str::parse).collect::<Result<_, _>>().ok()?;
                 found.date = Some(match parts[..] {
                     [year, month, day] if year > 31 => (year, month, day),
-                    [month, day, year] => (if year < 100 { year + 2000 } else { year }, month, day),
+                    [month, day, year] => (full_year(year), month, day),
                     [month, day] => (year, month, day),
                     _ => return None,
                 });
@@ -353,7 +369,7 @@ pub fn of_touch(process: &Process, options: &Options) -> Result<Option<i64>, Str
             let year = Moment::of(now).year.to_string();
             let digits = match digits.len() {
                 8 => year + digits,
-                10 => format!("20{digits}"),
+                10 => format!("{}{digits}", if digits < "69" { 20 } else { 19 }),
                 _ => digits.to_owned(),
             };
             let part = |from: usize| digits.get(from..from + 2);
@@ -401,7 +417,8 @@ fn with_precision(precision: &str, middle: char) -> Option<String> {
         "h" | "hours" => "%H",
         "m" | "minutes" => "%H:%M",
         "s" | "seconds" => "%T",
-        "n" | "ns" => "%T,%N",
+        "n" | "ns" if middle == 'T' => "%T,%N",
+        "n" | "ns" => "%T.%N",
         _ => return None,
     };
     Some(format!("%F{middle}{time}%:z"))
@@ -457,7 +474,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             if sets {
                 process.kernel.epoch.set(process.kernel.epoch.get() + moment - now);
             }
-            (at, nanos) = (moment, 0);
+            (at, nanos) = (moment, fraction(text));
         }
         for operand in &options.operands {
             match operand.strip_prefix('+') {

@@ -88,8 +88,9 @@ pub fn od(process: Process) -> Running {
             _ => format!("{at:07o}"),
         };
         let mut out = String::new();
-        for (i, row) in data.chunks(number('w').unwrap_or(16).max(1)).enumerate() {
-            out.push_str(&address(i * 16));
+        let width = number('w').unwrap_or(16).max(1);
+        for (i, row) in data.chunks(width).enumerate() {
+            out.push_str(&address(i * width));
             out.push_str(&cells(row, kind));
             out.push('\n');
         }

@@ -243,7 +243,7 @@ impl Expr {
         if self.depth > 1000 {
             return Err("syntax error: nested too deeply".to_owned());
         }
-        match word.as_str() {
+        let value = match word.as_str() {
             "(" => {
                 let inner = self.level(0)?;
                 self.at += 1;
@@ -261,7 +261,9 @@ impl Expr {
                 Ok(text.chars().position(|c| set.contains(c)).map_or(0, |i| i + 1).to_string())
             }
             _ => Ok(word),
-        }
+        };
+        self.depth -= 1;
+        value
     }
 }
 

@@ -67,7 +67,7 @@ impl How {
         let order = if self.numeric || self.general {
             number(a, self.general).total_cmp(&number(b, self.general))
         } else if self.human {
-            human(a).total_cmp(&human(b))
+            human(a).partial_cmp(&human(b)).unwrap_or(Ordering::Equal)
         } else if self.month {
             month(a).cmp(&month(b))
         } else if self.version {
@@ -166,12 +166,14 @@ fn month(text: &str) -> usize {
     "jan feb mar apr may jun jul aug sep oct nov dec".split(' ').position(|known| known == name).map_or(0, |at| at + 1)
 }
 
-fn human(text: &str) -> f64 {
+/// The unit and the number of a size. The unit counts first, so 2000 is less than 1K.
+fn human(text: &str) -> (i32, f64) {
     let text = text.trim_start();
     let digits = text.find(|c: char| !c.is_ascii_digit() && c != '.' && c != '-').unwrap_or(text.len());
     let power =
         text[digits..].chars().next().and_then(|c| "KMGTPE".find(c.to_ascii_uppercase())).map_or(0, |p| p as i32 + 1);
-    text[..digits].parse::<f64>().unwrap_or(0.0) * 1024f64.powi(power)
+    let number = text[..digits].parse::<f64>().unwrap_or(0.0);
+    (power * (i32::from(number > 0.0) - i32::from(number < 0.0)), number)
 }
 
 fn version(a: &str, b: &str) -> Ordering {
@@ -180,7 +182,9 @@ fn version(a: &str, b: &str) -> Ordering {
         let digits = |s: &str| s.find(|c: char| !c.is_ascii_digit()).unwrap_or(s.len());
         let words = |s: &str| s.find(|c: char| c.is_ascii_digit()).unwrap_or(s.len());
         let (wa, wb) = (words(a), words(b));
-        let order = a[..wa].cmp(&b[..wb]);
+        // A tilde comes before the end of the text, then letters, then all others (gnulib: filevercmp.c).
+        let rank = |c: u8| if c == b'~' { -1 } else { i32::from(c) + if c.is_ascii_alphabetic() { 0 } else { 256 } };
+        let order = a[..wa].bytes().map(rank).chain([0]).cmp(b[..wb].bytes().map(rank).chain([0]));
         if order.is_ne() {
             return order;
         }
@@ -245,7 +249,8 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             order.then_with(|| if how.reverse { b.cmp(a) } else { a.cmp(b) })
         };
         if options.has('c') || options.has('C') {
-            let bad = rows.windows(2).position(|pair| compare(&pair[0], &pair[1]).is_gt());
+            let allowed = if options.has('u') { Ordering::Less } else { Ordering::Equal };
+            let bad = rows.windows(2).position(|pair| compare(&pair[0], &pair[1]) > allowed);
             if let Some(at) = bad.filter(|_| options.has('c')) {
                 let file = options.operands.first().map_or("-", String::as_str);
                 process.eprint(format!("sort: {file}:{}: disorder: {}\n", at + 2, rows[at + 1]));
