@@ -316,7 +316,7 @@ impl Search {
             let head = if self.titles { format!("{title}:") } else { String::new() };
             process.print(format!("{head}{selected}\n")).await;
         }
-        if self.list_missing { selected == 0 } else { selected > 0 }
+        selected > 0
     }
 
     fn selects(&self, text: &str) -> bool {

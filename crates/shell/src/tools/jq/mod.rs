@@ -256,7 +256,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 Err(stop) => {
                     let lines = data.iter().filter(|b| **b == b'\n').count();
                     let place = if options.null_input { "<unknown>".to_owned() } else { format!("<stdin>:{lines}") };
-                    process.eprint(format!("jq: error (at {place}): {}\n", words(&stop)));
+                    process.eprint(format!("jq: error (at {place}){}\n", words(&stop)));
                     code = 5;
                 }
             }
@@ -271,11 +271,12 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     })
 }
 
+/// The end of the message for an error, after its place.
 fn words(stop: &Stop) -> String {
     match stop {
-        Stop::Error(Value::Text(text)) => text.to_string(),
-        Stop::Error(value) => format!("{} (not a string)", value.compact()),
-        _ => "break".to_owned(),
+        Stop::Error(Value::Text(text)) => format!(": {text}"),
+        Stop::Error(value) => format!(" (not a string): {}", value.compact()),
+        _ => ": break".to_owned(),
     }
 }
 

@@ -219,9 +219,9 @@ impl Parser {
                 return Ok(left);
             }
             self.advance()?;
-            // `//` is right-associative, and the right side of an assignment can contain one.
+            // `//` is right-associative.
             let right = match level {
-                0 | 1 => self.nested_binary(0)?,
+                0 => self.nested_binary(0)?,
                 _ => self.binary(level + 1)?,
             };
             left = Rc::new(match operator {

@@ -130,8 +130,8 @@ impl Value {
     /// A shortened form for error messages.
     pub fn brief(&self) -> String {
         let text = self.compact();
-        if text.chars().count() > 10 {
-            let head: String = text.chars().take(10).collect();
+        if text.chars().count() > 14 {
+            let head: String = text.chars().take(11).collect();
             return format!("{head}...");
         }
         text
@@ -212,7 +212,7 @@ pub fn number_text(number: f64) -> String {
     let exponent: i32 = exponent.parse().unwrap_or(0);
     let digits = mantissa.chars().filter(char::is_ascii_digit).count() as i32;
     let point = exponent + 1;
-    if point <= -5 || point > digits + 15 {
+    if point <= -4 || point > digits + 15 {
         return format!("{mantissa}e{}{:02}", if exponent < 0 { '-' } else { '+' }, exponent.abs());
     }
     format!("{number}")

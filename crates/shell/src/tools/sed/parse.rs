@@ -195,8 +195,7 @@ impl Reader {
             match self.next()? {
                 '\\' => match self.next()? {
                     'n' if regex && delimiter != 'n' => text.push('\n'),
-                    c if c == delimiter && (!regex || !"|(){}+?.*[]^$".contains(c)) => text.push(c),
-                    c if c == delimiter => text.extend(['\\', c]),
+                    c if c == delimiter => text.push(c),
                     c => text.extend(['\\', c]),
                 },
                 c if c == delimiter && !bracket => return Some(text),
