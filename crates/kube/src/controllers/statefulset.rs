@@ -179,9 +179,6 @@ fn template(view: &View, set: &Object, revision: &str, update: &str) -> Value {
 fn manage_claims(view: &View, set: &Object, all: &[(i64, &Object)], (first, wanted): (i64, i64), plan: &mut Plan) {
     let deletes = |when: &str| set.text(&format!("/spec/persistentVolumeClaimRetentionPolicy/{when}")) == "Delete";
     let (with_set, with_pod) = (deletes("whenDeleted"), deletes("whenScaled"));
-    if !with_set && !with_pod {
-        return;
-    }
     let names: Vec<String> = set
         .list("/spec/volumeClaimTemplates")
         .iter()
@@ -195,15 +192,20 @@ fn manage_claims(view: &View, set: &Object, all: &[(i64, &Object)], (first, want
         let number = names.iter().find_map(|name| claim.name().strip_prefix(name.as_str())?.parse::<i64>().ok());
         let Some(number) = number else { continue };
         let is_left = !(first..first + wanted).contains(&number) && !all.iter().any(|(ordinal, _)| *ordinal == number);
-        let is_owned = claim.list("/metadata/ownerReferences").iter().any(|owner| owner["uid"] == set.uid());
+        let mut owners = claim.list("/metadata/ownerReferences").to_vec();
+        let is_owned = owners.iter().any(|owner| owner["uid"] == set.uid());
+        owners.retain(|owner| owner["uid"] != set.uid());
+        // Other owners stay, and a claim can have only one controller (`updateClaimOwnerRefForSetAndPod`).
+        let should_own = with_set && !owners.iter().any(|owner| owner["controller"] == true);
         if with_pod && is_left {
             calls.push(Call::new(kinds::CLAIMS.delete(claim)));
-        } else if with_set && !is_owned {
+        } else if should_own != is_owned {
+            if should_own {
+                owners.push(pods::owner(&kinds::STATEFUL_SETS, set));
+            }
             // The controller is not allowed to patch claims.
-            let owned = claim.edit(|claim| {
-                claim["metadata"]["ownerReferences"] = json!([pods::owner(&kinds::STATEFUL_SETS, set)]);
-            });
-            calls.push(Call::new(kinds::CLAIMS.update(owned)));
+            let changed = claim.edit(|claim| claim["metadata"]["ownerReferences"] = owners.into());
+            calls.push(Call::new(kinds::CLAIMS.update(changed)));
         }
     }
     plan.step(calls);
