@@ -35,7 +35,11 @@ fn sync(view: &mut View, place: &str) -> Plan {
     let mut plan = Plan::default();
     let (namespace, name) = split(place);
     let client = view.client;
-    let Some(scaler) = client.cache(&kinds::SCALERS).get(namespace, name) else { return plan };
+    let Some(scaler) = client.cache(&kinds::SCALERS).get(namespace, name) else {
+        // A new autoscaler with this name must not inherit the history.
+        view.memory.retain(|key, _| key.split(' ').next() != Some(place));
+        return plan;
+    };
     plan.requeue_after = Some(PERIOD);
     let mut status = Status { conditions: scaler.list("/status/conditions").to_vec(), now: view.stamp() };
     let (kind, target) = match target(client, scaler) {
@@ -71,16 +75,16 @@ fn sync(view: &mut View, place: &str) -> Plan {
             return plan;
         };
         let proposals = proposals(client, scaler, target, current, &text);
-        let (found, failed): (Vec<_>, Vec<_>) = proposals.into_iter().partition(Result::is_ok);
-        let found: Vec<Proposal> = found.into_iter().flatten().collect();
+        let failures: Vec<Option<String>> = proposals.iter().map(|one| one.as_ref().err().cloned()).collect();
+        let found: Vec<Proposal> = proposals.into_iter().flatten().collect();
         let highest = found
             .iter()
             .max_by_key(|proposal| proposal.replicas)
             .map(|proposal| (proposal.replicas, proposal.name.clone()));
         // If a metric is missing, the controller can scale up but not down.
-        let highest = highest.filter(|(replicas, _)| failed.is_empty() || *replicas >= current);
+        let highest = highest.filter(|(replicas, _)| found.len() == failures.len() || *replicas >= current);
         let Some((proposed, name)) = highest else {
-            no_metrics(scaler, &text, failed.into_iter().filter_map(Result::err).collect(), &mut status, &mut plan);
+            no_metrics(scaler, &text, &failures, &mut status, &mut plan);
             let desired = scaler.number("/status/desiredReplicas").unwrap_or(0);
             write(scaler, status, None, Some((current, desired, false)), &mut plan);
             return plan;
@@ -94,6 +98,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
         (wanted, reason)
     };
     if wanted != current {
+        record(view, format!("{place} changes").into(), Some(wanted - current));
         let message = format!("the HPA controller was able to update the target scale to {wanted}");
         status.set("AbleToScale", true, "SucceededRescale", message);
         let done =
@@ -147,23 +152,13 @@ fn stabilize(
     let window = |which: &str, otherwise: u64| {
         behaviour(which, "stabilizationWindowSeconds").and_then(|seconds| seconds.as_u64()).unwrap_or(otherwise)
     };
-    // The recent proposals with their times in seconds.
-    let now = view.now.0 / 1_000_000;
-    let memory = view.memory.entry(format!("{place} proposals").into()).or_default();
-    let mut past: Vec<(u64, i64)> = memory
-        .text
-        .split_whitespace()
-        .filter_map(|one| one.split_once(':'))
-        .filter_map(|(at, replicas)| Some((at.parse().ok()?, replicas.parse().ok()?)))
-        .collect();
+    let proposals: Key = format!("{place} proposals").into();
     // The initial number of replicas also counts as a proposal.
-    if past.is_empty() {
-        past.push((now, current));
+    if !view.memory.contains_key(&proposals) {
+        record(view, proposals.clone(), Some(current));
     }
-    past.push((now, proposed));
-    past.retain(|(at, _)| at + 3_600 > now);
-    memory.text = past.iter().map(|(at, replicas)| format!("{at}:{replicas} ")).collect();
-    let lately = |seconds: u64| past.iter().filter(move |(at, _)| at + seconds > now).map(|(_, replicas)| *replicas);
+    let past = record(view, proposals, Some(proposed));
+    let lately = |seconds: u64| past.iter().filter(move |(age, _)| *age < seconds).map(|(_, replicas)| *replicas);
     let (up, down) = (window("scaleUp", 0), window("scaleDown", STABLE));
     let highest = lately(down).max().unwrap_or(proposed).max(proposed);
     let lowest = lately(up).min().unwrap_or(proposed).min(proposed);
@@ -180,19 +175,16 @@ fn stabilize(
             status.set("AbleToScale", true, reason, message);
         }
     }
-    let limit = scaling_limit(
-        &behaviour(if stable > current { "scaleUp" } else { "scaleDown" }, "policies"),
-        current,
-        stable > current,
-    );
+    let changes = record(view, format!("{place} changes").into(), None);
+    let limit = scaling_limit(scaler, &changes, current, stable > current);
     let paced = if stable > current { stable.min(current + limit) } else { stable.max(current - limit) };
     let (least, most) =
         (scaler.number("/spec/minReplicas").unwrap_or(1), scaler.number("/spec/maxReplicas").unwrap_or(1));
     let (holds, reason, message) = match () {
-        () if paced > most => {
+        () if stable > most && paced >= most => {
             (true, "TooManyReplicas", "the desired replica count is more than the maximum replica count")
         }
-        () if paced < least => {
+        () if stable < least && paced <= least => {
             (true, "TooFewReplicas", "the desired replica count is less than the minimum replica count")
         }
         () if paced < stable => {
@@ -207,18 +199,45 @@ fn stabilize(
     paced.clamp(least, most)
 }
 
-/// The maximum change in one step. Without policies, the number can double or grow by four, and shrink to zero.
-fn scaling_limit(policies: &Option<Value>, current: i64, is_up: bool) -> i64 {
-    let policies = policies.as_ref().and_then(Value::as_array).filter(|policies| !policies.is_empty());
-    let Some(policies) = policies else { return if is_up { current.max(4) } else { current } };
+/// Adds a number to a history in the controller's memory. Returns the numbers of the last hour, each after its age in
+/// seconds.
+fn record(view: &mut View, history: Key, number: Option<i64>) -> Vec<(u64, i64)> {
+    let now = view.now.0 / 1_000_000;
+    let memory = view.memory.entry(history).or_default();
+    let past: Vec<(u64, i64)> = memory
+        .text
+        .split_whitespace()
+        .filter_map(|one| one.split_once(':'))
+        .filter_map(|(at, number)| Some((now.saturating_sub(at.parse().ok()?), number.parse().ok()?)))
+        .filter(|(age, _)| *age < 3_600)
+        .chain(number.map(|number| (0, number)))
+        .collect();
+    memory.text = past.iter().map(|(age, number)| format!("{}:{number} ", now - age)).collect();
+    past
+}
+
+/// The maximum change in this step. A policy counts from the number of replicas at the start of its period
+/// (`calculateScaleUpLimitWithScalingRules`). Without `behavior`, the number can double or grow to four, and shrink to
+/// zero (`calculateScaleUpLimit`).
+fn scaling_limit(scaler: &Object, changes: &[(u64, i64)], current: i64, is_up: bool) -> i64 {
+    let rules = if is_up { "/spec/behavior/scaleUp" } else { "/spec/behavior/scaleDown" };
     let each = |policy: &Value| {
-        let value = policy["value"].as_i64().unwrap_or(0);
-        // The period of a policy can be longer than that of the controller.
-        let parts = (policy["periodSeconds"].as_i64().unwrap_or(15) / 15).max(1);
-        let whole = if policy["type"] == "Percent" { (current * value + 99) / 100 } else { value };
-        (whole + parts - 1) / parts
+        let (value, period) = (policy["value"].as_i64().unwrap_or(0), policy["periodSeconds"].as_u64().unwrap_or(0));
+        let added: i64 = changes.iter().filter(|(age, _)| *age < period).map(|(_, change)| change).sum();
+        let step = if policy["type"] == "Percent" {
+            (current - added).saturating_mul(value).saturating_add(99) / 100
+        } else {
+            value
+        };
+        step.saturating_sub(if is_up { added } else { -added }).clamp(0, i32::MAX.into())
     };
-    policies.iter().map(each).max().unwrap_or(current)
+    let limits = scaler.list(&format!("{rules}/policies")).iter().map(each);
+    let limit = match scaler.text(&format!("{rules}/selectPolicy")) {
+        "Disabled" => Some(0),
+        "Min" => limits.min(),
+        _ => limits.max(),
+    };
+    limit.unwrap_or(if is_up { current.max(4 - current) } else { current })
 }
 
 /// The target to scale, or an error.
@@ -245,11 +264,13 @@ fn rescale(kind: &Kind, target: &Object, replicas: i64) -> crate::api::Request {
     request
 }
 
-/// Reports missing metrics in events and conditions. `answer` is the response of the metrics API.
-fn no_metrics(scaler: &Object, answer: &str, failures: Vec<String>, status: &mut Status, plan: &mut Plan) {
+/// Reports missing metrics in events and conditions. `answer` is the response of the metrics API, and
+/// `failures` has an entry for each metric.
+fn no_metrics(scaler: &Object, answer: &str, failures: &[Option<String>], status: &mut Status, plan: &mut Plan) {
     let metrics = scaler.list("/spec/metrics");
     let mut first = None;
-    for (metric, failure) in metrics.iter().zip(failures.iter().map(String::as_str).chain(std::iter::repeat(""))) {
+    for (metric, failure) in metrics.iter().zip(failures) {
+        let Some(failure) = failure else { continue };
         let (reason, what, why) = missing_metric(metric, scaler.namespace(), answer, failure);
         plan.events.push(EventSpec::warning(scaler, VOICE, reason, why.clone()));
         first.get_or_insert((reason, what, why));
@@ -257,7 +278,7 @@ fn no_metrics(scaler: &Object, answer: &str, failures: Vec<String>, status: &mut
     let Some((reason, what, why)) = first else { return };
     let message = format!("the HPA was unable to compute the replica count: {why}");
     status.set("ScalingActive", false, reason, message);
-    let (count, all) = (metrics.len(), metrics.len());
+    let (count, all) = (failures.iter().flatten().count(), metrics.len());
     let message =
         format!("invalid metrics ({count} invalid out of {all}), first error is: failed to get {what}: {why}");
     plan.events.push(EventSpec::warning(scaler, VOICE, "FailedComputeMetricsReplicas", message));
