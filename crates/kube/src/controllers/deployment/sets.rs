@@ -23,12 +23,14 @@ pub(super) struct Set {
     annotations: Vec<(&'static str, String)>,
     /// The annotations to copy from the Deployment.
     copied: Vec<(String, Value)>,
+    /// The Deployment's `minReadySeconds`, if the ReplicaSet has another value.
+    min_ready: Option<i64>,
 }
 
 impl Set {
     fn new(object: &Object) -> Self {
         let replicas = object.number("/spec/replicas").unwrap_or(0);
-        Self { object: object.clone(), replicas, annotations: Vec::new(), copied: Vec::new() }
+        Self { object: object.clone(), replicas, annotations: Vec::new(), copied: Vec::new(), min_ready: None }
     }
 
     fn count(&self, field: &str) -> i64 {
@@ -112,7 +114,8 @@ impl Sets {
         self.all().map(|set| set.count(field)).sum()
     }
 
-    /// Sets the revision of the new ReplicaSet and copies the Deployment's annotations.
+    /// Sets the revision of the new ReplicaSet and copies the Deployment's annotations and `minReadySeconds`
+    /// (`getNewReplicaSet`).
     pub(super) fn number(&mut self, deployment: &Object) {
         let next = self.old.iter().map(Set::revision).max().unwrap_or(0) + 1;
         let Some(new) = &mut self.new else { return };
@@ -129,6 +132,8 @@ impl Sets {
             .filter(|(key, value)| new.object.annotation(key) != value.as_str())
             .map(|(key, value)| (key.to_string(), value.clone()))
             .collect();
+        let min_ready = |object: &Object| object.number("/spec/minReadySeconds").unwrap_or(0);
+        new.min_ready = Some(min_ready(deployment)).filter(|seconds| *seconds != min_ready(&new.object));
     }
 
     /// Plans the updates of changed ReplicaSets, one after the other.
@@ -142,11 +147,14 @@ impl Sets {
             if is_scaled || (set.replicas > 0 && is_stale) {
                 annotations.extend([(DESIRED, wanted.to_string()), (MAXIMUM, (wanted + surge).to_string())]);
             }
-            if annotations.is_empty() && set.copied.is_empty() {
+            if annotations.is_empty() && set.copied.is_empty() && set.min_ready.is_none() {
                 continue;
             }
             let changed = set.object.edit(|object| {
                 object["spec"]["replicas"] = set.replicas.into();
+                if let Some(seconds) = set.min_ready {
+                    object["spec"]["minReadySeconds"] = if seconds > 0 { seconds.into() } else { Value::Null };
+                }
                 for (key, value) in &annotations {
                     object["metadata"]["annotations"][*key] = value.as_str().into();
                 }
