@@ -62,9 +62,12 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
 }
 
 /// The fields of a node that determine its taints.
-fn taint_inputs(node: &Object) -> ([Option<&Value>; 4], Option<&Value>) {
+fn taint_inputs(node: &Object) -> ([Option<&Value>; 5], Option<&Value>) {
     let status = |kind| pods::condition(node, kind).map(|condition| &condition["status"]);
-    (["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"].map(status), node.pointer("/spec"))
+    (
+        ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"].map(status),
+        node.pointer("/spec"),
+    )
 }
 
 fn sync(view: &mut View, name: &str) -> Plan {
@@ -185,9 +188,12 @@ fn sync_taints(view: &mut View, name: &str) -> Plan {
         |kind: &str| pods::condition(node, kind).and_then(|condition| condition["status"].as_str()).unwrap_or_default();
     let ready = failure(node);
     let mut wanted: Vec<&str> = ready.into_iter().collect();
-    for (kind, name) in
-        [("MemoryPressure", "memory-pressure"), ("DiskPressure", "disk-pressure"), ("PIDPressure", "pid-pressure")]
-    {
+    for (kind, name) in [
+        ("MemoryPressure", "memory-pressure"),
+        ("DiskPressure", "disk-pressure"),
+        ("PIDPressure", "pid-pressure"),
+        ("NetworkUnavailable", "network-unavailable"),
+    ] {
         if status(kind) == "True" {
             wanted.push(name);
         }
