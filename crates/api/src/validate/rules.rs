@@ -40,7 +40,8 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
         }
         "group" => {
             let has_group = text(object, "apiVersion").contains('/') || object["kind"] == "ReplicationController";
-            if !has_group {
+            // The object of a metric can be in the core group (`AllowEmptyAPIGroup`).
+            if !has_group && !place.to_string().ends_with("describedObject") {
                 let why = "apiVersion must specify API group";
                 faults.invalid(&format!("{place}.apiVersion"), json!(text(object, "apiVersion")), why);
             }
