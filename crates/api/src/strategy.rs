@@ -55,7 +55,10 @@ pub fn prepare_update(resource: &Resource, subresource: &str, with_status: bool,
     (resource.strategy.prepare_update)(subresource, new, old);
     if has_generation(resource) || resource.custom {
         let before = old["metadata"]["generation"].as_i64().unwrap_or(0);
-        let changed = matches!(subresource, "" | "ephemeralcontainers" | "resize") && wanted(new) != wanted(old);
+        // Without the subresource, the status of a custom resource is a field like any other.
+        let has_new_status = resource.custom && !with_status && new.get("status") != old.get("status");
+        let changed = matches!(subresource, "" | "ephemeralcontainers" | "resize")
+            && (has_new_status || wanted(new) != wanted(old));
         if before > 0 || changed {
             new["metadata"]["generation"] = (before + i64::from(changed)).into();
         }
