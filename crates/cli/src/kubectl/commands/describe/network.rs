@@ -59,6 +59,9 @@ async fn slices(context: &Context<'_>, namespace: &str, service: &str) -> Result
 /// Up to three ready addresses for a named port (`formatEndpointSlices`).
 fn addresses(slices: &[Value], port_name: &str) -> String {
     const MOST: usize = 3;
+    if slices.is_empty() {
+        return "<none>".to_owned();
+    }
     let (mut all, mut more) = (Vec::new(), 0);
     for slice in slices {
         let ports = items(&slice["ports"]);

@@ -61,34 +61,10 @@ fn compare(a: Option<&Value>, b: Option<&Value>) -> Ordering {
     match (a, b) {
         (Value::String(a), Value::String(b)) => match (quantity::parse(a), quantity::parse(b)) {
             (Some(a), Some(b)) => a.cmp(&b),
-            _ => natural(a, b),
+            _ => a.cmp(b),
         },
         (Value::Number(a), Value::Number(b)) => a.as_f64().partial_cmp(&b.as_f64()).unwrap_or(Ordering::Equal),
         (Value::Bool(a), Value::Bool(b)) => a.cmp(b),
         (a, b) => a.to_string().cmp(&b.to_string()),
-    }
-}
-
-/// Compares texts with numbers in natural order (`github.com/fvbommel/sortorder`).
-fn natural(a: &str, b: &str) -> Ordering {
-    let (mut a, mut b) = (a.as_bytes(), b.as_bytes());
-    loop {
-        match (a.first(), b.first()) {
-            (Some(x), Some(y)) if x.is_ascii_digit() && y.is_ascii_digit() => {
-                let run = |text: &[u8]| text.iter().take_while(|c| c.is_ascii_digit()).count();
-                let (m, n) = (run(a), run(b));
-                let trim = |text: &[u8]| {
-                    let zeros = text.iter().take_while(|c| **c == b'0').count();
-                    text[zeros..].to_vec()
-                };
-                let (x, y) = (trim(&a[..m]), trim(&b[..n]));
-                match x.len().cmp(&y.len()).then(x.cmp(&y)) {
-                    Ordering::Equal => (a, b) = (&a[m..], &b[n..]),
-                    other => return other,
-                }
-            }
-            (Some(x), Some(y)) if x == y => (a, b) = (&a[1..], &b[1..]),
-            (x, y) => return x.cmp(&y),
-        }
     }
 }

@@ -70,7 +70,7 @@ impl<'a> Machine<'a> {
                 Node::Print(pipeline) => {
                     let value = self.pipeline(pipeline, dot)?;
                     let missing = if self.templates.is_some() { "" } else { "<no value>" };
-                    let value = value.filter(|value| !value.is_null() || self.templates.is_none());
+                    let value = value.filter(|value| !value.is_null());
                     self.out.push_str(&value.as_ref().map_or(missing.to_owned(), shown));
                 }
                 Node::Assign(name, pipeline, is_new) => {
@@ -365,6 +365,7 @@ fn function(name: &str, arguments: &[Value]) -> Result<Value, String> {
             }
             here
         }
+        "slice" => slice(arguments).map_err(|why| format!("error calling slice: {why}"))?,
         "print" => {
             let mut text = String::new();
             for (at, value) in arguments.iter().enumerate() {
@@ -413,6 +414,27 @@ fn function(name: &str, arguments: &[Value]) -> Result<Value, String> {
         }
         other => return Err(format!("function {other:?} is not available here")),
     })
+}
+
+/// A part of a list, or of the bytes of a text (`text/template/funcs.go`).
+fn slice(arguments: &[Value]) -> Result<Value, String> {
+    let range = |length: usize| {
+        let bound = |at: usize, otherwise: usize| {
+            let Some(index) = arguments.get(at) else { return Ok(otherwise) };
+            let found = index.as_u64().filter(|index| *index <= length as u64);
+            found.map(|index| index as usize).ok_or_else(|| format!("index out of range: {index}"))
+        };
+        let (from, to) = (bound(1, 0)?, bound(2, length)?);
+        if from > to { Err(format!("invalid slice index: {from} > {to}")) } else { Ok(from..to) }
+    };
+    match arguments.first() {
+        Some(Value::String(text)) => {
+            Ok(String::from_utf8_lossy(&text.as_bytes()[range(text.len())?]).into_owned().into())
+        }
+        Some(Value::Array(items)) => Ok(items[range(items.len())?].to_vec().into()),
+        None | Some(Value::Null) => Err("slice of untyped nil".to_owned()),
+        Some(_) => Err("can't slice item of this type".to_owned()),
+    }
 }
 
 fn formatted(arguments: &[Value]) -> Result<String, String> {
