@@ -86,7 +86,7 @@ impl Request {
                     "to-stdout" => 'O',
                     "append" => 'r',
                     "touch" => 'm',
-                    "no-same-owner" => 'o',
+                    "no-same-owner" | "no-same-permissions" => 'o',
                     "preserve-permissions" | "same-permissions" => 'p',
                     _ => return Err(format!("unrecognized option '{word}'")),
                 };

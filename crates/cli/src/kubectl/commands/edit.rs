@@ -105,19 +105,25 @@ struct Results {
 
 /// Opens the editor until the server accepts the changes or the file is saved without further changes.
 async fn edit_together(cli: &Cli, infos: &mut [Info]) -> Result<(), Failure> {
+    let is_json = cli.flags.text("output") == "json";
+    let shown = |value: &Value| match is_json {
+        true => go_json::pretty(value, go_json::Order::Sorted, 4) + "\n",
+        false => yaml::write(value),
+    };
     let original = match &infos[..] {
-        [info] => yaml::write(&info.object),
+        [info] => shown(&info.object),
         _ => {
             let items: Vec<&Value> = infos.iter().map(|info| &info.object).collect();
-            yaml::write(&json!({"apiVersion": "v1", "items": items, "kind": "List", "metadata": {}}))
+            shown(&json!({"apiVersion": "v1", "items": items, "kind": "List", "metadata": {}}))
         }
     };
     let fs = cli.process.fs();
     let head = if cli.command.name == LAST { LAST_HEAD } else { HEAD };
     let (mut content, mut reasons, mut last) = (original.clone(), String::new(), None::<String>);
     loop {
-        let file = format!("/tmp/kubectl-edit-{}.yaml", letters(cli));
-        let mut text = format!("{head}{reasons}{content}");
+        let file = format!("/tmp/kubectl-edit-{}.{}", letters(cli), if is_json { "json" } else { "yaml" });
+        // JSON has no comments.
+        let mut text = if is_json { content.clone() } else { format!("{head}{reasons}{content}") };
         if cli.flags.bool("windows-line-endings") {
             text = text.replace('\n', "\r\n");
         }
@@ -226,8 +232,7 @@ async fn save(cli: &Cli, infos: &mut [Info], documents: &[Value]) -> Result<Resu
                 if ["/apiVersion", "/kind", "/metadata/name"].into_iter().any(is_other) {
                     return Err(changed());
                 }
-                let known = modified["metadata"]["annotations"][LAST_APPLIED].is_string();
-                if modified != info.object && (known || cli.flags.bool("save-config")) {
+                if modified != info.object && cli.flags.bool("save-config") {
                     let text = applied(&modified);
                     annotate(&mut modified, LAST_APPLIED, &text);
                 }

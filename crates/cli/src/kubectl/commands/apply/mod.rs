@@ -336,7 +336,7 @@ impl One<'_> {
                     crate::go::quote(name),
                     crate::go::quote(self.namespace)
                 );
-                Err(failure.while_doing(&about, self.source))
+                Err(failure.while_doing("patching", self.source).while_doing(&about, self.source))
             }
         }
     }

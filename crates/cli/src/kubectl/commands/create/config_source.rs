@@ -64,11 +64,7 @@ pub fn entries(cli: &Cli, add: Add<'_>) -> Result<(), Failure> {
     }
     for literal in literals {
         match literal.split_once('=') {
-            Some((key, value)) if !key.is_empty() => {
-                let quote = |c: char| value.len() > 1 && value.starts_with(c) && value.ends_with(c);
-                let value = if quote('"') || quote('\'') { &value[1..value.len() - 1] } else { value };
-                add(key.to_owned(), value.as_bytes().to_vec())?;
-            }
+            Some((key, value)) if !key.is_empty() => add(key.to_owned(), value.as_bytes().to_vec())?,
             _ => {
                 let words = format!("invalid literal source {literal}, expected key=value");
                 return Err(Failure::plain(words));
