@@ -257,7 +257,8 @@ impl Parser {
     }
 
     fn postfix(&mut self) -> Parsed<Filter> {
-        let mut term = self.term()?;
+        let first = self.term()?;
+        let mut term = first.clone();
         loop {
             if let Token::Field(name) = self.token.clone() {
                 self.advance()?;
@@ -276,7 +277,7 @@ impl Parser {
                     return Err(self.unexpected());
                 }
             } else if self.accept("?")? {
-                term = Rc::new(Node::Try(term, None));
+                term = optional(term, &first);
             } else if self.is_word("as") {
                 self.advance()?;
                 let pattern = self.pattern()?;
@@ -423,7 +424,8 @@ impl Parser {
         if self.depth > MAX_DEPTH {
             return Err("the filter is nested too deeply".to_owned());
         }
-        let mut term = self.term()?;
+        let first = self.term()?;
+        let mut term = first.clone();
         loop {
             if let Token::Field(name) = self.token.clone() {
                 self.advance()?;
@@ -431,7 +433,7 @@ impl Parser {
             } else if self.accept("[")? {
                 term = self.bracket(term)?;
             } else if self.accept("?")? {
-                term = Rc::new(Node::Try(term, None));
+                term = optional(term, &first);
             } else {
                 self.depth -= 1;
                 return Ok(term);
@@ -463,6 +465,22 @@ impl Parser {
 
 pub(super) fn literal(value: Value) -> Filter {
     Rc::new(Node::Literal(value))
+}
+
+/// A path with `?` after it, which only covers its last step: `.[].a[]?` goes on with the next item. `first` is the
+/// term with which the path starts, and is covered as a whole.
+fn optional(path: Filter, first: &Filter) -> Filter {
+    let identity = Rc::new(Node::Identity);
+    let (before, step) = match &*path {
+        _ if Rc::ptr_eq(&path, first) => return Rc::new(Node::Try(path, None)),
+        Node::Each(before) => (before, Node::Each(identity)),
+        // Other keys are computed from the input of the whole path.
+        Node::Index(before, key) if matches!(**key, Node::Literal(_) | Node::Variable(_)) => {
+            (before, Node::Index(identity, key.clone()))
+        }
+        _ => return Rc::new(Node::Try(path, None)),
+    };
+    Rc::new(Node::Pipe(before.clone(), Rc::new(Node::Try(Rc::new(step), None))))
 }
 
 pub(super) fn index(term: Filter, key: Filter) -> Filter {
