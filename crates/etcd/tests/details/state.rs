@@ -1,6 +1,6 @@
 //! The state machine without a server: quota, permissions, tokens, and the bytes that commands share.
 
-use std::hash::{BuildHasher, RandomState};
+use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use kubarium_etcd::Bytes;
 use kubarium_etcd::apply::{Command, Op, StateMachine};
@@ -193,7 +193,7 @@ fn bytes_are_base64_in_text_formats_and_hash_like_their_content() {
     let refusal = Bytes::deserialize(BoolDeserializer::<Error>::new(true)).expect_err("it is no text");
     assert_eq!(refusal.to_string(), "invalid type: boolean `true`, expected base64 text");
     assert_eq!(format!("{:?}", Bytes::from(b"a\n\xff")), r#"b"a\n\xff""#);
-    let hasher = RandomState::new();
+    let hasher = BuildHasherDefault::<DefaultHasher>::default();
     assert_eq!(hasher.hash_one(Bytes::from("abc")), hasher.hash_one(&b"abc"[..]));
 }
 
