@@ -54,7 +54,7 @@ impl Cluster {
         lines.map(|line| line.text + &line.fields).collect()
     }
 
-    /// The current position in the trace, which keeps everything from now on.
+    /// The current position in the trace. The trace keeps all later events.
     fn mark(&mut self) -> EventId {
         self.sim.set_trace_capacity(100_000);
         self.sim.trace().last()
