@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::{Key, Map, Number, ToJson, Value};
+use crate::{Map, Number, Text, ToJson, Value};
 
 macro_rules! integers {
     ($($integer:ty),*) => {$(
@@ -49,9 +49,9 @@ from! {
     Number => Self::Number;
     // JSON has no infinite numbers.
     f64 => |number| Number::from_f64(number).map_or(Self::Null, Self::Number);
-    String => Self::String;
+    String => |text: String| Self::String(text.into());
     &str => |text: &str| Self::String(text.into());
-    Key => |text: Key| Self::String(text.into());
+    Text => Self::String;
     Cow<'_, str> => |text: Cow<str>| Self::String(text.into());
     Map => Self::Object;
 }
@@ -102,7 +102,7 @@ macro_rules! texts {
     )*};
 }
 
-texts!(str, &str, String, Key);
+texts!(str, &str, String, Text);
 
 impl PartialEq<bool> for Value {
     fn eq(&self, is_true: &bool) -> bool {

@@ -2,7 +2,7 @@
 //!
 //! A cluster holds many versions of an object at once: in caches, in requests and in the history for watches. They
 //! differ in a few fields. So a [`Map`] is shared until you change it, and a change only copies the maps on the path to
-//! the changed field. Comparing two versions skips everything that they share.
+//! the changed field, but none of their strings. Comparing two versions skips everything that they share.
 //!
 //! The methods have the same names as those of `serde_json`, which reads and writes the text.
 
@@ -20,4 +20,4 @@ pub use literal::{Fields, Items, ToJson};
 pub use map::{Key, Map};
 pub use serde_json::{Error, Number};
 pub use text::{from_slice, from_str, sequence};
-pub use value::Value;
+pub use value::{Text, Value};

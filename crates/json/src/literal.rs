@@ -7,7 +7,7 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
-use crate::{Key, Map, Number, Value};
+use crate::{Map, Number, Text, Value};
 
 /// A type that you can use in [`json!`](crate::json).
 pub trait ToJson {
@@ -44,7 +44,19 @@ macro_rules! cloned {
     )*};
 }
 
-cloned!(bool, f64, Number, str, String, Key, Map, Value);
+cloned!(bool, f64, Number, Text, Map, Value);
+
+macro_rules! texts {
+    ($($text:ty),*) => {$(
+        impl ToJson for $text {
+            fn to_json(&self) -> Value {
+                self[..].into()
+            }
+        }
+    )*};
+}
+
+texts!(str, String, Cow<'_, str>);
 
 macro_rules! pointers {
     ($($pointer:ty),*) => {$(
@@ -57,12 +69,6 @@ macro_rules! pointers {
 }
 
 pointers!(&T, &mut T, Box<T>, Arc<T>);
-
-impl ToJson for Cow<'_, str> {
-    fn to_json(&self) -> Value {
-        (**self).into()
-    }
-}
 
 impl<T: ToJson> ToJson for Option<T> {
     fn to_json(&self) -> Value {

@@ -4,10 +4,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::{fmt, iter, slice, vec};
 
-use crate::Value;
+use crate::{Text, Value};
 
-/// The name of a field. Up to 23 bytes need no allocation, and longer names are shared.
-pub type Key = smol_str::SmolStr;
+/// The name of a field.
+pub type Key = Text;
 
 type Field = (Key, Value);
 
@@ -37,13 +37,29 @@ fn tag(name: &str) -> u8 {
     (bytes.len() as u8).wrapping_mul(37) ^ first.rotate_left(3) ^ bytes[bytes.len() / 2].rotate_left(6) ^ last
 }
 
+/// Whether two names are equal. In wasm, `==` calls a function that compares one byte at a time.
+fn is_same_name(one: &str, other: &str) -> bool {
+    let (one, other) = (one.as_bytes(), other.as_bytes());
+    one.len() == other.len()
+        && match one.len() {
+            4..=8 => have_same_ends::<4>(one, other),
+            9..=16 => have_same_ends::<8>(one, other),
+            _ => one == other,
+        }
+}
+
+/// Whether the first `N` bytes are equal, and the last `N` too.
+fn have_same_ends<const N: usize>(one: &[u8], other: &[u8]) -> bool {
+    one.first_chunk::<N>() == other.first_chunk() && one.last_chunk::<N>() == other.last_chunk()
+}
+
 impl Table {
     fn position(&self, name: &str) -> Option<usize> {
         if let Some(positions) = &self.positions {
             return positions.get(name).copied();
         }
         let wanted = tag(name);
-        self.tags.iter().zip(&self.fields).position(|(tag, (known, _))| *tag == wanted && known.as_str() == name)
+        self.tags.iter().zip(&self.fields).position(|(tag, (known, _))| *tag == wanted && is_same_name(known, name))
     }
 
     fn push(&mut self, name: &str, value: Value) {
@@ -201,7 +217,8 @@ impl Map {
         match self.0.as_mut().and_then(Arc::get_mut) {
             Some(table) => {
                 for (at, (name, value)) in table.fields.iter_mut().enumerate() {
-                    let beside = other.fields().get(at).filter(|beside| beside.0 == *name).map(|beside| &beside.1);
+                    let beside = other.fields().get(at).filter(|beside| is_same_name(&beside.0, name));
+                    let beside = beside.map(|beside| &beside.1);
                     let is_shared = beside.or_else(|| other.get(name)).is_some_and(|old| value.share(old));
                     is_same &= is_shared && beside.is_some();
                 }
@@ -218,7 +235,7 @@ impl Map {
     }
 
     pub(crate) fn is_identical(&self, other: &Self) -> bool {
-        let is_same = |(one, other): (&Field, &Field)| one.0 == other.0 && one.1.is_identical(&other.1);
+        let is_same = |(one, other): (&Field, &Field)| is_same_name(&one.0, &other.0) && one.1.is_identical(&other.1);
         self.is(other) || (self.len() == other.len() && self.fields().iter().zip(other.fields()).all(is_same))
     }
 
@@ -259,7 +276,7 @@ impl Map {
 impl PartialEq for Map {
     fn eq(&self, other: &Self) -> bool {
         // Versions of an object usually have their fields in the same order.
-        let has = |((name, value), beside): (&Field, &Field)| match *name == beside.0 {
+        let has = |((name, value), beside): (&Field, &Field)| match is_same_name(name, &beside.0) {
             true => *value == beside.1,
             false => other.get(name) == Some(value),
         };

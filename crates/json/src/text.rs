@@ -28,7 +28,8 @@ pub fn sequence(text: &[u8]) -> impl Iterator<Item = Result<Value, Error>> {
 impl Value {
     /// The value as text without spaces.
     pub fn to_text(&self) -> String {
-        let mut text = String::new();
+        // Most objects of the API fit, so that the text need not grow.
+        let mut text = String::with_capacity(if self.is_object() { 2_048 } else { 0 });
         self.write(&mut text);
         text
     }

@@ -2,6 +2,9 @@
 
 use crate::{Index, Map, Number};
 
+/// A string that cannot be changed. Up to 23 bytes need no allocation, and the copies of a longer one share it.
+pub type Text = smol_str::SmolStr;
+
 /// A JSON value. Indexing a field or an item that does not exist gives [`Value::Null`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub enum Value {
@@ -9,7 +12,7 @@ pub enum Value {
     Null,
     Bool(bool),
     Number(Number),
-    String(String),
+    String(Text),
     Array(Vec<Value>),
     Object(Map),
 }
@@ -26,10 +29,10 @@ impl Value {
 
     /// The value at a JSON pointer such as `/spec/containers/0` (RFC 6901).
     pub fn pointer(&self, pointer: &str) -> Option<&Value> {
-        if pointer.contains('~') {
-            return parts(pointer)?.try_fold(self, |value, part| value.part(&unescaped(part)));
-        }
-        parts(pointer)?.try_fold(self, Self::part)
+        parts(pointer)?.try_fold(self, |value, part| match part.bytes().any(|byte| byte == b'~') {
+            true => value.part(&unescaped(part)),
+            false => value.part(part),
+        })
     }
 
     pub fn pointer_mut(&mut self, pointer: &str) -> Option<&mut Value> {

@@ -130,3 +130,17 @@ fn text_keeps_order_numbers_and_escapes() {
     assert_eq!(json::from_str("{\"a\":").unwrap_err().to_string(), "EOF while parsing a value at line 1 column 5");
     assert_eq!(json::sequence(b"1 {} x").map(Result::ok).collect::<Vec<_>>(), [Some(json!(1)), Some(json!({})), None]);
 }
+
+#[test]
+fn names_that_differ_in_any_single_byte_are_different_fields() {
+    for length in 1..=26 {
+        let name = "a".repeat(length);
+        let object = json!({ (name): 1 });
+        assert_eq!(object[&name], 1);
+        for at in 0..length {
+            let other = format!("{}b{}", &name[..at], &name[at + 1..]);
+            assert_eq!(object.get(&other), None, "{other}");
+            assert_ne!(object, json!({ (other): 1 }));
+        }
+    }
+}

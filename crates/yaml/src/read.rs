@@ -109,7 +109,7 @@ impl<'a> Reader<'a> {
                 let is_string = tag.is_some_and(|tag| tag.suffix == "str");
                 let value = match style {
                     ScalarStyle::Plain if !is_string => resolve(&text),
-                    _ => Value::String(text.into_owned()),
+                    _ => Value::from(text),
                 };
                 Ok(self.remember(anchor, value))
             }
@@ -141,7 +141,7 @@ impl<'a> Reader<'a> {
             let key = match self.value(event, depth + 1)? {
                 Value::String(key) => key,
                 Value::Array(_) | Value::Object(_) => return Err("yaml: invalid map key".to_owned()),
-                key => key.to_string(),
+                key => key.to_string().into(),
             };
             let event = self.next()?;
             let value = self.value(event, depth + 1)?;

@@ -13,7 +13,7 @@ pub fn resolve(text: &str) -> Value {
         }
         _ => {}
     }
-    number(text).unwrap_or_else(|| Value::String(text.to_owned()))
+    number(text).unwrap_or_else(|| Value::from(text))
 }
 
 /// Whether a text must be quoted to stay a string.

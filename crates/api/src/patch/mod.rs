@@ -48,7 +48,7 @@ pub fn go_map(value: &Value) -> String {
             format!("map[{}]", pairs.join(" "))
         }
         Value::Array(items) => format!("[{}]", items.iter().map(go_map).collect::<Vec<_>>().join(" ")),
-        Value::String(text) => text.clone(),
+        Value::String(text) => text.to_string(),
         Value::Null => "<nil>".into(),
         other => other.to_string(),
     }

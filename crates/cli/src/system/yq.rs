@@ -90,7 +90,7 @@ pub async fn run(process: &Process) -> i32 {
                 text.push_str("---\n");
             }
             let shown = match value {
-                Value::String(plain) if !as_json || options.has("-r --raw-output --unwrapScalar") => plain.clone(),
+                Value::String(plain) if !as_json || options.has("-r --raw-output --unwrapScalar") => plain.to_string(),
                 value if as_json && in_one_line => value.to_string(),
                 value if as_json => value.to_pretty_text(),
                 value => yaml::write(value),

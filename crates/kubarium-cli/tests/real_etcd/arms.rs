@@ -72,7 +72,7 @@ impl Arm for Ours {
 
     fn post(&mut self, path: &str, body: &Value) -> Value {
         let answer = self.line(&format!("curl -s -X POST http://127.0.0.1:2379{path} -d '{body}'"));
-        json::from_str(&answer.stdout).unwrap_or_else(|_| Value::String(answer.stdout + &answer.stderr))
+        json::from_str(&answer.stdout).unwrap_or_else(|_| Value::from(answer.stdout + &answer.stderr))
     }
 }
 
@@ -149,7 +149,7 @@ impl Arm for Real {
         let mut answer = String::new();
         stream.read_to_string(&mut answer).expect("etcd answers");
         let body = answer.split_once("\r\n\r\n").map_or("", |(_, body)| body);
-        json::from_str(body).unwrap_or_else(|_| Value::String(body.to_string()))
+        json::from_str(body).unwrap_or_else(|_| Value::from(body))
     }
 }
 

@@ -148,7 +148,7 @@ impl Server {
         match task.caller {
             Caller::Http { node, id } => http::end(node, id, out),
             Caller::Component { node, id } => {
-                out.send(node, Msg::Answer { id, result: Ok(Value::String(String::new()).into()) });
+                out.send(node, Msg::Answer { id, result: Ok(Value::from("").into()) });
             }
             Caller::Inside | Caller::Part { .. } => {}
         }

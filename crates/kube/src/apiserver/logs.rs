@@ -27,7 +27,7 @@ impl Server {
     pub(super) fn forward_log_request(&mut self, number: u64, request: &Request, out: &mut Out) {
         match self.kubelet_of(request) {
             Err(status) => self.finish(number, Err(status), out),
-            Ok(None) => self.finish(number, Ok(Value::String(String::new()).into()), out),
+            Ok(None) => self.finish(number, Ok(Value::from("").into()), out),
             Ok(Some((kubelet, request))) => {
                 self.kubelet_requests.insert(number, (kubelet, false));
                 out.send(kubelet, Msg::Call { id: number, request: request.into() });
@@ -125,7 +125,7 @@ impl Server {
             Caller::Http { node, id } if has_started => http::send_lines(node, id, text, out),
             Caller::Http { node, id } => http::begin_text(node, id, &text, out),
             Caller::Component { node, id } => {
-                let object: Object = Value::String(text).into();
+                let object: Object = Value::from(text).into();
                 out.send(node, Msg::Event { id, kind: crate::api::EventKind::Added, object });
             }
             Caller::Inside | Caller::Part { .. } => {}

@@ -150,14 +150,16 @@ fn steps(nodes: Nodes) -> VecDeque<Request> {
 /// Sets the address of the load balancer in the configurations of the cluster and of kube-proxy.
 fn name_endpoint(object: &mut Value, endpoint: &str) {
     if let Some(Value::String(text)) = object.pointer_mut("/data/ClusterConfiguration") {
-        *text = text.replacen(
-            "clusterName: kubernetes\n",
-            &format!("clusterName: kubernetes\ncontrolPlaneEndpoint: {endpoint}:6443\n"),
-            1,
-        );
+        *text = text
+            .replacen(
+                "clusterName: kubernetes\n",
+                &format!("clusterName: kubernetes\ncontrolPlaneEndpoint: {endpoint}:6443\n"),
+                1,
+            )
+            .into();
     }
     if let Some(Value::String(text)) = object.pointer_mut("/data/kubeconfig.conf") {
-        *text = text.replacen("172.18.0.10", endpoint, 1);
+        *text = text.replacen("172.18.0.10", endpoint, 1).into();
     }
 }
 

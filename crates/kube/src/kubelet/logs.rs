@@ -43,7 +43,7 @@ impl Kubelet {
                 let lines = selected(&self.log_of(&uid, &container, now), &options, self.client.clock(), now);
                 let text = written(&lines, &options, self.client.clock());
                 if !options.flag("/follow") {
-                    out.send(client, Msg::Answer { id, result: Ok(Value::String(text).into()) });
+                    out.send(client, Msg::Answer { id, result: Ok(Value::from(text).into()) });
                     return;
                 }
                 if !text.is_empty() {
@@ -166,7 +166,7 @@ impl Kubelet {
 }
 
 fn send_lines(client: NodeId, id: u64, text: String, out: &mut Out) {
-    out.send(client, Msg::Event { id, kind: EventKind::Added, object: Value::String(text).into() });
+    out.send(client, Msg::Event { id, kind: EventKind::Added, object: Value::from(text).into() });
 }
 
 fn line_of(at: Time, line: &str, timestamps: bool, clock: Clock) -> String {

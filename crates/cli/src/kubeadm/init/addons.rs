@@ -54,16 +54,16 @@ fn adapt(object: &mut Value, init: &Init) {
     if let (Some(Value::String(text)), Some(domain)) =
         (data.get_mut("Corefile"), file.cluster["networking"]["dnsDomain"].as_str())
     {
-        *text = text.replace("cluster.local", domain);
+        *text = text.replace("cluster.local", domain).into();
     }
     if let Some(Value::String(text)) = data.get_mut("kubeconfig.conf") {
-        *text = text.replace("172.18.0.10:6443", &init.outside);
+        *text = text.replace("172.18.0.10:6443", &init.outside).into();
     }
     if let Some(Value::String(text)) = data.get_mut("config.conf") {
         let mut config = yaml::documents(text).unwrap_or_default().into_iter().next().unwrap_or_default();
         config["clusterCIDR"] = init.settings.pod_subnet.as_str().into();
         merge(&mut config, &file.proxy);
-        *text = yaml::write(&config).trim_end().to_owned();
+        *text = yaml::write(&config).trim_end().into();
     }
 }
 

@@ -84,7 +84,7 @@ fn each(value: &mut Value, path: &[Step], create: bool, change: &mut dyn FnMut(&
 /// A scalar value as text.
 fn scalar(value: &Value) -> Option<String> {
     match value {
-        Value::String(text) => Some(text.clone()),
+        Value::String(text) => Some(text.to_string()),
         Value::Number(_) | Value::Bool(_) => Some(value.to_string()),
         _ => None,
     }
@@ -236,7 +236,7 @@ fn fill_in(value: &mut Value, here: bool, values: &[(String, String)]) {
     match value {
         Value::String(text) if here && text.contains("$(") => {
             for (name, value) in values {
-                *text = text.replace(name, value);
+                *text = text.replace(name, value).into();
             }
         }
         Value::Array(all) => all.iter_mut().for_each(|one| fill_in(one, here, values)),

@@ -74,7 +74,7 @@ fn write(value: &Value, order: Order, step: Option<usize>, depth: usize, out: &m
 }
 
 fn string(text: &str, out: &mut String) {
-    let quoted = Value::String(text.to_owned()).to_string();
+    let quoted = Value::from(text).to_string();
     for c in quoted.chars() {
         match c {
             '<' => out.push_str("\\u003c"),

@@ -393,7 +393,7 @@ impl sim::Actor for Kubelet {
         }
         if let sim::Input::Message { from, msg: crate::Msg::Call { id, request } } = input {
             let options = request.body.clone().expect("options");
-            let text = Value::String(format!("{} of {}\n", options.text("/container"), request.name));
+            let text = Value::from(format!("{} of {}\n", options.text("/container"), request.name));
             out.send(from, crate::Msg::Answer { id, result: Ok(text.into()) });
         }
     }

@@ -76,7 +76,7 @@ fn body_of_patch(request: &Request) -> Result<&Object, Status> {
 pub(in super::super) fn scale_of(object: &Object, paths: &Paths) -> Object {
     let selector = object.pointer(&paths.selector).filter(|_| !paths.selector.is_empty());
     let labels = match selector.map(|selector| selector.get("matchLabels").unwrap_or(selector)) {
-        Some(Value::String(text)) => text.clone(),
+        Some(Value::String(text)) => text.to_string(),
         Some(Value::Object(labels)) => {
             let pairs: Vec<_> =
                 labels.iter().map(|(key, value)| format!("{key}={}", value.as_str().unwrap_or_default())).collect();

@@ -116,7 +116,7 @@ pub fn string(value: &Value) -> String {
 /// A value as text.
 pub fn plain(value: &Value) -> String {
     match value {
-        Value::String(text) => text.clone(),
+        Value::String(text) => text.to_string(),
         Value::Null => String::new(),
         other => go_json::compact(other),
     }

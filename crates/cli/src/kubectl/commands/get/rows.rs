@@ -121,7 +121,7 @@ impl Layout {
 /// The first line of a cell, with a hint if there are more.
 fn cell(value: &Value) -> String {
     let text = match value {
-        Value::String(text) => text.clone(),
+        Value::String(text) => text.to_string(),
         Value::Null => String::new(),
         other => go_json::compact(other),
     };

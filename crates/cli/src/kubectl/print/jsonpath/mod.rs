@@ -135,7 +135,7 @@ pub fn relaxed(path: &str) -> Result<String, Failure> {
 /// A string without quotes, any other value as JSON.
 pub fn text(value: &Value) -> String {
     match value {
-        Value::String(text) => text.clone(),
+        Value::String(text) => text.to_string(),
         Value::Null => String::new(),
         other => go_json::compact(other),
     }

@@ -120,7 +120,7 @@ fn actions(text: &str) -> Vec<String> {
 /// The steps of a path, or a quoted text.
 pub fn path(text: &str) -> Result<Vec<Step>, String> {
     if text.starts_with(['"', '\'']) {
-        return Ok(vec![Step::Literal(Value::String(unquoted(text)?))]);
+        return Ok(vec![Step::Literal(Value::from(unquoted(text)?))]);
     }
     if text.starts_with(|c: char| c.is_ascii_digit()) || text == "true" || text == "false" {
         return json::from_str(text).map(|value| vec![Step::Literal(value)]).map_err(|e| e.to_string());
@@ -275,7 +275,7 @@ fn filtered(text: &str) -> Result<Step, String> {
     let right = if right.starts_with(['@', '$', '.']) {
         Operand::Path(path(right)?)
     } else if right.starts_with(['"', '\'']) {
-        Operand::Value(Value::String(unquoted(right)?))
+        Operand::Value(Value::from(unquoted(right)?))
     } else {
         Operand::Value(json::from_str(right).map_err(|_| format!("unrecognized identifier {right}"))?)
     };

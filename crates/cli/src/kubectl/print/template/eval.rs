@@ -162,7 +162,7 @@ impl<'a> Machine<'a> {
         match (name, arguments) {
             ("include", [Value::String(name), rest @ ..]) => {
                 let text = self.include(name, rest.first().unwrap_or(&Value::Null));
-                text.map(Value::String).map_err(|why| format!("error calling include: {why}"))
+                text.map(Value::from).map_err(|why| format!("error calling include: {why}"))
             }
             ("tpl", [text, object]) => {
                 let mut own = templates.defined.clone();
@@ -170,7 +170,7 @@ impl<'a> Machine<'a> {
                     .map_err(|why| format!("error calling tpl: cannot parse template: {why}"))?;
                 own.0.insert("gotpl".to_owned(), nodes);
                 let inner = Templates { library: templates.library, defined: own };
-                called(&inner, "gotpl", object, self.depth + 1).map(Value::String)
+                called(&inner, "gotpl", object, self.depth + 1).map(Value::from)
             }
             _ if templates.library.has(name) => {
                 templates.library.call(name, arguments).map_err(|why| format!("error calling {name}: {why}"))
@@ -306,7 +306,7 @@ pub fn truth(value: &Value) -> bool {
 /// Formats a value like Go's `%v`.
 pub fn shown(value: &Value) -> String {
     match value {
-        Value::String(text) => text.clone(),
+        Value::String(text) => text.to_string(),
         Value::Null => "<nil>".to_owned(),
         Value::Array(items) => format!("[{}]", items.iter().map(shown).collect::<Vec<_>>().join(" ")),
         Value::Object(fields) => {

@@ -75,7 +75,7 @@ impl<'a> Reader<'a> {
     pub fn text(&mut self, name: &'static str) -> String {
         match self.get(name) {
             None => String::new(),
-            Some(Value::String(text)) => text.clone(),
+            Some(Value::String(text)) => text.to_string(),
             Some(_) => {
                 self.refuse(name, "a text");
                 String::new()
