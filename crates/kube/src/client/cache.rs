@@ -3,8 +3,8 @@
 use super::Change;
 use super::pods::Tally;
 use crate::api::Object;
-use json::Value;
 use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Bound;
 use std::sync::Arc;
 
 /// `namespace/name`, or only the name of a cluster-scoped object.
@@ -17,7 +17,14 @@ pub fn key(object: &Object) -> Key {
 
 /// The key of an object. `namespace` is empty for a cluster-scoped one.
 pub fn join(namespace: &str, name: &str) -> Key {
-    if namespace.is_empty() { name.into() } else { [namespace, "/", name].concat().into() }
+    if namespace.is_empty() { name.into() } else { joined(namespace, '/', name).into() }
+}
+
+fn joined(namespace: &str, separator: char, name: &str) -> String {
+    let mut text = String::with_capacity(namespace.len() + 1 + name.len());
+    text.push_str(namespace);
+    text.push(separator);
+    text + name
 }
 
 /// Splits a key into namespace and name.
@@ -42,7 +49,11 @@ pub struct Cache {
 
 impl Cache {
     pub fn get(&self, namespace: &str, name: &str) -> Option<&Object> {
-        self.by_key(&join(namespace, name))
+        if namespace.is_empty() || self.is_empty() {
+            self.by_key(name)
+        } else {
+            self.by_key(&joined(namespace, '/', name))
+        }
     }
 
     pub fn by_key(&self, key: &str) -> Option<&Object> {
@@ -64,8 +75,8 @@ impl Cache {
 
     pub fn in_namespace<'a>(&'a self, namespace: &'a str) -> impl Iterator<Item = &'a Object> + 'a {
         // "0" is the character after "/".
-        let (from, to): (Key, Key) = ([namespace, "/"].concat().into(), [namespace, "0"].concat().into());
-        self.objects.range(from..to).map(|(_, object)| object)
+        let (from, to) = (joined(namespace, '/', ""), joined(namespace, '0', ""));
+        self.objects.range::<str, _>((Bound::Included(&*from), Bound::Excluded(&*to))).map(|(_, object)| object)
     }
 
     /// Objects with this owner.
@@ -100,18 +111,12 @@ impl Cache {
         if self.gone.get(&key).is_some_and(|uid| uid == object.uid()) {
             return Vec::new();
         }
-        let old = self.objects.get(&key);
-        if old.is_some_and(|old| old.revision() >= object.revision() && old.uid() == object.uid()) {
-            return Vec::new();
-        }
-        let old = self.objects.insert(key.clone(), object.clone());
-        // Most changes do not affect the indexes.
-        if old.as_ref().is_none_or(|old| !has_place_of(&object, old)) {
-            if let Some(old) = &old {
-                self.index(&key, old, false);
-            }
-            self.index(&key, &object, true);
-        }
+        let old = match self.objects.get_mut(&key) {
+            Some(old) if old.uid() == object.uid() && old.revision() >= object.revision() => return Vec::new(),
+            Some(old) => Some(std::mem::replace(old, object.clone())),
+            None => self.objects.insert(key.clone(), object.clone()),
+        };
+        self.reindex(&key, old.as_ref(), Some(&object));
         if old.as_ref().is_some_and(|old| old.uid() != object.uid()) {
             return vec![Change { kind, old, new: None }, Change { kind, old: None, new: Some(object) }];
         }
@@ -147,11 +152,34 @@ impl Cache {
 
     fn take_out(&mut self, key: &Key) -> Option<Object> {
         let old = self.objects.remove(key)?;
-        self.index(key, &old, false);
+        self.reindex(key, Some(&old), None);
         Some(old)
     }
 
-    fn index(&mut self, key: &Key, object: &Object, is_in: bool) {
+    /// Updates the indexes after a change. Most changes affect none of them, and the others usually only one.
+    fn reindex(&mut self, key: &Key, old: Option<&Object>, new: Option<&Object>) {
+        let differs =
+            |part: &str, field: &str| old.zip(new).is_none_or(|(old, new)| old[part][field] != new[part][field]);
+        let is_pod = old.or(new).is_some_and(|object| object.kind() == "Pod");
+        let has_other_owners = differs("metadata", "ownerReferences");
+        let has_other_node = is_pod && differs("spec", "nodeName");
+        let counts_alike = || old.zip(new).is_some_and(|(old, new)| Tally::counts_alike(old, new));
+        let has_other_counts = is_pod && (has_other_owners || differs("metadata", "labels") || !counts_alike());
+        for (object, is_in) in [(old, false), (new, true)] {
+            let Some(object) = object else { continue };
+            if has_other_owners {
+                self.index_by_owner(key, object, is_in);
+            }
+            if has_other_node {
+                enter(&mut self.by_node, object.text("/spec/nodeName"), key, is_in);
+            }
+            if has_other_counts {
+                self.count(object, is_in);
+            }
+        }
+    }
+
+    fn index_by_owner(&mut self, key: &Key, object: &Object, is_in: bool) {
         let owners = object.list("/metadata/ownerReferences");
         for owner in owners.iter().filter_map(|owner| owner["uid"].as_str()) {
             enter(&mut self.by_owner, owner, key, is_in);
@@ -159,40 +187,29 @@ impl Cache {
         if object.controller().is_none() {
             enter(&mut self.by_owner, "", key, is_in);
         }
-        if object.kind() == "Pod" {
-            if let Some(owner) = object.controller().and_then(|owner| owner["uid"].as_str()) {
-                let tallies = self.tallies.entry(owner.to_owned()).or_default();
-                Tally::count(tallies, object, is_in);
-                if tallies.is_empty() {
-                    self.tallies.remove(owner);
-                }
-            }
-            enter(
-                &mut self.by_node,
-                object.pointer("/spec/nodeName").and_then(Value::as_str).unwrap_or(""),
-                key,
-                is_in,
-            );
+    }
+
+    fn count(&mut self, pod: &Object, is_in: bool) {
+        let Some(owner) = pod.controller().and_then(|owner| owner["uid"].as_str()) else { return };
+        let tallies = self.tallies.entry(owner.to_owned()).or_default();
+        Tally::count(tallies, pod, is_in);
+        if tallies.is_empty() {
+            self.tallies.remove(owner);
         }
     }
 }
 
-/// Whether two states of an object have the same index entries.
-fn has_place_of(object: &Object, other: &Object) -> bool {
-    let same = |part: &str, field: &str| object[part][field] == other[part][field];
-    same("metadata", "ownerReferences")
-        && (object.kind() != "Pod"
-            || (same("spec", "nodeName") && same("metadata", "labels") && Tally::counts_alike(object, other)))
-}
-
 fn enter(index: &mut Index, of: &str, key: &Key, is_in: bool) {
-    if is_in {
-        index.entry(of.to_owned()).or_default().insert(key.clone());
-    } else if let Some(keys) = index.get_mut(of) {
-        keys.remove(key);
-        if keys.is_empty() {
-            index.remove(of);
+    match (index.get_mut(of), is_in) {
+        (Some(keys), true) => drop(keys.insert(key.clone())),
+        (None, true) => drop(index.entry(of.to_owned()).or_default().insert(key.clone())),
+        (Some(keys), false) => {
+            keys.remove(key);
+            if keys.is_empty() {
+                index.remove(of);
+            }
         }
+        (None, false) => {}
     }
 }
 

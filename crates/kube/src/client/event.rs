@@ -59,24 +59,22 @@ impl EventSpec {
         // The resource version of the object does not matter.
         let fields =
             ["kind", "namespace", "name", "uid", "fieldPath"].map(|field| self.object[field].as_str().unwrap_or(""));
-        format!("{}\n{}\n{}\n{}\n", self.component, fields.join("\n"), self.type_name(), self.reason)
+        let [kind, namespace, name, uid, part] = fields;
+        [&self.component, kind, namespace, name, uid, part, self.type_name(), &self.reason, ""].join("\n")
     }
 }
 
 fn reference(object: &Object) -> Value {
-    let mut reference = json!({ "kind": object.kind() });
-    for (field, value) in [
-        ("namespace", object.namespace()),
-        ("name", object.name()),
-        ("uid", object.uid()),
-        ("apiVersion", object.text("/apiVersion")),
-        ("resourceVersion", object.resource_version()),
-    ] {
-        if !value.is_empty() {
-            reference[field] = value.into();
-        }
-    }
-    reference
+    let metadata = &object["metadata"];
+    let fields = [
+        ("namespace", &metadata["namespace"]),
+        ("name", &metadata["name"]),
+        ("uid", &metadata["uid"]),
+        ("apiVersion", &object["apiVersion"]),
+        ("resourceVersion", &metadata["resourceVersion"]),
+    ];
+    let known = fields.into_iter().filter(|(_, value)| value.as_str().is_some_and(|text| !text.is_empty()));
+    [("kind", object.kind().into())].into_iter().chain(known.map(|(field, value)| (field, value.clone()))).collect()
 }
 
 /// Similar events are combined from this number on, if each comes within ten minutes of the previous one.
@@ -155,7 +153,7 @@ impl Recorder {
             return;
         }
         let sort = event.aggregate_key();
-        let mut identity = format!("{sort}{}", event.message);
+        let mut identity = [&*sort, &event.message].concat();
         let is_known =
             self.recorded.contains_key(&identity) || self.waiting.iter().any(|waiting| waiting.identity == identity);
         if !is_known && event.action.is_empty() {
@@ -177,7 +175,8 @@ impl Recorder {
     }
 
     fn is_spam(&mut self, now: Time, event: &EventSpec) -> bool {
-        let full_at = self.spam.entry(format!("{}{}", event.component, event.object["uid"])).or_insert(0);
+        let full_at =
+            self.spam.entry([&event.component, event.object["uid"].as_str().unwrap_or_default()].concat()).or_insert(0);
         let next = (*full_at).max(now.0) + REFILL;
         let is_spam = next > now.0 + BURST * REFILL;
         if !is_spam {

@@ -7,6 +7,8 @@ use std::sync::Arc;
 /// A kind of object, with its path.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Kind {
+    /// A hash of the plural. It is compared first, because each controller compares the kind of each change with its own.
+    tag: u32,
     /// `apps`; empty for the core group.
     pub group: Words,
     pub version: Words,
@@ -18,11 +20,24 @@ pub struct Kind {
     pub namespaced: bool,
 }
 
+const fn tag(plural: &str) -> u32 {
+    let (mut hash, mut rest) = (0_u32, plural.as_bytes());
+    while let [byte, others @ ..] = rest {
+        (hash, rest) = (hash.wrapping_mul(31).wrapping_add(*byte as u32), others);
+    }
+    hash
+}
+
 impl Kind {
     /// The kind of a resource.
     pub fn of(resource: &Resource) -> Self {
         let Resource { group, version, plural, kind, .. } = resource.clone();
-        Self { group, version, plural, kind, namespaced: resource.is_namespaced() }
+        Self::named([group, version, plural, kind], resource.is_namespaced())
+    }
+
+    /// The kind with this group, version, plural and name.
+    pub fn named([group, version, plural, kind]: [Words; 4], namespaced: bool) -> Self {
+        Self { tag: tag(&plural), group, version, plural, kind, namespaced }
     }
 
     const fn new(group: &'static str, plural: &'static str, kind: &'static str, namespaced: bool) -> Self {
@@ -36,9 +51,9 @@ impl Kind {
         kind: &'static str,
         namespaced: bool,
     ) -> Self {
-        let version = Words::Borrowed(version);
+        let (tag, version) = (tag(plural), Words::Borrowed(version));
         let (group, plural, kind) = (Words::Borrowed(group), Words::Borrowed(plural), Words::Borrowed(kind));
-        Self { group, version, plural, kind, namespaced }
+        Self { tag, group, version, plural, kind, namespaced }
     }
 
     /// `apps/v1` or `v1`

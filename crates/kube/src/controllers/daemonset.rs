@@ -112,8 +112,8 @@ fn node_of(pod: &Object) -> &str {
     if !bound.is_empty() {
         return bound;
     }
-    let terms = "/spec/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms/0";
-    pod.text(&format!("{terms}/matchFields/0/values/0"))
+    let required = &pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
+    required["nodeSelectorTerms"][0]["matchFields"][0]["values"][0].as_str().unwrap_or_default()
 }
 
 fn sync(view: &mut View, place: &str) -> Plan {
@@ -156,7 +156,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
                 deletes.push(delete(set, pod));
             }
             let mut running: Vec<&Object> = node_pods.iter().copied().filter(|pod| pods::is_active(pod)).collect();
-            running.sort_by_key(|pod| (pod.text("/metadata/creationTimestamp").to_owned(), pod.name().to_owned()));
+            running.sort_by_key(|&pod| (pod.text("/metadata/creationTimestamp"), pod.name()));
             let extra = if surge(set, 1) > 0 {
                 surplus(view, set, &running, &history.hash)
             } else {

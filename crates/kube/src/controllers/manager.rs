@@ -310,13 +310,9 @@ impl ControllerManager {
         let of = |definition: &Object| {
             let stored = definition.list("/spec/versions").iter().find(|version| version["storage"] == true)?;
             let text = |pointer: &str| definition.text(pointer).to_owned().into();
-            Some(Kind {
-                group: text("/spec/group"),
-                version: stored["name"].as_str()?.to_owned().into(),
-                plural: text("/spec/names/plural"),
-                kind: text("/spec/names/kind"),
-                namespaced: definition.text("/spec/scope") != "Cluster",
-            })
+            let version = stored["name"].as_str()?.to_owned().into();
+            let names = [text("/spec/group"), version, text("/spec/names/plural"), text("/spec/names/kind")];
+            Some(Kind::named(names, definition.text("/spec/scope") != "Cluster"))
         };
         let [old, new] = [&change.old, &change.new].map(|definition| definition.as_ref().and_then(of));
         if let Some(old) = old.filter(|old| new.as_ref() != Some(old)) {

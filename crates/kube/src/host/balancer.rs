@@ -22,13 +22,7 @@ pub(super) struct Balancer {
 }
 
 fn pools() -> Kind {
-    Kind {
-        group: "metallb.io".into(),
-        version: "v1beta1".into(),
-        plural: "ipaddresspools".into(),
-        kind: "IPAddressPool".into(),
-        namespaced: true,
-    }
+    Kind::named(["metallb.io".into(), "v1beta1".into(), "ipaddresspools".into(), "IPAddressPool".into()], true)
 }
 
 /// The first and last address of a range such as `10.0.0.0/28` or `10.0.0.1-10.0.0.9`.

@@ -32,13 +32,7 @@ pub(super) struct Ingress {
 }
 
 fn classes() -> Kind {
-    Kind {
-        group: "networking.k8s.io".into(),
-        version: "v1".into(),
-        plural: "ingressclasses".into(),
-        kind: "IngressClass".into(),
-        namespaced: false,
-    }
+    Kind::named(["networking.k8s.io".into(), "v1".into(), "ingressclasses".into(), "IngressClass".into()], false)
 }
 
 /// Whether a name in a certificate matches a host.

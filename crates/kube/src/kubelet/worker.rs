@@ -230,22 +230,21 @@ impl Kubelet {
         if worker.lifecycle == Lifecycle::Removed {
             return worker.retry_at;
         }
+        let sandbox = self.runtime.sandbox(uid);
+        let containers = sandbox.map_or(&[][..], |sandbox| &sandbox.containers);
         let waits = match &worker.stage {
             Stage::Reading(_) | Stage::CheckingPaths => None,
             Stage::Volumes(until) => Some(*until),
             Stage::Pulling(_, pull) => Some(pull.until),
-            Stage::Stopping => {
-                self.runtime.sandbox(uid).into_iter().flat_map(|one| &one.containers).filter_map(|one| one.end()).max()
-            }
+            Stage::Stopping => containers.iter().filter_map(|one| one.end()).max(),
             Stage::Idle if worker.pending => Some(worker.next_relist(self.relist)),
             Stage::Idle => worker.retry_at.map(|at| at.max(worker.next_relist(self.relist))),
         };
-        let containers = self.runtime.sandbox(uid).map_or(&[][..], |sandbox| &sandbox.containers);
         let unseen =
             |end: Time, id: &str| !worker.seen.iter().any(|(one, ended)| one == id && *ended) && end > Time::ZERO;
         let ends = containers.iter().filter_map(|one| one.end().filter(|end| unseen(*end, &one.id)));
         // A sandbox without containers also counts as a change, so that the pod's status contains the reason.
-        let bare = self.runtime.sandbox(uid).filter(|sandbox| sandbox.containers.is_empty());
+        let bare = sandbox.filter(|sandbox| sandbox.containers.is_empty());
         let bare = bare.filter(|_| worker.seen.is_empty()).map(|sandbox| sandbox.made);
         let news = ends.chain(bare).map(|moment| self.relist.from(moment.max(self.relisted + Micros(1))));
         let probes = worker.probes.values().map(|probe| probe.next);
