@@ -118,7 +118,9 @@ impl Scheduler {
     }
 
     fn start_informers(&mut self, now: Time, out: &mut Out) {
-        for kind in [kinds::NODES, kinds::PODS, kinds::CLAIMS, kinds::VOLUMES, kinds::STORAGE_CLASSES] {
+        let storage = [kinds::CLAIMS, kinds::VOLUMES, kinds::STORAGE_CLASSES];
+        for kind in [kinds::NODES, kinds::PODS, kinds::NAMESPACES, kinds::DISRUPTION_BUDGETS].into_iter().chain(storage)
+        {
             self.client.watch(now, kind, "", out);
         }
     }
@@ -138,6 +140,11 @@ impl Scheduler {
             Notification::Changed(change) if *self.client.kind(change.kind) == kinds::NODES => {
                 self.node_changed(now, &change)
             }
+            Notification::Changed(change) if *self.client.kind(change.kind) == kinds::NAMESPACES => {
+                self.namespace_changed(change)
+            }
+            // Budgets are only read for a preemption.
+            Notification::Changed(change) if *self.client.kind(change.kind) == kinds::DISRUPTION_BUDGETS => {}
             Notification::Changed(_) => self.queue.retry_pods(now, Hint::Claim),
             Notification::Answer { id, result } => {
                 match self.elector.handle_response(now, id, &result, &mut self.client, &mut self.log, out) {
@@ -161,7 +168,8 @@ impl Scheduler {
                 self.queue.remove(&place);
                 self.nodes.forget_nominated(&place);
                 self.nodes.place(pod, pod.text("/spec/nodeName"));
-                if !runs(&change.old) {
+                let has_new_labels = |old: &Object| old.map("/metadata/labels") != pod.map("/metadata/labels");
+                if !runs(&change.old) || change.old.as_ref().is_some_and(has_new_labels) {
                     self.queue.retry_pods(now, Hint::PodPlaced);
                 }
             }
@@ -184,6 +192,14 @@ impl Scheduler {
                 }
             }
         }
+    }
+
+    fn namespace_changed(&mut self, change: Change) {
+        let known = &mut self.nodes.namespaces.0;
+        match (change.old, change.new) {
+            (_, Some(new)) => known.insert(new.name().to_owned(), new),
+            (old, None) => old.and_then(|old| known.remove(old.name())),
+        };
     }
 
     fn node_changed(&mut self, now: Time, change: &Change) {
@@ -240,7 +256,8 @@ impl Scheduler {
                 if self.nodes.len() == 0 {
                     return self.handle_failure(now, pod, message, by, None, out);
                 }
-                match preempt_pods(pod, &self.nodes, &volumes, profile, &may_preempt) {
+                let budgets: Vec<&Object> = self.client.cache(&kinds::DISRUPTION_BUDGETS).all().collect();
+                match preempt_pods(pod, &self.nodes, &volumes, profile, &may_preempt, &budgets) {
                     Preemption::Made { node, victims } => {
                         self.evict(now, pod, &node, victims, out);
                         self.nodes.nominate(pod, &node);

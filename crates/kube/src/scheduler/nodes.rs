@@ -2,9 +2,10 @@
 
 use super::preempt::priority;
 use super::resources::{Amounts, allocatable, assumed_requests, requests};
+use super::terms::Namespaces;
 use crate::api::Object;
 use crate::client::{Key, key, selects};
-use json::Value;
+use json::{Map, Value};
 use sorted::SortedMap;
 use std::sync::Arc;
 
@@ -21,7 +22,7 @@ pub(super) struct Node {
     pub(super) assumed: Amounts,
     pub(super) has_taints: bool,
     pub(super) unschedulable: bool,
-    labels: Vec<(String, String)>,
+    labels: Map,
     /// The number of pods with each label set.
     label_sets: Vec<(Arc<LabelSet>, i64)>,
     /// The number of pods with affinity or anti-affinity terms.
@@ -128,7 +129,7 @@ impl Node {
             assumed,
             has_taints: false,
             unschedulable: false,
-            labels: Vec::new(),
+            labels: Map::new(),
             label_sets: Vec::new(),
             with_affinity: 0,
         };
@@ -140,14 +141,13 @@ impl Node {
         self.allocatable = allocatable(&object);
         self.has_taints = !object.list("/spec/taints").is_empty();
         self.unschedulable = object.flag("/spec/unschedulable");
-        let labels = object.map("/metadata/labels").into_iter().flatten();
-        self.labels = labels.filter_map(|(key, value)| Some((key.to_string(), value.as_str()?.to_owned()))).collect();
+        self.labels = object.map(LABELS).cloned().unwrap_or_default();
         self.object = object;
     }
 
     /// The value of a label.
     pub(super) fn label(&self, key: &str) -> Option<&str> {
-        self.labels.iter().find(|(known, _)| known == key).map(|(_, value)| value.as_str())
+        self.labels.get(key)?.as_str()
     }
 
     pub(super) fn name(&self) -> &str {
@@ -231,6 +231,7 @@ pub(super) struct Nodes {
     label_sets: LabelSets,
     /// Pods that wait for preempted pods to leave a node, with their nominated nodes.
     nominated: SortedMap<Key, (Object, String)>,
+    pub(super) namespaces: Namespaces,
 }
 
 impl Nodes {

@@ -2,12 +2,12 @@
 
 use crate::api::Object;
 use crate::client::{milli, units};
-use json::Value;
+use json::{Text, Value};
 use sorted::SortedMap;
 
 /// Quantities by resource: `cpu` in thousandths, all others in units.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Amounts(pub(super) SortedMap<String, i64>);
+pub(super) struct Amounts(pub(super) SortedMap<Text, i64>);
 
 /// The assumed request of a container without one, for scoring nodes (`GetNonzeroRequests`).
 const SOME_CPU: i64 = 100;
@@ -15,9 +15,8 @@ const SOME_MEMORY: i64 = 200 * 1024 * 1024;
 
 impl Amounts {
     fn read(list: &Value) -> Self {
-        let amount = |(name, value): (&json::Key, &Value)| {
-            (name.to_string(), if name == "cpu" { milli(value) } else { units(value) })
-        };
+        let amount =
+            |(name, value): (&Text, &Value)| (name.clone(), if name == "cpu" { milli(value) } else { units(value) });
         Self(list.as_object().into_iter().flatten().map(amount).collect())
     }
 

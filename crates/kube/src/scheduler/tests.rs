@@ -433,7 +433,7 @@ fn claim_gets_the_smallest_volume_that_is_available_on_the_node() {
 fn room(change: Value, places: &[Place]) -> String {
     let (nodes, pod) = (nodes(places), pod("new", &change));
     let candidates: Vec<String> = nodes.all().map(|node| node.name().to_owned()).collect();
-    match preempt_pods(&pod, &nodes, &Volumes::default(), &Profile::default(), &candidates) {
+    match preempt_pods(&pod, &nodes, &Volumes::default(), &Profile::default(), &candidates, &[]) {
         Preemption::Made { node, victims } => {
             let names: Vec<&str> = victims.iter().map(Object::name).collect();
             format!("{node}: {}", names.join(" "))

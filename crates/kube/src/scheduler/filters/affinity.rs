@@ -5,7 +5,7 @@ use sorted::SortedMap;
 use super::{Plugin, Rejection};
 use crate::api::Object;
 use crate::scheduler::nodes::{Node, Nodes, has_pod_affinity};
-use crate::scheduler::terms::{domain, matches_pod, required};
+use crate::scheduler::terms::{Namespaces, domain, required};
 
 /// The number of matching pods in each domain, by topology key and value.
 type Domains = SortedMap<(String, String), usize>;
@@ -23,29 +23,36 @@ pub(in super::super) struct Counts {
 
 impl Counts {
     pub(in super::super) fn of(pod: &Object, nodes: &Nodes) -> Self {
-        Self::with(pod, nodes.affecting_affinity_of(pod))
+        Self::with(pod, nodes.affecting_affinity_of(pod), &nodes.namespaces)
     }
 
-    pub(in super::super) fn with<'a>(pod: &Object, nodes: impl Iterator<Item = &'a Node>) -> Self {
+    pub(in super::super) fn with<'a>(
+        pod: &Object,
+        nodes: impl Iterator<Item = &'a Node>,
+        namespaces: &Namespaces,
+    ) -> Self {
         let mut counts = Self { chooses: has_pod_affinity(pod), ..Self::default() };
         let (wants, avoids) = (required(pod, "podAffinity"), required(pod, "podAntiAffinity"));
         let all = counts.chooses;
         for node in nodes {
             for other in node.pods_with_affinity(all) {
-                if !wants.is_empty() && wants.iter().all(|term| matches_pod(term, pod, other)) {
+                if !wants.is_empty() && wants.iter().all(|term| namespaces.matches_pod(term, pod, other)) {
                     wants.iter().for_each(|term| add(&mut counts.wanted, term, &node.object));
                 }
-                for term in avoids.iter().filter(|term| matches_pod(term, pod, other)) {
+                for term in avoids.iter().filter(|term| namespaces.matches_pod(term, pod, other)) {
                     add(&mut counts.avoided, term, &node.object);
                 }
-                for term in required(other, "podAntiAffinity").iter().filter(|term| matches_pod(term, other, pod)) {
+                for term in
+                    required(other, "podAntiAffinity").iter().filter(|term| namespaces.matches_pod(term, other, pod))
+                {
                     add(&mut counts.avoiding, term, &node.object);
                 }
             }
         }
         // The first pod of a group that matches itself can run anywhere. Otherwise no pod of the group could ever
         // start.
-        counts.is_first_of_its_kind = counts.wanted.is_empty() && wants.iter().all(|term| matches_pod(term, pod, pod));
+        counts.is_first_of_its_kind =
+            counts.wanted.is_empty() && wants.iter().all(|term| namespaces.matches_pod(term, pod, pod));
         counts
     }
 

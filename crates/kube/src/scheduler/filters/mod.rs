@@ -57,7 +57,7 @@ pub(super) enum Hint {
     NodeResources,
     /// A scheduled pod was deleted or has ended.
     PodGone,
-    /// A pod was scheduled.
+    /// A pod was scheduled, or the labels of a scheduled pod have changed.
     PodPlaced,
     Claim,
 }
@@ -140,9 +140,8 @@ impl PreFilterState {
 
     /// The state after pods of a node are removed for preemption.
     pub(super) fn without(pod: &Object, nodes: &Nodes, node: &Node, volumes: &Volumes, profile: &Profile) -> Self {
-        let affinity =
-            AffinityCounts::with(pod, nodes.all().map(|one| if one.name() == node.name() { node } else { one }));
-        let spread = SpreadCounts::with(pod, nodes.all().map(|one| if one.name() == node.name() { node } else { one }));
+        let all = || nodes.all().map(|one| if one.name() == node.name() { node } else { one });
+        let (affinity, spread) = (AffinityCounts::with(pod, all(), &nodes.namespaces), SpreadCounts::with(pod, all()));
         Self::new(pod, affinity, spread, volumes, profile)
     }
 }

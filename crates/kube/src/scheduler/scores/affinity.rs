@@ -2,7 +2,7 @@
 
 use crate::api::Object;
 use crate::scheduler::nodes::{Node, Nodes, has_pod_affinity};
-use crate::scheduler::terms::{domain, matches_pod, preferred, required};
+use crate::scheduler::terms::{domain, preferred, required};
 use json::Value;
 use sorted::SortedMap;
 
@@ -17,18 +17,21 @@ pub(super) fn score(pod: &Object, nodes: &[&Node], world: &Nodes) -> Vec<i64> {
             *domains.entry((key, value.to_owned())).or_default() += weight;
         }
     };
-    let all = has_pod_affinity(pod);
+    let (all, namespaces) = (has_pod_affinity(pod), &world.namespaces);
     for node in world.affecting_affinity_of(pod) {
         for other in node.pods_with_affinity(all) {
             for (which, sign) in [("podAffinity", 1), ("podAntiAffinity", -1)] {
-                for (term, weight) in preferred(pod, which).filter(|(term, _)| matches_pod(term, pod, other)) {
+                for (term, weight) in preferred(pod, which).filter(|(term, _)| namespaces.matches_pod(term, pod, other))
+                {
                     add(term, &node.object, sign * weight);
                 }
-                for (term, weight) in preferred(other, which).filter(|(term, _)| matches_pod(term, other, pod)) {
+                for (term, weight) in
+                    preferred(other, which).filter(|(term, _)| namespaces.matches_pod(term, other, pod))
+                {
                     add(term, &node.object, sign * weight);
                 }
             }
-            for term in required(other, "podAffinity").iter().filter(|term| matches_pod(term, other, pod)) {
+            for term in required(other, "podAffinity").iter().filter(|term| namespaces.matches_pod(term, other, pod)) {
                 add(term, &node.object, REQUIRED);
             }
         }
