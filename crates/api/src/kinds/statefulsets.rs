@@ -23,9 +23,11 @@ fn stateful_set_defaults(spec: &mut Value) {
     set(spec, "replicas", || 1.into());
     set(spec, "podManagementPolicy", || "OrderedReady".into());
     set(spec, "updateStrategy", || json!({}));
-    set(&mut spec["updateStrategy"], "type", || "RollingUpdate".into());
-    if spec["updateStrategy"]["type"] == "RollingUpdate" {
+    if spec["updateStrategy"]["type"].as_str().is_none_or(str::is_empty) {
+        spec["updateStrategy"]["type"] = "RollingUpdate".into();
         set(&mut spec["updateStrategy"], "rollingUpdate", || json!({}));
+    }
+    if spec["updateStrategy"]["type"] == "RollingUpdate" && spec["updateStrategy"]["rollingUpdate"].is_object() {
         set(&mut spec["updateStrategy"]["rollingUpdate"], "partition", || 0.into());
     }
     set(spec, "revisionHistoryLimit", || 10.into());

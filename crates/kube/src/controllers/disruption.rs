@@ -32,20 +32,22 @@ fn expected_pods(view: &View, pods: &[&Object]) -> i64 {
     let mut seen = SortedSet::new();
     let mut total = 0;
     for pod in pods {
-        let Some(owner) = pod.controller() else { continue };
-        let name = owner["name"].as_str().unwrap_or_default();
-        let kind = match owner["kind"].as_str() {
-            Some("ReplicaSet") => kinds::REPLICA_SETS,
-            Some("ReplicationController") => kinds::REPLICATION_CONTROLLERS,
-            Some("StatefulSet") => kinds::STATEFUL_SETS,
-            _ => continue,
-        };
-        if seen.insert((kind.kind.to_string(), name.to_owned())) {
-            let found = view.client.cache(&kind).get(pod.namespace(), name);
-            total += found.and_then(|set| set.number("/spec/replicas")).unwrap_or(0);
+        let Some(owner) = owner_of(view, pod) else { continue };
+        // During a rollout, the ReplicaSets together have more replicas than their Deployment.
+        let owner = owner_of(view, owner).filter(|found| found.kind() == "Deployment").unwrap_or(owner);
+        if seen.insert(owner.uid()) {
+            total += owner.number("/spec/replicas").unwrap_or(0);
         }
     }
     total
+}
+
+/// The controller of an object, if it is of a kind that has replicas.
+fn owner_of<'a>(view: &'a View, object: &Object) -> Option<&'a Object> {
+    let owner = object.controller()?;
+    let scalable = [kinds::REPLICA_SETS, kinds::DEPLOYMENTS, kinds::REPLICATION_CONTROLLERS, kinds::STATEFUL_SETS];
+    let kind = scalable.iter().find(|kind| owner["kind"] == *kind.kind)?;
+    view.client.cache(kind).get(object.namespace(), owner["name"].as_str()?)
 }
 
 fn sync(view: &mut View, place: &str) -> Plan {

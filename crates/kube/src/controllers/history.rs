@@ -41,13 +41,13 @@ pub(super) fn sync(view: &View, kind: &Kind, set: &Object, plan: &mut Plan) -> H
             if found.number("/revision").unwrap_or(0) < newest {
                 plan.then(kinds::REVISIONS.update(found.edit(|revision| revision["revision"] = (newest + 1).into())));
             }
-            let hash = found.label("controller.kubernetes.io/hash").unwrap_or(&hash).to_owned();
-            clean_up(view, set, &revisions, found.name(), plan);
+            let hash = found.label(hash_label(kind)).unwrap_or(&hash).to_owned();
+            clean_up(view, kind, set, &revisions, found.name(), plan);
             History { current: found.name().to_owned(), hash }
         }
         None => {
             let mut labels = set.pointer("/spec/template/metadata/labels").cloned().unwrap_or_else(|| json!({}));
-            labels["controller.kubernetes.io/hash"] = hash.as_str().into();
+            labels[hash_label(kind)] = hash.as_str().into();
             let mut metadata = json!({ "name": name, "namespace": set.namespace(), "labels": labels });
             if let Some(annotations) = set.pointer("/metadata/annotations") {
                 metadata["annotations"] = annotations.clone();
@@ -60,13 +60,18 @@ pub(super) fn sync(view: &View, kind: &Kind, set: &Object, plan: &mut Plan) -> H
     }
 }
 
+/// The label of a revision that contains its hash.
+fn hash_label(kind: &Kind) -> &'static str {
+    if *kind == kinds::DAEMON_SETS { HASH } else { "controller.kubernetes.io/hash" }
+}
+
 /// Deletes unused revisions beyond the history limit.
-fn clean_up(view: &View, set: &Object, revisions: &[&Object], current: &str, plan: &mut Plan) {
+fn clean_up(view: &View, kind: &Kind, set: &Object, revisions: &[&Object], current: &str, plan: &mut Plan) {
     let limit = set.number("/spec/revisionHistoryLimit").unwrap_or(10).max(0) as usize;
     let pods: Vec<&str> =
         view.client.cache(&kinds::PODS).owned_by(set.uid()).filter_map(|pod| pod.label(HASH)).collect();
     let is_used = |revision: &Object| {
-        let hash = revision.label("controller.kubernetes.io/hash").unwrap_or_default();
+        let hash = revision.label(hash_label(kind)).unwrap_or_default();
         revision.name() == current
             || revision.name() == set.text("/status/currentRevision")
             || pods.iter().any(|used| *used == hash || *used == revision.name())

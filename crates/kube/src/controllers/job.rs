@@ -116,6 +116,10 @@ fn sync(view: &mut View, place: &str) -> Plan {
         return plan;
     }
     let Some(job) = view.client.cache(&kinds::JOBS).get(namespace, name) else { return plan };
+    // Another controller, such as that of Kueue, is responsible.
+    if !matches!(job.text("/spec/managedBy"), "" | "kubernetes.io/job-controller") {
+        return plan;
+    }
     if !is_finished(job) {
         replicaset::claim_pods(view, &kinds::JOBS, job, &mut plan);
     }
