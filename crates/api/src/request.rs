@@ -20,6 +20,8 @@ pub struct User {
     /// The UID and the extra fields, which only impersonation sets.
     pub uid: String,
     pub extra: Vec<(String, String)>,
+    /// The user who has sent the request as this user.
+    pub impersonator: Option<Box<User>>,
 }
 
 impl User {

@@ -8,6 +8,10 @@ use crate::Resource;
 
 /// Sets the defaults of an object.
 pub fn apply(resource: &Resource, value: &mut Value) {
+    // The schema of a custom resource has its defaults, and can allow null.
+    if resource.custom {
+        return;
+    }
     (resource.strategy.defaults)(value);
     if let Some(fields) = value.as_object_mut() {
         let kept = resource.strategy.nulls;

@@ -8,7 +8,7 @@ use super::authz::Attributes;
 use super::server::{Out, Server};
 use super::task::{Caller, Task};
 use crate::Msg;
-use crate::api::{BUILD, Object, Patch, Request, Status, Verb};
+use crate::api::{BUILD, Object, Patch, Request, Status, User, Verb};
 use crate::node::Invocation;
 
 /// The levels of detail.
@@ -42,13 +42,24 @@ fn is_empty_or_contains<'a>(mut list: impl Iterator<Item = &'a str> + Clone, wor
     list.clone().next().is_none() || list.any(|known| known == word)
 }
 
+/// The authenticated user of a request. Rules and events are about this user, not about an impersonated one.
+fn sender(user: &User) -> &User {
+    user.impersonator.as_deref().unwrap_or(user)
+}
+
+/// The groups of a user, including the one of all authenticated users.
+fn groups(user: &User) -> impl Iterator<Item = &str> {
+    let own = user.groups.iter().map(String::as_str);
+    let is_complete = own.clone().any(|group| matches!(group, "system:authenticated" | "system:unauthenticated"));
+    own.chain((!is_complete).then_some("system:authenticated"))
+}
+
 /// Whether a rule applies to a request (`pkg/audit/policy/checker.go`).
 fn matches_rule(rule: &Value, attributes: &Attributes) -> bool {
-    let mut groups = list(rule, "userGroups");
-    let is_member = groups.clone().next().is_none()
-        || groups
-            .any(|group| group == "system:authenticated" || attributes.user.groups.iter().any(|known| known == group));
-    if !is_empty_or_contains(list(rule, "users"), &attributes.user.name)
+    let sender = sender(attributes.user);
+    let mut wanted = list(rule, "userGroups");
+    let is_member = wanted.clone().next().is_none() || wanted.any(|group| groups(sender).any(|known| known == group));
+    if !is_empty_or_contains(list(rule, "users"), &sender.name)
         || !is_member
         || !is_empty_or_contains(list(rule, "verbs"), attributes.verb)
     {
@@ -234,16 +245,19 @@ impl Server {
         let id = format!("{}-{}-4{}-a{}-{}", &hex[..8], &hex[8..12], &hex[13..16], &hex[17..20], &hex[20..]);
         let address = self.config.kubelets.iter().find(|(_, node)| Some(*node) == *caller);
         let address = address.map_or(self.config.address.as_str(), |(address, _)| address.as_str());
-        let mut groups = attributes.user.groups.clone();
-        if !groups.iter().any(|group| matches!(group.as_str(), "system:authenticated" | "system:unauthenticated")) {
-            groups.push("system:authenticated".into());
-        }
+        let described = |user: &User| json!({ "username": user.name, "groups": groups(user).collect::<Value>() });
         let mut event = json!({
             "kind": "Event", "apiVersion": "audit.k8s.io/v1", "level": LEVELS[level], "auditID": id,
             "stage": format!("{stage:?}"), "requestURI": uri, "verb": attributes.verb,
-            "user": { "username": attributes.user.name, "groups": groups }, "sourceIPs": [address],
+            "user": described(sender(attributes.user)), "sourceIPs": [address],
             "userAgent": format!("{agent}/{} (linux/amd64) kubernetes/{:.7}", self.config.version, BUILD.commit),
         });
+        // A request is impersonated after it has been received.
+        if attributes.user.impersonator.is_some() && stage != Stage::RequestReceived {
+            let fields = event.make_object();
+            let at = fields.keys().take_while(|name| *name != "sourceIPs").count();
+            fields.insert_at(at, "impersonatedUser", described(attributes.user));
+        }
         if attributes.path.is_empty() {
             let mut object = json!({ "resource": attributes.resource });
             for (field, text) in [

@@ -66,7 +66,7 @@ impl Server {
             Some((header.to_lowercase().strip_prefix("impersonate-extra-")?.to_owned(), value.clone()))
         };
         let extra = request.headers.iter().filter_map(extra).collect();
-        Ok(User { uid, extra, ..User::new(name, groups) }.into())
+        Ok(User { uid, extra, impersonator: Some(Box::new(user)), ..User::new(name, groups) }.into())
     }
 }
 

@@ -73,6 +73,18 @@ fn matches_rule(rule: &Value, attributes: &AdmissionAttributes) -> bool {
         && (scope == "*" || (scope == "Namespaced") == attributes.resource.is_namespaced())
 }
 
+/// Whether a rule names the version of a request. Unless the policy is `Exact`, any version of its resource suffices.
+fn matches_version(cache: &Cache, rule: &Value, policy: &Value, attributes: &AdmissionAttributes) -> bool {
+    let resource = attributes.resource;
+    let requested = if attributes.request.version.is_empty() { &resource.version } else { &attributes.request.version };
+    let is_served = |version: &str| match custom::definition(cache, resource).filter(|_| resource.custom) {
+        Some(definition) => definition.list("/spec/versions").iter().any(|known| known["name"] == version),
+        None => built_in().iter().any(|known| known.is(&resource.group, &resource.plural) && known.version == version),
+    };
+    strings(rule, "apiVersions")
+        .any(|known| known == "*" || known == requested || (policy != "Exact" && is_served(known)))
+}
+
 /// Whether an optional selector matches these labels.
 fn matches_labels(selector: &Value, labels: &Value) -> bool {
     selector.is_null() || selects(selector, labels.as_object())
@@ -87,9 +99,10 @@ pub(super) fn matches_request(
 ) -> bool {
     let mut own = rules["resourceRules"].as_array().into_iter().flatten().peekable();
     let mut excluded = rules["excludeResourceRules"].as_array().into_iter().flatten();
-    if (needs_rules || own.peek().is_some()) && !own.any(|rule| matches_rule(rule, attributes))
-        || excluded.any(|rule| matches_rule(rule, attributes))
-    {
+    let applies = |rule: &Value| {
+        matches_rule(rule, attributes) && matches_version(cache, rule, &rules["matchPolicy"], attributes)
+    };
+    if (needs_rules || own.peek().is_some()) && !own.any(applies) || excluded.any(applies) {
         return false;
     }
     let namespace = match attributes.resource.plural.as_ref() {

@@ -227,7 +227,7 @@ impl Server {
         let refused = |why: &str| forbidden(&attributes.resource.qualified(), attributes.name(), why);
         for (id, hook) in hooks.into_iter().skip(next) {
             let rules = json!({ "resourceRules": hook["rules"], "namespaceSelector": hook["namespaceSelector"],
-                "objectSelector": hook["objectSelector"] });
+                "objectSelector": hook["objectSelector"], "matchPolicy": hook["matchPolicy"] });
             if state.phase == REINVOCATION && !state.to_reinvoke.contains(&id)
                 || !matches_request(&self.cache, &rules, attributes, true)
             {

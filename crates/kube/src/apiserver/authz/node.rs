@@ -24,7 +24,7 @@ pub(super) fn decide(cache: &Cache, attributes: &Attributes) -> Option<Result<()
             if is_used_on_node(cache, node, attributes) {
                 return Some(Ok(()));
             }
-            refuse(no_relationship(node, attributes))
+            refuse(no_relationship(node))
         }
         ("", "nodes") => match (attributes.verb, attributes.name) {
             (_, name) if name == node => Some(Ok(())),
@@ -36,7 +36,7 @@ pub(super) fn decide(cache: &Cache, attributes: &Attributes) -> Option<Result<()
         ("", "pods") if attributes.verb == "get" && !attributes.name.is_empty() => {
             let key = format!("/registry/pods/{}/{}", attributes.namespace, attributes.name);
             match cache.get(&key) {
-                Some(pod) if pod.text("/spec/nodeName") != node => refuse(no_relationship(node, attributes)),
+                Some(pod) if pod.text("/spec/nodeName") != node => refuse(no_relationship(node)),
                 _ => Some(Ok(())),
             }
         }
@@ -58,14 +58,8 @@ pub(super) fn decide(cache: &Cache, attributes: &Attributes) -> Option<Result<()
     }
 }
 
-fn no_relationship(node: &str, attributes: &Attributes) -> String {
-    format!("no relationship found between node '{node}' and this object").replace(
-        "this object",
-        match attributes.resource {
-            "secrets" | "configmaps" | "pods" => "this object",
-            other => other,
-        },
-    )
+fn no_relationship(node: &str) -> String {
+    format!("no relationship found between node '{node}' and this object")
 }
 
 /// Whether a pod on the node uses a Secret or ConfigMap.
