@@ -2,10 +2,13 @@
 //! names, ids and addresses that the screen has shown. `cargo run --release --example write_sessions -- FOLDER
 //! [NAME…]`; `SEED` in the environment changes the seeds of their worlds.
 
-#[allow(dead_code, reason = "each program that includes this module uses another part of it")]
-#[path = "../tests/stored/mod.rs"]
+#[allow(dead_code, reason = "only the tests read sessions")]
+#[path = "../tests/lab/stored/mod.rs"]
 mod stored;
 
+use base64::Engine;
+use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use json::json;
 use protocol::{ClockControl, Exercise, Fault, Input, Look, Nodes, Preparation, Session, Setup, TerminalId, ToLab};
 use stored::{Page, Stored};
 
@@ -427,6 +430,14 @@ fn main() {
         let bytes = protocol::encode(&page.session).expect("plain data can be written");
         let seen = page.lines_of(0, &see);
         println!("{name}: {seen:#?}");
-        Stored { name: (*name).to_owned(), bytes, see, seen }.write(folder.as_ref());
+        write(&Stored { name: (*name).to_owned(), bytes, see, seen }, folder.as_ref());
     }
+}
+
+/// Writes the file that the tests read as a [`Stored`].
+fn write(stored: &Stored, folder: &std::path::Path) {
+    let fragment = format!("#s={}", URL_SAFE_NO_PAD.encode(&stored.bytes));
+    let text = json!({ "fragment": fragment, "see": stored.see, "seen": stored.seen }).to_pretty_text();
+    let path = folder.join(format!("{}.json", stored.name));
+    std::fs::write(&path, text + "\n").expect("the folder is there");
 }

@@ -1,0 +1,171 @@
+//! The panels of the scheduler and the controller manager show their decisions and their work.
+
+use crate::stored::Page;
+use protocol::{FromLab, Nodes, Session, Setup, ToLab};
+
+const SECOND: u64 = 1_000_000;
+const SCHEDULER: &str = "kube-scheduler";
+const MANAGER: &str = "kube-controller-manager";
+/// The part of a pod's spec that selects the nodes of [`cluster`].
+const ON_TEST_NODES: &str = "nodeSelector: {pool: test}, containers: [{name: c, image: nginx}]";
+
+/// A cluster with three more nodes that have no kubelet: `n1` in one zone, and the smaller `n2` and `n3` in another.
+fn cluster() -> Page {
+    let mut page = Page::open(Session::fresh(5, Setup::AtWork(Nodes::FEW)));
+    for (name, zone, cpu) in [("n1", "a", 4), ("n2", "b", 2), ("n3", "b", 2)] {
+        let metadata =
+            format!("name: {name}, labels: {{pool: test, host: {name}, kubernetes.io/hostname: {name}, zone: {zone}}}");
+        let resources = format!("allocatable: {{cpu: {cpu}, memory: 4000Mi, pods: 20}}");
+        let status = format!("status: {{{resources}, conditions: [{{type: Ready, status: \"True\"}}]}}");
+        create(&mut page, "v1, kind: Node", &metadata, &status);
+    }
+    page
+}
+
+fn create(page: &mut Page, kind: &str, metadata: &str, rest: &str) {
+    let line =
+        format!("kubectl create -f - <<< '{{apiVersion: {kind}, metadata: {{{metadata}}}, {rest}}}' > /dev/null");
+    assert_eq!(page.lines_of(0, &line), [""; 0], "{line}");
+    page.wait(SECOND / 5);
+}
+
+fn create_pod(page: &mut Page, metadata: &str, spec: &str) {
+    create(page, "v1, kind: Pod", metadata, &format!("spec: {{{spec}}}"));
+}
+
+/// The lines of a component's panel, without the first one, which is about its process.
+fn panel(page: &mut Page, component: &str) -> Vec<String> {
+    let mut said = Vec::new();
+    page.desk.handle(ToLab::Inspect(Some(component.into())), &mut said);
+    for _ in 0..3 {
+        page.desk.pump(SECOND / 50, &mut || true, &mut said);
+    }
+    page.desk.handle(ToLab::Inspect(None), &mut Vec::new());
+    let details = said.into_iter().rev().find_map(|message| match message {
+        FromLab::Frame(frame) => frame.details,
+        _ => None,
+    });
+    let facts = details.expect("the component has a panel").facts;
+    facts.iter().skip(1).map(|fact| format!("{}: {}", fact.name, fact.value)).collect()
+}
+
+/// The scheduler's decisions about pods in the namespace `default`, newest first.
+fn decisions(page: &mut Page) -> Vec<String> {
+    panel(page, SCHEDULER).iter().filter_map(|line| Some(line.strip_prefix("default/")?.to_owned())).collect()
+}
+
+/// The scores of `PodTopologySpread` for each node in the latest decision.
+fn spread_scores(page: &mut Page) -> Vec<i64> {
+    let decision = decisions(page).remove(0);
+    decision.split("PodTopologySpread ").skip(1).filter_map(|rest| rest.split(',').next()?.parse().ok()).collect()
+}
+
+#[test]
+fn scheduler_explains_each_rejection_and_each_score() {
+    let mut page = cluster();
+    let container = "{name: c, image: nginx, resources: {requests: {cpu: 1, memory: 1000Mi}}}";
+    create_pod(&mut page, "name: web", &format!("nodeSelector: {{pool: test}}, containers: [{container}]"));
+    let scores = |node: &str, total: i64, fit: i64, balance: i64| {
+        format!(
+            "{node}: {total} (TaintToleration 300, NodeAffinity 0, NodeResourcesFit {fit}, PodTopologySpread 0, \
+             InterPodAffinity 0, NodeResourcesBalancedAllocation {balance})"
+        )
+    };
+    let expected = [
+        "web: controlplane: TaintToleration: node(s) had untolerated taint(s)".to_owned(),
+        "worker1: NodeAffinity: node(s) didn't match Pod's node affinity/selector".to_owned(),
+        "worker2: NodeAffinity: node(s) didn't match Pod's node affinity/selector".to_owned(),
+        scores("n1", 450, 75, 75),
+        scores("n2", 430, 62, 68),
+        scores("n3", 430, 62, 68),
+        "chosen: n1".to_owned(),
+    ];
+    assert_eq!(decisions(&mut page)[0], expected.join("; "));
+}
+
+#[test]
+fn scheduler_keeps_five_decisions_and_counts_the_waiting_pods() {
+    let mut page = cluster();
+    let on = |host: &str| format!("nodeSelector: {{host: {host}}}, containers: [{{name: c, image: nginx}}]");
+    for (name, host) in [("a", "n1"), ("b", "n1"), ("c", "none"), ("d", "n1"), ("e", "none"), ("f", "n2")] {
+        create_pod(&mut page, &format!("name: {name}"), &on(host));
+    }
+    let decisions = decisions(&mut page);
+    let names: Vec<&str> = decisions.iter().filter_map(|decision| decision.split(':').next()).collect();
+    assert_eq!(names, ["f", "e", "d", "c", "b"]);
+    assert!(decisions[0].ends_with("affinity/selector; chosen: n2"), "one feasible node needs no scores");
+    let counts = [
+        "Election: leader, active",
+        "Known nodes: 6",
+        "Pods in the active queue: 0",
+        "Pods in backoff: 0",
+        "Unschedulable pods: 2",
+    ];
+    assert_eq!(panel(&mut page, SCHEDULER)[..5], counts);
+}
+
+#[test]
+fn spread_score_falls_with_the_matching_pods_of_a_domain_and_rises_with_the_allowed_skew() {
+    let mut page = cluster();
+    let place = |page: &mut Page, name: &str, node: &str| {
+        create_pod(page, &format!("name: {name}, labels: {{app: web}}"), &format!("nodeName: {node}, {ON_TEST_NODES}"));
+    };
+    let scores = |page: &mut Page, name: &str, key: &str, skew: i64| {
+        let selector = "labelSelector: {matchLabels: {app: web}}";
+        let constraint = format!("topologyKey: {key}, maxSkew: {skew}, whenUnsatisfiable: ScheduleAnyway, {selector}");
+        let spec = format!("topologySpreadConstraints: [{{{constraint}}}], {ON_TEST_NODES}");
+        create_pod(page, &format!("name: {name}"), &spec);
+        spread_scores(page)
+    };
+    assert_eq!(scores(&mut page, "first", "zone", 1), [200, 200, 200]);
+    for (name, node) in [("a", "n1"), ("b", "n1"), ("c", "n2"), ("d", "n2"), ("e", "n3"), ("f", "n3")] {
+        place(&mut page, name, node);
+    }
+    assert_eq!(scores(&mut page, "strict", "zone", 2), [200, 114, 114]);
+    assert_eq!(scores(&mut page, "lenient", "zone", 5), [200, 140, 140]);
+    place(&mut page, "g", "n3");
+    place(&mut page, "h", "n3");
+    assert_eq!(scores(&mut page, "by-host", "kubernetes.io/hostname", 3), [200, 200, 124]);
+}
+
+#[test]
+fn only_pods_of_a_controller_without_constraints_are_spread_by_default() {
+    let mut page = cluster();
+    create_pod(&mut page, "name: bare, labels: {app: bare}", ON_TEST_NODES);
+    assert_eq!(spread_scores(&mut page), [0, 0, 0]);
+    let required = "topologySpreadConstraints: [{topologyKey: zone, maxSkew: 1, whenUnsatisfiable: DoNotSchedule, labelSelector: {}}],";
+    for (name, constraints, score) in [("plain", "", 200), ("own", required, 0)] {
+        let template = format!("{{metadata: {{labels: {{app: {name}}}}}, spec: {{{constraints} {ON_TEST_NODES}}}}}");
+        create(
+            &mut page,
+            "v1, kind: ReplicationController",
+            &format!("name: {name}"),
+            &format!("spec: {{template: {template}}}"),
+        );
+        assert_eq!(spread_scores(&mut page), [score; 3], "{name}");
+    }
+}
+
+#[test]
+fn controller_manager_lists_a_controller_only_while_it_has_work() {
+    let mut page = cluster();
+    let idle = [
+        "Election: leader, active",
+        "Controllers: 33",
+        "Objects in the queues: 0",
+        "Objects being processed: 0",
+        "Requests in flight: 0",
+    ];
+    page.wait(SECOND);
+    assert_eq!(panel(&mut page, MANAGER), idle);
+
+    let template =
+        format!("{{metadata: {{labels: {{app: web}}}}, spec: {{serviceAccountName: late, {ON_TEST_NODES}}}}}");
+    create(&mut page, "v1, kind: ReplicationController", "name: web", &format!("spec: {{template: {template}}}"));
+    page.wait(3 * SECOND);
+    assert_eq!(panel(&mut page, MANAGER)[5..], ["replication-controller: 0 waiting, 1 failed"]);
+
+    create(&mut page, "v1, kind: ServiceAccount", "name: late", "");
+    page.wait(15 * SECOND);
+    assert_eq!(panel(&mut page, MANAGER), idle);
+}

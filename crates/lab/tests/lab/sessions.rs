@@ -1,0 +1,109 @@
+//! Sessions written by earlier releases must show the same results, both in this release and in a world with different
+//! random numbers that is half as fast. `SESSIONS` names another folder of sessions, `SESSION` a single file.
+
+use crate::stored::{Page, Stored};
+use protocol::{Fault, Input, Nodes, Session, Setup};
+use sim::Drift;
+use std::path::{Path, PathBuf};
+
+/// Half the speed and different random numbers; `CHANCE` selects others.
+fn elsewhere() -> Drift {
+    Drift { chance: std::env::var("CHANCE").ok().and_then(|text| text.parse().ok()).unwrap_or(0x5eed), pace: 2 }
+}
+
+fn files() -> Vec<PathBuf> {
+    let folder =
+        std::env::var("SESSIONS").unwrap_or_else(|_| concat!(env!("CARGO_MANIFEST_DIR"), "/testdata/sessions").into());
+    let wanted = std::env::var("SESSION").unwrap_or_default();
+    let entries = std::fs::read_dir(Path::new(&folder)).expect("the folder is there");
+    let mut files: Vec<PathBuf> = entries.map(|entry| entry.expect("it can be read").path()).collect();
+    files.retain(|path| path.extension().is_some_and(|ext| ext == "json") && path.to_string_lossy().contains(&wanted));
+    files.sort();
+    assert!(!files.is_empty(), "no session in {folder}");
+    files
+}
+
+/// Opens every session, and reports those with different results.
+fn check(drift: Drift) {
+    let mut wrong = Vec::new();
+    for path in files() {
+        let Stored { name, bytes, see, seen } = Stored::read(&path);
+        let session = Session::read(&bytes).unwrap_or_else(|reason| panic!("{name}: {reason}"));
+        let mut page = Page::open_drifting(session, drift);
+        let found = page.lines_of(0, &see);
+        println!("{name}: {}", if found == seen { "same" } else { "other" });
+        if found != seen {
+            let log: Vec<String> =
+                page.session.log.iter().map(|logged| format!("{} {:?}", logged.at, logged.input)).collect();
+            if std::env::var("SESSION").is_ok() {
+                println!("{}\n{}", log.join("\n"), page.printed[0]);
+            }
+            wrong.push(format!("{name}: {found:?}, not {seen:?}"));
+        }
+    }
+    assert!(wrong.is_empty(), "{} sessions show something else:\n{}", wrong.len(), wrong.join("\n"));
+}
+
+#[test]
+fn stored_sessions_replay_with_the_same_output() {
+    check(Drift::default());
+}
+
+#[test]
+fn stored_sessions_replay_in_a_deviating_simulation() {
+    check(elsewhere());
+}
+
+/// A session of this release in which generated names are typed.
+fn written_here() -> Session {
+    let mut page = Page::open(Session::fresh(3, Setup::Kubernetes(Nodes::FEW)));
+    page.run("until kubectl get nodes 2>/dev/null | grep -c ' Ready' | grep -q 3; do sleep 1; done; sleep 5");
+    page.run("kubectl create deployment web --image=nginx --replicas=3");
+    page.run("kubectl rollout status deployment web > /dev/null");
+    let pods = page.run("kubectl get pods -o name");
+    page.run(&format!("kubectl label {} picked=yes", pods[1]));
+    page.give(Input::Fault { component: "kube-scheduler".into(), fault: Fault::Kill });
+    page.run("kubectl get nothing");
+    page.wait(1_000_000);
+    page.session.clone()
+}
+
+#[test]
+fn generated_names_are_translated_only_in_a_deviating_simulation() {
+    let session = written_here();
+    assert_eq!(session.names.len(), 1, "{:?}", session.names);
+    let mut here = Page::open(session.clone());
+    assert_eq!((&here.session, &here.differ), (&session, &Vec::new()), "nothing is told otherwise");
+    let mut there = Page::open_drifting(session.clone(), elsewhere());
+    assert_eq!(there.session.log.len(), session.log.len());
+    assert!(there.session.now > session.now, "it takes longer there");
+    assert_eq!(there.differ, [], "every command ends as it did");
+    let picked = "kubectl get pods -l picked=yes -o name";
+    let expected = here.lines_of(0, picked);
+    assert_eq!((expected.len(), there.lines_of(0, picked)), (1, expected), "the pod has its name there, too");
+}
+
+#[test]
+fn commands_with_different_results_are_reported() {
+    let mut session = written_here();
+    session.ended[1].code = 7;
+    let page = Page::open_drifting(session, elsewhere());
+    let texts: Vec<&str> = page.differ.iter().map(|command| command.text.as_str()).collect();
+    assert_eq!(texts, ["kubectl create deployment web --image=nginx --replicas=3"]);
+}
+
+#[test]
+fn a_line_after_exit_starts_a_new_shell_except_in_old_sessions() {
+    let mut page = Page::open(Session::fresh(1, Setup::Etcd { members: 1 }));
+    page.run("etcdctl put a before");
+    page.run("exit");
+    page.run("etcdctl put a after");
+    let see = "etcdctl get a --print-value-only";
+    let session = page.session.clone();
+    assert_eq!(page.lines_of(0, see), ["after"]);
+    let mut again = Page::open(session.clone());
+    assert_eq!(again.session, session);
+    assert_eq!(again.lines_of(0, see), ["after"]);
+    let old = Session { version: 5, ended: Vec::new(), ..session };
+    assert_eq!(Page::open(old).lines_of(0, see), ["before"]);
+}

@@ -1,0 +1,103 @@
+//! The story of a command: a few steps with captions, derived from the causes in the trace.
+
+use crate::stored::Page;
+use protocol::{FromLab, KubernetesNews, Nodes, STEPS_MAX, Session, Setup, Story, ToLab};
+use std::collections::BTreeMap;
+
+/// Runs a command, waits until the cluster is idle, and requests the story.
+fn story(page: &mut Page, line: &str) -> Option<Story> {
+    page.run(line);
+    page.wait(4_000_000);
+    let command = page.desk.world().commands().last().map_or(0, |command| command.id);
+    let mut out = Vec::new();
+    page.desk.handle(ToLab::Replay(command), &mut out);
+    let [FromLab::Story(story)] = out.as_slice() else { panic!("{line} is answered by {out:?}") };
+    story.clone()
+}
+
+fn check(page: &mut Page, line: &str, expected: &[&str]) {
+    let story = story(page, line).unwrap_or_else(|| panic!("{line} reaches the cluster"));
+    let captions: Vec<&str> = story.steps.iter().map(|step| step.caption.as_str()).collect();
+    assert_eq!(captions, expected, "{line}");
+    check_order(&story);
+}
+
+/// Checks that no step shows a pod in a state that the previous steps do not allow.
+fn check_order(story: &Story) {
+    assert!((1..=STEPS_MAX).contains(&story.steps.len()), "{}", story.text);
+    let mut pods: BTreeMap<String, (bool, bool)> = BTreeMap::new();
+    let mut take = |news: &KubernetesNews, begins: bool| {
+        for pod in &news.pods {
+            let now = (!pod.node.is_empty(), pod.status == "Running");
+            let (bound, _) = pods.insert(pod.part(), now).unwrap_or((begins, begins));
+            let is_rest = story.steps.len() == STEPS_MAX;
+            assert!(begins || is_rest || bound || !now.1, "{} runs before it has a node: {}", pod.name, story.text);
+        }
+    };
+    take(&story.before, true);
+    for step in &story.steps {
+        take(&step.news, false);
+        assert!(step.wire.iter().all(|message| message.root == story.command), "background traffic is left out");
+    }
+    let commits: Vec<u64> = story.steps.iter().flat_map(|step| step.members.first()).map(|of| of.commit).collect();
+    assert!(commits.is_sorted(), "the log grows: {commits:?}");
+}
+
+#[test]
+fn the_story_of_kubectl_leads_from_the_request_to_the_containers() {
+    let mut page = Page::open(Session::fresh(5, Setup::AtWork(Nodes::FEW)));
+    check(
+        &mut page,
+        "kubectl create deployment api --image=nginx --replicas=2",
+        &[
+            "kubectl asks the API server to create the Deployment api",
+            "etcd stores it, and the API server answers",
+            "The Deployment controller creates a ReplicaSet",
+            "The ReplicaSet controller creates two pods",
+            "The scheduler picks worker1 and worker2 for two pods",
+            "The kubelets on worker1 and worker2 start the containers",
+        ],
+    );
+    check(
+        &mut page,
+        "kubectl expose deployment api --port 80",
+        &[
+            "kubectl asks the API server to create the Service api",
+            "etcd stores it, and the API server answers",
+            "The EndpointSlice controller finds two ready pods for the Service api",
+        ],
+    );
+    check(
+        &mut page,
+        "kubectl get pods",
+        &[
+            "kubectl asks the API server for pods",
+            "The API server asks etcd whether its copy is up to date",
+            "The API server answers",
+        ],
+    );
+    // Causes come before effects for every command, regardless of the number of effects.
+    for line in
+        ["kubectl set image deployment api nginx=nginx:1.27", "kubectl delete pod -l app=api", "kubectl drain worker1"]
+    {
+        check_order(&story(&mut page, line).unwrap_or_else(|| panic!("{line} reaches the cluster")));
+    }
+    assert_eq!(story(&mut page, "echo hello"), None, "a command that reaches nobody has no story");
+}
+
+#[test]
+fn the_story_of_a_write_contains_its_majority() {
+    let mut page = Page::open(Session::fresh(5, Setup::Etcd { members: 3 }));
+    page.wait(3_000_000);
+    check(
+        &mut page,
+        "etcdctl --endpoints=127.0.0.1:22379 put greeting hello",
+        &[
+            "etcdctl asks etcd-1 to store the key greeting",
+            "Only the leader can write, so etcd-1 passes the request on to etcd-0",
+            "The leader, etcd-0, adds entry 9 to its log and sends it to etcd-1 and etcd-2",
+            "Two of three members have stored entry 9: it is committed",
+            "etcd-1 answers etcdctl",
+        ],
+    );
+}
