@@ -63,10 +63,6 @@ impl Process {
         match &command.op {
             Op::MemberAttributes { member_id, name, client_urls } => {
                 self.members.publish(*member_id, name, client_urls);
-                if *member_id == self.me() && !self.published {
-                    self.published = true;
-                    self.say_published();
-                }
             }
             Op::ClusterVersionSet { version } => {
                 version_before = self.members.version.replace(version.clone());
@@ -97,6 +93,11 @@ impl Process {
             (Waiter::Caller(caller), None) if matches!(command.op, Op::ClusterVersionSet { .. }) => {
                 let version = version_before.as_deref().map(minor).unwrap_or_default().to_owned();
                 self.answer(&caller, Ok(DowngradeResponse { version, ..Default::default() }.into()), out);
+            }
+            // Only the entry of this process counts: after a power cut, it applies that of the previous one again.
+            (Waiter::Publish, _) => {
+                self.published = true;
+                self.say_published();
             }
             (Waiter::Compactor, Some(result)) => self.compaction_ended(result),
             _ => {}

@@ -145,8 +145,9 @@ impl Process {
         if let Some(since) = self.stopping
             && (!self.is_leader() && self.lead() != 0 || self.now - since > self.config.request_timeout())
         {
-            if !self.is_leader() {
-                self.say_transferred((self.now - since).0);
+            match !self.is_leader() && self.lead() != 0 {
+                true => self.say_transferred((self.now - since).0),
+                false => self.say_transfer_failed(),
             }
             self.ended = Some(Ended::Asked);
         }

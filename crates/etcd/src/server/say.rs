@@ -301,6 +301,12 @@ impl Process {
         self.say("info", "etcdserver/server.go:1539", "leadership transfer finished", fields);
     }
 
+    pub(crate) fn say_transfer_failed(&mut self) {
+        let fields = Fields::default().id("local-member-id", self.me());
+        let fields = fields.text("error", "etcdserver: request timed out, leader transfer took too long");
+        self.say("warn", "etcdserver/server.go:1598", "leadership transfer failed", fields);
+    }
+
     /// Logs the line about a changed leader that Raft's node adds to Raft's own (raft/node.go, `run`).
     pub(crate) fn say_leader(&mut self, before: u64, now: u64, term: u64) {
         let me = self.me();
