@@ -1,8 +1,8 @@
 //! Scenarios as text files: commands and their expected output.
 //!
 //! Scenarios recorded from etcd's raft library are read from a folder beside the project's checkout, or from the path
-//! in `KUBARIUM_RAFT_TESTDATA`. The project's own are in `testdata`. If `KUBARIUM_REWRITE` is set, their expected
-//! output is replaced with the actual output instead of being checked.
+//! in `KUBARIUM_RAFT_TESTDATA`. Without that folder, their tests are reported as ignored. The project's own are in
+//! `testdata`. If `KUBARIUM_REWRITE` is set, their expected output is replaced with the actual output.
 
 mod conf_change;
 mod datadriven;
@@ -12,57 +12,29 @@ mod quorum;
 use std::path::{Path, PathBuf};
 
 use datadriven::{Case, rewrite_folder, run_folder};
+use libtest_mimic::{Arguments, Trial};
 
-/// The scenarios recorded from upstream, if they exist.
-fn recorded(kind: &str) -> Option<PathBuf> {
+fn main() {
+    let trials = vec![
+        recorded("quorum", || quorum::handle),
+        recorded("confchange", conf_change::handler),
+        recorded("interaction", interaction::handler),
+        Trial::test("own::interaction", || {
+            let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata/interaction");
+            if std::env::var_os("KUBARIUM_REWRITE").is_some() {
+                rewrite_folder(&folder, interaction::handler);
+            }
+            Ok(run_folder(&folder, interaction::handler)?)
+        }),
+    ];
+    libtest_mimic::run(&Arguments::from_args(), trials).exit()
+}
+
+/// A test of the recorded scenarios of a kind, each file with a new handler.
+fn recorded<H: FnMut(&Case) -> String + 'static>(kind: &str, handler: fn() -> H) -> Trial {
     let root = std::env::var_os("KUBARIUM_RAFT_TESTDATA")
         .map_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared/raft-testdata"), PathBuf::from);
     let folder = root.join(kind);
-    if folder.is_dir() {
-        return Some(folder);
-    }
-    eprintln!("*** SKIPPED: the recorded {kind} scenarios are not at {}", folder.display());
-    eprintln!("*** set KUBARIUM_RAFT_TESTDATA to the folder that holds them");
-    None
-}
-
-fn own(kind: &str) -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("testdata").join(kind)
-}
-
-/// Runs every file in `folder`, each with a new handler.
-fn check<H: FnMut(&Case) -> String>(folder: &Path, handler: impl Fn() -> H) {
-    if let Err(report) = run_folder(folder, handler) {
-        panic!("{report}");
-    }
-}
-
-#[test]
-fn recorded_quorum_scenarios_hold() {
-    if let Some(folder) = recorded("quorum") {
-        check(&folder, || quorum::handle);
-    }
-}
-
-#[test]
-fn recorded_membership_scenarios_hold() {
-    if let Some(folder) = recorded("confchange") {
-        check(&folder, conf_change::handler);
-    }
-}
-
-#[test]
-fn recorded_interaction_scenarios_hold() {
-    if let Some(folder) = recorded("interaction") {
-        check(&folder, interaction::handler);
-    }
-}
-
-#[test]
-fn own_interaction_scenarios_hold() {
-    let folder = own("interaction");
-    if std::env::var_os("KUBARIUM_REWRITE").is_some() {
-        rewrite_folder(&folder, interaction::handler);
-    }
-    check(&folder, interaction::handler);
+    let is_missing = !folder.is_dir();
+    Trial::test(format!("recorded::{kind}"), move || Ok(run_folder(&folder, handler)?)).with_ignored_flag(is_missing)
 }
