@@ -7,7 +7,7 @@ use std::sync::mpsc::Receiver;
 use std::time::Duration;
 
 use crate::args::Args;
-use crate::modules::{self, TARGET};
+use crate::modules::{self, KUBERNETES_PROFILE, TARGET};
 use crate::{glue, processor, setup, sh};
 use http::Server;
 
@@ -73,7 +73,7 @@ fn figure(line: &str) -> Option<(String, f64, [f64; 2])> {
     Some((what, number()?, [number()?, number()?]))
 }
 
-/// Measures Kubernetes clusters: three nodes, an hour of them, 1,000 pods on 100 nodes, and the requested numbers of
+/// Measures Kubernetes clusters: three nodes, two hours of them, 1,000 pods on 100 nodes, and the requested numbers of
 /// both.
 fn kubernetes(words: Vec<String>) -> Result<(), String> {
     let mut args = Args::new(words);
@@ -94,9 +94,6 @@ fn kubernetes(words: Vec<String>) -> Result<(), String> {
     print!("{}", sizes(&native, &wasm));
     Ok(())
 }
-
-/// The profile of the module with Kubernetes (`modules.rs`).
-const KUBERNETES_PROFILE: &str = "wasm";
 
 /// The results for a cluster size: the name, processor seconds, MiB, and seconds of world time.
 type Size = (String, f64, f64, f64);

@@ -13,6 +13,8 @@ use crate::{glue, postbuild, rest, setup, sh, site, trial, worker};
 pub const TARGET: &str = "wasm32-unknown-unknown";
 /// The profile in Cargo.toml for the local site: quick to compile.
 const QUICK: &str = "serve";
+/// The profile of the module with Kubernetes.
+pub const KUBERNETES_PROFILE: &str = "kubernetes";
 /// The folder of a module's finished files.
 const FILES: &str = "files";
 
@@ -44,7 +46,13 @@ const MODULES: [Module; 4] = [
     },
     // Their trial runs need the console.
     Module { name: worker::CLUSTER, package: worker::CLUSTER, profile: "cluster", parts: None, has_rest: true },
-    Module { name: worker::KUBERNETES, package: worker::CLUSTER, profile: "wasm", parts: None, has_rest: true },
+    Module {
+        name: worker::KUBERNETES,
+        package: worker::CLUSTER,
+        profile: KUBERNETES_PROFILE,
+        parts: None,
+        has_rest: true,
+    },
 ];
 
 /// Builds all modules, with the quick profile or as shipped, and returns the folders with their files.
@@ -68,7 +76,7 @@ pub fn build(quick: bool) -> Result<Vec<PathBuf>, String> {
 /// Calls Cargo once for all modules with the same profile, so that it compiles shared crates once and links in
 /// parallel.
 fn compile(quick: bool) -> Result<(), String> {
-    let profiles: &[&str] = if quick { &[QUICK] } else { &["cluster", "wasm"] };
+    let profiles: &[&str] = if quick { &[QUICK] } else { &["cluster", KUBERNETES_PROFILE, "wasm"] };
     for (at, profile) in profiles.iter().enumerate() {
         let modules: Vec<&Module> = MODULES.iter().filter(|module| quick || module.profile == *profile).collect();
         let names: Vec<&str> = modules.iter().map(|module| module.name).collect();

@@ -36,8 +36,8 @@ const BUDGETS: [Budget; 15] = [
     Budget { name: "worker: editors and pagers", kilobytes: 65, goal: 50, counts: is_screens },
     Budget { name: "worker: other parts of the console", kilobytes: 629, goal: 450, counts: is_other_part },
     // Replaces the cluster's module in worlds with Kubernetes; and the parts of the console that are used there.
-    Budget { name: "Kubernetes: the cluster", kilobytes: 649, goal: 600, counts: is_cluster_of_kubernetes },
-    Budget { name: "Kubernetes: the rest of the cluster", kilobytes: 431, goal: 350, counts: is_rest_of_kubernetes },
+    Budget { name: "Kubernetes: the cluster", kilobytes: 760, goal: 700, counts: is_cluster_of_kubernetes },
+    Budget { name: "Kubernetes: the rest of the cluster", kilobytes: 505, goal: 410, counts: is_rest_of_kubernetes },
     Budget { name: "Kubernetes: kubectl", kilobytes: 249, goal: 210, counts: is_kubectl },
     // The less common commands of kubectl, and kubeadm with the code for certificates.
     Budget { name: "Kubernetes: kubeadm and rarer commands", kilobytes: 322, goal: 250, counts: is_admin },

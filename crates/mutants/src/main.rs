@@ -81,7 +81,7 @@ fn run(options: &Options) -> Result<()> {
         println!("the changed lines have no mutants");
         return Ok(());
     }
-    println!("compiling them in one copy of the project (the first time, about 20 minutes on two cores)");
+    println!("compiling them in one copy of the project (the first time, about 12 minutes on two cores)");
     let programs = compile::tests(&workspace, &mut listing)?;
     println!("running the tests without a mutant");
     let tests = trial::baseline(&programs, &options.skip, &workspace.out)?;

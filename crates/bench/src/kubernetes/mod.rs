@@ -21,7 +21,9 @@ pub struct KubernetesPlan {
 }
 
 /// How long the cluster may take for a step, in world time.
-const PATIENCE: u64 = 6 * 3_600 * 1_000_000;
+const PATIENCE: u64 = 6 * HOUR;
+/// In microseconds.
+const HOUR: u64 = 3_600 * 1_000_000;
 /// The most pods in a Deployment of the large cluster.
 const REPLICAS: u32 = 3_000;
 
@@ -62,6 +64,15 @@ impl Cluster {
     fn place(&mut self, deployments: Vec<u32>) {
         self.loads += 1;
         self.world.place(vec![Load::placed(self.loads, self.setup.epoch, deployments, Rc::clone(&self.seen))]);
+    }
+
+    /// Lets `length` microseconds pass, and returns them.
+    fn idle(&mut self, length: u64) -> u64 {
+        for _ in 0..length / 1_000_000 {
+            self.headroom.keep();
+            self.world.run_until(self.world.now() + 1_000_000);
+        }
+        length
     }
 
     /// Lets time pass until a condition is observed.
@@ -112,12 +123,10 @@ impl KubernetesPlan {
                 Ok(cluster.insert(new).world.now())
             })?;
             if let Some(mut cluster) = cluster {
-                let world = &mut cluster.world;
-                world.run_until(world.now() + 60_000_000);
-                measure("an hour of three idle nodes", 1, &mut || {
-                    world.run_until(world.now() + 3_600_000_000);
-                    Ok(3_600_000_000)
-                })?;
+                // The browser optimizes the code that runs often during the first hour, which takes time only once.
+                for what in ["an hour of three idle nodes", "the next hour"] {
+                    measure(what, 1, &mut || Ok(cluster.idle(HOUR)))?;
+                }
             }
         }
         for (nodes, pods, rates) in [(100, 1_000, kube::Rates::Usual), (self.nodes, self.pods, kube::Rates::Lifted)] {
