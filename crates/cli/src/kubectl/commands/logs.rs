@@ -63,10 +63,7 @@ async fn logs(cli: &Cli) -> Result<(), Failure> {
     if cli.flags.duration("since") < 0 {
         return Err(Failure::plain("--since must be greater than 0"));
     }
-    let since_time = cli.flags.text("since-time");
-    if !since_time.is_empty() && calendar::rfc3339::parse(since_time).is_none() {
-        return Err(Failure::plain(not_a_time(since_time)));
-    }
+    since_time(cli)?;
     if cli.flags.changed("tail") && cli.flags.int("tail") < -1 {
         return Err(Failure::plain("--tail must be greater than or equal to -1"));
     }
@@ -120,14 +117,22 @@ async fn logs(cli: &Cli) -> Result<(), Failure> {
     together(all.iter().map(|(pod, name)| Box::pin(of_container(cli, pod, name, tail)) as _).collect()).await
 }
 
-/// Why a text is not a time in RFC 3339 (Go: `time.Parse`).
-fn not_a_time(text: &str) -> String {
+/// The time of `--since-time` in UTC; empty without the flag.
+fn since_time(cli: &Cli) -> Result<String, Failure> {
+    match cli.flags.text("since-time") {
+        "" => Ok(String::new()),
+        text => parse_time(text).map(calendar::rfc3339::seconds).map_err(Failure::plain),
+    }
+}
+
+/// Parses a time in RFC 3339 to Unix seconds, with the errors of Go's `time.Parse`.
+fn parse_time(text: &str) -> Result<i64, String> {
     const LIMITS: [(&str, &str, u32, u32); 4] =
         [("01", "month", 1, 12), ("15", "hour", 0, 23), ("04", "minute", 0, 59), ("05", "second", 0, 59)];
     let start = format!("parsing time {}", crate::go::quote(text));
     let wrong = |rest: &str, part: &str| {
         let rest = crate::go::quote(rest);
-        format!("{start} as \"2006-01-02T15:04:05Z07:00\": cannot parse {rest} as \"{part}\"")
+        Err(format!("{start} as \"2006-01-02T15:04:05Z07:00\": cannot parse {rest} as \"{part}\""))
     };
     let mut rest = text;
     for part in ["2006", "-", "01", "-", "02", "T", "15", ":", "04", ":", "05"] {
@@ -142,21 +147,26 @@ fn not_a_time(text: &str) -> String {
         if let Some((_, name, ..)) =
             LIMITS.iter().find(|(field, _, least, most)| *field == part && !(*least..=*most).contains(&number))
         {
-            return format!("{start}: {name} out of range");
+            return Err(format!("{start}: {name} out of range"));
         }
         rest = after;
     }
     // The format does not contain the fraction, which is allowed.
     let zone = rest.strip_prefix('.').map_or(rest, |rest| rest.trim_start_matches(|c: char| c.is_ascii_digit()));
-    let length = match zone.as_bytes() {
-        [b'Z', ..] => 1,
-        [b'+' | b'-', b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9', ..] => 6,
+    let number = |at: usize| zone[at..at + 2].parse::<i64>().unwrap_or(0);
+    let (length, offset) = match zone.as_bytes() {
+        [b'Z', ..] => (1, 0),
+        [sign @ (b'+' | b'-'), b'0'..=b'9', b'0'..=b'9', b':', b'0'..=b'9', b'0'..=b'9', ..] => {
+            (6, (number(1) * 60 + number(4)) * if *sign == b'+' { 60 } else { -60 })
+        }
         _ => return wrong(zone, "Z07:00"),
     };
-    match &zone[length..] {
-        "" => format!("{start}: day out of range"),
-        extra => format!("{start}: extra text: {}", crate::go::quote(extra)),
+    if length < zone.len() {
+        return Err(format!("{start}: extra text: {}", crate::go::quote(&zone[length..])));
     }
+    // A day beyond the end of its month becomes one of the next month.
+    let local = calendar::rfc3339::parse(text).filter(|local| calendar::rfc3339::seconds(*local)[..10] == text[..10]);
+    local.map(|local| local - offset).ok_or_else(|| format!("{start}: day out of range"))
 }
 
 fn missing(cli: &Cli, failure: Failure) -> Failure {
@@ -213,7 +223,7 @@ async fn of_container(cli: &Cli, pod: &Info, container: &str, tail: i64) -> Resu
         ("limitBytes", &limit),
         ("previous", truth("previous")),
         ("sinceSeconds", &since),
-        ("sinceTime", flags.text("since-time")),
+        ("sinceTime", &since_time(cli)?),
         ("tailLines", &tail),
         ("timestamps", truth("timestamps")),
     ]);

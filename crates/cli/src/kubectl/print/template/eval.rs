@@ -366,17 +366,9 @@ fn function(name: &str, arguments: &[Value]) -> Result<Value, String> {
             here
         }
         "slice" => slice(arguments).map_err(|why| format!("error calling slice: {why}"))?,
-        "print" => {
-            let mut text = String::new();
-            for (at, value) in arguments.iter().enumerate() {
-                // Go only separates two values if neither is a string.
-                if at > 0 && !value.is_string() && !arguments[at - 1].is_string() {
-                    text.push(' ');
-                }
-                text.push_str(&shown(value));
-            }
-            text.into()
-        }
+        "print" => printed(arguments).into(),
+        "html" => printed(arguments).chars().map(escaped_for_html).collect::<String>().into(),
+        "js" => printed(arguments).chars().map(escaped_for_script).collect::<String>().into(),
         "println" => (arguments.iter().map(shown).collect::<Vec<_>>().join(" ") + "\n").into(),
         "printf" => formatted(arguments)?.into(),
         "eq" => match arguments {
@@ -414,6 +406,37 @@ fn function(name: &str, arguments: &[Value]) -> Result<Value, String> {
         }
         other => return Err(format!("function {other:?} is not available here")),
     })
+}
+
+/// The values as one text (Go: `fmt.Sprint`).
+fn printed(values: &[Value]) -> String {
+    let mut text = String::new();
+    for (at, value) in values.iter().enumerate() {
+        // Go only separates two values if neither is a string.
+        if at > 0 && !value.is_string() && !values[at - 1].is_string() {
+            text.push(' ');
+        }
+        text.push_str(&shown(value));
+    }
+    text
+}
+
+fn escaped_for_html(character: char) -> String {
+    match character {
+        '<' => "&lt;".into(),
+        '>' => "&gt;".into(),
+        '&' => "&amp;".into(),
+        '"' | '\'' => format!("&#{};", u32::from(character)),
+        _ => character.into(),
+    }
+}
+
+fn escaped_for_script(character: char) -> String {
+    match character {
+        '\\' | '\'' | '"' => format!("\\{character}"),
+        '<' | '>' | '&' | '=' | '\0'..' ' | '\u{2028}' | '\u{2029}' => format!("\\u{:04X}", u32::from(character)),
+        _ => character.into(),
+    }
 }
 
 /// A part of a list, or of the bytes of a text (`text/template/funcs.go`).
