@@ -1,6 +1,6 @@
 // Runs axe on every page and its dialogs, in the light and the dark theme.
 import { readdirSync } from 'node:fs';
-import { expect, test, violations } from '../support/site';
+import { button, expect, test, violations } from '../support/site';
 
 const notes = readdirSync(new URL('../../content/notes', import.meta.url)).filter((name) => name.endsWith('.md'));
 
@@ -31,10 +31,10 @@ for (let share = 0; share < SHARES; share += 1) {
     test.setTimeout(300_000);
     // axe only checks visible elements, so the window is as high as a long note.
     await page.setViewportSize({ width: 1280, height: 9_000 });
-    await site.open();
+    await site.ready();
+    // A running cluster makes the browser paint the whole high window again and again.
+    await button(page, 'Pause time').click();
     const links = page.getByRole('navigation', { name: 'Notes' }).locator('a[href*="/notes/"]');
-    // The site's code redraws the prerendered list when it starts.
-    await expect(site.input).toBeVisible();
     await expect(links).toHaveCount(notes.length);
     for (const link of (await links.all()).filter((_, at) => at % SHARES === share)) {
       const title = (await link.textContent()) ?? '';

@@ -106,10 +106,7 @@ impl Lab {
 
     fn show(self, frame: &Frame) {
         self.inner.update_value(|inner| inner.keeper.advance(frame));
-        let clock = Clock { now: frame.now, playing: frame.playing, speed: frame.speed };
-        if self.clock.get_untracked() != clock {
-            self.clock.set(clock);
-        }
+        self.show_clock(Clock { now: frame.now, playing: frame.playing, speed: frame.speed });
         if self.members.with_untracked(|members| *members != frame.members) {
             self.members.set(frame.members.clone());
         }
@@ -125,6 +122,18 @@ impl Lab {
         }
         if self.queued.get_untracked() > 0 {
             self.run_queued();
+        }
+    }
+
+    fn show_clock(self, clock: Clock) {
+        /// How often a running clock changes, in milliseconds. Each change makes the browser lay out and paint the page.
+        const INTERVAL: f64 = 250.0;
+        let (shown, now) = (self.clock.get_untracked(), crate::dom::now());
+        let only_advances = clock.playing && Clock { now: clock.now, ..shown } == clock;
+        let is_early = self.inner.with_value(|inner| now - inner.clock_shown_at < INTERVAL);
+        if shown != clock && !(only_advances && is_early) {
+            self.inner.update_value(|inner| inner.clock_shown_at = now);
+            self.clock.set(clock);
         }
     }
 }

@@ -115,6 +115,8 @@ struct Inner {
     recovery: Option<Recovery>,
     /// Whether the cluster is set up, or old enough to be considered so.
     is_settled: bool,
+    /// When the time in [`Lab::clock`] last changed, in milliseconds of the page.
+    clock_shown_at: f64,
     next_completion: u64,
     next_check: u64,
     /// The number of sessions started on this page.
@@ -196,6 +198,7 @@ impl Lab {
                 replayed: 0,
                 recovery: None,
                 is_settled: false,
+                clock_shown_at: 0.0,
                 next_completion: 0,
                 next_check: 0,
                 begun: 0,
