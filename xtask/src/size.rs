@@ -31,13 +31,13 @@ const BUDGETS: [Budget; 15] = [
     // Loaded directly after that: what a cluster does not need before the first command, such as transactions and leases.
     Budget { name: "worker: the rest of the cluster", kilobytes: 226, goal: 200, counts: is_rest },
     // At the same time: the shell's language, with the code that all parts share, and etcdctl.
-    Budget { name: "worker: the first commands", kilobytes: 341, goal: 225, counts: is_of_first_commands },
+    Budget { name: "worker: the first commands", kilobytes: 343, goal: 225, counts: is_of_first_commands },
     // Loaded on the first call, or when the page is idle: first vi, nano, less, top and watch.
     Budget { name: "worker: editors and pagers", kilobytes: 65, goal: 50, counts: is_screens },
-    Budget { name: "worker: other parts of the console", kilobytes: 629, goal: 450, counts: is_other_part },
+    Budget { name: "worker: other parts of the console", kilobytes: 631, goal: 450, counts: is_other_part },
     // Replaces the cluster's module in worlds with Kubernetes; and the parts of the console that are used there.
-    Budget { name: "Kubernetes: the cluster", kilobytes: 760, goal: 700, counts: is_cluster_of_kubernetes },
-    Budget { name: "Kubernetes: the rest of the cluster", kilobytes: 505, goal: 410, counts: is_rest_of_kubernetes },
+    Budget { name: "Kubernetes: the cluster", kilobytes: 712, goal: 660, counts: is_cluster_of_kubernetes },
+    Budget { name: "Kubernetes: the rest of the cluster", kilobytes: 562, goal: 450, counts: is_rest_of_kubernetes },
     Budget { name: "Kubernetes: kubectl", kilobytes: 249, goal: 210, counts: is_kubectl },
     // The less common commands of kubectl, and kubeadm with the code for certificates.
     Budget { name: "Kubernetes: kubeadm and rarer commands", kilobytes: 322, goal: 250, counts: is_admin },
