@@ -4,7 +4,7 @@ use std::io::Write;
 use std::path::{Path, PathBuf};
 
 use flate2::{Compression, GzBuilder};
-use tar::Entry;
+use tar::{EXECUTABLE, Entry, PLAIN};
 
 use crate::args::Args;
 use crate::site::{self, Build};
@@ -66,9 +66,8 @@ pub fn write(out: &Path, name: &str, program: &Path, site: &Path) -> Result<(), 
     let list = http::list(files.iter().map(|(file, content)| (file.as_str(), content.len())));
     files.push((http::LIST.to_string(), list.into_bytes()));
     let binary = program.file_name().unwrap_or_default().to_string_lossy();
-    let mut entries = vec![Entry { name: format!("{name}/bin/{binary}"), executable: true, content: read(program)? }];
-    let entry =
-        |(file, content)| Entry { name: format!("{name}/share/kubarium/site/{file}"), executable: false, content };
+    let mut entries = vec![Entry::new(format!("{name}/bin/{binary}"), EXECUTABLE, read(program)?)];
+    let entry = |(file, content)| Entry::new(format!("{name}/share/kubarium/site/{file}"), PLAIN, content);
     entries.extend(files.into_iter().map(entry));
     let say = |error: std::io::Error| format!("{}: {error}", out.display());
     if let Some(folder) = out.parent() {
@@ -104,7 +103,7 @@ mod tests {
         std::fs::remove_dir_all(&folder).unwrap();
         assert!(first == second);
         let entries = tar::unpack(&archive).unwrap();
-        let told: Vec<_> = entries.iter().map(|entry| (entry.name.as_str(), entry.executable)).collect();
+        let told: Vec<_> = entries.iter().map(|entry| (entry.name.as_str(), entry.mode == 0o755)).collect();
         let site = |file: &str| format!("kubarium-1/share/kubarium/site/{file}");
         let (index, note, list) = (site("index.html"), site("notes/a.html"), site("_files"));
         assert_eq!(told, [("kubarium-1/bin/kubarium", true), (&index, false), (&note, false), (&list, false)]);

@@ -29,7 +29,6 @@ pub use os::job::JobHandle;
 pub use os::process::{Child, ExitStatus, Process, Signal, SpawnError, Stdio};
 pub use os::usage::{Busy, Limits, Memory, Used};
 pub use os::{Candidate, Costs, Os, Program, Progress};
-pub use tar::Entry as ArchiveEntry;
 pub use terminal::{Finished, Running, State, Terminal};
 pub use tools::owners::login;
 pub use tools::rare::{Groups, RareTools};

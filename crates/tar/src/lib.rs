@@ -9,12 +9,27 @@ const BLOCK: usize = 512;
 const NAME: usize = 100;
 const PREFIX: usize = 155;
 
-/// A file or directory in an archive.
+/// The usual modes: of a plain file, and of a program or directory.
+pub const PLAIN: u32 = 0o644;
+pub const EXECUTABLE: u32 = 0o755;
+
+/// A file, directory or symbolic link in an archive.
+#[derive(Debug, PartialEq)]
 pub struct Entry {
     /// The relative path; that of a directory ends with a slash.
     pub name: String,
-    pub executable: bool,
+    /// The permission bits.
+    pub mode: u32,
     pub content: Vec<u8>,
+    /// The target of a symbolic link. An archive keeps its first 100 bytes.
+    pub link: Option<String>,
+}
+
+impl Entry {
+    /// A file or directory.
+    pub fn new(name: impl Into<String>, mode: u32, content: Vec<u8>) -> Self {
+        Self { name: name.into(), mode, content, link: None }
+    }
 }
 
 /// Creates an archive. A name that does not fit into a header is truncated: one of more than 100 bytes needs a slash at
@@ -22,18 +37,20 @@ pub struct Entry {
 pub fn pack(entries: &[Entry]) -> Vec<u8> {
     let mut out = Vec::new();
     for entry in entries {
-        let directory = entry.name.ends_with('/');
-        let mode = if directory || entry.executable { "0000755\0" } else { "0000644\0" };
         let mut header = [0; BLOCK];
         let mut put = |at: usize, bytes: &[u8]| header[at..at + bytes.len()].copy_from_slice(bytes);
         let (prefix, name) = fields(entry.name.as_bytes());
         put(0, name);
         put(345, prefix);
-        put(100, mode.as_bytes());
+        put(100, format!("{:07o}\0", entry.mode & 0o7777).as_bytes());
         put(108, b"0000000\x000000000\0");
         put(124, format!("{:011o}\0{:011o}\0", entry.content.len(), 0).as_bytes());
         put(148, b"        ");
-        put(156, if directory { b"5" } else { b"0" });
+        put(156, if entry.name.ends_with('/') { b"5" } else { b"0" });
+        if let Some(target) = &entry.link {
+            put(156, b"2");
+            put(157, &target.as_bytes()[..target.len().min(NAME)]);
+        }
         put(257, b"ustar\x0000root");
         put(297, b"root");
         let sum: u32 = header.iter().map(|byte| u32::from(*byte)).sum();
@@ -75,10 +92,11 @@ pub fn unpack(bytes: &[u8]) -> Option<Vec<Entry>> {
         let octal = |from: usize, to: usize| usize::from_str_radix(&text(from, to), 8).ok();
         let size = octal(124, 136)?;
         let content = after.get(..size)?.to_vec();
-        let executable = octal(100, 108)? & 0o111 != 0;
+        let mode = (octal(100, 108)? & 0o7777) as u32;
+        let link = (header[156] == b'2').then(|| text(157, 157 + NAME));
         let (prefix, name) = (text(345, 345 + PREFIX), text(0, NAME));
         let name = if prefix.is_empty() { name } else { format!("{prefix}/{name}") };
-        entries.push(Entry { name, executable, content });
+        entries.push(Entry { name, mode, content, link });
         rest = after.get(size.next_multiple_of(BLOCK)..)?;
     }
 }
@@ -90,7 +108,7 @@ mod tests {
     #[test]
     fn a_long_name_is_kept_where_a_slash_divides_it() {
         let check = |name: &str, expected: &str| {
-            let archive = pack(&[Entry { name: name.into(), executable: false, content: Vec::new() }]);
+            let archive = pack(&[Entry::new(name, PLAIN, Vec::new())]);
             assert_eq!(unpack(&archive).expect("our own archive")[0].name, expected);
         };
         let long = format!("{}/{}", "a".repeat(120), "b".repeat(90));
@@ -103,14 +121,12 @@ mod tests {
     #[test]
     fn what_was_packed_is_unpacked() {
         let entries = [
-            Entry { name: "d/".into(), executable: true, content: Vec::new() },
-            Entry { name: "d/f".into(), executable: false, content: vec![7; 700] },
+            Entry::new("d/", EXECUTABLE, Vec::new()),
+            Entry::new("d/f", 0o600, vec![7; 700]),
+            Entry { link: Some("f".into()), ..Entry::new("d/link", 0o777, Vec::new()) },
         ];
         let archive = pack(&entries);
-        let back = unpack(&archive).expect("our own archive");
-        let told: Vec<(&str, bool, usize)> =
-            back.iter().map(|one| (one.name.as_str(), one.executable, one.content.len())).collect();
-        assert_eq!(told, [("d/", true, 0), ("d/f", false, 700)]);
+        assert_eq!(unpack(&archive).expect("our own archive"), entries);
         assert!(unpack(&archive[..600]).is_none());
         assert!(unpack(&[1; 1024]).is_none());
     }

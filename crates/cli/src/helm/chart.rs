@@ -133,11 +133,8 @@ impl Chart {
 
 /// An archive in the format of chart repositories.
 pub fn packed(name: &str, files: &[(String, Vec<u8>)]) -> Vec<u8> {
-    let entry = |(path, content): &(String, Vec<u8>)| shell::ArchiveEntry {
-        name: format!("{name}/{path}"),
-        executable: false,
-        content: content.clone(),
-    };
+    let entry =
+        |(path, content): &(String, Vec<u8>)| tar::Entry::new(format!("{name}/{path}"), tar::PLAIN, content.clone());
     shell::archive(&files.iter().map(entry).collect::<Vec<_>>())
 }
 

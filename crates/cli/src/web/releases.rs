@@ -2,7 +2,7 @@
 //! repositories that can be cloned.
 
 use etcd::rpc::HttpResponse;
-use shell::ArchiveEntry;
+use tar::{EXECUTABLE, Entry, PLAIN};
 
 use super::{manifests, page};
 use crate::installed;
@@ -65,12 +65,9 @@ pub(super) fn find(address: &str) -> Option<HttpResponse> {
 impl Archive {
     fn pack(&self, version: &str) -> Vec<u8> {
         let folder = self.folder.replace("VERSION", version);
-        let top = ArchiveEntry { name: folder.clone(), executable: true, content: Vec::new() };
-        let programs = self.programs.split(' ').map(|name| ArchiveEntry {
-            name: format!("{folder}{name}"),
-            executable: true,
-            content: installed::program(name, version),
-        });
+        let top = Entry::new(&folder, EXECUTABLE, Vec::new());
+        let program = |name| Entry::new(format!("{folder}{name}"), EXECUTABLE, installed::program(name, version));
+        let programs = self.programs.split(' ').map(program);
         let entries: Vec<_> = Some(top).filter(|_| !folder.is_empty()).into_iter().chain(programs).collect();
         shell::archive(&entries)
     }
@@ -89,11 +86,7 @@ fn repository(address: &str) -> Option<Vec<u8>> {
     let name = address.strip_suffix("/archive/HEAD.tar.gz")?;
     let at = REPOSITORIES.iter().position(|known| *known == name)?;
     let folder = format!("{}-HEAD", shell::path::file_name(name));
-    let file = |(path, content): (String, String)| ArchiveEntry {
-        name: format!("{folder}/{path}"),
-        executable: false,
-        content: content.into_bytes(),
-    };
+    let file = |(path, content): (String, String)| Entry::new(format!("{folder}/{path}"), PLAIN, content.into_bytes());
     let text = manifests::find("components.yaml")?;
     let files = match at {
         0 => base(&text),

@@ -265,24 +265,13 @@ impl Listing<'_> {
 
 /// `drwxr-xr-x`
 pub fn permissions(meta: &Metadata) -> String {
-    let mut text = String::from(match meta.kind {
-        Kind::Dir => "d",
-        Kind::Link => "l",
-        Kind::Device => "c",
-        Kind::File => "-",
-    });
-    for (shift, special, letter) in [(6, 0o4000, 's'), (3, 0o2000, 's'), (0, 0o1000, 't')] {
-        let bits = meta.mode >> shift;
-        text.push(if bits & 4 != 0 { 'r' } else { '-' });
-        text.push(if bits & 2 != 0 { 'w' } else { '-' });
-        text.push(match (bits & 1 != 0, meta.mode & special != 0) {
-            (true, true) => letter,
-            (false, true) => letter.to_ascii_uppercase(),
-            (true, false) => 'x',
-            (false, false) => '-',
-        });
-    }
-    text
+    let kind = match meta.kind {
+        Kind::Dir => 'd',
+        Kind::Link => 'l',
+        Kind::Device => 'c',
+        Kind::File => '-',
+    };
+    format!("{kind}{}", crate::vfs::mode::letters(meta.mode))
 }
 
 /// Formats a size for `ls -h` and `du -h`.

@@ -5,7 +5,7 @@ use super::Body;
 use crate::interp::pattern::Pattern;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
-use crate::vfs::{Kind, path};
+use crate::vfs::{Kind, mode, path};
 
 use tar::{Entry, pack, unpack};
 
@@ -61,6 +61,8 @@ struct Request {
     names: Vec<String>,
     /// Writes the content of files to standard output instead of extracting them.
     prints: bool,
+    /// Stores the targets of symbolic links instead of the links.
+    dereferences: bool,
     excluded: Vec<String>,
 }
 
@@ -85,6 +87,7 @@ impl Request {
                     "exclude" => 'X',
                     "to-stdout" => 'O',
                     "append" => 'r',
+                    "dereference" => 'h',
                     "touch" => 'm',
                     "no-same-owner" | "no-same-permissions" => 'o',
                     "preserve-permissions" | "same-permissions" => 'p',
@@ -127,6 +130,7 @@ impl Request {
             'c' | 'x' | 't' | 'r' => self.mode = letter,
             'O' => self.prints = true,
             'X' => self.excluded.push(value.ok_or_else(required)?),
+            'h' => self.dereferences = true,
             'z' => self.gzip = true,
             'v' => self.verbose = true,
             // Modes are always restored, times and owners never.
@@ -155,7 +159,7 @@ async fn create(process: &Process, request: &Request) -> i32 {
         process.eprint("tar: Removing leading `/' from member names\n");
     }
     for name in &request.names {
-        if !collect(process, &base, name.trim_start_matches('/'), name, &mut entries) {
+        if !collect(process, request, &path::resolve(&base, name), name.trim_start_matches('/'), &mut entries) {
             missing = true;
             process.eprint(format!("tar: {name}: Cannot stat: No such file or directory\n"));
         }
@@ -202,19 +206,29 @@ fn is_excluded(name: &str, patterns: &[Pattern]) -> bool {
 }
 
 /// Adds a file, or a directory with everything below it. Returns false if there is no such file.
-fn collect(process: &Process, base: &str, stored: &str, name: &str, entries: &mut Vec<Entry>) -> bool {
-    let (files, full) = (process.fs(), path::resolve(base, name));
-    let Ok(meta) = files.metadata(&full) else { return false };
-    let executable = meta.mode & 0o111 != 0;
+fn collect(process: &Process, request: &Request, full: &str, stored: &str, entries: &mut Vec<Entry>) -> bool {
+    let files = process.fs();
+    if let Some(target) =
+        files.with(|vfs| vfs.read_link(full)).filter(|_| !request.dereferences && !stored.ends_with('/'))
+    {
+        entries.push(Entry { link: Some(target), ..Entry::new(stored, 0o777, Vec::new()) });
+        return true;
+    }
+    let Ok(meta) = files.metadata(full) else { return false };
     if meta.kind != Kind::Dir {
-        let content = files.read(&full).map(|content| content.to_vec()).unwrap_or_default();
-        entries.push(Entry { name: stored.to_owned(), executable, content });
+        let content = files.read(full).map(|content| content.to_vec()).unwrap_or_default();
+        entries.push(Entry::new(stored, meta.mode, content));
         return true;
     }
     let stored = stored.trim_end_matches('/');
-    entries.push(Entry { name: format!("{stored}/"), executable, content: Vec::new() });
-    for (child, _) in files.list(&full).unwrap_or_default() {
-        collect(process, base, &format!("{stored}/{child}"), &format!("{full}/{child}"), entries);
+    entries.push(Entry::new(format!("{stored}/"), meta.mode, Vec::new()));
+    // A link can lead back to a directory that contains it.
+    let is_this = |(at, _)| files.metadata(&full[..usize::max(at, 1)]).is_ok_and(|outer| outer.id == meta.id);
+    if request.dereferences && full != "/" && full.match_indices('/').any(is_this) {
+        return true;
+    }
+    for (child, _) in files.list(full).unwrap_or_default() {
+        collect(process, request, &format!("{full}/{child}"), &format!("{stored}/{child}"), entries);
     }
     true
 }
@@ -257,12 +271,14 @@ async fn read(process: &Process, request: &Request) -> i32 {
     };
     for entry in entries.iter().filter(|entry| wanted(&entry.name)) {
         if request.mode == 't' && request.verbose {
-            let mode = match (entry.name.ends_with('/'), entry.executable) {
-                (true, _) => "drwxr-xr-x",
-                (_, true) => "-rwxr-xr-x",
-                _ => "-rw-r--r--",
+            let kind = match &entry.link {
+                Some(_) => 'l',
+                None if entry.name.ends_with('/') => 'd',
+                None => '-',
             };
-            let line = format!("{mode} root/root {:>9} {stamp} {}\n", entry.content.len(), entry.name);
+            let target = entry.link.as_ref().map_or(String::new(), |target| format!(" -> {target}"));
+            let (mode, size) = (mode::letters(entry.mode), entry.content.len());
+            let line = format!("{kind}{mode} root/root {size:>9} {stamp} {}{target}\n", entry.name);
             process.print(line).await;
         } else if request.mode == 't' || request.verbose {
             process.print(format!("{}\n", entry.name)).await;
@@ -295,11 +311,24 @@ fn extract(process: &Process, base: &str, strip: usize, entry: &Entry) -> bool {
     }
     let (files, full) = (process.fs(), path::resolve(base, &relative));
     if entry.name.ends_with('/') {
-        return files.mkdir_all(&full).is_ok();
+        // Its owner must be able to extract the files in it. An existing directory of another user keeps its mode.
+        let made = files.mkdir_all(&full);
+        let _ = files.with(|vfs| vfs.chmod(&full, entry.mode | 0o700));
+        return made.is_ok();
     }
-    let written = files.mkdir_all(path::parent(&full)).and_then(|()| files.write(&full, entry.content.clone()));
-    let mode = if entry.executable { 0o755 } else { 0o644 };
-    written.and_then(|()| files.with(|vfs| vfs.chmod(&full, mode))).is_ok()
+    let extracted = files.mkdir_all(path::parent(&full)).and_then(|()| {
+        if entry.link.is_some() || files.with(|vfs| vfs.read_link(&full)).is_some() {
+            // If the old file cannot be removed, the next step fails.
+            let _ = files.remove_file(&full);
+        }
+        match &entry.link {
+            Some(target) => files.with(|vfs| vfs.symlink(target, &full)),
+            None => {
+                files.write(&full, entry.content.clone()).and_then(|()| files.with(|vfs| vfs.chmod(&full, entry.mode)))
+            }
+        }
+    });
+    extracted.is_ok()
 }
 
 /// Creates a gzip file with stored blocks (RFC 1951, 3.2.4; RFC 1952).
@@ -355,10 +384,7 @@ mod tests {
 
     #[test]
     fn what_was_packed_is_unpacked_and_a_damaged_archive_is_refused() {
-        let entries = [
-            Entry { name: "d/".into(), executable: true, content: Vec::new() },
-            Entry { name: "d/f".into(), executable: false, content: vec![7; 70_000] },
-        ];
+        let entries = [Entry::new("d/", 0o755, Vec::new()), Entry::new("d/f", 0o644, vec![7; 70_000])];
         let archive = archive(&entries);
         let plain = gunzip(&archive).expect("our own envelope");
         let back = unpack(&plain).expect("our own archive");

@@ -10,6 +10,23 @@ pub(crate) fn parse(text: &str, old: u32, is_dir: bool) -> Option<u32> {
     text.split(',').try_fold(old, |bits, clause| apply(clause, bits, is_dir))
 }
 
+/// Formats permission bits: `rwxr-xr-x`.
+pub(crate) fn letters(mode: u32) -> String {
+    let mut text = String::new();
+    for (shift, special, letter) in [(6, 0o4000, 's'), (3, 0o2000, 's'), (0, 0o1000, 't')] {
+        let bits = mode >> shift;
+        text.push(if bits & 4 != 0 { 'r' } else { '-' });
+        text.push(if bits & 2 != 0 { 'w' } else { '-' });
+        text.push(match (bits & 1 != 0, mode & special != 0) {
+            (true, true) => letter,
+            (false, true) => letter.to_ascii_uppercase(),
+            (true, false) => 'x',
+            (false, false) => '-',
+        });
+    }
+    text
+}
+
 /// Applies one clause, such as `g-w+x`: the classes of users, then any number of changes.
 fn apply(clause: &str, mut bits: u32, is_dir: bool) -> Option<u32> {
     let at = clause.find(['+', '-', '='])?;

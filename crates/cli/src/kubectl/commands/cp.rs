@@ -106,14 +106,17 @@ fn base(path: &str) -> &str {
 /// Adds a file, or all files in a directory, under another name.
 fn pack_below(cli: &Cli, path: &str, name: &str, entries: &mut Vec<Entry>) {
     let files = cli.process.fs();
+    if let Some(target) = files.with(|vfs| vfs.read_link(path)) {
+        return entries.push(Entry { link: Some(target), ..Entry::new(name, 0o777, Vec::new()) });
+    }
     if !files.is_dir(path) {
-        let executable = files.metadata(path).is_ok_and(|meta| meta.mode & 0o111 != 0);
+        let mode = files.metadata(path).map_or(tar::PLAIN, |meta| meta.mode);
         let content = files.read(path).map(|content| content.to_vec()).unwrap_or_default();
-        return entries.push(Entry { name: name.to_owned(), executable, content });
+        return entries.push(Entry::new(name, mode, content));
     }
     let inside = files.list(path).unwrap_or_default();
     if inside.is_empty() {
-        entries.push(Entry { name: format!("{name}/"), executable: true, content: Vec::new() });
+        entries.push(Entry::new(format!("{name}/"), tar::EXECUTABLE, Vec::new()));
     }
     for (file, _) in inside {
         pack_below(cli, &format!("{path}/{file}"), &format!("{name}/{file}"), entries);
@@ -133,12 +136,26 @@ async fn from_pod(cli: &Cli, from: &Spec, to: &str) -> Result<(), Failure> {
     let prefix = path::resolve("/", &from.file);
     let prefix = prefix.trim_start_matches('/');
     let files = cli.process.fs();
+    let mut has_explained = false;
     for entry in entries {
         let is_folder = entry.name.ends_with('/');
         let Some(rest) = entry.name.trim_end_matches('/').strip_prefix(prefix) else {
             return Err(Failure::plain("tar contents corrupted"));
         };
         let target = cli.process.path(&format!("{to}{}{rest}", if rest.is_empty() { "" } else { "/" }));
+        if let Some(link) = &entry.link {
+            let name = format!("{to}{rest}");
+            if !std::mem::replace(&mut has_explained, true) {
+                let (namespace, pod, file) = (&from.namespace, &from.pod, &from.file);
+                let hint = format!("kubectl exec -n {namespace:?} {pod:?} -- tar cf - {file:?} | tar xf -");
+                cli.eprintln(format_args!(
+                    "warning: skipping symlink: {name:?} -> {link:?} (consider using \"{hint}\")"
+                ));
+            } else {
+                cli.eprintln(format_args!("warning: skipping symlink: {name:?} -> {link:?}"));
+            }
+            continue;
+        }
         let made = match is_folder {
             true => files.mkdir_all(&target),
             false => {

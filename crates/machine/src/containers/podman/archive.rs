@@ -8,7 +8,7 @@ use calendar::rfc3339;
 use cli::options::Options;
 use json::{Value, json};
 use shell::{Files, Os, Process, path};
-use tar::Entry;
+use tar::{EXECUTABLE, Entry, PLAIN};
 
 /// The prefix of a file in a layer that marks another file as deleted (whiteout).
 const GONE: &str = ".wh.";
@@ -21,8 +21,6 @@ impl Engine {
     /// Creates an archive in the format of `docker save`.
     pub(super) fn pack(&self, images: &[(Image, Vec<String>)]) -> Vec<u8> {
         let (mut entries, mut manifest) = (Vec::new(), Vec::new());
-        let entry =
-            |name: &str, executable: bool, content: Vec<u8>| Entry { name: name.to_owned(), executable, content };
         for (image, names) in images {
             let files = image.os.files();
             let mut layer = Vec::new();
@@ -32,12 +30,12 @@ impl Engine {
                     false => {
                         let path = path.trim_end_matches('/');
                         let gone = path::join(path::parent(path), &format!("{GONE}{}", path::file_name(path)));
-                        entry(gone.trim_start_matches('/'), false, Vec::new())
+                        Entry::new(gone.trim_start_matches('/'), PLAIN, Vec::new())
                     }
-                    true if path.ends_with('/') => entry(name, true, Vec::new()),
+                    true if path.ends_with('/') => Entry::new(name, EXECUTABLE, Vec::new()),
                     true => {
-                        let executable = files.metadata(&path).is_ok_and(|about| about.mode & 0o111 != 0);
-                        entry(name, executable, files.read(&path).map(|content| content.to_vec()).unwrap_or_default())
+                        let mode = files.metadata(&path).map_or(PLAIN, |about| about.mode);
+                        Entry::new(name, mode, files.read(&path).map(|content| content.to_vec()).unwrap_or_default())
                     }
                 });
             }
@@ -49,10 +47,10 @@ impl Engine {
             });
             let (name, blob) = (format!("{}.json", image.id), format!("{}/layer.tar", digest(&[image.id.as_bytes()])));
             manifest.push(json!({ "Config": name, "RepoTags": names, "Layers": [blob] }));
-            entries.push(entry(&name, false, config.to_string().into_bytes()));
-            entries.push(entry(&blob, false, tar::pack(&layer)));
+            entries.push(Entry::new(name, PLAIN, config.to_string().into_bytes()));
+            entries.push(Entry::new(blob, PLAIN, tar::pack(&layer)));
         }
-        entries.push(entry("manifest.json", false, Value::from(manifest).to_string().into_bytes()));
+        entries.push(Entry::new("manifest.json", PLAIN, Value::from(manifest).to_string().into_bytes()));
         tar::pack(&entries)
     }
 
@@ -102,14 +100,14 @@ impl Engine {
 
 /// Extracts a layer.
 fn extract_layer(files: &Files, layer: &[Entry]) {
-    for Entry { name, executable, content } in layer {
+    for Entry { name, mode, content, .. } in layer {
         let path = path::resolve("/", name);
         let gone = path::file_name(&path).strip_prefix(GONE).map(|name| path::join(path::parent(&path), name));
         // Files that cannot be written are left out.
         let _ = match gone {
             Some(gone) => files.remove_all(&gone),
             None if name.ends_with('/') => files.mkdir_all(&path),
-            None if *executable => files.write_executable(&path, content),
+            None if mode & 0o111 != 0 => files.write_executable(&path, content),
             None => files.mkdir_all(path::parent(&path)).and_then(|()| files.write(&path, content.clone())),
         };
     }

@@ -456,10 +456,13 @@ pub(super) async fn export(engine: &Engine, process: &Process, args: &[String]) 
     let Some(files) = engine.with(name, |record| record.inner.os.files()) else { return missing(name) };
     let mut paths = Vec::new();
     image::walk(&files, "/", &mut paths);
-    let entry = |path: &String| tar::Entry {
-        name: path.trim_start_matches('/').to_owned(),
-        executable: path.ends_with('/') || files.metadata(path).is_ok_and(|about| about.mode & 0o111 != 0),
-        content: files.read(path).map(|content| content.to_vec()).unwrap_or_default(),
+    let entry = |path: &String| {
+        let content = files.read(path).map(|content| content.to_vec()).unwrap_or_default();
+        tar::Entry::new(
+            path.trim_start_matches('/'),
+            files.metadata(path).map_or(tar::PLAIN, |about| about.mode),
+            content,
+        )
     };
     let archive = tar::pack(&paths.iter().map(entry).collect::<Vec<_>>());
     match options.value("-o --output") {
