@@ -152,6 +152,13 @@ pub fn call(machine: &Machine, name: &str, arguments: &[Filter], scope: &Scope, 
             }
             quantify(name == "any", results.into_iter(), out)
         }
+        ("IN", [candidates]) => {
+            quantify(true, machine.collect(candidates, scope, value)?.iter().map(|it| it == value), out)
+        }
+        ("IN", [source, candidates]) => {
+            let candidates = machine.collect(candidates, scope, value)?;
+            quantify(true, machine.collect(source, scope, value)?.iter().map(|it| candidates.contains(it)), out)
+        }
         ("until", [test, step]) => {
             let mut state = value.clone();
             loop {
