@@ -172,15 +172,12 @@ impl Screen<'_> {
         if rows.is_empty() {
             return Ok(());
         }
-        if std::mem::take(&mut self.headers) {
-            rows.insert(0, layout.headers(object));
-        }
         if with_event {
-            let is_header = |i: usize| i == 0 && rows.len() > 1 && event == "ADDED";
-            let heads: Vec<bool> = (0..rows.len()).map(is_header).collect();
-            for (row, head) in rows.iter_mut().zip(heads) {
-                row.insert(0, if head { "EVENT".to_owned() } else { event.to_owned() });
-            }
+            // All types are as wide as the longest, so that later rows are aligned with the first ones.
+            rows.iter_mut().for_each(|row| row.insert(0, format!("{event:<8}")));
+        }
+        if std::mem::take(&mut self.headers) {
+            rows.insert(0, with_event.then(|| "EVENT".to_owned()).into_iter().chain(layout.headers(object)).collect());
         }
         self.cli.print(self.writer.rows(&rows));
         Ok(())
