@@ -118,13 +118,8 @@ fn cluster_ip(
         let (first, size) = range(cidr);
         number > first && number - first < size
     };
-    let ranges = ranges(context);
-    if !ranges.iter().any(is_in) {
-        let cidr = ranges.join(", ");
-        let why = format!(
-            "failed to allocate IP {address}: the provided IP ({address}) is not in the valid range. The range of \
-             valid IPs is {cidr}"
-        );
+    if !ranges(context).iter().any(is_in) {
+        let why = format!("failed to allocate IP {address}: the provided network does not match the current range");
         return faults.invalid("spec.clusterIPs", json!([address]), &why);
     }
     let key = address_key(&address);

@@ -93,10 +93,20 @@ impl Modes {
     }
 }
 
+/// Why a request is allowed. Only RBAC gives a reason, if no earlier authorizer has decided.
+pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
+    let by_node = cache.modes.node && node::decide(cache, attributes) == Some(Ok(()));
+    if is_always_allowed(cache, attributes.user) || by_node { None } else { rbac::reason(cache, attributes) }
+}
+
+fn is_always_allowed(cache: &Cache, user: &User) -> bool {
+    cache.modes.all || user.groups.iter().any(|group| group == "system:masters")
+}
+
 /// Authorizes a request. `Err` contains the reasons of the authorizers, which is usually empty.
 pub(super) fn decide(cache: &Cache, attributes: &Attributes) -> Result<(), String> {
     let modes = cache.modes;
-    if modes.all || attributes.user.groups.iter().any(|group| group == "system:masters") {
+    if is_always_allowed(cache, attributes.user) {
         return Ok(());
     }
     let by_node = if modes.node { node::decide(cache, attributes) } else { None };

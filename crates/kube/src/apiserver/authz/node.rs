@@ -49,6 +49,9 @@ pub(super) fn decide(cache: &Cache, attributes: &Attributes) -> Option<Result<()
             }
             refuse("can only access node lease with the same name as the requesting node".into())
         }
+        ("coordination.k8s.io", "leases") => {
+            refuse("can only access leases in the \"kube-node-lease\" system namespace".into())
+        }
         ("", "events") if matches!(attributes.verb, "create" | "patch" | "update") => Some(Ok(())),
         ("", "services" | "persistentvolumes" | "persistentvolumeclaims") if reads => Some(Ok(())),
         ("node.k8s.io" | "storage.k8s.io", _) => Some(Ok(())),

@@ -23,6 +23,25 @@ pub(super) fn allows(cache: &Cache, attributes: &Attributes) -> Result<(), Strin
     })
 }
 
+/// The binding that allows a request, in the words of a review.
+pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
+    let allows = |role: &Object| role.list("/rules").iter().any(|rule| rule_allows(rule, attributes));
+    let (binding, subject) = bindings(cache, attributes.user, attributes.namespace)
+        .find(|(binding, _)| role_of(cache, binding).is_some_and(allows))?;
+    let qualified = |name: &str, namespace: &str| [name, namespace].join(if namespace.is_empty() { "" } else { "/" });
+    let text = |field: &str| subject[field].as_str().unwrap_or_default();
+    let home = if text("kind") == "ServiceAccount" { home(subject, binding) } else { "" };
+    Some(format!(
+        "RBAC: allowed by {} {:?} of {} {:?} to {} {:?}",
+        binding.kind(),
+        qualified(binding.name(), binding.namespace()),
+        binding.text("/roleRef/kind"),
+        binding.text("/roleRef/name"),
+        text("kind"),
+        qualified(text("name"), home),
+    ))
+}
+
 /// The rules that apply to a user in a namespace.
 pub(in super::super) fn rules_of(cache: &Cache, user: &User, namespace: &str) -> Vec<Value> {
     let mut rules = Vec::new();
@@ -77,46 +96,49 @@ fn cache_key(user: &User, namespace: &str) -> String {
 
 /// Collects the roles that bindings grant to a user in a namespace.
 fn collect_grants(cache: &Cache, user: &User, namespace: &str) -> Grants {
-    let mut bindings = vec![(CLUSTER_BINDINGS.to_owned(), "")];
-    if !namespace.is_empty() {
-        bindings.push((format!("{BINDINGS}{namespace}/"), namespace));
-    }
     let mut grants = Grants::default();
-    for (prefix, namespace) in bindings {
-        for (_, binding) in cache.range(&prefix, "") {
-            if !binding.list("/subjects").iter().any(|subject| is_subject(subject, user, namespace)) {
-                continue;
-            }
-            match role_of(cache, binding, namespace) {
-                Some(role) => grants.roles.push(role.clone()),
-                None => {
-                    let kind = binding.text("/roleRef/kind").to_lowercase();
-                    let name = binding.text("/roleRef/name");
-                    grants.missing.push(format!("{kind}.rbac.authorization.k8s.io {name:?} not found"));
-                }
+    for (binding, _) in bindings(cache, user, namespace) {
+        match role_of(cache, binding) {
+            Some(role) => grants.roles.push(role.clone()),
+            None => {
+                let kind = binding.text("/roleRef/kind").to_lowercase();
+                let name = binding.text("/roleRef/name");
+                grants.missing.push(format!("{kind}.rbac.authorization.k8s.io {name:?} not found"));
             }
         }
     }
     grants
 }
 
-fn role_of<'a>(cache: &'a Cache, binding: &Object, namespace: &str) -> Option<&'a Object> {
+/// The bindings that apply to a user in a namespace, each with the subject that matches.
+fn bindings<'a>(cache: &'a Cache, user: &'a User, namespace: &str) -> impl Iterator<Item = (&'a Object, &'a Value)> {
+    let local: Vec<_> = cache.range(&format!("{BINDINGS}{namespace}/"), "").collect();
+    cache.range(CLUSTER_BINDINGS, "").chain(local).filter_map(|(_, binding)| {
+        Some((binding, binding.list("/subjects").iter().find(|subject| is_subject(subject, user, binding))?))
+    })
+}
+
+fn role_of<'a>(cache: &'a Cache, binding: &Object) -> Option<&'a Object> {
     let name = binding.text("/roleRef/name");
     match binding.text("/roleRef/kind") {
         "ClusterRole" => cache.get(&format!("/registry/clusterroles/{name}")),
-        _ => cache.get(&format!("/registry/roles/{namespace}/{name}")),
+        _ => cache.get(&format!("/registry/roles/{}/{name}", binding.namespace())),
     }
 }
 
-fn is_subject(subject: &Value, user: &User, namespace: &str) -> bool {
+/// The namespace of a service account in a binding.
+fn home<'a>(subject: &'a Value, binding: &'a Object) -> &'a str {
+    subject["namespace"].as_str().filter(|namespace| !namespace.is_empty()).unwrap_or(binding.namespace())
+}
+
+fn is_subject(subject: &Value, user: &User, binding: &Object) -> bool {
     let text = |name: &str| subject[name].as_str().unwrap_or_default();
     match text("kind") {
         "User" => text("name") == user.name,
         "Group" => user.groups.iter().any(|group| group == text("name")),
         "ServiceAccount" => {
-            let namespace = if text("namespace").is_empty() { namespace } else { text("namespace") };
             let account = user.name.strip_prefix("system:serviceaccount:").and_then(|rest| rest.split_once(':'));
-            account == Some((namespace, text("name")))
+            account == Some((home(subject, binding), text("name")))
         }
         _ => false,
     }

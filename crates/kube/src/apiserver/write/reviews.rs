@@ -4,7 +4,7 @@
 use json::{Value, json};
 use sim::{Micros, Time};
 
-use super::super::authz::{Attributes, decide, rules_of};
+use super::super::authz::{Attributes, decide, reason, rules_of};
 use super::super::cache::Cache;
 use super::super::validate::Faults;
 use super::super::{meta, tokens};
@@ -49,7 +49,10 @@ fn access(context: &Context, user: &User, body: &Object) -> Value {
         path,
     };
     match decide(context.cache, &attributes) {
-        Ok(()) => json!({ "allowed": true }),
+        Ok(()) => match reason(context.cache, &attributes) {
+            Some(why) => json!({ "allowed": true, "reason": why }),
+            None => json!({ "allowed": true }),
+        },
         Err(why) if why.is_empty() => json!({ "allowed": false }),
         Err(why) => json!({ "allowed": false, "reason": why }),
     }
@@ -59,10 +62,6 @@ fn rules(context: &Context, request: &Request, body: &Object) -> Value {
     let namespace = body.text("/spec/namespace");
     let mut resources = Vec::new();
     let mut urls = Vec::new();
-    if request.user.groups.iter().any(|group| group == "system:masters") {
-        resources.push(json!({ "verbs": ["*"], "apiGroups": ["*"], "resources": ["*"] }));
-        urls.push(json!({ "verbs": ["*"], "nonResourceURLs": ["*"] }));
-    }
     for rule in rules_of(context.cache, &request.user, namespace) {
         let is_url = rule["nonResourceURLs"].as_array().is_some_and(|urls| !urls.is_empty());
         if is_url { urls.push(rule) } else { resources.push(rule) }
