@@ -11,6 +11,9 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The back-off starts at one second and doubles up to ten seconds.
 const INITIAL_BACKOFF: u64 = 1_000_000;
 const MAX_BACKOFF: u64 = 10_000_000;
+/// An idle scheduler does not wait for the back-off of unschedulable pods (`SchedulerPopFromBackoffQ`). Attempts take no
+/// time in the simulation, so this pause limits how many it makes.
+const EARLY_PAUSE: Micros = Micros::millis(10);
 /// Unschedulable pods are tried again after five minutes without a relevant change.
 const MAX_UNSCHEDULABLE_TIME: Micros = Micros::secs(300);
 
@@ -26,6 +29,12 @@ pub(super) struct QueuedPodInfo {
     order: Option<QueueOrder>,
 }
 
+impl QueuedPodInfo {
+    fn backoff_end(&self) -> Time {
+        self.since + Micros((INITIAL_BACKOFF << self.attempts.saturating_sub(1).min(10)).min(MAX_BACKOFF))
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct QueueOrder {
     /// Higher priorities come first.
@@ -38,7 +47,11 @@ struct QueueOrder {
 pub(super) struct Queue {
     pods: BTreeMap<Key, QueuedPodInfo>,
     active: BTreeMap<QueueOrder, Key>,
+    /// The pods in back-off, by its end: those that were unschedulable, and those whose binding has failed.
     backoff: BTreeSet<(Time, Key)>,
+    error_backoff: BTreeSet<(Time, Key)>,
+    /// When the next pod can leave its back-off early.
+    next_early: Time,
     unschedulable: BTreeSet<Key>,
     /// The unschedulable pods by their waiting time.
     unschedulable_since: BTreeSet<(Time, Key)>,
@@ -77,6 +90,7 @@ impl Queue {
             self.active.remove(&order);
         }
         self.backoff.retain(|(_, queued)| queued != key);
+        self.error_backoff.retain(|(_, queued)| queued != key);
         self.unschedulable.remove(key);
         self.unschedulable_since.remove(&(pod_info.since, key.clone()));
     }
@@ -84,6 +98,13 @@ impl Queue {
     /// Takes the next pod to schedule.
     pub(super) fn pop(&mut self, now: Time) -> Option<QueuedPodInfo> {
         self.flush_due(now);
+        if self.active.is_empty()
+            && self.next_early <= now
+            && let Some((_, key)) = self.backoff.pop_first()
+        {
+            self.next_early = now + EARLY_PAUSE;
+            self.push(key);
+        }
         let (_, key) = self.active.pop_first()?;
         let pod_info = self.pods.get_mut(&key)?;
         pod_info.attempts += 1;
@@ -101,8 +122,8 @@ impl Queue {
 
     /// Schedules another attempt after a failed binding.
     pub(super) fn add_backoff(&mut self, now: Time, key: Key) {
-        if self.pods.contains_key(&key) {
-            self.activate(now, key);
+        if let Some(pod_info) = self.pods.get(&key) {
+            self.error_backoff.insert((pod_info.backoff_end().max(now), key));
         }
     }
 
@@ -118,21 +139,21 @@ impl Queue {
 
     /// The numbers of pods that are ready, in back-off, and waiting for a change.
     pub(super) fn lengths(&self) -> [usize; 3] {
-        [self.active.len(), self.backoff.len(), self.unschedulable.len()]
+        [self.active.len(), self.backoff.len() + self.error_backoff.len(), self.unschedulable.len()]
     }
 
     pub(super) fn next_wakeup(&self) -> Option<Time> {
-        let backoff = self.backoff.first().map(|(at, _)| *at);
+        let backoff = self.backoff.first().map(|(at, _)| self.next_early.min(*at));
+        let error_backoff = self.error_backoff.first().map(|(at, _)| *at);
         let unschedulable_since = self.unschedulable_since.first().map(|(since, _)| *since + MAX_UNSCHEDULABLE_TIME);
-        backoff.into_iter().chain(unschedulable_since).min()
+        [backoff, error_backoff, unschedulable_since].into_iter().flatten().min()
     }
 
     fn activate(&mut self, now: Time, key: Key) {
         self.unschedulable.remove(&key);
         let Some(pod_info) = self.pods.get(&key) else { return };
         self.unschedulable_since.remove(&(pod_info.since, key.clone()));
-        let pause = (INITIAL_BACKOFF << pod_info.attempts.saturating_sub(1).min(10)).min(MAX_BACKOFF);
-        let until = pod_info.since + Micros(pause);
+        let until = pod_info.backoff_end();
         if until <= now {
             self.push(key);
         } else {
@@ -152,8 +173,11 @@ impl Queue {
     }
 
     fn flush_due(&mut self, now: Time) {
-        while let Some((_, key)) = self.backoff.first().filter(|(at, _)| *at <= now).cloned() {
-            self.backoff.pop_first();
+        let due = |queue: &mut BTreeSet<(Time, Key)>| {
+            queue.first().filter(|(at, _)| *at <= now)?;
+            queue.pop_first()
+        };
+        while let Some((_, key)) = due(&mut self.backoff).or_else(|| due(&mut self.error_backoff)) {
             self.push(key);
         }
         let old = self.unschedulable_since.iter().take_while(|(since, _)| *since + MAX_UNSCHEDULABLE_TIME <= now);
