@@ -64,6 +64,7 @@ pub fn script(session: &Session, lines: impl Iterator<Item = io::Result<String>>
         let until = world.now() + LINE_LIMIT;
         world.run_while(until, &mut || job.code().is_none());
         if job.code().is_none() {
+            output::complain("kubarium: interrupting a command that has run for an hour of the cluster's time\n");
             job.signal("INT");
             let until = world.now() + 10_000_000;
             world.run_while(until, &mut || job.code().is_none());

@@ -37,6 +37,17 @@ fn check(program: &str, line: &str, input: &str, expected: (i32, &str, &str)) {
 }
 
 #[test]
+fn a_script_reports_that_it_interrupts_a_command_after_an_hour() {
+    check(PROGRAM, "run --bare-machine -", "sleep 4000; echo late\necho next", (0, "next", "has run for an hour"));
+}
+
+#[test]
+fn etcd_of_kubernetes_takes_a_snapshot_after_as_many_entries_as_its_manifest_says() {
+    let script = "sleep 3000\nsleep 3000\nkubectl logs -n kube-system etcd-controlplane";
+    check(PROGRAM, "run --kubernetes -", script, (0, "\"saved snapshot\",\"snapshot-index\":10001", ""));
+}
+
+#[test]
 fn both_programs_run_scripts_from_a_file_and_from_standard_input() {
     let put = "# a comment\nfor i in 1 2\ndo etcdctl put key$i value$i\ndone\nls nowhere\netcdctl get key2\n";
     check(PROGRAM, "run -", put, (0, "OK\nOK\nkey2\nvalue2\n", "nowhere"));

@@ -304,6 +304,10 @@ impl Cluster {
             epoch: self.setup.epoch,
             ..Config::default()
         };
+        if self.setup.kubernetes {
+            // As in kubeadm's manifest. With the default, the log would grow to a hundred megabytes.
+            config.snapshot_count = 10_000;
+        }
         for (flag, value) in &self.setup.flags {
             set_flag(&mut config, flag, value);
         }
