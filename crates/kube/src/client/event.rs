@@ -5,7 +5,7 @@ use super::kinds;
 use crate::Clock;
 use crate::api::{Object, Patch, Request, Status, Words};
 use json::{Value, json};
-use sim::{Cause, Micros, Time};
+use sim::{Cause, Digest, Micros, Time};
 use sorted::SortedMap;
 use std::collections::VecDeque;
 
@@ -54,13 +54,39 @@ impl EventSpec {
         if self.is_warning { "Warning" } else { "Normal" }
     }
 
-    /// The key for similar events: all fields except the message.
-    fn aggregate_key(&self) -> String {
+    /// The key for similar events: a hash of all fields except the message.
+    fn aggregate_key(&self) -> u64 {
         // The resource version of the object does not matter.
-        let fields =
-            ["kind", "namespace", "name", "uid", "fieldPath"].map(|field| self.object[field].as_str().unwrap_or(""));
-        let [kind, namespace, name, uid, part] = fields;
-        [&self.component, kind, namespace, name, uid, part, self.type_name(), &self.reason, ""].join("\n")
+        let [kind, namespace, name, uid, part] =
+            ["kind", "namespace", "name", "uid", "fieldPath"].map(|field| self.about(field));
+        hash(0, &[&self.component, kind, namespace, name, uid, part, self.type_name(), &self.reason])
+    }
+
+    /// A field of the reference to the object.
+    fn about(&self, field: &str) -> &str {
+        self.object[field].as_str().unwrap_or_default()
+    }
+
+    /// The namespace and the name of the event, if it was first recorded at this Unix time in nanoseconds.
+    fn place(&self, nanos: u64) -> (&str, String) {
+        (self.object["namespace"].as_str().unwrap_or("default"), format!("{}.{nanos:x}", self.about("name")))
+    }
+}
+
+/// Extends a key by texts. The recorder keeps hashes, because the texts would take more memory than a pod's status.
+fn hash(key: u64, texts: &[&str]) -> u64 {
+    let mut digest = Digest::new();
+    digest.u64(key);
+    texts.iter().for_each(|text| digest.str(text));
+    digest.finish()
+}
+
+/// Removes the older half of a full cache.
+fn evict<V>(cache: &mut SortedMap<u64, V>, time: impl Fn(&V) -> u64) {
+    if cache.len() >= CACHED {
+        let mut times: Vec<u64> = cache.values().map(&time).collect();
+        times.sort_unstable();
+        cache.retain(|_, value| time(value) > times[CACHED / 2]);
     }
 }
 
@@ -83,6 +109,8 @@ const SIMILAR_FOR: Micros = Micros::secs(600);
 /// The maximum number of events about one object in a burst. After that, one event is allowed every five minutes.
 const BURST: u64 = 25;
 const REFILL: u64 = 300_000_000;
+/// The maximum number of entries in each cache (`maxLruCacheEntries`).
+const CACHED: usize = 4_096;
 /// The maximum number of waiting events. Further ones are dropped.
 const WAITING: usize = 1_000;
 /// The pause in microseconds before a failed event is sent again, and the maximum number of attempts.
@@ -93,8 +121,8 @@ const SERIES: Micros = Micros::secs(360);
 
 #[derive(Clone, Debug)]
 struct Counted {
-    name: String,
-    namespace: String,
+    /// See [`EventSpec::place`].
+    nanos: u64,
     count: i64,
     last: Time,
 }
@@ -104,8 +132,8 @@ struct Waiting {
     event: EventSpec,
     at: Time,
     cause: Cause,
-    identity: String,
-    name: String,
+    identity: u64,
+    nanos: u64,
 }
 
 /// Deduplicates events and sends them.
@@ -115,11 +143,11 @@ pub(super) struct Recorder {
     host: Words,
     clock: Clock,
     /// By all fields.
-    recorded: SortedMap<String, Counted>,
+    recorded: SortedMap<u64, Counted>,
     /// For similar events: the number of different messages, and the time of the last one.
-    similar: SortedMap<String, (u32, Time)>,
+    similar: SortedMap<u64, (u32, Time)>,
     /// By object: when the full burst is available again.
-    spam: SortedMap<String, u64>,
+    spam: SortedMap<u64, u64>,
     waiting: VecDeque<Waiting>,
     /// Whether a request is pending.
     is_sending: bool,
@@ -149,15 +177,18 @@ impl Recorder {
 
     pub(super) fn record(&mut self, now: Time, mut event: EventSpec, cause: Cause) {
         self.now = now;
+        evict(&mut self.recorded, |known| known.last.0);
+        evict(&mut self.similar, |(_, last)| last.0);
+        evict(&mut self.spam, |full_at| *full_at);
         if self.waiting.len() >= WAITING || (event.action.is_empty() && self.is_spam(now, &event)) {
             return;
         }
         let sort = event.aggregate_key();
-        let mut identity = [&*sort, &event.message].concat();
+        let mut identity = hash(sort, &[&event.message]);
         let is_known =
             self.recorded.contains_key(&identity) || self.waiting.iter().any(|waiting| waiting.identity == identity);
         if !is_known && event.action.is_empty() {
-            let (count, since) = self.similar.entry(sort.clone()).or_insert((0, now));
+            let (count, since) = self.similar.entry(sort).or_insert((0, now));
             if *since + SIMILAR_FOR < now {
                 (*count, *since) = (0, now);
             }
@@ -170,13 +201,11 @@ impl Recorder {
         }
         self.number += 1;
         let nanos = self.clock.epoch * 1_000_000_000 + now.0 * 1_000 + self.number % 1_000;
-        let name = format!("{}.{nanos:x}", event.object["name"].as_str().unwrap_or_default());
-        self.waiting.push_back(Waiting { event, at: now, cause, identity, name });
+        self.waiting.push_back(Waiting { event, at: now, cause, identity, nanos });
     }
 
     fn is_spam(&mut self, now: Time, event: &EventSpec) -> bool {
-        let full_at =
-            self.spam.entry([&event.component, event.object["uid"].as_str().unwrap_or_default()].concat()).or_insert(0);
+        let full_at = self.spam.entry(hash(0, &[&event.component, event.about("uid")])).or_insert(0);
         let next = (*full_at).max(now.0) + REFILL;
         let is_spam = next > now.0 + BURST * REFILL;
         if !is_spam {
@@ -192,16 +221,20 @@ impl Recorder {
             return None;
         }
         let waiting = self.waiting.front()?;
-        let request = match self.recorded.get_mut(&waiting.identity) {
+        let count_again = |known: &Counted, patch| {
+            let (namespace, name) = waiting.event.place(known.nanos);
+            kinds::EVENTS.patch(Patch::Strategic, namespace, &name, patch)
+        };
+        let request = match self.recorded.get(&waiting.identity) {
             Some(known) if waiting.event.action.is_empty() => {
                 let patch = json!({ "message": waiting.event.message, "lastTimestamp": self.clock.stamp(waiting.at),
                         "count": known.count + 1 });
-                kinds::EVENTS.patch(Patch::Strategic, &known.namespace, &known.name, patch)
+                count_again(known, patch)
             }
             Some(known) if known.last + SERIES > waiting.at => {
                 let series = json!({ "count": known.count + 1, "lastObservedTime": self.clock.micros(waiting.at) });
                 let patch = json!({ "series": series });
-                kinds::EVENTS.patch(Patch::Strategic, &known.namespace, &known.name, patch)
+                count_again(known, patch)
             }
             _ => kinds::EVENTS.create(self.body(waiting)),
         };
@@ -210,8 +243,8 @@ impl Recorder {
     }
 
     fn body(&self, waiting: &Waiting) -> Value {
-        let Waiting { event, at, name, .. } = waiting;
-        let namespace = event.object["namespace"].as_str().unwrap_or("default");
+        let Waiting { event, at, nanos, .. } = waiting;
+        let (namespace, name) = event.place(*nanos);
         let component = if event.component.is_empty() { &self.agent } else { &event.component };
         let mut body = json!({
             "kind": "Event", "apiVersion": "v1", "metadata": { "name": name, "namespace": namespace },
@@ -232,12 +265,12 @@ impl Recorder {
         body["type"] = event.type_name().into();
         body["eventTime"] = if is_new_kind { self.clock.micros(*at).into() } else { Value::Null };
         if is_new_kind {
-            body["action"] = event.action.to_string().into();
+            body["action"] = event.action.as_ref().into();
         }
-        body["reportingComponent"] = component.to_string().into();
+        body["reportingComponent"] = component.as_ref().into();
         body["reportingInstance"] = match (is_new_kind, self.agent == "kubelet") {
             (true, _) => format!("{component}-{}", self.host).into(),
-            (_, true) => self.host.to_string().into(),
+            (_, true) => self.host.as_ref().into(),
             _ => "".into(),
         };
         body
@@ -249,16 +282,12 @@ impl Recorder {
         let Some(sent) = self.waiting.front() else { return };
         match result {
             Ok(_) => {
-                let known = self.recorded.entry(sent.identity.clone()).or_insert_with(|| Counted {
-                    name: sent.name.clone(),
-                    namespace: sent.event.object["namespace"].as_str().unwrap_or("default").to_owned(),
-                    count: 0,
-                    last: sent.at,
-                });
+                let first = Counted { nanos: sent.nanos, count: 0, last: sent.at };
+                let known = self.recorded.entry(sent.identity).or_insert(first);
                 if sent.event.action.is_empty() || known.last + SERIES > sent.at {
                     known.count += 1;
                 } else {
-                    (known.name, known.count) = (sent.name.clone(), 1);
+                    (known.nanos, known.count) = (sent.nanos, 1);
                 }
                 known.last = sent.at;
             }
@@ -321,6 +350,20 @@ mod tests {
         let last =
             [format!("create {combined} 9 x1"), format!("patch {combined} 10 x2"), format!("patch {combined} 11 x3")];
         assert_eq!(sent[9..12], last);
+    }
+
+    #[test]
+    fn recorder_forgets_the_oldest_events_of_many_objects() {
+        let mut recorder = Recorder::new("kubelet".into(), "worker1".into(), Clock::default());
+        let mut verb = |now: usize, uid: usize| {
+            let pod: Object = json!({ "kind": "Pod", "metadata": { "name": "web", "uid": uid.to_string() } }).into();
+            recorder.record(Time(now as u64), EventSpec::normal(&pod, "", "Pulled", ""), Cause::default());
+            let (request, _) = recorder.next(Time(now as u64)).unwrap();
+            recorder.sent(0, &Ok(pod));
+            request.verb.name()
+        };
+        (0..=CACHED).for_each(|number| assert_eq!(verb(number, number), "create"));
+        assert_eq!([verb(CACHED, 0), verb(CACHED, CACHED - 1)], ["create", "patch"]);
     }
 
     #[test]
