@@ -14,6 +14,7 @@ mod literal;
 mod map;
 mod text;
 mod value;
+mod word;
 
 pub use index::Index;
 pub use literal::{Fields, Items, ToJson};

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::{fmt, iter, slice, vec};
 
-use crate::{Text, Value};
+use crate::{Text, Value, word};
 
 /// The name of a field.
 pub type Key = Text;
@@ -37,7 +37,8 @@ fn tag(name: &str) -> u8 {
     (bytes.len() as u8).wrapping_mul(37) ^ first.rotate_left(3) ^ bytes[bytes.len() / 2].rotate_left(6) ^ last
 }
 
-/// Whether two names are equal. In wasm, `==` calls a function that compares one byte at a time.
+/// Whether two names are equal. For short ones, this is quicker than the function that `==` calls.
+#[inline(always)]
 fn is_same_name(one: &str, other: &str) -> bool {
     let (one, other) = (one.as_bytes(), other.as_bytes());
     one.len() == other.len()
@@ -49,6 +50,7 @@ fn is_same_name(one: &str, other: &str) -> bool {
 }
 
 /// Whether the first `N` bytes are equal, and the last `N` too.
+#[inline(always)]
 fn have_same_ends<const N: usize>(one: &[u8], other: &[u8]) -> bool {
     one.first_chunk::<N>() == other.first_chunk() && one.last_chunk::<N>() == other.last_chunk()
 }
@@ -59,7 +61,14 @@ impl Table {
             return positions.get(name).copied();
         }
         let wanted = tag(name);
-        self.tags.iter().zip(&self.fields).position(|(tag, (known, _))| *tag == wanted && is_same_name(known, name))
+        for (first, tags) in (0..self.fields.len()).step_by(8).zip(self.tags.as_chunks().0) {
+            for at in word::equal(*tags, wanted) {
+                if is_same_name(&self.fields.get(first + at)?.0, name) {
+                    return Some(first + at);
+                }
+            }
+        }
+        None
     }
 
     fn push(&mut self, name: &str, value: Value) {
@@ -232,6 +241,14 @@ impl Map {
             self.clone_from(other);
         }
         is_same
+    }
+
+    /// See [`Value::shrink_to_fit`].
+    pub(crate) fn shrink_to_fit(&mut self) {
+        if let Some(table) = self.0.as_mut().and_then(Arc::get_mut) {
+            table.fields.shrink_to_fit();
+            table.fields.iter_mut().for_each(|(_, value)| value.shrink_to_fit());
+        }
     }
 
     pub(crate) fn is_identical(&self, other: &Self) -> bool {

@@ -5,7 +5,7 @@ use std::fmt::{self, Write};
 use serde::de::{self, Deserialize, Deserializer, MapAccess, SeqAccess};
 use serde::{Serialize, Serializer};
 
-use crate::{Error, Key, Map, Value};
+use crate::{Error, Key, Map, Value, word};
 
 /// Reads one value.
 ///
@@ -44,7 +44,9 @@ impl Value {
             Self::Array(items) => {
                 out.push('[');
                 for (at, item) in items.iter().enumerate() {
-                    out.extend((at > 0).then_some(','));
+                    if at > 0 {
+                        out.push(',');
+                    }
                     item.write(out);
                 }
                 out.push(']');
@@ -52,7 +54,9 @@ impl Value {
             Self::Object(fields) => {
                 out.push('{');
                 for (at, (name, value)) in fields.iter().enumerate() {
-                    out.extend((at > 0).then_some(','));
+                    if at > 0 {
+                        out.push(',');
+                    }
                     quote(name, out);
                     out.push(':');
                     value.write(out);
@@ -70,7 +74,7 @@ impl Value {
 }
 
 fn quote(text: &str, out: &mut String) {
-    if text.bytes().any(|byte| byte < b' ' || byte == b'"' || byte == b'\\') {
+    if word::needs_escapes(text) {
         return out.push_str(&serde_json::to_string(text).unwrap_or_default());
     }
     out.reserve(text.len() + 2);

@@ -1,5 +1,7 @@
 //! A JSON value, and how to read its parts.
 
+use std::borrow::Cow;
+
 use crate::{Index, Map, Number};
 
 /// A string that cannot be changed. Up to 23 bytes need no allocation, and the copies of a longer one share it.
@@ -29,18 +31,15 @@ impl Value {
 
     /// The value at a JSON pointer such as `/spec/containers/0` (RFC 6901).
     pub fn pointer(&self, pointer: &str) -> Option<&Value> {
-        parts(pointer)?.try_fold(self, |value, part| match part.bytes().any(|byte| byte == b'~') {
-            true => value.part(&unescaped(part)),
-            false => value.part(part),
-        })
+        parts(pointer)?.try_fold(self, |value, part| value.part(&part))
     }
 
     pub fn pointer_mut(&mut self, pointer: &str) -> Option<&mut Value> {
         // Without this check, the maps on the way to a missing field would be copied.
         self.pointer(pointer)?;
         parts(pointer)?.try_fold(self, |value, part| match value {
-            Self::Array(items) => items.get_mut(position(part)?),
-            other => other.get_mut(unescaped(part)),
+            Self::Array(items) => items.get_mut(position(&part)?),
+            other => other.get_mut(&*part),
         })
     }
 
@@ -67,6 +66,18 @@ impl Value {
                 shared.filter(|is_shared| *is_shared).count() == items.len() && items.len() == other.len()
             }
             (value, other) => value == other,
+        }
+    }
+
+    /// Frees the spare capacity of all parts that no other value shares, for a value that is kept for long.
+    pub fn shrink_to_fit(&mut self) {
+        match self {
+            Self::Object(fields) => fields.shrink_to_fit(),
+            Self::Array(items) => {
+                items.shrink_to_fit();
+                items.iter_mut().for_each(Self::shrink_to_fit);
+            }
+            _ => {}
         }
     }
 
@@ -185,19 +196,16 @@ impl Value {
 }
 
 /// The parts of a pointer; `None` if it does not begin with a slash.
-fn parts(pointer: &str) -> Option<impl Iterator<Item = &str>> {
+fn parts(pointer: &str) -> Option<impl Iterator<Item = Cow<'_, str>>> {
     let mut rest = if pointer.is_empty() { None } else { Some(pointer.strip_prefix('/')?) };
     // `split` is made for long texts, and takes longer than finding the field.
     Some(std::iter::from_fn(move || {
-        let path = rest.take()?;
-        let Some(end) = path.bytes().position(|byte| byte == b'/') else { return Some(path) };
-        rest = path.get(end + 1..);
-        path.get(..end)
+        let (path, mut has_escapes) = (rest?, false);
+        let end = path.bytes().inspect(|byte| has_escapes |= *byte == b'~').position(|byte| byte == b'/');
+        rest = end.and_then(|end| path.get(end + 1..));
+        let part = path.get(..end.unwrap_or(path.len()))?;
+        Some(if has_escapes { part.replace("~1", "/").replace("~0", "~").into() } else { part.into() })
     }))
-}
-
-fn unescaped(part: &str) -> String {
-    part.replace("~1", "/").replace("~0", "~")
 }
 
 /// The position in an array. A pointer writes it without a sign or leading zeros.

@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use crate::node::Node;
 use crate::queue::Upcoming;
 use crate::{Actor, Cause, EventId, Fault, Input, Kind, NodeId, Power, Sim, UnknownNode, Why};
 
@@ -121,7 +120,7 @@ impl<A: Actor> Sim<A> {
         Arc::make_mut(&mut node.actor).crash(lose_unsynced);
         let cause = self.follow(id, cause, Kind::Ended { code });
         for (parent, life) in waiting {
-            if self.nodes.get(&parent).and_then(Node::life) == Some(life) {
+            if self.nodes.get(&parent).and_then(|parent| parent.life()) == Some(life) {
                 self.queue.push(now, Upcoming::Ended { parent, child: id, cause });
             }
         }
@@ -164,7 +163,7 @@ impl<A: Actor> Sim<A> {
 
     /// Registers a process to be notified when another one ends.
     pub(crate) fn wait(&mut self, parent: NodeId, id: NodeId, cause: Cause) {
-        let life = self.nodes.get(&parent).and_then(Node::life);
+        let life = self.nodes.get(&parent).and_then(|parent| parent.life());
         let (Some(life), Some(child)) = (life, self.nodes.get_mut(&id)) else { return };
         if child.life().is_none() {
             self.queue.push(self.now, Upcoming::Ended { parent, child: id, cause });

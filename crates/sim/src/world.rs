@@ -57,7 +57,8 @@ pub(crate) type Effects<A> = Vec<(Cause, Effect<<A as Actor>::Msg, <A as Actor>:
 /// their inputs differ.
 pub struct Sim<A: Actor> {
     pub(crate) now: Time,
-    pub(crate) nodes: SortedMap<NodeId, Node<A>>,
+    /// Boxed, so that a search reads little memory.
+    pub(crate) nodes: SortedMap<NodeId, Box<Node<A>>>,
     pub(crate) outside: SortedSet<NodeId>,
     pub(crate) network: Network,
     pub(crate) queue: Queue,
@@ -119,7 +120,7 @@ impl<A: Actor> Sim<A> {
 
     /// Adds a machine whose process is not running yet; [`crate::Fault::Restart`] starts it.
     pub fn add_node(&mut self, node: NodeId, actor: A) {
-        self.nodes.insert(node, Node::new(actor, self.network.pace));
+        self.nodes.insert(node, Box::new(Node::new(actor, self.network.pace)));
     }
 
     /// Marks an address as outside the simulation. Messages to it are returned by [`Sim::take_mail`].

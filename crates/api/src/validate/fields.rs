@@ -150,13 +150,22 @@ fn passes(check: &str, value: &Value, field: Option<&Field>, place: &Path, fault
         match value {
             Value::Array(items) if !matches!(check, "modes" | "three") => {
                 for (at, item) in items.iter().enumerate() {
-                    self::value(check, item, &Path::Item(place, at).to_string(), faults);
+                    value_at(check, item, &Path::Item(place, at), faults);
                 }
             }
-            _ => self::value(check, value, &place.to_string(), faults),
+            _ => value_at(check, value, place, faults),
         }
     }
     true
+}
+
+/// Formats the path only for an invalid value, because that takes longer than most checks.
+fn value_at(check: &str, value: &Value, place: &Path, faults: &mut Faults) {
+    let mut found = Faults::default();
+    self::value(check, value, "", &mut found);
+    if !found.is_empty() {
+        self::value(check, value, &place.to_string(), faults);
+    }
 }
 
 /// Checks a value by the name of a check.

@@ -14,6 +14,8 @@ use sim::{Actor, Input, NodeId, Time};
 /// The address of the API server, and the first address of the clients.
 const API_SERVER: NodeId = NodeId(100);
 const LOADS: u32 = 500;
+/// The beginning of the names of the Deployments.
+const PREFIX: &str = "load-";
 
 /// The reported state of the cluster's nodes and Deployments.
 #[derive(Debug, Default)]
@@ -28,8 +30,9 @@ impl Seen {
         self.ready.get()
     }
 
+    /// The available pods of the load, without those of the cluster itself.
     pub(super) fn available_pods(&self) -> u32 {
-        self.deployments.borrow().values().sum()
+        self.deployments.borrow().iter().filter(|(name, _)| name.starts_with(PREFIX)).map(|(_, pods)| pods).sum()
     }
 
     fn node(&self, node: &Object) {
@@ -86,7 +89,11 @@ impl Actor for Load {
             let kind = if self.deployments.is_empty() { kinds::NODES } else { kinds::DEPLOYMENTS };
             self.client.watch(now, kind, "", out);
             for (number, replicas) in std::mem::take(&mut self.deployments).into_iter().enumerate() {
-                self.client.call(now, kinds::DEPLOYMENTS.create(deployment(&format!("load-{number}"), replicas)), out);
+                self.client.call(
+                    now,
+                    kinds::DEPLOYMENTS.create(deployment(&format!("{PREFIX}{number}"), replicas)),
+                    out,
+                );
             }
         }
         for notification in self.client.handle(now, &input, out) {

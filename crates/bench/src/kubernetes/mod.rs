@@ -2,6 +2,7 @@
 
 mod load;
 
+use std::collections::LinkedList;
 use std::rc::Rc;
 
 use border::{Channel, Near};
@@ -24,6 +25,10 @@ pub struct KubernetesPlan {
 const PATIENCE: u64 = 6 * HOUR;
 /// In microseconds.
 const HOUR: u64 = 3_600 * 1_000_000;
+/// The name of the measurement whose memory is only that of the pods.
+const IDLE_PODS: &str = "memory that 1000 idle pods add";
+/// After this time, events have expired, etcd's history is compacted, and the trace only contains idle traffic.
+const SETTLING: u64 = HOUR * 3 / 2;
 /// The most pods in a Deployment of the large cluster.
 const REPLICAS: u32 = 3_000;
 
@@ -149,6 +154,35 @@ impl KubernetesPlan {
                 Ok(cluster.world.now() - began)
             })?;
         }
+        if IDLE_PODS.contains(&self.only) {
+            let before = clock();
+            let (bytes, seconds) = idle_pods(memory)?;
+            let millis = [clock()[0] - before[0], clock()[1] - before[1]];
+            tell(&format!("{IDLE_PODS}\t1000\t{:.1}\t{:.1}\t{bytes}\t{seconds}", millis[0], millis[1]));
+        }
         Ok(())
     }
+}
+
+/// The bytes that 1,000 pods add to a cluster, and the seconds of world time that this took to measure.
+fn idle_pods(memory: &dyn Fn() -> u64) -> Result<(u64, u64), String> {
+    let mut cluster = Cluster::new(10, kube::Rates::Usual);
+    cluster.idle(SETTLING);
+    let before = in_use(memory);
+    cluster.place(vec![1_000]);
+    cluster.wait(IDLE_PODS, |seen| seen.available_pods() == 1_000)?;
+    cluster.idle(SETTLING);
+    Ok((in_use(memory).saturating_sub(before), cluster.world.now() / 1_000_000))
+}
+
+/// The part of the memory that is not free, in bytes. Allocators do not tell, so this fills the free part with small
+/// blocks until the memory grows. Smaller gaps count as used.
+fn in_use(memory: &dyn Fn() -> u64) -> u64 {
+    /// The size of a block with its two links and the allocator's header.
+    const BLOCK: usize = 64;
+    let (size, mut blocks) = (memory(), LinkedList::new());
+    while memory() <= size {
+        blocks.extend([[1_u8; BLOCK - 3 * size_of::<usize>()]; 256]);
+    }
+    size.saturating_sub((std::hint::black_box(blocks).len() * BLOCK) as u64)
 }

@@ -50,6 +50,9 @@ pub(super) struct Cache {
     pending: BTreeMap<String, Vec<PendingObject>>,
     /// The roles that bindings grant to users, until a role or binding changes.
     granted: BTreeMap<String, Grants>,
+    /// Whether the cache has ever held a webhook configuration or an admission policy. Most clusters have none, so their
+    /// writes need not search for one.
+    has_dynamic_admission: bool,
     /// The enabled authorizers.
     pub(super) modes: Modes,
     encryption: Arc<Encryption>,
@@ -65,6 +68,11 @@ const MAX_CACHED_GRANTS: usize = 1_024;
 fn is_policy(key: &str) -> bool {
     let folders = ["clusterroles/", "clusterrolebindings/", "roles/", "rolebindings/"];
     key.strip_prefix("/registry/").is_some_and(|rest| folders.iter().any(|folder| rest.starts_with(folder)))
+}
+
+/// Whether a key belongs to a webhook configuration, an admission policy or its binding.
+fn is_dynamic_admission(key: &str) -> bool {
+    key.starts_with("/registry/mutating") || key.starts_with("/registry/validating")
 }
 
 impl Cache {
@@ -88,6 +96,11 @@ impl Cache {
 
     pub(super) fn get(&self, key: &str) -> Option<&Object> {
         self.objects.get(key)
+    }
+
+    /// `false` if there is certainly no webhook and no admission policy.
+    pub(super) fn may_have_dynamic_admission(&self) -> bool {
+        self.has_dynamic_admission
     }
 
     /// The cached roles of a user.
@@ -175,6 +188,7 @@ impl Cache {
     pub(super) fn replace(&mut self, kvs: &[KeyValue], revision: i64) {
         self.stale.clear();
         self.objects = kvs.iter().filter_map(|kv| Some((kv.key.to_lossy(), self.read(kv)?))).collect();
+        self.has_dynamic_admission = self.objects.keys().any(|key| is_dynamic_admission(key));
         self.changes.clear();
         self.pending.clear();
         self.granted.clear();
@@ -190,6 +204,7 @@ impl Cache {
         if is_policy(&key) {
             self.granted.clear();
         }
+        self.has_dynamic_admission |= is_dynamic_admission(&key);
         let change = if event.r#type == etcd::rpc::EventType::Delete {
             let before = self.objects.remove(&key)?;
             Change { revision: kv.mod_revision, key, before: Some(before), after: None }

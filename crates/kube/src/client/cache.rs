@@ -112,6 +112,8 @@ impl Cache {
             return Vec::new();
         }
         let old = match self.objects.get_mut(&key) {
+            // The response to a write and its event contain the same object.
+            Some(old) if old.is(&object) => return Vec::new(),
             Some(old) if old.uid() == object.uid() && old.revision() >= object.revision() => return Vec::new(),
             Some(old) => Some(std::mem::replace(old, object.clone())),
             None => self.objects.insert(key.clone(), object.clone()),

@@ -6,7 +6,7 @@ use json::Value;
 
 /// Whether all containers have ended and will not restart.
 pub fn is_done(pod: &Object) -> bool {
-    matches!(pod.text("/status/phase"), "Succeeded" | "Failed")
+    matches!(pod["status"]["phase"].as_str(), Some("Succeeded" | "Failed"))
 }
 
 /// Whether it is neither done nor being deleted.
@@ -16,7 +16,7 @@ pub fn is_active(pod: &Object) -> bool {
 
 /// A condition of any object with conditions.
 pub fn condition<'a>(object: &'a Object, kind: &str) -> Option<&'a Value> {
-    object.list("/status/conditions").iter().find(|condition| condition["type"] == kind)
+    object["status"]["conditions"].as_array()?.iter().find(|condition| condition["type"] == kind)
 }
 
 /// Whether a condition is true.
@@ -40,8 +40,9 @@ pub struct Tally {
 impl Tally {
     /// Whether a pod is active, ready and leaving.
     fn of(pod: &Object) -> [bool; 3] {
-        let active = is_active(pod);
-        [active, active && is(pod, "Ready"), pod.is_terminating() && !is_done(pod)]
+        let (is_done, is_terminating) = (is_done(pod), pod.is_terminating());
+        let active = !is_done && !is_terminating;
+        [active, active && is(pod, "Ready"), is_terminating && !is_done]
     }
 
     /// Whether two states of a pod with the same labels and owner have the same counts.

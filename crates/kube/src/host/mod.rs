@@ -108,12 +108,12 @@ impl Config {
 struct Running {
     spec: Arc<Container>,
     end: Option<Time>,
-    /// Its process, if it is a name server.
-    dns: Option<Dns>,
+    /// Its process, if it is a name server. This and the next two are boxed, because most containers have none.
+    dns: Option<Box<Dns>>,
     /// Its process, if it is another client of the API server.
-    addon: Option<Addon>,
+    addon: Option<Box<Addon>>,
     /// Its process, if it is a metrics server.
-    metrics: Option<Metrics>,
+    metrics: Option<Box<Metrics>>,
     measured: Measured,
     /// Whether it was created on the machine that runs its programs.
     is_created: bool,
@@ -312,9 +312,9 @@ impl Host {
             Running {
                 end: spec.end,
                 spec,
-                dns,
-                addon,
-                metrics,
+                dns: dns.map(Box::new),
+                addon: addon.map(Box::new),
+                metrics: metrics.map(Box::new),
                 measured: Measured::default(),
                 is_created: false,
                 attached: Vec::new(),

@@ -329,8 +329,8 @@ impl Host {
                 }
                 _ => None,
             },
-            PacketRequest::Http(request) if matches!(container.addon, Some(Addon::Ingress(_))) => {
-                let Some(Addon::Ingress(ingress)) = &container.addon else { return None };
+            PacketRequest::Http(request) if matches!(container.addon.as_deref(), Some(Addon::Ingress(_))) => {
+                let Some(Addon::Ingress(ingress)) = container.addon.as_deref() else { return None };
                 let headers: Headers = ingress.certificate_header(request).into_iter().collect();
                 match ingress.route(packet, request) {
                     Route::Answer(mut response) => {

@@ -388,6 +388,7 @@ impl Kubelet {
         if status.share(&stored["status"]) || stored["status"] == status {
             return;
         }
+        status.shrink_to_fit();
         let request = kinds::PODS.update_status(stored.with("status", status));
         let id = self.client.call(now, request, out);
         worker.status_call = Some(id);
@@ -439,7 +440,11 @@ impl Kubelet {
             self.relisted = tick;
             self.retry_resizes(now, out);
             for (uid, worker) in &mut self.workers {
-                let seen = self.runtime.states(uid, tick);
+                let states = self.runtime.states(uid, tick);
+                if states.clone().eq(worker.seen.iter().map(|(id, has_ended)| (id.as_str(), *has_ended))) {
+                    continue;
+                }
+                let seen: Vec<_> = states.map(|(id, has_ended)| (id.to_owned(), has_ended)).collect();
                 let is_news = seen.iter().any(|one| !worker.seen.contains(one));
                 worker.seen = seen;
                 worker.pending |= is_news && worker.lifecycle < Lifecycle::Removed;

@@ -75,12 +75,12 @@ impl Kubelet {
         let [cpu, memory] = [&self.config.cpu, &self.config.memory].map(|amount| Value::from(amount.as_str()));
         let capacities = [("cpu", milli(&cpu)), ("memory", units(&memory))];
         let shortages = capacities.into_iter().filter_map(|(resource, capacity)| {
-            let requested = requests(pod, resource);
+            let requested = Some(requests(pod, resource)).filter(|requested| *requested > 0)?;
             let others = self.workers.values().filter(|other| {
                 other.lifecycle < Lifecycle::Terminated && other.failure.is_none() && other.pod.uid() != pod.uid()
             });
             let used: i64 = others.map(|other| requests(&other.pod, resource)).sum();
-            let is_short = requested > 0 && requested.saturating_add(used) > capacity;
+            let is_short = requested.saturating_add(used) > capacity;
             is_short.then_some(Shortage { resource, requested, used, capacity })
         });
         shortages.collect()

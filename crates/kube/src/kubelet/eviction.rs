@@ -10,7 +10,7 @@ use crate::api::Object;
 use crate::client::{EventSpec, Out, units};
 use crate::clock::parse_duration;
 use crate::host::{HostMsg, Stats};
-use json::{Value, json};
+use json::{Text, Value, json};
 use sim::{Micros, Time};
 use sorted::SortedSet;
 use std::cmp::Reverse;
@@ -56,14 +56,14 @@ const SIGNALS: [(&str, usize, &str); 4] = [
 /// The eviction thresholds: a quantity or a percentage for each signal.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Thresholds {
-    hard: [String; 4],
+    hard: [Text; 4],
     /// How long a condition remains after it was last observed.
     transition: Micros,
 }
 
 impl Default for Thresholds {
     fn default() -> Self {
-        Self { hard: ["100Mi", "10%", "15%", ""].map(str::to_owned), transition: Micros::secs(300) }
+        Self { hard: ["100Mi", "10%", "15%", ""].map(Text::new_static), transition: Micros::secs(300) }
     }
 }
 
@@ -73,7 +73,7 @@ impl Thresholds {
         let usual = Self::default();
         let named = config["evictionHard"].as_object().filter(|named| !named.is_empty());
         let hard = named.map(|named| {
-            SIGNALS.map(|(signal, ..)| named.get(signal).and_then(Value::as_str).unwrap_or_default().to_owned())
+            SIGNALS.map(|(signal, ..)| named.get(signal).and_then(Value::as_str).unwrap_or_default().into())
         });
         let transition = config["evictionPressureTransitionPeriod"].as_str().and_then(parse_duration);
         Self {
@@ -201,7 +201,7 @@ impl Kubelet {
                     (least, binary(least))
                 }
                 Some(Err(_)) => continue,
-                None => (units(&threshold.as_str().into()), threshold.clone()),
+                None => (units(&threshold.as_str().into()), threshold.to_string()),
             };
             let available = (capacity - used).max(0);
             if available < least {
@@ -351,6 +351,6 @@ mod tests {
         assert_eq!(usual, Thresholds::default());
         let own = json!({ "evictionHard": { "memory.available": "5%" }, "evictionPressureTransitionPeriod": "1m30s" });
         let own = Thresholds::of(&own);
-        assert_eq!((own.hard, own.transition), (["5%", "", "", ""].map(str::to_owned), Micros::secs(90)));
+        assert_eq!((own.hard, own.transition), (["5%", "", "", ""].map(Text::from), Micros::secs(90)));
     }
 }

@@ -327,7 +327,9 @@ impl Kubelet {
         let links = pod.pointer("/spec/enableServiceLinks") != Some(&Value::Bool(false));
         let own = services.in_namespace(pod.namespace()).filter(|_| links);
         let master = services.get("default", "kubernetes").filter(|_| !links || pod.namespace() != "default");
-        around.variables(spec, own.chain(master))
+        let mut variables = around.variables(spec, own.chain(master));
+        variables.shrink_to_fit();
+        variables
     }
 
     /// Handles a request to run a program in a container.

@@ -63,7 +63,7 @@ impl Kubelet {
         let stored = self.runtime.sandbox(new.uid()).and_then(|sandbox| sandbox.allocated.as_ref());
         let grows = |old: &&Object| ["cpu", "memory"].iter().any(|name| requests(new, name) > requests(old, name));
         let old = worker.map(|worker| &worker.pod).or(stored.map(|(pod, _)| pod));
-        let Some(old) = old.filter(grows) else { return (new.clone(), None) };
+        let Some(old) = old.filter(|old| old["spec"] != new["spec"]).filter(grows) else { return (new.clone(), None) };
         if let Some((_, why)) = stored.filter(|_| worker.is_none() || !self.client.synced()) {
             // After a restart, the kubelet does not know yet how much room the other pods leave.
             let why = why.clone().unwrap_or(("Deferred", String::new()));
@@ -92,7 +92,7 @@ impl Kubelet {
     ) {
         let Some(worker) = self.workers.get_mut(pod.uid()) else { return };
         if let Some(sandbox) = self.runtime.sandboxes.get_mut(pod.uid()) {
-            sandbox.allocated = Some((worker.pod.clone(), worker.resize.clone()));
+            sandbox.allocated = Some((super::runtime::specification(&worker.pod), worker.resize.clone()));
         }
         let all = |pod: &Object| {
             let all = pod.list("/spec/initContainers").iter().chain(pod.list("/spec/containers"));

@@ -132,7 +132,7 @@ pub(super) struct Sandbox {
     pub(super) pod: (String, String),
     /// In the order of their start. For each name, the last two are kept.
     pub(super) containers: Vec<Container>,
-    /// The pod with its allocated resources, and why it did not get the requested ones. The kubelet stores them on disk
+    /// The [`specification`] of the pod with its allocated resources, and why it did not get the requested ones. The kubelet stores them on disk
     /// (`allocated_pods_state`).
     pub(super) allocated: Option<(Object, Option<Pending>)>,
 }
@@ -151,6 +151,11 @@ impl Sandbox {
     pub(super) fn has_running(&self, now: Time) -> bool {
         self.containers.iter().any(|container| container.is_running(now))
     }
+}
+
+/// A pod without its metadata and status, whose old versions would take memory.
+pub(super) fn specification(pod: &Object) -> Object {
+    json::json!({ "spec": pod["spec"] }).into()
 }
 
 /// An image pull.
@@ -209,12 +214,12 @@ impl Runtime {
         self.sandboxes.get(uid)
     }
 
-    /// The containers of a pod at a time, and whether they had ended.
-    pub(super) fn states(&self, uid: &str, at: Time) -> Vec<(String, bool)> {
-        let Some(sandbox) = self.sandbox(uid).filter(|sandbox| sandbox.made <= at) else { return Vec::new() };
-        let there = sandbox.containers.iter().filter(|one| one.started <= at);
-        let containers = there.map(|one| (one.id.clone(), !one.is_running(at)));
-        containers.chain([(String::new(), false)]).collect()
+    /// The ids of a pod's containers at a time, and whether they had ended. An empty id stands for the sandbox.
+    pub(super) fn states(&self, uid: &str, at: Time) -> impl Iterator<Item = (&str, bool)> + Clone {
+        self.sandbox(uid).filter(|sandbox| sandbox.made <= at).into_iter().flat_map(move |sandbox| {
+            let there = sandbox.containers.iter().filter(move |one| one.started <= at);
+            there.map(move |one| (one.id.as_str(), !one.is_running(at))).chain([("", false)])
+        })
     }
 
     /// Creates the sandbox of a pod, with its own address unless it uses the node's network.
@@ -223,7 +228,7 @@ impl Runtime {
         let name = (pod.namespace().to_owned(), pod.name().to_owned());
         // The containers in a sandbox that somebody has stopped count as earlier attempts.
         let containers = self.sandboxes.remove(pod.uid()).map_or(Vec::new(), |old| old.containers);
-        let allocated = Some((pod.clone(), None));
+        let allocated = Some((specification(pod), None));
         let sandbox = Sandbox { ip, is_ready: true, made: now, pod: name, containers, allocated };
         self.sandboxes.insert(pod.uid().to_owned(), sandbox);
     }
@@ -288,6 +293,7 @@ impl Runtime {
             sandbox.containers.retain(|container| container.id != oldest);
         }
         self.news.push(Notice::Started { uid: uid.to_owned(), id: id.clone() });
+        sandbox.containers.reserve_exact(1);
         sandbox.containers.push(Container {
             id,
             name: name.to_owned(),

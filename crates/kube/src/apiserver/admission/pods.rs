@@ -1,6 +1,8 @@
 //! Admission of pods: service account, priority and tolerations (`plugin/pkg/admission/serviceaccount`, `priority`,
 //! `defaulttolerationseconds`).
 
+use std::sync::LazyLock;
+
 use json::{Value, json};
 
 use super::super::meta;
@@ -10,6 +12,22 @@ use crate::api::{Object, Status};
 
 const MOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 const MIRROR: &str = "kubernetes.io/config.mirror";
+
+/// The content of the volume with the token. All pods share it in memory.
+static PROJECTION: LazyLock<Value> = LazyLock::new(|| {
+    let token = json!({ "serviceAccountToken": { "expirationSeconds": 3607, "path": "token" } });
+    let authority =
+        json!({ "configMap": { "name": "kube-root-ca.crt", "items": [{ "key": "ca.crt", "path": "ca.crt" }] } });
+    let field = json!({ "apiVersion": "v1", "fieldPath": "metadata.namespace" });
+    let namespace = json!({ "downwardAPI": { "items": [{ "path": "namespace", "fieldRef": field }] } });
+    json!({ "sources": [token, authority, namespace], "defaultMode": 420 })
+});
+
+/// The default tolerations, which all pods share, too.
+static TOLERATIONS: LazyLock<[Value; 2]> = LazyLock::new(|| {
+    ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"]
+        .map(|key| json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 300 }))
+});
 
 fn name(pod: &Value) -> String {
     pod["metadata"]["name"].as_str().unwrap_or_default().to_owned()
@@ -56,9 +74,8 @@ fn mount_token(context: &mut Context, pod: &mut Value) {
                 continue;
             }
             used = true;
-            let mut mounts = mounts;
-            mounts.push(json!({ "name": volume_name, "readOnly": true, "mountPath": MOUNT }));
-            container["volumeMounts"] = mounts.into();
+            let mount = json!({ "name": volume_name, "readOnly": true, "mountPath": MOUNT });
+            container["volumeMounts"] = [mounts, vec![mount]].concat().into();
         }
         if pod["spec"][list].is_null()
             && let Some(spec) = pod["spec"].as_object_mut()
@@ -67,17 +84,8 @@ fn mount_token(context: &mut Context, pod: &mut Value) {
         }
     }
     if used && volume.is_none() {
-        let mut volumes = volumes;
-        let token = json!({ "serviceAccountToken": { "expirationSeconds": 3607, "path": "token" } });
-        let authority =
-            json!({ "configMap": { "name": "kube-root-ca.crt", "items": [{ "key": "ca.crt", "path": "ca.crt" }] } });
-        let field = json!({ "apiVersion": "v1", "fieldPath": "metadata.namespace" });
-        let namespace = json!({ "downwardAPI": { "items": [{ "path": "namespace", "fieldRef": field }] } });
-        volumes.push(json!({
-            "name": volume_name,
-            "projected": { "sources": [token, authority, namespace], "defaultMode": 420 },
-        }));
-        pod["spec"]["volumes"] = volumes.into();
+        let volume = json!({ "name": volume_name, "projected": *PROJECTION });
+        pod["spec"]["volumes"] = [volumes, vec![volume]].concat().into();
     }
 }
 
@@ -128,20 +136,15 @@ pub(super) fn keep_priority(old: &Object, pod: &mut Value) {
 
 /// By default, a pod tolerates a node that is not ready or unreachable for five minutes.
 pub(super) fn add_default_tolerations(pod: &mut Value) {
-    let mut tolerations = pod["spec"]["tolerations"].as_array().cloned().unwrap_or_default();
-    let mut added = Vec::new();
-    for key in ["node.kubernetes.io/not-ready", "node.kubernetes.io/unreachable"] {
-        let tolerates = |toleration: &Value| {
+    let given = pod["spec"]["tolerations"].as_array().map_or(&[][..], Vec::as_slice);
+    let is_missing = |default: &&Value| {
+        !given.iter().any(|toleration| {
             let effect = &toleration["effect"];
             let any_key = toleration["key"].as_str().unwrap_or_default().is_empty();
-            (any_key || toleration["key"] == key) && (effect.is_null() || effect == "" || effect == "NoExecute")
-        };
-        if !tolerations.iter().any(tolerates) {
-            added.push(json!({ "key": key, "operator": "Exists", "effect": "NoExecute", "tolerationSeconds": 300 }));
-        }
-    }
-    tolerations.extend(added);
-    if !tolerations.is_empty() {
-        pod["spec"]["tolerations"] = tolerations.into();
-    }
+            (any_key || toleration["key"] == default["key"])
+                && (effect.is_null() || effect == "" || effect == "NoExecute")
+        })
+    };
+    let all: Vec<Value> = given.iter().chain(TOLERATIONS.iter().filter(is_missing)).cloned().collect();
+    pod["spec"]["tolerations"] = all.into();
 }

@@ -139,6 +139,9 @@ pub(super) fn matching_policies(
     kind: &PolicyKind,
     attributes: &AdmissionAttributes,
 ) -> Vec<BoundPolicy> {
+    if !context.cache.may_have_dynamic_admission() {
+        return Vec::new();
+    }
     // Policies cannot restrict this API group, so that a broken one can always be repaired.
     if attributes.resource.group == "admissionregistration.k8s.io" || !context.config.plugins.is_enabled(kind.plugin) {
         return Vec::new();

@@ -178,13 +178,12 @@ impl Server {
     /// If a match condition fails, or if the webhook has side effects and the request is a dry run.
     fn next_webhook(&mut self, number: u64, plan: &Plan, resource: &Resource) -> Result<Option<Webhook>, Status> {
         let task = self.tasks.get(&number).filter(|task| task.caller != Caller::Inside);
-        let is_there = |(place, _): &(&str, &str)| self.cache.range(place, "").next().is_some();
         // Webhooks are not called for their own configurations, so a broken one can always be removed.
         let Some(task) = task.filter(|task| {
             resource.group != "admissionregistration.k8s.io"
                 && task.request.subresource != "scale"
                 && matches!(plan, Plan::Change(_))
-                && CONFIGURATIONS.iter().any(is_there)
+                && self.cache.may_have_dynamic_admission()
         }) else {
             return Ok(None);
         };

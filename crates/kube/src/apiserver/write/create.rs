@@ -66,6 +66,7 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
     }
     if resource.plural == "pods" {
         value["status"]["qosClass"] = crate::api::pods::quality_of_service(&value).into();
+        value["spec"].shrink_to_fit();
     }
     Ok(Plan::store(key, 0, value, ChangeResponse::Stored).with(allocated.other_ops, allocated.other_revisions))
 }

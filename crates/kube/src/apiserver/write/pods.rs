@@ -32,6 +32,7 @@ pub(super) fn bind(context: &mut Context, request: &Request, resource: &Resource
     }
     let mut new: Value = (*old).clone();
     new["spec"]["nodeName"] = node.into();
+    new["spec"].shrink_to_fit();
     let metadata = meta::of(&mut new);
     metadata.remove("resourceVersion");
     for field in ["labels", "annotations"] {

@@ -193,9 +193,8 @@ pub(super) fn replace(
 
 /// Copies the fields that an update cannot change, and checks those that must match.
 fn carry_over(new: &mut Value, request: &Request, resource: &Resource, old: &Object) -> Result<(), Status> {
-    let resource_name = resource.qualified();
     let metadata = meta::of(new);
-    let text = |name: &str| metadata.get(name).and_then(Value::as_str).unwrap_or_default().to_owned();
+    let text = |name: &str| metadata.get(name).and_then(Value::as_str).unwrap_or_default();
     let (name, namespace, uid, version) = (text("name"), text("namespace"), text("uid"), text("resourceVersion"));
     if !name.is_empty() && name != request.name {
         let message = format!("the name of the object ({name}) does not match the name on the URL ({})", request.name);
@@ -206,7 +205,7 @@ fn carry_over(new: &mut Value, request: &Request, resource: &Resource, old: &Obj
         return Err(Status::new(Reason::BadRequest, message));
     }
     if !version.is_empty() && version != "0" && version != old.resource_version() {
-        return Err(Status::conflict(&resource_name, old.name()));
+        return Err(Status::conflict(&resource.qualified(), old.name()));
     }
     if !uid.is_empty() && uid != old.uid() {
         if matches!(request.verb, Verb::Patch(_)) {
@@ -220,6 +219,7 @@ fn carry_over(new: &mut Value, request: &Request, resource: &Resource, old: &Obj
             resource.key(old.namespace(), old.name()),
             old.uid()
         );
+        let resource_name = resource.qualified();
         let message = format!("Operation cannot be fulfilled on {resource_name} \"{}\": {why}", old.name());
         return Err(Status::of(Reason::Conflict, &resource_name, old.name(), message));
     }
