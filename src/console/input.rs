@@ -125,15 +125,7 @@ pub fn InputLine() -> impl IntoView {
         (true, Some(_)) => "",
     };
     view! {
-        <div
-            class="console-line"
-            class:asked=live_flag(move || {
-                let runs = |prompt: &Option<protocol::PromptView>| {
-                    prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running)
-                };
-                lab.prompt.with(runs) && !output.begun().is_empty()
-            })
-        >
+        <div class="console-line">
             <span class="prompt" aria-hidden="true">{live_text(move || prompt.get())}</span>
             <textarea
                 id=ID
@@ -415,7 +407,7 @@ impl Keys {
             let line = self.line();
             if let Some((at, typed)) = line.text[..line.cursor].char_indices().next_back() {
                 self.show(line.replaced(at, ""));
-                self.control(&typed.to_lowercase().to_string());
+                self.control(&typed.to_ascii_lowercase().to_string());
                 return;
             }
         }

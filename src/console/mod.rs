@@ -219,7 +219,7 @@ pub fn Console() -> impl IntoView {
             </div>
             {piece(|| view! { <WaterfallPane /> }.into_any())}
             <div class="flow" on:click=on(click)>
-                <div class="flow-text">
+                <div class="flow-text" class:asked=live_flag(move || running.get() && !output.begun().is_empty())>
                     {piece(move || each_terminal(lab, Arc::new(move |terminal| terminal_log(terminal, output))))}
                     {piece(|| view! { <InputLine /> }.into_any())}
                 </div>
