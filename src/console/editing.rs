@@ -37,7 +37,6 @@ impl Line {
     /// Alt-B and Alt-F: the beginning of the word before the cursor, or the end of the one after it. Words consist of
     /// letters and digits.
     pub fn word(&self, back: bool) -> usize {
-        let in_word = |c: char| c.is_alphanumeric();
         if back {
             let head = self.text[..self.cursor].trim_end_matches(|c| !in_word(c));
             return head
@@ -76,6 +75,12 @@ pub fn common_prefix<'a>(mut candidates: impl Iterator<Item = &'a str>) -> &'a s
             None => &prefix[..prefix.len().min(next.len())],
         }
     })
+}
+
+/// Whether a character counts as a letter or a digit. Outside of ASCII, all but spaces do, because the tables of Unicode
+/// would add several kilobytes to the first download.
+pub fn in_word(character: char) -> bool {
+    character.is_ascii_alphanumeric() || !(character.is_ascii() || character.is_whitespace())
 }
 
 #[cfg(test)]

@@ -80,7 +80,7 @@ impl History {
                 }
                 (b'\\', Some(next)) if !is_quoted => next.len_utf8(),
                 (b'!', Some('!' | '$')) if !is_quoted => 1,
-                (b'!', Some(next)) if !is_quoted && (next.is_alphanumeric() || next == '-') => {
+                (b'!', Some(next)) if !is_quoted && (super::editing::in_word(next) || next == '-') => {
                     event.find(ends).unwrap_or(event.len())
                 }
                 _ => 0,

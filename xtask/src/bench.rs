@@ -7,7 +7,7 @@ use std::sync::mpsc::Receiver;
 use std::time::Duration;
 
 use crate::args::Args;
-use crate::modules::{self, KUBERNETES_PROFILE, TARGET};
+use crate::modules::{self, FAST, TARGET};
 use crate::{glue, processor, setup, sh};
 use http::Server;
 
@@ -41,7 +41,7 @@ fn etcd(words: Vec<String>) -> Result<(), String> {
         println!("--- {arm}");
         let mut figures = Figures::new();
         let outcome = match arm {
-            "wasm" => in_chromium("cluster", &format!("keys={keys}&puts={puts}"), &mut |line, worked| {
+            "wasm" => in_chromium(FAST, &format!("keys={keys}&puts={puts}"), &mut |line, worked| {
                 let figure = figure(line).map(|(what, times, [millis, _])| (what, times, [millis, worked]));
                 figures.extend(figure);
             }),
@@ -80,7 +80,7 @@ fn kubernetes(words: Vec<String>) -> Result<(), String> {
     let nodes = args.value("--nodes")?.unwrap_or_else(|| "1000".to_string());
     let pods = args.value("--pods")?.unwrap_or_else(|| "10000".to_string());
     let only = args.value("--only")?.unwrap_or_default();
-    let profile = args.value("--profile")?.unwrap_or_else(|| KUBERNETES_PROFILE.to_string());
+    let profile = args.value("--profile")?.unwrap_or_else(|| FAST.to_string());
     args.finish()?;
     println!("--- native");
     let mut bench = sh::cargo();
@@ -126,7 +126,7 @@ fn sizes(native: &[Size], wasm: &[Size]) -> String {
 fn build_for_browser(profile: &str) -> Result<PathBuf, String> {
     let mut cargo = sh::cargo();
     cargo.args(["build", "--quiet", "--profile", profile, "--target", TARGET, "--lib", "-p", "kubarium-bench"]);
-    sh::run(setup::for_browser(&mut cargo, false)?)?;
+    sh::run(setup::for_browser(&mut cargo, profile)?)?;
     let module = sh::target_dir().join(TARGET).join(profile).join("kubarium_bench.wasm");
     let web = sh::target_dir().join("bench-web");
     modules::bindgen("kubarium_bench", &module, &web, modules::For::Browser)?;

@@ -11,6 +11,14 @@ use crate::{archive, sh, site, test};
 /// Lines for the console, and a text that must be in the output.
 const ETCD: (&str, &str) = ("etcdctl put greeting hello && etcdctl get greeting --print-value-only", "hello");
 const KUBERNETES: (&str, &str) = ("kubectl get nodes", "controlplane");
+/// Settings for a build that is compiled once and runs briefly: they minimize the compile time.
+const QUICK_BUILD: [(&str, &str); 5] = [
+    ("CARGO_PROFILE_DEV_OPT_LEVEL", "0"),
+    ("CARGO_PROFILE_DEV_DEBUG", "0"),
+    ("CARGO_PROFILE_DEV_DEBUG_ASSERTIONS", "false"),
+    ("CARGO_PROFILE_DEV_PANIC", "abort"),
+    ("CARGO_INCREMENTAL", "0"),
+];
 
 /// Tests both ways to install. The site must be built. The installation from the repository uses the last commit.
 pub fn check() -> Result<(), String> {
@@ -48,7 +56,7 @@ fn from_repository(folder: &Path) -> Result<(), String> {
     let url = format!("file://{}", sh::root().display().to_string().replace(' ', "%20"));
     let mut install = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     install.args(["install", "--locked", "--debug", "--git", &url, "kubarium-cli", "--root"]).arg(folder);
-    install.envs(sh::QUICK_BUILD);
+    install.envs(QUICK_BUILD);
     // Only git itself can read a shallow checkout.
     let is_shallow = sh::output(sh::command("git").args(["rev-parse", "--is-shallow-repository"]))?;
     install.env("CARGO_NET_GIT_FETCH_WITH_CLI", is_shallow.trim());

@@ -12,9 +12,9 @@ use crate::{glue, postbuild, rest, setup, sh, site, trial, worker};
 
 pub const TARGET: &str = "wasm32-unknown-unknown";
 /// The profile in Cargo.toml for the local site: quick to compile.
-const QUICK: &str = "serve";
-/// The profile of the module with Kubernetes.
-pub const KUBERNETES_PROFILE: &str = "kubernetes";
+pub const QUICK: &str = "serve";
+/// The profile of the cluster's modules: optimized for speed.
+pub const FAST: &str = "cluster";
 /// The folder of a module's finished files.
 const FILES: &str = "files";
 
@@ -45,14 +45,8 @@ const MODULES: [Module; 4] = [
         has_rest: false,
     },
     // Their trial runs need the console.
-    Module { name: worker::CLUSTER, package: worker::CLUSTER, profile: "cluster", parts: None, has_rest: true },
-    Module {
-        name: worker::KUBERNETES,
-        package: worker::CLUSTER,
-        profile: KUBERNETES_PROFILE,
-        parts: None,
-        has_rest: true,
-    },
+    Module { name: worker::CLUSTER, package: worker::CLUSTER, profile: FAST, parts: None, has_rest: true },
+    Module { name: worker::KUBERNETES, package: worker::CLUSTER, profile: FAST, parts: None, has_rest: true },
 ];
 
 /// Builds all modules, with the quick profile or as shipped, and returns the folders with their files.
@@ -76,7 +70,7 @@ pub fn build(quick: bool) -> Result<Vec<PathBuf>, String> {
 /// Calls Cargo once for all modules with the same profile, so that it compiles shared crates once and links in
 /// parallel.
 fn compile(quick: bool) -> Result<(), String> {
-    let profiles: &[&str] = if quick { &[QUICK] } else { &["cluster", KUBERNETES_PROFILE, "wasm"] };
+    let profiles: &[&str] = if quick { &[QUICK] } else { &[FAST, "wasm"] };
     for (at, profile) in profiles.iter().enumerate() {
         let modules: Vec<&Module> = MODULES.iter().filter(|module| quick || module.profile == *profile).collect();
         let names: Vec<&str> = modules.iter().map(|module| module.name).collect();
@@ -86,7 +80,7 @@ fn compile(quick: bool) -> Result<(), String> {
         for module in modules {
             cargo.args(["-p", module.package, "--bin", module.name]);
         }
-        sh::run(setup::for_browser(&mut cargo, quick)?)?;
+        sh::run(setup::for_browser(&mut cargo, profile)?)?;
     }
     Ok(())
 }
@@ -167,8 +161,6 @@ pub enum For {
     BrowserWithParts,
     /// A worker, for a module whose code will be in two files, which needs the names in the linker's output.
     BrowserWithRest,
-    /// Node, where the module runs as soon as its script is called.
-    Node,
 }
 
 /// Writes the final wasm file and the script of the program `linked` to the folder `out`. Both have the program's name.
@@ -177,8 +169,7 @@ pub fn bindgen(name: &str, linked: &Path, out: &Path, runs: For) -> Result<(), S
     bindgen.input_path(linked).out_name(name).typescript(false);
     bindgen.keep_lld_exports(matches!(runs, For::BrowserWithParts));
     bindgen.demangle(!matches!(runs, For::BrowserWithRest));
-    let done = if matches!(runs, For::Node) { bindgen.nodejs(true) } else { bindgen.web(true) };
-    let done = done.and_then(|bindgen| bindgen.generate(out));
+    let done = bindgen.web(true).and_then(|bindgen| bindgen.generate(out));
     done.map_err(|error| format!("{}: wasm-bindgen: {error:#}", linked.display()))
 }
 

@@ -26,10 +26,6 @@ pub fn cargo() -> Command {
     cargo
 }
 
-/// Settings for development builds that are compiled once and run briefly: they minimize the compile time.
-pub const QUICK_BUILD: [(&str, &str); 3] =
-    [("CARGO_PROFILE_DEV_OPT_LEVEL", "0"), ("CARGO_PROFILE_DEV_DEBUG", "0"), ("CARGO_INCREMENTAL", "0")];
-
 /// The folder for build output: `CARGO_TARGET_DIR` if it is set, otherwise `target`.
 pub fn target_dir() -> PathBuf {
     root().join(std::env::var_os("CARGO_TARGET_DIR").unwrap_or_else(|| "target".into()))

@@ -18,27 +18,27 @@ struct Budget {
 }
 
 const BUDGETS: [Budget; 15] = [
-    Budget { name: "first load", kilobytes: 190, goal: 180, counts: is_first_load },
+    Budget { name: "first load", kilobytes: 186, goal: 180, counts: is_first_load },
     // Loaded before the cluster, while people read; including the code shared with other views.
     Budget { name: "page: the diagram", kilobytes: 37, goal: 30, counts: is_diagram },
     // The views that load when they are opened, or when the page is idle.
-    Budget { name: "page: what opens later", kilobytes: 102, goal: 80, counts: opens_later },
-    Budget { name: "worker: the cluster", kilobytes: 176, goal: 176, counts: is_cluster },
+    Budget { name: "page: what opens later", kilobytes: 108, goal: 80, counts: opens_later },
+    Budget { name: "worker: the cluster", kilobytes: 123, goal: 123, counts: is_cluster },
     // A machine with files, processes, terminals and its side of the network.
     Budget { name: "worker: the console", kilobytes: 112, goal: 80, counts: is_console },
     // Everything that is needed before anyone can type.
-    Budget { name: "worker, both", kilobytes: 288, goal: 255, counts: is_at_start },
+    Budget { name: "worker, both", kilobytes: 234, goal: 210, counts: is_at_start },
     // Loaded directly after that: what a cluster does not need before the first command, such as transactions and leases.
-    Budget { name: "worker: the rest of the cluster", kilobytes: 226, goal: 200, counts: is_rest },
+    Budget { name: "worker: the rest of the cluster", kilobytes: 248, goal: 200, counts: is_rest },
     // At the same time: the shell's language, with the code that all parts share, and etcdctl.
-    Budget { name: "worker: the first commands", kilobytes: 343, goal: 225, counts: is_of_first_commands },
+    Budget { name: "worker: the first commands", kilobytes: 345, goal: 225, counts: is_of_first_commands },
     // Loaded on the first call, or when the page is idle: first vi, nano, less, top and watch.
     Budget { name: "worker: editors and pagers", kilobytes: 65, goal: 50, counts: is_screens },
-    Budget { name: "worker: other parts of the console", kilobytes: 631, goal: 450, counts: is_other_part },
+    Budget { name: "worker: other parts of the console", kilobytes: 633, goal: 450, counts: is_other_part },
     // Replaces the cluster's module in worlds with Kubernetes; and the parts of the console that are used there.
-    Budget { name: "Kubernetes: the cluster", kilobytes: 712, goal: 660, counts: is_cluster_of_kubernetes },
-    Budget { name: "Kubernetes: the rest of the cluster", kilobytes: 562, goal: 450, counts: is_rest_of_kubernetes },
-    Budget { name: "Kubernetes: kubectl", kilobytes: 249, goal: 210, counts: is_kubectl },
+    Budget { name: "Kubernetes: the cluster", kilobytes: 600, goal: 600, counts: is_cluster_of_kubernetes },
+    Budget { name: "Kubernetes: the rest of the cluster", kilobytes: 665, goal: 450, counts: is_rest_of_kubernetes },
+    Budget { name: "Kubernetes: kubectl", kilobytes: 251, goal: 210, counts: is_kubectl },
     // The less common commands of kubectl, and kubeadm with the code for certificates.
     Budget { name: "Kubernetes: kubeadm and rarer commands", kilobytes: 322, goal: 250, counts: is_admin },
     // Helm, and the manifests and charts that are installed from the web.

@@ -11,7 +11,7 @@ use serde_json::Value;
 
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::site::{self, Build};
-use crate::{install, modules, mutants, package, setup, sh, size, storm, tidy};
+use crate::{install, mutants, package, postbuild, setup, sh, size, storm, tidy, worker};
 use http::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
@@ -23,11 +23,11 @@ static STEPS: [Step; 19] = [
     step(Lane::Code, "tests", &[], tests, "the tests of all crates"),
     step(Lane::Code, "labs", &[], labs, "each lab is solved by its solution, and only by it"),
     step(Lane::Code, "storms", &[], storms, "random faults against etcd find planted bugs, and no others"),
-    step(Lane::Code, "parity", &["set-up"], parity, "the simulation does the same natively and in wasm"),
     step(Lane::Code, "tidy", &[], house_rules, "the rules of this repository"),
     step(Lane::Code, "deny", &[], deny, "cargo-deny, if it is installed"),
     step(Lane::Site, "build", &["set-up"], build, "the site as it is shipped, for the tests below"),
     step(Lane::Site, "size", &["build"], sizes, "the site's downloads are within their budgets"),
+    step(Lane::Code, "parity", &["build", "chromium"], parity, "the simulation does the same natively and in wasm"),
     step(Lane::Code, "install", &["build"], installs, "the program from an archive and by `cargo install`"),
     step(Lane::Site, "browser", &["build", "chromium"], browser, "the site in Chromium"),
     step(
@@ -135,26 +135,17 @@ fn changed_lines() -> Result<Outcome, String> {
     mutants::test()?.map_or_else(|| one(Ok(())), |reason| Ok(Outcome::Skipped(reason.to_string())))
 }
 
-/// Compares native and wasm runs: with the same seed and inputs, both must print the same hash of their trace.
+/// Replays sessions natively and with the shipped worker in Chromium. Both must send the same bytes to the page.
 fn parity() -> Result<Outcome, String> {
-    const EXAMPLE: &str = "trace_hash";
+    const EXAMPLE: &str = "parity";
     // Uses the example from the test build.
     sh::run(sh::cargo().arg("build").args(WORKSPACE).args(["--example", EXAMPLE]))?;
     let native = sh::output(&mut Command::new(built("examples").join(format!("{EXAMPLE}{EXE_SUFFIX}"))))?;
-    let mut cargo = sh::cargo();
-    cargo.args(["build", "--target", modules::TARGET, "--locked", "--package", "kubarium-lab", "--example", EXAMPLE]);
-    cargo.envs(sh::QUICK_BUILD);
-    sh::run(setup::for_browser(&mut cargo, true)?)?;
-    let linked = sh::target_dir().join(modules::TARGET).join("debug/examples").join(format!("{EXAMPLE}.wasm"));
-    let folder = sh::target_dir().join("parity");
-    modules::bindgen(EXAMPLE, &linked, &folder, modules::For::Node)?;
-    let wasm = sh::output(sh::command("node").arg(folder.join(format!("{EXAMPLE}.js"))))?;
-    println!("native: {}\nwasm:   {}", native.trim(), wasm.trim());
-    if native.starts_with("trace hash ") && native == wasm {
-        one(Ok(()))
-    } else {
-        Err("natively and in wasm the same session gives different traces".to_string())
-    }
+    let messages = sh::target_dir().join("parity.txt");
+    postbuild::write(&messages, &native)?;
+    let files = site::files(&site::dist_dir())?;
+    let start = files.iter().find(|file| file.ends_with(worker::START)).ok_or("the built site has no worker")?;
+    one(sh::run(browser_script("parity.mjs")?.arg(messages).arg(start)))
 }
 
 fn house_rules() -> Result<Outcome, String> {
@@ -289,9 +280,15 @@ fn add_suite(suite: &Value, tally: &mut Tally) {
 }
 
 fn lighthouse() -> Result<Outcome, String> {
+    one(sh::run(&mut browser_script("lighthouse.mjs")?))
+}
+
+/// A script in `e2e` that opens the built site in Chromium.
+fn browser_script(name: &str) -> Result<Command, String> {
     let mut node = sh::command("node");
-    node.arg("lighthouse.mjs").current_dir(sh::root().join("e2e"));
-    one(sh::run(node.env("KUBARIUM_URL", served(&site::dist_dir(), "/")?).env("CHROMIUM", chromium()?)))
+    node.arg(name).current_dir(sh::root().join("e2e"));
+    node.env("KUBARIUM_URL", served(&site::dist_dir(), "/")?).env("CHROMIUM", chromium()?);
+    Ok(node)
 }
 
 #[cfg(test)]

@@ -89,7 +89,7 @@ pub(crate) fn peers(view: &View) -> Vec<PeerView> {
     let others = view.progress.iter().filter(|progress| progress.member != view.id);
     let peer = |progress: &etcd::server::ProgressView| PeerView {
         name: name_of(view, progress.member).unwrap_or_default(),
-        state: progress.state.trim_start_matches("State").to_lowercase(),
+        state: progress.state.trim_start_matches("State").to_ascii_lowercase(),
         matched: progress.matched,
         next: progress.next,
         active: progress.state != "StateProbe",

@@ -9,7 +9,7 @@ use std::process::Command;
 use std::time::Instant;
 
 use crate::args::Args;
-use crate::sh;
+use crate::{modules, sh};
 
 mod chromium;
 mod components;
@@ -44,18 +44,35 @@ pub fn for_release() -> Result<(), String> {
     part("wasm-opt", node::for_release)
 }
 
-/// Sets the environment variables that Cargo needs for a browser build.
-pub fn for_browser(cargo: &mut Command, quick: bool) -> Result<&mut Command, String> {
+/// Options of LLVM for the cluster's modules, which keep functions small.
+const SMALL_FUNCTIONS: [&str; 7] = [
+    // LLVM inlines even a large function if it has a single caller. But the build can only move whole functions out of
+    // the first download (`rest/`), so rare cases must stay apart. There is no option for this rule, so these multiply
+    // all other costs by twenty, and raise the limits to match.
+    "inline-instr-cost=100",
+    "inline-call-penalty=500",
+    "inline-threshold=1000",
+    "inlinehint-threshold=3000",
+    "unroll-runtime=false",
+    "unroll-allow-partial=false",
+    "unroll-allow-peeling=false",
+];
+
+/// Sets the environment variables that Cargo needs for a browser build with this profile.
+pub fn for_browser<'a>(cargo: &'a mut Command, profile: &str) -> Result<&'a mut Command, String> {
     let fallback = wasm_target::environment()?;
     // The toolchain of the fallback already has its own standard library.
-    if fallback.is_empty() && !quick {
+    if fallback.is_empty() && profile != modules::QUICK {
         cargo.envs(small_std::environment());
     }
     // Flags set for native programs would override these.
     cargo.envs(fallback).env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
     // With this setting, Leptos handles all elements and components as a single type instead of generating drawing code
     // for each, which saves a tenth of the download. The relocations show which part of a module uses which code.
-    let flags = "--cfg erase_components -C link-arg=--emit-relocs";
+    let mut flags = "--cfg erase_components -C link-arg=--emit-relocs".to_string();
+    if profile == modules::FAST {
+        flags.extend(SMALL_FUNCTIONS.map(|option| format!(" -Cllvm-args=-{option}")));
+    }
     Ok(cargo.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags))
 }
 

@@ -106,7 +106,7 @@ impl Process {
     pub(crate) fn collect_raft_lines(&mut self) {
         let at = self.now.as_micros();
         for line in self.raft.drain_log() {
-            let level = line.level.to_string().to_lowercase();
+            let level = line.level.to_string().to_ascii_lowercase();
             let (caller, fields) = (RAFT_CALLER.to_owned(), String::new());
             self.lines.push(LogView { at, level, text: line.text, caller, fields });
         }

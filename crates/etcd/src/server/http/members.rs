@@ -154,7 +154,7 @@ fn member_id(text: &str) -> Result<u64, HttpResponse> {
 /// Reads the peer URLs from a request's JSON.
 fn peer_urls(request: &HttpRequest) -> Result<Vec<String>, HttpResponse> {
     let content_type = request.header("Content-Type").unwrap_or_default();
-    let kind = content_type.split(';').next().unwrap_or_default().trim().to_lowercase();
+    let kind = content_type.split(';').next().unwrap_or_default().trim().to_ascii_lowercase();
     if kind != "application/json" {
         return Err(message(415, &format!("Bad Content-Type {kind}, accept application/json")));
     }
