@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import * as launcher from 'chrome-launcher';
 import lighthouse from 'lighthouse';
+import { CHROMIUM } from './support/chromium.mjs';
 
 const THRESHOLDS = { accessibility: 1 };
 // Reported, but not required: on a busy machine, the score halves.
@@ -17,18 +18,9 @@ const UNRECORDED = 3;
 const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
 const profile = mkdtempSync(join(tmpdir(), 'kubarium-lighthouse-'));
 const chrome = await launcher.launch({
-  chromePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+  chromePath: CHROMIUM.executablePath,
   userDataDir: profile,
-  chromeFlags: [
-    '--headless=new',
-    '--no-sandbox',
-    '--disable-gpu',
-    '--disable-quic',
-    '--no-first-run',
-    '--disable-background-networking',
-    '--disable-component-update',
-    '--disable-sync',
-  ],
+  chromeFlags: ['--headless=new', ...CHROMIUM.args],
 });
 
 const median = (numbers) => [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)];

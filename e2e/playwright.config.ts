@@ -1,4 +1,5 @@
 import { defineConfig } from '@playwright/test';
+import { CHROMIUM } from './support/chromium.mjs';
 
 // `cargo xtask test` serves the built site and sets the address. To run tests by hand, start `cargo xtask serve`.
 const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
@@ -30,17 +31,6 @@ export default defineConfig({
     // Traces slow down every test. Record one for a failed test with `npx playwright test --trace on NAME`.
     trace: 'off',
     screenshot: 'only-on-failure',
-    launchOptions: {
-      executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-      args: [
-        '--no-sandbox',
-        '--disable-gpu',
-        '--disable-quic',
-        '--no-first-run',
-        '--disable-background-networking',
-        '--disable-component-update',
-        '--disable-sync',
-      ],
-    },
+    launchOptions: CHROMIUM,
   },
 });

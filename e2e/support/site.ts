@@ -130,23 +130,33 @@ export function excess(page: Page): Promise<number> {
   return page.evaluate(() => document.documentElement.scrollWidth - window.innerWidth);
 }
 
+const COLOUR_RULES = ['color-contrast', 'link-in-text-block'];
+
 /**
- * The problems that axe finds on the page, or in a part of it, in the light and the dark theme. The themes only differ
- * in colours, so rules about colours are checked twice, and the others once.
+ * The problems that axe finds on the page, or in a part of it. The light and the dark theme only differ in colours, so rules
+ * about colours are checked twice, in `coloured`, and the others once.
  */
-export async function violations(page: Page, part?: string): Promise<string[]> {
+export async function violations(page: Page, part?: string, coloured = part): Promise<string[]> {
   const found: string[] = [];
-  for (const colorScheme of ['light', 'dark'] as const) {
+  const check = async (colorScheme: 'light' | 'dark', within: string | undefined, choose: (axe: AxeBuilder) => void) => {
     // Without transitions, because axe would otherwise see intermediate colours.
     await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
+    // Loading axe takes longer than most checks, so a page only loads it once.
+    const axeSource = (await page.evaluate(() => 'axe' in window)) ? ';' : undefined;
     // There are no frames, for which axe would open a separate page each time. Only violations are reported.
-    const axe = new AxeBuilder({ page }).setLegacyMode().options({ resultTypes: ['violations'] });
-    if (part) axe.include(part);
-    if (colorScheme === 'dark') axe.withRules(['color-contrast', 'link-in-text-block']);
+    const axe = new AxeBuilder({ page, axeSource }).setLegacyMode().options({ resultTypes: ['violations'] });
+    choose(within ? axe.include(within) : axe);
     const { violations } = await axe.analyze();
     const places = (nodes: { target: unknown[] }[]) => nodes.map((node) => node.target.join(' ')).join(', ');
     found.push(...violations.map((one) => `${colorScheme}: ${one.id}: ${places(one.nodes)}`));
-  }
+  };
+  // The page makes wide blocks focusable a moment after its layout. If it does not, axe reports them.
+  const isSettled = () => [...document.querySelectorAll('.prose :is(pre, .table):not([tabindex])')].every((it) => it.scrollWidth <= it.clientWidth);
+  await page.waitForFunction(isSettled, undefined, { timeout: 5_000 }).catch(() => {});
+  const colours = (axe: AxeBuilder) => axe.withRules(COLOUR_RULES);
+  await check('light', part, (axe) => coloured === part || axe.disableRules(COLOUR_RULES));
+  if (coloured !== part) await check('light', coloured, colours);
+  await check('dark', coloured, colours);
   return found;
 }
 

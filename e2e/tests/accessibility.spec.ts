@@ -23,6 +23,23 @@ test('the page has two looks, and neither has violations, wherever one is', asyn
   expect(await violations(page)).toEqual([]);
 });
 
+/**
+ * Marks the elements of a note that have a style which no earlier note of this page had, and returns their selector. Checking
+ * the colours of all text takes most of axe's time, and the notes use the same few styles.
+ */
+function markNewStyles(): string {
+  const known = ((window as { styles?: Set<string> }).styles ??= new Set());
+  const style = (element: Element | null): string => (element ? `${style(element.parentElement)}>${element.tagName}.${element.classList}` : '');
+  const hasText = (element: Element) => [...element.childNodes].some((node) => node instanceof Text && node.data.trim());
+  for (const element of document.querySelectorAll('.note *')) {
+    const isNew = hasText(element) && element.checkVisibility() && !known.has(style(element));
+    if (isNew) known.add(style(element));
+    element.toggleAttribute('data-new-style', isNew);
+  }
+  // With the title, because axe refuses a selector without a match.
+  return '.note :is(h1, [data-new-style])';
+}
+
 /** The notes are divided into several tests, which can run in parallel. */
 const SHARES = 2;
 
@@ -41,7 +58,7 @@ for (let share = 0; share < SHARES; share += 1) {
       await link.click();
       await expect(page.getByRole('heading', { level: 1, name: title, exact: true })).toBeVisible();
       // The rest of the page is the same for all notes.
-      expect(await violations(page, '.note'), title).toEqual([]);
+      expect(await violations(page, '.note', await page.evaluate(markNewStyles)), title).toEqual([]);
     }
   });
 }

@@ -33,9 +33,6 @@ async function tasksOf(browser: Browser, page: Page, act: () => Promise<void>): 
   return times;
 }
 
-// The tests run one after another, so that they do not slow down each other.
-test.describe.configure({ mode: 'default' });
-
 test('the main thread never stalls while a thousand puts run', async ({ site, page, browser }) => {
   test.setTimeout(240_000);
   await site.ready();
@@ -57,6 +54,8 @@ test('the main thread never stalls while a thousand pods start', async ({ site, 
   await page.getByRole('spinbutton', { name: 'Workers' }).fill('12');
   await button(page, 'Start').click();
   await site.answers();
+  // A faster clock puts more changes into each frame.
+  await page.getByRole('slider', { name: 'Speed' }).fill('12');
   const tasks = await tasksOf(browser, page, async () => {
     const command = 'kubectl scale deployment web --replicas=1000 && kubectl rollout status deployment web | tail -n 1';
     expect(await site.outputOf(command, 240_000)).toEqual([

@@ -6,8 +6,10 @@ use std::process::Command;
 use super::{Outcome, installing};
 use crate::sh;
 
-/// The possible names of Chromium, in order of preference.
-const NAMES: [&str; 4] = ["chromium", "chromium-browser", "google-chrome-stable", "google-chrome"];
+/// The possible names of Chromium, in order of preference. The first has no windows, and so needs a quarter less
+/// processor time for the tests.
+const NAMES: [&str; 5] =
+    ["chromium-headless-shell", "chromium", "chromium-browser", "google-chrome-stable", "google-chrome"];
 
 pub fn ensure() -> Result<Outcome, String> {
     if let Some(path) = path() {
@@ -19,7 +21,7 @@ pub fn ensure() -> Result<Outcome, String> {
     }
     installing("chromium by apt-get", "about a minute");
     apt(&["update", "--quiet"]).map_err(|error| format!("{error}. {by_hand}"))?;
-    let packages = ["install", "--yes", "--quiet", "--no-install-recommends", "chromium", "fonts-dejavu-core"];
+    let packages = ["install", "--yes", "--quiet", "--no-install-recommends", NAMES[0], "fonts-dejavu-core"];
     apt(&packages).map_err(|error| format!("{error}. {by_hand}"))?;
     path()
         .map(Outcome::Installed)
