@@ -111,9 +111,9 @@ fn sizes(native: &[Size], wasm: &[Size]) -> String {
         "\n{:<36}{:>12}{:>12}{:>12}{:>12}{:>12}\n",
         "seconds of processor time", "native", "wasm", "native MiB", "wasm MiB", "world s"
     );
-    for (what, seconds, memory, world) in native {
-        let (there, there_memory) =
-            wasm.iter().find(|one| one.0 == *what).map_or((f64::NAN, f64::NAN), |one| (one.1, one.2));
+    for (what, there, there_memory, world) in wasm {
+        let (seconds, memory) =
+            native.iter().find(|one| one.0 == *what).map_or((f64::NAN, f64::NAN), |one| (one.1, one.2));
         out.push_str(&format!(
             "{what:<36}{seconds:>12.2}{there:>12.2}{memory:>12.0}{there_memory:>12.0}{world:>12.0}\n"
         ));
@@ -143,7 +143,10 @@ struct Browser(Child, PathBuf);
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        // This only fails if the process has already ended.
+        // The process can be a script that has started the browser. These only fail if the processes have already ended.
+        let family = processor::family(self.0.id());
+        let _ =
+            Command::new("kill").arg("-KILL").args(family.iter().map(u32::to_string)).stderr(Stdio::null()).status();
         let _ = self.0.kill();
         let _ = self.0.wait();
         let _ = std::fs::remove_dir_all(&self.1);
@@ -173,11 +176,9 @@ fn in_chromium(profile: &str, query: &str, hear: &mut dyn FnMut(&str, f64)) -> R
 impl Browser {
     /// The processor time of this browser's pages, and so of the worker in the only one.
     fn processor_millis(&self) -> f64 {
-        let profile = self.1.display().to_string();
-        let processes = std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(|entry| {
-            let command = std::fs::read_to_string(entry.path().join("cmdline")).ok()?;
-            (command.contains("--type=renderer") && command.contains(&profile)).then_some(())?;
-            Some(processor::times(&entry.path())?.own.as_secs_f64() * 1e3)
+        let processes = processor::family(self.0.id()).into_iter().map(processor::folder).filter_map(|process| {
+            std::fs::read_to_string(process.join("cmdline")).ok()?.contains("--type=renderer").then_some(())?;
+            Some(processor::times(&process)?.own.as_secs_f64() * 1e3)
         });
         processes.sum()
     }

@@ -1,6 +1,6 @@
 //! Processor time from Linux. It depends less than wall-clock time on other processes.
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 /// The processor time of a process and of its children that have ended.
@@ -19,6 +19,27 @@ pub fn time() -> Option<Duration> {
     times(Path::new("/proc/self")).map(|times| times.own + times.children)
 }
 
+/// The folder of a process.
+pub fn folder(id: u32) -> PathBuf {
+    Path::new("/proc").join(id.to_string())
+}
+
+/// The ids of a process and of all that descend from it. Only its own if the system has no `/proc`.
+pub fn family(id: u32) -> Vec<u32> {
+    let with_parent = |entry: std::fs::DirEntry| {
+        let stat = std::fs::read_to_string(entry.path().join("stat")).ok()?;
+        let parent: u32 = stat.rsplit_once(')')?.1.split_whitespace().nth(1)?.parse().ok()?;
+        Some((entry.file_name().to_str()?.parse::<u32>().ok()?, parent))
+    };
+    let all: Vec<_> = std::fs::read_dir("/proc").into_iter().flatten().flatten().filter_map(with_parent).collect();
+    let (mut family, mut next) = (vec![id], 0);
+    while let Some(known) = family.get(next).copied() {
+        family.extend(all.iter().filter(|(_, parent)| *parent == known).map(|(child, _)| *child));
+        next += 1;
+    }
+    family
+}
+
 fn parse(stat: &str) -> Option<Times> {
     // The name of the program, in parentheses, may contain spaces. User and system time are the 12th and 13th field after it,
     // those of the children follow, all in hundredths of a second.
@@ -33,6 +54,22 @@ fn parse(stat: &str) -> Option<Times> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[cfg(target_os = "linux")]
+    #[test]
+    fn a_family_contains_the_children_of_children_and_no_parents() {
+        use std::io::{BufRead, BufReader};
+        use std::process::{Command, Stdio};
+
+        let mut shell = Command::new("sh");
+        shell.args(["-c", "sh -c 'echo $$; read line'; true"]).stdin(Stdio::piped()).stdout(Stdio::piped());
+        let mut shell = shell.spawn().unwrap();
+        let inner = BufReader::new(shell.stdout.take().unwrap()).lines().next().unwrap().unwrap().parse().unwrap();
+        assert!(family(std::process::id()).contains(&inner));
+        assert_eq!(family(shell.id()), [shell.id(), inner]);
+        // This closes its input first.
+        shell.wait().unwrap();
+    }
 
     #[test]
     fn program_names_can_contain_spaces_and_parentheses() {

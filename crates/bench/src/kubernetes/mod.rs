@@ -27,8 +27,6 @@ const PATIENCE: u64 = 6 * HOUR;
 const HOUR: u64 = 3_600 * 1_000_000;
 /// The name of the measurement whose memory is only that of the pods.
 const IDLE_PODS: &str = "memory that 1000 idle pods add";
-/// After this time, events have expired, etcd's history is compacted, and the trace only contains idle traffic.
-const SETTLING: u64 = HOUR * 3 / 2;
 /// The most pods in a Deployment of the large cluster.
 const REPLICAS: u32 = 3_000;
 
@@ -78,6 +76,20 @@ impl Cluster {
             self.world.run_until(self.world.now() + 1_000_000);
         }
         length
+    }
+
+    /// Lets time pass until events have expired, and until etcd has just truncated its log, whose size would otherwise
+    /// vary by more than that of a thousand pods.
+    fn settle(&mut self) {
+        /// `--snapshot-count`, and the entry that exceeds it.
+        const CYCLE: u64 = 10_001;
+        self.idle(HOUR * 3 / 2);
+        let cycle = |world: &World| world.members().first().map(|member| member.applied / CYCLE);
+        let before = cycle(&self.world);
+        while cycle(&self.world) == before {
+            self.idle(10_000_000);
+        }
+        self.idle(60_000_000);
     }
 
     /// Lets time pass until a condition is observed.
@@ -154,7 +166,8 @@ impl KubernetesPlan {
                 Ok(cluster.world.now() - began)
             })?;
         }
-        if IDLE_PODS.contains(&self.only) {
+        // The resident memory of a native process does not show what its allocator has free.
+        if cfg!(target_arch = "wasm32") && IDLE_PODS.contains(&self.only) {
             let before = clock();
             let (bytes, seconds) = idle_pods(memory)?;
             let millis = [clock()[0] - before[0], clock()[1] - before[1]];
@@ -167,11 +180,11 @@ impl KubernetesPlan {
 /// The bytes that 1,000 pods add to a cluster, and the seconds of world time that this took to measure.
 fn idle_pods(memory: &dyn Fn() -> u64) -> Result<(u64, u64), String> {
     let mut cluster = Cluster::new(10, kube::Rates::Usual);
-    cluster.idle(SETTLING);
+    cluster.settle();
     let before = in_use(memory);
     cluster.place(vec![1_000]);
     cluster.wait(IDLE_PODS, |seen| seen.available_pods() == 1_000)?;
-    cluster.idle(SETTLING);
+    cluster.settle();
     Ok((in_use(memory).saturating_sub(before), cluster.world.now() / 1_000_000))
 }
 
