@@ -89,11 +89,8 @@ impl Actor for Load {
             let kind = if self.deployments.is_empty() { kinds::NODES } else { kinds::DEPLOYMENTS };
             self.client.watch(now, kind, "", out);
             for (number, replicas) in std::mem::take(&mut self.deployments).into_iter().enumerate() {
-                self.client.call(
-                    now,
-                    kinds::DEPLOYMENTS.create(deployment(&format!("{PREFIX}{number}"), replicas)),
-                    out,
-                );
+                let deployment = deployment(&format!("{PREFIX}{number}"), replicas);
+                self.client.call(now, kinds::DEPLOYMENTS.create(deployment), out);
             }
         }
         for notification in self.client.handle(now, &input, out) {

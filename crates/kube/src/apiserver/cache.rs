@@ -50,8 +50,8 @@ pub(super) struct Cache {
     pending: BTreeMap<String, Vec<PendingObject>>,
     /// The roles that bindings grant to users, until a role or binding changes.
     granted: BTreeMap<String, Grants>,
-    /// Whether the cache has ever held a webhook configuration or an admission policy. Most clusters have none, so their
-    /// writes need not search for one.
+    /// Whether the cache has held a webhook configuration or an admission policy since the last list. Most clusters have
+    /// none, so their writes need not search for one.
     has_dynamic_admission: bool,
     /// The enabled authorizers.
     pub(super) modes: Modes,

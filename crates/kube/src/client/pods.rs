@@ -40,9 +40,8 @@ pub struct Tally {
 impl Tally {
     /// Whether a pod is active, ready and leaving.
     fn of(pod: &Object) -> [bool; 3] {
-        let (is_done, is_terminating) = (is_done(pod), pod.is_terminating());
-        let active = !is_done && !is_terminating;
-        [active, active && is(pod, "Ready"), is_terminating && !is_done]
+        let active = is_active(pod);
+        [active, active && is(pod, "Ready"), pod.is_terminating() && !is_done(pod)]
     }
 
     /// Whether two states of a pod with the same labels and owner have the same counts.

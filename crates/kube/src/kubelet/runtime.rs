@@ -132,8 +132,8 @@ pub(super) struct Sandbox {
     pub(super) pod: (String, String),
     /// In the order of their start. For each name, the last two are kept.
     pub(super) containers: Vec<Container>,
-    /// The [`specification`] of the pod with its allocated resources, and why it did not get the requested ones. The kubelet stores them on disk
-    /// (`allocated_pods_state`).
+    /// The [`specification`] of the pod with its allocated resources, and why it did not get the requested ones. The
+    /// kubelet stores them on disk (`allocated_pods_state`).
     pub(super) allocated: Option<(Object, Option<Pending>)>,
 }
 

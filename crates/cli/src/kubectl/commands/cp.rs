@@ -144,16 +144,14 @@ async fn from_pod(cli: &Cli, from: &Spec, to: &str) -> Result<(), Failure> {
         };
         let target = cli.process.path(&format!("{to}{}{rest}", if rest.is_empty() { "" } else { "/" }));
         if let Some(link) = &entry.link {
-            let name = format!("{to}{rest}");
-            if !std::mem::replace(&mut has_explained, true) {
-                let (namespace, pod, file) = (&from.namespace, &from.pod, &from.file);
-                let hint = format!("kubectl exec -n {namespace:?} {pod:?} -- tar cf - {file:?} | tar xf -");
-                cli.eprintln(format_args!(
-                    "warning: skipping symlink: {name:?} -> {link:?} (consider using \"{hint}\")"
-                ));
-            } else {
-                cli.eprintln(format_args!("warning: skipping symlink: {name:?} -> {link:?}"));
-            }
+            let (name, Spec { namespace, pod, file }) = (format!("{to}{rest}"), from);
+            let hint = match std::mem::replace(&mut has_explained, true) {
+                false => format!(
+                    " (consider using \"kubectl exec -n {namespace:?} {pod:?} -- tar cf - {file:?} | tar xf -\")"
+                ),
+                true => String::new(),
+            };
+            cli.eprintln(format_args!("warning: skipping symlink: {name:?} -> {link:?}{hint}"));
             continue;
         }
         let made = match is_folder {

@@ -62,20 +62,20 @@ pub(super) fn set_service_account(context: &mut Context, pod: &mut Value) -> Res
 
 fn mount_token(context: &mut Context, pod: &mut Value) {
     let prefix = "kube-api-access-";
-    let volumes = pod["spec"]["volumes"].as_array().cloned().unwrap_or_default();
+    let mut volumes = pod["spec"]["volumes"].as_array().cloned().unwrap_or_default();
     let known = volumes.iter().filter_map(|volume| volume["name"].as_str()).find(|name| name.starts_with(prefix));
     let volume = known.map(str::to_owned);
     let volume_name = volume.clone().unwrap_or_else(|| format!("{prefix}{}", meta::suffix(context.random)));
     let mut used = false;
     for list in ["initContainers", "containers"] {
         for container in pod["spec"][list].as_array_mut().into_iter().flatten() {
-            let mounts = container["volumeMounts"].as_array().cloned().unwrap_or_default();
+            let mut mounts = container["volumeMounts"].as_array().cloned().unwrap_or_default();
             if mounts.iter().any(|mount| mount["mountPath"] == MOUNT) {
                 continue;
             }
             used = true;
-            let mount = json!({ "name": volume_name, "readOnly": true, "mountPath": MOUNT });
-            container["volumeMounts"] = [mounts, vec![mount]].concat().into();
+            mounts.push(json!({ "name": volume_name, "readOnly": true, "mountPath": MOUNT }));
+            container["volumeMounts"] = mounts.into();
         }
         if pod["spec"][list].is_null()
             && let Some(spec) = pod["spec"].as_object_mut()
@@ -84,8 +84,8 @@ fn mount_token(context: &mut Context, pod: &mut Value) {
         }
     }
     if used && volume.is_none() {
-        let volume = json!({ "name": volume_name, "projected": *PROJECTION });
-        pod["spec"]["volumes"] = [volumes, vec![volume]].concat().into();
+        volumes.push(json!({ "name": volume_name, "projected": *PROJECTION }));
+        pod["spec"]["volumes"] = volumes.into();
     }
 }
 
