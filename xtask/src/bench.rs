@@ -156,7 +156,7 @@ impl Drop for Browser {
 /// Runs the benchmark in Chromium's Web Worker. `hear` gets each line, and the processor time in milliseconds since the
 /// previous one.
 fn in_chromium(profile: &str, query: &str, hear: &mut dyn FnMut(&str, f64)) -> Result<(), String> {
-    setup::for_build()?;
+    setup::for_release()?;
     setup::for_browsers()?;
     let web = build_for_browser(profile)?;
     let (server, heard) = Server::new(http::listen(0)?, &web, "/")?.heard();
