@@ -1,158 +1,152 @@
 //! The fields of a JSON object.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
-use std::{fmt, iter, slice, vec};
+use std::{fmt, iter, mem, slice, vec};
 
-use crate::{Text, Value, word};
+use crate::shape::Shape;
+use crate::{Text, Value};
 
 /// The name of a field.
 pub type Key = Text;
-
-type Field = (Key, Value);
-
-/// The most fields that are found by their tags. Nearly all objects have fewer.
-const FEW: usize = 24;
 
 /// The fields of an object, in the order of insertion. Equality ignores the order.
 ///
 /// A clone shares the fields. The first method that can change them makes a copy of this level.
 #[derive(Clone, Default)]
-pub struct Map(Option<Arc<Table>>);
-
-#[derive(Clone, Default)]
-struct Table {
-    fields: Vec<Field>,
-    /// The [`tag`] of each of the first fields. A search only reads the fields that have the right one.
-    tags: [u8; FEW],
-    /// The position of each field, if there are more than [`FEW`].
-    #[allow(clippy::box_collection, reason = "most tables have none, and a pointer is smaller")]
-    positions: Option<Box<BTreeMap<Key, usize>>>,
-}
-
-/// A byte that differs for most names, from their length and three of their bytes.
-fn tag(name: &str) -> u8 {
-    let bytes = name.as_bytes();
-    let (Some(first), Some(last)) = (bytes.first(), bytes.last()) else { return 0 };
-    (bytes.len() as u8).wrapping_mul(37) ^ first.rotate_left(3) ^ bytes[bytes.len() / 2].rotate_left(6) ^ last
-}
-
-/// Whether two names are equal. For short ones, this is quicker than the function that `==` calls.
-#[inline(always)]
-fn is_same_name(one: &str, other: &str) -> bool {
-    let (one, other) = (one.as_bytes(), other.as_bytes());
-    one.len() == other.len()
-        && match one.len() {
-            4..=8 => have_same_ends::<4>(one, other),
-            9..=16 => have_same_ends::<8>(one, other),
-            _ => one == other,
-        }
-}
-
-/// Whether the first `N` bytes are equal, and the last `N` too.
-#[inline(always)]
-fn have_same_ends<const N: usize>(one: &[u8], other: &[u8]) -> bool {
-    one.first_chunk::<N>() == other.first_chunk() && one.last_chunk::<N>() == other.last_chunk()
-}
-
-impl Table {
-    fn position(&self, name: &str) -> Option<usize> {
-        if let Some(positions) = &self.positions {
-            return positions.get(name).copied();
-        }
-        let wanted = tag(name);
-        for (first, tags) in (0..self.fields.len()).step_by(8).zip(self.tags.as_chunks().0) {
-            for at in word::equal(*tags, wanted) {
-                if is_same_name(&self.fields.get(first + at)?.0, name) {
-                    return Some(first + at);
-                }
-            }
-        }
-        None
-    }
-
-    fn push(&mut self, name: &str, value: Value) {
-        let at = self.fields.len();
-        self.fields.push((name.into(), value));
-        match (&mut self.positions, self.tags.get_mut(at)) {
-            (Some(positions), _) => drop(positions.insert(name.into(), at)),
-            (None, Some(place)) => *place = tag(name),
-            (None, None) => self.reindex(),
-        }
-    }
-
-    /// Rebuilds tags and positions after fields have moved.
-    fn reindex(&mut self) {
-        self.tags.iter_mut().zip(&self.fields).for_each(|(place, (name, _))| *place = tag(name));
-        self.positions = (self.fields.len() > FEW).then(|| {
-            let mut positions = BTreeMap::new();
-            for (at, (name, _)) in self.fields.iter().enumerate() {
-                positions.insert(name.clone(), at);
-            }
-            Box::new(positions)
-        });
-    }
+pub struct Map {
+    shape: Shape,
+    /// The value for each name of the shape. Any further ones are null, and are room to grow.
+    slots: Option<Arc<[Value]>>,
 }
 
 impl Map {
     pub const fn new() -> Self {
-        Self(None)
+        Self { shape: Shape::EMPTY, slots: None }
     }
 
-    pub(crate) fn with_capacity(capacity: usize) -> Self {
-        Self((capacity > 0).then(|| Arc::new(Table { fields: Vec::with_capacity(capacity), ..Table::default() })))
+    /// An empty map with room for this number of fields.
+    pub fn with_capacity(capacity: usize) -> Self {
+        let mut map = Self::new();
+        map.resize(capacity);
+        map
     }
 
-    fn fields(&self) -> &[Field] {
-        self.0.as_ref().map_or(&[], |table| &table.fields)
+    /// A map of those fields that are present.
+    pub fn of_present<const N: usize>(mut fields: [Option<(&str, Value)>; N]) -> Self {
+        Self::take_present(&mut fields)
     }
 
-    /// The table of this map alone: a shared one is copied first.
-    fn table(&mut self) -> &mut Table {
-        Arc::make_mut(self.0.get_or_insert_default())
+    fn take_present(fields: &mut [Option<(&str, Value)>]) -> Self {
+        let mut map = Self::with_capacity(fields.iter().flatten().count());
+        map.extend(fields.iter_mut().filter_map(Option::take));
+        map
     }
 
-    fn fields_mut(&mut self) -> &mut [Field] {
-        if self.is_empty() { &mut [] } else { &mut self.table().fields }
+    pub(crate) fn shape(&self) -> &Shape {
+        &self.shape
     }
 
-    fn position(&self, name: &str) -> Option<usize> {
-        self.0.as_ref()?.position(name)
+    fn slots(&self) -> &[Value] {
+        self.slots.as_deref().unwrap_or_default()
+    }
+
+    fn is_shared(&self) -> bool {
+        self.slots.as_ref().is_some_and(|slots| Arc::strong_count(slots) > 1)
+    }
+
+    /// Moves or copies the values to new slots, which belong to this map alone.
+    fn resize(&mut self, capacity: usize) {
+        let mut new = (capacity > 0).then(|| iter::repeat_with(Value::default).take(capacity).collect::<Arc<[_]>>());
+        let slots = unshared(&mut new).iter_mut();
+        match self.is_shared() {
+            // Null owns nothing, so it need not be dropped.
+            true => slots.zip(self.slots()).for_each(|(new, old)| mem::forget(mem::replace(new, old.clone()))),
+            false => slots.zip(unshared(&mut self.slots)).for_each(|(new, old)| mem::swap(new, old)),
+        }
+        self.slots = new;
+    }
+
+    /// The slots of this map alone: shared ones are copied first.
+    fn slots_mut(&mut self) -> &mut [Value] {
+        if self.is_shared() {
+            self.resize(self.len());
+        }
+        unshared(&mut self.slots)
+    }
+
+    /// Makes room for this number of additional fields.
+    pub fn reserve(&mut self, additional: usize) {
+        if self.is_shared() || self.slots().len() < self.len() + additional {
+            self.resize(self.len() + additional);
+        }
+    }
+
+    /// Appends a field that does not exist yet.
+    fn push(&mut self, name: &str, value: Value) -> &mut Value {
+        let at = self.len();
+        if self.is_shared() {
+            self.resize(at + 1);
+        } else if at == self.slots().len() {
+            self.resize((at * 2).max(4));
+        }
+        self.shape.push(name);
+        let slot = &mut unshared(&mut self.slots)[at];
+        *slot = value;
+        slot
+    }
+
+    /// Keeps the fields at these distinct positions, in this order.
+    fn select(&mut self, positions: &[usize]) {
+        let mut old = mem::replace(self, Self::with_capacity(positions.len()));
+        for at in positions {
+            let value = old.slots_mut()[*at].take();
+            self.push(&old.shape.names()[*at], value);
+        }
     }
 
     /// Whether both share their fields, and so are equal without a comparison.
     pub fn is(&self, other: &Self) -> bool {
-        std::ptr::eq(self.fields(), other.fields()) || (self.is_empty() && other.is_empty())
+        std::ptr::eq(self.slots(), other.slots()) || (self.is_empty() && other.is_empty())
     }
 
     pub fn len(&self) -> usize {
-        self.fields().len()
+        self.shape.names().len()
     }
 
     pub fn is_empty(&self) -> bool {
-        self.fields().is_empty()
+        self.shape.is(&Shape::EMPTY)
     }
 
     pub fn contains_key(&self, name: &str) -> bool {
-        self.position(name).is_some()
+        self.shape.position(name).is_some()
     }
 
+    /// The position of a field, for [`Map::at`].
+    pub fn position(&self, name: &str) -> Option<usize> {
+        self.shape.position(name)
+    }
+
+    /// The value of the field at a position.
+    pub fn at(&self, position: usize) -> Option<&Value> {
+        self.values().as_slice().get(position)
+    }
+
+    #[inline]
     pub fn get(&self, name: &str) -> Option<&Value> {
-        Some(&self.fields()[self.position(name)?].1)
+        self.slots().get(self.shape.position(name)?)
     }
 
     pub fn get_mut(&mut self, name: &str) -> Option<&mut Value> {
-        let at = self.position(name)?;
-        Some(&mut self.table().fields[at].1)
+        let at = self.shape.position(name)?;
+        self.slots_mut().get_mut(at)
     }
 
     /// The value of a field, which is appended with the value `default` if it is missing.
     pub fn get_or_insert(&mut self, name: &str, default: Value) -> &mut Value {
-        let at = self.position(name).unwrap_or_else(|| {
-            self.table().push(name, default);
-            self.len() - 1
-        });
-        &mut self.table().fields[at].1
+        match self.shape.position(name) {
+            Some(at) => &mut self.slots_mut()[at],
+            None => self.push(name, default),
+        }
     }
 
     /// Sets a field and returns its old value. An existing field keeps its place, a new one is appended.
@@ -161,10 +155,10 @@ impl Map {
     }
 
     fn set(&mut self, name: &str, value: Value) -> Option<Value> {
-        match self.position(name) {
-            Some(at) => Some(std::mem::replace(&mut self.table().fields[at].1, value)),
+        match self.shape.position(name) {
+            Some(at) => Some(mem::replace(&mut self.slots_mut()[at], value)),
             None => {
-                self.table().push(name, value);
+                self.push(name, value);
                 None
             }
         }
@@ -173,24 +167,26 @@ impl Map {
     /// Sets a field and moves it to the position `at`, or to the end if there are fewer fields.
     pub fn insert_at(&mut self, at: usize, name: &str, value: Value) {
         self.remove(name);
-        let table = self.table();
-        table.fields.reserve_exact(1);
-        table.fields.insert(at.min(table.fields.len()), (name.into(), value));
-        table.reindex();
+        let (old, count) = (self.shape.clone(), self.len());
+        let (before, after) = old.names().split_at(at.min(count));
+        self.reserve(1);
+        let moved = &mut unshared(&mut self.slots)[before.len()..=count];
+        moved[after.len()] = value;
+        (0..after.len()).rev().for_each(|at| moved.swap(at, at + 1));
+        self.shape = Shape::EMPTY;
+        before.iter().for_each(|name| self.shape.push(name));
+        self.shape.push(name);
+        after.iter().for_each(|name| self.shape.push(name));
     }
 
     /// Removes a field. The others keep their order.
     pub fn remove(&mut self, name: &str) -> Option<Value> {
-        let at = self.position(name)?;
-        let table = self.table();
-        match &mut table.positions {
-            Some(positions) => {
-                positions.remove(name);
-                positions.values_mut().for_each(|position| *position -= usize::from(*position > at));
-            }
-            None => table.tags.copy_within(at + 1.., at),
-        }
-        Some(table.fields.remove(at).1)
+        let (at, last) = (self.shape.position(name)?, self.len() - 1);
+        let slots = self.slots_mut();
+        (at..last).for_each(|at| slots.swap(at, at + 1));
+        let value = slots[last].take();
+        self.shape.remove(at);
+        Some(value)
     }
 
     /// Removes the fields for which `keep` returns false. If there is none, the map stays shared.
@@ -199,21 +195,17 @@ impl Map {
     }
 
     fn retain_dyn(&mut self, keep: &mut dyn FnMut(&Key, &Value) -> bool) {
-        let Some(first) = self.fields().iter().position(|(name, value)| !keep(name, value)) else { return };
-        let table = self.table();
-        let mut positions = 0..;
-        table.fields.retain(|(name, value)| match positions.next() {
-            Some(at) if at <= first => at < first,
-            _ => keep(name, value),
-        });
-        table.reindex();
+        let mut verdicts = self.iter().map(|(name, value)| keep(name, value));
+        let Some(first) = verdicts.position(|is_kept| !is_kept) else { return };
+        let mut kept: Vec<usize> = (0..first).collect();
+        (first + 1..).zip(verdicts).filter(|(_, is_kept)| *is_kept).for_each(|(at, _)| kept.push(at));
+        self.select(&kept);
     }
 
     /// Like [`Map::retain`], but `keep` can change the values.
     pub fn retain_mut(&mut self, mut keep: impl FnMut(&Key, &mut Value) -> bool) {
-        let table = self.table();
-        table.fields.retain_mut(|(name, value)| keep(name, value));
-        table.reindex();
+        let mut verdicts = self.iter_mut().map(|(name, value)| keep(name, value)).collect::<Vec<_>>().into_iter();
+        self.retain(|_, _| verdicts.next() == Some(true));
     }
 
     /// See [`Value::share`].
@@ -221,22 +213,18 @@ impl Map {
         if self.is(other) {
             return true;
         }
-        let mut is_same = self.len() == other.len();
         // What is shared with a third value is only compared: to change it would take more memory, not less.
-        match self.0.as_mut().and_then(Arc::get_mut) {
-            Some(table) => {
-                for (at, (name, value)) in table.fields.iter_mut().enumerate() {
-                    let beside = other.fields().get(at).filter(|beside| is_same_name(&beside.0, name));
-                    let beside = beside.map(|beside| &beside.1);
-                    let is_shared = beside.or_else(|| other.get(name)).is_some_and(|old| value.share(old));
-                    is_same &= is_shared && beside.is_some();
-                }
-                if !is_same {
-                    table.fields.shrink_to_fit();
-                }
-            }
-            None => is_same = is_same && self.is_identical(other),
-        }
+        let is_same = if self.is_shared() {
+            self.is_identical(other)
+        } else {
+            let has_same_names = self.has_same_names(other);
+            let fields = self.iter_mut().enumerate();
+            let shared = fields.filter_map(|(at, (name, value))| {
+                let old = if has_same_names { other.slots().get(at) } else { other.get(name) };
+                value.share(old?).then_some(())
+            });
+            shared.count() == other.len() && has_same_names
+        };
         if is_same {
             self.clone_from(other);
         }
@@ -245,59 +233,71 @@ impl Map {
 
     /// See [`Value::shrink_to_fit`].
     pub(crate) fn shrink_to_fit(&mut self) {
-        if let Some(table) = self.0.as_mut().and_then(Arc::get_mut) {
-            table.fields.shrink_to_fit();
-            table.fields.iter_mut().for_each(|(_, value)| value.shrink_to_fit());
+        if !self.is_shared() {
+            if self.len() < self.slots().len() {
+                self.resize(self.len());
+            }
+            self.values_mut().for_each(Value::shrink_to_fit);
         }
     }
 
+    /// Whether both have the same names in the same order.
+    fn has_same_names(&self, other: &Self) -> bool {
+        self.shape.is(&other.shape) || self.shape.names() == other.shape.names()
+    }
+
     pub(crate) fn is_identical(&self, other: &Self) -> bool {
-        let is_same = |(one, other): (&Field, &Field)| is_same_name(&one.0, &other.0) && one.1.is_identical(&other.1);
-        self.is(other) || (self.len() == other.len() && self.fields().iter().zip(other.fields()).all(is_same))
+        let mut values = self.values().zip(other.values());
+        self.is(other) || (self.has_same_names(other) && values.all(|(one, other)| one.is_identical(other)))
     }
 
     pub fn clear(&mut self) {
-        self.0 = None;
+        *self = Self::new();
     }
 
     /// Sorts the fields by name.
     pub fn sort_keys(&mut self) {
-        if !self.fields().is_sorted_by(|one, next| one.0 <= next.0) {
-            let table = self.table();
-            table.fields.sort_unstable_by(|one, other| one.0.cmp(&other.0));
-            table.reindex();
+        let names = self.shape.names();
+        if !names.is_sorted() {
+            let mut positions: Vec<usize> = (0..names.len()).collect();
+            positions.sort_unstable_by_key(|at| &names[*at]);
+            self.select(&positions);
         }
     }
 
     pub fn iter(&self) -> Iter<'_> {
-        Iter(self.fields().iter())
+        self.keys().zip(self.values())
     }
 
     pub fn iter_mut(&mut self) -> IterMut<'_> {
-        self.fields_mut().iter_mut().map(|(name, value)| (&*name, value))
+        self.slots_mut();
+        self.shape.names().iter().zip(unshared(&mut self.slots))
     }
 
-    pub fn keys(&self) -> impl DoubleEndedIterator<Item = &Key> + ExactSizeIterator + Clone {
-        self.fields().iter().map(|(name, _)| name)
+    pub fn keys(&self) -> slice::Iter<'_, Key> {
+        self.shape.names().iter()
     }
 
-    pub fn values(&self) -> impl DoubleEndedIterator<Item = &Value> + ExactSizeIterator + Clone {
-        self.fields().iter().map(|(_, value)| value)
+    pub fn values(&self) -> slice::Iter<'_, Value> {
+        self.slots().get(..self.len()).unwrap_or_default().iter()
     }
 
     pub fn values_mut(&mut self) -> impl Iterator<Item = &mut Value> {
-        self.fields_mut().iter_mut().map(|(_, value)| value)
+        self.iter_mut().map(|(_, value)| value)
     }
+}
+
+/// The slots of a map; none if it shares them.
+fn unshared(slots: &mut Option<Arc<[Value]>>) -> &mut [Value] {
+    slots.as_mut().and_then(Arc::get_mut).unwrap_or_default()
 }
 
 impl PartialEq for Map {
     fn eq(&self, other: &Self) -> bool {
-        // Versions of an object usually have their fields in the same order.
-        let has = |((name, value), beside): (&Field, &Field)| match is_same_name(name, &beside.0) {
-            true => *value == beside.1,
-            false => other.get(name) == Some(value),
-        };
-        self.is(other) || (self.len() == other.len() && self.fields().iter().zip(other.fields()).all(has))
+        if self.shape.is(&other.shape) {
+            return self.is(other) || self.values().as_slice() == other.values().as_slice();
+        }
+        self.len() == other.len() && self.iter().all(|(name, value)| other.get(name) == Some(value))
     }
 }
 
@@ -310,28 +310,9 @@ impl fmt::Debug for Map {
 }
 
 /// The fields of a [`Map`].
-#[derive(Clone, Debug)]
-pub struct Iter<'a>(slice::Iter<'a, Field>);
+pub type Iter<'a> = iter::Zip<slice::Iter<'a, Key>, slice::Iter<'a, Value>>;
 
-impl<'a> Iterator for Iter<'a> {
-    type Item = (&'a Key, &'a Value);
-
-    fn next(&mut self) -> Option<Self::Item> {
-        self.0.next().map(|(name, value)| (name, value))
-    }
-
-    fn size_hint(&self) -> (usize, Option<usize>) {
-        self.0.size_hint()
-    }
-}
-
-impl DoubleEndedIterator for Iter<'_> {
-    fn next_back(&mut self) -> Option<Self::Item> {
-        self.0.next_back().map(|(name, value)| (name, value))
-    }
-}
-
-pub type IterMut<'a> = iter::Map<slice::IterMut<'a, Field>, fn(&'a mut Field) -> (&'a Key, &'a mut Value)>;
+pub type IterMut<'a> = iter::Zip<slice::Iter<'a, Key>, slice::IterMut<'a, Value>>;
 
 impl<'a> IntoIterator for &'a Map {
     type Item = (&'a Key, &'a Value);
@@ -352,11 +333,11 @@ impl<'a> IntoIterator for &'a mut Map {
 }
 
 impl IntoIterator for Map {
-    type Item = Field;
-    type IntoIter = vec::IntoIter<Field>;
+    type Item = (Key, Value);
+    type IntoIter = vec::IntoIter<Self::Item>;
 
-    fn into_iter(self) -> Self::IntoIter {
-        self.0.map(|table| Arc::unwrap_or_clone(table).fields).unwrap_or_default().into_iter()
+    fn into_iter(mut self) -> Self::IntoIter {
+        self.iter_mut().map(|(name, value)| (name.clone(), value.take())).collect::<Vec<_>>().into_iter()
     }
 }
 

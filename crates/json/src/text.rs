@@ -1,11 +1,11 @@
-//! Reads and writes JSON text with `serde_json`.
+//! Reads and writes JSON text.
 
-use std::fmt::{self, Write};
+use std::fmt;
 
 use serde::de::{self, Deserialize, Deserializer, MapAccess, SeqAccess};
 use serde::{Serialize, Serializer};
 
-use crate::{Error, Key, Map, Value, word};
+use crate::{Error, Key, Map, Value, writer};
 
 /// Reads one value.
 ///
@@ -28,42 +28,7 @@ pub fn sequence(text: &[u8]) -> impl Iterator<Item = Result<Value, Error>> {
 impl Value {
     /// The value as text without spaces.
     pub fn to_text(&self) -> String {
-        // Most objects of the API fit, so that the text need not grow.
-        let mut text = String::with_capacity(if self.is_object() { 2_048 } else { 0 });
-        self.write(&mut text);
-        text
-    }
-
-    /// Appends the value as text. The API server does this for each change, and hardly any string needs an escape.
-    fn write(&self, out: &mut String) {
-        match self {
-            Self::Null => out.push_str("null"),
-            Self::Bool(is_true) => out.push_str(if *is_true { "true" } else { "false" }),
-            Self::Number(number) => drop(write!(out, "{number}")),
-            Self::String(text) => quote(text, out),
-            Self::Array(items) => {
-                out.push('[');
-                for (at, item) in items.iter().enumerate() {
-                    if at > 0 {
-                        out.push(',');
-                    }
-                    item.write(out);
-                }
-                out.push(']');
-            }
-            Self::Object(fields) => {
-                out.push('{');
-                for (at, (name, value)) in fields.iter().enumerate() {
-                    if at > 0 {
-                        out.push(',');
-                    }
-                    quote(name, out);
-                    out.push(':');
-                    value.write(out);
-                }
-                out.push('}');
-            }
-        }
+        writer::write(self)
     }
 
     /// The value as text with a line for each field and item, indented by two spaces.
@@ -71,16 +36,6 @@ impl Value {
         // Writing only fails for names that are not strings.
         serde_json::to_string_pretty(self).unwrap_or_default()
     }
-}
-
-fn quote(text: &str, out: &mut String) {
-    if word::needs_escapes(text) {
-        return out.push_str(&serde_json::to_string(text).unwrap_or_default());
-    }
-    out.reserve(text.len() + 2);
-    out.push('"');
-    out.push_str(text);
-    out.push('"');
 }
 
 impl fmt::Display for Value {

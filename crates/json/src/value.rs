@@ -31,7 +31,17 @@ impl Value {
 
     /// The value at a JSON pointer such as `/spec/containers/0` (RFC 6901).
     pub fn pointer(&self, pointer: &str) -> Option<&Value> {
-        parts(pointer)?.try_fold(self, |value, part| value.part(&part))
+        // Components read most fields like this, and their pointers have no escapes.
+        let (mut value, mut rest) = (self, pointer);
+        while let Some(path) = rest.strip_prefix('/') {
+            let end = path.bytes().position(|byte| matches!(byte, b'/' | b'~')).unwrap_or(path.len());
+            let (part, after) = path.split_at_checked(end)?;
+            if after.starts_with('~') {
+                return parts(rest)?.try_fold(value, |value, part| value.part(&part));
+            }
+            (value, rest) = (value.part(part)?, after);
+        }
+        rest.is_empty().then_some(value)
     }
 
     pub fn pointer_mut(&mut self, pointer: &str) -> Option<&mut Value> {
@@ -104,6 +114,7 @@ impl Value {
         }
     }
 
+    #[inline]
     pub fn as_object(&self) -> Option<&Map> {
         if let Self::Object(fields) = self { Some(fields) } else { None }
     }
@@ -123,6 +134,7 @@ impl Value {
         }
     }
 
+    #[inline]
     pub fn as_array(&self) -> Option<&Vec<Value>> {
         if let Self::Array(items) = self { Some(items) } else { None }
     }
@@ -136,6 +148,7 @@ impl Value {
         if let Self::Array(items) = self { items } else { Vec::new() }
     }
 
+    #[inline]
     pub fn as_str(&self) -> Option<&str> {
         if let Self::String(text) = self { Some(text) } else { None }
     }
@@ -162,6 +175,7 @@ impl Value {
         self.as_number()?.as_f64()
     }
 
+    #[inline]
     pub fn is_null(&self) -> bool {
         matches!(self, Self::Null)
     }
@@ -182,14 +196,17 @@ impl Value {
         self.as_u64().is_some()
     }
 
+    #[inline]
     pub fn is_string(&self) -> bool {
         matches!(self, Self::String(_))
     }
 
+    #[inline]
     pub fn is_array(&self) -> bool {
         matches!(self, Self::Array(_))
     }
 
+    #[inline]
     pub fn is_object(&self) -> bool {
         matches!(self, Self::Object(_))
     }
@@ -197,15 +214,13 @@ impl Value {
 
 /// The parts of a pointer; `None` if it does not begin with a slash.
 fn parts(pointer: &str) -> Option<impl Iterator<Item = Cow<'_, str>>> {
-    let mut rest = if pointer.is_empty() { None } else { Some(pointer.strip_prefix('/')?) };
-    // `split` is made for long texts, and takes longer than finding the field.
-    Some(std::iter::from_fn(move || {
-        let (path, mut has_escapes) = (rest?, false);
-        let end = path.bytes().inspect(|byte| has_escapes |= *byte == b'~').position(|byte| byte == b'/');
-        rest = end.and_then(|end| path.get(end + 1..));
-        let part = path.get(..end.unwrap_or(path.len()))?;
-        Some(if has_escapes { part.replace("~1", "/").replace("~0", "~").into() } else { part.into() })
-    }))
+    let mut parts = pointer.split('/');
+    parts.next().filter(|before| before.is_empty())?;
+    Some(
+        parts.map(
+            |part| if part.contains('~') { part.replace("~1", "/").replace("~0", "~").into() } else { part.into() },
+        ),
+    )
 }
 
 /// The position in an array. A pointer writes it without a sign or leading zeros.

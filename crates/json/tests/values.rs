@@ -18,8 +18,9 @@ fn fields(map: &Map) -> Vec<(String, Value)> {
 fn a_map_behaves_like_a_list_of_fields_and_leaves_its_copies_alone() {
     for (seed, names) in [(1, 6), (2, 30), (3, 45), (4, 120)] {
         let mut below = numbers(seed);
-        // Short and long names, many of them with the same length and the same first, middle and last byte.
-        let names: Vec<String> = (0..names).map(|at| format!("{}{at:03}-same-", "x".repeat(at % 3 * 12))).collect();
+        // Short and long names, many of them with the same length and the same ends.
+        let name = |at: usize| format!("{}{at:03}-the-same-", "x".repeat([0, 12, 24, 0, 12, 130][at % 6]));
+        let names: Vec<String> = (0..names).map(name).collect();
         let (mut map, mut model) = (Map::new(), Vec::<(String, Value)>::new());
         for step in 0..1_000 {
             let (copy, model_of_copy) = (map.clone(), model.clone());
@@ -40,6 +41,7 @@ fn a_map_behaves_like_a_list_of_fields_and_leaves_its_copies_alone() {
                     model.retain(|(known, _)| known != name);
                     model.insert(model.len().min(2), (name.clone(), value));
                 }
+                (16, _) => map.reserve(below(3)),
                 (6..16, _) => assert_eq!(map.remove(name), at.map(|at| model.remove(at).1)),
                 (_, Some(at)) => {
                     assert_eq!(map.insert(name, value.clone()), Some(std::mem::replace(&mut model[at].1, value)));
@@ -54,8 +56,24 @@ fn a_map_behaves_like_a_list_of_fields_and_leaves_its_copies_alone() {
             for name in &names {
                 let expected = model.iter().find(|(known, _)| known == name).map(|(_, value)| value);
                 assert_eq!(map.get(name), expected, "seed {seed}, step {step}");
+                assert_eq!(map.position(name).and_then(|at| map.at(at)), expected, "seed {seed}, step {step}");
             }
+            assert_eq!(map.at(model.len()), None);
         }
+    }
+}
+
+#[test]
+fn objects_keep_their_fields_when_there_are_more_shapes_than_the_cache_holds() {
+    let object =
+        |number: usize| json!({ "kind": "Pod", (format!("the-same-{}-the-same", number % 5_000)): number, "last": 1 });
+    let objects: Vec<Value> = (0..10_000).map(object).collect();
+    for (number, old) in objects.iter().enumerate() {
+        assert_eq!(
+            old.to_text(),
+            format!(r#"{{"kind":"Pod","the-same-{}-the-same":{number},"last":1}}"#, number % 5_000)
+        );
+        assert!(*old == object(number) && object(number).share(old));
     }
 }
 
@@ -92,6 +110,9 @@ fn sharing_keeps_the_text_and_joins_what_is_written_alike() {
     assert!(is_shared(&new["list"][0], &old["list"][0]));
     let mut same = json::from_str(&old.to_text()).unwrap();
     assert!(same.share(&old) && is_shared(&same, &old));
+    assert!(
+        !json!({ "a": 1 }).share(&json!({ "a": 1, "b": 2 })) && !json!({ "a": 1, "b": 2 }).share(&json!({ "a": 1 }))
+    );
     assert!(!json!([1]).share(&json!([1, 2])) && !json!([1, 2]).share(&json!([1])));
 }
 
