@@ -100,10 +100,10 @@ impl Cluster {
             if self.world.now() >= limit {
                 return Err(format!("{what}: it did not come about within six hours of the world's time"));
             }
-            // As often as in the worker.
+            // As in the worker.
             self.headroom.keep();
             let until = self.world.now() + 1_000_000;
-            self.world.run_while(until, &mut || !done(&seen));
+            self.world.advance(until, &mut || !done(&seen));
         }
         Ok(())
     }
