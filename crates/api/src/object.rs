@@ -2,17 +2,45 @@
 
 use json::{Map, Value};
 use sim::Digest;
+use std::fmt;
 use std::ops::Deref;
 use std::sync::Arc;
 
 /// An object as stored in etcd: JSON that all holders share. To change an object, make a changed copy with
 /// [`Object::edit`].
-#[derive(Clone, Debug, PartialEq)]
-pub struct Object(Arc<Value>);
+#[derive(Clone)]
+pub struct Object(Arc<(Value, Meta)>);
+
+/// The metadata of an object, which components read far more often than they create objects.
+#[derive(Clone, Default)]
+struct Meta {
+    fields: Map,
+    /// The positions of the name, the namespace and the UID.
+    places: [Option<u32>; 3],
+    revision: i64,
+    is_terminating: bool,
+}
+
+impl Meta {
+    fn of(value: &Value) -> Self {
+        let fields = value["metadata"].as_object().cloned().unwrap_or_default();
+        Self {
+            places: ["name", "namespace", "uid"].map(|name| u32::try_from(fields.position(name)?).ok()),
+            revision: fields["resourceVersion"].as_str().and_then(|version| version.parse().ok()).unwrap_or(0),
+            is_terminating: fields.contains_key("deletionTimestamp"),
+            fields,
+        }
+    }
+
+    fn text(&self, which: usize) -> &str {
+        self.places[which].and_then(|at| self.fields.at(at as usize)?.as_str()).unwrap_or_default()
+    }
+}
 
 impl From<Value> for Object {
     fn from(value: Value) -> Self {
-        Self(Arc::new(value))
+        let meta = Meta::of(&value);
+        Self(Arc::new((value, meta)))
     }
 }
 
@@ -20,7 +48,19 @@ impl Deref for Object {
     type Target = Value;
 
     fn deref(&self) -> &Value {
-        &self.0
+        &self.0.0
+    }
+}
+
+impl PartialEq for Object {
+    fn eq(&self, other: &Self) -> bool {
+        **self == **other
+    }
+}
+
+impl fmt::Debug for Object {
+    fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
+        (**self).fmt(f)
     }
 }
 
@@ -28,7 +68,7 @@ impl Object {
     /// Returns a changed copy, which shares all unchanged parts with this object.
     #[must_use]
     pub fn edit(&self, change: impl FnOnce(&mut Value)) -> Self {
-        let mut value = (*self.0).clone();
+        let mut value = (**self).clone();
         change(&mut value);
         Self::from(value)
     }
@@ -41,11 +81,15 @@ impl Object {
 
     /// Changes this holder's object. Other holders keep the old one.
     pub fn change(&mut self, change: impl FnOnce(&mut Value)) {
-        change(Arc::make_mut(&mut self.0));
+        let (value, meta) = Arc::make_mut(&mut self.0);
+        // The metadata would be copied if it were still shared.
+        *meta = Meta::default();
+        change(value);
+        *meta = Meta::of(value);
     }
 
     pub fn into_value(self) -> Value {
-        Arc::unwrap_or_clone(self.0)
+        Arc::unwrap_or_clone(self.0).0
     }
 
     /// Whether both are the same allocation, and so equal without a comparison.
@@ -79,40 +123,40 @@ impl Object {
     }
 
     pub fn kind(&self) -> &str {
-        self.0["kind"].as_str().unwrap_or_default()
+        self["kind"].as_str().unwrap_or_default()
     }
 
-    /// A field of the metadata. These are read much more often than other fields, so this does not parse a pointer.
+    fn meta(&self) -> &Meta {
+        &self.0.1
+    }
+
+    /// A field of the metadata.
     fn metadata(&self, name: &str) -> Option<&Value> {
-        self.0.get("metadata")?.get(name)
-    }
-
-    fn metadata_text(&self, name: &str) -> &str {
-        self.metadata(name).and_then(Value::as_str).unwrap_or_default()
+        self.meta().fields.get(name)
     }
 
     pub fn name(&self) -> &str {
-        self.metadata_text("name")
+        self.meta().text(0)
     }
 
     /// The namespace; empty for a cluster-scoped object.
     pub fn namespace(&self) -> &str {
-        self.metadata_text("namespace")
+        self.meta().text(1)
     }
 
     pub fn uid(&self) -> &str {
-        self.metadata_text("uid")
+        self.meta().text(2)
     }
 
     /// The etcd revision of its last change as a string; empty before it is stored.
     pub fn resource_version(&self) -> &str {
-        self.metadata_text("resourceVersion")
+        self.metadata("resourceVersion").and_then(Value::as_str).unwrap_or_default()
     }
 
     /// The resource version as a number, 0 before it is stored. Only components that ship with the API server may rely
     /// on it being a number.
     pub fn revision(&self) -> i64 {
-        self.resource_version().parse().unwrap_or(0)
+        self.meta().revision
     }
 
     /// The value of a label.
@@ -127,7 +171,7 @@ impl Object {
 
     /// Whether it is being deleted. It exists until its finalizers are removed and its grace period has ended.
     pub fn is_terminating(&self) -> bool {
-        self.metadata("deletionTimestamp").is_some()
+        self.meta().is_terminating
     }
 
     /// The owner that manages it (`controller: true`).
@@ -148,7 +192,7 @@ impl Object {
         // The revision identifies the content of a stored object. An object that is not stored yet is hashed
         // completely.
         match self.resource_version() {
-            "" => walk(&self.0, digest),
+            "" => walk(self, digest),
             version => [self.uid(), self.name(), version].iter().for_each(|text| digest.str(text)),
         }
     }
@@ -198,5 +242,24 @@ impl EventKind {
             Self::Deleted => "DELETED",
             Self::Bookmark => "BOOKMARK",
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Object;
+    use json::json;
+
+    #[test]
+    fn metadata_follows_a_change_and_other_holders_keep_theirs() {
+        let read = |one: &Object| {
+            format!("{} {} {} {} {}", one.namespace(), one.name(), one.uid(), one.revision(), one.is_terminating())
+        };
+        let old = Object::from(json!({ "metadata": { "name": "web", "namespace": "dev", "uid": "u1" } }));
+        let mut new = old.clone();
+        new.change(|value| {
+            value["metadata"] = json!({ "uid": "u2", "resourceVersion": "7", "deletionTimestamp": "now", "name": "db" })
+        });
+        assert_eq!([read(&old), read(&new)], ["dev web u1 0 false", " db u2 7 true"]);
     }
 }

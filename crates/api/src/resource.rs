@@ -67,7 +67,7 @@ impl Resource {
 
     /// Whether it is a built-in resource with this subresource.
     pub fn has_part(&self, name: &str) -> bool {
-        self.parts.split(',').any(|part| part == name)
+        self.parts.as_bytes().split(|byte| *byte == b',').any(|part| part == name.as_bytes())
     }
 
     pub fn can(&self, verb: &str) -> bool {

@@ -13,7 +13,8 @@ pub fn seconds(seconds: i64) -> String {
 /// Formats microseconds as `2026-01-01T00:00:05.000250Z`: always with six decimals, like Kubernetes' `MicroTime`.
 pub fn micros(micros: i64) -> String {
     let mut text = date_time(micros.div_euclid(MICROS)) + ".";
-    push(&mut text, micros.rem_euclid(MICROS), 6);
+    let fraction = micros.rem_euclid(MICROS) as u32;
+    [fraction / 10_000, fraction / 100, fraction].into_iter().for_each(|part| push(&mut text, part));
     text + "Z"
 }
 
@@ -29,23 +30,21 @@ fn date_time(seconds: i64) -> String {
     let Moment { year, month, day, hour, minute, second, .. } = Moment::of(seconds);
     // Components write the time into every lease, and `format!` would take three times as long.
     let mut text = String::with_capacity("2026-01-01T00:00:05.000250Z".len());
-    match year {
-        0..10_000 => push(&mut text, year, 4),
+    match u32::try_from(year) {
+        Ok(year @ 0..10_000) => [year / 100, year].into_iter().for_each(|part| push(&mut text, part)),
         _ => text.push_str(&format!("{year:04}")),
     }
     for (separator, number) in [('-', month), ('-', day), ('T', hour), (':', minute), (':', second)] {
         text.push(separator);
-        push(&mut text, number.into(), 2);
+        push(&mut text, number.into());
     }
     text
 }
 
-/// Appends the last `digits` digits of a number.
-fn push(text: &mut String, number: i64, digits: u32) {
-    if digits > 1 {
-        push(text, number / 10, digits - 1);
-    }
-    text.extend(char::from_digit((number % 10) as u32, 10));
+/// Appends the last two digits of a number.
+fn push(text: &mut String, number: u32) {
+    text.push(char::from(b'0' + (number / 10 % 10) as u8));
+    text.push(char::from(b'0' + (number % 10) as u8));
 }
 
 /// Parses a time in UTC, with or without a fraction, to seconds; `None` if it is invalid.

@@ -241,11 +241,13 @@ pub fn base_name(path: &str) -> &str {
 pub fn find(image: &str) -> Image {
     let name = short(image);
     // Some images have the same last part of the name and are identified by the last two.
-    let is_it = |known: &&Image| match known.name.rsplit_once('/') {
-        Some((folder, last)) => last == name && image.contains(&format!("{folder}/{last}")),
-        None => known.name == name,
+    let is_it = |known: &&Image| {
+        known
+            .name
+            .strip_suffix(name)
+            .is_some_and(|folder| folder.is_empty() || folder.ends_with('/') && image.contains(known.name))
     };
-    let known = *IMAGES.iter().filter(|known| known.name.ends_with(name)).find(is_it).unwrap_or(&UNKNOWN);
+    let known = *IMAGES.iter().find(is_it).unwrap_or(&UNKNOWN);
     if image.contains("/distroless/") {
         return Image { base: Base::Bare, ..known };
     }

@@ -253,7 +253,7 @@ pub fn ports(spec: &Spec) -> Result<Option<Vec<u16>>, String> {
     for mount in spec.mounts.iter().filter(|mount| mount.path.starts_with("/etc/nginx")) {
         let Volume::Files(files) = &mount.volume else { return Ok(None) };
         hides_sites |= matches!(mount.path.trim_end_matches('/'), "/etc/nginx" | SITES);
-        for File { path: name, content, .. } in files {
+        for File { path: name, content, .. } in files.iter() {
             let text = String::from_utf8_lossy(content).into_owned();
             if mount.sub_path.is_empty() {
                 mounted.push((format!("{}/{name}", mount.path.trim_end_matches('/')), text));
@@ -296,7 +296,7 @@ mod tests {
     #[track_caller]
     fn check(site: &str, expected: Result<Option<Vec<u16>>, &str>) {
         let file = File { path: "default.conf".into(), content: site.as_bytes().to_vec(), mode: 0o644 };
-        let volume = Volume::Files(vec![file]);
+        let volume = Volume::Files([file].into());
         let mount = Mount { path: SITES.into(), volume, sub_path: String::new(), read_only: false };
         let spec = Spec { mounts: vec![mount], ..Spec::default() };
         assert_eq!(ports(&spec), expected.map_err(str::to_owned), "{site}");

@@ -3,6 +3,7 @@
 
 use crate::{PacketAnswer, PacketRequest};
 use serde::{Deserialize, Serialize};
+use std::sync::Arc;
 
 /// A container from the point of view of its programs.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -14,7 +15,7 @@ pub struct Spec {
     /// known after the image has been pulled.
     pub is_command: bool,
     pub rests: bool,
-    pub env: Vec<(String, String)>,
+    pub env: Arc<[(String, String)]>,
     /// The working directory; empty for the image's default.
     pub cwd: String,
     pub hostname: String,
@@ -45,6 +46,17 @@ pub struct Spec {
 }
 
 impl Spec {
+    /// Uses the memory of another container for the variables and files that both have. Replicas differ in few of them.
+    pub fn share(&mut self, other: &Self) {
+        if self.env == other.env {
+            self.env = Arc::clone(&other.env);
+        }
+        for (own, other) in self.mounts.iter_mut().zip(&other.mounts).filter(|(own, other)| own.volume == other.volume)
+        {
+            own.volume = other.volume.clone();
+        }
+    }
+
     /// The id of the first process on its node.
     pub fn host_pid(&self) -> u32 {
         11_000 + (self.started / 1_000 % 20_000) as u32
@@ -107,7 +119,7 @@ pub struct File {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Volume {
     /// Files that the kubelet writes.
-    Files(Vec<File>),
+    Files(Arc<[File]>),
     /// A directory with the lifetime of the object that it is named after: a pod's volume, or a PersistentVolume.
     Named(String),
     /// A path on the node's disk.

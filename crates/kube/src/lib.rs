@@ -22,6 +22,7 @@ pub mod proxy;
 #[cfg(test)]
 mod scenarios;
 pub mod scheduler;
+mod store;
 
 pub use ::api;
 pub use clock::Clock;

@@ -23,29 +23,29 @@ impl Log {
 
     /// Logs information. `place` is the source location in the real component, for messages that people search for.
     pub fn info(&mut self, now: Time, place: &str, text: &str) {
-        self.klog('I', now, place, text);
+        self.klog("I", now, place, text);
     }
 
     /// Logs a warning.
     pub fn warn(&mut self, now: Time, place: &str, text: &str) {
-        self.klog('W', now, place, text);
+        self.klog("W", now, place, text);
     }
 
     /// Logs an error.
     pub fn error(&mut self, now: Time, place: &str, text: &str) {
-        self.klog('E', now, place, text);
+        self.klog("E", now, place, text);
     }
 
     /// Logs the error with which the process exits.
     pub fn fatal(&mut self, now: Time, place: &str, text: &str) {
-        self.klog('F', now, place, text);
+        self.klog("F", now, place, text);
     }
 
-    fn klog(&mut self, level: char, now: Time, place: &str, text: &str) {
+    fn klog(&mut self, level: &str, now: Time, place: &str, text: &str) {
         // 2026-01-01T00:00:05.123456Z
         let stamp = self.clock.micros(now);
         let part = |from: usize, to: usize| stamp.get(from..to).unwrap_or_default();
-        let line = format!("{level}{}{} {}       1 {place}] {text}", part(5, 7), part(8, 10), part(11, 26));
+        let line = [level, part(5, 7), part(8, 10), " ", part(11, 26), "       1 ", place, "] ", text].concat();
         self.raw(line);
     }
 

@@ -51,7 +51,7 @@ impl Published {
         }
         let is_new = |(name, _): &(String, String)| !spec.env.iter().any(|(known, _)| known == name);
         let env: Vec<(String, String)> = self.env.into_iter().filter(is_new).collect();
-        spec.env.splice(0..0, env);
+        spec.env = [&env[..], &spec.env].concat().into();
         if spec.cwd.is_empty() {
             spec.cwd = self.cwd;
         }

@@ -195,6 +195,11 @@ impl<M, N> Out<M, N> {
         self.makings.next(owner)
     }
 
+    /// Like [`Out::make_up`], for an owner that only ever has one value. The world does not have to remember it.
+    pub fn make_up_once(&mut self, owner: &str) -> (Random, Option<String>) {
+        self.makings.at(owner, 0)
+    }
+
     /// The cause that new effects inherit. Keep it with work that is deferred or batched.
     pub const fn cause(&self) -> Cause {
         self.cause

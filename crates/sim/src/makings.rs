@@ -31,7 +31,7 @@ impl Makings {
         self.at(owner, ordinal)
     }
 
-    fn at(&self, owner: &str, ordinal: u32) -> (Random, Option<String>) {
+    pub(crate) fn at(&self, owner: &str, ordinal: u32) -> (Random, Option<String>) {
         let given = self.given.iter().find(|(of, number, _)| *number == ordinal && of == owner);
         let seed = self.seed ^ hash(owner) ^ u64::from(ordinal).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         (Random::new(seed), given.map(|(.., name)| name.clone()))

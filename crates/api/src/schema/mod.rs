@@ -166,6 +166,8 @@ fn object(fields: &Map, stored: &Value, known: &Type, kind: &str, place: &Path, 
     for (name, value) in fields {
         let at = Path::Field(place, name);
         match known.field(name) {
+            // This is the most common case by far.
+            Some(field) if value.is_string() && matches!(field.kind(), "s" | "t") => continue,
             Some(field) if !is_omitted(value, field, kind) => {
                 // Only objects can be shared.
                 let stored = if value.is_object() || value.is_array() { &stored[name] } else { &Value::Null };
@@ -180,7 +182,9 @@ fn object(fields: &Map, stored: &Value, known: &Type, kind: &str, place: &Path, 
         }
         dropped.insert(name, Value::Null);
     }
-    decoded.retain(|name, _| !dropped.contains_key(name));
+    if !dropped.is_empty() {
+        decoded.retain(|name, _| !dropped.contains_key(name));
+    }
     (!decoded.is(fields)).then(|| decoded.into())
 }
 

@@ -27,8 +27,13 @@ pub fn is_cluster_scoped(kind: &str) -> bool {
 #[derive(Debug)]
 pub struct Types(Vec<(Name<'static>, Type)>);
 
-/// A name after its length, so that a search compares few texts.
-type Name<'a> = (usize, &'a str);
+/// A name after a number that differs for most names, so that a search compares few texts.
+type Name<'a> = (u64, &'a str);
+
+fn searchable(name: &str) -> Name<'_> {
+    let word = |bytes: Option<&[u8; 4]>| u64::from(bytes.map_or(0, |bytes| u32::from_le_bytes(*bytes)));
+    ((word(name.as_bytes().first_chunk()) << 32 | word(name.as_bytes().last_chunk())) ^ name.len() as u64, name)
+}
 
 /// A type with fields.
 #[derive(Debug)]
@@ -44,6 +49,8 @@ pub struct Field {
     word: &'static str,
     name: u8,
     kind: u8,
+    /// The last byte of the name. Together with the length, it differs for most fields of a type.
+    last: Option<u8>,
 }
 
 impl Types {
@@ -53,7 +60,7 @@ impl Types {
             let name = words.next().unwrap_or_default();
             let is_atomic = name.ends_with('*');
             let name = name.trim_end_matches('*');
-            ((name.len(), name), Type { is_atomic, fields: words.filter_map(Field::read).collect() })
+            (searchable(name), Type { is_atomic, fields: words.filter_map(Field::read).collect() })
         };
         let mut types: Vec<_> = lines.map(line).collect();
         types.sort_unstable_by_key(|(name, _)| *name);
@@ -65,19 +72,23 @@ impl Types {
     }
 
     fn find(&self, name: &str) -> Option<&(Name<'static>, Type)> {
-        self.0.get(self.0.binary_search_by(|(known, _)| known.cmp(&(name.len(), name))).ok()?)
+        let (number, _) = searchable(name);
+        let first = self.0.partition_point(|((known, _), _)| *known < number);
+        self.0[first..].iter().take_while(|((known, _), _)| *known == number).find(|((_, known), _)| *known == name)
     }
 
     /// The name of the type of a built-in kind.
     pub fn name_of(&self, group: &str, kind: &str) -> Option<&'static str> {
-        let own = [group.split('.').next().unwrap_or_default(), ".", kind].concat();
-        self.find(&own).or_else(|| self.find(kind)).map(|((_, name), _)| *name)
+        let short = &group[..group.bytes().position(|byte| byte == b'.').unwrap_or(group.len())];
+        let own = if group.is_empty() { None } else { self.find(&[short, ".", kind].concat()) };
+        own.or_else(|| self.find(kind)).map(|((_, name), _)| *name)
     }
 }
 
 impl Type {
     pub fn field(&self, name: &str) -> Option<&Field> {
-        self.fields.iter().find(|field| usize::from(field.name) == name.len() && field.name() == name)
+        let ends = (name.len(), name.as_bytes().last().copied());
+        self.fields.iter().find(|field| (field.name.into(), field.last) == ends && field.name() == name)
     }
 }
 
@@ -85,7 +96,8 @@ impl Field {
     fn read(word: &'static str) -> Option<Self> {
         let name = word.find([':', '!'])?;
         let kind = word[name..].find(['~', '@', '^', '*', '+', '=']).map_or(word.len(), |at| name + at);
-        Some(Self { word, name: u8::try_from(name).ok()?, kind: u8::try_from(kind).ok()? })
+        let last = word.as_bytes()[..name].last().copied();
+        Some(Self { word, name: u8::try_from(name).ok()?, kind: u8::try_from(kind).ok()?, last })
     }
 
     pub fn name(&self) -> &'static str {

@@ -12,6 +12,7 @@ use super::authz::{Grants, Modes};
 use super::encryption::Encryption;
 use super::meta;
 use crate::api::Object;
+use crate::store::Store;
 
 /// The number of changes that are kept for watches that start at an earlier revision.
 const MAX_CHANGES: usize = 4_096;
@@ -20,7 +21,7 @@ const MAX_CHANGES: usize = 4_096;
 #[derive(Clone, Debug)]
 pub(super) struct Change {
     pub(super) revision: i64,
-    pub(super) key: String,
+    pub(super) key: Arc<str>,
     /// The old state; `None` if the object is new.
     pub(super) before: Option<Object>,
     /// The new state; `None` if the object was deleted.
@@ -37,7 +38,7 @@ struct PendingObject {
 
 #[derive(Clone, Debug, Default)]
 pub(super) struct Cache {
-    objects: BTreeMap<String, Object>,
+    objects: Store,
     /// The revision up to which the cache is complete.
     revision: i64,
     changes: VecDeque<Change>,
@@ -50,9 +51,8 @@ pub(super) struct Cache {
     pending: BTreeMap<String, Vec<PendingObject>>,
     /// The roles that bindings grant to users, until a role or binding changes.
     granted: BTreeMap<String, Grants>,
-    /// Whether the cache has held a webhook configuration or an admission policy since the last list. Most clusters have
-    /// none, so their writes need not search for one.
-    has_dynamic_admission: bool,
+    /// Whether the cache has held an object with each of the [`RARE`] prefixes since the last list.
+    has_rare: [bool; RARE.len()],
     /// The enabled authorizers.
     pub(super) modes: Modes,
     encryption: Arc<Encryption>,
@@ -70,10 +70,9 @@ fn is_policy(key: &str) -> bool {
     key.strip_prefix("/registry/").is_some_and(|rest| folders.iter().any(|folder| rest.starts_with(folder)))
 }
 
-/// Whether a key belongs to a webhook configuration, an admission policy or its binding.
-fn is_dynamic_admission(key: &str) -> bool {
-    key.starts_with("/registry/mutating") || key.starts_with("/registry/validating")
-}
+/// The key prefixes of webhook configurations, admission policies and quotas. Most clusters have none, so their writes
+/// need not search for one.
+const RARE: [&str; 3] = ["/registry/mutating", "/registry/validating", "/registry/resourcequotas/"];
 
 impl Cache {
     /// An empty cache with these settings.
@@ -100,7 +99,16 @@ impl Cache {
 
     /// `false` if there is certainly no webhook and no admission policy.
     pub(super) fn may_have_dynamic_admission(&self) -> bool {
-        self.has_dynamic_admission
+        matches!(self.has_rare, [true, _, _] | [_, true, _])
+    }
+
+    /// `false` if there is certainly no ResourceQuota.
+    pub(super) fn may_have_quotas(&self) -> bool {
+        matches!(self.has_rare, [_, _, true])
+    }
+
+    fn note_rare(&mut self, key: &str) {
+        self.has_rare.iter_mut().zip(RARE).for_each(|(has, prefix)| *has |= key.starts_with(prefix));
     }
 
     /// The cached roles of a user.
@@ -123,7 +131,7 @@ impl Cache {
         after: &'b str,
     ) -> impl Iterator<Item = (&'a str, &'a Object)> + use<'a, 'b> {
         let from = if after.is_empty() { Bound::Included(prefix) } else { Bound::Excluded(after) };
-        let pairs = self.objects.range::<str, _>((from, Bound::Unbounded)).map(|(key, object)| (key.as_str(), object));
+        let pairs = self.objects.from(from).map(|(key, object)| (&**key, object));
         pairs.take_while(move |(key, _)| key.starts_with(prefix))
     }
 
@@ -135,7 +143,7 @@ impl Cache {
         for change in changes.into_iter().rev() {
             match &change.before {
                 Some(before) => objects.insert(&change.key, before),
-                None => objects.remove(change.key.as_str()),
+                None => objects.remove(&*change.key),
             };
         }
         Some(objects)
@@ -145,7 +153,7 @@ impl Cache {
     pub(super) fn pending_objects<'a>(&'a self, prefix: &'a str) -> impl Iterator<Item = &'a Object> {
         let from = (Bound::Included(prefix), Bound::Unbounded);
         let sent = self.pending.range::<str, _>(from).take_while(move |(key, _)| key.starts_with(prefix));
-        let new = sent.filter(|(key, _)| !self.objects.contains_key(*key));
+        let new = sent.filter(|(key, _)| self.objects.get(key).is_none());
         new.filter_map(|(_, all)| all.first()).map(|pending| &pending.object)
     }
 
@@ -180,15 +188,20 @@ impl Cache {
         }
         // The watch has already sent a later change of another client.
         let mut changes = self.changes.iter().rev();
-        let found = changes.find(|change| change.revision == revision && change.key == key);
+        let found = changes.find(|change| change.revision == revision && *change.key == *key);
         found.and_then(|change| change.after.clone()).unwrap_or_else(|| Value::Null.into())
     }
 
     /// Replaces the content with a list at `revision`.
     pub(super) fn replace(&mut self, kvs: &[KeyValue], revision: i64) {
         self.stale.clear();
-        self.objects = kvs.iter().filter_map(|kv| Some((kv.key.to_lossy(), self.read(kv)?))).collect();
-        self.has_dynamic_admission = self.objects.keys().any(|key| is_dynamic_admission(key));
+        self.objects = Store::default();
+        self.has_rare = Default::default();
+        for kv in kvs {
+            let (key, Some(object)) = (kv.key.to_lossy(), self.read(kv)) else { continue };
+            self.note_rare(&key);
+            self.objects.insert(&key, object);
+        }
         self.changes.clear();
         self.pending.clear();
         self.granted.clear();
@@ -200,24 +213,26 @@ impl Cache {
     pub(super) fn apply(&mut self, event: &etcd::rpc::Event) -> Option<Change> {
         let kv = &event.kv;
         self.advance(kv.mod_revision);
-        let key = kv.key.to_lossy();
+        let key = String::from_utf8_lossy(&kv.key);
         if is_policy(&key) {
             self.granted.clear();
         }
-        self.has_dynamic_admission |= is_dynamic_admission(&key);
         let change = if event.r#type == etcd::rpc::EventType::Delete {
-            let before = self.objects.remove(&key)?;
+            let (key, before) = self.objects.remove(&key)?;
             Change { revision: kv.mod_revision, key, before: Some(before), after: None }
         } else {
             let known = self.take_pending(&key, |pending| pending.bytes == kv.value);
             let after = match known {
                 Some(pending) => {
-                    self.stale.remove(&key);
+                    self.stale.remove(&*key);
                     with_resource_version(pending.object, kv.mod_revision)
                 }
                 None => self.read(kv)?,
             };
-            let before = self.objects.insert(key.clone(), after.clone());
+            let (key, before) = self.objects.insert(&key, after.clone());
+            if before.is_none() {
+                self.note_rare(&key);
+            }
             Change { revision: kv.mod_revision, key, before, after: Some(after) }
         };
         if self.changes.len() == MAX_CHANGES

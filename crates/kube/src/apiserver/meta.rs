@@ -5,6 +5,9 @@ use sim::{Actor, Random, Sim};
 
 use crate::api::Request;
 
+/// The first fields of an object.
+const HEAD: [&str; 3] = ["kind", "apiVersion", "metadata"];
+
 /// The fields of `metadata` in storage order.
 const ORDER: [&str; 15] = [
     "name",
@@ -37,21 +40,30 @@ pub(super) fn of(value: &mut Value) -> &mut Map {
 pub(super) fn order(value: Value) -> Value {
     let Value::Object(mut fields) = value else { return value };
     // Stored objects are usually sorted already.
-    let first = fields.keys().map(json::Key::as_str).zip(["kind", "apiVersion", "metadata"]);
-    let is_ordered = first.filter(|(name, expected)| name == expected).count() == 3
-        && fields.get("metadata").and_then(Value::as_object).is_some_and(is_in_order);
+    let has_head = fields.keys().take(HEAD.len()).eq(HEAD);
+    let is_ordered = has_head && fields.get("metadata").and_then(Value::as_object).is_some_and(is_in_order);
     if is_ordered {
         return Value::Object(fields);
     }
-    let mut ordered = Map::new();
-    for name in ["kind", "apiVersion", "metadata"] {
-        if let Some(value) = fields.remove(name) {
-            let value = if name == "metadata" { order_metadata(value) } else { value };
-            ordered.insert(name, value);
+    if let Some(metadata) = fields.get_mut("metadata").and_then(Value::as_object_mut) {
+        *metadata = ordered(metadata, &ORDER, |value| !is_empty(value));
+    }
+    Value::Object(if has_head { fields } else { ordered(&mut fields, &HEAD, |_| true) })
+}
+
+/// Takes the fields of an object: first those with these names, if they are `kept`, then the others. It has room for one
+/// more, the resource version.
+fn ordered(fields: &mut Map, names: &[&str], kept: fn(&Value) -> bool) -> Map {
+    let (mut ordered, mut others) = (Map::with_capacity(fields.len() + 1), fields.len());
+    for name in names {
+        if let Some(value) = fields.get_mut(name).map(Value::take) {
+            others -= 1;
+            ordered.extend(kept(&value).then_some((name, value)));
         }
     }
-    ordered.extend(fields);
-    Value::Object(ordered)
+    let rest = fields.iter_mut().filter(|(name, _)| !names.contains(&name.as_str())).take(others);
+    ordered.extend(rest.map(|(name, value)| (name, value.take())));
+    ordered
 }
 
 /// Sets the resource version, at its place in the storage order.
@@ -71,14 +83,6 @@ fn is_in_order(metadata: &Map) -> bool {
     metadata.iter().all(|(name, value)| !is_empty(value) && order.any(|one| one == name))
 }
 
-fn order_metadata(value: Value) -> Value {
-    let Value::Object(mut fields) = value else { return value };
-    let taken = ORDER.iter().filter_map(|name| Some((*name, fields.remove(name)?))).collect::<Vec<_>>();
-    let mut ordered: Map = taken.into_iter().filter(|(_, value)| !is_empty(value)).collect();
-    ordered.extend(fields);
-    Value::Object(ordered)
-}
-
 /// Whether Go omits the value in JSON (`omitempty`).
 fn is_empty(value: &Value) -> bool {
     match value {
@@ -93,10 +97,10 @@ fn is_empty(value: &Value) -> bool {
 /// The owner of the random numbers for an object's name, UID and address: the object itself, or all objects with the
 /// same `generateName`.
 pub(super) fn owner(request: &Request) -> String {
-    let text = |field: &str| request.body.as_ref().map_or("", |body| body.text(field)).to_owned();
+    let text = |field: &str| request.body.as_ref().map_or("", |body| body.text(field));
     match text("/metadata/name") {
-        name if name.is_empty() => text("/metadata/generateName"),
-        name => format!("{}/{}/{name}", request.resource, request.namespace),
+        "" => text("/metadata/generateName").to_owned(),
+        name => [&request.resource, "/", &request.namespace, "/", name].concat(),
     }
 }
 
@@ -109,10 +113,16 @@ pub fn generated<A: Actor>(sim: &Sim<A>, owner: &str) -> Vec<String> {
 /// A random UUID, version 4.
 pub(super) fn uid(random: &mut dyn FnMut() -> u64) -> String {
     let (high, low) = (random(), random());
-    let bits = |word: u64, shift: u32, digits: u32| (word >> shift) & ((1 << (4 * digits)) - 1);
-    let (version, variant) = (bits(high, 0, 3) | 0x4000, bits(low, 48, 4) & 0x3fff | 0x8000);
-    let (first, second, last) = (bits(high, 32, 8), bits(high, 16, 4), bits(low, 0, 12));
-    format!("{first:08x}-{second:04x}-{version:04x}-{variant:04x}-{last:012x}")
+    let (high, low) = (high & !0xf000 | 0x4000, low & u64::MAX >> 2 | 1 << 63);
+    let mut uid = String::with_capacity(36);
+    for at in 0..32 {
+        if matches!(at, 8 | 12 | 16 | 20) {
+            uid.push('-');
+        }
+        let digit = [high, low][at / 16] >> (60 - at % 16 * 4) & 0xf;
+        uid.push(char::from(b"0123456789abcdef"[digit as usize]));
+    }
+    uid
 }
 
 /// The five random characters after a `generateName`.

@@ -442,9 +442,13 @@ impl Server {
         let is_changed = task.as_ref().is_some_and(|task| task.webhooks.has_changed);
         let is_new = request.verb == Verb::Create;
         // Generated names, ids and addresses only depend on the created object, not on other events.
+        // Components create an endless number of events, each with a new name, so these are not counted.
+        let is_unique = resource.plural == "events"
+            && task.as_ref().is_some_and(|task| matches!(task.caller, Caller::Component { .. }));
+        let make_up = if is_unique { Out::make_up_once } else { Out::make_up };
         let made_up = task.filter(|_| is_new).map(|task| &mut task.made_up);
         let (mut chance, name) = match made_up {
-            Some(made_up) => made_up.get_or_insert_with(|| out.make_up(&meta::owner(request))).clone(),
+            Some(made_up) => made_up.get_or_insert_with(|| make_up(out, &meta::owner(request))).clone(),
             None => (Random::new(out.random()), None),
         };
         let mut random = || chance.bits();

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use sim::{Cause, Micros, NodeId, Time};
 
+use super::backend::REGISTRY;
 use super::cache::{Change, with_resource_version};
 use super::selector::Selector;
 use super::task::Caller;
@@ -166,13 +167,13 @@ impl Watchers {
     }
 }
 
-/// The prefixes of a key such as `/registry/pods/dev/web`, the longest first: `/registry/pods/dev/`, `/registry/pods/`,
-/// and so on.
+/// The prefixes of a key such as `/registry/pods/dev/web`, the longest first: `/registry/pods/dev/` and
+/// `/registry/pods/`.
 fn prefixes(key: &str) -> impl Iterator<Item = &str> {
     let mut rest = key;
     std::iter::from_fn(move || {
         rest = rest.strip_suffix('/').unwrap_or(rest);
-        rest = &rest[..=rest.rfind('/')?];
-        (rest.len() > 1).then_some(rest)
+        rest = &rest[..=rest.bytes().rposition(|byte| byte == b'/')?];
+        (rest.len() > REGISTRY.len()).then_some(rest)
     })
 }

@@ -3,6 +3,7 @@
 use super::Change;
 use super::pods::Tally;
 use crate::api::Object;
+use crate::store::Store;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 use std::sync::Arc;
@@ -37,7 +38,9 @@ type Index = BTreeMap<String, BTreeSet<Key>>;
 /// The objects of a kind.
 #[derive(Clone, Debug, Default)]
 pub struct Cache {
-    objects: BTreeMap<Key, Object>,
+    objects: Store,
+    /// Whether it has the following indexes and tallies.
+    is_indexed: bool,
     by_owner: Index,
     by_node: Index,
     /// The numbers of pods that each owner controls, by the owner's UID.
@@ -48,6 +51,11 @@ pub struct Cache {
 }
 
 impl Cache {
+    /// An empty cache. Only an indexed one finds and counts objects by owner and node.
+    pub(super) fn new(is_indexed: bool) -> Self {
+        Self { is_indexed, ..Self::default() }
+    }
+
     pub fn get(&self, namespace: &str, name: &str) -> Option<&Object> {
         if namespace.is_empty() || self.is_empty() {
             self.by_key(name)
@@ -62,7 +70,7 @@ impl Cache {
 
     /// All objects, in the order of their keys.
     pub fn all(&self) -> impl Iterator<Item = &Object> {
-        self.objects.values()
+        self.objects.iter().map(|(_, object)| object)
     }
 
     pub fn len(&self) -> usize {
@@ -70,13 +78,14 @@ impl Cache {
     }
 
     pub fn is_empty(&self) -> bool {
-        self.objects.is_empty()
+        self.len() == 0
     }
 
     pub fn in_namespace<'a>(&'a self, namespace: &'a str) -> impl Iterator<Item = &'a Object> + 'a {
-        // "0" is the character after "/".
-        let (from, to) = (joined(namespace, '/', ""), joined(namespace, '0', ""));
-        self.objects.range::<str, _>((Bound::Included(&*from), Bound::Excluded(&*to))).map(|(_, object)| object)
+        // Most kinds have no objects.
+        let prefix = if self.is_empty() { String::new() } else { joined(namespace, '/', "") };
+        let later = self.objects.from(Bound::Included(&prefix));
+        later.take_while(move |(key, _)| key.starts_with(&prefix)).map(|(_, object)| object)
     }
 
     /// Objects with this owner.
@@ -96,10 +105,12 @@ impl Cache {
 
     /// The numbers of pods that an object controls, for each set of labels.
     pub fn tally(&self, controller: &str) -> &[Tally] {
+        debug_assert!(self.is_indexed || self.is_empty());
         self.tallies.get(controller).map_or(&[], Vec::as_slice)
     }
 
     fn indexed<'a>(&'a self, index: &'a Index, of: &str) -> impl Iterator<Item = &'a Object> + 'a {
+        debug_assert!(self.is_indexed || self.is_empty());
         index.get(of).into_iter().flatten().filter_map(|key| self.objects.get(key))
     }
 
@@ -107,17 +118,17 @@ impl Cache {
     /// returns two changes: a deletion, which the watch may have missed, and an addition. Upstream, each controller
     /// compares the UIDs (`pkg/controller/replicaset`, `updateRS`).
     pub(super) fn put(&mut self, kind: usize, object: Object) -> Vec<Change> {
-        let key = key(&object);
-        if self.gone.get(&key).is_some_and(|uid| uid == object.uid()) {
+        let key = match object.namespace() {
+            "" => object.name().to_owned(),
+            namespace => joined(namespace, '/', object.name()),
+        };
+        // The response to a write and its event contain the same object.
+        let is_known =
+            |old: &Object| old.is(&object) || (old.revision() >= object.revision() && old.uid() == object.uid());
+        if self.objects.get(&key).is_some_and(is_known) || self.gone.get(&*key).is_some_and(|uid| uid == object.uid()) {
             return Vec::new();
         }
-        let old = match self.objects.get_mut(&key) {
-            // The response to a write and its event contain the same object.
-            Some(old) if old.is(&object) => return Vec::new(),
-            Some(old) if old.uid() == object.uid() && old.revision() >= object.revision() => return Vec::new(),
-            Some(old) => Some(std::mem::replace(old, object.clone())),
-            None => self.objects.insert(key.clone(), object.clone()),
-        };
+        let (key, old) = self.objects.insert(&key, object.clone());
         self.reindex(&key, old.as_ref(), Some(&object));
         if old.as_ref().is_some_and(|old| old.uid() != object.uid()) {
             return vec![Change { kind, old, new: None }, Change { kind, old: None, new: Some(object) }];
@@ -147,19 +158,23 @@ impl Cache {
     /// Removes all objects that are not in a new list.
     pub(super) fn keep_only(&mut self, kind: usize, seen: &BTreeSet<Key>) -> Vec<Change> {
         self.gone.clear();
-        let lost: Vec<Key> = self.objects.keys().filter(|key| !seen.contains(*key)).cloned().collect();
+        let lost: Vec<Key> =
+            self.objects.iter().map(|(key, _)| key).filter(|key| !seen.contains(*key)).cloned().collect();
         let gone = lost.iter().filter_map(|key| self.take_out(key));
         gone.map(|old| Change { kind, old: Some(old), new: None }).collect()
     }
 
     fn take_out(&mut self, key: &Key) -> Option<Object> {
-        let old = self.objects.remove(key)?;
+        let (_, old) = self.objects.remove(key)?;
         self.reindex(key, Some(&old), None);
         Some(old)
     }
 
     /// Updates the indexes after a change. Most changes affect none of them, and the others usually only one.
     fn reindex(&mut self, key: &Key, old: Option<&Object>, new: Option<&Object>) {
+        if !self.is_indexed {
+            return;
+        }
         let differs =
             |part: &str, field: &str| old.zip(new).is_none_or(|(old, new)| old[part][field] != new[part][field]);
         let is_pod = old.or(new).is_some_and(|object| object.kind() == "Pod");
@@ -229,7 +244,7 @@ mod tests {
 
     #[test]
     fn indexes_and_counts_follow_changes_of_objects() {
-        let mut cache = Cache::default();
+        let mut cache = Cache::new(true);
         cache.put(0, pod("a", 1, ""));
         cache.put(0, pod("b", 2, "n1"));
         cache.put(0, pod("a", 3, "n1"));

@@ -3,7 +3,7 @@
 use super::event::Recorder;
 use super::informer::Informer;
 use super::limit::Limiter;
-use super::{Cache, Change, EventSpec, Kind, Out, Rate, key};
+use super::{Cache, Change, EventSpec, Kind, Out, Rate};
 use crate::Clock;
 use crate::Msg;
 use crate::api::{Object, Reason, Request, Status, User, Verb, Words};
@@ -59,6 +59,10 @@ pub struct Client {
     /// Calls that wait for the rate limit.
     waiting: VecDeque<(Time, Cause, u64)>,
     informers: Vec<Informer>,
+    /// Whether the caches of the informers are indexed.
+    is_indexed: bool,
+    /// `false` if no informer waits to open its watch. Most inputs need not check the dozens of them.
+    has_pauses: bool,
     recorder: Recorder,
 }
 
@@ -74,6 +78,8 @@ impl Client {
             limiter,
             waiting: VecDeque::new(),
             informers: Vec::new(),
+            is_indexed: false,
+            has_pauses: false,
             recorder,
         }
     }
@@ -91,13 +97,19 @@ impl Client {
     /// The client of a restarted process with the same settings. Its ids continue, so late responses are ignored.
     #[must_use]
     pub fn restarted(&self) -> Self {
-        Self { next_id: self.next_id, ..Self::new(self.settings.clone()) }
+        Self { next_id: self.next_id, is_indexed: self.is_indexed, ..Self::new(self.settings.clone()) }
     }
 
     /// Starts the ids of calls at `first`, for one of several clients in the same process.
     #[must_use]
     pub fn numbered_from(self, first: u64) -> Self {
         Self { next_id: first, ..self }
+    }
+
+    /// Makes its caches find and count objects by owner and node.
+    #[must_use]
+    pub fn indexed(self) -> Self {
+        Self { is_indexed: true, ..self }
     }
 
     /// Cancels all watches when the process ends.
@@ -117,8 +129,9 @@ impl Client {
 
     /// Starts to watch a kind. Returns its index for [`Change::kind`].
     pub fn watch(&mut self, now: Time, kind: Kind, field_selector: impl Into<Words>, out: &mut Out) -> usize {
-        let mut informer = Informer::new(kind, field_selector.into());
+        let mut informer = Informer::new(kind, field_selector.into(), Cache::new(self.is_indexed));
         informer.start(now);
+        self.has_pauses = true;
         // A kind that was watched before keeps its index.
         let old = self.informers.iter().position(|old| old.is_stopped() && old.kind == informer.kind);
         let index = old.unwrap_or(self.informers.len());
@@ -204,7 +217,7 @@ impl Client {
             Input::Message { msg: Msg::Answer { id, result }, .. } => {
                 if let Some(index) = self.informer_of(*id) {
                     let chance = out.random();
-                    self.informers[index].failed(now, result.as_ref().err(), chance);
+                    self.pausing(index).failed(now, result.as_ref().err(), chance);
                 } else {
                     self.handle_response(*id, result.clone(), out, &mut notifications);
                 }
@@ -217,7 +230,7 @@ impl Client {
             }
             Input::Message { msg: Msg::End { id }, .. } => {
                 if let Some(index) = self.informer_of(*id) {
-                    self.informers[index].watch_closed(now);
+                    self.pausing(index).watch_closed(now);
                 }
             }
             Input::Refused { msg: Msg::Call { id, .. }, .. } => {
@@ -242,7 +255,7 @@ impl Client {
     pub fn next_wakeup(&self) -> Option<Time> {
         let waiting = self.waiting.front().map(|(at, _, _)| *at);
         let deadline = self.deadlines.first().map(|(at, _)| *at);
-        let watches = self.informers.iter().filter_map(Informer::next_wakeup);
+        let watches = self.informers.iter().take_while(|_| self.has_pauses).filter_map(Informer::next_wakeup);
         watches.chain(waiting).chain(deadline).chain(self.recorder.next_wakeup()).min()
     }
 
@@ -265,7 +278,7 @@ impl Client {
         for id in ids {
             if let Some(index) = self.informer_of(*id) {
                 let chance = out.random();
-                self.informers[index].failed(now, None, chance);
+                self.pausing(index).failed(now, None, chance);
             } else {
                 self.handle_response(*id, Err(Status::new(Reason::ServiceUnavailable, why)), out, notifications);
             }
@@ -312,9 +325,11 @@ impl Client {
         let writes = matches!(request.verb, Verb::Create | Verb::Update | Verb::Patch(_) | Verb::Delete);
         let is_whole = object.kind() == self.informers[index].kind.kind && !object.resource_version().is_empty();
         // A field selector can exclude the object, so only objects that are already in the cache are updated.
-        let is_known = self.informers[index].cache.by_key(&key(object)).is_some();
         let cache = &mut self.informers[index].cache;
-        if writes && is_whole && (is_known || request.verb == Verb::Create) {
+        if writes
+            && is_whole
+            && (request.verb == Verb::Create || cache.get(object.namespace(), object.name()).is_some())
+        {
             return cache.put(index, object.clone());
         }
         Vec::new()
@@ -324,7 +339,16 @@ impl Client {
         self.informers.iter().position(|informer| informer.watch() == Some(id))
     }
 
+    /// An informer whose watch has ended.
+    fn pausing(&mut self, index: usize) -> &mut Informer {
+        self.has_pauses = true;
+        &mut self.informers[index]
+    }
+
     fn open_watches(&mut self, now: Time, out: &mut Out) {
+        if !self.has_pauses {
+            return;
+        }
         for index in 0..self.informers.len() {
             if self.informers[index].wants_watch(now) {
                 self.next_id += 1;
@@ -334,6 +358,7 @@ impl Client {
                 out.send(self.settings.server, Msg::Call { id: self.next_id, request: Arc::new(request) });
             }
         }
+        self.has_pauses = self.informers.iter().any(|informer| informer.next_wakeup().is_some());
     }
 
     fn send_event(&mut self, now: Time, out: &mut Out) {

@@ -4,7 +4,7 @@
 use super::kinds;
 use crate::Clock;
 use crate::api::{Object, Patch, Request, Status, Words};
-use json::{Value, json};
+use json::{Map, Value, json};
 use sim::{Cause, Digest, Micros, Time};
 use sorted::SortedMap;
 use std::collections::VecDeque;
@@ -100,7 +100,11 @@ fn reference(object: &Object) -> Value {
         ("resourceVersion", &metadata["resourceVersion"]),
     ];
     let known = fields.into_iter().filter(|(_, value)| value.as_str().is_some_and(|text| !text.is_empty()));
-    [("kind", object.kind().into())].into_iter().chain(known.map(|(field, value)| (field, value.clone()))).collect()
+    // One more field can follow, see `EventSpec::at`.
+    let mut reference = Map::with_capacity(7);
+    reference.insert("kind", object.kind().into());
+    reference.extend(known.map(|(field, value)| (field, value.clone())));
+    reference.into()
 }
 
 /// Similar events are combined from this number on, if each comes within ten minutes of the previous one.
@@ -148,6 +152,8 @@ pub(super) struct Recorder {
     similar: SortedMap<u64, (u32, Time)>,
     /// By object: when the full burst is available again.
     spam: SortedMap<u64, u64>,
+    /// When expired entries were last removed from these two.
+    swept: Time,
     waiting: VecDeque<Waiting>,
     /// Whether a request is pending.
     is_sending: bool,
@@ -166,6 +172,7 @@ impl Recorder {
             recorded: SortedMap::new(),
             similar: SortedMap::new(),
             spam: SortedMap::new(),
+            swept: Time::ZERO,
             waiting: VecDeque::new(),
             is_sending: false,
             failures: 0,
@@ -246,34 +253,31 @@ impl Recorder {
         let Waiting { event, at, nanos, .. } = waiting;
         let (namespace, name) = event.place(*nanos);
         let component = if event.component.is_empty() { &self.agent } else { &event.component };
-        let mut body = json!({
-            "kind": "Event", "apiVersion": "v1", "metadata": { "name": name, "namespace": namespace },
-            "involvedObject": event.object, "reason": event.reason, "message": event.message,
-        });
         let is_new_kind = !event.action.is_empty();
+        let (source, instance) = match (is_new_kind, self.agent == "kubelet") {
+            (true, _) => (json!({}), format!("{component}-{}", self.host).into()),
+            (_, true) => (json!({ "component": component, "host": self.host }), json!(self.host)),
+            _ => (json!({ "component": component }), json!("")),
+        };
         let stamp = if is_new_kind { Value::Null } else { self.clock.stamp(*at).into() };
-        body["source"] = match (is_new_kind, self.agent == "kubelet") {
-            (true, _) => json!({}),
-            (_, true) => json!({ "component": component, "host": self.host }),
-            _ => json!({ "component": component }),
-        };
-        body["firstTimestamp"] = stamp.clone();
-        body["lastTimestamp"] = stamp;
-        if !is_new_kind {
-            body["count"] = 1.into();
-        }
-        body["type"] = event.type_name().into();
-        body["eventTime"] = if is_new_kind { self.clock.micros(*at).into() } else { Value::Null };
-        if is_new_kind {
-            body["action"] = event.action.as_ref().into();
-        }
-        body["reportingComponent"] = component.as_ref().into();
-        body["reportingInstance"] = match (is_new_kind, self.agent == "kubelet") {
-            (true, _) => format!("{component}-{}", self.host).into(),
-            (_, true) => self.host.as_ref().into(),
-            _ => "".into(),
-        };
-        body
+        let fields = [
+            Some(("kind", "Event".into())),
+            Some(("apiVersion", "v1".into())),
+            Some(("metadata", json!({ "name": name, "namespace": namespace }))),
+            Some(("involvedObject", event.object.clone())),
+            Some(("reason", json!(event.reason))),
+            Some(("message", json!(event.message))),
+            Some(("source", source)),
+            Some(("firstTimestamp", stamp.clone())),
+            Some(("lastTimestamp", stamp)),
+            (!is_new_kind).then(|| ("count", 1.into())),
+            Some(("type", event.type_name().into())),
+            Some(("eventTime", if is_new_kind { self.clock.micros(*at).into() } else { Value::Null })),
+            is_new_kind.then(|| ("action", json!(event.action))),
+            Some(("reportingComponent", json!(component))),
+            Some(("reportingInstance", instance)),
+        ];
+        Map::of_present(fields).into()
     }
 
     /// Handles the response to the pending request.
@@ -311,6 +315,15 @@ impl Recorder {
 
     pub(super) fn tick(&mut self, now: Time) {
         self.now = now;
+        // Entries that have expired have no effect.
+        if self.swept + SIMILAR_FOR < now {
+            self.swept = now;
+            self.similar.retain(|_, (_, last)| *last + SIMILAR_FOR >= now);
+            self.spam.retain(|_, full_at| *full_at > now.0);
+            self.similar.shrink_to_fit();
+            self.spam.shrink_to_fit();
+            self.waiting.shrink_to_fit();
+        }
         if self.paused_until.is_some_and(|until| until <= now) {
             self.paused_until = None;
         }
@@ -364,6 +377,21 @@ mod tests {
         };
         (0..=CACHED).for_each(|number| assert_eq!(verb(number, number), "create"));
         assert_eq!([verb(CACHED, 0), verb(CACHED, CACHED - 1)], ["create", "patch"]);
+    }
+
+    #[test]
+    fn recorder_forgets_limits_and_similar_events_once_they_have_expired() {
+        let mut recorder = Recorder::new("kubelet".into(), "worker1".into(), Clock::default());
+        for (seconds, uid) in [(0, "old"), (500, "new")] {
+            let pod: Object = json!({ "kind": "Pod", "metadata": { "name": "web", "uid": uid } }).into();
+            recorder.record(
+                Time::ZERO + Micros::secs(seconds),
+                EventSpec::normal(&pod, "", "Pulled", ""),
+                Cause::default(),
+            );
+        }
+        recorder.tick(Time::ZERO + Micros::secs(700));
+        assert_eq!((recorder.similar.len(), recorder.spam.len()), (1, 1));
     }
 
     #[test]

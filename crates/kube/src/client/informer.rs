@@ -50,11 +50,11 @@ pub(super) struct Informer {
 }
 
 impl Informer {
-    pub(super) fn new(kind: Kind, field_selector: Words) -> Self {
+    pub(super) fn new(kind: Kind, field_selector: Words, cache: Cache) -> Self {
         Self {
             kind,
             field_selector,
-            cache: Cache::default(),
+            cache,
             state: State::Off,
             revision: String::new(),
             initial: None,
@@ -78,7 +78,7 @@ impl Informer {
     /// Ends the watch and returns the deletions of all objects.
     pub(super) fn end(&mut self, index: usize) -> Vec<Change> {
         let gone = self.cache.keep_only(index, &BTreeSet::new());
-        *self = Self { synced: true, ..Self::new(self.kind.clone(), self.field_selector.clone()) };
+        *self = Self { synced: true, ..Self::new(self.kind.clone(), self.field_selector.clone(), Cache::default()) };
         gone
     }
 

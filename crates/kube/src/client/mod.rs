@@ -35,7 +35,7 @@ pub mod testing {
 
     /// Creates a cache with these objects.
     pub fn cache(objects: impl IntoIterator<Item = Value>) -> Cache {
-        let mut cache = Cache::default();
+        let mut cache = Cache::new(true);
         for object in objects {
             cache.put(0, object.into());
         }

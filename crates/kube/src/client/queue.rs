@@ -64,7 +64,9 @@ impl Queue {
 
     /// Takes the next key. It is busy until [`Queue::done`].
     pub fn next(&mut self, now: Time) -> Option<(Key, Cause)> {
-        self.enqueue_due(now);
+        if !self.dates.is_empty() {
+            self.enqueue_due(now);
+        }
         let key = self.ready.pop_front()?;
         let cause = self.dirty.remove(&key).unwrap_or_default();
         self.busy.insert(key.clone());

@@ -217,7 +217,7 @@ impl ControllerManager {
         let elector = Elector::new(LEASE, ("controllermanager.go:355", "\"leaderelection lost\""));
         let accounts = CONTROLLERS.iter().map(|controller| Arc::new(account(controller.account))).collect();
         Self {
-            client,
+            client: client.indexed(),
             elector,
             states: vec![ControllerState::default(); CONTROLLERS.len()],
             calls: BTreeMap::new(),

@@ -75,12 +75,14 @@ pub(super) fn enqueue(view: &View, change: &Change, written: &Kind, enqueued: &m
     if *kind == kinds::SERVICES {
         enqueued.push((key(object), Micros::ZERO));
     } else if *kind == kinds::PODS {
-        if let (Some(old), Some(new)) = (&change.old, &change.new)
+        let services = view.client.cache(&kinds::SERVICES).in_namespace(object.namespace());
+        let mut services = services.filter(|service| has_selector(service)).peekable();
+        if let (Some(_), Some(old), Some(new)) = (services.peek(), &change.old, &change.new)
             && endpoint_state(old) == endpoint_state(new)
         {
             return;
         }
-        for service in view.client.cache(&kinds::SERVICES).in_namespace(object.namespace()) {
+        for service in services {
             let of =
                 |pod: &Option<Object>| pod.as_ref().is_some_and(|pod| selects(service, pod.map("/metadata/labels")));
             if of(&change.old) || of(&change.new) {

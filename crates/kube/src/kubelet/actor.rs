@@ -15,7 +15,7 @@ use super::worker::{Lifecycle, PodWorker, Relist, Stage};
 use crate::Clock;
 use crate::Msg;
 use crate::Note;
-use crate::api::{Object, Reason, Status, User};
+use crate::api::{EventKind, Object, Reason, Status, User};
 use crate::client::{Change, Client, Notification, Out, Settings, kinds};
 use crate::host::HostMsg;
 use crate::log::Log;
@@ -159,7 +159,7 @@ impl Kubelet {
             rate: None,
         });
         let mut runtime = Runtime::new(config.network.clone());
-        config.images.iter().for_each(|image| runtime.add_image(image));
+        config.images.iter().for_each(|image| drop(runtime.add_image(image)));
         let clock = Clock { epoch: config.epoch };
         Self {
             config,
@@ -496,7 +496,16 @@ impl Actor for Kubelet {
             Input::Ended { node, code } => self.process_ended(now, *node, *code),
             _ => self.local_probe_answered(now, &input, out),
         }
-        for notification in self.client.handle(now, &input, out) {
+        let notifications = self.client.handle(now, &input, out);
+        // A third of all inputs are responses to events, and changes that a response has already reported.
+        let is_echo = matches!(
+            input,
+            Input::Message { msg: Msg::Answer { .. } | Msg::Event { kind: EventKind::Modified, .. }, .. }
+        );
+        if is_echo && notifications.is_empty() && self.relist.last(now) <= self.relisted {
+            return;
+        }
+        for notification in notifications {
             match notification {
                 Notification::Changed(change) if *self.client.kind(change.kind) != kinds::PODS => {}
                 Notification::Changed(change) => self.pod_changed(now, &change, out),
@@ -538,7 +547,7 @@ impl Actor for Kubelet {
         // Without a runtime, the kubelet can only try to reconnect to it.
         let workers = match &self.runtime.down {
             Some(down) => Some(down.look_at),
-            None => self.workers.iter().filter_map(|(uid, worker)| self.worker_wakeup(uid, worker)).min(),
+            None => self.workers_wakeup(),
         };
         let others =
             [self.client.next_wakeup(), self.node.next_wakeup(), self.follow_wakeup(), self.setup.next_wakeup()];

@@ -107,7 +107,10 @@ impl Kubelet {
     }
 
     /// Creates the message about a container, and stores what the host knows about it.
-    fn run_of(&mut self, container: Container) -> HostMsg {
+    fn run_of(&mut self, mut container: Container) -> HostMsg {
+        if let Some(replica) = self.runtime.sent().find(|other| other.spec.image == container.spec.image) {
+            container.spec.share(&replica.spec);
+        }
         let container = Arc::new(container);
         if let Some(made) = self.runtime.by_id(&container.id) {
             made.sent = Some(Arc::clone(&container));
@@ -265,7 +268,7 @@ impl Kubelet {
             terminal: spec["tty"] == true,
             stdin: spec["stdin"] == true,
             started: made.started.0,
-            env,
+            env: env.into(),
         };
         // With an invalid configuration, the server ends, and the host reports it.
         let configured = container::nginx::ports(&inner).ok().flatten().filter(|_| !usual.is_empty());
@@ -327,9 +330,7 @@ impl Kubelet {
         let links = pod.pointer("/spec/enableServiceLinks") != Some(&Value::Bool(false));
         let own = services.in_namespace(pod.namespace()).filter(|_| links);
         let master = services.get("default", "kubernetes").filter(|_| !links || pod.namespace() != "default");
-        let mut variables = around.variables(spec, own.chain(master));
-        variables.shrink_to_fit();
-        variables
+        around.variables(spec, own.chain(master))
     }
 
     /// Handles a request to run a program in a container.
@@ -518,7 +519,7 @@ impl Kubelet {
 fn keep_tokens(old: &Container, new: &mut Container, tokens: &[(String, (String, i64))]) {
     for (old, new) in old.spec.mounts.iter().zip(&mut new.spec.mounts) {
         let (Volume::Files(old), Volume::Files(files)) = (&old.volume, &mut new.volume) else { continue };
-        for file in files {
+        for file in Arc::make_mut(files) {
             let path = format!("{}/{}", new.path, file.path);
             if let Some(known) = old.iter().find(|old| old.path == file.path)
                 && tokens.iter().any(|(token, _)| *token == path)

@@ -381,7 +381,9 @@ fn status(config: &Config, client: &Client, now: Time, node: Option<&Object>, ru
 /// The content of `/etc/machine-id`.
 pub(crate) fn machine_id(name: &str) -> String {
     use sha2::Digest;
-    sha2::Sha256::digest(name.as_bytes()).iter().take(16).map(|byte| format!("{byte:02x}")).collect()
+    let mut id = format!("{:x}", sha2::Sha256::digest(name.as_bytes()));
+    id.truncate(32);
+    id
 }
 
 fn dashed(id: &str) -> String {

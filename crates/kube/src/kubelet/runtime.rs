@@ -4,8 +4,9 @@
 use super::resize::Pending;
 use crate::api::Object;
 use container::{Command, Rest};
+use json::Text;
 use sim::{Micros, NodeId, Time};
-use sorted::{SortedMap, SortedSet};
+use sorted::SortedMap;
 use std::collections::VecDeque;
 use std::sync::Arc;
 
@@ -26,6 +27,8 @@ pub(super) struct Container {
     pub(super) id: String,
     pub(super) name: String,
     pub(super) image: String,
+    /// The digest of the image.
+    pub(super) image_id: Text,
     /// The number of the attempt, starting at 0.
     pub(super) attempt: i64,
     pub(super) started: Time,
@@ -172,8 +175,8 @@ pub(super) struct Pull {
 pub(super) struct Runtime {
     /// By the pod's uid.
     pub(super) sandboxes: SortedMap<String, Sandbox>,
-    /// The pulled images.
-    images: SortedSet<String>,
+    /// The pulled images, with their digests.
+    images: SortedMap<String, Text>,
     /// When the next pull can start, because images are pulled one at a time.
     puller_free: Time,
     /// `10.244.1.`
@@ -195,7 +198,7 @@ pub(super) struct Down {
 
 impl Runtime {
     pub(super) fn new(network: String) -> Self {
-        let (sandboxes, images) = (SortedMap::new(), SortedSet::new());
+        let (sandboxes, images) = (SortedMap::new(), SortedMap::new());
         Self { sandboxes, images, puller_free: Time::ZERO, network, last_ip: 1, news: Vec::new(), down: None }
     }
 
@@ -247,20 +250,20 @@ impl Runtime {
     }
 
     pub(super) fn has_image(&self, image: &str) -> bool {
-        self.images.contains(image)
+        self.images.contains_key(image)
     }
 
-    /// Adds an image.
-    pub(super) fn add_image(&mut self, image: &str) {
-        self.images.insert(image.to_owned());
+    /// Adds an image, and returns its digest.
+    pub(super) fn add_image(&mut self, image: &str) -> Text {
+        self.images.entry(image.to_owned()).or_insert_with(|| super::status::image_id(image).into()).clone()
     }
 
     pub(super) fn remove_images(&mut self, is_it: impl Fn(&str) -> bool) {
-        self.images.retain(|image| !is_it(image));
+        self.images.retain(|image, _| !is_it(image));
     }
 
     pub(super) fn images(&self) -> impl Iterator<Item = &String> {
-        self.images.iter()
+        self.images.keys()
     }
 
     pub(super) fn pull(&mut self, now: Time, image: &str) -> Pull {
@@ -273,7 +276,7 @@ impl Runtime {
 
     /// Creates a container and starts it.
     pub(super) fn start(&mut self, now: Time, uid: &str, name: &str, image: &str, program: Program, chance: [u64; 4]) {
-        self.add_image(image);
+        let image_id = self.add_image(image);
         let Some(sandbox) = self.sandboxes.get_mut(uid) else { return };
         let attempt = sandbox.last(name).map_or(0, |last| last.attempt + 1);
         let id: String = chance.iter().map(|part| format!("{part:016x}")).collect();
@@ -298,6 +301,7 @@ impl Runtime {
             id,
             name: name.to_owned(),
             image: image.to_owned(),
+            image_id,
             attempt,
             started: now,
             rest,
@@ -385,6 +389,14 @@ impl Runtime {
                 container.printed.pop_front();
             }
         }
+    }
+
+    /// The containers as the host knows them.
+    pub(super) fn sent(&self) -> impl Iterator<Item = &crate::host::Container> {
+        self.sandboxes
+            .values()
+            .flat_map(|sandbox| &sandbox.containers)
+            .filter_map(|container| container.sent.as_deref())
     }
 
     pub(super) fn by_id(&mut self, id: &str) -> Option<&mut Container> {

@@ -4,7 +4,7 @@ use super::admission::REJECTED;
 use super::runtime::{Container, Sandbox};
 use super::worker::{Lifecycle, PodWorker};
 use crate::Clock;
-use json::{Map, Value, json};
+use json::{Map, Text, Value, json};
 use sim::Time;
 
 /// The common context for the statuses of a node's pods.
@@ -22,7 +22,7 @@ pub(super) fn status(place: &Place, worker: &PodWorker, sandbox: Option<&Sandbox
     let ephemeral = statuses(place, worker, sandbox, "ephemeralContainers");
     let is_initialized = has_begun(&main) || is_initialized(worker, &init);
     let phase = phase(worker, sandbox, &init, &main, is_initialized);
-    let mut status = json!({});
+    let mut status = Value::from(Map::with_capacity(12));
     if let Some(generation) = pod.number("/metadata/generation") {
         status["observedGeneration"] = generation.into();
     }
@@ -133,6 +133,7 @@ fn container_status(
         json!({ "waiting": waiting })
     };
     let mut status = json!({ "name": name, "state": {}, "lastState": {}, "ready": false, "restartCount": 0 });
+    status.make_object().reserve(if last.is_some() { 6 } else { 4 });
     let exit = last.and_then(|last| last.exit(place.now).map(|exit| (last, exit)));
     match (last, exit, reason) {
         (None, _, reason) => {
@@ -170,9 +171,9 @@ fn container_status(
         Some(last) => normalized(&last.image).into(),
         None => image.into(),
     };
-    status["imageID"] = last.map_or(String::new(), |last| image_id(&last.image)).into();
+    status["imageID"] = last.map_or(Text::default(), |last| last.image_id.clone()).into();
     if let Some(last) = last {
-        status["containerID"] = format!("containerd://{}", last.id).into();
+        status["containerID"] = ["containerd://", &last.id].concat().into();
     }
     status["started"] = if is_init && !is_sidecar { is_running.into() } else { has_started.into() };
     if last.is_some() {
@@ -356,24 +357,28 @@ fn conditions(
     let generation = worker.pod.number("/metadata/generation");
     const RESIZE: &str = "PodResizePending";
     let is_own = |kind: &Value| kind == RESIZE || own.iter().any(|(name, _)| kind == name);
-    let mut conditions: Vec<Value> = before.iter().filter(|condition| !is_own(&condition["type"])).cloned().collect();
+    let mut conditions = Vec::with_capacity(own.len());
+    conditions.extend(before.iter().filter(|condition| !is_own(&condition["type"])).cloned());
     for (kind, (is_true, reason, message)) in &own {
         let value = if *is_true { "True" } else { "False" };
         let old = before.iter().find(|condition| condition["type"] == *kind && condition["status"] == value);
         let since = old.map(|old| old["lastTransitionTime"].clone()).filter(|since| !since.is_null());
-        let since = since.unwrap_or_else(|| place.clock.stamp(place.now).into());
-        let mut condition = json!({ "type": kind, "observedGeneration": generation, "status": value,
-            "lastProbeTime": null, "lastTransitionTime": since });
-        if generation.is_none() {
-            condition.make_object().remove("observedGeneration");
-        }
-        if !reason.is_empty() {
-            condition["reason"] = (*reason).into();
-        }
-        if !message.is_empty() {
-            condition["message"] = message.as_str().into();
-        }
-        conditions.push(condition);
+        let fields = [
+            Some(("type", (*kind).into())),
+            generation.map(|generation| ("observedGeneration", generation.into())),
+            Some(("status", value.into())),
+            Some(("lastProbeTime", Value::Null)),
+            Some(("lastTransitionTime", since.unwrap_or_else(|| place.clock.stamp(place.now).into()))),
+            (!reason.is_empty()).then(|| ("reason", (*reason).into())),
+            (!message.is_empty()).then(|| ("message", message.as_str().into())),
+        ];
+        // Most conditions stay the same, and are shared.
+        let is_same = |old: &&Value| {
+            let mut old = old.as_object().into_iter().flatten();
+            fields.iter().flatten().all(|(name, value)| old.next().is_some_and(|old| old.0 == name && old.1 == value))
+                && old.next().is_none()
+        };
+        conditions.push(old.filter(is_same).cloned().unwrap_or_else(|| Map::of_present(fields).into()));
     }
     if let Some((reason, message)) = &worker.resize {
         let since = before.iter().find(|condition| condition["type"] == RESIZE && condition["reason"] == *reason);

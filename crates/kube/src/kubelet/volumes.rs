@@ -34,8 +34,8 @@ pub(super) fn mounts(around: &Surroundings, spec: &Value, env: &[(String, String
         .chain(sysctls)
         .map(|(path, text)| {
             let name = path.rsplit('/').next().unwrap_or_default().to_owned();
-            let file = File { path: name.clone(), content: text.into_bytes(), mode: MODE };
-            Mount { path, volume: Volume::Files(vec![file]), sub_path: name, read_only: false }
+            let file = File { path: name.clone(), content: text.as_bytes().to_vec(), mode: MODE };
+            Mount { path, volume: Volume::Files([file].into()), sub_path: name, read_only: false }
         })
         .collect();
     let volumes = pod.list("/spec/volumes");
@@ -53,6 +53,7 @@ pub(super) fn mounts(around: &Surroundings, spec: &Value, env: &[(String, String
         let read_only = mount["readOnly"] == true || of_volume || matches!(volume, Volume::Files(..));
         mounts.push(Mount { path: path.to_owned(), volume, sub_path, read_only });
     }
+    mounts.shrink_to_fit();
     mounts
 }
 
@@ -62,7 +63,7 @@ fn volume(around: &Surroundings, source: &Value, container: &Value) -> Option<(V
     let own = |name: &Value| Volume::Named(format!("{}/{}", pod.uid(), name.as_str().unwrap_or_default()));
     let kind = ["configMap", "secret", "downwardAPI", "projected"].into_iter().find(|kind| source[*kind].is_object());
     let mode = kind.and_then(|kind| bits(&source[kind]["defaultMode"])).unwrap_or(MODE);
-    let files = |files: Files| Some((Volume::Files(files), true));
+    let files = |files: Files| Some((Volume::Files(files.into()), true));
     if let Some(host) = source["hostPath"]["path"].as_str() {
         return Some((Volume::Host(host.to_owned()), false));
     }

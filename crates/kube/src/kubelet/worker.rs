@@ -4,7 +4,7 @@ use super::actor::Kubelet;
 use super::config::{Read, Source};
 use super::hooks::PreStop;
 use super::resize::Pending;
-use super::runtime::Pull;
+use super::runtime::{Pull, Sandbox};
 use crate::api::Object;
 use json::Value;
 use sim::{Cause, Micros, Time};
@@ -225,32 +225,49 @@ impl Relist {
 }
 
 impl Kubelet {
-    /// The time at which the work for a pod continues.
-    pub(super) fn worker_wakeup(&self, uid: &str, worker: &PodWorker) -> Option<Time> {
+    /// The earliest time at which the work for a pod continues.
+    pub(super) fn workers_wakeup(&self) -> Option<Time> {
+        let changes = self.runtime.sandboxes.iter().filter_map(|(uid, sandbox)| self.unseen_change(uid, sandbox));
+        let relists = changes.min().map(|moment| self.relist.from(moment.max(self.relisted + Micros(1))));
+        self.workers.iter().filter_map(|(uid, worker)| self.worker_wakeup(uid, worker)).chain(relists).min()
+    }
+
+    /// The time of the first change in a sandbox that no relist has found yet.
+    fn unseen_change(&self, uid: &str, sandbox: &Sandbox) -> Option<Time> {
+        let seen =
+            || self.workers.get(uid).filter(|worker| worker.lifecycle != Lifecycle::Removed).map(|worker| &worker.seen);
+        // A sandbox without containers also counts as a change, so that the pod's status contains the reason.
+        if sandbox.containers.is_empty() {
+            return seen()?.is_empty().then_some(sandbox.made);
+        }
+        let is_unseen = |id: &str| seen().is_some_and(|seen| !seen.iter().any(|(one, ended)| one == id && *ended));
+        sandbox
+            .containers
+            .iter()
+            .filter_map(|one| one.end().filter(|end| *end > Time::ZERO && is_unseen(&one.id)))
+            .min()
+    }
+
+    /// The time for which a worker waits.
+    fn worker_wakeup(&self, uid: &str, worker: &PodWorker) -> Option<Time> {
         if worker.lifecycle == Lifecycle::Removed {
             return worker.retry_at;
         }
-        let sandbox = self.runtime.sandbox(uid);
-        let containers = sandbox.map_or(&[][..], |sandbox| &sandbox.containers);
         let waits = match &worker.stage {
             Stage::Reading(_) | Stage::CheckingPaths => None,
             Stage::Volumes(until) => Some(*until),
             Stage::Pulling(_, pull) => Some(pull.until),
-            Stage::Stopping => containers.iter().filter_map(|one| one.end()).max(),
+            Stage::Stopping => self
+                .runtime
+                .sandbox(uid)
+                .and_then(|sandbox| sandbox.containers.iter().filter_map(|one| one.end()).max()),
             Stage::Idle if worker.pending => Some(worker.next_relist(self.relist)),
             Stage::Idle => worker.retry_at.map(|at| at.max(worker.next_relist(self.relist))),
         };
-        let unseen =
-            |end: Time, id: &str| !worker.seen.iter().any(|(one, ended)| one == id && *ended) && end > Time::ZERO;
-        let ends = containers.iter().filter_map(|one| one.end().filter(|end| unseen(*end, &one.id)));
-        // A sandbox without containers also counts as a change, so that the pod's status contains the reason.
-        let bare = sandbox.filter(|sandbox| sandbox.containers.is_empty());
-        let bare = bare.filter(|_| worker.seen.is_empty()).map(|sandbox| sandbox.made);
-        let news = ends.chain(bare).map(|moment| self.relist.from(moment.max(self.relisted + Micros(1))));
         let probes = worker.probes.values().map(|probe| probe.next);
         let doubted = worker.reconcile_at.filter(|_| worker.status_call.is_none());
         let probes = probes.filter(|_| worker.lifecycle == Lifecycle::Active);
         let leaving = worker.pre_stop.values().map(|one| one.until);
-        waits.into_iter().chain(worker.refresh_at).chain(leaving).chain(doubted).chain(news).chain(probes).min()
+        waits.into_iter().chain(worker.refresh_at).chain(leaving).chain(doubted).chain(probes).min()
     }
 }

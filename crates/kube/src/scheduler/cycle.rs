@@ -107,15 +107,18 @@ fn select_host(
 ) -> usize {
     let scores = scores::all(pod, feasible, nodes, profile);
     let total = |index: usize| scores.iter().map(|scores| scores.of_nodes[index]).sum::<i64>();
+    let totals: Vec<i64> = (0..feasible.len()).map(total).collect();
     for (index, node) in feasible.iter().enumerate().take(MAX_EXPLAINED_NODES) {
-        let mut line = format!("{}: {} (", node.name(), total(index));
+        let mut line = String::with_capacity(256);
+        let _ = write!(line, "{}: {} (", node.name(), totals[index]);
         for (at, score) in scores.iter().enumerate() {
-            let _ = write!(line, "{}{} {}", if at > 0 { ", " } else { "" }, score.plugin, score.of_nodes[index]);
+            line.extend([if at > 0 { ", " } else { "" }, score.plugin]);
+            let _ = write!(line, " {}", score.of_nodes[index]);
         }
         explained.push(line + ")");
     }
-    let most = (0..feasible.len()).map(total).max().unwrap_or(0);
-    let best: Vec<usize> = (0..feasible.len()).filter(|index| total(*index) == most).collect();
+    let most = totals.iter().copied().max().unwrap_or(0);
+    let best: Vec<usize> = (0..feasible.len()).filter(|index| totals[*index] == most).collect();
     best[(chance % best.len() as u64) as usize]
 }
 

@@ -5,15 +5,16 @@ use super::resources::{Amounts, allocatable, assumed_requests, requests};
 use super::terms::Namespaces;
 use crate::api::Object;
 use crate::client::{Key, key, selects};
-use json::{Map, Value};
+use json::{Map, Text, Value};
 use sorted::SortedMap;
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 /// A node with its pods and precomputed totals. In large clusters, thousands of nodes are checked for thousands of
 /// pods, so the totals must not be computed each time.
 #[derive(Clone, Debug)]
 pub(super) struct Node {
-    name: String,
+    name: Text,
     pub(super) object: Object,
     pub(super) allocatable: Amounts,
     pub(super) pods: SortedMap<Key, PodInfo>,
@@ -121,7 +122,7 @@ impl Node {
     fn new(object: Object) -> Self {
         let (pods, requested, assumed) = (SortedMap::new(), Amounts::default(), Amounts::default());
         let mut node = Self {
-            name: object.name().to_owned(),
+            name: object.name().into(),
             object: Value::Null.into(),
             allocatable: Amounts::default(),
             pods,
@@ -174,12 +175,10 @@ impl Node {
     fn refresh_pod(&mut self, key: &Key, pod: &Object) -> bool {
         let Some(info) = self.pods.get_mut(key) else { return false };
         let old = &info.object;
-        let is_same = |pointer: &str| old.pointer(pointer) == pod.pointer(pointer);
+        let is_same = |field: &str| old["metadata"][field] == pod["metadata"][field];
         // The generation changes with the pod's requests.
-        let renewed = old.uid() == pod.uid()
-            && is_same("/metadata/generation")
-            && pod.number("/metadata/generation").is_some()
-            && is_same(LABELS)
+        let renewed = ["uid", "generation", "labels"].into_iter().all(is_same)
+            && pod["metadata"]["generation"].is_number()
             && old.is_terminating() == pod.is_terminating();
         if renewed {
             info.object = pod.clone();
@@ -225,7 +224,7 @@ pub(super) struct Nodes {
     /// The number of pods with affinity or anti-affinity terms. It is usually zero, which saves a search.
     with_affinity: usize,
     /// The node of each pod, even if the node is unknown.
-    places: SortedMap<Key, String>,
+    places: BTreeMap<Key, Text>,
     /// Pods on unknown nodes.
     lost: SortedMap<Key, Object>,
     label_sets: LabelSets,
@@ -324,8 +323,7 @@ impl Nodes {
     /// Records that a pod runs on a node, or is assumed to.
     pub(super) fn place(&mut self, pod: &Object, name: &str) {
         let key = key(pod);
-        if self.places.get(&key).is_some_and(|place| place == name)
-            && let Ok(index) = self.find(name)
+        if let Ok(index) = self.find(name)
             && self.nodes[index].refresh_pod(&key, pod)
         {
             return;
@@ -334,7 +332,7 @@ impl Nodes {
         if !self.change(name, |node, label_sets| node.put(pod, label_sets)) {
             self.lost.insert(key.clone(), pod.clone());
         }
-        self.places.insert(key, name.to_owned());
+        self.places.insert(key, name.into());
     }
 
     pub(super) fn remove(&mut self, key: &Key) {

@@ -5,43 +5,63 @@ use crate::client::{milli, units};
 use json::{Text, Value};
 use sorted::SortedMap;
 
+/// The resources that all nodes have. Their amounts need no allocation, and are read for each node and pod.
+const USUAL: [&str; 3] = ["cpu", "memory", "pods"];
+
 /// Quantities by resource: `cpu` in thousandths, all others in units.
-#[derive(Clone, Debug, Default, PartialEq)]
-pub(super) struct Amounts(pub(super) SortedMap<Text, i64>);
+#[derive(Clone, Debug, Default)]
+pub(super) struct Amounts {
+    usual: [i64; USUAL.len()],
+    others: SortedMap<Text, i64>,
+}
 
 /// The assumed request of a container without one, for scoring nodes (`GetNonzeroRequests`).
 const SOME_CPU: i64 = 100;
 const SOME_MEMORY: i64 = 200 * 1024 * 1024;
 
 impl Amounts {
+    /// Sets the amounts that are in a list of resources, and keeps the others.
+    fn with(mut self, list: &Value) -> Self {
+        for (name, value) in list.as_object().into_iter().flatten() {
+            *self.place(name) = if name == "cpu" { milli(value) } else { units(value) };
+        }
+        self
+    }
+
     fn read(list: &Value) -> Self {
-        let amount =
-            |(name, value): (&Text, &Value)| (name.clone(), if name == "cpu" { milli(value) } else { units(value) });
-        Self(list.as_object().into_iter().flatten().map(amount).collect())
+        Self::default().with(list)
+    }
+
+    fn place(&mut self, name: &str) -> &mut i64 {
+        match USUAL.iter().position(|usual| *usual == name) {
+            Some(at) => &mut self.usual[at],
+            None => self.others.entry(name.into()).or_default(),
+        }
     }
 
     pub(super) fn of(&self, name: &str) -> i64 {
-        // The few names differ in length, so this compares fewer texts than a search in the map.
-        self.0.iter().find(|(known, _)| *known == name).map_or(0, |(_, amount)| *amount)
+        match USUAL.iter().position(|usual| *usual == name) {
+            Some(at) => self.usual[at],
+            None => self.others.get(name).copied().unwrap_or(0),
+        }
+    }
+
+    /// The amounts that are not zero.
+    pub(super) fn iter(&self) -> impl Iterator<Item = (&str, i64)> {
+        let others = self.others.iter().map(|(name, amount)| (name.as_str(), *amount));
+        USUAL.into_iter().zip(self.usual).chain(others).filter(|(_, amount)| *amount != 0)
     }
 
     pub(super) fn add(&mut self, other: &Self) {
-        for (name, amount) in &other.0 {
-            *self.0.entry(name.clone()).or_default() += amount;
-        }
+        other.iter().for_each(|(name, amount)| *self.place(name) += amount);
     }
 
     pub(super) fn subtract(&mut self, other: &Self) {
-        for (name, amount) in &other.0 {
-            *self.0.entry(name.clone()).or_default() -= amount;
-        }
+        other.iter().for_each(|(name, amount)| *self.place(name) -= amount);
     }
 
     fn at_least(&mut self, other: &Self) {
-        for (name, amount) in &other.0 {
-            let own = self.0.entry(name.clone()).or_default();
-            *own = (*own).max(*amount);
-        }
+        other.iter().for_each(|(name, amount)| *self.place(name) = self.of(name).max(amount));
     }
 }
 
@@ -57,12 +77,8 @@ pub(super) fn requests(pod: &Object) -> Amounts {
 
 /// The requests of a pod, with assumed values for containers without requests.
 pub(super) fn assumed_requests(pod: &Object) -> Amounts {
-    sum(pod, |container| {
-        let mut amounts = Amounts::read(&container["resources"]["requests"]);
-        amounts.0.entry("cpu".into()).or_insert(SOME_CPU);
-        amounts.0.entry("memory".into()).or_insert(SOME_MEMORY);
-        amounts
-    })
+    let assumed = Amounts { usual: [SOME_CPU, SOME_MEMORY, 0], others: SortedMap::new() };
+    sum(pod, |container| assumed.clone().with(&container["resources"]["requests"]))
 }
 
 fn sum(pod: &Object, of: impl Fn(&Value) -> Amounts) -> Amounts {
@@ -82,8 +98,7 @@ fn sum(pod: &Object, of: impl Fn(&Value) -> Amounts) -> Amounts {
     total.add(&sidecars);
     total.at_least(&largest);
     // Pod-level requests take precedence.
-    let whole = pod.pointer("/spec/resources/requests").map(Amounts::read);
-    total.0.extend(whole.into_iter().flat_map(|whole| whole.0));
-    total.add(&Amounts::read(pod.pointer("/spec/overhead").unwrap_or(&Value::Null)));
+    let mut total = total.with(&pod["spec"]["resources"]["requests"]);
+    total.add(&Amounts::read(&pod["spec"]["overhead"]));
     total
 }

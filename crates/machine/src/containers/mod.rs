@@ -385,7 +385,7 @@ impl Container {
         let home = ("HOME".to_owned(), files::home(&self.os.files(), self.spec.user.uid));
         let host = ("HOSTNAME".to_owned(), self.spec.hostname.clone());
         let path = ("PATH".to_owned(), files::PATH.to_owned());
-        for (name, value) in [path, host, home].iter().chain(&self.spec.env) {
+        for (name, value) in [path, host, home].iter().chain(self.spec.env.iter()) {
             session.set_env(name, value);
         }
         session

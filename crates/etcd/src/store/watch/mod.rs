@@ -219,6 +219,8 @@ impl WatchHub {
                     watcher.progress = watcher.progress.map(|_| false);
                     watcher.events += 1;
                     let response = responses.entry(key).or_insert_with(|| response(key.1, revision));
+                    // Most revisions have one change, and the trace keeps the response.
+                    response.events.reserve_exact(usize::from(changes.len() == 1));
                     response.events.push(event);
                 }
             });

@@ -10,7 +10,7 @@ use crate::api::{Object, Resource, Status, quantity};
 
 /// Checks the quotas of the namespace before an object is created or updated.
 pub(super) fn check(context: &Context, resource: &Resource, old: Option<&Object>, value: &Value) -> Result<(), Status> {
-    if !resource.is_namespaced() {
+    if !resource.is_namespaced() || !context.cache.may_have_quotas() {
         return Ok(());
     }
     let text = |field: &str| value["metadata"][field].as_str().unwrap_or_default();

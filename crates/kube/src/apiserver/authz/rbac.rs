@@ -83,8 +83,11 @@ pub(in super::super) struct Grants {
 /// Looks up the roles of a user and caches them until a role or binding changes, because every request needs them.
 /// Kubelets are excluded, since the node authorizer usually decides about them.
 pub(in super::super) fn cache_grants(cache: &mut Cache, user: &User, namespace: &str) {
+    if user.name.starts_with("system:node:") {
+        return;
+    }
     let key = cache_key(user, namespace);
-    if !user.name.starts_with("system:node:") && cache.grants(&key).is_none() {
+    if cache.grants(&key).is_none() {
         let granted = collect_grants(cache, user, namespace);
         cache.set_grants(key, granted);
     }

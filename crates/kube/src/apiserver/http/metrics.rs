@@ -32,7 +32,10 @@ impl Counts {
         let (verb, scope) = (method(&request.verb), scope(request));
         let resource = [&request.group, &request.version, &request.resource, &request.subresource];
         let same = |count: &&mut Count| {
-            (count.code, count.verb, count.scope) == (code, verb, scope)
+            // Lengths differ for most counts, and are quicker to compare than texts.
+            count.code == code
+                && count.resource.iter().zip(resource).all(|(known, part)| known.len() == part.len())
+                && (count.verb, count.scope) == (verb, scope)
                 && count.resource.iter().eq(resource.iter().copied())
         };
         match self.0.iter_mut().find(same) {

@@ -87,7 +87,10 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
     let drawn = meta::suffix(context.random);
     let (uid, now) = (meta::uid(context.random), context.clock.stamp(context.now));
     let metadata = meta::of(&mut value);
-    let text = |value: Option<&Value>| value.and_then(Value::as_str).unwrap_or_default().to_owned();
+    metadata.reserve(4);
+    fn text(value: Option<&Value>) -> &str {
+        value.and_then(Value::as_str).unwrap_or_default()
+    }
     if !text(metadata.get("resourceVersion")).is_empty() {
         let message = "resourceVersion should not be set on objects to be created";
         return Err(Status::new(Reason::BadRequest, message));
@@ -99,7 +102,7 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
             return Err(Status::new(Reason::BadRequest, message));
         }
         metadata.insert("namespace", request.namespace.as_ref().into());
-        namespace_is_open(context, request, resource, &text(metadata.get("name")))?;
+        namespace_is_open(context, request, resource, text(metadata.get("name")))?;
     } else {
         metadata.remove("namespace");
     }
@@ -150,7 +153,7 @@ pub(super) fn check_type(value: &Value, resource: &Resource) -> Result<(), Statu
 /// (`staging/src/k8s.io/apiserver/pkg/admission/plugin/namespace/lifecycle`).
 fn namespace_is_open(context: &Context, request: &Request, resource: &Resource, name: &str) -> Result<(), Status> {
     let namespace = request.namespace.as_ref();
-    let found = context.cache.get(&format!("/registry/namespaces/{namespace}"));
+    let found = context.cache.get(&["/registry/namespaces/", namespace].concat());
     let found = found.ok_or_else(|| Status::not_found("namespaces", namespace))?;
     if !found.is_terminating() {
         return Ok(());

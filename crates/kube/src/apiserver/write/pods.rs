@@ -1,6 +1,6 @@
 //! Binds pods to nodes (`pkg/registry/core/pod/storage/storage.go`, `BindingREST`).
 
-use json::{Value, json};
+use json::{Map, Value, json};
 
 use super::super::meta;
 use super::super::task::ChangeResponse;
@@ -49,21 +49,19 @@ pub(super) fn bind(context: &mut Context, request: &Request, resource: &Resource
 
 fn set_scheduled(pod: &mut Value, now: &str) {
     let generation = pod["metadata"]["generation"].clone();
-    let mut scheduled = json!({ "type": "PodScheduled" });
-    if !generation.is_null() {
-        scheduled["observedGeneration"] = generation;
-    }
-    for (name, value) in
-        [("status", Value::from("True")), ("lastProbeTime", Value::Null), ("lastTransitionTime", now.into())]
-    {
-        scheduled[name] = value;
-    }
+    let scheduled = Map::of_present([
+        Some(("type", "PodScheduled".into())),
+        (!generation.is_null()).then_some(("observedGeneration", generation)),
+        Some(("status", "True".into())),
+        Some(("lastProbeTime", Value::Null)),
+        Some(("lastTransitionTime", now.into())),
+    ]);
     if !pod["status"]["conditions"].is_array() {
         pod["status"]["conditions"] = json!([]);
     }
     if let Some(conditions) = pod["status"]["conditions"].as_array_mut() {
         conditions.retain(|condition| condition["type"] != "PodScheduled");
-        conditions.push(scheduled);
+        conditions.push(scheduled.into());
     }
 }
 

@@ -10,11 +10,11 @@ pub(super) fn check(requests: &Amounts, node: &Node) -> Result<(), Rejection> {
     if node.pods.len() as i64 + 1 > node.allocatable.of("pods") {
         reasons.push("Too many pods".to_owned());
     }
-    for (name, amount) in &requests.0 {
-        if *amount > 0 && *amount > node.allocatable.of(name) - node.requested.of(name) {
+    for (name, amount) in requests.iter() {
+        if amount > 0 && amount > node.allocatable.of(name) - node.requested.of(name) {
             reasons.push(format!("Insufficient {name}"));
             // Preemption cannot help if the request exceeds the node's capacity.
-            may_preempt &= *amount <= node.allocatable.of(name);
+            may_preempt &= amount <= node.allocatable.of(name);
         }
     }
     if reasons.is_empty() {

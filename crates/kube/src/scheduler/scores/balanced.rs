@@ -9,7 +9,7 @@ const WHOLE: i128 = 1_000_000;
 pub(super) fn score(pod: &Object, nodes: &[&Node], _: &Nodes) -> Vec<i64> {
     let wanted = requests(pod);
     // A pod without requests does not change the balance.
-    if wanted.0.values().all(|amount| *amount == 0) {
+    if wanted.iter().next().is_none() {
         return vec![0; nodes.len()];
     }
     // The result is between 50 and 100, and 75 if the pod does not change the balance.

@@ -153,7 +153,7 @@ fn parse_options(
     let own = User { uid: base.0, gid: base.1, capabilities: CAPABILITIES, ..User::default() };
     let spec = container::Spec {
         args,
-        env,
+        env: env.into(),
         cwd: options.value("-w --workdir").unwrap_or(&config.cwd).to_owned(),
         hostname: options.value("-h --hostname").unwrap_or_default().to_owned(),
         user: user.unwrap_or(own),
