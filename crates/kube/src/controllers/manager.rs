@@ -8,6 +8,7 @@ use super::{
 };
 use crate::Clock;
 use crate::api::{Object, RELEASE, Status, User, served};
+use crate::client::pods::is;
 use crate::client::{
     Change, Client, Election, Elector, EventSpec, Key, Kind, Notification, Out, Queue, Rate, Settings, kinds,
 };
@@ -308,9 +309,12 @@ impl ControllerManager {
     /// owners.
     fn watch_custom_resource(&mut self, now: Time, change: &Change, out: &mut Out) {
         let of = |definition: &Object| {
-            let stored = definition.list("/spec/versions").iter().find(|version| version["storage"] == true)?;
+            // The controllers wait for all informers, and one for a version that is not served would never be ready.
+            let served = definition.list("/spec/versions").iter().filter(|version| version["served"] == true);
+            let best =
+                served.max_by_key(|version| version["storage"] == true).filter(|_| is(definition, "Established"))?;
             let text = |pointer: &str| definition.text(pointer).to_owned().into();
-            let version = stored["name"].as_str()?.to_owned().into();
+            let version = best["name"].as_str()?.to_owned().into();
             let names = [text("/spec/group"), version, text("/spec/names/plural"), text("/spec/names/kind")];
             Some(Kind::named(names, definition.text("/spec/scope") != "Cluster"))
         };
@@ -482,6 +486,8 @@ impl Actor for ControllerManager {
 
     fn next_wakeup(&self) -> Option<Time> {
         let queues = self.states.iter().filter_map(|state| state.queue.next_wakeup());
+        // Keys that are due wait for the informers, whose events wake it up.
+        let queues = queues.min().filter(|_| self.client.synced()).into_iter();
         let busy = self.states.iter().filter_map(|state| state.busy.first().map(|(until, _)| *until));
         queues.chain(busy).chain(self.client.next_wakeup()).chain(self.elector.next_wakeup()).min()
     }
