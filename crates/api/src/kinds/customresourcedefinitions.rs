@@ -1,6 +1,7 @@
 //! CustomResourceDefinitions (`staging/src/k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation`).
 
 use super::prelude::*;
+use crate::validate::webhooks;
 
 pub static STRATEGY: Strategy = Strategy {
     short_names: &["crd", "crds"],
@@ -8,12 +9,24 @@ pub static STRATEGY: Strategy = Strategy {
     directory: "apiextensions.k8s.io/customresourcedefinitions",
     has_generation: true,
     first_status: |_| json!({ "conditions": null, "acceptedNames": { "plural": "", "kind": "" }, "storedVersions": null }),
-    prepare_update,
+    defaults,
+    prepare_create: add_stored_version,
+    prepare_update: |_, definition, _| add_stored_version(definition),
     check,
     check_change,
     columns: &[NAME, CREATED],
     ..PLAIN
 };
+
+fn defaults(definition: &mut Value) {
+    let spec = &mut definition["spec"];
+    if let Some(kind) = spec["names"]["kind"].as_str().filter(|kind| !kind.is_empty()).map(str::to_owned) {
+        set(&mut spec["names"], "singular", || kind.to_lowercase().into());
+        set(&mut spec["names"], "listKind", || format!("{kind}List").into());
+    }
+    set(spec, "conversion", || json!({ "strategy": "None" }));
+    spec.pointer_mut("/conversion/webhook").into_iter().for_each(webhooks::default_port);
+}
 
 fn check(definition: &Value, faults: &mut Faults) {
     let spec = &definition["spec"];
@@ -63,11 +76,7 @@ fn check(definition: &Value, faults: &mut Faults) {
     for name in ["plural", "singular", "kind", "listKind"] {
         let (field, value) = (format!("spec.names.{name}"), &spec["names"][name]);
         match value {
-            // The others are derived from the kind.
-            Value::Null if matches!(name, "plural" | "kind") || spec["names"]["kind"].is_null() => {
-                faults.required(&field, "");
-            }
-            Value::Null => {}
+            Value::Null => faults.required(&field, ""),
             value => label(&json!(text(value).to_lowercase()), &field, faults),
         }
     }
@@ -114,9 +123,32 @@ fn check(definition: &Value, faults: &mut Faults) {
             }
         }
     }
+    conversion(&spec["conversion"], faults);
     if !has_storage {
         faults.invalid("status.storedVersions", Value::Null, "must have at least one stored version");
     }
+}
+
+/// The errors name the fields of the internal type.
+fn conversion(conversion: &Value, faults: &mut Faults) {
+    const FIELDS: [&str; 2] = ["spec.conversion.webhookClientConfig", "spec.conversion.conversionReviewVersions"];
+    let (client, versions) =
+        (&conversion["webhook"]["clientConfig"], &conversion["webhook"]["conversionReviewVersions"]);
+    if conversion["strategy"].is_null() {
+        faults.required("spec.conversion.strategy", "");
+    }
+    faults.one_of("spec.conversion.strategy", &conversion["strategy"], &["None", "Webhook"]);
+    if conversion["strategy"] != "Webhook" {
+        for (field, _) in FIELDS.into_iter().zip([client, versions]).filter(|(_, value)| !value.is_null()) {
+            faults.forbidden(field, "should not be set when strategy is not set to Webhook");
+        }
+        return;
+    }
+    match client {
+        Value::Null => faults.required(FIELDS[0], "required when strategy is set to Webhook"),
+        client => webhooks::client_config(client, FIELDS[0], faults),
+    }
+    webhooks::review_versions(versions, FIELDS[1], "", faults);
 }
 
 fn items_of(value: &mut Value) -> impl Iterator<Item = &mut Value> {
@@ -129,13 +161,13 @@ fn label(name: &Value, field: &str, faults: &mut Faults) {
 }
 
 /// Adds the storage version to `status.storedVersions`.
-fn prepare_update(subresource: &str, new: &mut Value, _: &Value) {
-    let storage = items(&mut new["spec"], "versions").find(|version| version["storage"] == true);
-    let storage = storage.map(|version| version["name"].clone()).filter(|_| subresource.is_empty());
-    if let (Some(storage), Some(stored)) = (storage, new["status"]["storedVersions"].as_array_mut())
-        && !stored.contains(&storage)
-    {
-        stored.push(storage);
+fn add_stored_version(definition: &mut Value) {
+    let mut versions = definition["spec"]["versions"].as_array().into_iter().flatten();
+    let Some(storage) = versions.find(|version| version["storage"] == true) else { return };
+    let mut stored = definition["status"]["storedVersions"].as_array().cloned().unwrap_or_default();
+    if !stored.contains(&storage["name"]) {
+        stored.push(storage["name"].clone());
+        definition["status"]["storedVersions"] = stored.into();
     }
 }
 

@@ -2,6 +2,7 @@
 
 use super::prelude::*;
 use super::validatingadmissionpolicies::{check_expression, constraints};
+use crate::validate::webhooks;
 
 pub static STRATEGY: Strategy = Strategy { defaults, ..CONFIGURATION };
 
@@ -24,9 +25,7 @@ pub(super) fn webhook(hook: &mut Value) {
     set(hook, "failurePolicy", || "Fail".into());
     set(hook, "timeoutSeconds", || 10.into());
     items(hook, "rules").for_each(|rule| set(rule, "scope", || "*".into()));
-    if hook["clientConfig"]["service"].is_object() {
-        set(&mut hook["clientConfig"]["service"], "port", || 443.into());
-    }
+    webhooks::default_port(hook);
 }
 
 /// Validates the webhooks of a configuration (`pkg/apis/admissionregistration/validation`).
@@ -40,9 +39,6 @@ fn check_webhooks(value: &Value, faults: &mut Faults) {
             let why = "should be a domain with at least three segments separated by dots";
             faults.invalid(&field("name"), name.into(), why);
         }
-        if hook["admissionReviewVersions"].as_array().is_none_or(Vec::is_empty) {
-            faults.required(&field("admissionReviewVersions"), "must specify one of v1, v1beta1");
-        }
         match &hook["sideEffects"] {
             Value::Null => faults.required(&field("sideEffects"), "must specify one of None, NoneOnDryRun"),
             effects => faults.one_of(&field("sideEffects"), effects, &["None", "NoneOnDryRun"]),
@@ -55,10 +51,9 @@ fn check_webhooks(value: &Value, faults: &mut Faults) {
                 "the timeout value must be between 1 and 30 seconds",
             );
         }
-        let client = &hook["clientConfig"];
-        if client["url"].is_null() == client["service"].is_null() {
-            faults.required(&field("clientConfig"), "exactly one of url or service is required");
-        }
+        webhooks::client_config(&hook["clientConfig"], &field("clientConfig"), faults);
+        let (versions, missing) = (&hook["admissionReviewVersions"], "must specify one of v1, v1beta1");
+        webhooks::review_versions(versions, &field("admissionReviewVersions"), missing, faults);
         for (at, condition) in hook["matchConditions"].as_array().into_iter().flatten().enumerate() {
             let field = field(&format!("matchConditions[{at}].expression"));
             let names = ["object", "oldObject", "request", "authorizer"];

@@ -8,6 +8,7 @@ pub(crate) mod pods;
 mod resources;
 pub(crate) mod rules;
 mod warnings;
+pub(crate) mod webhooks;
 pub(crate) mod workloads;
 
 use json::{Map, Value, json};

@@ -2,10 +2,11 @@
 //! (`staging/src/k8s.io/apiextensions-apiserver`).
 
 use etcd::rpc::{DeleteRangeRequest, RequestOp};
-use json::{Map, Value, json};
+use json::Value;
 
 use super::backend::range_end;
 use super::cache::Cache;
+use super::naming::is_established;
 use super::validate::Faults;
 use super::write::Context;
 use crate::api::{Object, Reason, Request, Resource, Scope, Status, Words, kinds};
@@ -17,22 +18,26 @@ const VERBS: [&str; 8] = ["create", "delete", "deletecollection", "get", "list",
 
 /// The custom resources that are served.
 pub(super) fn resources(cache: &Cache) -> Vec<Resource> {
-    cache.range(DEFINITIONS, "").flat_map(|(_, definition)| resources_of(definition)).collect()
+    cache
+        .range(DEFINITIONS, "")
+        .map(|(_, definition)| definition)
+        .filter(|definition| is_established(definition))
+        .flat_map(resources_of)
+        .collect()
 }
 
 fn resources_of(definition: &Object) -> Vec<Resource> {
-    let names = |field: &str| definition.text(&format!("/spec/names/{field}")).to_owned();
+    let names = |field: &str| definition.text(&format!("/status/acceptedNames/{field}")).to_owned();
     let words = |field: &str| -> Vec<Words> {
-        let list = definition.list(&format!("/spec/names/{field}"));
+        let list = definition.list(&format!("/status/acceptedNames/{field}"));
         list.iter().filter_map(Value::as_str).map(|word| Words::Owned(word.to_owned())).collect()
     };
     let (group, plural) = (definition.text("/spec/group").to_owned(), names("plural"));
-    let singular = if names("singular").is_empty() { names("kind").to_lowercase() } else { names("singular") };
     let resource = |version: &Value| Resource {
         group: group.clone().into(),
         version: version["name"].as_str().unwrap_or_default().to_owned().into(),
         plural: plural.clone().into(),
-        singular: singular.clone(),
+        singular: names("singular"),
         kind: names("kind").into(),
         short_names: words("shortNames"),
         scope: if definition.text("/spec/scope") == "Cluster" { Scope::Cluster } else { Scope::Namespaced },
@@ -81,36 +86,17 @@ pub(super) fn deprecation(cache: &Cache, group: &str, plural: &str, name: &str) 
     Some(format!("{group}/{name} {kind} is deprecated{}", instead.unwrap_or_default()))
 }
 
-/// Sets the status of an established definition. The real API server does this shortly after the creation.
-pub(super) fn establish(definition: &mut Value, now: &str) {
-    let names = definition["spec"]["names"].clone();
-    let given = ["plural", "singular", "shortNames", "kind", "listKind", "categories"].into_iter();
-    let given = given.filter(|field| !names[*field].is_null());
-    let names: Value = given.map(|field| (field.to_owned(), names[field].clone())).collect::<Map>().into();
-    let condition = |kind: &str, reason: &str, message: &str| json!({ "type": kind, "status": "True", "lastTransitionTime": now, "reason": reason, "message": message });
-    let versions = definition["spec"]["versions"].as_array().cloned().unwrap_or_default();
-    let stored: Vec<&Value> =
-        versions.iter().filter(|version| version["storage"] == true).map(|version| &version["name"]).collect();
-    definition["status"] = json!({
-        "conditions": [
-            condition("NamesAccepted", "NoConflicts", "no conflicts found"),
-            condition("Established", "InitialNamesAccepted", "the initial names have been accepted"),
-        ],
-        "acceptedNames": names, "storedVersions": stored,
-    });
+/// The API version in which the objects of a custom resource are stored; `None` for other resources.
+pub(super) fn storage_version(cache: &Cache, resource: &Resource) -> Option<String> {
+    let definition = if resource.custom { definition(cache, resource) } else { None };
+    let version = definition?.list("/spec/versions").iter().find(|version| version["storage"] == true)?;
+    Some(format!("{}/{}", resource.group, version["name"].as_str()?))
 }
 
-/// Sets the default names and conversion of a definition.
-pub(super) fn set_defaults(definition: &mut Value) {
-    let kind = definition["spec"]["names"]["kind"].as_str().unwrap_or_default().to_owned();
-    for (field, word) in [("singular", kind.to_lowercase()), ("listKind", format!("{kind}List"))] {
-        if definition["spec"]["names"][field].is_null() {
-            definition["spec"]["names"][field] = word.into();
-        }
-    }
-    if definition["spec"]["conversion"].is_null() {
-        definition["spec"]["conversion"] = json!({ "strategy": "None" });
-    }
+/// Whether an object is stored in an earlier storage version, so that it is written even if it does not change.
+pub(super) fn is_stale(cache: &Cache, resource: &Resource, key: &str) -> bool {
+    storage_version(cache, resource)
+        .is_some_and(|version| cache.get(key).is_some_and(|old| old["apiVersion"] != version))
 }
 
 /// Deletes the objects of a definition together with it.

@@ -29,6 +29,7 @@ impl Server {
                 (self.ready, self.lacks_etcd) = (true, false);
                 self.update_resources();
                 self.set_up(out);
+                self.accept_names(out);
                 if self.identity.next.is_none() {
                     self.start_heartbeats(out);
                     self.start_compactions();
@@ -88,6 +89,9 @@ impl Server {
             let object = match pending.response {
                 ChangeResponse::Other(object) => object,
                 ChangeResponse::Stored => self.cache.written_object(&pending.key, number, revision),
+                ChangeResponse::InVersion(version) => {
+                    self.cache.written_object(&pending.key, number, revision).with("apiVersion", version)
+                }
                 ChangeResponse::Scale(paths) => {
                     write::scale_of(&self.cache.written_object(&pending.key, number, revision), &paths)
                 }
@@ -135,10 +139,11 @@ impl Server {
         if watch.canceled {
             return self.relist(out);
         }
-        let mut affects_api_services = false;
+        let (mut affects_api_services, mut affects_names) = (false, false);
         for event in &watch.events {
             let Some(change) = self.cache.apply(event) else { continue };
             affects_api_services |= Self::affects_api_services(&change.key);
+            affects_names |= change.key.starts_with(custom::DEFINITIONS);
             if change.key.starts_with(custom::DEFINITIONS) || change.key.starts_with(forward::API_SERVICES) {
                 self.update_resources();
             }
@@ -160,6 +165,9 @@ impl Server {
         }
         if affects_api_services {
             self.check_api_services(out);
+        }
+        if affects_names {
+            self.accept_names(out);
         }
         self.resume_tasks(out);
     }

@@ -14,7 +14,7 @@ use super::read;
 use super::server::{Out, Server};
 use super::task::Caller;
 use crate::Msg;
-use crate::api::{Object, Reason, Request, Resource, Scope, Status, User, Verb, Words, kinds};
+use crate::api::{Object, Reason, Request, Resource, Scope, Status, Words, kinds};
 use crate::host::{Exec, HostMsg};
 use sim::Time;
 
@@ -139,20 +139,7 @@ impl Server {
             changed.push(service.edit(|service| service["status"] = json!({ "conditions": [condition] })));
         }
         for service in changed {
-            let request = Request {
-                user: User::new("system:apiserver", vec!["system:masters".into()]).into(),
-                agent: "kube-apiserver".into(),
-                verb: Verb::Update,
-                group: "apiregistration.k8s.io".into(),
-                version: "v1".into(),
-                resource: "apiservices".into(),
-                subresource: "status".into(),
-                namespace: "".into(),
-                name: service.name().to_owned().into(),
-                options: Default::default(),
-                body: Some(service),
-            };
-            self.start_task(Caller::Inside, request.into(), out);
+            self.write_status(("apiregistration.k8s.io", "apiservices"), service, out);
         }
     }
 

@@ -129,25 +129,18 @@ impl Server {
     pub(super) fn write(
         &mut self,
         verb: Verb,
-        (group, resource): (&'static str, &'static str),
-        (namespace, name): (&'static str, &str),
+        resource: GroupResource,
+        place: (&'static str, &str),
         body: Value,
         out: &mut Out,
     ) {
-        let request = Request {
-            user: User::new("system:apiserver", vec!["system:masters".into()]).into(),
-            agent: "kube-apiserver".into(),
-            verb,
-            group: group.into(),
-            version: "v1".into(),
-            resource: resource.into(),
-            subresource: "".into(),
-            namespace: namespace.into(),
-            name: name.to_owned().into(),
-            options: Default::default(),
-            body: Some(body.into()),
-        };
-        self.start_task(Caller::Inside, Arc::new(request), out);
+        self.start_task(Caller::Inside, Arc::new(own_request(verb, resource, place, body.into())), out);
+    }
+
+    /// Updates the status of a cluster-scoped object as the server itself.
+    pub(super) fn write_status(&mut self, resource: GroupResource, object: Object, out: &mut Out) {
+        let request = own_request(Verb::Update, resource, ("", object.name()), object.clone());
+        self.start_task(Caller::Inside, Arc::new(Request { subresource: "status".into(), ..request }), out);
     }
 
     fn request_events_lease(&mut self, out: &mut Out) {
@@ -188,6 +181,30 @@ impl Server {
             let put = PutRequest { key: key.into(), value: value.to_string().into(), lease, ..PutRequest::default() };
             self.backend.send_request(Purpose::Nothing, put.into(), out);
         }
+    }
+}
+
+/// A group and the plural of a resource.
+type GroupResource = (&'static str, &'static str);
+
+fn own_request(
+    verb: Verb,
+    (group, resource): GroupResource,
+    (namespace, name): (&'static str, &str),
+    body: Object,
+) -> Request {
+    Request {
+        user: User::new("system:apiserver", vec!["system:masters".into()]).into(),
+        agent: "kube-apiserver".into(),
+        verb,
+        group: group.into(),
+        version: "v1".into(),
+        resource: resource.into(),
+        subresource: "".into(),
+        namespace: namespace.into(),
+        name: name.to_owned().into(),
+        options: Default::default(),
+        body: Some(body),
     }
 }
 

@@ -22,6 +22,7 @@ mod heartbeat;
 mod http;
 mod logs;
 mod meta;
+mod naming;
 mod options;
 mod page;
 mod read;

@@ -401,7 +401,7 @@ impl Server {
                     }
                     Err(status) => self.finish(number, Err(status), out),
                     Ok(plan) if self.call_next_webhook(number, &plan, resource, out) => {}
-                    Ok(plan) => self.execute(number, plan, out),
+                    Ok(plan) => self.execute(number, plan, resource, out),
                 },
             }
         });
@@ -472,9 +472,10 @@ impl Server {
         plan
     }
 
-    fn execute(&mut self, number: u64, plan: Plan, out: &mut Out) {
+    fn execute(&mut self, number: u64, plan: Plan, resource: &Resource, out: &mut Out) {
         let is_dry_run = self.tasks.get(&number).is_some_and(|task| task.request.options.dry == Dry::All);
-        let plan = if is_dry_run { write::dry_run(plan) } else { plan };
+        let plan =
+            if is_dry_run { write::dry_run(plan) } else { write::in_storage_version(&self.cache, resource, plan) };
         let Change { key, revision, value, response, other_ops, other_revisions } = match plan {
             Plan::Answer(object) => return self.finish(number, Ok(object), out),
             Plan::Change(change) => change,

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use json::Value;
 use sim::{Cause, Micros, NodeId, Random, Time};
 
 use super::admission::WebhookState;
@@ -78,6 +79,8 @@ pub(super) struct Pending {
 pub(super) enum ChangeResponse {
     /// The object, with its new resource version.
     Stored,
+    /// The same in another API version than the stored one.
+    InVersion(Value),
     /// Another object, such as the `Status` of a deletion, or a `Scale`.
     Other(Object),
     /// The `Scale` of the stored object.

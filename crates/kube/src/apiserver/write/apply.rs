@@ -187,13 +187,21 @@ fn set_entries(value: &mut Value, mut entries: Vec<Value>) {
     value["metadata"]["managedFields"] = entries.into();
 }
 
+/// Whether a client asks to remove all managers (`isResetManagedFields`).
+pub(super) fn is_reset(value: &Value) -> bool {
+    value["metadata"]["managedFields"].as_array().is_some_and(|given| given.is_empty() || *given == [json!({})])
+}
+
 /// Records the manager of changed fields.
 pub(super) fn track_update(context: &Context, request: &Request, subresource: &str, old: &Object, new: &mut Value) {
     if matches!(request.verb, Verb::Patch(Patch::Apply { .. })) {
         return;
     }
+    if subresource.is_empty() && is_reset(new) {
+        return set_entries(new, Vec::new());
+    }
     // A client that writes the whole object can also change the managers. Omitting them has no effect.
-    let given = new["metadata"]["managedFields"].as_array().filter(|given| subresource.is_empty() && !given.is_empty());
+    let given = new["metadata"]["managedFields"].as_array().filter(|_| subresource.is_empty());
     let mut entries = given.map_or_else(|| entries(old), Clone::clone);
     if entries.is_empty() && is_component(request) {
         return;

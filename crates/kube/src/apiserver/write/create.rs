@@ -4,7 +4,7 @@ use json::Value;
 
 use super::super::task::ChangeResponse;
 use super::super::validate::{self, Faults};
-use super::super::{admission, authz, custom, defaults, meta, schema, strategy};
+use super::super::{admission, authz, custom, defaults, meta, naming, schema, strategy};
 use super::{Context, Plan, apply, body};
 use crate::api::{Reason, Request, Resource, Status};
 
@@ -46,8 +46,8 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
         custom::check(context, resource, &value, None, &mut faults);
     }
     if resource.plural == "customresourcedefinitions" {
-        custom::set_defaults(&mut value);
-        custom::establish(&mut value, &context.clock.stamp(context.now));
+        // The real API server does this shortly after the creation.
+        value["status"] = naming::status(context.cache, &value.clone().into(), &context.clock.stamp(context.now));
     }
     let mut allocated = admission::Allocation::default();
     if resource.plural == "services" {

@@ -128,6 +128,20 @@ pub(super) fn dry_run(plan: Plan) -> Plan {
     })
 }
 
+/// Converts the object of a change to the version in which it is stored. The client gets the one that it has sent.
+pub(super) fn in_storage_version(cache: &Cache, resource: &Resource, mut plan: Plan) -> Plan {
+    if let Plan::Change(Change { value: Some(value), response, .. }) = &mut plan
+        && let Some(version) =
+            custom::storage_version(cache, resource).filter(|version| value["apiVersion"] != *version)
+    {
+        if matches!(response, ChangeResponse::Stored) {
+            *response = ChangeResponse::InVersion(value["apiVersion"].clone());
+        }
+        *value = value.with("apiVersion", version.into());
+    }
+    plan
+}
+
 /// The current object of a request.
 fn current(context: &Context, request: &Request, resource: &Resource) -> Result<Object, Status> {
     let found = context.cache.get(&resource.key(&request.namespace, &request.name));

@@ -44,12 +44,17 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
     if request.verb != Verb::Patch(Patch::Strategic) {
         create::check_type(&new, resource)?;
     }
+    let resets_managers = subresource.is_empty() && apply::is_reset(&new);
     let decoded = schema::decode(&request.options.field_validation, resource, new, &old);
     let (mut new, warnings) = decoded.map_err(|status| patch_error(request, status))?;
     context.warnings.extend(warnings);
     if resource.custom {
         let warnings = custom::decode(context.cache, request, resource, &mut new)?;
         context.warnings.extend(warnings);
+    }
+    if resets_managers {
+        // The decoder has removed an empty list.
+        new["metadata"]["managedFields"] = json!([{}]);
     }
     replace(context, request, resource, &old, new, ChangeResponse::Stored)
 }
@@ -162,7 +167,7 @@ pub(super) fn replace(
     if is_done(&new) && old.is_terminating() && leaves_when_done(resource, &new) {
         return Ok(Plan::remove(key, revision, new.into()));
     }
-    if same(&new, old) && !context.cache.is_stale(&key) {
+    if same(&new, old) && !context.cache.is_stale(&key) && !custom::is_stale(context.cache, resource, &key) {
         return Ok(Plan::Answer(match response {
             ChangeResponse::Scale(paths) => super::scale_of(old, &paths),
             _ => old.clone(),
