@@ -3,6 +3,7 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
+    check_change: |_, new, old, faults| validate::unchanged("data", &new["data"], &old["data"], faults),
     columns: &[NAME, shown("Controller", controller), shown("Revision", count!("/revision")), AGE],
     ..PLAIN
 };

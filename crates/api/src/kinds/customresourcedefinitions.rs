@@ -1,7 +1,7 @@
 //! CustomResourceDefinitions (`staging/src/k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/validation`).
 
 use super::prelude::*;
-use crate::validate::webhooks;
+use crate::validate::{structural, webhooks};
 
 pub static STRATEGY: Strategy = Strategy {
     short_names: &["crd", "crds"],
@@ -38,6 +38,8 @@ fn check(definition: &Value, faults: &mut Faults) {
     }
     if group.is_empty() {
         faults.required("spec.group", "");
+    } else if let Some(why) = names::subdomain_1123(&group).first() {
+        faults.invalid("spec.group", json!(group), why);
     } else if !group.contains('.') {
         faults.invalid("spec.group", json!(group), "should be a domain with at least one dot");
     }
@@ -83,8 +85,14 @@ fn check(definition: &Value, faults: &mut Faults) {
     if plural != plural.to_lowercase() {
         label(&spec["names"]["plural"], "spec.names.plural", faults);
     }
-    for (at, name) in spec["names"]["shortNames"].as_array().into_iter().flatten().enumerate() {
-        label(name, &format!("spec.names.shortNames[{at}]"), faults);
+    if spec["names"]["kind"].is_string() && spec["names"]["kind"] == spec["names"]["listKind"] {
+        let why = "kind and listKind may not be the same";
+        faults.invalid("spec.names.listKind", spec["names"]["listKind"].clone(), why);
+    }
+    for list in ["shortNames", "categories"] {
+        for (at, name) in spec["names"][list].as_array().into_iter().flatten().enumerate() {
+            label(name, &format!("spec.names.{list}[{at}]"), faults);
+        }
     }
     let place = |at: usize, field: &str, common: &str| match is_common(field) {
         true => format!("spec.{common}"),
@@ -96,36 +104,104 @@ fn check(definition: &Value, faults: &mut Faults) {
             faults.required(&format!("spec.versions[{at}].schema.openAPIV3Schema"), "");
         } else {
             let place = format!("{}.openAPIV3Schema", place(at, "schema", "validation"));
-            self::schema(schema, &place, "must not be empty at the root", faults);
+            structural::check(schema, &place, faults);
         }
-        let scale = &version["subresources"]["scale"];
-        for path in ["specReplicasPath", "statusReplicasPath"].into_iter().filter(|path| text(&scale[*path]).is_empty())
-        {
-            if scale.is_object() {
-                faults.required(&format!("{}.scale.{path}", place(at, "subresources", "subresources")), "");
-            }
+        if !version["deprecationWarning"].is_null() && version["deprecated"] != true {
+            let (field, why) =
+                (format!("spec.versions[{at}].deprecationWarning"), "can only be set for deprecated versions");
+            faults.invalid(&field, version["deprecationWarning"].clone(), why);
         }
-        let place = place(at, "additionalPrinterColumns", "additionalPrinterColumns");
+        scale(&version["subresources"]["scale"], &place(at, "subresources", "subresources"), faults);
+        let [columns, fields] = ["additionalPrinterColumns", "selectableFields"].map(|name| place(at, name, name));
         for (at, column) in version["additionalPrinterColumns"].as_array().into_iter().flatten().enumerate() {
-            let why = "must be one of boolean,date,integer,number,string";
-            match text(&column["type"]).as_str() {
-                "" => faults.required(&format!("{place}[{at}].type"), why),
-                "boolean" | "date" | "integer" | "number" | "string" => {}
-                other => faults.invalid(&format!("{place}[{at}].type"), json!(other), why),
-            }
-            match text(&column["jsonPath"]) {
-                path if path.is_empty() => faults.required(&format!("{place}[{at}].JSONPath"), ""),
-                path if path.starts_with('.') => {}
-                path => {
-                    let why = "must be a simple json path starting with .";
-                    faults.invalid(&format!("{place}[{at}].JSONPath"), json!(path), why);
-                }
-            }
+            printer_column(column, &format!("{columns}[{at}]"), faults);
+        }
+        for (at, field) in version["selectableFields"].as_array().into_iter().flatten().enumerate() {
+            selectable(&field["jsonPath"], schema, &format!("{fields}[{at}].jsonPath"), faults);
         }
     }
     conversion(&spec["conversion"], faults);
     if !has_storage {
         faults.invalid("status.storedVersions", Value::Null, "must have at least one stored version");
+    }
+    approval(definition, &group, faults);
+    if spec["preserveUnknownFields"] == true {
+        let why =
+            "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead";
+        faults.invalid("spec.preserveUnknownFields", json!(true), why);
+    }
+}
+
+/// The groups of the Kubernetes project need its approval.
+fn approval(definition: &Value, group: &str, faults: &mut Faults) {
+    const KEY: &str = "api-approved.kubernetes.io";
+    let is_protected =
+        [".k8s.io", ".kubernetes.io"].iter().any(|domain| group.ends_with(domain) || *group == domain[1..]);
+    let (field, see) =
+        (format!("metadata.annotations[{KEY}]"), "see https://github.com/kubernetes/enhancements/pull/1111");
+    match definition["metadata"]["annotations"][KEY].as_str().unwrap_or_default() {
+        given if !is_protected || given.starts_with("unapproved") || given.contains("://") => {}
+        "" => faults.required(&field, &format!("protected groups must have approval annotation {KEY:?}, {see}")),
+        given => {
+            let either = "with either a URL or a reason starting with \"unapproved\"";
+            faults.invalid(
+                &field,
+                json!(given),
+                &format!("protected groups must have approval annotation {KEY:?} {either}, {see}"),
+            );
+        }
+    }
+}
+
+const SIMPLE_PATH: &str = "must be a simple json path starting with .";
+
+fn scale(scale: &Value, place: &str, faults: &mut Faults) {
+    let paths: [(&str, &[&str]); 3] = [
+        ("specReplicasPath", &[".spec"]),
+        ("statusReplicasPath", &[".status"]),
+        ("labelSelectorPath", &[".spec", ".status"]),
+    ];
+    for (name, parts) in paths.into_iter().filter(|_| scale.is_object()) {
+        let (field, path) = (format!("{place}.scale.{name}"), scale[name].as_str().unwrap_or_default());
+        let is_under = |part: &&str| path.strip_prefix(part).is_some_and(|rest| rest.starts_with('.'));
+        match (path, parts) {
+            ("", [_]) => faults.required(&field, ""),
+            _ if path.is_empty() || parts.iter().any(is_under) => {}
+            _ if !path.starts_with('.') => faults.invalid(&field, json!(path), SIMPLE_PATH),
+            (_, [part]) => faults.invalid(&field, json!(path), &format!("should be a json path under {part}")),
+            _ => faults.invalid(&field, json!(path), "should be a json path under either .spec or .status"),
+        }
+    }
+}
+
+fn printer_column(column: &Value, place: &str, faults: &mut Faults) {
+    let text = |name: &str| column[name].as_str().unwrap_or_default();
+    if text("name").is_empty() {
+        faults.required(&format!("{place}.name"), "");
+    }
+    let why = "must be one of boolean,date,integer,number,string";
+    match text("type") {
+        "" => faults.required(&format!("{place}.type"), why),
+        "boolean" | "date" | "integer" | "number" | "string" => {}
+        other => faults.invalid(&format!("{place}.type"), json!(other), why),
+    }
+    match text("jsonPath") {
+        "" => faults.required(&format!("{place}.JSONPath"), ""),
+        path if path.starts_with('.') => {}
+        path => faults.invalid(&format!("{place}.JSONPath"), json!(path), SIMPLE_PATH),
+    }
+}
+
+/// A field for selectors must be in the schema.
+fn selectable(path: &Value, schema: &Value, field: &str, faults: &mut Faults) {
+    let names = path.as_str().unwrap_or_default().split('.').skip(1);
+    let found =
+        names.fold(schema, |schema, name| schema["properties"].get(name).unwrap_or(&schema["additionalProperties"]));
+    if found.is_null() {
+        faults.invalid(field, path.clone(), "is an invalid path: does not refer to a valid field");
+    } else if !matches!(found["type"].as_str(), Some("string" | "boolean" | "integer")) {
+        let why = "must point to a field of type string, boolean or integer. Enum string fields and strings with formats are allowed.";
+        faults.invalid(field, path.clone(), why);
     }
 }
 
@@ -188,47 +264,5 @@ fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
             );
             faults.invalid(&format!("status.storedVersions[{at}]"), stored.clone(), &why);
         }
-    }
-}
-
-/// Checks that every field has a type, unless its schema allows any value, and that defaults and rules are valid.
-fn schema(schema: &Value, place: &str, why: &str, faults: &mut Faults) {
-    let is_free =
-        schema["x-kubernetes-int-or-string"] == true || schema["x-kubernetes-preserve-unknown-fields"] == true;
-    if schema["type"].is_null() && !is_free {
-        faults.required(&format!("{place}.type"), why);
-    }
-    let known = ["array", "boolean", "integer", "number", "object", "string"];
-    faults.one_of(&format!("{place}.type"), &schema["type"], &known);
-    if schema["type"] == "array" && !schema["items"].is_object() {
-        faults.required(&format!("{place}.items"), "must be specified");
-    }
-    if schema["additionalProperties"].is_object() && schema["properties"].is_object() {
-        let why = "additionalProperties and properties are mutual exclusive";
-        faults.forbidden(&format!("{place}.additionalProperties"), why);
-    }
-    if let Some(default) = schema.get("default") {
-        let mut inner = Faults::default();
-        crate::schema::check(default, None, schema, "", &mut inner);
-        crate::schema::check_lists(default, schema, "", &mut inner);
-        faults.add(inner, &format!("{place}.default"));
-    }
-    for (at, rule) in schema["x-kubernetes-validations"].as_array().into_iter().flatten().enumerate() {
-        let text = rule["rule"].as_str().unwrap_or_default();
-        if let Err(why) = crate::cel::check(text, &["self", "oldSelf"], false) {
-            faults.invalid(&format!("{place}.x-kubernetes-validations[{at}].rule"), rule.clone(), &why);
-        }
-    }
-    for (name, inner) in schema["properties"].as_object().into_iter().flatten() {
-        let why = "must not be empty for specified object fields";
-        self::schema(inner, &format!("{place}.properties[{name}]"), why, faults);
-    }
-    if schema["items"].is_object() {
-        self::schema(
-            &schema["items"],
-            &format!("{place}.items"),
-            "must not be empty for specified array items",
-            faults,
-        );
     }
 }

@@ -1,11 +1,17 @@
 //! EndpointSlices.
 
 use super::prelude::*;
+use crate::path::Path;
+use crate::validate::fields::value_at;
 
 pub static STRATEGY: Strategy = Strategy {
+    check_change: |_, new, old, faults| {
+        validate::unchanged("addressType", &new["addressType"], &old["addressType"], faults)
+    },
     has_generation: true,
     defaults,
     nulls: &["endpoints", "ports"],
+    check,
     columns: &[
         NAME,
         shown("AddressType", text!("/addressType")),
@@ -21,6 +27,19 @@ fn defaults(value: &mut Value) {
     for port in items(value, "ports") {
         set(port, "name", || "".into());
         protocol(port);
+    }
+}
+
+/// The addresses must be of the slice's type.
+fn check(slice: &Value, faults: &mut Faults) {
+    let endpoints = slice["endpoints"].as_array().filter(|_| slice["addressType"] != "FQDN");
+    for (at, endpoint) in endpoints.into_iter().flatten().enumerate() {
+        let all = Path::Field(&Path::Top, "endpoints");
+        let place = Path::Item(&all, at);
+        let place = Path::Field(&place, "addresses");
+        for (at, address) in endpoint["addresses"].as_array().into_iter().flatten().enumerate() {
+            ["ip", "remote"].into_iter().for_each(|check| value_at(check, address, &Path::Item(&place, at), faults));
+        }
     }
 }
 

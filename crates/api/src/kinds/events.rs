@@ -6,6 +6,7 @@ pub static STRATEGY: Strategy = Strategy {
     short_names: &["ev"],
     name: names::any,
     nulls: &["firstTimestamp", "lastTimestamp", "eventTime"],
+    check,
     columns: &[
         shown("Last Seen", event_last_seen),
         shown("Type", text!("/type")),
@@ -20,6 +21,14 @@ pub static STRATEGY: Strategy = Strategy {
     ],
     ..PLAIN
 };
+
+/// An event is in the namespace of its object (`pkg/apis/core/validation/events.go`).
+fn check(event: &Value, faults: &mut Faults) {
+    let namespace = &event["involvedObject"]["namespace"];
+    if namespace.is_string() && *namespace != event["metadata"]["namespace"] && event["eventTime"].is_null() {
+        faults.invalid("involvedObject.namespace", namespace.clone(), "does not match event.namespace");
+    }
+}
 
 /// When an event was last seen. Events of the newer API use another field.
 fn event_last_seen(object: &Object, unix: i64) -> Value {

@@ -3,6 +3,10 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
+    defaults: |class| {
+        class.pointer_mut("/spec/parameters").into_iter().for_each(|of| set(of, "scope", || "Cluster".into()))
+    },
+    check_change: |_, new, old, faults| immutable(&["controller"], new, old, faults),
     has_generation: true,
     columns: &[NAME, shown("Controller", text!("/spec/controller")), shown("Parameters", parameters), AGE],
     ..PLAIN

@@ -2,5 +2,8 @@
 
 use super::prelude::*;
 
-pub static STRATEGY: Strategy =
-    Strategy { columns: &[NAME, shown("Holder", text!("/spec/holderIdentity")), AGE], ..PLAIN };
+pub static STRATEGY: Strategy = Strategy {
+    defaults: |lease| set(lease, "spec", || json!({})),
+    columns: &[NAME, shown("Holder", text!("/spec/holderIdentity")), AGE],
+    ..PLAIN
+};

@@ -17,6 +17,7 @@ mod componentstatuses;
 mod configmaps;
 mod controllerrevisions;
 mod cronjobs;
+mod csidrivers;
 mod csinodes;
 mod customresourcedefinitions;
 mod daemonsets;
@@ -48,6 +49,7 @@ mod priorityclasses;
 mod prioritylevelconfigurations;
 mod replicasets;
 mod replicationcontrollers;
+mod resourceclaims;
 mod resourcequotas;
 mod rolebindings;
 mod roles;
@@ -61,6 +63,7 @@ mod storageclasses;
 mod validatingadmissionpolicies;
 mod validatingadmissionpolicybindings;
 mod validatingwebhookconfigurations;
+mod volumeattachments;
 mod volumeattributesclasses;
 
 pub use certificatesigningrequests::signing_status;
@@ -183,9 +186,13 @@ static STRATEGIES: &[(&str, &str, &Strategy)] = &[
     ("rbac.authorization.k8s.io", "clusterroles", &roles::STRATEGY),
     ("rbac.authorization.k8s.io", "rolebindings", &rolebindings::STRATEGY),
     ("rbac.authorization.k8s.io", "roles", &roles::STRATEGY),
+    ("resource.k8s.io", "resourceclaims", &resourceclaims::STRATEGY),
+    ("resource.k8s.io", "resourceclaimtemplates", &resourceclaims::TEMPLATE),
     ("scheduling.k8s.io", "priorityclasses", &priorityclasses::STRATEGY),
+    ("storage.k8s.io", "csidrivers", &csidrivers::STRATEGY),
     ("storage.k8s.io", "csinodes", &csinodes::STRATEGY),
     ("storage.k8s.io", "storageclasses", &storageclasses::STRATEGY),
+    ("storage.k8s.io", "volumeattachments", &volumeattachments::STRATEGY),
     ("storage.k8s.io", "volumeattributesclasses", &volumeattributesclasses::STRATEGY),
 ];
 

@@ -1,7 +1,9 @@
 //! MutatingAdmissionPolicies.
 
 use super::prelude::*;
-use super::validatingadmissionpolicies::{NAMES, check_expression, check_expressions, constraints, param_kind};
+use super::validatingadmissionpolicies::{
+    NAMES, check_expression, check_expressions, constraints, param_kind, require_rules,
+};
 
 pub static STRATEGY: Strategy = Strategy {
     categories: &["api-extensions"],
@@ -38,9 +40,7 @@ pub(super) fn check_operations(rules: &Value, field: &str, faults: &mut Faults) 
 /// Validates a policy (`pkg/apis/admissionregistration/validation`).
 fn check_policy(policy: &Value, faults: &mut Faults) {
     let spec = &policy["spec"];
-    if spec["matchConstraints"]["resourceRules"].as_array().is_none_or(Vec::is_empty) {
-        faults.required("spec.matchConstraints.resourceRules", "");
-    }
+    require_rules(spec, faults);
     check_operations(&spec["matchConstraints"], "spec.matchConstraints", faults);
     check_expressions(&spec["matchConditions"], "spec.matchConditions", true, faults);
     check_expressions(&spec["variables"], "spec.variables", false, faults);

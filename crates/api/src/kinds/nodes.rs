@@ -7,6 +7,7 @@ pub static STRATEGY: Strategy = Strategy {
     directory: "minions",
     // A kubelet sends the node's status when it registers the node.
     first_status: Value::clone,
+    check,
     check_change,
     columns: &[
         NAME,
@@ -23,6 +24,31 @@ pub static STRATEGY: Strategy = Strategy {
     ..PLAIN
 };
 
+/// Upstream reports the errors of taints as those of the metadata.
+fn check(node: &Value, faults: &mut Faults) {
+    let taints = node["spec"]["taints"].as_array().map_or(&[][..], Vec::as_slice);
+    for (at, taint) in taints.iter().enumerate() {
+        let (field, text) = (format!("metadata.taints[{at}]"), |name: &str| taint[name].as_str().unwrap_or_default());
+        for (name, whys) in [("key", names::qualified(text("key"))), ("value", names::label_value(text("value")))] {
+            whys.iter().for_each(|why| faults.invalid(&format!("{field}.{name}"), text(name).into(), why));
+        }
+        match text("effect") {
+            "" => faults.required(&format!("{field}.effect"), ""),
+            _ => faults.one_of(
+                &format!("{field}.effect"),
+                &taint["effect"],
+                &["NoSchedule", "PreferNoSchedule", "NoExecute"],
+            ),
+        }
+        if taints[..at].iter().any(|earlier| earlier["key"] == taint["key"] && earlier["effect"] == taint["effect"]) {
+            faults.duplicate_because(&field, internal("Taint", taint), "taints must be unique by key and effect pair");
+        }
+    }
+    if node["spec"]["podCIDR"].is_string() {
+        validate::networking::network(&node["spec"]["podCIDR"], "spec.podCIDRs[0]", faults);
+    }
+}
+
 fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
     // If the two fields differ, the older one takes precedence (`pkg/apis/core/v1/conversion.go`).
     let cidrs = |spec: &Value| match (&spec["podCIDR"], &spec["podCIDRs"]) {
@@ -32,6 +58,9 @@ fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
     let before = cidrs(&old["spec"]);
     if !before.is_null() && cidrs(&new["spec"]) != before {
         faults.forbidden("spec.podCIDRs", "node updates may not change podCIDR except from \"\" to valid");
+    }
+    if !old.text("/spec/providerID").is_empty() && new["spec"]["providerID"] != old["spec"]["providerID"] {
+        faults.forbidden("spec.providerID", "node updates may not change providerID except from \"\" to valid");
     }
 }
 

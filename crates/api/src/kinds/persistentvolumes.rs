@@ -3,6 +3,7 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
+    check_change,
     short_names: &["pv"],
     first_status: |_| json!({ "phase": "Pending" }),
     defaults,
@@ -21,6 +22,21 @@ pub static STRATEGY: Strategy = Strategy {
     ],
     ..PLAIN
 };
+
+fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
+    let (new, old) = (&new["spec"], &old["spec"]);
+    // The table of internal types only lists the fields of the volume's source.
+    let changes = if new == old { String::new() } else { difference("PersistentVolumeSpec", old, new) };
+    if !changes.is_empty() {
+        let field = "spec.persistentvolumesource";
+        faults.forbidden(field, &format!("{field} is immutable after creation\n{changes}"));
+    }
+    validate::unchanged("volumeMode", &new["volumeMode"], &old["volumeMode"], faults);
+    if !old["nodeAffinity"].is_null() && new["nodeAffinity"] != old["nodeAffinity"] {
+        let why = format!("{IMMUTABLE}, except for updating from beta label to GA");
+        faults.invalid("nodeAffinity", internal("VolumeNodeAffinity", &new["nodeAffinity"]), &why);
+    }
+}
 
 fn defaults(value: &mut Value) {
     set(&mut value["spec"], "persistentVolumeReclaimPolicy", || "Retain".into());

@@ -3,7 +3,13 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
+    defaults,
     has_generation: true,
+    check: |level, faults| {
+        if level["spec"]["type"] == "Limited" && level["spec"]["limited"].is_null() {
+            faults.required("spec.limited", "must not be empty when type is Limited");
+        }
+    },
     columns: &[
         NAME,
         shown("Type", text!("/spec/type")),
@@ -15,6 +21,17 @@ pub static STRATEGY: Strategy = Strategy {
     ],
     ..PLAIN
 };
+
+fn defaults(level: &mut Value) {
+    let Some(limited) = level.pointer_mut("/spec/limited") else { return };
+    set(limited, "nominalConcurrencyShares", || 30.into());
+    set(limited, "lendablePercent", || 0.into());
+    if let Some(queuing) = limited.pointer_mut("/limitResponse/queuing") {
+        for (field, number) in [("queues", 64), ("handSize", 8), ("queueLengthLimit", 50)] {
+            set(queuing, field, || number.into());
+        }
+    }
+}
 
 /// A number, or `<none>` if it does not apply to the type of the level.
 fn number_or_none(object: &Object, field: &str) -> Value {

@@ -3,6 +3,7 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
+    check_change: |_, new, old, faults| immutable(&["scopes"], new, old, faults),
     short_names: &["quota"],
     columns: &[
         NAME,

@@ -164,6 +164,12 @@ fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
     if !then.is_empty() && now != then && !external(spec) && !external(before) {
         faults.invalid("spec.clusterIPs[0]", json!([now]), "may not change once set");
     }
+    let class = &new["spec"]["loadBalancerClass"];
+    if [new, old].iter().all(|service| service["spec"]["type"] == "LoadBalancer")
+        && *class != old["spec"]["loadBalancerClass"]
+    {
+        faults.invalid("spec.loadBalancerClass", class.clone(), "may not change once set");
+    }
 }
 
 fn external_ip(object: &Object, _: i64) -> Value {

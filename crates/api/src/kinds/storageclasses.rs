@@ -23,11 +23,10 @@ fn defaults(value: &mut Value) {
 }
 
 fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
-    for field in ["provisioner", "parameters", "reclaimPolicy", "volumeBindingMode"] {
-        if new[field] != old[field] {
-            faults.forbidden(field, &format!("updates to {field} are forbidden."));
-        }
+    for field in ["parameters", "provisioner", "reclaimPolicy"] {
+        validate::not_updated(field, new, old, faults);
     }
+    validate::unchanged("volumeBindingMode", &new["volumeBindingMode"], &old["volumeBindingMode"], faults);
 }
 
 fn default_class(object: &Object, _: i64) -> Value {

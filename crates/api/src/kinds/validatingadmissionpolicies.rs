@@ -20,7 +20,7 @@ pub static STRATEGY: Strategy = Strategy {
 fn defaults(value: &mut Value) {
     let spec = &mut value["spec"];
     set(spec, "failurePolicy", || "Fail".into());
-    constraints(&mut spec["matchConstraints"]);
+    spec.get_mut("matchConstraints").into_iter().for_each(constraints);
 }
 
 /// Sets the defaults of the constraints that select requests.
@@ -29,7 +29,9 @@ pub(super) fn constraints(rules: &mut Value) {
         set(rules, "matchPolicy", || "Equivalent".into());
         set(rules, "namespaceSelector", || json!({}));
         set(rules, "objectSelector", || json!({}));
-        items(rules, "resourceRules").for_each(|rule| set(rule, "scope", || "*".into()));
+        for list in ["resourceRules", "excludeResourceRules"] {
+            items(rules, list).for_each(|rule| set(rule, "scope", || "*".into()));
+        }
     }
 }
 
@@ -77,10 +79,20 @@ fn check_policy(policy: &Value, faults: &mut Faults) {
         check_expressions(&spec[list], &format!("spec.{list}"), needs_bool, faults);
     }
     let is_empty = |list: &str| spec[list].as_array().is_none_or(Vec::is_empty);
-    if is_empty("validations") && is_empty("auditAnnotations") {
-        faults.required("spec.validations", "validations or auditAnnotations must contain at least one item");
+    require_rules(&spec, faults);
+    for list in ["validations", "auditAnnotations"]
+        .into_iter()
+        .filter(|_| is_empty("validations") && is_empty("auditAnnotations"))
+    {
+        faults.required(&format!("spec.{list}"), "validations or auditAnnotations must contain at least one item");
     }
-    if spec["matchConstraints"]["resourceRules"].as_array().is_none_or(Vec::is_empty) {
-        faults.required("spec.matchConstraints.resourceRules", "");
+}
+
+/// A policy must say to which resources it applies.
+pub(super) fn require_rules(spec: &Value, faults: &mut Faults) {
+    match &spec["matchConstraints"] {
+        Value::Null => faults.required("spec.matchConstraints", ""),
+        given if given["resourceRules"].is_null() => faults.required("spec.matchConstraints.resourceRules", ""),
+        _ => {}
     }
 }

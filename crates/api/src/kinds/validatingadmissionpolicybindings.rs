@@ -1,13 +1,15 @@
 //! ValidatingAdmissionPolicyBindings.
 
 use super::prelude::*;
+use super::validatingadmissionpolicies::constraints;
 
 pub static STRATEGY: Strategy = BINDING;
 
 /// The strategy for the bindings of validating and mutating policies.
 pub(super) const BINDING: Strategy = Strategy {
     categories: &["api-extensions"],
-    defaults: |value| super::validatingadmissionpolicies::constraints(&mut value["spec"]["matchResources"]),
+    has_generation: true,
+    defaults: |value| value.pointer_mut("/spec/matchResources").into_iter().for_each(constraints),
     check: |value, faults| {
         let actions = &value["spec"]["validationActions"];
         let has = |action: &str| actions.as_array().into_iter().flatten().any(|one| one == action);

@@ -2,7 +2,8 @@
 
 use super::prelude::*;
 use super::validatingadmissionpolicies::{check_expression, constraints};
-use crate::validate::webhooks;
+use crate::path::Path;
+use crate::validate::{fields, webhooks};
 
 pub static STRATEGY: Strategy = Strategy { defaults, ..CONFIGURATION };
 
@@ -30,7 +31,8 @@ pub(super) fn webhook(hook: &mut Value) {
 
 /// Validates the webhooks of a configuration (`pkg/apis/admissionregistration/validation`).
 fn check_webhooks(value: &Value, faults: &mut Faults) {
-    for (at, hook) in value["webhooks"].as_array().into_iter().flatten().enumerate() {
+    let hooks = value["webhooks"].as_array().map_or(&[][..], Vec::as_slice);
+    for (at, hook) in hooks.iter().enumerate() {
         let field = |name: &str| format!("webhooks[{at}].{name}");
         let name = hook["name"].as_str().unwrap_or_default();
         if name.is_empty() {
@@ -39,6 +41,8 @@ fn check_webhooks(value: &Value, faults: &mut Faults) {
             let why = "should be a domain with at least three segments separated by dots";
             faults.invalid(&field("name"), name.into(), why);
         }
+        // A mutating webhook has all fields of a validating one.
+        fields::check("MutatingWebhook", hook, &Path::Item(&Path::Field(&Path::Top, "webhooks"), at), faults);
         match &hook["sideEffects"] {
             Value::Null => faults.required(&field("sideEffects"), "must specify one of None, NoneOnDryRun"),
             effects => faults.one_of(&field("sideEffects"), effects, &["None", "NoneOnDryRun"]),
@@ -58,6 +62,9 @@ fn check_webhooks(value: &Value, faults: &mut Faults) {
             let field = field(&format!("matchConditions[{at}].expression"));
             let names = ["object", "oldObject", "request", "authorizer"];
             check_expression(&condition["expression"], &field, &names, true, faults);
+        }
+        if !name.is_empty() && hooks[..at].iter().any(|earlier| earlier["name"] == name) {
+            faults.duplicate(&field("name"), name.into());
         }
     }
 }

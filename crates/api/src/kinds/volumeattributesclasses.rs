@@ -2,4 +2,11 @@
 
 use super::prelude::*;
 
-pub static STRATEGY: Strategy = Strategy { short_names: &["vac"], ..PLAIN };
+pub static STRATEGY: Strategy = Strategy {
+    check_change: |_, new, old, faults| {
+        ["driverName", "parameters"].into_iter().for_each(|field| validate::not_updated(field, new, old, faults));
+    },
+    short_names: &["vac"],
+    columns: &[NAME, shown("DriverName", text!("/driverName")), AGE],
+    ..PLAIN
+};

@@ -2,6 +2,7 @@
 //! `k8s.io/apimachinery/pkg/runtime/serializer/json`).
 
 mod openapi;
+mod prune;
 mod rules;
 pub mod swagger;
 mod types;
@@ -15,6 +16,7 @@ use crate::path::Path;
 use crate::{Reason, Resource, Status, quantity};
 
 pub use openapi::document;
+pub use prune::prune;
 pub use rules::{check, check_lists};
 pub(crate) use types::Field;
 pub use types::{List, Place, Rules, Type, Types, is_cluster_scoped, key_of, merged, types};

@@ -16,7 +16,7 @@ use std::sync::OnceLock;
 
 use json::{Value, json};
 
-use super::{Faults, names, pods, rules};
+use super::{Faults, names, networking, pods, rules};
 use crate::path::Path;
 use crate::schema::{Field, Type, types};
 
@@ -109,6 +109,8 @@ pub(crate) fn check(name: &str, object: &Value, place: &Path, faults: &mut Fault
 fn inner(kind: &str, value: &Value, place: &Path, faults: &mut Faults) {
     match value {
         Value::Object(_) => check(kind, value, place, faults),
+        // In Go, an object always has its `spec`.
+        Value::Null if matches!(place, Path::Field(Path::Top, "spec")) => check(kind, value, place, faults),
         Value::Array(items) if kind.len() > 2 => {
             for (at, item) in items.iter().enumerate() {
                 check(&kind[1..], item, &Path::Item(place, at), faults);
@@ -138,8 +140,17 @@ fn passes(check: &str, value: &Value, field: Option<&Field>, place: &Path, fault
                 ("", Some(values)) => values.collect(),
                 (values, _) => values.split('|').collect(),
             };
-            if !known.contains(&value.as_str().unwrap_or_default()) {
-                faults.unsupported(&place.to_string(), value.as_str().unwrap_or_default().into(), &known);
+            let mut allowed = |value: &Value, place: &Path| {
+                let text = value.as_str().unwrap_or_default();
+                if !known.contains(&text) {
+                    faults.unsupported(&place.to_string(), text.into(), &known);
+                }
+            };
+            match value {
+                Value::Array(items) => {
+                    items.iter().enumerate().for_each(|(at, item)| allowed(item, &Path::Item(place, at)))
+                }
+                _ => allowed(value, place),
             }
         }
         return true;
@@ -160,7 +171,7 @@ fn passes(check: &str, value: &Value, field: Option<&Field>, place: &Path, fault
 }
 
 /// Formats the path only for an invalid value, because that takes longer than most checks.
-fn value_at(check: &str, value: &Value, place: &Path, faults: &mut Faults) {
+pub(crate) fn value_at(check: &str, value: &Value, place: &Path, faults: &mut Faults) {
     let mut found = Faults::default();
     self::value(check, value, "", &mut found);
     if !found.is_empty() {
@@ -177,6 +188,7 @@ fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
         "labels" => return names::labels(value, field, faults),
         "selector" => return names::selector(value, field, faults),
         "env" => return names::env_name(text, field, faults),
+        "cidr" => return networking::network(value, field, faults),
         "modes" => return rules::access_modes(value, field, faults),
         "port" if value.is_string() => return pods::port_name(text, field, faults),
         "port" => return pods::port_number(number, field, faults),
@@ -198,6 +210,7 @@ fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
                 "minutes" => (number >= 600, "may not specify a duration less than 10 minutes"),
                 "id" => (between(0, i32::MAX.into()), "must be between 0 and 2147483647, inclusive"),
                 "seconds" => (between(1, i32::MAX.into()), "must be between 1 and 2147483647, inclusive"),
+                "precedence" => (number <= 10_000, "must not be greater than 10000"),
                 "weight" => (between(1, 100), "must be in the range 1-100"),
                 "mode" => (between(0, 0o777), "must be a number between 0 and 0777 (octal), both inclusive"),
                 "amount" if value.is_string() => (names::is_percentage(text), names::PERCENTAGE),
@@ -213,10 +226,13 @@ fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
                 "key" => (names::is_key(text), names::CONFIG_KEY),
                 "header" => (names::is_header(text), names::HEADER),
                 "ip" => (text.parse::<std::net::IpAddr>().is_ok(), names::ADDRESS),
-                "remote" => {
-                    let is_own = text.parse::<std::net::IpAddr>().is_ok_and(|address| address.is_loopback());
-                    (!is_own, "may not be in the loopback range (127.0.0.0/8, ::1/128)")
-                }
+                "remote" => match text.parse::<std::net::IpAddr>() {
+                    Ok(address) if address.is_unspecified() => {
+                        return faults.invalid(field, value.clone(), &format!("may not be unspecified ({text})"));
+                    }
+                    Ok(address) => (!address.is_loopback(), "may not be in the loopback range (127.0.0.0/8, ::1/128)"),
+                    Err(_) => return,
+                },
                 "three" => (value.as_array().is_none_or(|all| all.len() <= 3), "must not have more than 3 nameservers"),
                 "controller" => {
                     let is_path = text

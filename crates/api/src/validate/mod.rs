@@ -1,5 +1,6 @@
 //! Validates objects (`pkg/apis/*/validation`, with the messages of `field.Error`).
 
+mod admission;
 pub(crate) mod fields;
 pub(crate) mod internal;
 pub(crate) mod names;
@@ -7,6 +8,7 @@ pub(crate) mod networking;
 pub(crate) mod pods;
 mod resources;
 pub(crate) mod rules;
+pub(crate) mod structural;
 mod warnings;
 pub(crate) mod webhooks;
 pub(crate) mod workloads;
@@ -72,6 +74,10 @@ impl Faults {
         self.push(field, "FieldValueDuplicate", format!("Duplicate value: {}", show(&value)));
     }
 
+    pub(crate) fn duplicate_because(&mut self, field: &str, value: Value, why: &str) {
+        self.push(field, "FieldValueDuplicate", format!("Duplicate value: {}: {why}", show(&value)));
+    }
+
     pub fn not_found(&mut self, field: &str, value: Value) {
         self.push(field, "FieldValueNotFound", format!("Not found: {}", show(&value)));
     }
@@ -95,6 +101,12 @@ impl Faults {
             self.known.insert(fault.message(), Value::Null);
             self.all.push(fault);
         }
+    }
+
+    /// The same errors in the order of their messages.
+    pub(crate) fn sorted(mut self) -> Self {
+        self.all.sort_by_cached_key(Fault::message);
+        self
     }
 
     pub(crate) fn count(&self) -> usize {
@@ -206,10 +218,21 @@ pub fn update(resource: &Resource, subresource: &str, value: &Value, old: &Objec
 /// Checks that fields of the `spec` did not change.
 pub(crate) fn immutable(fields: &[&str], new: &Value, old: &Value, faults: &mut Faults) {
     for field in fields {
-        let wanted = &new["spec"][*field];
-        if *wanted != old["spec"][*field] {
-            faults.invalid(&format!("spec.{field}"), wanted.clone(), IMMUTABLE);
-        }
+        unchanged(&format!("spec.{field}"), &new["spec"][*field], &old["spec"][*field], faults);
+    }
+}
+
+/// Checks that a field did not change.
+pub(crate) fn unchanged(field: &str, new: &Value, old: &Value, faults: &mut Faults) {
+    if new != old {
+        faults.invalid(field, new.clone(), IMMUTABLE);
+    }
+}
+
+/// Like [`unchanged`], with the message of storage classes.
+pub(crate) fn not_updated(field: &str, new: &Value, old: &Value, faults: &mut Faults) {
+    if new[field] != old[field] {
+        faults.forbidden(field, &format!("updates to {field} are forbidden."));
     }
 }
 

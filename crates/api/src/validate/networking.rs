@@ -5,6 +5,7 @@ use std::net::IpAddr;
 
 use super::rules::{list, text};
 use super::{Faults, names, pods};
+use crate::path::Path;
 
 /// Validates the `spec` of a NetworkPolicy.
 pub(crate) fn network_policy(spec: &Value, faults: &mut Faults) {
@@ -82,19 +83,42 @@ fn cidr(text: &str) -> Option<(u128, u32, bool)> {
     }
 }
 
+const CIDR: &str = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
+
+/// Validates the CIDR of a network, whose address must be its first one.
+pub(crate) fn network(value: &Value, field: &str, faults: &mut Faults) {
+    match cidr(value.as_str().unwrap_or_default()) {
+        None => faults.invalid(field, value.clone(), CIDR),
+        Some((address, length, _)) if address.checked_shl(length).is_some_and(|rest| rest != 0) => {
+            faults.invalid(field, value.clone(), "must not have bits set beyond the prefix length");
+        }
+        Some(_) => {}
+    }
+}
+
+/// A subset of Endpoints needs an address, and names for its ports if it has several.
+pub(super) fn subset(subset: &Value, place: &Path, faults: &mut Faults) {
+    if list(subset, "addresses").is_empty() && list(subset, "notReadyAddresses").is_empty() {
+        faults.required(&place.to_string(), "must specify `addresses` or `notReadyAddresses`");
+    }
+    let ports = list(subset, "ports");
+    for (at, _) in ports.iter().enumerate().filter(|(_, port)| ports.len() > 1 && text(port, "name").is_empty()) {
+        faults.required(&format!("{place}.ports[{at}].name"), "");
+    }
+}
+
 fn ip_block(block: &Value, field: &str, faults: &mut Faults) {
-    let wrong = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
     let whole = text(block, "cidr");
     if whole.is_empty() {
         return faults.required(&format!("{field}.cidr"), "");
     }
     let Some((address, length, is_v4)) = cidr(whole) else {
-        return faults.invalid(&format!("{field}.cidr"), json!(whole), wrong);
+        return faults.invalid(&format!("{field}.cidr"), json!(whole), CIDR);
     };
     for (at, except) in list(block, "except").iter().enumerate() {
         let place = format!("{field}.except[{at}]");
         let Some((inner, longer, inner_is_v4)) = cidr(except.as_str().unwrap_or_default()) else {
-            faults.invalid(&place, except.clone(), wrong);
+            faults.invalid(&place, except.clone(), CIDR);
             continue;
         };
         let is_inside = (address ^ inner).checked_shr(128 - length).unwrap_or(0) == 0;

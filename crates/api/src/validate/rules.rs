@@ -80,6 +80,12 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
             let field = format!("{}.subPathExpr", place.outer());
             faults.invalid(&field, object["subPathExpr"].clone(), why);
         }
+        "parameters" => super::admission::parameters(object, place, faults),
+        "request" if object["exactly"].is_null() && list(object, "firstAvailable").is_empty() => {
+            faults.required(&place.to_string(), "exactly one of `exactly` or `firstAvailable` is required");
+        }
+        "rule" => super::admission::rule(object, place, faults),
+        "subset" => super::networking::subset(object, place, faults),
         "sysctls" => sysctls(object, place, faults),
         "target" => target(object, place, faults),
         "toleration" => toleration(object, place, faults),

@@ -1,10 +1,8 @@
 //! Custom resources, which a `CustomResourceDefinition` adds while the API server is running
 //! (`staging/src/k8s.io/apiextensions-apiserver`).
 
-use etcd::rpc::{DeleteRangeRequest, RequestOp};
 use json::Value;
 
-use super::backend::range_end;
 use super::cache::Cache;
 use super::naming::is_established;
 use super::validate::Faults;
@@ -99,14 +97,6 @@ pub(super) fn is_stale(cache: &Cache, resource: &Resource, key: &str) -> bool {
         .is_some_and(|version| cache.get(key).is_some_and(|old| old["apiVersion"] != version))
 }
 
-/// Deletes the objects of a definition together with it.
-pub(super) fn objects_of(definition: &Object) -> Vec<RequestOp> {
-    let prefix = format!("/registry/{}/{}/", definition.text("/spec/group"), definition.text("/spec/names/plural"));
-    let delete =
-        DeleteRangeRequest { key: prefix.as_str().into(), range_end: range_end(&prefix), ..Default::default() };
-    vec![RequestOp::DeleteRange(delete)]
-}
-
 /// Applies the schema to an object: sets defaults and removes unknown fields.
 ///
 /// # Errors
@@ -142,42 +132,7 @@ pub(super) fn schema<'a>(cache: &'a Cache, resource: &Resource) -> Option<&'a Va
 
 /// Removes the fields of a custom resource that its schema does not contain, and returns their paths.
 pub(super) fn remove_unknown(cache: &Cache, resource: &Resource, value: &mut Value) -> Vec<String> {
-    let mut unknown = Vec::new();
-    if let Some(schema) = schema(cache, resource) {
-        prune(value, schema, "", &mut unknown);
-    }
-    unknown
-}
-
-fn prune(value: &mut Value, schema: &Value, place: &str, unknown: &mut Vec<String>) {
-    match value {
-        Value::Object(fields) => {
-            let keeps = schema["x-kubernetes-preserve-unknown-fields"] == true;
-            let more = &schema["additionalProperties"];
-            for name in fields.keys().cloned().collect::<Vec<_>>() {
-                let at = if place.is_empty() { name.to_string() } else { format!("{place}.{name}") };
-                let is_object = place.is_empty() || schema["x-kubernetes-embedded-resource"] == true;
-                let root = is_object && matches!(name.as_str(), "apiVersion" | "kind" | "metadata");
-                let known = &schema["properties"][&name];
-                match fields.get_mut(&name) {
-                    _ if root => {}
-                    Some(inner) if known.is_object() => prune(inner, known, &at, unknown),
-                    Some(inner) if more.is_object() => prune(inner, more, &at, unknown),
-                    _ if keeps || more == true => {}
-                    _ => {
-                        fields.remove(&name);
-                        unknown.push(at);
-                    }
-                }
-            }
-        }
-        Value::Array(items) => {
-            for (at, item) in items.iter_mut().enumerate() {
-                prune(item, &schema["items"], &format!("{place}[{at}]"), unknown);
-            }
-        }
-        _ => {}
-    }
+    schema(cache, resource).map_or_else(Vec::new, |schema| super::schema::prune(value, schema, ""))
 }
 
 /// Sets the defaults of fields that are missing or null. Without a default, null is removed if the field does not allow

@@ -30,6 +30,7 @@ impl Server {
                 self.update_resources();
                 self.set_up(out);
                 self.accept_names(out);
+                self.clean_up_definitions(true, out);
                 if self.identity.next.is_none() {
                     self.start_heartbeats(out);
                     self.start_compactions();
@@ -139,11 +140,12 @@ impl Server {
         if watch.canceled {
             return self.relist(out);
         }
-        let (mut affects_api_services, mut affects_names) = (false, false);
+        let (mut affects_api_services, mut affects_definitions, mut has_deletions) = (false, false, false);
         for event in &watch.events {
             let Some(change) = self.cache.apply(event) else { continue };
             affects_api_services |= Self::affects_api_services(&change.key);
-            affects_names |= change.key.starts_with(custom::DEFINITIONS);
+            has_deletions |= change.after.is_none();
+            affects_definitions |= change.key.starts_with(custom::DEFINITIONS);
             if change.key.starts_with(custom::DEFINITIONS) || change.key.starts_with(forward::API_SERVICES) {
                 self.update_resources();
             }
@@ -166,8 +168,11 @@ impl Server {
         if affects_api_services {
             self.check_api_services(out);
         }
-        if affects_names {
+        if affects_definitions {
             self.accept_names(out);
+        }
+        if affects_definitions || has_deletions {
+            self.clean_up_definitions(affects_definitions, out);
         }
         self.resume_tasks(out);
     }

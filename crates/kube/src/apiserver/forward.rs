@@ -139,7 +139,7 @@ impl Server {
             changed.push(service.edit(|service| service["status"] = json!({ "conditions": [condition] })));
         }
         for service in changed {
-            self.write_status(("apiregistration.k8s.io", "apiservices"), service, out);
+            self.start_own_task(crate::client::kinds::API_SERVICES.update_status(service), out);
         }
     }
 

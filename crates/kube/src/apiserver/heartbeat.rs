@@ -14,6 +14,7 @@ use super::meta;
 use super::server::{Out, Server};
 use super::task::Caller;
 use crate::api::{Object, Patch, Request, User, Verb};
+use crate::client::Kind;
 
 const INTERVAL: Micros = Micros::secs(10);
 /// How long the keys of a stopped server remain, in seconds.
@@ -129,18 +130,19 @@ impl Server {
     pub(super) fn write(
         &mut self,
         verb: Verb,
-        resource: GroupResource,
-        place: (&'static str, &str),
+        (group, plural): (&'static str, &'static str),
+        (namespace, name): (&str, &str),
         body: Value,
         out: &mut Out,
     ) {
-        self.start_task(Caller::Inside, Arc::new(own_request(verb, resource, place, body.into())), out);
+        let kind = Kind::named([group, "v1", plural, ""].map(Into::into), !namespace.is_empty());
+        self.start_own_task(Request { body: Some(body.into()), ..kind.request(verb, namespace, name) }, out);
     }
 
-    /// Updates the status of a cluster-scoped object as the server itself.
-    pub(super) fn write_status(&mut self, resource: GroupResource, object: Object, out: &mut Out) {
-        let request = own_request(Verb::Update, resource, ("", object.name()), object.clone());
-        self.start_task(Caller::Inside, Arc::new(Request { subresource: "status".into(), ..request }), out);
+    /// Sends a request to itself, as its own user.
+    pub(super) fn start_own_task(&mut self, request: Request, out: &mut Out) {
+        let user = User::new("system:apiserver", vec!["system:masters".into()]).into();
+        self.start_task(Caller::Inside, Arc::new(Request { user, agent: "kube-apiserver".into(), ..request }), out);
     }
 
     fn request_events_lease(&mut self, out: &mut Out) {
@@ -181,30 +183,6 @@ impl Server {
             let put = PutRequest { key: key.into(), value: value.to_string().into(), lease, ..PutRequest::default() };
             self.backend.send_request(Purpose::Nothing, put.into(), out);
         }
-    }
-}
-
-/// A group and the plural of a resource.
-type GroupResource = (&'static str, &'static str);
-
-fn own_request(
-    verb: Verb,
-    (group, resource): GroupResource,
-    (namespace, name): (&'static str, &str),
-    body: Object,
-) -> Request {
-    Request {
-        user: User::new("system:apiserver", vec!["system:masters".into()]).into(),
-        agent: "kube-apiserver".into(),
-        verb,
-        group: group.into(),
-        version: "v1".into(),
-        resource: resource.into(),
-        subresource: "".into(),
-        namespace: namespace.into(),
-        name: name.to_owned().into(),
-        options: Default::default(),
-        body: Some(body),
     }
 }
 

@@ -11,6 +11,7 @@ mod authz;
 mod backend;
 mod bootstrap;
 mod cache;
+mod cleanup;
 mod compaction;
 mod components;
 mod custom;

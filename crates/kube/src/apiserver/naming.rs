@@ -8,6 +8,7 @@ use super::cache::Cache;
 use super::custom::DEFINITIONS;
 use super::server::{Out, Server};
 use crate::api::Object;
+use crate::client::kinds;
 use crate::client::pods::{condition, is};
 
 /// The names of a resource, and of its kinds, each with the reason of a conflict. Names within a list must differ from
@@ -91,7 +92,7 @@ impl Server {
         // One at a time, so that two of them do not get the same name. Its change leads here again.
         let next = self.cache.range(DEFINITIONS, "").find_map(changed);
         if let Some(definition) = next {
-            self.write_status(("apiextensions.k8s.io", "customresourcedefinitions"), definition, out);
+            self.start_own_task(kinds::CRDS.update_status(definition), out);
         }
     }
 }

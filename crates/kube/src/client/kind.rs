@@ -164,6 +164,7 @@ pub mod kinds {
         Kind::new("certificates.k8s.io", "certificatesigningrequests", "CertificateSigningRequest", false);
     pub const STORAGE_CLASSES: Kind = Kind::new("storage.k8s.io", "storageclasses", "StorageClass", false);
     pub const CSI_NODES: Kind = Kind::new("storage.k8s.io", "csinodes", "CSINode", false);
+    pub const API_SERVICES: Kind = Kind::new("apiregistration.k8s.io", "apiservices", "APIService", false);
     pub const CRDS: Kind =
         Kind::new("apiextensions.k8s.io", "customresourcedefinitions", "CustomResourceDefinition", false);
     pub const POD_METRICS: Kind = Kind::of_version("v1beta1", "metrics.k8s.io", "pods", "PodMetrics", true);

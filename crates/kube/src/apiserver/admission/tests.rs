@@ -286,7 +286,7 @@ fn mutating_admission_policy_merges_maps_and_is_validated() {
     assert_eq!(made["data"], json!({ "y": "1", "x": "2" }));
     let policy = json!({ "metadata": { "name": "bad" }, "spec": { "mutations": [{ "patchType": "JSONPatch" }] } });
     let words = refused(&mut world, "mutatingadmissionpolicies", policy);
-    assert!(words.contains("spec.matchConstraints.resourceRules: Required value"), "{words}");
+    assert!(words.contains("spec.matchConstraints: Required value"), "{words}");
     assert!(
         words.contains("spec.mutations[0].jsonPatch: Required value: must be specified when patchType is JSONPatch"),
         "{words}"

@@ -6,7 +6,7 @@ use super::super::task::ChangeResponse;
 use super::super::validate::{self, Faults};
 use super::super::{admission, authz, custom, defaults, meta, naming, schema, strategy};
 use super::{Context, Plan, apply, body};
-use crate::api::{Reason, Request, Resource, Status};
+use crate::api::{Object, Reason, Request, Resource, Status};
 
 pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
     let value = prepared(context, request, resource)?;
@@ -28,6 +28,10 @@ pub(super) fn applied(context: &mut Context, request: &Request, resource: &Resou
 
 fn finish(context: &mut Context, request: &Request, resource: &Resource, mut value: Value) -> Result<Plan, Status> {
     let name = value["metadata"]["name"].as_str().unwrap_or_default().to_owned();
+    if resource.custom && custom::definition(context.cache, resource).is_some_and(Object::is_terminating) {
+        let why = "create not allowed while custom resource definition is terminating";
+        return Err(admission::forbidden(&resource.qualified(), &name, why));
+    }
     let key = resource.key(&request.namespace, &name);
     defaults::apply(resource, &mut value);
     let with_status = strategy::has_status(resource) || custom::has_subresource(context.cache, resource, "status");

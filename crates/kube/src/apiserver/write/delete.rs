@@ -6,7 +6,7 @@ use json::{Value, json};
 use sim::{Micros, Time};
 
 use super::super::task::ChangeResponse;
-use super::super::{admission, custom, meta};
+use super::super::{admission, cleanup, meta};
 use super::{Context, Plan, current};
 use crate::api::{Object, Reason, Request, Resource, Status};
 
@@ -34,7 +34,14 @@ pub(super) fn delete_object(
     let revision = old.revision();
     let mut new: Value = (**old).clone();
     meta::of(&mut new).remove("resourceVersion");
-    let finalizers = finalizers(request, old);
+    let mut finalizers = finalizers(request, old);
+    if resource.plural == "customresourcedefinitions"
+        && !old.is_terminating()
+        && cleanup::has_to_wait(context.cache, old)
+    {
+        finalizers.push(cleanup::FINALIZER.into());
+        cleanup::mark(&mut new, &context.clock.stamp(context.now));
+    }
     let has_finalizers = !finalizers.is_empty();
     match finalizers.is_empty() {
         true => meta::of(&mut new).remove("finalizers"),
@@ -70,7 +77,7 @@ pub(super) fn delete_object(
     let response = if returns_object(resource) { old.clone() } else { success(resource, old) };
     let other_ops = match resource.plural.as_ref() {
         "services" => admission::release(old),
-        "customresourcedefinitions" => custom::objects_of(old),
+        "customresourcedefinitions" => cleanup::objects_of(old),
         _ => Vec::new(),
     };
     Ok(Plan::remove(key, revision, response).with(other_ops, Vec::new()))
