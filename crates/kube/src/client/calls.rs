@@ -6,7 +6,7 @@ use super::limit::Limiter;
 use super::{Cache, Change, EventSpec, Kind, Out, Rate};
 use crate::Clock;
 use crate::Msg;
-use crate::api::{Object, Reason, Request, Status, User, Verb, Words};
+use crate::api::{EventKind, Object, Reason, Request, Status, User, Verb, Words};
 use sim::{Cause, Input, Micros, NodeId, Time};
 use sorted::{SortedMap, SortedSet};
 use std::collections::VecDeque;
@@ -63,6 +63,8 @@ pub struct Client {
     is_indexed: bool,
     /// `false` if no informer waits to open its watch. Most inputs need not check the dozens of them.
     has_pauses: bool,
+    /// Whether all informers have received their initial objects.
+    is_synced: bool,
     recorder: Recorder,
 }
 
@@ -80,6 +82,7 @@ impl Client {
             informers: Vec::new(),
             is_indexed: false,
             has_pauses: false,
+            is_synced: true,
             recorder,
         }
     }
@@ -131,7 +134,7 @@ impl Client {
     pub fn watch(&mut self, now: Time, kind: Kind, field_selector: impl Into<Words>, out: &mut Out) -> usize {
         let mut informer = Informer::new(kind, field_selector.into(), Cache::new(self.is_indexed));
         informer.start(now);
-        self.has_pauses = true;
+        (self.has_pauses, self.is_synced) = (true, false);
         // A kind that was watched before keeps its index.
         let old = self.informers.iter().position(|old| old.is_stopped() && old.kind == informer.kind);
         let index = old.unwrap_or(self.informers.len());
@@ -149,7 +152,9 @@ impl Client {
         if let Some(id) = self.informers[index].watch() {
             out.send(self.settings.server, Msg::Cancel { id });
         }
-        self.informers[index].end(index)
+        let gone = self.informers[index].end(index);
+        self.check_synced();
+        gone
     }
 
     /// Whether a kind is watched.
@@ -159,7 +164,11 @@ impl Client {
 
     /// Whether all informers have received their initial objects.
     pub fn synced(&self) -> bool {
-        self.informers.iter().all(|informer| informer.synced)
+        self.is_synced
+    }
+
+    fn check_synced(&mut self) {
+        self.is_synced = self.informers.iter().all(|informer| informer.synced);
     }
 
     /// The cache of a watched kind.
@@ -215,7 +224,9 @@ impl Client {
         let mut notifications = Vec::new();
         match input {
             Input::Message { msg: Msg::Answer { id, result }, .. } => {
-                if let Some(index) = self.informer_of(*id) {
+                if !self.calls.contains_key(id)
+                    && let Some(index) = self.informer_of(*id)
+                {
                     let chance = out.random();
                     self.pausing(index).failed(now, result.as_ref().err(), chance);
                 } else {
@@ -226,6 +237,9 @@ impl Client {
                 if let Some(index) = self.informer_of(*id) {
                     let changes = self.informers[index].event(index, *kind, object.clone());
                     notifications.extend(changes.into_iter().map(Notification::Changed));
+                    if *kind == EventKind::Bookmark {
+                        self.check_synced();
+                    }
                 }
             }
             Input::Message { msg: Msg::End { id }, .. } => {

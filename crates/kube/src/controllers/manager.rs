@@ -282,6 +282,9 @@ impl ControllerManager {
                     None => self.handle_response(now, id, result, out),
                 }
             }
+            // In an idle cluster, nearly all changes are renewals. The controller for nodes polls for them.
+            Notification::Changed(change) if *self.client.kind(change.kind) == kinds::LEASES && is_renewal(&change) => {
+            }
             Notification::Changed(change) => {
                 if *self.client.kind(change.kind) == kinds::CRDS {
                     self.watch_custom_resource(now, &change, out);
@@ -450,6 +453,12 @@ impl ControllerManager {
             }
         }
     }
+}
+
+/// Whether a change of a lease does not matter to the garbage collector either.
+fn is_renewal(change: &Change) -> bool {
+    let (Some(old), Some(new)) = (&change.old, &change.new) else { return false };
+    !new.is_terminating() && old["metadata"]["ownerReferences"] == new["metadata"]["ownerReferences"]
 }
 
 /// The service account of a controller. One without a name uses the manager's own user.
