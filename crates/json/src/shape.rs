@@ -121,7 +121,7 @@ thread_local! {
     static TRANSITIONS: RefCell<Transitions> = const { RefCell::new(Transitions { slots: Vec::new(), used: 0 }) };
 }
 
-/// The size of [`Transitions`]. A cluster needs about a quarter of it.
+/// The size of [`Transitions`], which is at most half full. A hash has as many values.
 const SLOTS: usize = 8_192;
 
 /// A cache of the shape that results from appending a name to another one: a hash table with linear probing. Its content

@@ -3,11 +3,11 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
-    defaults: |service| service.pointer_mut("/spec/service").into_iter().for_each(|to| set(to, "port", || 443.into())),
     categories: &["api-extensions"],
     directory: "apiregistration.k8s.io/apiservices",
     // The APIService of the core group is named `v1.`.
     name: names::path_segment,
+    defaults: |service| service.pointer_mut("/spec/service").into_iter().for_each(|to| set(to, "port", || 443.into())),
     // The API server creates them with their status.
     first_status: Value::clone,
     check,

@@ -5,13 +5,13 @@ use crate::path::Path;
 use crate::validate::fields::value_at;
 
 pub static STRATEGY: Strategy = Strategy {
-    check_change: |_, new, old, faults| {
-        validate::unchanged("addressType", &new["addressType"], &old["addressType"], faults)
-    },
     has_generation: true,
     defaults,
     nulls: &["endpoints", "ports"],
     check,
+    check_change: |_, new, old, faults| {
+        validate::unchanged("addressType", &new["addressType"], &old["addressType"], faults)
+    },
     columns: &[
         NAME,
         shown("AddressType", text!("/addressType")),
@@ -30,7 +30,7 @@ fn defaults(value: &mut Value) {
     }
 }
 
-/// The addresses must be of the slice's type.
+/// The addresses are IP addresses, unless the slice is for domain names.
 fn check(slice: &Value, faults: &mut Faults) {
     let endpoints = slice["endpoints"].as_array().filter(|_| slice["addressType"] != "FQDN");
     for (at, endpoint) in endpoints.into_iter().flatten().enumerate() {

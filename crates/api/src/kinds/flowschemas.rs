@@ -3,8 +3,8 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
-    defaults: |schema| set(&mut schema["spec"], "matchingPrecedence", || 1_000.into()),
     has_generation: true,
+    defaults: |schema| set(&mut schema["spec"], "matchingPrecedence", || 1_000.into()),
     // The API server creates them with their status.
     first_status: Value::clone,
     columns: &[

@@ -3,11 +3,11 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
+    has_generation: true,
     defaults: |class| {
         class.pointer_mut("/spec/parameters").into_iter().for_each(|of| set(of, "scope", || "Cluster".into()))
     },
     check_change: |_, new, old, faults| immutable(&["controller"], new, old, faults),
-    has_generation: true,
     columns: &[NAME, shown("Controller", text!("/spec/controller")), shown("Parameters", parameters), AGE],
     ..PLAIN
 };

@@ -26,8 +26,8 @@ pub static STRATEGY: Strategy = Strategy {
 
 /// Upstream reports the errors of taints as those of the metadata.
 fn check(node: &Value, faults: &mut Faults) {
-    let taints = node["spec"]["taints"].as_array().map_or(&[][..], Vec::as_slice);
-    for (at, taint) in taints.iter().enumerate() {
+    let mut is_repeated = validate::repeats();
+    for (at, taint) in node["spec"]["taints"].as_array().into_iter().flatten().enumerate() {
         let (field, text) = (format!("metadata.taints[{at}]"), |name: &str| taint[name].as_str().unwrap_or_default());
         for (name, whys) in [("key", names::qualified(text("key"))), ("value", names::label_value(text("value")))] {
             whys.iter().for_each(|why| faults.invalid(&format!("{field}.{name}"), text(name).into(), why));
@@ -40,7 +40,7 @@ fn check(node: &Value, faults: &mut Faults) {
                 &["NoSchedule", "PreferNoSchedule", "NoExecute"],
             ),
         }
-        if taints[..at].iter().any(|earlier| earlier["key"] == taint["key"] && earlier["effect"] == taint["effect"]) {
+        if is_repeated(&json!([text("key"), text("effect")])) {
             faults.duplicate_because(&field, internal("Taint", taint), "taints must be unique by key and effect pair");
         }
     }

@@ -3,10 +3,10 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
-    check_change,
     short_names: &["pv"],
-    first_status: |_| json!({ "phase": "Pending" }),
     defaults,
+    first_status: |_| json!({ "phase": "Pending" }),
+    check_change,
     columns: &[
         NAME,
         shown("Capacity", text!("/spec/capacity/storage", "0")),

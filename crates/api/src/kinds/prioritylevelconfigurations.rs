@@ -3,8 +3,8 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
-    defaults,
     has_generation: true,
+    defaults,
     check: |level, faults| {
         if level["spec"]["type"] == "Limited" && level["spec"]["limited"].is_null() {
             faults.required("spec.limited", "must not be empty when type is Limited");

@@ -3,8 +3,8 @@
 use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
-    check_change: |_, new, old, faults| immutable(&["scopes"], new, old, faults),
     short_names: &["quota"],
+    check_change: |_, new, old, faults| immutable(&["scopes"], new, old, faults),
     columns: &[
         NAME,
         shown("Request", |object, _| used_of_hard(object, false)),

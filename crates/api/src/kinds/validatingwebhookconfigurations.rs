@@ -31,8 +31,8 @@ pub(super) fn webhook(hook: &mut Value) {
 
 /// Validates the webhooks of a configuration (`pkg/apis/admissionregistration/validation`).
 fn check_webhooks(value: &Value, faults: &mut Faults) {
-    let hooks = value["webhooks"].as_array().map_or(&[][..], Vec::as_slice);
-    for (at, hook) in hooks.iter().enumerate() {
+    let mut is_repeated = validate::repeats();
+    for (at, hook) in value["webhooks"].as_array().into_iter().flatten().enumerate() {
         let field = |name: &str| format!("webhooks[{at}].{name}");
         let name = hook["name"].as_str().unwrap_or_default();
         if name.is_empty() {
@@ -63,7 +63,7 @@ fn check_webhooks(value: &Value, faults: &mut Faults) {
             let names = ["object", "oldObject", "request", "authorizer"];
             check_expression(&condition["expression"], &field, &names, true, faults);
         }
-        if !name.is_empty() && hooks[..at].iter().any(|earlier| earlier["name"] == name) {
+        if !name.is_empty() && is_repeated(&hook["name"]) {
             faults.duplicate(&field("name"), name.into());
         }
     }

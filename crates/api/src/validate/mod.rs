@@ -236,6 +236,13 @@ pub(crate) fn not_updated(field: &str, new: &Value, old: &Value, faults: &mut Fa
     }
 }
 
+/// Returns a function that tells whether it has been called with the same value before. A list can have a hundred
+/// thousand items, so they are not compared with each other.
+pub(crate) fn repeats() -> impl FnMut(&Value) -> bool {
+    let mut seen = Map::new();
+    move |value| seen.insert(value.to_text(), Value::Null).is_some()
+}
+
 /// A value without some of its fields.
 pub(crate) fn without(spec: &Value, fields: &[&str]) -> Value {
     let mut rest = spec.clone();

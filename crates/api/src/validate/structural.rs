@@ -2,7 +2,7 @@
 //! (`apiextensions-apiserver/pkg/apis/apiextensions/validation`), and that it is structural, which means that it gives each
 //! field one type (`…/pkg/apiserver/schema/validation.go`, `complete.go`).
 
-use json::{Value, json};
+use json::{Map, Value, json};
 use regex_lite::Regex;
 
 use super::Faults;
@@ -149,16 +149,17 @@ fn list_keys(schema: &Value, place: &str, faults: &mut Faults) {
         let why = format!("must be object if parent array's {LIST_TYPE} is map");
         return faults.invalid(&format!("{place}.items.type"), json!(items["type"].as_str().unwrap_or_default()), &why);
     }
-    for name in keys.iter().filter_map(Value::as_str).filter(|_| items.is_object()) {
-        let mut required = items["required"].as_array().into_iter().flatten();
-        match &items["properties"][name] {
-            Value::Null => faults.invalid(&field, json!(keys), "entries must all be names of item properties"),
-            key if key["default"].is_null() && !required.any(|required| required == name) => {
-                let why =
-                    format!("this property is in {LIST_KEYS}, so it must have a default or be a required property");
-                faults.required(&format!("{place}.items.properties[{name}].default"), &why);
-            }
-            _ => {}
+    let required = items["required"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let required: Map = required.map(|name| (name, Value::Null)).collect();
+    let names = || keys.iter().filter_map(Value::as_str).filter(|_| items.is_object());
+    if names().any(|name| items["properties"][name].is_null()) {
+        faults.invalid(&field, json!(keys), "entries must all be names of item properties");
+    }
+    for name in names() {
+        let key = &items["properties"][name];
+        if key.is_object() && key["default"].is_null() && !required.contains_key(name) {
+            let why = format!("this property is in {LIST_KEYS}, so it must have a default or be a required property");
+            faults.required(&format!("{place}.items.properties[{name}].default"), &why);
         }
     }
 }

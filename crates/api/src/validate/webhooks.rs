@@ -74,7 +74,8 @@ pub(crate) fn review_versions(versions: &Value, field: &str, missing: &str, faul
     if list.is_empty() {
         return faults.required(field, missing);
     }
-    for (at, version) in list.iter().enumerate().filter(|(at, version)| list[..*at].contains(version)) {
+    let mut is_repeated = super::repeats();
+    for (at, version) in list.iter().enumerate().filter(|(_, version)| is_repeated(version)) {
         faults.invalid(&format!("{field}[{at}]"), version.clone(), "duplicate version");
     }
     if !list.iter().any(|version| version == "v1" || version == "v1beta1") {

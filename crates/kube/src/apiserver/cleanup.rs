@@ -41,8 +41,8 @@ pub(super) fn mark(definition: &mut Value, now: &str) {
 }
 
 impl Server {
-    /// Continues the deletion of the definitions that wait. With `has_begun`, it first deletes their objects.
-    pub(super) fn clean_up_definitions(&mut self, has_begun: bool, out: &mut Out) {
+    /// Continues the deletion of the definitions that wait. If one of them may be new, it deletes their objects.
+    pub(super) fn clean_up_definitions(&mut self, may_be_new: bool, out: &mut Out) {
         let waits =
             |one: &&Object| one.is_terminating() && one.list("/metadata/finalizers").iter().any(|own| own == FINALIZER);
         let waiting: Vec<Object> =
@@ -56,7 +56,7 @@ impl Server {
                 self.start_own_task(kinds::CRDS.update(done), out);
             }
             let is_its = |one: &&Resource| one.custom && format!("{}/", one.prefix) == prefix(&definition);
-            let Some(kind) = self.resources.iter().find(is_its).map(Kind::of).filter(|_| has_begun) else { continue };
+            let Some(kind) = self.resources.iter().find(is_its).map(Kind::of).filter(|_| may_be_new) else { continue };
             for object in objects.iter().filter(|object| !object.is_terminating()) {
                 self.start_own_task(kind.delete(object), out);
             }
