@@ -18,6 +18,7 @@ mod fuzz;
 mod gather;
 mod glue;
 mod install;
+mod intrinsics;
 mod labs;
 mod modules;
 mod mutants;

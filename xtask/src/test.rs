@@ -83,7 +83,8 @@ fn clippy() -> Result<Outcome, String> {
 fn tests() -> Result<Outcome, String> {
     let mut tally = Tally::default();
     let mut broken = None;
-    for packages in [&WORKSPACE[..], &["--package", "xtask", "--locked"]] {
+    // The ignored tests of xtask need Node.
+    for packages in [&WORKSPACE[..], &["--package", "xtask", "--locked", "--", "--include-ignored"]] {
         let before = tally.failures.len();
         let result = sh::run_lines(sh::cargo().args(["test", "--no-fail-fast"]).args(packages), |line| {
             add_test(&mut tally, line)

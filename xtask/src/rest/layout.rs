@@ -34,13 +34,18 @@ impl<'a> Layout<'a> {
         index(self.functions.len())
     }
 
+    /// The index of the function with this name.
+    pub fn function(&self, name: &str) -> Option<u32> {
+        self.names.iter().find(|(_, known)| **known == name).map(|(function, _)| *function)
+    }
+
     /// The code of a function that is not imported.
     pub(super) fn body(&self, function: u32) -> &FunctionBody<'a> {
         &self.bodies[(function - self.imported) as usize]
     }
 
     /// The functions that `of` refers to.
-    pub(super) fn references(&self, of: &BTreeSet<u32>) -> Result<BTreeSet<u32>, Error> {
+    pub fn references(&self, of: &BTreeSet<u32>) -> Result<BTreeSet<u32>, Error> {
         self.find(of, |operator| match operator {
             Operator::Call { function_index } | Operator::RefFunc { function_index } => Some(*function_index),
             _ => None,
