@@ -1,10 +1,15 @@
-//! Lets a wasm module's memory grow in few large steps.
+//! The allocator of the cluster's wasm modules. Their memory grows in few large steps.
 //!
-//! Whenever the standard library's allocator runs out of memory, it requests a page of 64 KiB from the browser. Each
-//! request takes a good part of a millisecond, because the browser then collects garbage. A cluster under a load of
-//! puts spent two fifths of its time on this. Memory that is requested in advance costs nothing until it is used.
+//! Whenever an allocator runs out of memory, it requests a page of 64 KiB from the browser. Each request takes a good
+//! part of a millisecond, because the browser then collects garbage: two fifths of the time of a cluster under a load of
+//! puts. Memory that is requested in advance costs nothing until it is used.
 
 #![forbid(unsafe_code)]
+
+/// It is faster and smaller than that of the standard library.
+#[cfg(target_arch = "wasm32")]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
 
 /// The fraction of the current memory to request in advance, and the minimum and maximum in bytes.
 #[cfg(target_arch = "wasm32")]
