@@ -16,6 +16,7 @@ mod fault;
 mod makings;
 mod network;
 mod node;
+mod nodes;
 mod power;
 mod queue;
 mod random;

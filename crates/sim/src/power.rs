@@ -22,7 +22,7 @@ impl<A: Actor> Sim<A> {
     pub fn apply_for(&mut self, fault: Fault, cause: Cause) -> Result<EventId, UnknownNode> {
         let node = fault.node();
         if let Some(node) = node
-            && !self.nodes.contains_key(&node)
+            && self.nodes.get(&node).is_none()
         {
             return Err(UnknownNode(node));
         }

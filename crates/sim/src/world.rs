@@ -1,12 +1,13 @@
 //! The simulation: actors, clock, network and trace together.
 
-use sorted::{Backlog, SortedMap, SortedSet};
+use sorted::{Backlog, SortedSet};
 use std::sync::Arc;
 
 use crate::actor::Effect;
 use crate::makings::{Given, Makings};
 use crate::network::{Flight, Packet};
 use crate::node::{Node, Write};
+use crate::nodes::Nodes;
 use crate::queue::{Queue, Upcoming};
 use crate::{
     Actor, Cause, Drift, EventId, InFlight, Input, Kind, Micros, Network, NodeId, Out, Power, Random, Record, Time,
@@ -57,8 +58,7 @@ pub(crate) type Effects<A> = Vec<(Cause, Effect<<A as Actor>::Msg, <A as Actor>:
 /// their inputs differ.
 pub struct Sim<A: Actor> {
     pub(crate) now: Time,
-    /// Boxed, so that a search reads little memory.
-    pub(crate) nodes: SortedMap<NodeId, Box<Node<A>>>,
+    pub(crate) nodes: Nodes<A>,
     pub(crate) outside: SortedSet<NodeId>,
     pub(crate) network: Network,
     pub(crate) queue: Queue,
@@ -104,7 +104,7 @@ impl<A: Actor> Sim<A> {
         network.pace = pace.max(1);
         Sim {
             now: Time::ZERO,
-            nodes: SortedMap::new(),
+            nodes: Nodes::new(),
             outside: SortedSet::new(),
             network,
             queue: Queue::default(),
@@ -120,7 +120,7 @@ impl<A: Actor> Sim<A> {
 
     /// Adds a machine whose process is not running yet; [`crate::Fault::Restart`] starts it.
     pub fn add_node(&mut self, node: NodeId, actor: A) {
-        self.nodes.insert(node, Box::new(Node::new(actor, self.network.pace)));
+        self.nodes.insert(node, Node::new(actor, self.network.pace));
     }
 
     /// Marks an address as outside the simulation. Messages to it are returned by [`Sim::take_mail`].
@@ -166,7 +166,7 @@ impl<A: Actor> Sim<A> {
 
     /// Every node, in order.
     pub fn nodes(&self) -> impl Iterator<Item = NodeId> {
-        self.nodes.keys().copied()
+        self.nodes.ids()
     }
 
     /// The time on a node's clock.
