@@ -28,7 +28,13 @@ pub fn sequence(text: &[u8]) -> impl Iterator<Item = Result<Value, Error>> {
 impl Value {
     /// The value as text without spaces.
     pub fn to_text(&self) -> String {
-        writer::write(self)
+        // It only consists of whole strings.
+        self.with_text(|text| String::from_utf8(text.to_vec()).unwrap_or_default())
+    }
+
+    /// Passes the bytes of [`Value::to_text`] to `read`, without allocating them.
+    pub fn with_text<T>(&self, read: impl FnOnce(&[u8]) -> T) -> T {
+        writer::write(self, read)
     }
 
     /// The value as text with a line for each field and item, indented by two spaces.

@@ -1,17 +1,25 @@
 //! Writes JSON without spaces. The API server does this for each change.
 
+use std::cell::Cell;
+
 use crate::{Value, word};
 
-/// The length of most objects of the API, so that their text need not grow.
-const USUAL: usize = 2_048;
+/// The largest buffer that is kept for the next value, in bytes.
+const KEPT: usize = 64 << 10;
 
-/// A value as text.
-pub(crate) fn write(value: &Value) -> String {
-    let mut writer = Writer { buffer: vec![0; if value.is_object() { USUAL } else { 0 }], used: 0 };
+thread_local! {
+    static BUFFER: Cell<Vec<u8>> = const { Cell::new(Vec::new()) };
+}
+
+/// Passes the text of a value to `read`.
+pub(crate) fn write<T>(value: &Value, read: impl FnOnce(&[u8]) -> T) -> T {
+    let mut writer = Writer { buffer: BUFFER.take(), used: 0 };
     writer.value(value);
-    writer.buffer.truncate(writer.used);
-    // It only consists of whole strings.
-    String::from_utf8(writer.buffer).unwrap_or_default()
+    let result = read(&writer.buffer[..writer.used]);
+    if writer.buffer.len() <= KEPT {
+        BUFFER.set(writer.buffer);
+    }
+    result
 }
 
 /// Unlike a `String`, it needs no call to append a short text, which is slow in wasm.

@@ -113,19 +113,21 @@ impl Encryption {
     }
 
     /// Encrypts the value of a key.
-    pub(super) fn encrypt(&self, key: &str, text: String) -> Vec<u8> {
+    pub(super) fn encrypt(&self, key: &str, text: &[u8]) -> etcd::Bytes {
         match self.rule(key).and_then(|rule| rule.providers.first()) {
             Some(Provider::Cipher { prefix, key: secret, added }) => {
                 // The nonce is derived from the text, so that a replay writes the same bytes.
-                let nonce = Sha256::new().chain_update(secret).chain_update(key).chain_update(&text).finalize();
+                let nonce = Sha256::new().chain_update(secret).chain_update(key).chain_update(text).finalize();
                 let nonce = [&nonce[..], &nonce[..]].concat();
                 // A block cipher pads its last block.
                 let filler = if *added == 16 { 16 - text.len() % 16 } else { 0 };
-                let mut body = text.into_bytes();
+                let mut body = text.to_vec();
                 body.extend(std::iter::repeat_n(u8::try_from(filler).unwrap_or(0), filler));
-                [prefix.as_bytes(), &nonce[..*added], &apply_key_stream(secret, &nonce[..*added], &body)].concat()
+                [prefix.as_bytes(), &nonce[..*added], &apply_key_stream(secret, &nonce[..*added], &body)]
+                    .concat()
+                    .into()
             }
-            _ => text.into_bytes(),
+            _ => text.into(),
         }
     }
 
@@ -205,12 +207,12 @@ mod tests {
             let key = format!("{{ {cipher}: {{ keys: [{{ name: first, secret: {secret} }}] }} }}");
             let sealing = config(&format!("[{key}, {{ identity: {{}} }}]")).expect("it is good");
             let (place, text) = ("/registry/secrets/default/a", "{\"word\":\"hush\"}");
-            let stored = sealing.encrypt(place, text.into());
+            let stored = sealing.encrypt(place, text.as_bytes());
             assert!(stored.starts_with(format!("k8s:enc:{cipher}:v1:first:").as_bytes()));
             assert!(stored.len() >= added + text.len() && !stored.windows(4).any(|part| part == b"hush"));
             assert_eq!(sealing.decrypt(place, &stored), Some((text.as_bytes().into(), false)));
             assert_eq!(sealing.decrypt(place, text.as_bytes()), Some((text.as_bytes().into(), true)), "from before");
-            assert_eq!(sealing.encrypt("/registry/configmaps/default/a", text.into()), text.as_bytes());
+            assert_eq!(sealing.encrypt("/registry/configmaps/default/a", text.as_bytes()).as_slice(), text.as_bytes());
             let back = config(&format!("[{{ identity: {{}} }}, {key}]")).expect("it is good");
             assert_eq!(back.decrypt(place, &stored), Some((text.as_bytes().into(), true)));
             assert_eq!(Encryption::default().decrypt(place, &stored), None, "nobody can read it without the key");

@@ -2,8 +2,6 @@
 //! (`pkg/controlplane/controller/apiserverleasegc`, `staging/src/k8s.io/component-helpers/apimachinery/lease`), and the
 //! keys by which servers find each other (`pkg/controlplane/reconcilers/lease.go`, `peerproxy`).
 
-use std::sync::Arc;
-
 use etcd::rpc::{LeaseGrantRequest, PutRequest};
 use json::{Value, json};
 use sha2::{Digest, Sha256};
@@ -12,8 +10,7 @@ use sim::{Micros, Time};
 use super::backend::Purpose;
 use super::meta;
 use super::server::{Out, Server};
-use super::task::Caller;
-use crate::api::{Object, Patch, Request, User, Verb};
+use crate::api::{Object, Patch, Request, Verb};
 use crate::client::Kind;
 
 const INTERVAL: Micros = Micros::secs(10);
@@ -137,12 +134,6 @@ impl Server {
     ) {
         let kind = Kind::named([group, "v1", plural, ""].map(Into::into), !namespace.is_empty());
         self.start_own_task(Request { body: Some(body.into()), ..kind.request(verb, namespace, name) }, out);
-    }
-
-    /// Sends a request to itself, as its own user.
-    pub(super) fn start_own_task(&mut self, request: Request, out: &mut Out) {
-        let user = User::new("system:apiserver", vec!["system:masters".into()]).into();
-        self.start_task(Caller::Inside, Arc::new(Request { user, agent: "kube-apiserver".into(), ..request }), out);
     }
 
     fn request_events_lease(&mut self, out: &mut Out) {

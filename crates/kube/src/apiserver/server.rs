@@ -23,7 +23,7 @@ use super::watchers::Watchers;
 use super::write::{Change, Context, Plan};
 use super::{Config, authz, meta, read, write};
 use crate::Clock;
-use crate::api::{Dry, Object, Reason, Request, Resource, Status, Verb, served};
+use crate::api::{Dry, Object, Reason, Request, Resource, Status, User, Verb, served};
 use crate::{Msg, Note};
 
 pub(super) type Out = sim::Out<Msg, Note>;
@@ -213,6 +213,12 @@ impl Server {
         self.audit(number, &task, Stage::RequestReceived, None, out);
         self.tasks.insert(number, Box::new(task));
         if self.ready && can_use_cache { self.process(number, out) } else { self.need_revision.push(number) }
+    }
+
+    /// Sends a request to itself, as its own user.
+    pub(super) fn start_own_task(&mut self, request: Request, out: &mut Out) {
+        let user = User::new("system:apiserver", vec!["system:masters".into()]).into();
+        self.start_task(Caller::Inside, Arc::new(Request { user, agent: "kube-apiserver".into(), ..request }), out);
     }
 
     pub(super) fn remove_task(&mut self, number: u64) -> Option<Task> {
@@ -482,7 +488,7 @@ impl Server {
         };
         let mut ops = vec![match value {
             Some(value) => {
-                let bytes = etcd::Bytes::from(self.config.encryption.encrypt(&key, value.to_text()));
+                let bytes = value.with_text(|text| self.config.encryption.encrypt(&key, text));
                 let lease = if key.starts_with("/registry/events/") { self.lease_for_event(out) } else { 0 };
                 let put = PutRequest { key: key.as_str().into(), value: bytes.clone(), lease, ..PutRequest::default() };
                 self.cache.add_pending(&key, number, bytes, value);
