@@ -22,7 +22,7 @@ use crate::log::Log;
 use crate::node::health;
 use json::Value;
 use sim::{Actor, Input, Micros, NodeId, Time};
-use sorted::{SortedMap, SortedSet};
+use sorted::SortedMap;
 use std::sync::Arc;
 
 /// The interval at which statuses are compared with the stored ones, and rejected updates are repeated (`syncPeriod`).
@@ -136,7 +136,7 @@ pub struct Kubelet {
     pub(super) calls: SortedMap<u64, Call>,
     pub(super) followers: Vec<Follower>,
     /// The mirror pods on the API server, by namespace and name.
-    pub(super) mirrors: SortedSet<(String, String)>,
+    pub(super) mirrors: SortedMap<(String, String), Object>,
     /// Until when no requests are sent, after the API server did not respond.
     pub(super) statuses_paused_until: Option<Time>,
     pub(super) log: Log,
@@ -172,7 +172,7 @@ impl Kubelet {
             relisted: Time::ZERO,
             calls: SortedMap::new(),
             followers: Vec::new(),
-            mirrors: SortedSet::new(),
+            mirrors: SortedMap::new(),
             statuses_paused_until: None,
             log: Log::new(clock),
             streams: Streams::default(),
@@ -249,7 +249,7 @@ impl Kubelet {
         match (&change.old, &change.new) {
             (_, Some(pod)) if is_mirror(pod) => {
                 self.reconcile_status(now, pod.annotation("kubernetes.io/config.mirror").unwrap_or_default(), change);
-                self.mirrors.insert((pod.namespace().to_owned(), pod.name().to_owned()));
+                self.mirrors.insert((pod.namespace().to_owned(), pod.name().to_owned()), pod.clone());
             }
             (Some(old), None) if is_mirror(old) => {
                 self.mirrors.remove(&(old.namespace().to_owned(), old.name().to_owned()));

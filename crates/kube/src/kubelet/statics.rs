@@ -247,7 +247,7 @@ impl Kubelet {
             let asked = |then: &Call| matches!(then, Call::CreateMirror(one) if one == *uid);
             let has_mirror = || {
                 let (namespace, name) = (worker.pod.namespace(), worker.pod.name());
-                self.mirrors.iter().any(|mirror| mirror.1 == name && mirror.0 == namespace)
+                self.mirrors.keys().any(|mirror| mirror.1 == name && mirror.0 == namespace)
             };
             // This runs for every pod of the node each time, and the first condition is false for most.
             worker.is_static
@@ -276,22 +276,19 @@ impl Kubelet {
     /// Deletes mirror pods without a static pod, and those that have ended although the static pod was restarted. A
     /// mirror pod that a user deletes is created again.
     fn delete_mirrors(&mut self, now: Time, out: &mut Out) {
-        let pods = self.client.cache(&kinds::PODS);
-        let stale = |(namespace, name): &&(String, String)| {
-            let asked = |then: &Call| matches!(then, Call::DeleteMirror(one) if one == name);
-            let Some(mirror) = pods.get(namespace, name) else { return false };
+        let stale = |mirror: &&Object| {
+            let asked = |then: &Call| matches!(then, Call::DeleteMirror(one) if one == mirror.name());
             let uid = mirror.annotation("kubernetes.io/config.mirror").unwrap_or_default();
             let worker = self.workers.get(uid).filter(|worker| worker.is_static);
             let stands = worker.is_some_and(|worker| !is_outlived(worker, mirror));
             (!stands || mirror.is_terminating()) && !self.calls.values().any(asked)
         };
-        let stale: Vec<(String, String)> = self.mirrors.iter().filter(stale).cloned().collect();
-        for (namespace, name) in stale {
-            let Some(mirror) = self.client.cache(&kinds::PODS).get(&namespace, &name).cloned() else { continue };
+        let stale: Vec<Object> = self.mirrors.values().filter(stale).cloned().collect();
+        for mirror in stale {
             let mut request = kinds::PODS.delete(&mirror);
             request.options.deletion.grace_seconds = Some(0);
             let id = self.client.call(now, request, out);
-            self.calls.insert(id, Call::DeleteMirror(name));
+            self.calls.insert(id, Call::DeleteMirror(mirror.name().to_owned()));
         }
     }
 

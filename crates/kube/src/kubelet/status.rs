@@ -4,6 +4,7 @@ use super::admission::REJECTED;
 use super::runtime::{Container, Sandbox};
 use super::worker::{Lifecycle, PodWorker};
 use crate::Clock;
+use crate::api::pods::quality_of_service;
 use json::{Map, Text, Value, json};
 use sim::Time;
 
@@ -22,6 +23,7 @@ pub(super) fn status(place: &Place, worker: &PodWorker, sandbox: Option<&Sandbox
     let ephemeral = statuses(place, worker, sandbox, "ephemeralContainers");
     let is_initialized = has_begun(&main) || is_initialized(worker, &init);
     let phase = phase(worker, sandbox, &init, &main, is_initialized);
+    // Room for the fields of a running pod.
     let mut status = Value::from(Map::with_capacity(12));
     if let Some(generation) = pod.number("/metadata/generation") {
         status["observedGeneration"] = generation.into();
@@ -66,28 +68,14 @@ pub(super) fn status(place: &Place, worker: &PodWorker, sandbox: Option<&Sandbox
 /// The statuses in the order of the containers' names (`SortedContainerStatuses`). Those of init containers keep the
 /// order of the specification.
 fn by_name(mut statuses: Vec<Value>) -> Value {
-    let name = |status: &Value| status["name"].as_str().unwrap_or_default().to_owned();
-    statuses.sort_by_cached_key(name);
+    statuses.sort_by(|one, other| one["name"].as_str().cmp(&other["name"].as_str()));
     statuses.into()
 }
 
-/// The quality of service class of a pod (`pkg/apis/core/v1/helper/qos`).
-pub(super) fn quality(pod: &crate::api::Object) -> &'static str {
-    let (mut is_best_effort, mut is_guaranteed) = (true, true);
-    for container in pod.list("/spec/containers").iter().chain(pod.list("/spec/initContainers")) {
-        let resources = &container["resources"];
-        let has = |which: &str| resources[which].as_object().is_some_and(|amounts| !amounts.is_empty());
-        is_best_effort &= !has("requests") && !has("limits");
-        for name in ["cpu", "memory"] {
-            let (limit, request) = (&resources["limits"][name], &resources["requests"][name]);
-            is_guaranteed &= !limit.is_null() && (request.is_null() || request == limit);
-        }
-    }
-    match (is_best_effort, is_guaranteed) {
-        (true, _) => "BestEffort",
-        (_, true) => "Guaranteed",
-        _ => "Burstable",
-    }
+/// The quality of service class that the API server has given a pod. It is computed for a static pod without a mirror
+/// pod (`pkg/apis/core/v1/helper/qos`, `GetPodQOS`).
+pub(super) fn quality(pod: &Value) -> &str {
+    pod["status"]["qosClass"].as_str().unwrap_or_else(|| quality_of_service(pod))
 }
 
 fn statuses(place: &Place, worker: &PodWorker, sandbox: Option<&Sandbox>, list: &str) -> Vec<Value> {
@@ -133,6 +121,7 @@ fn container_status(
         json!({ "waiting": waiting })
     };
     let mut status = json!({ "name": name, "state": {}, "lastState": {}, "ready": false, "restartCount": 0 });
+    // Room for the usual fields below.
     status.make_object().reserve(if last.is_some() { 6 } else { 4 });
     let exit = last.and_then(|last| last.exit(place.now).map(|exit| (last, exit)));
     match (last, exit, reason) {

@@ -34,6 +34,7 @@ pub(super) fn mounts(around: &Surroundings, spec: &Value, env: &[(String, String
         .chain(sysctls)
         .map(|(path, text)| {
             let name = path.rsplit('/').next().unwrap_or_default().to_owned();
+            // The copy has no spare capacity, which each pod would keep.
             let file = File { path: name.clone(), content: text.as_bytes().to_vec(), mode: MODE };
             Mount { path, volume: Volume::Files([file].into()), sub_path: name, read_only: false }
         })
