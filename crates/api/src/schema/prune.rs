@@ -1,4 +1,5 @@
-//! Removes the fields that the schema of a custom resource does not have (`apiextensions-apiserver/pkg/apiserver/schema/pruning`).
+//! Removes the fields that the schema of a custom resource does not have
+//! (`apiextensions-apiserver/pkg/apiserver/schema/pruning`).
 
 use json::Value;
 

@@ -5,7 +5,8 @@
 //! separated by `;`:
 //!
 //! - `!WHY` requires a value, and skips the other checks without one. `!!WHY` does not skip them.
-//! - `=A|B` allows only these values, or those of `facts.txt`. `==` also refuses a missing value.
+//! - `=A|B` allows only these values, or those of `facts.txt`; in a list, for each item. `==` also refuses a missing
+//!   value.
 //! - A name is a check of [`value`]. A missing value passes it, unless there is a `+` before the name.
 //!
 //! `1:WHAT A B .` requires exactly one of the fields. `@` is a rule of `rules.rs`, which looks at several fields.

@@ -4,6 +4,7 @@ use super::Change;
 use super::pods::Tally;
 use crate::api::Object;
 use crate::store::Store;
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;
 use std::sync::Arc;
@@ -18,14 +19,12 @@ pub fn key(object: &Object) -> Key {
 
 /// The key of an object. `namespace` is empty for a cluster-scoped one.
 pub fn join(namespace: &str, name: &str) -> Key {
-    if namespace.is_empty() { name.into() } else { joined(namespace, '/', name).into() }
+    joined(namespace, name).into()
 }
 
-fn joined(namespace: &str, separator: char, name: &str) -> String {
-    let mut text = String::with_capacity(namespace.len() + 1 + name.len());
-    text.push_str(namespace);
-    text.push(separator);
-    text + name
+/// The text of a key, for a search.
+fn joined<'a>(namespace: &str, name: &'a str) -> Cow<'a, str> {
+    if namespace.is_empty() { name.into() } else { [namespace, "/", name].concat().into() }
 }
 
 /// Splits a key into namespace and name.
@@ -57,11 +56,8 @@ impl Cache {
     }
 
     pub fn get(&self, namespace: &str, name: &str) -> Option<&Object> {
-        if namespace.is_empty() || self.is_empty() {
-            self.by_key(name)
-        } else {
-            self.by_key(&joined(namespace, '/', name))
-        }
+        // Most kinds have no objects.
+        if self.is_empty() { None } else { self.by_key(&joined(namespace, name)) }
     }
 
     pub fn by_key(&self, key: &str) -> Option<&Object> {
@@ -82,8 +78,7 @@ impl Cache {
     }
 
     pub fn in_namespace<'a>(&'a self, namespace: &'a str) -> impl Iterator<Item = &'a Object> + 'a {
-        // Most kinds have no objects.
-        let prefix = if self.is_empty() { String::new() } else { joined(namespace, '/', "") };
+        let prefix = if self.is_empty() { String::new() } else { [namespace, "/"].concat() };
         let later = self.objects.from(Bound::Included(&prefix));
         later.take_while(move |(key, _)| key.starts_with(&prefix)).map(|(_, object)| object)
     }
@@ -118,10 +113,7 @@ impl Cache {
     /// returns two changes: a deletion, which the watch may have missed, and an addition. Upstream, each controller
     /// compares the UIDs (`pkg/controller/replicaset`, `updateRS`).
     pub(super) fn put(&mut self, kind: usize, object: Object) -> Vec<Change> {
-        let key = match object.namespace() {
-            "" => object.name().to_owned(),
-            namespace => joined(namespace, '/', object.name()),
-        };
+        let key = joined(object.namespace(), object.name());
         // The response to a write and its event contain the same object.
         let is_known =
             |old: &Object| old.is(&object) || (old.revision() >= object.revision() && old.uid() == object.uid());

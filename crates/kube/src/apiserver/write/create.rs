@@ -91,6 +91,7 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
     let drawn = meta::suffix(context.random);
     let (uid, now) = (meta::uid(context.random), context.clock.stamp(context.now));
     let metadata = meta::of(&mut value);
+    // Room for the name or the namespace, the UID, the timestamp and the generation.
     metadata.reserve(4);
     fn text(value: Option<&Value>) -> &str {
         value.and_then(Value::as_str).unwrap_or_default()
