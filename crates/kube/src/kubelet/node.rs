@@ -317,13 +317,8 @@ fn object(config: &Config, client: &Client, now: Time, runtime: &Runtime) -> Val
         "metadata": { "name": config.name, "labels": labels,
             "annotations": { "volumes.kubernetes.io/controller-managed-attach-detach": "true" } },
         "spec": {}, "status": status(config, client, now, None, runtime) });
-    let mut taints = config.taints.clone();
-    if !config.has_network {
-        // Admission adds this taint to nodes that are not ready (`plugin/pkg/admission/nodetaint`).
-        taints.push(json!({ "key": "node.kubernetes.io/not-ready", "effect": "NoSchedule" }));
-    }
-    if !taints.is_empty() {
-        node["spec"]["taints"] = taints.into();
+    if !config.taints.is_empty() {
+        node["spec"]["taints"] = config.taints.clone().into();
     }
     node
 }

@@ -54,7 +54,14 @@ pub(super) fn create(
                 nodes::check_mirror_pod(request, value)?;
             }
         }
-        ("", "nodes") if has("NodeRestriction") => nodes::check(request, None, value)?,
+        ("", "nodes") => {
+            if has("TaintNodesByCondition") {
+                nodes::taint_until_ready(value);
+            }
+            if has("NodeRestriction") {
+                nodes::check(request, None, value)?;
+            }
+        }
         ("", "services") => plugins::admit_service(context, value)?,
         ("", "persistentvolumeclaims") => {
             if has("DefaultStorageClass") {

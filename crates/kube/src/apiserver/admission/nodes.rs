@@ -1,6 +1,6 @@
-//! Limits what a kubelet may write to nodes and pods (`plugin/pkg/admission/noderestriction`).
+//! Limits what a kubelet may write to nodes and pods (`plugin/pkg/admission/noderestriction`), and taints new nodes.
 
-use json::Value;
+use json::{Value, json};
 
 use super::forbidden;
 use crate::api::{Object, Request, Status};
@@ -78,4 +78,17 @@ pub(super) fn check_mirror_pod(request: &Request, pod: &Value) -> Result<(), Sta
         return Err(forbidden("pods", name, &why));
     }
     Ok(())
+}
+
+/// Keeps pods away from a new node until the controller for nodes has seen it (`plugin/pkg/admission/nodetaint`). Upstream
+/// also taints a node that is ready, for a moment.
+pub(super) fn taint_until_ready(node: &mut Value) {
+    let taint = json!({ "key": "node.kubernetes.io/not-ready", "effect": "NoSchedule" });
+    let mut conditions = node["status"]["conditions"].as_array().into_iter().flatten();
+    let is_ready = conditions.any(|condition| condition["type"] == "Ready" && condition["status"] == "True");
+    let mut taints = node["spec"]["taints"].as_array().cloned().unwrap_or_default();
+    if !is_ready && !taints.iter().any(|known| known["key"] == taint["key"] && known["effect"] == taint["effect"]) {
+        taints.push(taint);
+        node["spec"]["taints"] = taints.into();
+    }
 }
