@@ -135,8 +135,9 @@ impl Client {
         let mut informer = Informer::new(kind, field_selector.into(), Cache::new(self.is_indexed));
         informer.start(now);
         (self.has_pauses, self.is_synced) = (true, false);
-        // A kind that was watched before keeps its index.
-        let old = self.informers.iter().position(|old| old.is_stopped() && old.kind == informer.kind);
+        // A kind that was watched before, in any version, keeps its index, so that no empty cache hides the new one.
+        let is_same = |kind: &Kind| kind.group == informer.kind.group && kind.plural == informer.kind.plural;
+        let old = self.informers.iter().position(|old| old.is_stopped() && is_same(&old.kind));
         let index = old.unwrap_or(self.informers.len());
         match self.informers.get_mut(index) {
             Some(old) => *old = informer,
@@ -146,7 +147,7 @@ impl Client {
         index
     }
 
-    /// Stops watching a kind whose objects no longer exist. Returns the deletions that the watch has not reported.
+    /// Stops watching a kind. Returns a deletion for each object in its cache.
     pub fn unwatch(&mut self, kind: &Kind, out: &mut Out) -> Vec<Change> {
         let Some(index) = self.informers.iter().position(|known| known.kind == *kind) else { return Vec::new() };
         if let Some(id) = self.informers[index].watch() {

@@ -126,11 +126,10 @@ fn delete_dependents(view: &View, kind: &Kind, object: &Object, plan: &mut Plan)
 }
 
 fn without_finalizer(kind: &Kind, object: &Object, name: &str) -> crate::api::Request {
-    kind.update(object.edit(|object| {
-        if let Some(finalizers) = object.pointer_mut("/metadata/finalizers").and_then(Value::as_array_mut) {
-            finalizers.retain(|finalizer| finalizer != name);
-        }
-    }))
+    // A patch works for every version in which a custom resource may be stored (`removeFinalizer`).
+    let others: Vec<_> = object.list("/metadata/finalizers").iter().filter(|finalizer| *finalizer != name).collect();
+    let patch = json!({ "metadata": { "resourceVersion": object.resource_version(), "finalizers": others } });
+    kind.patch(Patch::Merge, object.namespace(), object.name(), patch)
 }
 
 /// Deletes an object if no owner exists any more, or if all owners wait for its deletion.

@@ -323,8 +323,9 @@ impl ControllerManager {
         };
         let [old, new] = [&change.old, &change.new].map(|definition| definition.as_ref().and_then(of));
         if let Some(old) = old.filter(|old| new.as_ref() != Some(old)) {
-            let gone = self.client.unwatch(&old, out);
-            gone.into_iter().for_each(|change| self.handle_notification(now, Notification::Changed(change), out));
+            // If only the versions have changed, the objects still exist.
+            let gone = self.client.unwatch(&old, out).into_iter().filter(|_| change.new.is_none());
+            gone.for_each(|change| self.handle_notification(now, Notification::Changed(change), out));
         }
         if let Some(new) = new.filter(|new| !self.client.watches(new)) {
             self.client.watch(now, new, "", out);
