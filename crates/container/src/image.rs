@@ -41,7 +41,7 @@ pub enum Serves {
     Nothing,
     Nginx,
     Httpd,
-    /// The responses of agnhost's `netexec`, `serve-hostname` and `webhook`.
+    /// The responses of agnhost's `netexec`, `serve-hostname`, `webhook` and `crd-conversion-webhook`.
     Agnhost,
     /// Returns the request.
     Echo,
@@ -391,7 +391,7 @@ impl Command<'_> {
                     Some("serve-hostname") => vec![number(flag(arguments, "port"), 9376)],
                     Some("liveness") => vec![8080],
                     Some("grpc-health-checking") => vec![number(flag(arguments, "port"), 5000)],
-                    Some("webhook") => vec![number(flag(arguments, "port"), 443)],
+                    Some("webhook" | "crd-conversion-webhook") => vec![number(flag(arguments, "port"), 443)],
                     _ => Vec::new(),
                 };
             }

@@ -67,6 +67,7 @@ mod volumeattachments;
 mod volumeattributesclasses;
 
 pub use certificatesigningrequests::signing_status;
+pub use events::NOTE_LIMIT;
 pub use namespaces::{POD_SECURITY_LABELS, POD_SECURITY_LEVELS};
 
 /// The behavior of a kind beyond its schema. Upstream: the strategies in `pkg/registry`, `defaults.go` and
@@ -93,10 +94,21 @@ pub struct Strategy {
     pub(crate) prepare_update: fn(&str, &mut Value, &Value),
     /// Validates the content.
     pub(crate) check: fn(&Value, &mut Faults),
+    /// Validates what only has to hold on creation.
+    pub(crate) check_new: fn(&Value, &mut Faults),
     /// Validates a change through this subresource against the old object.
     pub(crate) check_change: fn(&str, &Value, &Object, &mut Faults),
     /// The columns of `kubectl get`.
     pub(crate) columns: &'static [Column],
+    /// How its objects are converted, if they are stored as those of another group.
+    pub conversion: Option<Conversion>,
+}
+
+/// Converts objects between the form that clients use and the stored one, to which columns and selectors refer.
+#[derive(Clone, Copy, Debug)]
+pub struct Conversion {
+    pub to_stored: fn(&Value) -> Value,
+    pub from_stored: fn(&Value) -> Value,
 }
 
 /// A kind without special behavior.
@@ -112,8 +124,10 @@ pub const PLAIN: Strategy = Strategy {
     prepare_create: |_| {},
     prepare_update: |_, _, _| {},
     check: |_, _| {},
+    check_new: |_, _| {},
     check_change: |_, _, _, _| {},
     columns: PLAIN_COLUMNS,
+    conversion: None,
 };
 
 /// The strategy of custom resources and of kinds without a file.
@@ -172,7 +186,7 @@ static STRATEGIES: &[(&str, &str, &Strategy)] = &[
     ("certificates.k8s.io", "clustertrustbundles", &clustertrustbundles::STRATEGY),
     ("coordination.k8s.io", "leases", &leases::STRATEGY),
     ("discovery.k8s.io", "endpointslices", &endpointslices::STRATEGY),
-    ("events.k8s.io", "events", &events::STRATEGY),
+    ("events.k8s.io", "events", &events::NEWER),
     ("flowcontrol.apiserver.k8s.io", "flowschemas", &flowschemas::STRATEGY),
     ("flowcontrol.apiserver.k8s.io", "prioritylevelconfigurations", &prioritylevelconfigurations::STRATEGY),
     ("networking.k8s.io", "ingressclasses", &ingressclasses::STRATEGY),

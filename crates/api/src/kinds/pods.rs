@@ -12,6 +12,11 @@ pub static STRATEGY: Strategy = Strategy {
     prepare_create,
     prepare_update,
     check: |value, faults| validate::pods::spec(&value["spec"], "spec", faults),
+    check_new: |pod, faults| {
+        if !pod["spec"]["ephemeralContainers"].is_null() {
+            faults.forbidden("spec.ephemeralContainers", "cannot be set on create");
+        }
+    },
     check_change,
     columns: &[
         NAME,

@@ -172,9 +172,7 @@ impl Faults {
 pub fn create(resource: &Resource, value: &Value, faults: &mut Faults) {
     names::metadata(resource, value, faults);
     content(resource, value, faults);
-    if resource.is("", "pods") && !value["spec"]["ephemeralContainers"].is_null() {
-        faults.forbidden("spec.ephemeralContainers", "cannot be set on create");
-    }
+    (resource.strategy.check_new)(value, faults);
 }
 
 /// Validates everything in an object except its metadata.

@@ -165,7 +165,9 @@ impl Server {
         result: Option<&Result<Object, Status>>,
         out: &mut Out,
     ) {
-        let (Some(_), false) = (&self.config.audit.path, matches!(task.caller, Caller::Part { .. })) else { return };
+        if self.config.audit.path.is_none() || task.is_resumed || matches!(task.caller, Caller::Part { .. }) {
+            return;
+        }
         let request = &task.request;
         let attributes = Attributes::of(request);
         let level = self.config.audit.level(&attributes, stage);

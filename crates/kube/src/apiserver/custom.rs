@@ -4,6 +4,7 @@
 use json::Value;
 
 use super::cache::Cache;
+use super::conversion::Conversions;
 use super::naming::is_established;
 use super::validate::Faults;
 use super::write::Context;
@@ -54,7 +55,8 @@ pub(super) fn definition<'a>(cache: &'a Cache, resource: &Resource) -> Option<&'
     cache.get(&format!("{DEFINITIONS}{}.{}", resource.plural, resource.group))
 }
 
-fn version<'a>(definition: &'a Object, name: &str) -> Option<&'a Value> {
+/// A version in a definition.
+pub(super) fn version<'a>(definition: &'a Object, name: &str) -> Option<&'a Value> {
     definition.list("/spec/versions").iter().find(|version| version["name"] == name)
 }
 
@@ -171,10 +173,13 @@ pub(super) fn converted(object: &Object, version: &str, schema: &Value) -> Objec
     })
 }
 
-/// The same for an object of any resource. Only custom ones are converted.
-pub(super) fn as_requested(cache: &Cache, resource: &Resource, object: &Object) -> Object {
+/// The same for an object of any resource.
+pub(super) fn as_requested(cache: &Cache, resource: &Resource, done: &Conversions, object: &Object) -> Object {
+    if let Some(conversion) = resource.strategy.conversion {
+        return (conversion.from_stored)(object).into();
+    }
     let schema = if resource.custom { schema(cache, resource) } else { None };
-    schema.map_or_else(|| object.clone(), |schema| converted(object, &resource.api_version(), schema))
+    schema.map_or_else(|| object.clone(), |schema| converted(done.of(object), &resource.api_version(), schema))
 }
 
 /// The fields by which custom resources can be selected.

@@ -10,10 +10,10 @@ use super::audit::Stage;
 use super::backend::{EtcdEvent, Purpose, REFUSED};
 use super::cache::with_resource_version;
 use super::server::{Out, Server};
-use super::task::{Caller, ChangeResponse};
+use super::task::{Caller, ChangeResponse, Task};
 use super::view::View;
 use super::watchers::Watcher;
-use super::{custom, forward, http, read, write};
+use super::{conversion, custom, forward, http, read, write};
 use crate::Msg;
 use crate::api::{EventKind, Reason, Request, Resource, Status, served};
 
@@ -90,8 +90,9 @@ impl Server {
             let object = match pending.response {
                 ChangeResponse::Other(object) => object,
                 ChangeResponse::Stored => self.cache.written_object(&pending.key, number, revision),
-                ChangeResponse::InVersion(version) => {
-                    self.cache.written_object(&pending.key, number, revision).with("apiVersion", version)
+                ChangeResponse::InVersion(object, scale) => {
+                    let object = with_resource_version(object, revision);
+                    scale.map_or_else(|| object.clone(), |paths| write::scale_of(&object, &paths))
                 }
                 ChangeResponse::Scale(paths) => {
                     write::scale_of(&self.cache.written_object(&pending.key, number, revision), &paths)
@@ -141,6 +142,7 @@ impl Server {
             return self.relist(out);
         }
         let (mut affects_api_services, mut affects_definitions, mut has_deletions) = (false, false, false);
+        let mut to_resume = Vec::new();
         for event in &watch.events {
             let Some(change) = self.cache.apply(event) else { continue };
             affects_api_services |= Self::affects_api_services(&change.key);
@@ -149,11 +151,13 @@ impl Server {
             if change.key.starts_with(custom::DEFINITIONS) || change.key.starts_with(forward::API_SERVICES) {
                 self.update_resources();
             }
+            let mut interrupted = Vec::new();
             for watcher in self.watchers.affected_by(&change) {
                 if let Some((kind, object)) = watcher.event_for(&change) {
                     let unix = self.clock.seconds(self.now);
                     match watcher.caller {
                         Caller::Component { node, id } => out.send(node, Msg::Event { id, kind, object }),
+                        Caller::Http { node, id } if watcher.needs_webhook(&object) => interrupted.push((node, id)),
                         Caller::Http { node, id } => {
                             http::send_lines(node, id, watcher.view.line(kind, object, unix), out);
                         }
@@ -161,7 +165,10 @@ impl Server {
                     }
                 }
             }
+            let removed = interrupted.into_iter().filter_map(|(node, id)| self.watchers.remove(node, id));
+            to_resume.extend(removed.map(|watcher| Watcher { since: change.revision - 1, ..watcher }));
         }
+        to_resume.into_iter().for_each(|watcher| self.resume_watch(watcher, out));
         if !watch.fragment && !watch.created {
             self.cache.advance(watch.header.revision);
         }
@@ -177,15 +184,24 @@ impl Server {
         self.resume_tasks(out);
     }
 
+    /// Opens a watch again after the last change that it has sent, so that a webhook converts the following ones.
+    fn resume_watch(&mut self, watcher: Watcher, out: &mut Out) {
+        let Some((request, _)) = watcher.converted else { return };
+        let mut request = Arc::unwrap_or_clone(request);
+        let left = watcher.until.map(|until| until.since(self.now).0.div_ceil(1_000_000).max(1));
+        request.options.timeout_seconds = left.map_or(0, u64::cast_signed);
+        request.options.resource_version = watcher.since.to_string().into();
+        request.options.send_initial_events = false;
+        let task = Task::new(watcher.caller, request.into(), watcher.cause, self.now);
+        self.add_task(Task { is_resumed: true, ..task }, out);
+    }
+
     /// The cache has missed changes that were compacted. It lists all objects again, and so must all watchers.
     fn relist(&mut self, out: &mut Out) {
         self.ready = false;
         for watcher in self.watchers.take_all() {
-            if let Caller::Http { node, id } = watcher.caller {
-                let why = format!("too old resource version: {} ({})", watcher.since, self.cache.revision());
-                http::send_lines(node, id, http::error_line(&Status::new(Reason::Expired, why)), out);
-            }
-            out.with_cause(watcher.cause, |out| end_watch(watcher.caller, out));
+            let why = format!("too old resource version: {} ({})", watcher.since, self.cache.revision());
+            out.with_cause(watcher.cause, |out| fail_watch(watcher.caller, &Status::new(Reason::Expired, why), out));
         }
         self.backend.list(out);
     }
@@ -207,6 +223,7 @@ impl Server {
         self.audit(number, &task, stage, Some(&result), out);
         let (caller, cause) = (task.caller, task.cause);
         match opened {
+            Err(status) if task.is_resumed => fail_watch(caller, &status, out),
             Err(status) => self.reply(caller, request, Err(status), &[], out),
             Ok(opened) => {
                 let view = View::of(&self.cache, request, resource);
@@ -218,9 +235,13 @@ impl Server {
                     }
                     Caller::Http { node, id } => {
                         let unix = self.clock.seconds(self.now);
-                        let lines: Vec<_> =
-                            opened.events.into_iter().map(|(kind, object)| view.line(kind, object, unix)).collect();
-                        self.http_watch((node, id), request, &lines.concat(), out);
+                        let line =
+                            |(kind, object): &(_, _)| view.line(*kind, task.conversions.of(object).clone(), unix);
+                        let lines: String = opened.events.iter().map(line).collect();
+                        match task.is_resumed {
+                            true => http::send_lines(node, id, lines, out),
+                            false => self.http_watch((node, id), request, &lines, out),
+                        }
                     }
                     Caller::Inside | Caller::Part { .. } => {}
                 }
@@ -233,7 +254,9 @@ impl Server {
                 }
                 let (prefix, selector, since) = (opened.prefix, opened.selector, self.cache.revision());
                 let bookmark = read::bookmark(&self.cache, resource);
-                let watcher = Watcher { caller, prefix, selector, since, cause, view, bookmark, until };
+                let converted =
+                    conversion::definition(&self.cache, resource).map(|_| (task.request, resource.api_version()));
+                let watcher = Watcher { caller, prefix, selector, since, cause, view, bookmark, until, converted };
                 // Components of the simulation do not need bookmarks.
                 if let Caller::Http { node, id } = caller
                     && request.options.allow_bookmarks
@@ -258,6 +281,14 @@ impl Server {
             self.bookmarks.insert((watcher.next_bookmark(self.now), address));
         }
     }
+}
+
+/// Ends a watch whose response has begun, with an error for an HTTP client.
+pub(super) fn fail_watch(caller: Caller, status: &Status, out: &mut Out) {
+    if let Caller::Http { node, id } = caller {
+        http::send_lines(node, id, http::error_line(status), out);
+    }
+    end_watch(caller, out);
 }
 
 pub(super) fn end_watch(caller: Caller, out: &mut Out) {

@@ -14,6 +14,7 @@ mod cache;
 mod cleanup;
 mod compaction;
 mod components;
+mod conversion;
 mod custom;
 mod encryption;
 mod exec;
@@ -32,6 +33,7 @@ mod task;
 mod tokens;
 mod view;
 mod watchers;
+mod webhook;
 mod write;
 
 pub use meta::generated;

@@ -3,6 +3,7 @@
 use json::{Value, json};
 
 use super::cache::Cache;
+use super::conversion::Conversions;
 use super::selector::Selector;
 use super::view::View;
 use super::{custom, page};
@@ -106,21 +107,33 @@ fn check_fields(cache: &Cache, selector: &Selector, resource: &Resource) -> Resu
     }
 }
 
-/// Answers `get` and `list`.
-pub(super) fn answer(cache: &Cache, request: &Request, resource: &Resource, unix: i64) -> Result<Object, Status> {
+/// Answers `get` and `list`, with the objects that a webhook has converted for the request.
+pub(super) fn answer(
+    cache: &Cache,
+    request: &Request,
+    resource: &Resource,
+    done: &Conversions,
+    unix: i64,
+) -> Result<Object, Status> {
     if request.options.table && matches!(&*request.subresource, "" | "scale" | "status") {
-        return table(cache, request, resource, unix);
+        return table(cache, request, resource, done, unix);
     }
     match request.verb {
-        Verb::Get => get(cache, request, resource),
-        _ => list(cache, request, resource),
+        Verb::Get => get(cache, request, resource, done),
+        _ => list(cache, request, resource, done),
     }
 }
 
-fn table(cache: &Cache, request: &Request, resource: &Resource, unix: i64) -> Result<Object, Status> {
+fn table(
+    cache: &Cache,
+    request: &Request,
+    resource: &Resource,
+    done: &Conversions,
+    unix: i64,
+) -> Result<Object, Status> {
     let view = View::of(cache, request, resource);
     if request.verb == Verb::Get {
-        let object = get(cache, request, resource)?;
+        let object = get(cache, request, resource, done)?;
         let metadata = json!({ "resourceVersion": object.resource_version() });
         return Ok(view.table(&[&object], metadata, unix).into());
     }
@@ -130,7 +143,7 @@ fn table(cache: &Cache, request: &Request, resource: &Resource, unix: i64) -> Re
         objects.sort_by_key(|schema| schema.number("/spec/matchingPrecedence"));
     }
     let objects: Vec<Object> =
-        objects.into_iter().map(|object| custom::as_requested(cache, resource, object)).collect();
+        objects.into_iter().map(|object| custom::as_requested(cache, resource, done, object)).collect();
     let objects: Vec<&Object> = objects.iter().collect();
     Ok(view.table(&objects, metadata, unix).into())
 }
@@ -142,15 +155,15 @@ pub(super) struct Page<'a> {
     metadata: Value,
 }
 
-fn get(cache: &Cache, request: &Request, resource: &Resource) -> Result<Object, Status> {
+fn get(cache: &Cache, request: &Request, resource: &Resource, done: &Conversions) -> Result<Object, Status> {
     let found = cache.get(&resource.key(&request.namespace, &request.name));
     let object = found.ok_or_else(|| Status::not_found(&resource.qualified(), &request.name))?;
     if request.subresource == "scale" {
         let missing = || Status::new(Reason::NotFound, "the server could not find the requested resource");
         let paths = super::write::Paths::of(cache, resource).ok_or_else(missing)?;
-        return Ok(super::write::scale_of(object, &paths));
+        return Ok(super::write::scale_of(done.of(object), &paths));
     }
-    Ok(custom::as_requested(cache, resource, object))
+    Ok(custom::as_requested(cache, resource, done, object))
 }
 
 /// The objects of a list, or of one of its pages. All pages show the state in which the first one was requested.
@@ -200,7 +213,7 @@ pub(super) fn select<'a>(cache: &'a Cache, request: &Request, resource: &Resourc
     Ok(Page { objects, metadata })
 }
 
-fn list(cache: &Cache, request: &Request, resource: &Resource) -> Result<Object, Status> {
+fn list(cache: &Cache, request: &Request, resource: &Resource, done: &Conversions) -> Result<Object, Status> {
     let Page { objects, metadata } = select(cache, request, resource)?;
     // The items of a list have no kind and API version of their own, except for custom resources.
     let bare = |object: &Object| {
@@ -208,7 +221,7 @@ fn list(cache: &Cache, request: &Request, resource: &Resource) -> Result<Object,
         let fields = fields.filter(|(name, _)| resource.custom || *name != "kind" && *name != "apiVersion");
         Value::Object(fields.map(|(name, value)| (name.clone(), value.clone())).collect())
     };
-    let items = objects.into_iter().map(|object| bare(&custom::as_requested(cache, resource, object)));
+    let items = objects.into_iter().map(|object| bare(&custom::as_requested(cache, resource, done, object)));
     let items: Vec<Value> = items.collect();
     let kind = format!("{}List", resource.kind);
     Ok(json!({ "kind": kind, "apiVersion": resource.api_version(), "metadata": metadata, "items": items }).into())
@@ -257,6 +270,7 @@ pub(super) fn open(cache: &Cache, request: &Request, resource: &Resource) -> Res
             view: View::default(),
             bookmark: Value::Null.into(),
             until: None,
+            converted: None,
         };
         events.extend(changes.filter_map(|change| watcher.event_for(change)));
     }

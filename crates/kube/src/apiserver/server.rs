@@ -3,22 +3,22 @@
 
 use std::sync::Arc;
 
-use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp, TxnRequest};
+use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp};
 use etcd::server::Msg as EtcdMsg;
 use json::json;
 use sim::{Cause, Input, NodeId, Random, Time};
 use sorted::{SortedMap, SortedSet};
 
-use super::admission::WebhookState;
 use super::audit::Stage;
 use super::backend::{Backend, if_unchanged};
 use super::cache::Cache;
 use super::compaction::Compaction;
-use super::feed::end_watch;
+use super::conversion::Conversions;
+use super::feed::{end_watch, fail_watch};
 use super::forward::{ForwardedResponse, METRICS};
 use super::heartbeat::Identity;
 use super::http::Counts;
-use super::task::{Caller, Pending, REQUEST_TIMEOUT, Task};
+use super::task::{Caller, Pending, Task};
 use super::watchers::Watchers;
 use super::write::{Change, Context, Plan};
 use super::{Config, authz, meta, read, write};
@@ -185,31 +185,20 @@ impl Server {
     // Clients.
 
     pub(super) fn start_task(&mut self, caller: Caller, request: Arc<Request>, out: &mut Out) {
+        self.add_task(Task::new(caller, request, out.cause(), self.now), out);
+    }
+
+    pub(super) fn add_task(&mut self, task: Task, out: &mut Out) {
         self.last_task += 1;
         let number = self.last_task;
-        let deadline = self.now + REQUEST_TIMEOUT;
-        let cause = out.cause();
         // The server's own tasks have no deadline.
-        if caller != Caller::Inside {
-            self.deadlines.insert((deadline, number));
+        if task.caller != Caller::Inside {
+            self.deadlines.insert((task.deadline, number));
         }
-        if let Some(address) = caller.address() {
+        if let Some(address) = task.caller.address() {
             self.by_caller.insert(address, number);
         }
-        let can_use_cache = !read::needs_current_revision(&request);
-        let task = Task {
-            caller,
-            request,
-            cause,
-            deadline,
-            fresh: false,
-            conflicts: 0,
-            pending: None,
-            parts: None,
-            webhooks: WebhookState::default(),
-            warnings: Vec::new(),
-            made_up: None,
-        };
+        let can_use_cache = !read::needs_current_revision(&task.request);
         self.audit(number, &task, Stage::RequestReceived, None, out);
         self.tasks.insert(number, Box::new(task));
         if self.ready && can_use_cache { self.process(number, out) } else { self.need_revision.push(number) }
@@ -236,6 +225,9 @@ impl Server {
 
     pub(super) fn finish(&mut self, number: u64, result: Result<Object, Status>, out: &mut Out) {
         if let Some(task) = self.remove_task(number) {
+            if let (true, Err(status)) = (task.is_resumed, &result) {
+                return fail_watch(task.caller, status, out);
+            }
             self.counts.add(&task.request, &result);
             self.audit(number, &task, Stage::ResponseComplete, Some(&result), out);
             self.reply(task.caller, &task.request, result, &task.warnings, out);
@@ -273,12 +265,19 @@ impl Server {
         }
     }
 
+    /// The objects that a request gets or lists.
+    fn answer(&self, number: u64, request: &Request, resource: &Resource) -> Result<Object, Status> {
+        let (none, unix) = (Conversions::default(), self.clock.seconds(self.now));
+        let conversions = self.tasks.get(&number).map_or(&none, |task| &task.conversions);
+        read::answer(&self.cache, request, resource, conversions, unix)
+    }
+
     fn delete_collection(&mut self, number: u64, request: &Request, resource: &Resource, out: &mut Out) {
         let names = read::select(&self.cache, request, resource).map(|page| {
             let name = |object: &&Object| (object.namespace().to_owned(), object.name().to_owned());
             page.objects.iter().map(name).collect::<Vec<_>>()
         });
-        let whole = read::answer(&self.cache, request, resource, self.clock.seconds(self.now));
+        let whole = self.answer(number, request, resource);
         match (names, whole) {
             (Ok(names), Ok(whole)) if !names.is_empty() => {
                 if let Some(task) = self.tasks.get_mut(&number) {
@@ -380,6 +379,7 @@ impl Server {
             });
             match (&request.verb, found) {
                 (_, Err(status)) => self.finish(number, Err(status), out),
+                (_, Ok(resource)) if self.convert_stored(number, resource, out) => {}
                 (Verb::Watch, Ok(resource)) => self.open_watch(number, &request, resource, out),
                 (Verb::Get | Verb::List, Ok(resource)) if resource.plural == "componentstatuses" => {
                     let result = self.component_statuses(&request, resource);
@@ -392,7 +392,7 @@ impl Server {
                     self.forward_to_extension(number, &request, out);
                 }
                 (Verb::Get | Verb::List, Ok(resource)) => {
-                    let result = read::answer(&self.cache, &request, resource, self.clock.seconds(self.now));
+                    let result = self.answer(number, &request, resource);
                     self.finish(number, result, out);
                 }
                 (Verb::DeleteCollection, Ok(resource)) => self.delete_collection(number, &request, resource, out),
@@ -407,7 +407,8 @@ impl Server {
                     }
                     Err(status) => self.finish(number, Err(status), out),
                     Ok(plan) if self.call_next_webhook(number, &plan, resource, out) => {}
-                    Ok(plan) => self.execute(number, plan, resource, out),
+                    Ok(Plan::Answer(object)) => self.finish(number, Ok(object), out),
+                    Ok(Plan::Change(change)) => self.store_converted(number, change, resource, out),
                 },
             }
         });
@@ -458,8 +459,10 @@ impl Server {
             None => (Random::new(out.random()), None),
         };
         let mut random = || chance.bits();
+        let none = Conversions::default();
         let mut context = Context {
             cache: &self.cache,
+            conversions: self.tasks.get(&number).map_or(&none, |task| &task.conversions),
             config: &self.config,
             clock: self.clock,
             now: self.now,
@@ -478,14 +481,12 @@ impl Server {
         plan
     }
 
-    fn execute(&mut self, number: u64, plan: Plan, resource: &Resource, out: &mut Out) {
-        let is_dry_run = self.tasks.get(&number).is_some_and(|task| task.request.options.dry == Dry::All);
-        let plan =
-            if is_dry_run { write::dry_run(plan) } else { write::in_storage_version(&self.cache, resource, plan) };
-        let Change { key, revision, value, response, other_ops, other_revisions } = match plan {
-            Plan::Answer(object) => return self.finish(number, Ok(object), out),
-            Plan::Change(change) => change,
-        };
+    /// Sends the transaction for a change, unless the request is a dry run.
+    pub(super) fn store(&mut self, number: u64, change: Change, out: &mut Out) {
+        if self.tasks.get(&number).is_some_and(|task| task.request.options.dry == Dry::All) {
+            return self.finish(number, Ok(write::dry_run(change)), out);
+        }
+        let Change { key, revision, value, response, other_ops, other_revisions } = change;
         let mut ops = vec![match value {
             Some(value) => {
                 let bytes = value.with_text(|text| self.config.encryption.encrypt(&key, text));
@@ -497,12 +498,9 @@ impl Server {
             None => RequestOp::DeleteRange(DeleteRangeRequest { key: key.as_str().into(), ..Default::default() }),
         }];
         ops.extend(other_ops);
-        self.store(number, if_unchanged(&key, revision, &other_revisions, ops), Pending { key, response }, out);
-    }
-
-    fn store(&mut self, number: u64, txn: TxnRequest, pending: Pending, out: &mut Out) {
         if let Some(task) = self.tasks.get_mut(&number) {
-            task.pending = Some(pending);
+            let txn = if_unchanged(&key, revision, &other_revisions, ops);
+            task.pending = Some(Pending { key, response });
             self.backend.txn(number, txn, out);
         }
     }

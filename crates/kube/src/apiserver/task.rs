@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use json::Value;
 use sim::{Cause, Micros, NodeId, Random, Time};
 
 use super::admission::WebhookState;
+use super::conversion::Conversions;
 use super::write::Paths;
 use crate::api::{Object, Request};
 
@@ -52,6 +52,9 @@ pub(super) struct Task {
     pub(super) parts: Option<(usize, Object)>,
     /// The webhooks that were called for the request.
     pub(super) webhooks: WebhookState,
+    pub(super) conversions: Conversions,
+    /// Whether it continues a watch whose response has already begun.
+    pub(super) is_resumed: bool,
     /// Warnings for the client.
     pub(super) warnings: Vec<String>,
     /// The state of the random number generator for the created object, and its generated name ([`sim::Out::make_up`]).
@@ -60,6 +63,25 @@ pub(super) struct Task {
 }
 
 impl Task {
+    /// A request that has just arrived.
+    pub(super) fn new(caller: Caller, request: Arc<Request>, cause: Cause, now: Time) -> Self {
+        Self {
+            caller,
+            request,
+            cause,
+            deadline: now + REQUEST_TIMEOUT,
+            fresh: false,
+            conflicts: 0,
+            pending: None,
+            parts: None,
+            webhooks: WebhookState::default(),
+            conversions: Conversions::default(),
+            is_resumed: false,
+            warnings: Vec::new(),
+            made_up: None,
+        }
+    }
+
     /// The time at which the request arrived.
     pub(super) fn received(&self) -> Time {
         Time(self.deadline.0.saturating_sub(REQUEST_TIMEOUT.0))
@@ -79,8 +101,8 @@ pub(super) struct Pending {
 pub(super) enum ChangeResponse {
     /// The object, with its new resource version.
     Stored,
-    /// The same in another API version than the stored one.
-    InVersion(Value),
+    /// The object before its conversion to the storage version, with its new resource version; or its `Scale`.
+    InVersion(Object, Option<Paths>),
     /// Another object, such as the `Status` of a deletion, or a `Scale`.
     Other(Object),
     /// The `Scale` of the stored object.

@@ -4,6 +4,7 @@ use json::{Value, json};
 
 use super::cache::Cache;
 use super::{custom, http, table};
+use crate::api::kinds::Conversion;
 use crate::api::{EventKind, Object, Request, Resource};
 
 /// What the rows contain of their objects.
@@ -24,6 +25,7 @@ pub(super) struct View {
     columns: table::Columns,
     /// The API version and the schema of a custom resource.
     custom: Option<(String, Value)>,
+    conversion: Option<Conversion>,
 }
 
 impl View {
@@ -41,7 +43,7 @@ impl View {
         let schema = custom::schema(cache, resource).filter(|_| resource.custom);
         let custom = schema.map(|schema| (resource.api_version(), schema.clone()));
         let (table, only_metadata) = (request.options.table, request.options.only_metadata);
-        Self { table, only_metadata, include, columns, custom }
+        Self { table, only_metadata, include, columns, custom, conversion: resource.strategy.conversion }
     }
 
     /// Formats an event as a line of a watch.
@@ -49,9 +51,10 @@ impl View {
         if kind == EventKind::Bookmark {
             return http::line(kind, &object);
         }
-        let object = match &self.custom {
-            Some((version, schema)) => custom::converted(&object, version, schema),
-            None => object,
+        let object = match (&self.custom, self.conversion) {
+            (Some((version, schema)), _) => custom::converted(&object, version, schema),
+            (None, Some(conversion)) => (conversion.from_stored)(&object).into(),
+            (None, None) => object,
         };
         if !self.table {
             return match self.only_metadata {
@@ -66,7 +69,8 @@ impl View {
     /// Formats objects as a table (`k8s.io/apimachinery/pkg/apis/meta/v1`, `Table`).
     pub(super) fn table(&self, objects: &[&Object], metadata: Value, unix: i64) -> Value {
         let row = |object: &&Object| {
-            let (cells, conditions) = self.columns.cells(object, unix);
+            let stored = self.conversion.map(|conversion| (conversion.to_stored)(object).into());
+            let (cells, conditions) = self.columns.cells(stored.as_ref().unwrap_or(object), unix);
             let mut row = json!({ "cells": cells });
             if !conditions.is_null() {
                 row["conditions"] = conditions;

@@ -1,6 +1,7 @@
 //! The watches of clients, with an index to find those that a change affects.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use sim::{Cause, Micros, NodeId, Time};
 
@@ -9,7 +10,7 @@ use super::cache::{Change, with_resource_version};
 use super::selector::Selector;
 use super::task::Caller;
 use super::view::View;
-use crate::api::{EventKind, Object};
+use crate::api::{EventKind, Object, Request};
 
 /// Fields with an index, because many clients watch a single object or the pods of one node (the triggers and indexers
 /// of the cacher).
@@ -32,6 +33,8 @@ pub(super) struct Watcher {
     pub(super) bookmark: Object,
     /// When the watch ends, if the client has set a timeout.
     pub(super) until: Option<Time>,
+    /// If a webhook converts the objects that are stored in other versions: the request, and its API version.
+    pub(super) converted: Option<(Arc<Request>, String)>,
 }
 
 impl Watcher {
@@ -47,6 +50,11 @@ impl Watcher {
         let regular = now + Micros::secs(60);
         let last = self.until.map(|until| until.before(Micros::secs(2))).filter(|last| *last > now);
         last.map_or(regular, |last| last.min(regular))
+    }
+
+    /// Whether the object of an event has to go through a conversion webhook.
+    pub(super) fn needs_webhook(&self, object: &Object) -> bool {
+        self.converted.as_ref().is_some_and(|(_, version)| object["apiVersion"] != *version)
     }
 
     /// The event for this watcher. A change can move an object into or out of its selection.

@@ -7,6 +7,7 @@ use super::preempt::{Preemption, preempt_pods};
 use super::profiles::{Profile, Profiles};
 use super::queue::{Queue, QueuedPodInfo};
 use crate::Clock;
+use crate::api::kinds::NOTE_LIMIT;
 use crate::api::{Object, Patch, Status, User, Verb};
 use crate::client::volumes::{claims as claims_of, class, ephemeral_claim, fits, is_free, taken};
 use crate::client::{Change, Client, Election, Elector, EventSpec, Key, Notification, Out, Rate, Settings, key, kinds};
@@ -129,6 +130,11 @@ impl Scheduler {
     fn record_event(&mut self, now: Time, mut event: EventSpec, of: &Object, action: &'static str, out: &mut Out) {
         event.component = of.text("/spec/schedulerName").to_owned().into();
         event.action = action.into();
+        // The API server refuses longer ones (`truncateMessage`).
+        if event.message.len() > NOTE_LIMIT {
+            event.message.truncate(event.message.floor_char_boundary(NOTE_LIMIT - " ...".len()));
+            event.message.push_str(" ...");
+        }
         self.client.record_event(now, event, out);
     }
 

@@ -132,9 +132,9 @@ impl Exchange<'_> {
         let started = self.container.started;
         match (self.arguments().first().map(String::as_str), self.path) {
             (Some("serve-hostname"), _) => plain(200, host),
-            (Some("webhook"), path) => {
+            (Some(command @ ("webhook" | "crd-conversion-webhook")), path) => {
                 let certificate = flag(self.arguments(), "tls-cert-file").and_then(|path| self.page(path));
-                super::webhook::answer(self.request, path, certificate)
+                super::webhook::answer(self.request, command, path, certificate)
             }
             // The server is healthy for the first ten seconds.
             (Some("liveness"), _) => match self.os.now().saturating_sub(started) {

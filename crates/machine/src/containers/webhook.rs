@@ -1,4 +1,4 @@
-//! The responses of `agnhost webhook` to the API server (`test/images/agnhost/webhook`).
+//! The responses of `agnhost webhook` and `agnhost crd-conversion-webhook` to the API server (`test/images/agnhost`).
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
@@ -10,15 +10,19 @@ use json::{Value, json};
 const MARK: &str = "webhook-e2e-test";
 const UNWANTED: &str = "webhook-disallow";
 
-/// Responds to an AdmissionReview. For a TLS connection, the response includes the server's certificate.
-pub(super) fn answer(request: &HttpRequest, path: &str, certificate: Option<Vec<u8>>) -> HttpResponse {
+/// Responds to a review, as this command of agnhost. For a TLS connection, the response includes the server's certificate.
+pub(super) fn answer(request: &HttpRequest, command: &str, path: &str, certificate: Option<Vec<u8>>) -> HttpResponse {
     let review: Value = json::from_slice(&request.body).unwrap_or_default();
-    let response = match decide(path, &review["request"]["object"]) {
+    let decision = match command {
+        "webhook" => decide(path, &review["request"]["object"]),
+        _ => (path == "/crdconvert").then(|| convert_all(&review["request"])),
+    };
+    let response = match decision {
         None if path == "/readyz" => HttpResponse::new(200, "text/plain; charset=utf-8", "ok"),
         None => HttpResponse::new(404, "text/plain; charset=utf-8", "404 page not found\n"),
         Some(mut decision) => {
             decision["uid"] = review["request"]["uid"].clone();
-            let review = json!({ "kind": "AdmissionReview", "apiVersion": review["apiVersion"], "response": decision });
+            let review = json!({ "kind": review["kind"], "apiVersion": review["apiVersion"], "response": decision });
             HttpResponse::new(200, "application/json", review.to_string())
         }
     };
@@ -73,4 +77,39 @@ fn decide(path: &str, object: &Value) -> Option<Value> {
         }
         _ => return None,
     })
+}
+
+/// The response to the request of a ConversionReview.
+fn convert_all(request: &Value) -> Value {
+    let version = request["desiredAPIVersion"].as_str().unwrap_or_default();
+    let objects = request["objects"].as_array().into_iter().flatten();
+    match objects.map(|object| convert(object.clone(), version)).collect::<Result<Vec<_>, _>>() {
+        Ok(objects) => json!({ "convertedObjects": objects, "result": { "metadata": {}, "status": "Success" } }),
+        Err(why) => {
+            json!({ "convertedObjects": null, "result": { "metadata": {}, "status": "Failure", "message": why } })
+        }
+    }
+}
+
+/// Version 1 of the example has the field `hostPort`, and version 2 has `host` and `port`.
+fn convert(mut object: Value, to: &str) -> Result<Value, String> {
+    const OLD: &str = "stable.example.com/v1";
+    const NEW: &str = "stable.example.com/v2";
+    let from = std::mem::replace(&mut object["apiVersion"], to.into());
+    let mut take = |field: &str| Some(object.make_object().remove(field)?.as_str()?.to_owned());
+    match (from.as_str().unwrap_or_default(), to) {
+        (OLD, NEW) => {
+            if let Some(both) = take("hostPort") {
+                let parts = both.split_once(':').filter(|(_, port)| !port.contains(':'));
+                let (host, port) = parts.ok_or_else(|| format!("invalid hostPort value `{both}`"))?;
+                object.make_object().extend([("host", host.into()), ("port", port.into())]);
+            }
+        }
+        (NEW, OLD) => match (take("host"), take("port")) {
+            (None, None) => {}
+            (host, port) => object["hostPort"] = [host, port].map(Option::unwrap_or_default).join(":").into(),
+        },
+        (OLD | NEW, unknown) | (unknown, _) => return Err(format!("unexpected conversion version {unknown:?}")),
+    }
+    Ok(object)
 }

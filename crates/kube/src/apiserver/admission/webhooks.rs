@@ -7,14 +7,12 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use certificate::Certificate;
 use json::{Value, json};
-use sim::Micros;
 
-use super::super::forward::{ForwardedRequest, ForwardedResponse, find_backend};
 use super::super::patch;
 use super::super::server::{Out, Server};
 use super::super::task::Caller;
+use super::super::webhook::{WebhookClient, uid};
 use super::super::write::Plan;
 use super::forbidden;
 use super::policies::{AdmissionAttributes, ExpressionVariables, admission_request, conditions_hold, matches_request};
@@ -28,9 +26,6 @@ const CONFIGURATIONS: [(&str, &str); 3] = [
 ];
 /// The index of the reinvocations.
 const REINVOCATION: usize = 1;
-/// Headers that represent the TLS connection to a server in a pod, and the server's certificate.
-const SECURED: &str = "x-tls-name";
-const CERTIFICATE: &str = "x-tls-certificate: ";
 
 /// The progress of a request through the webhooks.
 #[derive(Clone, Debug, Default)]
@@ -58,39 +53,11 @@ impl Webhook {
         self.hook["name"].as_str().unwrap_or_default()
     }
 
-    fn timeout(&self) -> u64 {
-        self.hook["timeoutSeconds"].as_u64().unwrap_or(10)
-    }
-
-    /// The Service of the webhook: namespace, name, path and port.
-    fn service(&self) -> Option<(&str, &str, &str, u64)> {
-        let service = &self.hook["clientConfig"]["service"];
-        let text = |field: &str| service[field].as_str();
-        let path = text("path").unwrap_or_default().trim_start_matches('/');
-        Some((text("namespace")?, text("name")?, path, service["port"].as_u64().unwrap_or(443)))
-    }
-
-    fn url(&self) -> String {
-        let place = match self.service() {
-            Some((namespace, name, path, port)) => format!("https://{name}.{namespace}.svc:{port}/{path}"),
-            None => self.hook["clientConfig"]["url"].as_str().unwrap_or_default().to_owned(),
-        };
-        format!("{place}?timeout={}s", self.timeout())
-    }
-
-    /// Checks the certificate of the webhook against the configuration's authority, and the name in it.
-    fn check_certificate(&self, head: &str) -> Result<(), String> {
-        let line = head.split("\r\n").find_map(|line| line.strip_prefix(CERTIFICATE));
-        let line = line.ok_or("http: server gave HTTP response to HTTPS client")?;
-        let shown = Certificate::read(line.as_bytes()).ok_or("remote error: tls: internal error")?;
-        let wrong = |why: String| format!("tls: failed to verify certificate: {why}");
-        let bundle = STANDARD.decode(self.hook["clientConfig"]["caBundle"].as_str().unwrap_or_default());
-        let trusted = Certificate::read(&bundle.unwrap_or_default());
-        if trusted.is_none_or(|trusted| trusted.subject != shown.issuer && trusted != shown) {
-            return Err(wrong("x509: certificate signed by unknown authority".into()));
+    fn client(&self) -> WebhookClient<'_> {
+        WebhookClient {
+            config: &self.hook["clientConfig"],
+            timeout: self.hook["timeoutSeconds"].as_u64().unwrap_or(10),
         }
-        let name = self.service().map(|(namespace, name, ..)| format!("{name}.{namespace}.svc")).unwrap_or_default();
-        shown.check_host(&name).map_err(wrong)
     }
 }
 
@@ -117,37 +84,9 @@ impl Server {
         if let Some(task) = self.tasks.get_mut(&number) {
             task.webhooks.reviewed = changed.1;
         }
-        let until = self.now + Micros::secs(webhook.timeout());
-        let refused = match webhook.service() {
-            None => {
-                let url = webhook.url();
-                let host = url.split_once("://").map_or("", |(_, rest)| rest);
-                let host = host.split(['/', ':', '?']).next().unwrap_or_default();
-                match host.parse::<std::net::IpAddr>() {
-                    Ok(_) => format!("dial tcp {host}:443: connect: connection refused"),
-                    Err(_) => format!("dial tcp: lookup {host}: no such host"),
-                }
-            }
-            Some((namespace, name, path, port)) => {
-                match find_backend(&self.cache, namespace, name, &port.to_string()) {
-                    Some(backend) => {
-                        let headers =
-                            format!("Content-Type: application/json\r\n{SECURED}: {name}.{namespace}.svc\r\n");
-                        let path = format!("/{path}?timeout={}s", webhook.timeout());
-                        let outgoing =
-                            ForwardedRequest { method: "POST", path: &path, headers: &headers, body: &review };
-                        let forwarded = ForwardedResponse { until: Some(until), ..ForwardedResponse::default() };
-                        self.forward(number, &backend, &outgoing, forwarded, out);
-                        return true;
-                    }
-                    None if self.cache.get(&format!("/registry/services/specs/{namespace}/{name}")).is_some() => {
-                        format!("no endpoints available for service {name:?}")
-                    }
-                    None => format!("service {name:?} not found"),
-                }
-            }
-        };
-        self.handle_webhook_failure(number, &webhook, &refused, out);
+        if let Err(why) = self.call_webhook(number, &webhook.client(), &review, out) {
+            self.handle_webhook_failure(number, &webhook, &why, out);
+        }
         true
     }
 
@@ -260,35 +199,10 @@ impl Server {
         Some(Webhook { hook, id })
     }
 
-    /// Handles the response of a webhook; `None` after a timeout.
-    pub(in super::super) fn handle_webhook_response(&mut self, number: u64, text: Option<&str>, out: &mut Out) {
+    /// Handles the response of an admission webhook.
+    pub(in super::super) fn handle_admission_response(&mut self, number: u64, text: Option<&str>, out: &mut Out) {
         let Some(webhook) = self.pending_webhook(number) else { return self.process(number, out) };
-        let Some(text) = text else {
-            return self.handle_webhook_failure(number, &webhook, "context deadline exceeded", out);
-        };
-        let (head, body) = text.split_once("\r\n\r\n").unwrap_or_default();
-        let code = head.split(' ').nth(1).unwrap_or_default();
-        let answer = match code {
-            "" => {
-                let address = webhook.service().and_then(|(namespace, name, _, port)| {
-                    let service = self.cache.get(&format!("/registry/services/specs/{namespace}/{name}"))?;
-                    Some(format!("{}:{port}", service.text("/spec/clusterIP")))
-                });
-                Err(format!("dial tcp {}: connect: connection refused", address.unwrap_or_default()))
-            }
-            "200" => webhook.check_certificate(head).and_then(|()| {
-                let review = json::from_str(body).map_err(|error| error.to_string())?;
-                let response = review["response"].clone();
-                let uid = uid(number);
-                match response["uid"] == uid {
-                    true => Ok(response),
-                    false if response.is_null() => Err("webhook response was absent".into()),
-                    false => Err(format!("expected response.uid={uid:?}, got {}", response["uid"])),
-                }
-            }),
-            _ => webhook.check_certificate(head).and(Err("the server could not find the requested resource".into())),
-        };
-        match answer {
+        match webhook.client().response(&self.cache, number, text) {
             Ok(response) => self.handle_webhook_decision(number, &webhook, &response, out),
             Err(why) => self.handle_webhook_failure(number, &webhook, &why, out),
         }
@@ -343,22 +257,9 @@ impl Server {
         if webhook.hook["failurePolicy"] == "Ignore" {
             return self.process(number, out);
         }
-        let (name, url) = (webhook.name(), webhook.url());
-        let why = format!("failed calling webhook {name:?}: failed to call webhook: Post {url:?}: {why}");
+        let why = format!("failed calling webhook {:?}: failed to call webhook: {why}", webhook.name());
         let status = Status::new(Reason::InternalError, format!("Internal error occurred: {why}"));
         self.finish(number, Err(status), out);
-    }
-
-    /// Continues the requests whose webhooks have timed out.
-    pub(in super::super) fn time_out_webhooks(&mut self, out: &mut Out) {
-        let is_late = |forwarded: &ForwardedResponse| forwarded.until.is_some_and(|until| until <= self.now);
-        let late: Vec<u64> =
-            self.forwarded.iter().filter(|(_, response)| is_late(response)).map(|(number, _)| *number).collect();
-        for number in late {
-            self.cancel_kubelet_request(number, out);
-            self.forwarded.remove(&number);
-            self.handle_webhook_response(number, None, out);
-        }
     }
 }
 
@@ -380,23 +281,13 @@ impl WebhookState {
     }
 }
 
-/// The uid of a review.
-fn uid(number: u64) -> String {
-    format!("{number:08x}-0000-4000-8000-{number:012x}")
-}
-
 /// The AdmissionReview for a webhook.
-fn review(
-    number: u64,
-    request: &Request,
-    resource: &Resource,
-    (old, new): &(Option<Object>, Option<Object>),
-) -> String {
+fn review(number: u64, request: &Request, resource: &Resource, (old, new): &(Option<Object>, Option<Object>)) -> Value {
     let attributes = AdmissionAttributes { request, resource, old: old.as_deref(), new: new.as_deref() };
     let mut body = admission_request(&attributes);
     body["uid"] = uid(number).into();
     body["object"] = new.as_deref().cloned().into();
     body["oldObject"] = old.as_deref().cloned().into();
     body["options"] = Value::Null;
-    json!({ "kind": "AdmissionReview", "apiVersion": "admission.k8s.io/v1", "request": body }).to_string()
+    json!({ "kind": "AdmissionReview", "apiVersion": "admission.k8s.io/v1", "request": body })
 }

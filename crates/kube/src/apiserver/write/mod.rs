@@ -15,6 +15,7 @@ use sim::Time;
 
 use super::Config;
 use super::cache::Cache;
+use super::conversion::Conversions;
 use super::task::ChangeResponse;
 use super::{custom, meta};
 use crate::Clock;
@@ -25,6 +26,7 @@ pub(super) use scale::{Paths, scale_of};
 /// The input for computing a change.
 pub(super) struct Context<'a> {
     pub(super) cache: &'a Cache,
+    pub(super) conversions: &'a Conversions,
     pub(super) config: &'a Config,
     pub(super) clock: Clock,
     pub(super) now: Time,
@@ -45,6 +47,7 @@ pub(super) enum Plan {
 }
 
 /// A change of a key, together with related changes.
+#[derive(Clone, Debug)]
 pub(super) struct Change {
     pub(super) key: String,
     /// The current revision of the key; 0 if it does not exist.
@@ -118,35 +121,25 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
 }
 
 /// The response to a dry run: the same as otherwise, but nothing is stored.
-pub(super) fn dry_run(plan: Plan) -> Plan {
-    let Plan::Change(change) = plan else { return plan };
-    Plan::Answer(match (change.response, change.value) {
-        (ChangeResponse::Other(object), _) => object,
-        (ChangeResponse::Scale(paths), Some(value)) => scale_of(&value, &paths),
-        (_, Some(value)) if change.revision > 0 => super::cache::with_resource_version(value, change.revision),
-        (_, value) => value.unwrap_or_else(|| Value::Null.into()),
-    })
-}
-
-/// Converts the object of a change to the version in which it is stored. The client gets the one that it has sent.
-pub(super) fn in_storage_version(cache: &Cache, resource: &Resource, mut plan: Plan) -> Plan {
-    if let Plan::Change(Change { value: Some(value), response, .. }) = &mut plan
-        && let Some(version) =
-            custom::storage_version(cache, resource).filter(|version| value["apiVersion"] != *version)
-    {
-        if matches!(response, ChangeResponse::Stored) {
-            *response = ChangeResponse::InVersion(value["apiVersion"].clone());
-        }
-        *value = value.with("apiVersion", version.into());
+pub(super) fn dry_run(change: Change) -> Object {
+    let (object, scale) = match change.response {
+        ChangeResponse::Other(object) => return object,
+        ChangeResponse::Stored => (change.value, None),
+        ChangeResponse::Scale(paths) => (change.value, Some(paths)),
+        ChangeResponse::InVersion(object, scale) => (Some(object), scale),
+    };
+    match (object.unwrap_or_else(|| Value::Null.into()), scale) {
+        (object, Some(paths)) => scale_of(&object, &paths),
+        (object, None) if change.revision > 0 => super::cache::with_resource_version(object, change.revision),
+        (object, None) => object,
     }
-    plan
 }
 
 /// The current object of a request.
 fn current(context: &Context, request: &Request, resource: &Resource) -> Result<Object, Status> {
     let found = context.cache.get(&resource.key(&request.namespace, &request.name));
     let found = found.ok_or_else(|| Status::not_found(&resource.qualified(), &request.name))?;
-    Ok(custom::as_requested(context.cache, resource, found))
+    Ok(custom::as_requested(context.cache, resource, context.conversions, found))
 }
 
 /// The body of a request, which must be an object.
