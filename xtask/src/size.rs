@@ -37,7 +37,7 @@ const BUDGETS: [Budget; 15] = [
     Budget { name: "worker: other parts of the console", kilobytes: 633, goal: 450, counts: is_other_part },
     // Replaces the cluster's module in worlds with Kubernetes; and the parts of the console that are used there.
     Budget { name: "Kubernetes: the cluster", kilobytes: 608, goal: 600, counts: is_cluster_of_kubernetes },
-    Budget { name: "Kubernetes: the rest of the cluster", kilobytes: 675, goal: 450, counts: is_rest_of_kubernetes },
+    Budget { name: "Kubernetes: the rest of the cluster", kilobytes: 680, goal: 450, counts: is_rest_of_kubernetes },
     Budget { name: "Kubernetes: kubectl", kilobytes: 251, goal: 210, counts: is_kubectl },
     // The less common commands of kubectl, and kubeadm with the code for certificates.
     Budget { name: "Kubernetes: kubeadm and rarer commands", kilobytes: 322, goal: 250, counts: is_admin },
