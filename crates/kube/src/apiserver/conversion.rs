@@ -1,4 +1,4 @@
-//! Conversion webhooks: servers in the cluster that convert custom resources between their versions
+//! Converts objects between the stored version and the one of a request. For custom resources, a webhook can do this
 //! (`apiextensions-apiserver/pkg/apiserver/conversion/webhook_converter.go`).
 //!
 //! A request first has the stored objects converted that it needs, and is then processed again. A change is converted to
@@ -54,6 +54,15 @@ impl Conversions {
 
 fn key(stored: &Object) -> (String, i64) {
     (stored.uid().to_owned(), stored.revision())
+}
+
+/// A stored object as clients of this resource see it.
+pub(super) fn as_requested(cache: &Cache, resource: &Resource, done: &Conversions, object: &Object) -> Object {
+    if let Some(conversion) = resource.strategy.conversion {
+        return (conversion.from_stored)(object).into();
+    }
+    let schema = if resource.custom { custom::schema(cache, resource) } else { None };
+    schema.map_or_else(|| object.clone(), |schema| custom::converted(done.of(object), &resource.api_version(), schema))
 }
 
 /// The definition of a resource, if a webhook converts its objects.

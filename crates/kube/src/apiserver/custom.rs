@@ -4,7 +4,6 @@
 use json::Value;
 
 use super::cache::Cache;
-use super::conversion::Conversions;
 use super::naming::is_established;
 use super::validate::Faults;
 use super::write::Context;
@@ -171,15 +170,6 @@ pub(super) fn converted(object: &Object, version: &str, schema: &Value) -> Objec
         object["apiVersion"] = version.into();
         apply_defaults(object, schema);
     })
-}
-
-/// The same for an object of any resource.
-pub(super) fn as_requested(cache: &Cache, resource: &Resource, done: &Conversions, object: &Object) -> Object {
-    if let Some(conversion) = resource.strategy.conversion {
-        return (conversion.from_stored)(object).into();
-    }
-    let schema = if resource.custom { schema(cache, resource) } else { None };
-    schema.map_or_else(|| object.clone(), |schema| converted(done.of(object), &resource.api_version(), schema))
 }
 
 /// The fields by which custom resources can be selected.

@@ -3,7 +3,7 @@
 use json::{Value, json};
 
 use super::cache::Cache;
-use super::conversion::Conversions;
+use super::conversion::{Conversions, as_requested};
 use super::selector::Selector;
 use super::view::View;
 use super::{custom, page};
@@ -142,8 +142,7 @@ fn table(
         // In the order in which requests are matched against them (`printFlowSchemaList`).
         objects.sort_by_key(|schema| schema.number("/spec/matchingPrecedence"));
     }
-    let objects: Vec<Object> =
-        objects.into_iter().map(|object| custom::as_requested(cache, resource, done, object)).collect();
+    let objects: Vec<Object> = objects.into_iter().map(|object| as_requested(cache, resource, done, object)).collect();
     let objects: Vec<&Object> = objects.iter().collect();
     Ok(view.table(&objects, metadata, unix).into())
 }
@@ -163,7 +162,7 @@ fn get(cache: &Cache, request: &Request, resource: &Resource, done: &Conversions
         let paths = super::write::Paths::of(cache, resource).ok_or_else(missing)?;
         return Ok(super::write::scale_of(done.of(object), &paths));
     }
-    Ok(custom::as_requested(cache, resource, done, object))
+    Ok(as_requested(cache, resource, done, object))
 }
 
 /// The objects of a list, or of one of its pages. All pages show the state in which the first one was requested.
@@ -221,7 +220,7 @@ fn list(cache: &Cache, request: &Request, resource: &Resource, done: &Conversion
         let fields = fields.filter(|(name, _)| resource.custom || *name != "kind" && *name != "apiVersion");
         Value::Object(fields.map(|(name, value)| (name.clone(), value.clone())).collect())
     };
-    let items = objects.into_iter().map(|object| bare(&custom::as_requested(cache, resource, done, object)));
+    let items = objects.into_iter().map(|object| bare(&as_requested(cache, resource, done, object)));
     let items: Vec<Value> = items.collect();
     let kind = format!("{}List", resource.kind);
     Ok(json!({ "kind": kind, "apiVersion": resource.api_version(), "metadata": metadata, "items": items }).into())

@@ -52,6 +52,7 @@ pub(super) struct Task {
     pub(super) parts: Option<(usize, Object)>,
     /// The webhooks that were called for the request.
     pub(super) webhooks: WebhookState,
+    /// What a conversion webhook has converted for it.
     pub(super) conversions: Conversions,
     /// Whether it continues a watch whose response has already begun.
     pub(super) is_resumed: bool,

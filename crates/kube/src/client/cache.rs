@@ -78,6 +78,7 @@ impl Cache {
     }
 
     pub fn in_namespace<'a>(&'a self, namespace: &'a str) -> impl Iterator<Item = &'a Object> + 'a {
+        // An empty cache needs no allocation for the prefix.
         let prefix = if self.is_empty() { String::new() } else { [namespace, "/"].concat() };
         let later = self.objects.from(Bound::Included(&prefix));
         later.take_while(move |(key, _)| key.starts_with(&prefix)).map(|(_, object)| object)

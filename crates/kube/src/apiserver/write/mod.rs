@@ -15,9 +15,9 @@ use sim::Time;
 
 use super::Config;
 use super::cache::Cache;
-use super::conversion::Conversions;
+use super::conversion::{Conversions, as_requested};
+use super::meta;
 use super::task::ChangeResponse;
-use super::{custom, meta};
 use crate::Clock;
 use crate::api::{Object, Reason, Request, Resource, Status, Verb};
 
@@ -139,7 +139,7 @@ pub(super) fn dry_run(change: Change) -> Object {
 fn current(context: &Context, request: &Request, resource: &Resource) -> Result<Object, Status> {
     let found = context.cache.get(&resource.key(&request.namespace, &request.name));
     let found = found.ok_or_else(|| Status::not_found(&resource.qualified(), &request.name))?;
-    Ok(custom::as_requested(context.cache, resource, context.conversions, found))
+    Ok(as_requested(context.cache, resource, context.conversions, found))
 }
 
 /// The body of a request, which must be an object.
