@@ -1,6 +1,6 @@
 //! Embedding in other pages: handles requests in the address, and notifies the outer page of events.
 //!
-//! `docs/embed.md` describes both sides; `package/elements.js` is the outer side.
+//! `docs/embed.md` describes both sides; `npm/elements.js` is the outer side.
 
 use crate::{
     dom,

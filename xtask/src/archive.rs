@@ -59,12 +59,12 @@ pub fn program(profile: &str, target: &str) -> Result<PathBuf, String> {
 pub fn write(out: &Path, name: &str, program: &Path, site: &Path) -> Result<(), String> {
     let read = |path: &Path| std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()));
     let mut files = Vec::new();
-    for file in site::files(site)?.into_iter().filter(|file| file != Path::new(http::LIST)) {
+    for file in site::files(site)?.into_iter().filter(|file| file != Path::new(static_server::LIST)) {
         let parts: Vec<_> = file.iter().map(|part| part.to_string_lossy()).collect();
         files.push((parts.join("/"), read(&site.join(&file))?));
     }
-    let list = http::list(files.iter().map(|(file, content)| (file.as_str(), content.len())));
-    files.push((http::LIST.to_string(), list.into_bytes()));
+    let list = static_server::list(files.iter().map(|(file, content)| (file.as_str(), content.len())));
+    files.push((static_server::LIST.to_string(), list.into_bytes()));
     let binary = program.file_name().unwrap_or_default().to_string_lossy();
     let mut entries = vec![Entry::new(format!("{name}/bin/{binary}"), EXECUTABLE, read(program)?)];
     let entry = |(file, content)| Entry::new(format!("{name}/share/kubarium/site/{file}"), PLAIN, content);

@@ -9,7 +9,7 @@ use std::time::Duration;
 use crate::args::Args;
 use crate::modules::{self, FAST, TARGET};
 use crate::{glue, intrinsics, processor, setup, sh};
-use http::Server;
+use static_server::Server;
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
     match words.first().map(String::as_str) {
@@ -133,7 +133,7 @@ fn build_for_browser(profile: &str) -> Result<PathBuf, String> {
     intrinsics::replace(&web.join("kubarium_bench_bg.wasm"))?;
     glue::shrink(&web, "kubarium_bench", modules::For::Browser)?;
     for file in ["index.html", "page.js", "worker.js"] {
-        let from = sh::root().join("crates/bench/web").join(file);
+        let from = sh::root().join("tests/bench/web").join(file);
         std::fs::copy(&from, web.join(file)).map_err(|error| format!("{}: {error}", from.display()))?;
     }
     Ok(web)
@@ -160,7 +160,7 @@ fn in_chromium(profile: &str, query: &str, hear: &mut dyn FnMut(&str, f64)) -> R
     setup::for_release()?;
     setup::for_browsers()?;
     let web = build_for_browser(profile)?;
-    let (server, heard) = Server::new(http::listen(0)?, &web, "/")?.heard();
+    let (server, heard) = Server::new(static_server::listen(0)?, &web, "/")?.heard();
     let url = format!("{}?{query}", server.url()?);
     std::thread::spawn(move || server.run());
     let chromium = setup::chromium().ok_or("no Chromium; `cargo xtask setup` installs it on Debian")?;

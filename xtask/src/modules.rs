@@ -36,7 +36,7 @@ const MODULES: [Module; 4] = [
     // Shells call the code in all other parts, and only programs such as `kubectl` call the code that those share.
     Module {
         name: worker::CONSOLE,
-        package: worker::CONSOLE,
+        package: "kubarium-wasm-machine",
         profile: "wasm",
         parts: Some(&[
             ("kubectl", &["admin", "web"]),
@@ -45,8 +45,8 @@ const MODULES: [Module; 4] = [
         has_rest: false,
     },
     // Their trial runs need the console.
-    Module { name: worker::CLUSTER, package: worker::CLUSTER, profile: FAST, parts: None, has_rest: true },
-    Module { name: worker::KUBERNETES, package: worker::CLUSTER, profile: FAST, parts: None, has_rest: true },
+    Module { name: worker::CLUSTER, package: "kubarium-wasm-cluster", profile: FAST, parts: None, has_rest: true },
+    Module { name: worker::KUBERNETES, package: "kubarium-wasm-cluster", profile: FAST, parts: None, has_rest: true },
 ];
 
 /// Builds all modules, with the quick profile or as shipped, and returns the folders with their files.
@@ -179,7 +179,7 @@ pub fn bindgen(name: &str, linked: &Path, out: &Path, runs: For) -> Result<(), S
 /// A fingerprint of a module's inputs: the linker's output, and this program with its scripts.
 fn fingerprint(linked: &Path) -> Result<String, String> {
     let own = std::env::current_exe().map_err(|error| format!("this program's own file: {error}"))?;
-    let scripts = ["xtask/glue.mjs", "xtask/compress.mjs", "xtask/trial.mjs", "fetch-parts.js", "fetch-rest.js"]
+    let scripts = ["xtask/glue.mjs", "xtask/compress.mjs", "xtask/trial.mjs", "js/fetch-parts.js", "js/fetch-rest.js"]
         .map(|name| sh::root().join(name));
     let mut text = String::new();
     for file in [linked.to_path_buf(), own].iter().chain(&scripts) {

@@ -1,4 +1,4 @@
-//! `cargo xtask mutants`: checks that the tests notice small mistakes in the code (`crates/mutants`).
+//! `cargo xtask mutants`: checks that the tests notice small mistakes in the code (`tests/mutants`).
 
 use crate::sh;
 
@@ -16,7 +16,7 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
 pub fn test() -> Result<Option<&'static str>, String> {
     let base = std::env::var("KUBARIUM_BASE").ok();
     if base.is_none() {
-        match sh::output(sh::command("git").args(["status", "--porcelain", "--", "crates"])) {
+        match sh::output(sh::command("git").args(["status", "--porcelain", "--", "crates", "lib"])) {
             Err(_) => return Ok(Some("without a Git repository, the changed lines are unknown")),
             Ok(changed) if changed.is_empty() => {
                 return Ok(Some("no crate has changed since the last commit; KUBARIUM_BASE names another one"));

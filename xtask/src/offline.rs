@@ -17,7 +17,7 @@ pub fn write_script(out: &Path) -> Result<(), String> {
         hash.eat(file.to_string_lossy().as_bytes());
         hash.eat(&std::fs::read(out.join(file)).map_err(|error| format!("{}: {error}", file.display()))?);
     }
-    let text = read(&sh::root().join(SCRIPT))?;
+    let text = read(&sh::root().join("js").join(SCRIPT))?;
     write(&out.join(SCRIPT), &script(&text, hash.0, &files))
 }
 

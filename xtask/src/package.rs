@@ -1,5 +1,5 @@
 //! `cargo xtask package`: builds the npm package, with the site, the command that serves it, and the elements that
-//! embed it in other pages. Its sources are in `package/`; `docs/embed.md` is its README.
+//! embed it in other pages. Its sources are in `npm/`; `docs/embed.md` is its README.
 
 use std::path::{Path, PathBuf};
 
@@ -12,10 +12,10 @@ use crate::{setup, sh};
 
 /// The files in the package besides the site, by their paths in the project.
 const SOURCES: [(&str, &str); 6] = [
-    ("package/bin/kubarium.js", "bin/kubarium.js"),
-    ("package/lib/copy.js", "lib/copy.js"),
-    ("package/lib/main.js", "lib/main.js"),
-    ("package/lib/server.js", "lib/server.js"),
+    ("npm/bin/kubarium.js", "bin/kubarium.js"),
+    ("npm/lib/copy.js", "lib/copy.js"),
+    ("npm/lib/main.js", "lib/main.js"),
+    ("npm/lib/server.js", "lib/server.js"),
     ("docs/embed.md", "README.md"),
     ("LICENSE", "LICENSE"),
 ];
@@ -38,7 +38,7 @@ pub fn pack(folder: &Path, out: &Path) -> Result<PathBuf, String> {
     for (from, to) in SOURCES {
         copy(&sh::root().join(from), &folder.join(to))?;
     }
-    let manifest = manifest(&read(&sh::root().join("package/package.json"))?)?;
+    let manifest = manifest(&read(&sh::root().join("npm/package.json"))?)?;
     write(&folder.join("package.json"), &manifest)?;
     let mut npm = sh::command("npm");
     npm.args(["pack", "--json", "--pack-destination"]).arg(out).current_dir(folder);
@@ -94,7 +94,7 @@ fn copy(from: &Path, to: &Path) -> Result<(), String> {
 
 /// The manifest of the package, with the version of the workspace, which is only defined in `Cargo.toml`.
 fn manifest(source: &str) -> Result<String, String> {
-    let mut manifest: Value = serde_json::from_str(source).map_err(|error| format!("package/package.json: {error}"))?;
+    let mut manifest: Value = serde_json::from_str(source).map_err(|error| format!("npm/package.json: {error}"))?;
     manifest["version"] = json!(env!("CARGO_PKG_VERSION"));
     serde_json::to_string_pretty(&manifest).map_err(|error| error.to_string())
 }
@@ -105,7 +105,7 @@ mod tests {
 
     #[test]
     fn the_npm_package_has_the_workspace_version_and_all_files() {
-        let source = read(&sh::root().join("package/package.json")).unwrap();
+        let source = read(&sh::root().join("npm/package.json")).unwrap();
         assert!(!source.contains("\"version\""), "it would be written down twice");
         let manifest: Value = serde_json::from_str(&manifest(&source).unwrap()).unwrap();
         assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"));

@@ -4,13 +4,13 @@
 use std::path::Path;
 
 use crate::postbuild::{Fnv, read, write};
-use crate::{sh, styles, worker};
+use crate::{sh, styles};
 
 /// The page's first script. Its name in the finished folder contains a hash, so that browsers can cache it.
 const START: &str = "start.js";
 
 /// Files that keep their names, by their paths in the project.
-const COPIED: [&str; 3] = ["style/favicon.svg", "style/manifest.webmanifest", worker::START];
+const COPIED: [&str; 3] = ["style/favicon.svg", "style/manifest.webmanifest", "js/start-worker.js"];
 
 /// Writes the page for a site under the path `base` to `out`.
 pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
@@ -23,7 +23,7 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
     // This link only prevents Trunk from building anything itself.
     let page = without(&read(&root.join("index.html"))?, "data-trunk-skip");
     let page = replace(&page, "<base href=\"/\">", &format!("<base href=\"{base}\">"))?;
-    let start = read(&root.join(START))?;
+    let start = read(&root.join("js").join(START))?;
     let mut hash = Fnv::new();
     hash.eat(start.as_bytes());
     let name = format!("start-{:016x}.js", hash.0);

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use http::{ELEMENTS, ancestors, policy};
+use static_server::{ELEMENTS, ancestors, policy};
 
 use crate::{content, offline, page, prerender, sh, site, worker};
 
@@ -26,7 +26,7 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<(), String> {
     prerender::write_all(&content, out, base)?;
     write(&out.join("robots.txt"), "User-agent: *\nAllow: /\n")?;
     write(&out.join("_headers"), &policy)?;
-    let elements = sh::root().join("package").join(ELEMENTS);
+    let elements = sh::root().join("npm").join(ELEMENTS);
     std::fs::copy(&elements, out.join(ELEMENTS)).map_err(|error| format!("{}: {error}", elements.display()))?;
     if keeps {
         offline::write_script(out)?;

@@ -7,10 +7,10 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use http::EMBED;
 use lesson::folder::Content;
 use lesson::html::escape;
 use lesson::{Index, IndexEntry};
+use static_server::EMBED;
 
 use crate::pages::lists;
 use crate::postbuild::{read, write};

@@ -3,7 +3,7 @@
 use crate::args::Args;
 use crate::site::Build;
 use crate::{setup, sh};
-use http::Server;
+use static_server::Server;
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
     let mut args = Args::new(words);
@@ -16,7 +16,7 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
     let dev = !args.switch("--release");
     args.finish()?;
     // An occupied port should be reported before a build that takes minutes.
-    let listener = http::listen(port)?;
+    let listener = static_server::listen(port)?;
     let dir = match built {
         // A folder built by `dist` is served as it is.
         Some(dir) => sh::root().join(dir),

@@ -34,7 +34,7 @@ pub fn target_dir() -> PathBuf {
 /// The PATH for all steps: the machine's own tools first, then those installed for this project.
 fn search_path() -> std::ffi::OsString {
     let machine = std::env::var_os("PATH").unwrap_or_default();
-    let own = ["xtask/node_modules/.bin", "e2e/node_modules/.bin"].map(|folder| root().join(folder));
+    let own = ["xtask/node_modules/.bin", "tests/browser/node_modules/.bin"].map(|folder| root().join(folder));
     let parts = std::env::split_paths(&machine).chain(own);
     // A folder name that contains a colon cannot be in PATH. The machine's own PATH has to suffice then.
     std::env::join_paths(parts).unwrap_or(machine)

@@ -163,7 +163,7 @@ fn is_first_load(file: &Path) -> bool {
         || site::is_part(file)
         || styles::is_later(file)
         || file == Path::new(offline::SCRIPT)
-        || file == Path::new(http::ELEMENTS)
+        || file == Path::new(static_server::ELEMENTS)
     {
         return false;
     }

@@ -1,4 +1,4 @@
-//! Splits modules into parts at `#[wasm_split]` (`crates/console/src/parts.rs`, `src/parts.rs`). A script loads the
+//! Splits modules into parts at `#[wasm_split]` (`crates/wasm-machine/src/parts.rs`, `src/parts.rs`). A script loads the
 //! parts when they are first needed.
 
 use std::path::Path;
@@ -9,7 +9,7 @@ use crate::postbuild::read;
 use crate::{gather, sh};
 
 /// The template of the scripts that load parts, without the text that depends on module and build.
-const TEXT: &str = "fetch-parts.js";
+const TEXT: &str = "js/fetch-parts.js";
 /// The template's name for the script of the module.
 const MODULE: &str = "./module.js";
 

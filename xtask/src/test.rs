@@ -12,7 +12,7 @@ use serde_json::Value;
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::site::{self, Build};
 use crate::{install, mutants, package, postbuild, setup, sh, size, storm, tidy, worker};
-use http::Server;
+use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
 static STEPS: [Step; 19] = [
@@ -119,7 +119,7 @@ fn labs() -> Result<Outcome, String> {
 /// The path of a program of kubarium-cli, as compiled for the tests. Built separately, its libraries would have other
 /// features and be compiled again.
 pub fn program(name: &str) -> Result<PathBuf, String> {
-    sh::run(sh::cargo().arg("test").args(WORKSPACE).args(["--no-run", "--test", "transcripts"]))?;
+    sh::run(sh::cargo().arg("test").args(WORKSPACE).args(["--no-run", "--test", "program"]))?;
     Ok(built("").join(format!("{name}{EXE_SUFFIX}")))
 }
 
@@ -186,7 +186,7 @@ fn installs() -> Result<Outcome, String> {
 
 /// Serves a built site while this process is running, and returns its address.
 fn served(dir: &Path, base: &str) -> Result<String, String> {
-    let server = Server::new(http::listen(0)?, dir, base)?;
+    let server = Server::new(static_server::listen(0)?, dir, base)?;
     let url = server.url()?;
     std::thread::spawn(move || server.run());
     Ok(url)
@@ -211,7 +211,9 @@ fn stutter() -> Result<Outcome, String> {
 fn other_browsers() -> Result<Outcome, String> {
     let mut tally = Tally::default();
     let mut node = sh::command("node");
-    node.arg("browsers.mjs").current_dir(sh::root().join("e2e")).env("KUBARIUM_URL", served(&site::dist_dir(), "/")?);
+    node.arg("browsers.mjs")
+        .current_dir(sh::root().join("tests/browser"))
+        .env("KUBARIUM_URL", served(&site::dist_dir(), "/")?);
     let result = sh::run_lines(&mut node, |line| tally.add_line(line));
     match result {
         Err(error) if tally.failures.is_empty() => Err(error),
@@ -239,7 +241,9 @@ fn playwright(choice: &[&str], more: impl FnOnce(&mut Command) -> &mut Command) 
     }
     let mut playwright = sh::command("npx");
     playwright.args(["--no-install", "playwright", "test", "--reporter=list,json"]).args(choice);
-    more(&mut playwright).current_dir(sh::root().join("e2e")).env("KUBARIUM_URL", served(&site::dist_dir(), "/")?);
+    more(&mut playwright)
+        .current_dir(sh::root().join("tests/browser"))
+        .env("KUBARIUM_URL", served(&site::dist_dir(), "/")?);
     // Without colours, whose codes would be in the summary.
     playwright.env("CHROMIUM", chromium()?).env("PLAYWRIGHT_JSON_OUTPUT_NAME", &report).env("FORCE_COLOR", "0");
     let result = sh::run(&mut playwright);
@@ -284,10 +288,10 @@ fn lighthouse() -> Result<Outcome, String> {
     one(sh::run(&mut browser_script("lighthouse.mjs")?))
 }
 
-/// A script in `e2e` that opens the built site in Chromium.
+/// A script in `tests/browser` that opens the built site in Chromium.
 fn browser_script(name: &str) -> Result<Command, String> {
     let mut node = sh::command("node");
-    node.arg(name).current_dir(sh::root().join("e2e"));
+    node.arg(name).current_dir(sh::root().join("tests/browser"));
     node.env("KUBARIUM_URL", served(&site::dist_dir(), "/")?).env("CHROMIUM", chromium()?);
     Ok(node)
 }

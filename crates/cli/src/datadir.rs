@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-pub use border::{IN_USE, WAL_FILE, database, snap_dir, wal_dir};
 use etcd::server::DataDir;
+pub use machine_api::{IN_USE, WAL_FILE, database, snap_dir, wal_dir};
 use shell::{Files, FsError, Process};
 
 /// Why a data directory could not be read.

@@ -1,8 +1,8 @@
 //! The machine's interface for the program `etcd`, besides files and streams: ports, and the process of a member. The
 //! lab implements [`Host`] in the simulation.
 
-pub use border::Event;
 use etcd::server::Config;
+pub use machine_api::Event;
 
 use crate::transport::LocalBoxFuture;
 

@@ -4,7 +4,7 @@
 use std::any::Any;
 use std::pin::Pin;
 
-use container::{Answer, QueryKind};
+use container_api::{Answer, QueryKind};
 use etcd::rpc::{HttpRequest, HttpResponse, Member, Request, Response, Status};
 
 use crate::web::Web;

@@ -8,7 +8,7 @@ pub struct Release(Cow<'static, str>);
 
 impl Release {
     /// The default release, which the notes describe.
-    pub const DEFAULT: Release = Release(Cow::Borrowed(border::release::ETCD));
+    pub const DEFAULT: Release = Release(Cow::Borrowed(machine_api::release::ETCD));
 
     /// The release with this version, such as `3.4.23`.
     pub fn new(version: &str) -> Self {

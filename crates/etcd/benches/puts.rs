@@ -6,8 +6,8 @@
 
 use std::time::Instant;
 
-use kubarium_etcd::rpc::{PutRequest, Request};
-use kubarium_etcd::server::{Config, Msg, Server};
+use etcd::rpc::{PutRequest, Request};
+use etcd::server::{Config, Msg, Server};
 use sim::{Cause, Fault, Input, Micros, NodeId, Sim};
 
 const CLIENT: NodeId = NodeId(1_000);

@@ -9,11 +9,11 @@
 use std::hint::black_box;
 use std::time::Instant;
 
-use kubarium_etcd::Bytes;
-use kubarium_etcd::apply::{Command, Op, StateMachine};
-use kubarium_etcd::auth::AuthInfo;
-use kubarium_etcd::rpc::{PutRequest, RangeRequest, WatchCreateRequest};
-use kubarium_etcd::store::{KeyRange, RangeOptions, Store, WatchHub};
+use etcd::Bytes;
+use etcd::apply::{Command, Op, StateMachine};
+use etcd::auth::AuthInfo;
+use etcd::rpc::{PutRequest, RangeRequest, WatchCreateRequest};
+use etcd::store::{KeyRange, RangeOptions, Store, WatchHub};
 
 /// The processor time of this thread in nanoseconds, where the system provides it, so that other load does not distort
 /// the results; otherwise the elapsed time.

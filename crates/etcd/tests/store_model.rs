@@ -1,10 +1,10 @@
 //! Compares the store with a plain list of all versions, using random operations from fixed seeds.
 
-use kubarium_etcd::Bytes;
-use kubarium_etcd::apply::{Command, Op, StateMachine};
-use kubarium_etcd::auth::AuthInfo;
-use kubarium_etcd::rpc::{KeyValue, PutRequest, RangeRequest, SortOrder, SortTarget};
-use kubarium_etcd::store::{KeyRange, RangeOptions, Store};
+use etcd::Bytes;
+use etcd::apply::{Command, Op, StateMachine};
+use etcd::auth::AuthInfo;
+use etcd::rpc::{KeyValue, PutRequest, RangeRequest, SortOrder, SortTarget};
+use etcd::store::{KeyRange, RangeOptions, Store};
 
 /// SplitMix64: a seed gives the same numbers on every platform.
 struct Random(u64);

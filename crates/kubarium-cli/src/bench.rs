@@ -2,8 +2,8 @@
 #![expect(clippy::disallowed_types, reason = "a benchmark measures wall time")]
 
 use crate::kubernetes;
-use lab::{Job, World, WorldSetup, load::PutLoad};
 use std::time::Instant;
+use world::{Job, World, WorldSetup, load::PutLoad};
 
 /// `bench [NAME]`
 pub fn run(words: &[String]) -> Result<(), String> {

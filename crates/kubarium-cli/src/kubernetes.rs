@@ -1,7 +1,7 @@
 //! Worlds with a Kubernetes cluster.
 
-use lab::{World, WorldSetup};
 use protocol::Nodes;
+use world::{World, WorldSetup};
 
 /// A cluster in kubeadm's layout with a control plane node and two workers, whose processes have just started.
 pub fn world(seed: u64) -> World {
@@ -27,7 +27,7 @@ pub fn bare_nodes(seed: u64, nodes: Nodes) -> World {
 /// # Errors
 /// If it does not become idle.
 pub fn at_work(seed: u64, nodes: Nodes) -> Result<World, String> {
-    World::at_work(seed, nodes, &machine::maker(), lab::Kubernetes::kubeadm())
+    World::at_work(seed, nodes, &machine::maker(), world::Kubernetes::kubeadm())
 }
 
 /// A cluster with one control plane node and `workers` workers.

@@ -2,9 +2,9 @@
 //! solution.
 
 use crate::{content, parallel};
-use lab::{Kubernetes, World};
 use lesson::{Lab, Move};
 use protocol::{Exercise, Input, PromptState, TerminalId, Verdict};
+use world::{Kubernetes, World};
 
 const SECOND: u64 = 1_000_000;
 /// How long a lab must stay unsolved without any action.

@@ -1,11 +1,11 @@
 //! Runs a script in the console of a fresh world.
 
 use crate::{kubernetes, options, output};
-use lab::{World, WorldSetup};
 use lexopt::{Arg, Parser, ValueExt};
 use protocol::{Session, Setup};
 use serde::Serialize;
 use std::io;
+use world::{World, WorldSetup};
 
 /// The most world time for a line before it is interrupted, in microseconds. A script that waits forever is a mistake.
 const LINE_LIMIT: u64 = 3600 * 1_000_000;

@@ -2,9 +2,9 @@
 //! after all the others, and print the output on its page.
 
 use crate::{content, parallel};
-use lab::{World, WorldSetup};
 use lesson::Run;
 use protocol::{CommandState, Input, Nodes, PromptState, Session, Setup, Stream, TerminalId};
+use world::{World, WorldSetup};
 
 const SECOND: u64 = 1_000_000;
 /// The seeds of the worlds. A page must not depend on ids and latencies.

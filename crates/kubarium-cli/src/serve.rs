@@ -1,8 +1,8 @@
 //! `serve`: serves the site from the folder that comes with the program.
 
 use crate::{options, output};
-use http::Server;
 use lexopt::{Arg, Parser};
+use static_server::Server;
 use std::path::{Path, PathBuf};
 
 const PORT: u16 = 8080;
@@ -39,7 +39,7 @@ pub fn run(words: &[String]) -> Result<(), String> {
         Some(dir) => dir,
         None => beside().ok_or_else(|| format!("There is no site beside this program.\n\n{HOW}"))?,
     };
-    let server = Server::open(http::listen(port)?, &dir)
+    let server = Server::open(static_server::listen(port)?, &dir)
         .map_err(|error| format!("The site is missing or damaged: {error}\n\n{HOW}"))?;
     output::print(&format!("Kubarium is at {}  (Ctrl-C stops it)\n", server.url()?))?;
     server.run();

@@ -2,8 +2,8 @@
 
 #![forbid(unsafe_code)]
 
-use lab::{World, WorldSetup};
 use protocol::{Nodes, TerminalId};
+use world::{World, WorldSetup};
 
 /// Checks the candidates for each line. A request for names is shown as `<KIND|NAMESPACE|LEAD|BEGINNING>`.
 #[track_caller]

@@ -24,7 +24,6 @@ mod scenarios;
 pub mod scheduler;
 mod store;
 
-pub use ::api;
 pub use clock::Clock;
 pub use component::{Component, Daemon, Placed, Summary};
 pub use kubeadm::{BALANCER, Layout, MACHINE, RUNTIME, Rates, SCHEDULERS, placed, workload};

@@ -1,8 +1,8 @@
 //! The messages between the components of a cluster.
 
-use crate::api::{EventKind, Object, Request, Status};
 use crate::host::HostMessage;
 use crate::node::{Invocation, UnitVerb};
+use kube_api::{EventKind, Object, Request, Status};
 use sim::{Digest, NodeId, Payload};
 use std::fmt;
 use std::sync::Arc;

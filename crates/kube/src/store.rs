@@ -8,7 +8,7 @@ use std::sync::Arc;
 use hashbrown::HashTable;
 use rustc_hash::FxHasher;
 
-use crate::api::Object;
+use kube_api::Object;
 
 /// An ordered map that finds a key by its hash. Keys have long common prefixes, so each comparison in a tree is slow.
 #[derive(Clone, Debug, Default)]

@@ -1,8 +1,8 @@
 //! Sets up new machines: files, programs, and the logged-in user.
 
 use crate::{Parts, hosting::Hosting, net::Net, node::Node};
-use border::{HOME, Setup};
 use cli::{Surroundings, kubeadm::identity, transport::Transport};
+use machine_api::{HOME, Setup};
 use protocol::Nodes;
 use shell::{Files, Os, Session, Vfs};
 use std::rc::Rc;
@@ -170,5 +170,5 @@ pub(crate) fn login_session() -> Session {
 /// The files that kubeadm creates on a control plane node.
 fn pki(nodes: Nodes, name: &str, address: &str) -> Vec<(String, String)> {
     let at = cli::kubeadm::pki::Place { name, address, endpoint: &format!("{}:6443", nodes.endpoint()) };
-    cli::kubeadm::pki::all(&at, &border::Certificate::short)
+    cli::kubeadm::pki::all(&at, &machine_api::Certificate::short)
 }

@@ -2,10 +2,10 @@
 //! machine with `ssh`. A machine is created on first use, so unused workers cost nothing.
 
 use crate::{Parts, furnish, hosting::Hosting, net::Net, node::Node, ssh};
-use border::{HOME, Setup};
 use cli::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Transport};
 use cli::web::Web;
 use etcd::rpc::Response;
+use machine_api::{HOME, Setup};
 use protocol::Nodes;
 use shell::{Files, Os, Vfs};
 use std::cell::{Cell, OnceCell};

@@ -1,9 +1,9 @@
 //! The `etcd` processes on the machines, which receive events from their members in the lab.
 
 use crate::tls;
-use border::{Event, Names, Order, is_own};
 use cli::host::{Host, Launch, Listen, Member as Handle};
 use cli::transport::LocalBoxFuture;
+use machine_api::{Event, Names, Order, is_own};
 use sorted::SortedMap;
 use std::{
     cell::RefCell,
@@ -139,7 +139,7 @@ impl Host for Hosting {
 }
 
 /// Converts a launch for the lab, with the content of certificates instead of their files.
-fn ordered(launch: Launch) -> border::Launch {
+fn ordered(launch: Launch) -> machine_api::Launch {
     let Launch { config, data_dir, wal_dir, clients, peers, metrics } = launch;
     // The program has already checked with `can_listen` that the certificates are valid.
     let secured = |listens: &[Listen]| {
@@ -148,7 +148,7 @@ fn ordered(launch: Launch) -> border::Launch {
     let (tls, peer_tls) = (secured(&clients), secured(&peers));
     let sockets = |listens: Vec<Listen>| listens.into_iter().map(|listen| (listen.host, listen.port)).collect();
     let (clients, peers, metrics) = (sockets(clients), sockets(peers), sockets(metrics));
-    border::Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics }
+    machine_api::Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics }
 }
 
 /// The handle of a program to its member.

@@ -1,6 +1,6 @@
 //! The learner's machine: shell, files, programs and terminals.
 //!
-//! It implements [`border::Machine`] for the lab. Programs reach the cluster only with messages, see [`net`].
+//! It implements [`machine_api::Machine`] for the lab. Programs reach the cluster only with messages, see [`net`].
 
 #![forbid(unsafe_code)]
 

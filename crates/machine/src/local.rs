@@ -11,7 +11,7 @@ use crate::{
     terminal::ConsoleTerminal,
     watch::Watched,
 };
-use border::{Arrival, Event, Job, Machine, Maker, Network, Order, SessionId, Setup, Turn};
+use machine_api::{Arrival, Event, Job, Machine, Maker, Network, Order, SessionId, Setup, Turn};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TERMINALS_MAX, TerminalId};
 use shell::{Files, JobHandle, Os, Progress, Reader, SessionHandle, Signal};
 use sim::NodeId;

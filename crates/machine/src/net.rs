@@ -4,13 +4,13 @@
 //! messages. This module translates between the two.
 
 use crate::tls;
-use border::{Arrival, Certificate, Listener, Message, Names, Sending, ServerTls, is_own, resolves};
 use cli::transport::{
     Call as ClientCall, CallError, CallStream, Endpoint, Forward, LocalBoxFuture, Port, Tls, Transport,
 };
 use cli::web::Web;
-use container::DESTINATION;
+use container_api::DESTINATION;
 use etcd::rpc::{Code, HttpRequest, HttpResponse, Member, MemberListResponse, Request, Response};
+use machine_api::{Arrival, Certificate, Listener, Message, Names, Sending, ServerTls, is_own, resolves};
 use shell::Files;
 use sim::NodeId;
 use sorted::SortedMap;
@@ -426,13 +426,13 @@ impl Transport for Net {
         let request = if is_raw {
             HttpRequest { method: "CONNECT".into(), body: text.as_str().into(), ..HttpRequest::default() }
         } else {
-            container::wire::request(&text)
+            container_api::wire::request(&text)
         };
         let answer = self.call(ClientCall { command, to, token: None, request: Request::Http(request) });
         Box::pin(async move {
             match answer.await {
                 Ok(Response::Http(response)) if is_raw => Ok(String::from_utf8_lossy(&response.body).into_owned()),
-                Ok(Response::Http(response)) => Ok(container::wire::response(&response)),
+                Ok(Response::Http(response)) => Ok(container_api::wire::response(&response)),
                 Ok(_) => Ok(String::new()),
                 // A gateway reports connections that were refused behind it.
                 Err(CallError::Status(status)) if status.message == "connection refused" => Err(CallError::Refused),

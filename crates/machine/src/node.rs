@@ -1,7 +1,7 @@
 //! The interface of a node for `kubeadm`.
 
 use crate::hosting::Hosting;
-use border::{Certificate, Order};
+use machine_api::{Certificate, Order};
 
 /// A node of the cluster: the learner's machine or another one.
 #[derive(Clone)]

@@ -4,8 +4,8 @@
 use crate::Parts;
 use crate::containers::ContainerEnvironment;
 use crate::net::Net;
-use border::Setup;
 use cli::transport::LocalBoxFuture;
+use machine_api::Setup;
 use shell::{Files, Os, Process, Program, Progress};
 use std::cell::OnceCell;
 use std::rc::Rc;
@@ -44,7 +44,7 @@ pub struct Published {
 
 impl Published {
     /// Fills in missing settings of a container from the image. Returns a machine with the image's files.
-    pub(crate) fn unpack(self, spec: &mut container::Spec) -> Os {
+    pub(crate) fn unpack(self, spec: &mut container_api::Spec) -> Os {
         if !spec.is_command {
             let args = if spec.args.is_empty() { self.args } else { std::mem::take(&mut spec.args) };
             spec.args = self.entry.into_iter().chain(args).collect();
@@ -55,7 +55,7 @@ impl Published {
         if spec.cwd.is_empty() {
             spec.cwd = self.cwd;
         }
-        spec.rests = container::rest(&self.base, &spec.args, false) == Some(container::Rest::Forever);
+        spec.rests = container_api::rest(&self.base, &spec.args, false) == Some(container_api::Rest::Forever);
         spec.image = self.base;
         self.os.fork_idle()
     }

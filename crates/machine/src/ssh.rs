@@ -2,8 +2,8 @@
 //! caller, including a terminal. Every machine accepts root logins from the others.
 
 use crate::{containers::ContainerCode, guests::MachinesHandle};
-use border::HOME;
 use cli::transport::LocalBoxFuture;
+use machine_api::HOME;
 use shell::{Child, Either, Files, Os, Process, Program, Reader, Session, Signal, SpawnError, Stdio, path, race};
 use std::rc::Rc;
 

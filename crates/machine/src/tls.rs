@@ -1,11 +1,11 @@
 //! The visible aspects of TLS: who trusts whom, and the errors of a mismatch. The result of a handshake depends on the
-//! contents of certificates ([`border::Certificate`]); nothing is encrypted.
+//! contents of certificates ([`machine_api::Certificate`]); nothing is encrypted.
 
-use border::{Certificate, ServerTls, key_of};
 use cli::{host::ServerFiles, transport::Tls};
 use etcd::rpc::HttpResponse;
+use machine_api::{Certificate, ServerTls, key_of};
 
-use container::{CERTIFICATE, SECURED, TLS_ALERT, TLS_VERSIONS};
+use container_api::{CERTIFICATE, SECURED, TLS_ALERT, TLS_VERSIONS};
 
 /// Parses a certificate and its key (Go: crypto/tls/tls.go, `X509KeyPair`).
 ///

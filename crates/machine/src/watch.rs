@@ -1,7 +1,7 @@
 //! Watches the files of a node that affect its kubelet: the manifest directory, which the kubelet watches
 //! (`pkg/kubelet/config/file_linux.go`), and the files that it reads when it starts.
 
-use border::{MANIFESTS, Order};
+use machine_api::{MANIFESTS, Order};
 use shell::Files;
 use std::rc::Rc;
 
@@ -94,14 +94,14 @@ pub(crate) fn of_kubelet(files: &Files) -> Found {
     };
     // Disk usage also affects the kubelet.
     let filled = files.with(|files| files.used() * 100 / files.limit().max(1));
-    let disk = (filled >= 50).then(|| (container::DISK_USAGE.to_owned(), Rc::new(filled.to_string().into_bytes())));
+    let disk = (filled >= 50).then(|| (container_api::DISK_USAGE.to_owned(), Rc::new(filled.to_string().into_bytes())));
     // An empty folder means that somebody has removed the network's configuration. Before kubeadm's files are there, the
     // folder does not exist.
     let is_cleared = files.list(NETWORKS).is_ok_and(|inside| inside.is_empty());
-    let cleared = is_cleared.then(|| (container::NO_NETWORK.to_owned(), Rc::default()));
+    let cleared = is_cleared.then(|| (container_api::NO_NETWORK.to_owned(), Rc::default()));
     let units = UNITS.iter().filter_map(|path| Some(((*path).to_owned(), files.read(path).ok()?)));
     let mut found: Found = FOLDERS.iter().flat_map(in_folder).chain(units).chain(disk).chain(cleared).collect();
-    for folder in [KUBERNETES, container::SECCOMP_PROFILES, container::APPARMOR_PROFILES] {
+    for folder in [KUBERNETES, container_api::SECCOMP_PROFILES, container_api::APPARMOR_PROFILES] {
         add_all(files, folder, &mut found);
     }
     mounted(files).iter().for_each(|path| add_all(files, path.trim_end_matches('/'), &mut found));

@@ -6,8 +6,8 @@
 use std::fs;
 use std::path::Path;
 
-use kubarium_shell::{Os, Progress, Reader, Session, Vfs};
 use libtest_mimic::{Arguments, Failed, Trial};
+use shell::{Os, Progress, Reader, Session, Vfs};
 
 #[derive(Debug, PartialEq, Eq, Default)]
 struct Outcome {

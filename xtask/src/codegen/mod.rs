@@ -1,4 +1,4 @@
-//! `cargo xtask codegen`: extracts `crates/api/src/facts.txt` from the OpenAPI document of a Kubernetes release.
+//! `cargo xtask codegen`: extracts `crates/kube-api/src/facts.txt` from the OpenAPI document of a Kubernetes release.
 
 mod document;
 
@@ -8,7 +8,7 @@ use crate::args::Args;
 use crate::sh;
 use document::Tables;
 
-const FACTS: &str = "crates/api/src/facts.txt";
+const FACTS: &str = "crates/kube-api/src/facts.txt";
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
     let mut args = Args::new(words);

@@ -21,7 +21,7 @@ use crate::{sh, worker};
 pub type Error = wasm_encoder::reencode::Error;
 
 /// The script that fetches the file, without the text that depends on the build.
-const TEXT: &str = "fetch-rest.js";
+const TEXT: &str = "js/fetch-rest.js";
 /// The function in it that fetches the file at once, and the names under which the module imports it.
 const FETCH_NOW: &str = "fetchNow";
 const FETCH_NOW_AS: [&str; 2] = ["b", "a"];

@@ -2,7 +2,7 @@
 //! packages.
 //!
 //! Only missing tools are installed, so running this again takes a second. All versions are pinned: Rust in
-//! `rust-toolchain.toml`, crates in `Cargo.lock`, node packages in the lock files of `xtask` and `e2e`. Playwright uses
+//! `rust-toolchain.toml`, crates in `Cargo.lock`, node packages in the lock files of `xtask` and `tests/browser`. Playwright uses
 //! the system's Chromium.
 
 use std::process::Command;

@@ -1,5 +1,5 @@
 //! Node, and the packages from its registry in the versions of the lock files: wasm-opt in `xtask`, for the shipped
-//! site; Playwright, axe and Lighthouse in `e2e`, for the tests.
+//! site; Playwright, axe and Lighthouse in `tests/browser`, for the tests.
 
 use std::path::Path;
 
@@ -14,7 +14,7 @@ pub fn for_release() -> Result<Outcome, String> {
 }
 
 pub fn for_tests() -> Result<Outcome, String> {
-    packages("e2e")
+    packages("tests/browser")
 }
 
 fn packages(folder: &str) -> Result<Outcome, String> {

@@ -17,7 +17,7 @@ pub fn dependencies_explained() -> Result<Vec<String>, String> {
 }
 
 /// Folders whose files must be named with their full paths in documents.
-const NAMED: [&str; 4] = ["crates/", "src/", "xtask/", "e2e/"];
+const NAMED: [&str; 7] = ["crates/", "js/", "lib/", "npm/", "src/", "tests/", "xtask/"];
 
 /// Every file that a document names or links to must exist.
 pub fn files_exist() -> Result<Vec<String>, String> {
@@ -57,8 +57,8 @@ mod tests {
     #[test]
     fn file_names_are_found_in_code_and_links() {
         let text =
-            "See `crates/sim`, `src/NAME.rs`, `sim.rs` and [b](docs/b.md#c), [here](#here), [etcd](https://etcd.io).";
-        assert_eq!(names(text).collect::<Vec<_>>(), ["crates/sim"]);
+            "See `lib/sim`, `src/NAME.rs`, `sim.rs` and [b](docs/b.md#c), [here](#here), [etcd](https://etcd.io).";
+        assert_eq!(names(text).collect::<Vec<_>>(), ["lib/sim"]);
         assert_eq!(links(text).collect::<Vec<_>>(), ["docs/b.md"]);
     }
 }

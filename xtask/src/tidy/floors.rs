@@ -11,32 +11,37 @@ enum May {
 }
 
 /// Every crate of the workspace, with its floor and its allowed dependencies.
-const FLOORS: [(&str, u8, May); 32] = [
+const FLOORS: [(&str, u8, May); 33] = [
     ("kubarium-sorted", 0, May::Below),
     (JSON, 0, May::Below),
     ("kubarium-calendar", 0, May::Below),
     ("kubarium-certificate", 0, May::Below),
-    ("kubarium-headroom", 0, May::Below),
+    ("kubarium-wasm-alloc", 0, May::Below),
     ("kubarium-yaml", 0, May::Below),
     ("kubarium-tar", 0, May::Below),
-    ("kubarium-http", 0, May::Below),
+    ("kubarium-static-server", 0, May::Below),
     ("kubarium-editor", 0, May::Below),
     ("kubarium-sim", 0, May::Only(&["kubarium-sorted"])),
     ("kubarium-raft", 0, May::Only(&["kubarium-sorted"])),
     ("kubarium-protocol", 0, May::Below),
     ("kubarium-lesson", 1, May::Below),
     ("kubarium-etcd", 1, May::Below),
-    ("kubarium-api", 1, May::Only(&["kubarium-calendar", "kubarium-sim"])),
-    ("kubarium-container", 2, May::Below),
+    ("kubarium-kube-api", 1, May::Only(&["kubarium-calendar", "kubarium-sim"])),
+    ("kubarium-container-api", 2, May::Below),
     ("kubarium-kube", 5, May::Only(&KUBE)),
-    ("kubarium-border", 2, May::Below),
+    ("kubarium-machine-api", 2, May::Below),
     ("kubarium-shell", 2, May::Only(&["kubarium-calendar", "kubarium-editor", "kubarium-sorted", "kubarium-tar"])),
     ("kubarium-programs", 3, May::Below),
     ("kubarium-machine", 4, May::Below),
     // The worker's first module only depends on the interface of the machine, which is in a separate module.
-    ("kubarium-lab", 6, May::Only(&LAB)),
-    ("kubarium-worker", 7, May::Only(&["kubarium-border", "kubarium-headroom", "kubarium-lab", "kubarium-protocol"])),
-    ("kubarium-console", 7, May::Only(&["kubarium-border", "kubarium-machine", "kubarium-programs"])),
+    ("kubarium-world", 6, May::Only(&LAB)),
+    (
+        "kubarium-wasm-cluster",
+        7,
+        May::Only(&["kubarium-machine-api", "kubarium-wasm-alloc", "kubarium-world", "kubarium-protocol"]),
+    ),
+    ("kubarium-wasm-machine", 7, May::Only(&["kubarium-machine-api", "kubarium-machine", "kubarium-programs"])),
+    ("kubarium-conformance", 8, May::Below),
     ("kubarium-cli", 7, May::Below),
     ("kubarium-chaos", 7, May::Below),
     ("kubarium-fuzz", 7, May::Below),
@@ -44,7 +49,7 @@ const FLOORS: [(&str, u8, May); 32] = [
     ("kubarium-bench", 7, May::Below),
     ("kubarium-mutants", 7, May::Only(&[])),
     ("kubarium-site", 8, May::Only(&["kubarium-protocol", "kubarium-lesson"])),
-    ("xtask", 8, May::Only(&["kubarium-http", "kubarium-lesson", "kubarium-protocol", "kubarium-tar"])),
+    ("xtask", 8, May::Only(&["kubarium-static-server", "kubarium-lesson", "kubarium-protocol", "kubarium-tar"])),
 ];
 
 /// Like a library from outside, this crate is available on every floor.
@@ -52,10 +57,10 @@ const JSON: &str = "kubarium-json";
 
 /// The tests also run the programs in containers.
 const KUBE: [&str; 10] = [
-    "kubarium-api",
+    "kubarium-kube-api",
     "kubarium-calendar",
     "kubarium-certificate",
-    "kubarium-container",
+    "kubarium-container-api",
     "kubarium-etcd",
     "kubarium-protocol",
     "kubarium-sim",
@@ -64,8 +69,9 @@ const KUBE: [&str; 10] = [
     "kubarium-yaml",
 ];
 
-const LAB: [&str; 7] = [
-    "kubarium-border",
+const LAB: [&str; 8] = [
+    "kubarium-kube-api",
+    "kubarium-machine-api",
     "kubarium-etcd",
     "kubarium-kube",
     "kubarium-protocol",
@@ -86,7 +92,7 @@ const BROWSER: [&str; 8] = [
     "wasm-bindgen-futures",
     "web-sys",
 ];
-const IN_BROWSER: [&str; 4] = ["kubarium-site", "kubarium-worker", "kubarium-console", "kubarium-bench"];
+const IN_BROWSER: [&str; 4] = ["kubarium-site", "kubarium-wasm-cluster", "kubarium-wasm-machine", "kubarium-bench"];
 
 pub fn lower_floors_only() -> Result<Vec<String>, String> {
     Ok(workspace()?.iter().flat_map(broken_floors).collect())
@@ -97,7 +103,7 @@ pub fn browser_only_on_top() -> Result<Vec<String>, String> {
 }
 
 /// The bugs planted for the storm tests must not be in any shipped program: only the allowed crates can enable them,
-/// and no default feature does. (They do not compile for the browser either; see `crates/raft/src/planted.rs`.)
+/// and no default feature does. (They do not compile for the browser either; see `lib/raft/src/planted.rs`.)
 pub fn planted_bugs_in_storms_only() -> Result<Vec<String>, String> {
     Ok(workspace()?.iter().flat_map(planted_bugs).collect())
 }
@@ -168,10 +174,10 @@ mod tests {
         };
         check("kubarium-storm", PLANTED, &["etcd/planted-bugs"], &[], 0);
         check("kubarium-storm", "default", &[PLANTED], &[], 1);
-        check("kubarium-worker", "default", &["lab/planted-bugs"], &[], 1);
-        check("kubarium-lab", PLANTED, &["etcd/planted-bugs"], &[], 1);
-        check("kubarium-lab", "default", &[], &["planted-bugs"], 1);
-        check("kubarium-lab", "default", &[], &["extras"], 0);
+        check("kubarium-wasm-cluster", "default", &["lab/planted-bugs"], &[], 1);
+        check("kubarium-world", PLANTED, &["etcd/planted-bugs"], &[], 1);
+        check("kubarium-world", "default", &[], &["planted-bugs"], 1);
+        check("kubarium-world", "default", &[], &["extras"], 0);
     }
 
     #[test]
@@ -180,9 +186,9 @@ mod tests {
         check("kubarium-sim", &["kubarium-etcd"], &[], 1);
         check("kubarium-raft", &["kubarium-sim"], &[], 1);
         check("kubarium-shell", &["kubarium-sim"], &[], 1);
-        check("kubarium-site", &["kubarium-protocol", "kubarium-lab"], &["leptos"], 1);
-        check("kubarium-lab", &["kubarium-etcd"], &["web-sys"], 1);
-        check("kubarium-lab", &["kubarium-machine"], &[], 1);
+        check("kubarium-site", &["kubarium-protocol", "kubarium-world"], &["leptos"], 1);
+        check("kubarium-world", &["kubarium-etcd"], &["web-sys"], 1);
+        check("kubarium-world", &["kubarium-machine"], &[], 1);
         check("kubarium-new", &[], &[], 1);
     }
 
@@ -193,7 +199,7 @@ mod tests {
             let package = Package { name: name.to_string(), tested_with, ..Package::default() };
             assert_eq!(broken_floors(&package).len(), expected, "{package:?}");
         };
-        check("kubarium-lab", "kubarium-machine", 0);
-        check("kubarium-machine", "kubarium-lab", 1);
+        check("kubarium-world", "kubarium-machine", 0);
+        check("kubarium-machine", "kubarium-world", 1);
     }
 }

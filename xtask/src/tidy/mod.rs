@@ -29,7 +29,7 @@ const RULES: [Rule; 14] = [
     Rule { claim: "every crate starts with its purpose and forbids unsafe code", check: files::crate_headers },
     Rule { claim: "no macro marks unfinished code", check: words::nothing_left_open },
     Rule { claim: "the simulation uses no clock, no thread and no unordered map", check: words::deterministic },
-    Rule { claim: "crates/sim does not mention what it simulates", check: words::generic_kernel },
+    Rule { claim: "lib/sim does not mention what it simulates", check: words::generic_kernel },
     Rule { claim: "every dependency has its reason in ARCHITECTURE.md", check: documents::dependencies_explained },
     Rule { claim: "files that documents name exist", check: documents::files_exist },
     Rule {

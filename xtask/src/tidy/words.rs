@@ -6,7 +6,16 @@ use super::{read, short_path, sources};
 
 /// Crates whose runs must be exactly reproducible. `clippy.toml` bans the types as well; this rule also covers code
 /// that clippy does not check, such as macros and other targets. Benchmarks are excluded.
-const DETERMINISTIC: [&str; 8] = ["sim", "raft", "etcd", "kube", "shell", "cli", "lab", "protocol"];
+const DETERMINISTIC: [&str; 8] = [
+    "lib/sim",
+    "lib/raft",
+    "crates/etcd",
+    "crates/kube",
+    "crates/shell",
+    "crates/cli",
+    "crates/world",
+    "crates/protocol",
+];
 
 /// Sources of nondeterminism: clocks, threads, randomness, and unstable iteration order.
 const UNREPEATABLE: [&str; 9] =
@@ -22,16 +31,14 @@ pub fn nothing_left_open() -> Result<Vec<String>, String> {
 pub fn deterministic() -> Result<Vec<String>, String> {
     let mut all = Vec::new();
     for name in DETERMINISTIC {
-        all.extend(offences(&format!("crates/{name}"), |line| {
-            UNREPEATABLE.into_iter().find(|word| has_word(code(line), word))
-        })?);
+        all.extend(offences(name, |line| UNREPEATABLE.into_iter().find(|word| has_word(code(line), word)))?);
     }
     Ok(all)
 }
 
 /// This includes comments: the kernel must not be explained in terms of a single user of it.
 pub fn generic_kernel() -> Result<Vec<String>, String> {
-    offences("crates/sim", |line| {
+    offences("lib/sim", |line| {
         let line = line.to_ascii_lowercase();
         ["etcd", "kubernetes", "kubectl", "kubelet"].into_iter().find(|word| line.contains(word))
     })

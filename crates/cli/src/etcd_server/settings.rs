@@ -266,7 +266,7 @@ impl Settings {
         }
         let hosts = urls.iter().map(|url| socket(url).0).collect();
         let name = format!("{:x}", process.random());
-        let certificate = border::Certificate {
+        let certificate = machine_api::Certificate {
             subject: String::new(),
             issuer: String::new(),
             hosts,

@@ -61,7 +61,7 @@ fn every_published_chart_can_be_rendered() {
             revision: 1,
             is_upgrade: false,
             is_lenient: false,
-            kubernetes: api::RELEASE.into(),
+            kubernetes: kube_api::RELEASE.into(),
             versions: Vec::new(),
             now: 0,
         };

@@ -55,7 +55,7 @@ pub fn of_file(cli: &Cli, file: &str) -> Result<Rc<Client>, Failure> {
 /// The settings are invalid.
 pub fn with(cli: &Cli, session: Session) -> Result<Rc<Client>, Failure> {
     let flags = Flags::of(SETTINGS.iter().collect());
-    let agent = user_agent("kubeadm", super::VERSION, api::BUILD.commit);
+    let agent = user_agent("kubeadm", super::VERSION, kube_api::BUILD.commit);
     Ok(Rc::new(Client::new(cli.process.clone(), cli.transport.clone(), session, &flags)?.with_agent(agent)))
 }
 

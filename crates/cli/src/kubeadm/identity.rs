@@ -1,7 +1,7 @@
 //! The certificates of a kubelet, which it stores on its node (`pkg/kubelet/certificate`): one to identify itself, to
 //! which its kubeconfig file refers, and a self-signed one for its server.
 
-use border::Certificate;
+use machine_api::Certificate;
 use shell::Files;
 
 use super::kubeconfig::decode;

@@ -5,7 +5,7 @@ pub const REPOSITORY: &str = "registry.k8s.io";
 /// The versions for this release (`cmd/kubeadm/app/constants`).
 pub const COREDNS: &str = "v1.14.1";
 const PAUSE: &str = "3.10.1";
-pub const ETCD: &str = border::release::KUBEADM_ETCD_TAG;
+pub const ETCD: &str = machine_api::release::KUBEADM_ETCD_TAG;
 
 /// All images in kubeadm's order.
 pub fn images(repository: &str, version: &str) -> Vec<String> {

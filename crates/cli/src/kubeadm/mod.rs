@@ -39,7 +39,7 @@ use crate::kubectl::failure::Failure;
 pub use node::Node;
 
 /// The emulated version, which is also the Kubernetes version that it sets up.
-pub(crate) const VERSION: &str = api::RELEASE;
+pub(crate) const VERSION: &str = kube_api::RELEASE;
 
 /// The version of the installed kubeadm.
 fn release(cli: &Cli) -> String {

@@ -1,6 +1,6 @@
 //! The node's interface for `kubeadm`, besides files, streams and the network.
 
-use border::Certificate;
+use machine_api::Certificate;
 
 /// The node on which kubeadm runs.
 pub trait Node {

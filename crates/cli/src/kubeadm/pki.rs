@@ -1,7 +1,7 @@
 //! The certificates and kubeconfig files of a control plane node (`cmd/kubeadm/app/phases/certs/certlist.go`), with
 //! their names, CAs and paths.
 
-use border::Certificate;
+use machine_api::Certificate;
 
 use super::kubeconfig;
 
@@ -182,7 +182,7 @@ impl Paper {
             issuer: signer.map_or("", |signer| signer.subject).to_owned(),
             hosts,
             key: match self.file.strip_prefix("etcd/") {
-                // The certificates of etcd are identified by their file names, as the lab does (`border::of_kubeadm`).
+                // The certificates of etcd are identified by their file names, as the lab does (`machine_api::of_kubeadm`).
                 Some(name) => name.to_owned(),
                 None => format!("kubernetes-{}", self.name),
             },

@@ -1,6 +1,6 @@
 //! Signs certificates with the CAs on the node.
 
-use border::Certificate;
+use machine_api::Certificate;
 use shell::Process;
 
 use super::pki::AUTHORITIES;

@@ -3,7 +3,7 @@
 use std::cell::Cell;
 use std::rc::Rc;
 
-use border::Certificate;
+use machine_api::Certificate;
 use shell::{Os, Process, Program, Vfs};
 
 use super::{Node, VERSION, pki};

@@ -1,6 +1,6 @@
 //! `kubeadm kubeconfig user`: creates credentials for a further user (`cmd/kubeadm/app/cmd/kubeconfig.go`).
 
-use border::Certificate;
+use machine_api::Certificate;
 
 use super::configuration::File;
 use super::connection::client;

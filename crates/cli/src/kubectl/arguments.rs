@@ -1,8 +1,8 @@
-//! Completes the arguments of commands. The names of objects come from the cluster ([`border::Named`]).
+//! Completes the arguments of commands. The names of objects come from the cluster ([`machine_api::Named`]).
 
 use super::GLOBAL_FLAGS;
 use super::cmdline::Found;
-use border::Named;
+use machine_api::Named;
 use shell::Candidate;
 
 /// The output formats of `kubectl get`.

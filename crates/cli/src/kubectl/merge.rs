@@ -1,8 +1,8 @@
 //! Computes and applies patches. The API server uses the same functions.
 
-use api::patch;
-use api::schema::{Place, Rules, merged};
 use json::Value;
+use kube_api::patch;
+use kube_api::schema::{Place, Rules, merged};
 
 /// The type of an object, which determines how its lists are merged.
 fn place(object: &Value) -> Place {

@@ -22,7 +22,7 @@ pub(crate) mod tests;
 
 use std::rc::Rc;
 
-use api::quantity;
+use kube_api::quantity;
 use shell::{Candidate, LocalBoxFuture, Process};
 
 use crate::transport::Transport;
@@ -36,8 +36,11 @@ pub use commands::{RareCall, RareCommands};
 /// The simulated release.
 pub const VERSION: &str = "v1.36.4";
 /// The origin of [`VERSION`].
-const BUILD: api::Build =
-    api::Build { commit: "bb826b1d48562f110659e64e8ec444327433db95", date: "2026-09-29T20:03:31Z", go: "go1.27.1" };
+const BUILD: kube_api::Build = kube_api::Build {
+    commit: "bb826b1d48562f110659e64e8ec444327433db95",
+    date: "2026-09-29T20:03:31Z",
+    go: "go1.27.1",
+};
 
 /// The flags of all commands (`genericclioptions.ConfigFlags`, and those of klog).
 pub(crate) static GLOBAL_FLAGS: [Flag; 29] = [

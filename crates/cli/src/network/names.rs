@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use container::{Answer, QueryKind, Record};
+use container_api::{Answer, QueryKind, Record};
 use shell::{Files, Process};
 
 use crate::transport::Transport;

@@ -262,11 +262,11 @@ pub fn read_request(pem: &[u8]) -> Option<CertReq> {
 
 /// Parses a certificate. A certificate in the short form is valid for a year from `began`, and a CA for ten years.
 pub fn read(pem: &[u8], began: i64) -> Option<Certificate> {
-    let Some(short) = border::Certificate::read_short(pem) else {
+    let Some(short) = machine_api::Certificate::read_short(pem) else {
         return Certificate::from_pem(block(str::from_utf8(pem).ok()?, "CERTIFICATE")?).ok();
     };
     let key = SubjectPublicKeyInfoOwned::from_key(&keys::of_name(&short.key)?.to_public_key()).ok()?;
-    let issuer = border::Certificate { subject: short.issuer.clone(), groups: Vec::new(), ..short.clone() };
+    let issuer = machine_api::Certificate { subject: short.issuer.clone(), groups: Vec::new(), ..short.clone() };
     let signer = Signer { name: named(&issuer)?, key: keys::of_name(&format!("authority {}", short.issuer))? };
     let serial = pem.iter().fold(7, |hash: u64, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3));
     issue(wanted(&short, key)?, &signer, serial, (began, began + lifetime(&short)))
@@ -274,17 +274,17 @@ pub fn read(pem: &[u8], began: i64) -> Option<Certificate> {
 
 /// The validity period of kubeadm's certificates in seconds (`certificateValidityPeriod`,
 /// `caCertificateValidityPeriod`).
-pub fn lifetime(certificate: &border::Certificate) -> i64 {
+pub fn lifetime(certificate: &machine_api::Certificate) -> i64 {
     if certificate.subject == certificate.issuer { 87_600 * 3_600 } else { 8_760 * 3_600 }
 }
 
-fn named(certificate: &border::Certificate) -> Option<Name> {
+fn named(certificate: &machine_api::Certificate) -> Option<Name> {
     let groups = certificate.groups.iter().map(|group| format!("/O={group}"));
     name(&format!("{}/CN={}", groups.collect::<String>(), certificate.subject)).ok()
 }
 
 /// The content of such a certificate, with the extensions that kubeadm adds.
-pub fn wanted(certificate: &border::Certificate, key: SubjectPublicKeyInfoOwned) -> Option<Wanted> {
+pub fn wanted(certificate: &machine_api::Certificate, key: SubjectPublicKeyInfoOwned) -> Option<Wanted> {
     let hosts: Vec<String> = certificate
         .hosts
         .iter()
@@ -334,7 +334,7 @@ pub fn pin(pem: &str) -> Option<String> {
 
 /// When a certificate expires, in microseconds since 1970. One in the short form is valid from `began` on.
 pub fn expiry(pem: &[u8], began: i64) -> Option<i64> {
-    let seconds = match border::Certificate::read_short(pem) {
+    let seconds = match machine_api::Certificate::read_short(pem) {
         Some(short) => return Some(began + lifetime(&short) * 1_000_000),
         None => read(pem, 0)?.tbs_certificate().validity().not_after.to_unix_duration().as_secs(),
     };
@@ -342,7 +342,7 @@ pub fn expiry(pem: &[u8], began: i64) -> Option<i64> {
 }
 
 /// Creates a signing request and its key for kubeadm in PEM format. The request only names the subject and its hosts.
-pub fn request_of_kubeadm(certificate: &border::Certificate, random: u64) -> Option<(String, String)> {
+pub fn request_of_kubeadm(certificate: &machine_api::Certificate, random: u64) -> Option<(String, String)> {
     let key = keys::generate(2_048, random)?;
     let info = SubjectPublicKeyInfoOwned::from_key(&key.to_public_key()).ok()?;
     let Wanted { subject, mut extensions, .. } = wanted(certificate, info)?;
@@ -353,7 +353,7 @@ pub fn request_of_kubeadm(certificate: &border::Certificate, random: u64) -> Opt
 /// Creates a certificate and key for kubeadm in PEM format, signed by the given CA or self-signed. The validity
 /// period is in seconds since 1970.
 pub fn of_kubeadm(
-    certificate: &border::Certificate,
+    certificate: &machine_api::Certificate,
     authority: Option<(&[u8], &[u8])>,
     random: u64,
     period: (i64, i64),

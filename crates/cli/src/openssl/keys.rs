@@ -53,7 +53,7 @@ pub fn of_name(name: &str) -> Option<PrivateKey> {
 
 /// Parses a private key in PEM format.
 pub fn read(pem: &[u8]) -> Option<PrivateKey> {
-    if let Some(name) = border::short_key(pem) {
+    if let Some(name) = machine_api::short_key(pem) {
         return of_name(&name);
     }
     let text = str::from_utf8(pem).ok()?;

@@ -240,7 +240,7 @@ pub(super) fn verify(tool: &Tool, options: &Options) -> Result<(), String> {
         let is_trusted = authority.as_ref().is_some_and(|(authority, file)| {
             let Some(signer) = certificate::read(authority, tool.written(Some(file))) else { return false };
             // The initial certificates of a machine are in the short form without signatures.
-            let is_short = |pem: &[u8]| border::Certificate::read_short(pem).is_some();
+            let is_short = |pem: &[u8]| machine_api::Certificate::read_short(pem).is_some();
             let key = certificate::key_of(signer.tbs_certificate().subject_public_key_info());
             let signed = is_short(&pem) || key.is_some_and(|key| certificate::is_signed_by(&found, &key));
             signer.tbs_certificate().subject() == tbs.issuer() && signed

@@ -22,14 +22,14 @@ fn check(script: &str, expected: &str) {
         assert!(os.install(name, Rc::new(Openssl)).is_ok(), "{name} is installed");
     }
     let files = os.files();
-    let authority = border::Certificate {
+    let authority = machine_api::Certificate {
         subject: "kubernetes".into(),
         issuer: "kubernetes".into(),
         hosts: Vec::new(),
         key: "kubernetes-ca".into(),
         groups: Vec::new(),
     };
-    let server = border::of_kubeadm("server", "controlplane", "controlplane", "172.18.0.10");
+    let server = machine_api::of_kubeadm("server", "controlplane", "controlplane", "172.18.0.10");
     for (name, certificate) in [("old-ca", authority), ("old-server", server)] {
         let (pem, key) = certificate.short();
         assert!(
@@ -101,12 +101,12 @@ fn ssh_keygen_writes_keys_in_the_format_of_openssh() {
     check(script, "-----BEGIN OPENSSH PRIVATE KEY-----\nssh-ed25519 root@\n9\n600\n");
 }
 
-/// `border::Certificate`, which is used for handshakes, can read the certificates of this module.
+/// `machine_api::Certificate`, which is used for handshakes, can read the certificates of this module.
 #[test]
 fn handshake_can_read_the_generated_certificates() {
-    let certificate = border::of_kubeadm("server", "controlplane", "controlplane", "172.18.0.10");
+    let certificate = machine_api::of_kubeadm("server", "controlplane", "controlplane", "172.18.0.10");
     let (pem, key) = super::of_kubeadm(&certificate, None, 7, (1_767_225_600, 1_767_312_000)).expect("it is made");
-    let read = border::Certificate::read(pem.as_bytes()).expect("it is one");
+    let read = machine_api::Certificate::read(pem.as_bytes()).expect("it is one");
     assert_eq!((read.subject, read.hosts), (certificate.subject, certificate.hosts));
-    assert_eq!(border::key_of(key.as_bytes()), Some(read.key));
+    assert_eq!(machine_api::key_of(key.as_bytes()), Some(read.key));
 }

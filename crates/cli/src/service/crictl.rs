@@ -319,7 +319,7 @@ async fn one(node: &Node, kind: &Kind, id: &str) -> Result<Row, String> {
         "images" => {
             let name = format!("{}:{}", cell(row, 0), cell(row, 1));
             let wanted = id.trim_start_matches("sha256:");
-            cell(row, 2).starts_with(wanted) || name == id || name == container::reference(id)
+            cell(row, 2).starts_with(wanted) || name == id || name == container_api::reference(id)
         }
         _ => cell(row, 0).starts_with(id),
     };

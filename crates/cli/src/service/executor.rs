@@ -3,7 +3,7 @@
 use calendar::Moment;
 use shell::{Either, Process, Reader, pipe, race};
 
-use border::Unit;
+use machine_api::Unit;
 
 use super::unit::{State, hostname, journal, load};
 

@@ -1,7 +1,7 @@
 //! `systemctl`: starts, stops and shows services.
 
-use border::Unit;
 use calendar::rfc3339;
+use machine_api::Unit;
 use shell::{Process, Signal};
 
 use super::executor::{self, PATH};

@@ -1,6 +1,6 @@
 //! The units of this machine and their states.
 
-use border::{Disk, Unit};
+use machine_api::{Disk, Unit};
 use shell::{Files, Process};
 
 /// The full name of a unit: `etcd.service` for `etcd`.

@@ -1,7 +1,7 @@
 //! `apparmor_parser` and `aa-status`: the AppArmor profiles of a node. The kubelet reads them from the folder in which the
 //! kernel lists them.
 
-use container::{APPARMOR_PROFILES, apparmor_profile};
+use container_api::{APPARMOR_PROFILES, apparmor_profile};
 use shell::Process;
 
 use super::write;

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use container::{QueryKind, Record};
+use container_api::{QueryKind, Record};
 use etcd::rpc::HttpRequest;
 use json::Value;
 use shell::{Either, Process, race};

@@ -90,7 +90,7 @@ fn releases(minor: u32) -> Vec<String> {
 pub fn packages(process: &Process) -> Vec<Package> {
     let content = text(process, STATUS);
     if content.is_empty() {
-        let installed = format!("{}-1.1", api::RELEASE.trim_start_matches('v'));
+        let installed = format!("{}-1.1", kube_api::RELEASE.trim_start_matches('v'));
         let of_kubernetes = KUBERNETES.iter().map(|(name, _)| (*name, installed.as_str()));
         let all = of_kubernetes.chain(OTHERS.iter().copied());
         let package = |(name, version): (&str, &str)| Package {

@@ -1,8 +1,8 @@
 //! Automatic compaction, by age and by length of the history.
 
 use crate::common::{Cluster, cluster_with, kill};
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{AutoCompaction, Config};
+use etcd::rpc::*;
+use etcd::server::{AutoCompaction, Config};
 use sim::Micros;
 
 const MINUTE: Micros = Micros::secs(60);

@@ -1,7 +1,7 @@
 //! A cluster from its start: election, writes, reads, and the log index after each step.
 
 use crate::common::{cluster, kill, start};
-use kubarium_etcd::rpc::*;
+use etcd::rpc::*;
 use sim::Micros;
 
 /// Recorded clusters have these indexes when they are settled: a membership entry and a publication for each member,

@@ -1,8 +1,8 @@
 //! The guarantees of a cluster while members die, hang, lose their disks or cannot reach each other.
 
 use crate::common::{Cluster, cluster, cluster_with, kill, start};
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{Config, Msg};
+use etcd::rpc::*;
+use etcd::server::{Config, Msg};
 use sim::{Fault, Input, Micros, NodeId};
 
 #[test]

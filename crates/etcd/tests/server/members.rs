@@ -3,8 +3,8 @@
 use sorted::SortedMap;
 
 use crate::common::{Cluster, cluster, kill, start};
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{Config, DataDir, RestoreOptions, Server};
+use etcd::rpc::*;
+use etcd::server::{Config, DataDir, RestoreOptions, Server};
 use sim::{Fault, Micros, NodeId};
 
 const ETCD_1: u64 = 0x91bc_3c39_8fb3_c146;

@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 
 use crate::common::{CLIENT, Cluster, cluster_with};
-use kubarium_etcd::invariants::Checker;
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{Config, Msg};
+use etcd::invariants::Checker;
+use etcd::rpc::*;
+use etcd::server::{Config, Msg};
 use sim::{Cause, Fault, Input, Micros, NodeId, Random};
 
 /// A test run: faults and requests from a seed. Then everything is repaired, and the acknowledged writes must exist.

@@ -1,8 +1,8 @@
 //! Watches, leases and users: state that outlives a single call.
 
 use crate::common::{Cluster, cluster, cluster_with, kill, start};
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::Config;
+use etcd::rpc::*;
+use etcd::server::Config;
 use sim::{Fault, Micros, NodeId};
 
 fn watch(key: &str, start_revision: i64) -> WatchRequest {

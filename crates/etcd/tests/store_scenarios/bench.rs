@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use kubarium_etcd::Bytes;
-use kubarium_etcd::apply::{Command, DEFAULT_MAX_TXN_OPS, Op, Snapshot, StateMachine, is_read_only, validate};
-use kubarium_etcd::auth::AuthInfo;
-use kubarium_etcd::lease::{Renewal, min_ttl};
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::store::WatchHub;
+use etcd::Bytes;
+use etcd::apply::{Command, DEFAULT_MAX_TXN_OPS, Op, Snapshot, StateMachine, is_read_only, validate};
+use etcd::auth::AuthInfo;
+use etcd::lease::{Renewal, min_ttl};
+use etcd::rpc::*;
+use etcd::store::WatchHub;
 
 use crate::show;
 

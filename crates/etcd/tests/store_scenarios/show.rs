@@ -1,6 +1,6 @@
 //! Formats responses as text.
 
-use kubarium_etcd::rpc::*;
+use etcd::rpc::*;
 
 pub fn kv(kv: &KeyValue) -> String {
     let lease = if kv.lease == 0 { String::new() } else { format!(" lease {}", kv.lease) };

@@ -4,9 +4,9 @@ use super::case::{Answer, Answers};
 use super::known::{self, Known};
 use super::{Report, read, recorded, texts};
 use crate::parallel;
-use lab::{Job, Operation, SessionId, World};
 use serde::Deserialize;
 use std::{collections::BTreeMap, fs, io, path::Path};
+use world::{Job, Operation, SessionId, World};
 
 const SECOND: u64 = 1_000_000;
 /// A cluster is idle when only leases were written for this long.

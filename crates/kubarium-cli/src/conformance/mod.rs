@@ -130,7 +130,7 @@ fn case_files(folder: &Path) -> io::Result<Vec<PathBuf>> {
 
 /// When the first of these cases was recorded, in seconds since 1970. A case without a time is assumed to be from then.
 fn first_recording(cases: &[PathBuf]) -> u64 {
-    cases.iter().filter_map(|path| read::<Case>(path).ok()?.began()).min().unwrap_or(lab::EPOCH)
+    cases.iter().filter_map(|path| read::<Case>(path).ok()?.began()).min().unwrap_or(world::EPOCH)
 }
 
 fn is_of_kubectl(case: &Path) -> bool {

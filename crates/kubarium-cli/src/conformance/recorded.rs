@@ -1,7 +1,7 @@
 //! The cluster on which the cases of `kubectl` were recorded.
 
 use crate::kubernetes;
-use lab::{Operation, World};
+use world::{Operation, World};
 
 const SECOND: u64 = 1_000_000;
 

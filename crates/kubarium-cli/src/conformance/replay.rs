@@ -2,9 +2,9 @@
 
 use super::case::{Answer, Case, Setup, Step};
 use super::score::{self, Bound};
-use lab::{Job, Operation, SessionId, World, WorldSetup};
 use protocol::Nodes;
 use std::collections::BTreeMap;
+use world::{Job, Operation, SessionId, World, WorldSetup};
 
 const SECOND: u64 = 1_000_000;
 /// The time limit for a step, as in the recording.

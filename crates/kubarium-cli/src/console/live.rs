@@ -5,12 +5,12 @@ use super::TERMINAL;
 use super::keyboard::{Raw, Typed, keys, typed};
 use super::readiness::Readiness;
 use super::screen::Screen;
-use lab::{Desk, Kubernetes};
 use protocol::{Candidate, CommandState, Frame, FromLab, Input, PromptState, PromptView, Session, ToLab};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
+use world::{Desk, Kubernetes};
 
 /// The pause between two pumps while a program runs and the world keeps up.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -270,7 +270,7 @@ fn live(session: Session, inbox: &Receiver<ToLab>, shared: &Shared, screen: &Scr
         let mut is_printed = !desk.is_behind();
         for message in &out {
             if let FromLab::Frame(frame) = message {
-                is_printed = show(frame, screen) < lab::CONSOLE_MAX;
+                is_printed = show(frame, screen) < world::CONSOLE_MAX;
             }
         }
         let prompt = desk.world().prompts().into_iter().find(|prompt| prompt.terminal == TERMINAL);

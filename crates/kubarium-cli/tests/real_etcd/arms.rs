@@ -2,7 +2,6 @@
 //! lines and the same requests to the JSON gateway.
 
 use json::Value;
-use lab::{SessionId, World, WorldSetup};
 use std::{
     io::{Read, Write},
     net::{TcpListener, TcpStream},
@@ -12,6 +11,7 @@ use std::{
     thread,
     time::Duration,
 };
+use world::{SessionId, World, WorldSetup};
 
 /// The output and exit code of a line.
 #[derive(Clone, Debug, PartialEq, Eq)]

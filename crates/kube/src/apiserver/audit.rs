@@ -8,8 +8,8 @@ use super::authz::Attributes;
 use super::server::{Out, Server};
 use super::task::{Caller, Task};
 use crate::Msg;
-use crate::api::{BUILD, Object, Patch, Request, Status, User, Verb};
 use crate::node::Invocation;
+use kube_api::{BUILD, Object, Patch, Request, Status, User, Verb};
 
 /// The levels of detail.
 const LEVELS: [&str; 4] = ["None", "Metadata", "Request", "RequestResponse"];
@@ -333,7 +333,7 @@ fn uri(request: &Request) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::User;
+    use kube_api::User;
 
     fn check(rule: Value, line: &str, expected: bool) {
         let user = User::new("ann", vec!["dev".into()]);

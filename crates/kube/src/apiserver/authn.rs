@@ -6,7 +6,7 @@ use etcd::rpc::HttpRequest;
 
 use super::server::Server;
 use super::tokens;
-use crate::api::{Reason, Status, User};
+use kube_api::{Reason, Status, User};
 
 /// The header with the client certificate, which replaces the TLS handshake.
 const CERTIFICATE: &str = "x-client-certificate";

@@ -11,8 +11,8 @@ use json::Value;
 use super::authz::{Grants, Modes};
 use super::encryption::Encryption;
 use super::meta;
-use crate::api::Object;
 use crate::store::Store;
+use kube_api::Object;
 
 /// The number of changes that are kept for watches that start at an earlier revision.
 const MAX_CHANGES: usize = 4_096;

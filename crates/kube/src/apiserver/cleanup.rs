@@ -8,8 +8,8 @@ use super::backend::range_end;
 use super::cache::Cache;
 use super::custom::DEFINITIONS;
 use super::server::{Out, Server};
-use crate::api::{Object, Resource};
 use crate::client::{Kind, kinds};
+use kube_api::{Object, Resource};
 
 /// The finalizer of a definition that waits for its objects.
 pub(super) const FINALIZER: &str = "customresourcecleanup.apiextensions.k8s.io";

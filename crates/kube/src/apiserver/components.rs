@@ -6,7 +6,7 @@ use sim::NodeId;
 
 use super::server::Server;
 use super::view::View;
-use crate::api::{Object, Request, Resource, Status, Verb};
+use kube_api::{Object, Request, Resource, Status, Verb};
 
 /// The name of a component, its user and its health port.
 const COMPONENTS: [(&str, &str, u16); 2] =

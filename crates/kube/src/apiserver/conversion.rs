@@ -14,7 +14,7 @@ use super::task::{Caller, ChangeResponse};
 use super::webhook::{WebhookClient, uid};
 use super::write::Change;
 use super::{custom, read, schema};
-use crate::api::{EventKind, Object, Reason, Request, Resource, Status, Verb};
+use kube_api::{EventKind, Object, Reason, Request, Resource, Status, Verb};
 
 /// How long a webhook may take, in seconds. A definition has no field for this.
 const TIMEOUT: u64 = 30;

@@ -7,7 +7,7 @@ use super::cache::Cache;
 use super::naming::is_established;
 use super::validate::Faults;
 use super::write::Context;
-use crate::api::{Object, Reason, Request, Resource, Scope, Status, Words, kinds};
+use kube_api::{Object, Reason, Request, Resource, Scope, Status, Words, kinds};
 
 /// The prefix of the definitions.
 pub(super) const DEFINITIONS: &str = "/registry/apiextensions.k8s.io/customresourcedefinitions/";

@@ -11,8 +11,8 @@ use base64::engine::general_purpose::STANDARD;
 use json::Value;
 use sha2::{Digest, Sha256};
 
-use crate::api::built_in;
 use crate::node::Invocation;
+use kube_api::built_in;
 
 /// Each cipher with its key lengths, its version, and the number of bytes that it adds.
 const CIPHERS: [(&str, &[usize], &str, usize); 3] =

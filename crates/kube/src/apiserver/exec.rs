@@ -16,9 +16,9 @@ use super::http;
 use super::server::{Out, Server};
 use super::task::Caller;
 use crate::Msg;
-use crate::api::{Reason, Request, Status};
 use crate::host::{Exec, HostMsg};
-use container::Channel;
+use container_api::Channel;
+use kube_api::{Reason, Request, Status};
 
 const CLOSE: u8 = 255;
 

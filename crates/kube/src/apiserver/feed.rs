@@ -15,7 +15,7 @@ use super::view::View;
 use super::watchers::Watcher;
 use super::{conversion, custom, forward, http, read, write};
 use crate::Msg;
-use crate::api::{EventKind, Reason, Request, Resource, Status, served};
+use kube_api::{EventKind, Reason, Request, Resource, Status, served};
 
 /// The maximum number of retries after conflicting writes, before the client gets a conflict.
 const MAX_LOST_RACES: u32 = 100;

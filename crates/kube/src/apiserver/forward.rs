@@ -14,8 +14,8 @@ use super::read;
 use super::server::{Out, Server};
 use super::task::Caller;
 use crate::Msg;
-use crate::api::{Object, Reason, Request, Resource, Scope, Status, Words, kinds};
 use crate::host::{Exec, HostMsg};
+use kube_api::{Object, Reason, Request, Resource, Scope, Status, Words, kinds};
 use sim::Time;
 
 /// The prefix of the APIServices, which specify the server of each group.

@@ -10,8 +10,8 @@ use sim::{Micros, Time};
 use super::backend::Purpose;
 use super::meta;
 use super::server::{Out, Server};
-use crate::api::{Object, Patch, Request, Verb};
 use crate::client::Kind;
+use kube_api::{Object, Patch, Request, Verb};
 
 const INTERVAL: Micros = Micros::secs(10);
 /// How long the keys of a stopped server remain, in seconds.

@@ -15,7 +15,7 @@ use super::http;
 use super::server::{Out, Server};
 use super::task::Caller;
 use crate::Msg;
-use crate::api::{Object, Reason, Request, Status};
+use kube_api::{Object, Reason, Request, Status};
 
 impl Server {
     /// Whether a request is for a log.
@@ -126,7 +126,7 @@ impl Server {
             Caller::Http { node, id } => http::begin_text(node, id, &text, out),
             Caller::Component { node, id } => {
                 let object: Object = Value::from(text).into();
-                out.send(node, Msg::Event { id, kind: crate::api::EventKind::Added, object });
+                out.send(node, Msg::Event { id, kind: kube_api::EventKind::Added, object });
             }
             Caller::Inside | Caller::Part { .. } => {}
         }

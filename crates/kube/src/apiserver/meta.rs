@@ -3,7 +3,7 @@
 use json::{Map, Value};
 use sim::{Actor, Random, Sim};
 
-use crate::api::Request;
+use kube_api::Request;
 
 /// The first fields of an object.
 const HEAD: [&str; 3] = ["kind", "apiVersion", "metadata"];

@@ -47,7 +47,6 @@ use std::sync::Arc;
 
 use sim::{Actor, Input, NodeId, Out, Time};
 
-use crate::api::{User, cel, defaults, patch, quantity, schema, selector, strategy, table, validate};
 use crate::component::{Daemon, Summary};
 use crate::log::Log;
 use crate::node::{ETCD_PATIENCE, Invocation, NO_ETCD};
@@ -57,6 +56,7 @@ use audit::Audit;
 use encryption::Encryption;
 use etcd::rpc::Request as EtcdRequest;
 use etcd::server::Msg as EtcdMsg;
+use kube_api::{User, cel, defaults, patch, quantity, schema, selector, strategy, table, validate};
 use server::Server;
 use sorted::SortedMap;
 
@@ -109,7 +109,7 @@ impl Default for Config {
             service_cidr: "10.96.0.0/12".into(),
             kubelets: Arc::default(),
             epoch: 1_767_225_600,
-            version: crate::api::RELEASE.into(),
+            version: kube_api::RELEASE.into(),
             node_ports: (30_000, 32_767),
             modes: Modes::default(),
             anonymous: true,

@@ -7,9 +7,9 @@ use json::{Value, json};
 use super::cache::Cache;
 use super::custom::DEFINITIONS;
 use super::server::{Out, Server};
-use crate::api::Object;
 use crate::client::kinds;
 use crate::client::pods::{condition, is};
+use kube_api::Object;
 
 /// The names of a resource, and of its kinds, each with the reason of a conflict. Names within a list must differ from
 /// all those of other definitions.

@@ -4,7 +4,7 @@ use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use json::{Value, json};
 
-use crate::api::{Reason, Status};
+use kube_api::{Reason, Status};
 
 const VERSION: &str = "meta.k8s.io/v1";
 

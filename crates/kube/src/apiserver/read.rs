@@ -7,7 +7,7 @@ use super::conversion::{Conversions, as_requested};
 use super::selector::Selector;
 use super::view::View;
 use super::{custom, page};
-use crate::api::{EventKind, Object, Reason, Request, Resource, Status, Verb};
+use kube_api::{EventKind, Object, Reason, Request, Resource, Status, Verb};
 
 /// Whether the cache must first reach etcd's current revision. Writes start with the cached state, because their
 /// transaction detects if it is outdated.

@@ -23,8 +23,8 @@ use super::watchers::Watchers;
 use super::write::{Change, Context, Plan};
 use super::{Config, authz, meta, read, write};
 use crate::Clock;
-use crate::api::{Dry, Object, Reason, Request, Resource, Status, User, Verb, served};
 use crate::{Msg, Note};
+use kube_api::{Dry, Object, Reason, Request, Resource, Status, User, Verb, served};
 
 pub(super) type Out = sim::Out<Msg, Note>;
 

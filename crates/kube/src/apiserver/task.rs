@@ -7,7 +7,7 @@ use sim::{Cause, Micros, NodeId, Random, Time};
 use super::admission::WebhookState;
 use super::conversion::Conversions;
 use super::write::Paths;
-use crate::api::{Object, Request};
+use kube_api::{Object, Request};
 
 /// The maximum duration of a request (`--request-timeout`).
 pub(super) const REQUEST_TIMEOUT: Micros = Micros::secs(60);

@@ -9,8 +9,8 @@ use json::Value;
 use sim::{Actor, Cause, EventId, Fault, Input, Micros, NodeId, Out, Sim, Time};
 
 use super::{ApiServer, Config};
-use crate::api::{EventKind, Object, Patch, Request, Status, User, Verb};
 use crate::{Msg, Note};
+use kube_api::{EventKind, Object, Patch, Request, Status, User, Verb};
 
 /// The address of the API server.
 pub const API: NodeId = NodeId(100);
@@ -121,15 +121,15 @@ impl Actor for Member {
 }
 
 /// The machines that run the programs in containers, and the time of their next event.
-type Programs = (Box<dyn border::Machine>, Option<Time>);
+type Programs = (Box<dyn machine_api::Machine>, Option<Time>);
 
 thread_local! {
     /// Each test has its own thread.
     static MACHINE: RefCell<Option<Programs>> = const { RefCell::new(None) };
 }
 
-fn a_machine() -> border::Setup {
-    border::Setup {
+fn a_machine() -> machine_api::Setup {
+    machine_api::Setup {
         seed: 7,
         version: "3.5.30".into(),
         tls: false,
@@ -399,8 +399,8 @@ impl World {
 /// `deployments.apps`.
 pub fn request(verb: Verb, resource: &str, namespace: &str, name: &str, body: Value) -> Request {
     let (resource, subresource) = resource.split_once('/').unwrap_or((resource, ""));
-    let known = crate::api::built_in();
-    let found = crate::api::find(&known, resource).expect("a resource");
+    let known = kube_api::built_in();
+    let found = kube_api::find(&known, resource).expect("a resource");
     let admin = User::new("kubernetes-admin", vec!["system:masters".into()]);
     Request {
         user: admin.into(),

@@ -4,7 +4,7 @@ use json::{Value, json};
 
 use super::Config;
 use super::testing::{World, request};
-use crate::api::{EventKind, Patch, Request, Verb};
+use kube_api::{EventKind, Patch, Request, Verb};
 
 fn pod(name: &str) -> Value {
     json!({ "metadata": { "name": name, "labels": { "app": name } }, "spec": { "containers": [{ "name": "c", "image": "nginx" }] } })
@@ -237,7 +237,7 @@ fn write_waits_for_etcd_to_restart_and_a_read_without_etcd_times_out() {
     world.fault(sim::Fault::Crash { node: etcd, lose_unsynced: false });
     world.run(sim::Micros::secs(1));
     let refused = world.get("configmaps", "default", "a").expect_err("it takes too long");
-    assert_eq!(refused.reason, crate::api::Reason::Timeout);
+    assert_eq!(refused.reason, kube_api::Reason::Timeout);
 }
 
 #[test]

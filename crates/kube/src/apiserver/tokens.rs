@@ -8,7 +8,7 @@ use json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use super::cache::Cache;
-use crate::api::{Object, User};
+use kube_api::{Object, User};
 
 /// The issuer of the tokens (`--service-account-issuer`), and the default audience.
 pub(super) const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";

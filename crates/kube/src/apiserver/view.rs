@@ -4,8 +4,8 @@ use json::{Value, json};
 
 use super::cache::Cache;
 use super::{custom, http, table};
-use crate::api::kinds::Conversion;
-use crate::api::{EventKind, Object, Request, Resource};
+use kube_api::kinds::Conversion;
+use kube_api::{EventKind, Object, Request, Resource};
 
 /// What the rows contain of their objects.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

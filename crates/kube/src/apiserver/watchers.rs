@@ -10,7 +10,7 @@ use super::cache::{Change, with_resource_version};
 use super::selector::Selector;
 use super::task::Caller;
 use super::view::View;
-use crate::api::{EventKind, Object, Request};
+use kube_api::{EventKind, Object, Request};
 
 /// Fields with an index, because many clients watch a single object or the pods of one node (the triggers and indexers
 /// of the cacher).

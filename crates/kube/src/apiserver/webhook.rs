@@ -4,7 +4,7 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use certificate::Certificate;
-use container::{CERTIFICATE, SECURED};
+use container_api::{CERTIFICATE, SECURED};
 use json::Value;
 use sim::Micros;
 

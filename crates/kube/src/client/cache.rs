@@ -2,8 +2,8 @@
 
 use super::Change;
 use super::pods::Tally;
-use crate::api::Object;
 use crate::store::Store;
+use kube_api::Object;
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Bound;

@@ -6,7 +6,7 @@ use super::limit::Limiter;
 use super::{Cache, Change, EventSpec, Kind, Out, Rate};
 use crate::Clock;
 use crate::Msg;
-use crate::api::{EventKind, Object, Reason, Request, Status, User, Verb, Words};
+use kube_api::{EventKind, Object, Reason, Request, Status, User, Verb, Words};
 use sim::{Cause, Input, Micros, NodeId, Time};
 use sorted::{SortedMap, SortedSet};
 use std::collections::VecDeque;

@@ -3,8 +3,8 @@
 
 use super::kinds;
 use crate::Clock;
-use crate::api::{Object, Patch, Request, Status, Words};
 use json::{Map, Value, json};
+use kube_api::{Object, Patch, Request, Status, Words};
 use sim::{Cause, Digest, Micros, Time};
 use sorted::SortedMap;
 use std::collections::VecDeque;

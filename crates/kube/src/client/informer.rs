@@ -2,7 +2,7 @@
 //! existing objects. Further ones continue at the last revision, or start over if that was compacted.
 
 use super::{Cache, Key, Kind, key};
-use crate::api::{EventKind, Object, Options, Request, Status, Verb, Words};
+use kube_api::{EventKind, Object, Options, Request, Status, Verb, Words};
 use sim::{Micros, Time};
 use std::collections::BTreeSet;
 

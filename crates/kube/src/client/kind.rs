@@ -1,7 +1,7 @@
 //! The kinds of objects that components use, and the requests for them.
 
-use crate::api::{Object, Options, Patch, Request, Resource, User, Verb, Words};
 use json::Value;
+use kube_api::{Object, Options, Patch, Request, Resource, User, Verb, Words};
 use std::sync::Arc;
 
 /// A kind of object, with its path.

@@ -3,9 +3,9 @@
 
 use super::{Client, EventSpec, Out, kinds};
 use crate::Note;
-use crate::api::{Object, Status, Verb, Words};
 use crate::log::Log;
 use json::{Value, json};
+use kube_api::{Object, Status, Verb, Words};
 use sim::{Micros, Time};
 
 const LEASE: Micros = Micros::secs(15);
@@ -255,8 +255,8 @@ pub(crate) fn uuid(out: &mut Out) -> String {
 mod tests {
     use super::*;
     use crate::Clock;
-    use crate::api::User;
     use crate::client::{Rate, Settings};
+    use kube_api::User;
     use sim::NodeId;
     use std::sync::Arc;
 

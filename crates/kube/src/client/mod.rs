@@ -21,8 +21,8 @@ pub use leader::{Election, Elector};
 pub use limit::Rate;
 pub use queue::Queue;
 
-pub use crate::api::quantity::{milli_of as milli, units_of as units};
-pub use crate::api::selector::{expression, matches, selects, set_based};
+pub use kube_api::quantity::{milli_of as milli, units_of as units};
+pub use kube_api::selector::{expression, matches, selects, set_based};
 
 /// The outputs of a component.
 pub type Out = sim::Out<crate::Msg, crate::Note>;

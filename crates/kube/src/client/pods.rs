@@ -1,8 +1,8 @@
 //! The state of pods, and the numbers of an owner's pods by state (`pkg/api/v1/pod`,
 //! `pkg/controller/controller_utils.go`).
 
-use crate::api::Object;
 use json::Value;
+use kube_api::Object;
 
 /// Whether all containers have ended and will not restart.
 pub fn is_done(pod: &Object) -> bool {

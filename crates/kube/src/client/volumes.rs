@@ -1,8 +1,8 @@
 //! Matches PersistentVolumes with PersistentVolumeClaims (`component-helpers/storage/volume`, `FindMatchingVolume`).
 
 use super::{selects, units};
-use crate::api::Object;
 use json::Value;
+use kube_api::Object;
 
 /// The claims that a pod uses.
 pub fn claims(pod: &Object) -> impl Iterator<Item = String> {

@@ -1,9 +1,9 @@
 //! Collects the rules of aggregated ClusterRoles (`pkg/controller/clusterroleaggregation`).
 
 use super::controller::{Controller, Enqueued, Plan, View};
-use crate::api::Object;
 use crate::client::{Change, key, kinds, selects};
 use json::Value;
+use kube_api::Object;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =

@@ -6,9 +6,9 @@
 
 use super::controller::{Call, Controller, Enqueued, Memory, Plan, View};
 use super::replica_calculator::{Proposal, propose};
-use crate::api::{Object, Verb};
 use crate::client::{Change, Client, EventSpec, Key, Kind, key, kinds, matches, selects, split};
 use json::{Value, json};
+use kube_api::{Object, Verb};
 use sim::Micros;
 
 const VOICE: &str = "horizontal-pod-autoscaler";
@@ -253,7 +253,7 @@ fn target<'a>(client: &'a Client, scaler: &Object) -> Result<(Kind, &'a Object),
     found.map(|object| (kind, object)).ok_or(missing)
 }
 
-fn rescale(kind: &Kind, target: &Object, replicas: i64) -> crate::api::Request {
+fn rescale(kind: &Kind, target: &Object, replicas: i64) -> kube_api::Request {
     let mut request = kind.request(Verb::Update, target.namespace(), target.name());
     request.subresource = "scale".into();
     let metadata = json!({ "name": target.name(), "namespace": target.namespace(), "uid": target.uid(),

@@ -2,11 +2,11 @@
 //! a token can trust the cluster (`pkg/controller/bootstrap`).
 
 use super::controller::{Controller, Plan, View};
-use crate::api::Object;
 use crate::client::{key, kinds, split};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use json::Value;
+use kube_api::Object;
 use sha2::{Digest, Sha256};
 use sim::Micros;
 

@@ -2,8 +2,8 @@
 
 use super::options::{Monitoring, Ranges};
 use crate::Clock;
-use crate::api::{Object, Request, Status};
 use crate::client::{Change, Client, EventSpec, Key, join};
+use kube_api::{Object, Request, Status};
 use sim::{Micros, Time};
 use std::collections::BTreeMap;
 

@@ -2,10 +2,10 @@
 
 use super::controller::{Call, Controller, Enqueued, Plan, View, controller_key};
 use super::pods;
-use crate::api::{Object, schedule};
 use crate::client::{Change, EventSpec, key, kinds, split};
 use calendar::{Moment, Zone, rfc3339};
 use json::{Value, json};
+use kube_api::{Object, schedule};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -248,7 +248,7 @@ fn create(cron: &Object, time: i64) -> Call {
         EventSpec::normal(cron, VOICE, "SuccessfulCreate", format!("Created job {name}")),
         EventSpec::warning(cron, VOICE, "FailedCreate", "Error creating job: {error}"),
     );
-    call.ignores = |status| status.reason == crate::api::Reason::AlreadyExists;
+    call.ignores = |status| status.reason == kube_api::Reason::AlreadyExists;
     call
 }
 

@@ -3,9 +3,9 @@
 use super::controller::{Call, Controller, Enqueued, Plan, View, slow_start};
 use super::deployment::scaled_value;
 use super::{history, pods, replicaset};
-use crate::api::Object;
 use crate::client::{Change, EventSpec, expression, key, kinds, matches, split};
 use json::{Map, Value, json};
+use kube_api::Object;
 use sim::Micros;
 use sorted::SortedMap;
 

@@ -2,9 +2,9 @@
 
 use super::controller::{Call, Controller, Plan, View};
 use super::{pods, services};
-use crate::api::Object;
 use crate::client::{Key, kinds, split};
 use json::{Value, json};
+use kube_api::Object;
 use sorted::SortedMap;
 
 pub(super) static CONTROLLER: Controller = Controller {

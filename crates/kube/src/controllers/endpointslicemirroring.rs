@@ -3,9 +3,9 @@
 
 use super::controller::{Call, Controller, Enqueued, Plan, View};
 use super::{pods, services};
-use crate::api::Object;
 use crate::client::{Change, key as key_of, kinds, split};
 use json::{Value, json};
+use kube_api::Object;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =

@@ -2,9 +2,9 @@
 //! (`pkg/controller/tainteviction`).
 
 use super::controller::{Controller, Enqueued, Memory, Plan, View};
-use crate::api::{Object, Patch};
 use crate::client::{Change, EventSpec, key, kinds};
 use json::{Value, json};
+use kube_api::{Object, Patch};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -95,7 +95,7 @@ pub(super) fn set_disruption_target(
     reason: &str,
     message: &str,
     phase: Option<&str>,
-) -> crate::api::Request {
+) -> kube_api::Request {
     let mut condition = json!({ "type": "DisruptionTarget" });
     if let Some(generation) = pod.number("/metadata/generation") {
         condition["observedGeneration"] = generation.into();
@@ -117,7 +117,7 @@ pub(super) fn set_disruption_target(
 }
 
 /// Patches the status of a pod.
-pub(super) fn patch_status(pod: &Object, status: Value) -> crate::api::Request {
+pub(super) fn patch_status(pod: &Object, status: Value) -> kube_api::Request {
     let patch = json!({ "metadata": { "uid": pod.uid() }, "status": status });
     let mut request = kinds::PODS.patch(Patch::Strategic, pod.namespace(), pod.name(), patch);
     request.subresource = "status".into();

@@ -2,9 +2,9 @@
 //! (background) or before that (foreground), or it removes the references to the owners (orphan).
 
 use super::controller::{Call, Controller, Enqueued, Plan, View};
-use crate::api::{Object, Patch};
 use crate::client::{Change, Key, Kind, key};
 use json::{Value, json};
+use kube_api::{Object, Patch};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -125,7 +125,7 @@ fn delete_dependents(view: &View, kind: &Kind, object: &Object, plan: &mut Plan)
     plan.step(calls.collect());
 }
 
-fn without_finalizer(kind: &Kind, object: &Object, name: &str) -> crate::api::Request {
+fn without_finalizer(kind: &Kind, object: &Object, name: &str) -> kube_api::Request {
     // A patch works for every version in which a custom resource may be stored (`removeFinalizer`).
     let others: Vec<_> = object.list("/metadata/finalizers").iter().filter(|finalizer| *finalizer != name).collect();
     let patch = json!({ "metadata": { "resourceVersion": object.resource_version(), "finalizers": others } });

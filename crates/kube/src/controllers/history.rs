@@ -3,9 +3,9 @@
 use super::controller::{Call, Plan, View};
 use super::deployment::encoded_hash;
 use super::{pods, replicaset};
-use crate::api::{Object, Patch};
 use crate::client::{Kind, kinds};
 use json::{Value, json};
+use kube_api::{Object, Patch};
 
 pub(super) const HASH: &str = "controller-revision-hash";
 

@@ -3,10 +3,10 @@
 use super::controller::{Call, Controller, Enqueued, Plan, View, controller_key, slow_start};
 use super::job_policy::{self, FailureAction, FinishReason, INDEX, Indexes, finish_reason};
 use super::{pods, replicaset};
-use crate::api::{Object, Patch};
 use crate::client::{Change, EventSpec, Key, key, kinds, split};
 use calendar::rfc3339;
 use json::{Value, json};
+use kube_api::{Object, Patch};
 use sim::Micros;
 use sorted::SortedSet;
 

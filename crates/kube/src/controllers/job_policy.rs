@@ -3,8 +3,8 @@
 
 use super::job::PodsByState;
 use super::pods;
-use crate::api::Object;
 use json::Value;
+use kube_api::Object;
 use sorted::{SortedMap, SortedSet};
 
 pub(super) const INDEX: &str = "batch.kubernetes.io/job-completion-index";

@@ -7,7 +7,6 @@ use super::{
     signing, statefulset, tokens, ttl, volumes, zones,
 };
 use crate::Clock;
-use crate::api::{Object, RELEASE, Status, User, served};
 use crate::client::pods::is;
 use crate::client::{
     Change, Client, Election, Elector, EventSpec, Key, Kind, Notification, Out, Queue, Rate, Settings, kinds,
@@ -19,6 +18,7 @@ use crate::log::Log;
 use crate::node::Invocation;
 use crate::{Msg, Note};
 use json::{Value, json};
+use kube_api::{Object, RELEASE, Status, User, served};
 use sim::{Actor, Input, Micros, NodeId, Time};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -564,7 +564,7 @@ mod tests {
 
     #[test]
     fn controllers_watch_only_resources_that_the_api_serves() {
-        let all = crate::api::built_in();
+        let all = kube_api::built_in();
         for kind in WATCHED {
             assert!(all.iter().any(|resource| Kind::of(resource) == *kind), "{kind:?}");
         }

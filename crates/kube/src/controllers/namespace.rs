@@ -2,9 +2,9 @@
 //! (`pkg/controller/namespace`).
 
 use super::controller::{Call, Controller, Enqueued, Plan, View};
-use crate::api::{Object, Verb};
 use crate::client::{Change, Key, kinds};
 use json::{Value, json};
+use kube_api::{Object, Verb};
 use sim::Micros;
 use std::collections::BTreeMap;
 

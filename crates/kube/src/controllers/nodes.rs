@@ -3,9 +3,9 @@
 
 use super::controller::{Call, Controller, Enqueued, Memory, Plan, View};
 use super::pods;
-use crate::api::{Object, Patch};
 use crate::client::{Change, EventSpec, key, kinds};
 use json::{Value, json};
+use kube_api::{Object, Patch};
 use sim::Micros;
 use sorted::SortedSet;
 
@@ -166,7 +166,7 @@ fn is_ours(taint: &Value) -> bool {
     name.is_some_and(|name| OURS.contains(&name))
 }
 
-pub(super) fn set_taints(node: &Object, taints: Vec<Value>) -> crate::api::Request {
+pub(super) fn set_taints(node: &Object, taints: Vec<Value>) -> kube_api::Request {
     let taints = if taints.is_empty() { Value::Null } else { taints.into() };
     kinds::NODES.patch(Patch::Merge, "", node.name(), json!({ "spec": { "taints": taints } }))
 }

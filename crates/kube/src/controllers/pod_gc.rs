@@ -3,9 +3,9 @@
 
 use super::controller::{Call, Controller, Memory, Plan, View};
 use super::{eviction, pods};
-use crate::api::Object;
 use crate::client::kinds;
 use json::json;
+use kube_api::Object;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =

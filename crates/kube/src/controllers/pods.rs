@@ -1,10 +1,10 @@
 //! Functions for pods that several controllers use (`pkg/controller/controller_utils.go`, `pkg/api/v1/pod`).
 
 use super::controller::View;
-use crate::api::Object;
 use crate::client::Kind;
 pub(super) use crate::client::pods::{condition, is, is_active, is_done};
 use json::{Value, json};
+use kube_api::Object;
 use sim::Micros;
 
 /// Whether the pod can receive requests.

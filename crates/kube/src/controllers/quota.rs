@@ -2,10 +2,10 @@
 
 use super::controller::{Controller, Enqueued, Plan, View};
 use super::pods;
-use crate::api::quota::{Measure, covers};
-use crate::api::{Object, quantity};
 use crate::client::{Change, key, kinds, split};
 use json::{Value, json};
+use kube_api::quota::{Measure, covers};
+use kube_api::{Object, quantity};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =

@@ -1,8 +1,8 @@
 //! Computes the number of replicas for a load (`pkg/controller/podautoscaler/replica_calculator.go`).
 
-use crate::api::Object;
 use crate::client::{milli, units};
 use json::{Value, json};
+use kube_api::Object;
 
 /// `--horizontal-pod-autoscaler-tolerance` in percent: a smaller deviation from the target does not change the scale.
 const TOLERANCE: i64 = 10;

@@ -2,10 +2,10 @@
 
 use super::controller::{Call, Controller, Enqueued, Plan, View, controller_key, slow_start};
 use super::{job, pods};
-use crate::api::{Object, Patch};
 use crate::client::{Change, EventSpec, Kind, kinds, matches, selects, split};
 use calendar::rfc3339;
 use json::{Map, Value, json};
+use kube_api::{Object, Patch};
 use sim::Micros;
 use sorted::SortedMap;
 

@@ -3,9 +3,9 @@
 
 use super::controller::{Controller, Enqueued, Plan, View};
 use super::pods;
-use crate::api::Object;
 use crate::client::{Change, key, kinds};
 use json::{Value, json};
+use kube_api::Object;
 use sim::Micros;
 use std::net::Ipv4Addr;
 

@@ -1,9 +1,9 @@
 //! Functions that both endpoint controllers use (`staging/src/k8s.io/endpointslice/util`).
 
 use super::controller::{Enqueued, View};
-use crate::api::Object;
 use crate::client::{Change, Key, Kind, key, kinds, matches};
 use json::{Map, Value, json};
+use kube_api::Object;
 use sim::Micros;
 
 /// A port of a Service, resolved for a pod.

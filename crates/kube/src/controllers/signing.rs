@@ -2,11 +2,11 @@
 //! (`pkg/controller/certificates/approver`, `signer`).
 
 use super::controller::{Controller, Plan, View};
-use crate::api::Object;
 use crate::client::{key, kinds};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use json::{Value, json};
+use kube_api::Object;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller = Controller {

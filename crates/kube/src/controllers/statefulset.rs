@@ -2,9 +2,9 @@
 
 use super::controller::{Call, Controller, Enqueued, Plan, View};
 use super::{history, pods, replicaset};
-use crate::api::Object;
 use crate::client::{Change, EventSpec, key, kinds, split};
 use json::{Value, json};
+use kube_api::Object;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -270,7 +270,7 @@ fn claims(set: &Object, number: i64, plan: &mut Plan) {
             EventSpec::normal(set, VOICE, "SuccessfulCreate", format!("Create {message} success")),
             EventSpec::warning(set, VOICE, "FailedCreate", format!("Create {message} failed error: {{error}}")),
         );
-        call.ignores = |status| status.reason == crate::api::Reason::AlreadyExists;
+        call.ignores = |status| status.reason == kube_api::Reason::AlreadyExists;
         calls.push(call);
     }
     plan.step(calls);

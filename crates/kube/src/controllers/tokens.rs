@@ -2,11 +2,11 @@
 //! (`pkg/controller/serviceaccount/tokens_controller.go`).
 
 use super::controller::{Controller, Enqueued, Plan, View};
-use crate::api::Object;
 use crate::client::{Change, key, kinds, split};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use json::{Value, json};
+use kube_api::Object;
 use sha2::{Digest, Sha256};
 use sim::Micros;
 

@@ -11,7 +11,7 @@ pub(super) static CONTROLLER: Controller = Controller {
     seeds: &[],
     enqueue: |view, change, enqueued| {
         let is_job = *view.client.kind(change.kind) == kinds::JOBS;
-        let asks = |job: &&crate::api::Object| is_job && job.number("/spec/ttlSecondsAfterFinished").is_some();
+        let asks = |job: &&kube_api::Object| is_job && job.number("/spec/ttlSecondsAfterFinished").is_some();
         enqueued.extend(change.new.as_ref().filter(asks).map(|job| (key(job), Micros::ZERO)));
     },
     sync,

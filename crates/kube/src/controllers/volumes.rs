@@ -3,10 +3,10 @@
 
 use super::controller::{Controller, Enqueued, Plan, View, controller_key};
 use super::pods;
-use crate::api::Object;
 use crate::client::volumes::{capacity, claims, class, ephemeral_claim, fits, is_free, taken};
 use crate::client::{Change, EventSpec, Key, key, kinds, split, units};
 use json::{Value, json};
+use kube_api::Object;
 use sim::Micros;
 
 pub(super) static BINDER: Controller =

@@ -4,9 +4,9 @@
 
 use super::controller::{Call, Controller, Enqueued, Memory, Plan, View};
 use super::nodes::{failure, set_taints};
-use crate::api::Object;
 use crate::client::{Change, Key, kinds};
 use json::{Value, json};
+use kube_api::Object;
 use sim::Micros;
 use std::collections::BTreeMap;
 

@@ -2,10 +2,10 @@
 //! (`internal/allocator`).
 
 use crate::Msg;
-use crate::api::Object;
 use crate::client::{Change, Client, EventSpec, Kind, Notification, Out, kinds};
 use crate::proxy::number;
 use json::{Value, json};
+use kube_api::Object;
 use sim::{Input, Time};
 use sorted::SortedSet;
 

@@ -5,10 +5,10 @@ use super::Container;
 use super::corefile::{Corefile, Step};
 use super::process::StartOptions;
 use crate::Msg;
-use crate::api::Object;
 use crate::client::{Client, Out, kinds};
-use container::{Answer, Query, QueryKind, ServiceRecord, Volume};
+use container_api::{Answer, Query, QueryKind, ServiceRecord, Volume};
 use json::Value;
+use kube_api::Object;
 use sha2::{Digest, Sha512};
 use sim::{Input, Micros, Time};
 use sorted::SortedMap;
@@ -53,7 +53,7 @@ impl Dns {
             }
         }
         let arguments = container.spec.args.get(1..).unwrap_or_default();
-        let path = container::flag(arguments, "conf").unwrap_or("Corefile").to_owned();
+        let path = container_api::flag(arguments, "conf").unwrap_or("Corefile").to_owned();
         let missing = || format!("loading Caddyfile via flag: open {path}: no such file or directory");
         let text = files.get(&path).ok_or_else(missing)?;
         let config = Corefile::parse(&path, text, &|name| files.get(name).cloned())?;

@@ -3,14 +3,14 @@
 
 use super::Container;
 use crate::Msg;
-use crate::api::Object;
 use crate::client::{Client, EventSpec, Kind, Notification, Out, kinds};
 use crate::kubeadm::files::authority;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use container::{CERTIFICATE, Packet, SECURED};
+use container_api::{CERTIFICATE, Packet, SECURED};
 use etcd::rpc::{HttpRequest, HttpResponse};
 use json::{Value, json};
+use kube_api::Object;
 use regex_lite::RegexBuilder;
 use sim::{Input, Time};
 
@@ -84,7 +84,7 @@ impl Ingress {
             let found = container.spec.env.iter().find(|(known, _)| known == name);
             found.map(|(_, value)| value.clone()).unwrap_or_default()
         };
-        let flag = |name: &str| container::flag(&container.spec.args, name);
+        let flag = |name: &str| container_api::flag(&container.spec.args, name);
         let default = flag("default-backend-service").and_then(|service| service.split_once('/'));
         Self {
             client,

@@ -35,7 +35,7 @@ impl KernelLog {
 
     /// The lines, each after its time in microseconds and a space.
     pub(super) fn lines(&self) -> String {
-        let first = format!("0 Linux version {}\n", container::KERNEL);
+        let first = format!("0 Linux version {}\n", container_api::KERNEL);
         self.0.iter().fold(first, |text, (at, line)| format!("{text}{} {line}\n", at.0))
     }
 }

@@ -3,11 +3,11 @@
 
 use super::process::StartOptions;
 use crate::Clock;
-use crate::api::Object;
 use crate::client::{Client, Out, kinds};
-use container::flag;
+use container_api::flag;
 use etcd::rpc::{HttpRequest, HttpResponse};
 use json::{Value, json};
+use kube_api::Object;
 use sim::{Input, Micros, Time};
 use sorted::SortedMap;
 

@@ -29,7 +29,7 @@ use crate::kubeadm::files;
 use crate::proxy::Ruleset;
 use crate::{Msg, Note};
 use addon::Addon;
-use container::{Packet, PacketAnswer, Serves, short};
+use container_api::{Packet, PacketAnswer, Serves, short};
 use dns::Dns;
 use etcd::rpc::HttpResponse;
 use kernel_log::KernelLog;
@@ -91,10 +91,10 @@ pub struct Config {
 
 impl Config {
     /// Adds the files from the disk to a container's specification.
-    fn with_disk(&self, spec: &container::Spec) -> Box<container::Spec> {
-        let sees_disk = spec.mounts.iter().any(|mount| matches!(mount.volume, container::Volume::Host(_)));
+    fn with_disk(&self, spec: &container_api::Spec) -> Box<container_api::Spec> {
+        let sees_disk = spec.mounts.iter().any(|mount| matches!(mount.volume, container_api::Volume::Host(_)));
         let disk = if sees_disk { self.disk_files() } else { Vec::new() };
-        Box::new(container::Spec { disk, ..spec.clone() })
+        Box::new(container_api::Spec { disk, ..spec.clone() })
     }
 
     /// The initial files on the node's disk.
@@ -205,8 +205,8 @@ impl Host {
                 self.end_containers(out);
                 self.containers.retain(|_, container| container.spec.uid != uid);
                 // Deletes the pod's own volumes, too.
-                let forget = container::Task::Forget { volumes: uid };
-                out.send(SHIMS, Msg::Shim(container::encode(&("", forget)).into()));
+                let forget = container_api::Task::Forget { volumes: uid };
+                out.send(SHIMS, Msg::Shim(container_api::encode(&("", forget)).into()));
             }
             HostMsg::Put { id, path, text } => {
                 let now = self.now;
@@ -220,7 +220,7 @@ impl Host {
                 // accessible there.
                 let is_created = self.containers.get(&id).is_some_and(|container| container.is_created);
                 if is_created || path.ends_with("/token") {
-                    self.task(&id, container::Task::Put { path, content: text.map(String::into_bytes) }, out);
+                    self.task(&id, container_api::Task::Put { path, content: text.map(String::into_bytes) }, out);
                 }
             }
             HostMsg::Limit { id, memory, cpu } => {
@@ -228,7 +228,7 @@ impl Host {
                 let spec = &mut Arc::make_mut(&mut container.spec).spec;
                 (spec.memory, spec.cpu) = (memory, cpu);
                 if container.is_created {
-                    self.task(&id, container::Task::Limit { memory, cpu }, out);
+                    self.task(&id, container_api::Task::Limit { memory, cpu }, out);
                 }
             }
             HostMsg::Scraped { flow } => {
@@ -270,7 +270,7 @@ impl Host {
             return;
         }
         let number = self.next_id();
-        let is_dns = container::find(&spec.spec.image).serves == Serves::Dns;
+        let is_dns = container_api::find(&spec.spec.image).serves == Serves::Dns;
         let Config { server, epoch, .. } = self.config;
         let options = StartOptions { now: self.now, server, epoch, host: &spec.pod, first: number << 20 };
         // The plugin starts with the node's first pod, or is such a pod.
@@ -280,7 +280,7 @@ impl Host {
             let options = StartOptions { host: &self.config.name, first: (number << 20) + (1 << 19), ..options };
             self.plugin = Some(Plugin::start(&options, out));
         }
-        let is_metrics = container::find(&spec.spec.image).serves == Serves::Metrics && spec.spec.rests;
+        let is_metrics = container_api::find(&spec.spec.image).serves == Serves::Metrics && spec.spec.rests;
         let metrics = is_metrics.then(|| Metrics::start(&options, &spec.spec.args, out));
         let id = spec.id.clone();
         let (mut dns, mut error) = (None, None);
@@ -297,15 +297,15 @@ impl Host {
             };
             self.print(&id, printed, out);
         }
-        if spec.spec.args.first().is_some_and(|word| container::base_name(word) == "nginx")
-            && let Err(why) = container::nginx::ports(&spec.spec)
+        if spec.spec.args.first().is_some_and(|word| container_api::base_name(word) == "nginx")
+            && let Err(why) = container_api::nginx::ports(&spec.spec)
         {
             self.print(&id, [format!("nginx: [emerg] {why}")], out);
             error = Some(why);
         }
         let addon = Addon::start(&options, &spec, out);
         let rests = spec.spec.rests;
-        let is_large = !spec.spec.on_host_network && container::find(&spec.spec.image).idle().1 >= LARGE;
+        let is_large = !spec.spec.on_host_network && container_api::find(&spec.spec.image).idle().1 >= LARGE;
         let is_reported = rests;
         self.containers.insert(
             id.clone(),

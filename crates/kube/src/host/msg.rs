@@ -3,7 +3,7 @@
 
 use crate::Msg;
 use crate::proxy::Ruleset;
-use container::{Answer, Channel, Packet, PacketAnswer, PacketRequest};
+use container_api::{Answer, Channel, Packet, PacketAnswer, PacketRequest};
 use sim::{Micros, Time};
 use sorted::SortedMap;
 use std::sync::Arc;
@@ -18,7 +18,7 @@ pub struct Container {
     pub name: String,
     pub uid: String,
     /// The specification for its programs.
-    pub spec: container::Spec,
+    pub spec: container_api::Spec,
     /// The ports on which its first process listens.
     pub ports: Vec<u16>,
     /// The address of its node.

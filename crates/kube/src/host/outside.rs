@@ -4,7 +4,7 @@ use super::Host;
 use super::traffic::{FLOW_TIMEOUT, Origin};
 use crate::Msg;
 use crate::client::Out;
-use container::{Answer, DESTINATION, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Record};
+use container_api::{Answer, DESTINATION, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Record};
 use etcd::rpc::{HttpRequest, HttpResponse, Response};
 use etcd::server::Msg as EtcdMsg;
 use json::json;

@@ -3,10 +3,10 @@
 
 use super::process::StartOptions;
 use crate::Msg;
-use crate::api::Object;
 use crate::client::{Cache, Client, Notification, Out, kinds, selects};
 use crate::proxy::is_in;
 use json::Value;
+use kube_api::Object;
 use sim::{Input, Time};
 
 /// A connection between addresses, after Services have been resolved.

@@ -1,8 +1,8 @@
 //! Starts processes in containers that are clients of the API server.
 
 use crate::Clock;
-use crate::api::User;
 use crate::client::{Client, Settings};
+use kube_api::User;
 use sim::{NodeId, Time};
 use std::sync::Arc;
 

@@ -1,9 +1,9 @@
 //! local-path-provisioner, which creates volumes from directories on the node of a claim's first pod.
 
 use crate::Msg;
-use crate::api::Object;
 use crate::client::{Client, EventSpec, Notification, Out, kinds};
 use json::json;
+use kube_api::Object;
 use sim::{Input, Time};
 
 const PROVISIONER: &str = "rancher.io/local-path";

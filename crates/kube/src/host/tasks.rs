@@ -6,7 +6,7 @@ use super::traffic::Origin;
 use super::{Host, Running, SHIMS};
 use crate::Msg;
 use crate::client::Out;
-use container::{Event, Packet, PacketAnswer, PacketRequest, Task};
+use container_api::{Event, Packet, PacketAnswer, PacketRequest, Task};
 use sim::{Micros, NodeId};
 use std::sync::Arc;
 
@@ -118,7 +118,7 @@ impl Host {
 
     /// Handles an event of a program.
     pub(super) fn handle_container_event(&mut self, bytes: &[u8], out: &mut Out) {
-        let Some((id, event)) = container::decode::<(String, Event)>(bytes) else { return };
+        let Some((id, event)) = container_api::decode::<(String, Event)>(bytes) else { return };
         if let Event::Checked(errors) = event {
             return self.notify_kubelet(HostMsg::CheckedPaths { uid: id, errors }, out);
         }
@@ -216,7 +216,7 @@ impl Host {
             );
             return out.send(from, Msg::from(HostMsg::Exited { id, result: Err(why) }));
         };
-        let request = PacketRequest::Http(container::wire::request(request).into());
+        let request = PacketRequest::Http(container_api::wire::request(request).into());
         let packet = Packet { flow: 0, source: "127.0.0.1".into(), to: String::new(), port, udp: false, request };
         let flow = self.open_flow(Origin::Forward { node: from, id }, Micros::secs(60));
         if let Some(answer) = self.serve(&listener, &Packet { flow, ..packet }, out) {
@@ -226,5 +226,5 @@ impl Host {
 }
 
 fn send(id: &str, task: Task, out: &mut Out) {
-    out.send(SHIMS, Msg::Shim(container::encode(&(id, task)).into()));
+    out.send(SHIMS, Msg::Shim(container_api::encode(&(id, task)).into()));
 }

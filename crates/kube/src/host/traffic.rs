@@ -10,7 +10,7 @@ use super::{FLOWS, Host};
 use crate::Msg;
 use crate::client::Out;
 use crate::proxy::{Header, RuleContext, Verdict};
-use container::{Answer, Channel, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Serves, Task};
+use container_api::{Answer, Channel, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Serves, Task};
 use etcd::rpc::{HttpRequest, HttpResponse, Request, Response};
 use etcd::server::Msg as EtcdMsg;
 use sim::{Micros, NodeId, Time};
@@ -301,7 +301,7 @@ impl Host {
     /// The immediate response of a container. Other responses come from its programs.
     pub(super) fn serve(&mut self, id: &str, packet: &Packet, out: &mut Out) -> Option<PacketAnswer> {
         let container = self.containers.get(id)?;
-        let serves = container::find(&container.spec.spec.image).serves;
+        let serves = container_api::find(&container.spec.spec.image).serves;
         let text =
             |body: &str| Some(PacketAnswer::Http(HttpResponse::new(200, "text/plain; charset=utf-8", body).into()));
         match &packet.request {
@@ -433,7 +433,7 @@ impl Host {
             Origin::Program { container, flow } => self.deliver_answer(&container, flow, Some(answer), out),
             Origin::Forward { node, id } => {
                 if let PacketAnswer::Http(response) = answer {
-                    let text = container::wire::response(&response);
+                    let text = container_api::wire::response(&response);
                     out.send(node, Msg::from(HostMsg::Output { id, channel: Channel::Out, text }));
                 }
                 out.send(node, Msg::from(HostMsg::Exited { id, result: Ok(0) }));

@@ -5,7 +5,7 @@ use super::msg::{HostMsg, Stats};
 use super::{Host, Running};
 use crate::client::Out;
 use crate::{Clock, Msg};
-use container::{Channel, Task, find};
+use container_api::{Channel, Task, find};
 use json::{Value, json};
 use sim::{Micros, NodeId, Time};
 use sorted::SortedMap;

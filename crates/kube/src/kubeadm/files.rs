@@ -1,9 +1,9 @@
 //! The files on the disks of nodes.
 
-use crate::api::{RELEASE, minor_release};
 use crate::kubelet::machine_id;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use kube_api::{RELEASE, minor_release};
 use protocol::Nodes;
 
 /// The manifests of a node's static pods by file name.

@@ -6,11 +6,11 @@
 
 use super::bootstrap;
 use crate::Clock;
-use crate::api::{Patch, Reason, Request, User};
 use crate::client::{Client, Kind, Notification, Settings, kinds};
 use crate::component::{Daemon, Summary};
 use crate::{Msg, Note};
 use json::{Value, json};
+use kube_api::{Patch, Reason, Request, User};
 use protocol::Nodes;
 use sim::{Actor, Input, Micros, NodeId, Out, Time};
 use std::collections::VecDeque;
@@ -165,7 +165,7 @@ fn name_endpoint(object: &mut Value, endpoint: &str) {
 
 /// The objects to install, in order.
 pub(crate) fn objects() -> Vec<Value> {
-    json::from_str(&OBJECTS.replace("RELEASE", crate::api::RELEASE)).unwrap_or_default().into_items()
+    json::from_str(&OBJECTS.replace("RELEASE", kube_api::RELEASE)).unwrap_or_default().into_items()
 }
 
 /// The kinds of these objects.

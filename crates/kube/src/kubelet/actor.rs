@@ -15,12 +15,12 @@ use super::worker::{Lifecycle, PodWorker, Relist, Stage};
 use crate::Clock;
 use crate::Msg;
 use crate::Note;
-use crate::api::{EventKind, Object, Reason, Status, User};
 use crate::client::{Change, Client, Notification, Out, Settings, kinds};
 use crate::host::HostMsg;
 use crate::log::Log;
 use crate::node::health;
 use json::Value;
+use kube_api::{EventKind, Object, Reason, Status, User};
 use sim::{Actor, Input, Micros, NodeId, Time};
 use sorted::SortedMap;
 use std::sync::Arc;
@@ -88,7 +88,7 @@ impl Config {
             cpu: "4".into(),
             memory: "8Gi".into(),
             max_pods: 110,
-            version: crate::api::RELEASE.into(),
+            version: kube_api::RELEASE.into(),
             labels: Vec::new(),
             taints: Vec::new(),
             manifests: SortedMap::new(),

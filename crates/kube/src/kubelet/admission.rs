@@ -3,11 +3,11 @@
 
 use super::actor::Kubelet;
 use super::worker::{Lifecycle, PodWorker};
-use crate::api::Object;
-use crate::api::quota::Measure;
 use crate::client::{EventSpec, Out, milli, units};
 use crate::node::SYSCTLS;
 use json::Value;
+use kube_api::Object;
+use kube_api::quota::Measure;
 use sim::Time;
 
 /// The kernel settings that pods can change by default, besides those that the baseline security standard allows

@@ -3,11 +3,11 @@
 
 use super::actor::{Call, Kubelet};
 use super::worker::{Lifecycle, PodWorker, Stage};
-use crate::api::{Object, Verb};
 use crate::client::volumes::claims;
 use crate::client::{EventSpec, Kind, Out, kinds};
 use base64::Engine;
 use json::Value;
+use kube_api::{Object, Verb};
 use sim::{Micros, Time};
 use sorted::SortedMap;
 

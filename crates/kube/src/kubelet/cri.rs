@@ -91,7 +91,7 @@ impl Kubelet {
                 all().flat_map(|(uid, one)| one.containers.iter().map(move |of| file((uid, one), of))).collect()
             }
             // Why a registry does not have an image; empty if it does.
-            "resolve" => container::look_up(id).err().map_or(String::new(), |_| pull_error(id)),
+            "resolve" => container_api::look_up(id).err().map_or(String::new(), |_| pull_error(id)),
             "images" => {
                 let row = |image: &String| {
                     let name = full_name(image);

@@ -4,9 +4,9 @@
 use super::config::{Read, Source, plain};
 use super::host::Tokens;
 use super::startup::Settings;
-use crate::api::Object;
 use crate::client::{milli, units};
 use json::Value;
+use kube_api::Object;
 
 /// The context for the variables of a container.
 pub(super) struct Surroundings<'a> {

@@ -6,11 +6,11 @@ use super::statics::place;
 use super::status::{image_id, quality};
 use super::worker::{Lifecycle, PodWorker};
 use crate::Msg;
-use crate::api::Object;
 use crate::client::{EventSpec, Out, units};
 use crate::clock::parse_duration;
 use crate::host::{HostMsg, Stats};
 use json::{Text, Value, json};
+use kube_api::Object;
 use sim::{Micros, Time};
 use sorted::SortedSet;
 use std::cmp::Reverse;
@@ -173,7 +173,7 @@ impl Kubelet {
         self.log.info(now, "image_gc_manager.go:404", "\"Attempting to delete unused images\"");
         let containers = self.runtime.sandboxes.values().flat_map(|sandbox| &sandbox.containers);
         let used: SortedSet<&str> = containers.map(|container| container.image.as_str()).collect();
-        let is_unused = |image: &&String| !used.contains(image.as_str()) && container::short(image) != "pause";
+        let is_unused = |image: &&String| !used.contains(image.as_str()) && container_api::short(image) != "pause";
         let unused: SortedSet<String> = self.runtime.images().filter(is_unused).cloned().collect();
         for image in unused.iter() {
             let text = format!("\"Removing image to free bytes\" imageID={:?}", image_id(image));
@@ -331,7 +331,7 @@ fn binary(bytes: i64) -> String {
 impl Disk {
     /// The disk usage of the node in percent, if it is at least half full.
     fn filled(&self) -> Option<i64> {
-        str::from_utf8(self.file(container::DISK_USAGE)?).ok()?.parse().ok()
+        str::from_utf8(self.file(container_api::DISK_USAGE)?).ok()?.parse().ok()
     }
 }
 

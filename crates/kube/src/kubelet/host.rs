@@ -10,11 +10,11 @@ use super::security;
 use super::volumes;
 use super::worker::PodWorker;
 use crate::Msg;
-use crate::api::{Object, Status, Verb};
 use crate::client::{Out, kinds, milli, units};
 use crate::host::{Container, Exec, HostMsg};
-use container::{Channel, Command, Neighbour, Volume};
+use container_api::{Channel, Command, Neighbour, Volume};
 use json::{Value, json};
+use kube_api::{Object, Status, Verb};
 use sim::{NodeId, Time};
 use sorted::SortedMap;
 use std::sync::Arc;
@@ -139,9 +139,9 @@ impl Kubelet {
             for (old, new) in old.spec.mounts.iter().zip(&new.spec.mounts) {
                 // A file that is mounted with `subPath` is not updated.
                 if let (Volume::Files(old), Volume::Files(files), "") = (&old.volume, &new.volume, &*new.sub_path) {
-                    let is_new = |file: &&container::File| !old.contains(file);
-                    let is_gone = |old: &&container::File| !files.iter().any(|file| file.path == old.path);
-                    let path = |file: &container::File| format!("{}/{}", new.path, file.path);
+                    let is_new = |file: &&container_api::File| !old.contains(file);
+                    let is_gone = |old: &&container_api::File| !files.iter().any(|file| file.path == old.path);
+                    let path = |file: &container_api::File| format!("{}/{}", new.path, file.path);
                     changed.extend(files.iter().filter(is_new).map(|file| (path(file), Some(file.content.clone()))));
                     changed.extend(old.iter().filter(is_gone).map(|file| (path(file), None)));
                 }
@@ -242,13 +242,13 @@ impl Kubelet {
         let (command, args) = (expand(string_list(spec, "command")), expand(string_list(spec, "args")));
         let command = Command { image: &made.image, command: &command, args: &args, env: &env };
         // The ports of an unknown image are those that its pod declares.
-        let is_own = container::find(&made.image).is_unknown() && command.command.is_empty();
+        let is_own = container_api::find(&made.image).is_unknown() && command.command.is_empty();
         let usual = if is_own { declared_ports(spec) } else { command.ports() };
         let (memory, cpu) = limits(pod, spec);
-        let inner = container::Spec {
+        let inner = container_api::Spec {
             image: made.image.clone(),
             args: command.words(),
-            is_command: !command.command.is_empty() || !container::find(&made.image).is_unknown(),
+            is_command: !command.command.is_empty() || !container_api::find(&made.image).is_unknown(),
             rests: made.is_idle(),
             cwd: spec["workingDir"].as_str().unwrap_or_default().to_owned(),
             hostname: if is_full { full_name } else { hostname.to_owned() },
@@ -271,7 +271,7 @@ impl Kubelet {
             env: env.into(),
         };
         // With an invalid configuration, the server ends, and the host reports it.
-        let configured = container::nginx::ports(&inner).ok().flatten().filter(|_| !usual.is_empty());
+        let configured = container_api::nginx::ports(&inner).ok().flatten().filter(|_| !usual.is_empty());
         let ports = configured.unwrap_or(usual);
         Some(Container {
             id: id.to_owned(),

@@ -3,10 +3,10 @@
 
 use super::actor::Kubelet;
 use super::volumes::keys;
-use crate::api::User;
 use crate::node::Invocation;
-use container::File;
+use container_api::File;
 use json::Value;
+use kube_api::User;
 
 impl Kubelet {
     /// The parameters for the program of a pod's container.

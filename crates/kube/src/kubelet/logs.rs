@@ -6,10 +6,10 @@ use super::host::string_list;
 use super::runtime::Container;
 use crate::Clock;
 use crate::Msg;
-use crate::api::{EventKind, Object, Reason, Request, Status, Verb};
 use crate::client::{Out, kinds};
-use container::Command;
+use container_api::Command;
 use json::Value;
+use kube_api::{EventKind, Object, Reason, Request, Status, Verb};
 use sim::{Micros, NodeId, Time};
 
 /// A client that follows a log.
@@ -83,7 +83,7 @@ impl Kubelet {
                 return log;
             }
             let date = self.client.clock().stamp(container.started);
-            let lines = container::first_lines(&container.image, &words, worker.pod.name(), &date);
+            let lines = container_api::first_lines(&container.image, &words, worker.pod.name(), &date);
             log.splice(0..0, lines.into_iter().map(|line| (container.started, line)));
         }
         log

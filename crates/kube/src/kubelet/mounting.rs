@@ -2,9 +2,9 @@
 
 use super::actor::Kubelet;
 use super::host::Tokens;
-use crate::api::Object;
-use container::{Mount, Volume};
+use container_api::{Mount, Volume};
 use json::Value;
+use kube_api::Object;
 
 /// The path of a volume on the node.
 fn source(pod: &Object, container: &str, (at, mount): (usize, &Value)) -> Option<String> {
@@ -37,7 +37,7 @@ fn is_directory(mount: &Mount) -> Option<bool> {
 impl Kubelet {
     /// The error for a directory that is mounted on a file of the image, or a file on a directory.
     pub(super) fn mount_error(&self, uid: &str, name: &str, spec: &Value) -> Option<String> {
-        let image = container::find(spec["image"].as_str()?);
+        let image = container_api::find(spec["image"].as_str()?);
         let (worker, made) = (self.workers.get(uid)?, self.runtime.sandbox(uid)?.last(name)?);
         let listed = spec["volumeMounts"].as_array()?.iter().enumerate();
         let mut known = listed

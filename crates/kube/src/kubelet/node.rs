@@ -4,10 +4,10 @@
 use super::actor::Config;
 use super::eviction::{DISK, PRESSURES};
 use super::runtime::Runtime;
-use crate::api::{Object, Status, Verb};
 use crate::client::{Client, EventSpec, Out, kinds};
 use crate::log::Log;
 use json::{Value, json};
+use kube_api::{Object, Status, Verb};
 use sim::{Micros, Time};
 
 /// The interval at which the lease is renewed. It is valid four times as long.
@@ -360,7 +360,7 @@ fn status(config: &Config, client: &Client, now: Time, node: Option<&Object>, ru
         "daemonEndpoints": { "kubeletEndpoint": { "Port": 10250 } },
         "nodeInfo": {
             "machineID": id, "systemUUID": dashed(&id), "bootID": dashed(&machine_id(&boot)),
-            "kernelVersion": container::KERNEL, "osImage": "Debian GNU/Linux 13 (trixie)",
+            "kernelVersion": container_api::KERNEL, "osImage": "Debian GNU/Linux 13 (trixie)",
             "containerRuntimeVersion": "containerd://2.2.1", "kubeletVersion": config.version, "kubeProxyVersion": "",
             "operatingSystem": "linux", "architecture": "amd64",
         },

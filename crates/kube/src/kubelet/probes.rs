@@ -8,7 +8,7 @@ use super::sync::field_path;
 use super::worker::{Lifecycle, Probe, container};
 use crate::client::{EventSpec, Out};
 use crate::clock::format_duration;
-use container::{Command, Health};
+use container_api::{Command, Health};
 use json::Value;
 use sim::{Micros, Time};
 
@@ -282,20 +282,20 @@ pub(super) fn handler(spec: &Value, probe: &Value) -> Handler {
 
 /// The user agent of HTTP probes.
 pub(super) fn user_agent() -> String {
-    format!("kube-probe/{}", crate::api::minor_release())
+    format!("kube-probe/{}", kube_api::minor_release())
 }
 
 /// Whether the simulation knows on which ports a container listens.
 fn is_simulated(spec: &Value) -> bool {
     let image = spec["image"].as_str().unwrap_or_default();
-    container::find(image).serves != container::Serves::Nothing || runs_tool(spec)
+    container_api::find(image).serves != container_api::Serves::Nothing || runs_tool(spec)
 }
 
 /// Whether a container runs a shell or another tool of its image, not a server.
 fn runs_tool(spec: &Value) -> bool {
-    let known = container::find(spec["image"].as_str().unwrap_or_default());
+    let known = container_api::find(spec["image"].as_str().unwrap_or_default());
     let words = with_command(spec, |command| command.words());
-    !known.is_unknown() && words.first().is_some_and(|word| known.base.has(container::base_name(word)))
+    !known.is_unknown() && words.first().is_some_and(|word| known.base.has(container_api::base_name(word)))
 }
 
 /// Passes the command of a container to a function.

@@ -3,9 +3,9 @@
 
 use super::security::setting;
 use super::startup::Disk;
-use crate::api::Object;
-use container::{Profiles, SECCOMP_PROFILES, SYSTEM_CALLS, apparmor_profile};
+use container_api::{Profiles, SECCOMP_PROFILES, SYSTEM_CALLS, apparmor_profile};
 use json::Value;
+use kube_api::Object;
 
 /// Before there was a field, an annotation named the AppArmor profile of a container.
 const ANNOTATION: &str = "container.apparmor.security.beta.kubernetes.io";

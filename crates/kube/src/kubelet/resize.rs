@@ -4,9 +4,9 @@ use super::actor::Kubelet;
 use super::admission::{Shortage, requests};
 use super::runtime::Container;
 use super::worker::{Lifecycle, PodWorker};
-use crate::api::Object;
 use crate::client::{EventSpec, Out};
 use json::{Value, json};
+use kube_api::Object;
 use sim::Time;
 use std::collections::BTreeMap;
 

@@ -2,9 +2,9 @@
 //! programs in the containers.
 
 use super::resize::Pending;
-use crate::api::Object;
-use container::{Command, Rest};
+use container_api::{Command, Rest};
 use json::Text;
+use kube_api::Object;
 use sim::{Micros, NodeId, Time};
 use sorted::SortedMap;
 use std::collections::VecDeque;
@@ -118,7 +118,7 @@ impl Container {
 /// The program in a container.
 #[derive(Clone, Copy)]
 pub(super) enum Program<'a> {
-    /// A command in its image, and whether it is restricted: see [`container::rest`].
+    /// A command in its image, and whether it is restricted: see [`container_api::rest`].
     Command(Command<'a>, bool),
     /// A separate process.
     Process(NodeId),
@@ -267,7 +267,7 @@ impl Runtime {
     }
 
     pub(super) fn pull(&mut self, now: Time, image: &str) -> Pull {
-        let is_good = container::look_up(image).is_ok();
+        let is_good = container_api::look_up(image).is_ok();
         let began = self.puller_free.max(now);
         let until = began + if is_good { PULL } else { FAILED_PULL };
         self.puller_free = until;
@@ -283,8 +283,8 @@ impl Runtime {
         let (rest, minds_term, process) = match program {
             Program::Command(command, is_confined) => {
                 let words = command.words();
-                let first = words.first().map_or("", |word| container::base_name(word));
-                (container::rest(image, &words, is_confined), !matches!(first, "sleep" | "tail"), None)
+                let first = words.first().map_or("", |word| container_api::base_name(word));
+                (container_api::rest(image, &words, is_confined), !matches!(first, "sleep" | "tail"), None)
             }
             Program::Process(process) => (Some(Rest::Forever), true, Some(process)),
         };

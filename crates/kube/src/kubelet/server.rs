@@ -7,7 +7,7 @@ use crate::Msg;
 use crate::client::Out;
 use crate::host::{Exec, HostMsg};
 use crate::kubeadm::files;
-use container::Channel;
+use container_api::Channel;
 use json::{Value, json};
 use protocol::Nodes;
 use sim::{NodeId, Time};

@@ -4,9 +4,9 @@
 
 use super::actor::Kubelet;
 use super::setup::signing_request;
-use crate::api::{Object, Status, Verb};
 use crate::client::{Out, kinds};
 use json::json;
+use kube_api::{Object, Status, Verb};
 use sim::{Micros, Time};
 
 /// The interval at which the state of the request is checked.

@@ -5,11 +5,11 @@ use super::actor::Kubelet;
 use super::runtime::Runtime;
 use super::startup::{Disk, Settings};
 use super::worker::PodWorker;
-use crate::api::{Object, Request, Status, User, Verb};
 use crate::client::{Out, kinds};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use json::{Value, json};
+use kube_api::{Object, Request, Status, User, Verb};
 use sim::{Micros, Time};
 use std::sync::Arc;
 
@@ -47,7 +47,7 @@ impl Setup {
     pub(super) fn put(&mut self, disk: Disk) -> bool {
         self.has_certificate &= !disk.is_empty();
         let has_network = |disk: &Disk| disk.holds(NETWORKS, "conflist");
-        let is_cleared = |disk: &Disk| disk.has(container::NO_NETWORK);
+        let is_cleared = |disk: &Disk| disk.has(container_api::NO_NETWORK);
         let is_gone = is_cleared(&disk) && !is_cleared(&self.disk) || has_network(&self.disk) && !has_network(&disk);
         self.disk = disk;
         is_gone

@@ -7,10 +7,10 @@ use super::runtime::Down;
 use super::worker::{Lifecycle, PodWorker, Stage};
 use crate::Clock;
 use crate::Msg;
-use crate::api::Object;
 use crate::client::{Out, kinds};
 use crate::node::Invocation;
 use json::{Value, json};
+use kube_api::Object;
 use sim::{Micros, NodeId, Time};
 use std::sync::Arc;
 

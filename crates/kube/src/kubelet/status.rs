@@ -4,8 +4,8 @@ use super::admission::REJECTED;
 use super::runtime::{Container, Sandbox};
 use super::worker::{Lifecycle, PodWorker};
 use crate::Clock;
-use crate::api::pods::quality_of_service;
 use json::{Map, Text, Value, json};
+use kube_api::pods::quality_of_service;
 use sim::Time;
 
 /// The common context for the statuses of a node's pods.

@@ -10,7 +10,7 @@ use super::volumes;
 use super::worker::{Lifecycle, PodWorker, Stage};
 use crate::client::{EventSpec, Out};
 use crate::clock::format_duration;
-use container::{Command, Missing};
+use container_api::{Command, Missing};
 use sim::{Micros, Time};
 
 /// The interval at which the kubelet checks whether the volumes are mounted.
@@ -351,7 +351,7 @@ impl Kubelet {
         out: &mut Out,
     ) -> Option<Started> {
         let has_image = self.runtime.has_image(image);
-        let (event, reason, message) = if let Some(why) = container::name_error(image) {
+        let (event, reason, message) = if let Some(why) = container_api::name_error(image) {
             let message = format!("Failed to apply default image tag \"{image}\": {why}");
             ("InspectFailed", "InvalidImageName", message)
         } else if policy == "Always" || (policy == "IfNotPresent" && !has_image) {
@@ -528,7 +528,7 @@ impl Kubelet {
 
 /// The runtime's message if the image does not contain the program of the container.
 fn missing_program(command: &Command) -> Option<String> {
-    let (image, words) = (container::find(command.image), command.words());
+    let (image, words) = (container_api::find(command.image), command.words());
     let program = words.first().filter(|program| !image.is_unknown() && !image.has(program))?;
     // Programs in other folders may come from a volume.
     let is_searched = !program.contains('/');
@@ -551,8 +551,8 @@ enum Started {
 
 /// The runtime's message for an image that cannot be pulled.
 pub(super) fn pull_error(image: &str) -> String {
-    let name = container::reference(image);
-    let (code, why) = match container::look_up(image) {
+    let name = container_api::reference(image);
+    let (code, why) = match container_api::look_up(image) {
         Err(Missing::Registry(host)) => {
             let (path, tag) = name.split_once('/').and_then(|(_, rest)| rest.rsplit_once(':')).unwrap_or_default();
             let server = host.split(':').next().unwrap_or_default();
@@ -571,7 +571,7 @@ pub(super) fn pull_error(image: &str) -> String {
 }
 
 /// The path of a container in the pod's spec.
-pub(super) fn field_path(pod: &crate::api::Object, name: &str) -> String {
+pub(super) fn field_path(pod: &kube_api::Object, name: &str) -> String {
     let lists = ["initContainers", "ephemeralContainers"];
     let has = |list: &&str| pod["spec"][list].as_array().is_some_and(|all| all.iter().any(|one| one["name"] == name));
     format!("spec.{}{{{name}}}", lists.into_iter().find(has).unwrap_or("containers"))

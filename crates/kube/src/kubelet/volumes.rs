@@ -6,12 +6,12 @@ use super::environment::{Surroundings, expanded};
 use super::startup::Settings;
 use super::worker::{PodWorker, Stage};
 use crate::Msg;
-use crate::api::Object;
 use crate::client::Out;
 use crate::client::volumes::ephemeral_claim;
 use crate::host::HostMsg;
-use container::{File, Mount, Volume};
+use container_api::{File, Mount, Volume};
 use json::Value;
+use kube_api::Object;
 use sim::Time;
 
 type Files = Vec<File>;

@@ -5,8 +5,8 @@ use super::config::{Read, Source};
 use super::hooks::PreStop;
 use super::resize::Pending;
 use super::runtime::{Pull, Sandbox};
-use crate::api::Object;
 use json::Value;
+use kube_api::Object;
 use sim::{Cause, Micros, Time};
 use sorted::SortedMap;
 

@@ -2,7 +2,7 @@
 
 use sorted::SortedMap;
 
-use crate::api::User;
+use kube_api::User;
 
 /// How a container runtime starts a program.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -3,13 +3,13 @@
 use super::build::build;
 use super::rules::Ruleset;
 use crate::Clock;
-use crate::api::User;
 use crate::client::{Client, Notification, Out, Settings, kinds};
 use crate::component::{Daemon, Summary};
 use crate::host::HostMsg;
 use crate::log::Log;
 use crate::node::{Invocation, health};
 use crate::{Msg, Note};
+use kube_api::User;
 use sim::{Actor, Cause, Input, Micros, NodeId, Time};
 use std::sync::Arc;
 
@@ -69,7 +69,7 @@ impl Proxy {
             rate: None,
         });
         let log = Log::new(Clock { epoch: config.epoch });
-        let (mode, version) = ("iptables".to_owned(), crate::api::RELEASE.to_owned());
+        let (mode, version) = ("iptables".to_owned(), kube_api::RELEASE.to_owned());
         let (changed, synced, rules) = Default::default();
         Self { config, client, runs: false, changed, synced, rules, syncs: 0, mode, version, log }
     }

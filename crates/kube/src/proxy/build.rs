@@ -3,9 +3,9 @@
 
 use super::names::{of_endpoint, of_port};
 use super::rules::{Recent, Rule, Ruleset, Table, Target};
-use crate::api::Object;
 use crate::client::Cache;
 use json::Value;
+use kube_api::Object;
 use sorted::SortedMap;
 
 /// The pod addresses (`clusterCIDR`). Other senders are outside the cluster.

@@ -1,7 +1,6 @@
 //! A cluster of three nodes for tests.
 
 use crate::Msg;
-use crate::api::{EventKind, Object, Verb};
 use crate::apiserver::testing::{CLIENT, World, request};
 use crate::controllers::{self, ControllerManager};
 use crate::host::{self, Host};
@@ -9,6 +8,7 @@ use crate::kubelet::{self, Kubelet};
 use crate::proxy::{self, Proxy};
 use crate::scheduler::{self, Scheduler};
 use json::{Value, json};
+use kube_api::{EventKind, Object, Verb};
 use sim::{EventId, Kind, Micros, NodeId, Time};
 
 pub const MANAGER: NodeId = NodeId(101);

@@ -1,9 +1,9 @@
 //! The lifecycle of namespaces, failures of nodes, and changes of leaders.
 
 use super::cluster::{Cluster, KUBELETS, MANAGER, deployment, pod_spec};
-use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
 use json::{Value, json};
+use kube_api::{Object, Verb};
 use sim::{Fault, Micros};
 
 fn names(objects: &[Object]) -> Vec<String> {

@@ -1,10 +1,10 @@
 //! The order and timing of controllers' actions.
 
 use super::cluster::{Cluster, job, pod_spec, service};
-use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
 use calendar::rfc3339;
 use json::{Value, json};
+use kube_api::{Object, Verb};
 
 #[test]
 fn stateful_set_updates_its_pods_from_the_last_down_to_the_partition() {

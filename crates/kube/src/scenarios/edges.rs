@@ -1,9 +1,9 @@
 //! Edge cases of rules: rounding, effects, identities, and the last object in a quota.
 
 use super::cluster::{Cluster, deployment, job, pod_spec, service};
-use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
 use json::json;
+use kube_api::{Object, Verb};
 use sim::Micros;
 
 fn nodes_of_pods(cluster: &mut Cluster) -> Vec<String> {

@@ -1,8 +1,8 @@
 //! Several nodes that fail at once.
 
 use super::large::{FIRST, nodes};
-use crate::api::Object;
 use crate::apiserver::testing::World;
+use kube_api::Object;
 use sim::{Fault, Micros, NodeId};
 use std::ops::Range;
 

@@ -1,9 +1,9 @@
 //! What comes back after it was deleted, and what only a restart or an administrator brings back.
 
 use super::cluster::{Cluster, KUBELETS, pod_spec};
-use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
 use json::{Value, json};
+use kube_api::{Object, Verb};
 use sim::Fault;
 
 fn delete(cluster: &mut Cluster, resource: &str, namespace: &str, name: &str) -> Result<Object, String> {

@@ -1,9 +1,9 @@
 //! Policies, classes, custom resources, and names that are used again.
 
 use super::cluster::{Cluster, MANAGER, deployment, job, pod_spec};
-use crate::api::Verb;
 use crate::apiserver::testing::{API, request};
 use json::{Value, json};
+use kube_api::Verb;
 use sim::Fault;
 
 #[test]

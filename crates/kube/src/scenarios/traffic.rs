@@ -2,8 +2,8 @@
 //! parts.
 
 use super::cluster::{Cluster, KUBELETS, PROXIES, deployment, pod_spec, service};
-use crate::api::Object;
 use json::json;
+use kube_api::Object;
 use sim::Fault;
 
 /// A cluster with a Deployment of nginx behind a Service, and a pod for requests.

@@ -1,9 +1,9 @@
 //! Deployments, Jobs and pods, from the request to the running containers.
 
 use super::cluster::{Cluster, deployment, job, pod_spec, service};
-use crate::api::{Object, Verb};
 use crate::apiserver::testing::request;
 use json::{Value, json};
+use kube_api::{Object, Verb};
 
 fn is_ready(pod: &Object) -> bool {
     pod.list("/status/conditions").iter().any(|condition| condition["type"] == "Ready" && condition["status"] == "True")

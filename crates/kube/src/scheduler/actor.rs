@@ -7,8 +7,6 @@ use super::preempt::{Preemption, preempt_pods};
 use super::profiles::{Profile, Profiles};
 use super::queue::{Queue, QueuedPodInfo};
 use crate::Clock;
-use crate::api::kinds::NOTE_LIMIT;
-use crate::api::{Object, Patch, Status, User, Verb};
 use crate::client::volumes::{claims as claims_of, class, ephemeral_claim, fits, is_free, taken};
 use crate::client::{Change, Client, Election, Elector, EventSpec, Key, Notification, Out, Rate, Settings, key, kinds};
 use crate::component::{Daemon, Summary};
@@ -16,6 +14,8 @@ use crate::log::Log;
 use crate::node::Invocation;
 use crate::{Msg, Note};
 use json::{Value, json};
+use kube_api::kinds::NOTE_LIMIT;
+use kube_api::{Object, Patch, Status, User, Verb};
 use sim::{Actor, Input, NodeId, Time};
 use sorted::{SortedMap, SortedSet};
 use std::collections::VecDeque;
@@ -101,7 +101,7 @@ impl Scheduler {
             assumed: SortedSet::new(),
             first: 0,
             profiles: Arc::default(),
-            version: crate::api::RELEASE.into(),
+            version: kube_api::RELEASE.into(),
             serving: Invocation::default().serving(PORT),
             log: Log::new(Clock { epoch: config.epoch }),
             decisions: VecDeque::new(),

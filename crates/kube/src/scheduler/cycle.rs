@@ -9,7 +9,7 @@ use super::nodes::{Node, Nodes};
 use super::profiles::Profile;
 use super::scores;
 use super::words::unavailable;
-use crate::api::Object;
+use kube_api::Object;
 
 /// The result of a cycle.
 pub(super) enum Outcome {

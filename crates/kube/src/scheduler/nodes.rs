@@ -3,9 +3,9 @@
 use super::preempt::priority;
 use super::resources::{Amounts, allocatable, assumed_requests, requests};
 use super::terms::Namespaces;
-use crate::api::Object;
 use crate::client::{Key, key, selects};
 use json::{Map, Text, Value};
+use kube_api::Object;
 use sorted::SortedMap;
 use std::collections::BTreeMap;
 use std::sync::Arc;

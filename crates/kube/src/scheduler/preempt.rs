@@ -4,8 +4,8 @@ use super::filters::{PreFilterState, Volumes, run_filters};
 use super::nodes::{LabelSets, Node, Nodes};
 use super::profiles::Profile;
 use super::words::unavailable;
-use crate::api::Object;
 use crate::client::{key, selects};
+use kube_api::Object;
 
 /// The result of preemption.
 pub(super) enum Preemption {

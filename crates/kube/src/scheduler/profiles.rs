@@ -1,9 +1,9 @@
 //! The configuration of kube-scheduler: profiles with their plugins, and leader election
 //! (`pkg/scheduler/apis/config/v1`).
 
-use crate::api::Words;
 use crate::node::Invocation;
 use json::Value;
+use kube_api::Words;
 
 const API: &str = "kubescheduler.config.k8s.io/v1";
 const FIELDS: &str = "apiVersion kind parallelism leaderElection clientConnection healthzBindAddress metricsBindAddress \

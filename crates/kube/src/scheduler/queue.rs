@@ -2,8 +2,8 @@
 //! cluster (`pkg/scheduler/backend/queue`).
 
 use super::filters::{Hint, Plugin};
-use crate::api::Object;
 use crate::client::{Key, key};
+use kube_api::Object;
 use sim::{Cause, Micros, Time};
 use sorted::SortedSet;
 use std::collections::{BTreeMap, BTreeSet};

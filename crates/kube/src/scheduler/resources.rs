@@ -1,8 +1,8 @@
 //! The resource requests of pods, and the resources of nodes (`component-helpers/resource`).
 
-use crate::api::Object;
 use crate::client::{milli, units};
 use json::{Text, Value};
+use kube_api::Object;
 use sorted::SortedMap;
 
 /// The resources that all nodes have. Their amounts need no allocation, and are read for each node and pod.

@@ -1,8 +1,8 @@
 //! Affinity and anti-affinity terms between pods.
 
-use crate::api::Object;
 use crate::client::selects;
 use json::Value;
+use kube_api::Object;
 use sorted::SortedMap;
 
 /// The required terms of a pod: `podAffinity` or `podAntiAffinity`.

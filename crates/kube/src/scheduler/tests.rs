@@ -5,9 +5,9 @@ use super::nodes::{Node, Nodes};
 use super::preempt::{Preemption, preempt_pods};
 use super::profiles::{Profile, Profiles};
 use super::scores;
-use crate::api::Object;
 use crate::node::Invocation;
 use json::{Value, json};
+use kube_api::Object;
 
 /// A node `n1`, `n2`, … with a hostname label, large capacity and a change, and the pods on it.
 type Place = (Value, Vec<Value>);

@@ -3,7 +3,7 @@
 use super::files::install_own;
 use crate::ssh;
 use cli::transport::LocalBoxFuture;
-use container::{Spec, Volume};
+use container_api::{Spec, Volume};
 use shell::{Os, Process, Program, Session};
 use std::rc::Rc;
 
@@ -18,7 +18,7 @@ struct Chroot {
 
 /// The folders of a container in which its node's whole disk is mounted.
 fn roots(spec: &Spec) -> impl Iterator<Item = &String> {
-    let is_root = |mount: &&container::Mount| mount.volume == Volume::Host("/".into()) && mount.sub_path.is_empty();
+    let is_root = |mount: &&container_api::Mount| mount.volume == Volume::Host("/".into()) && mount.sub_path.is_empty();
     spec.mounts.iter().filter(is_root).map(|mount| &mount.path)
 }
 

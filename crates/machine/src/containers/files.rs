@@ -2,9 +2,9 @@
 
 use super::net::PodNet;
 use crate::Parts;
-use border::Setup;
 use cli::{Release, Surroundings};
-use container::{Base, Serves, Spec, Volume, find};
+use container_api::{Base, Serves, Spec, Volume, find};
+use machine_api::Setup;
 use shell::{Files, Os, Program, Vfs};
 use std::rc::Rc;
 
@@ -63,11 +63,11 @@ pub(super) fn of_image(image: &str, setup: &Setup, parts: Parts) -> Os {
         Serves::Nginx => {
             put("/usr/share/nginx/html/index.html", NGINX_PAGE);
             put("/etc/nginx/nginx.conf", NGINX_CONF);
-            let site = if container::short(image) == "hello-frontend" { FRONTEND_SITE } else { NGINX_SITE };
+            let site = if container_api::short(image) == "hello-frontend" { FRONTEND_SITE } else { NGINX_SITE };
             put("/etc/nginx/conf.d/default.conf", site);
             put("/var/log/nginx/access.log", "");
             let _ = files.mkdir_all("/var/cache/nginx");
-            if container::short(image) == "nginx-unprivileged" {
+            if container_api::short(image) == "nginx-unprivileged" {
                 for path in ["/var/cache/nginx", "/run"] {
                     let _ = files.with(|vfs| vfs.chown(path, Some(101), Some(101)));
                 }
@@ -101,7 +101,7 @@ pub(super) fn control_group(os: &Os, image: &str) {
 
 /// The user defined by an image: name, ids, home directory.
 fn login(image: &str) -> Option<(&'static str, u32, u32, &'static str)> {
-    Some(match container::short(image) {
+    Some(match container_api::short(image) {
         "nginx" | "nginx-slim" | "nginx-unprivileged" => ("nginx", 101, 101, "/nonexistent"),
         "curl" => ("curl_user", 100, 101, "/home/curl_user"),
         "redis" | "valkey" | "gb-redis-follower" => ("redis", 999, 999, "/home/redis"),
@@ -131,7 +131,7 @@ fn mounts(spec: &Spec) -> String {
         "overlay / overlay {},relatime 0 0\nproc /proc proc rw,nosuid,nodev,noexec,relatime 0 0\n",
         access(spec.read_only)
     );
-    let row = |mount: &container::Mount| {
+    let row = |mount: &container_api::Mount| {
         let (device, kind) =
             if matches!(mount.volume, Volume::Files(..)) { ("tmpfs", "tmpfs") } else { ("/dev/vda1", "ext4") };
         format!("{device} {} {kind} {},relatime 0 0\n", mount.path, access(mount.read_only))
@@ -143,7 +143,7 @@ fn mounts(spec: &Spec) -> String {
 pub(super) fn furnish(files: &Files, spec: &Spec) {
     let user = &spec.user;
     let groups: Vec<String> = user.groups.iter().map(u32::to_string).collect();
-    let name = spec.args.first().map_or("", |word| container::base_name(word));
+    let name = spec.args.first().map_or("", |word| container_api::base_name(word));
     let status = format!(
         "Name:\t{name}\nState:\tS (sleeping)\nPid:\t1\nUid:\t{0}\t{0}\t{0}\t{0}\nGid:\t{1}\t{1}\t{1}\t{1}\nGroups:\t{2} \n\
          CapInh:\t0000000000000000\nCapPrm:\t{3:016x}\nCapEff:\t{3:016x}\nCapBnd:\t{4:016x}\nCapAmb:\t0000000000000000\n\
@@ -166,7 +166,7 @@ pub(super) fn furnish(files: &Files, spec: &Spec) {
         ("/proc/self/status", status),
         ("/proc/1/attr/current", label.clone()),
         ("/proc/self/attr/current", label),
-        ("/proc/sys/kernel/osrelease", format!("{}\n", container::KERNEL)),
+        ("/proc/sys/kernel/osrelease", format!("{}\n", container_api::KERNEL)),
         ("/proc/mounts", mounts(spec)),
         ("/proc/1/cmdline", spec.args.iter().map(|word| format!("{word}\0")).collect()),
     ] {
@@ -179,7 +179,7 @@ pub(super) fn furnish(files: &Files, spec: &Spec) {
 
 /// The command lines of a neighbor's processes. nginx changes its own.
 pub(super) fn titles(args: &[String]) -> Vec<Vec<String>> {
-    if args.first().is_some_and(|word| container::base_name(word) == "nginx") {
+    if args.first().is_some_and(|word| container_api::base_name(word) == "nginx") {
         let master = format!("nginx: master process {}", args.join(" "));
         return vec![vec![master], vec!["nginx: worker process".to_owned()]];
     }

@@ -2,7 +2,7 @@
 //! (`programs/gateway.rs`).
 
 use super::nginx::{Outcome, page};
-use container::{CERTIFICATE, SECURED};
+use container_api::{CERTIFICATE, SECURED};
 use etcd::rpc::HttpRequest;
 use json::Value;
 use regex_lite::Regex;

@@ -1,6 +1,6 @@
 //! Enforces a container's AppArmor and seccomp profiles on the files that its programs use.
 
-use container::Spec;
+use container_api::Spec;
 use regex_lite::Regex;
 use shell::{FsError, Guard, User};
 
@@ -42,7 +42,7 @@ fn rule(line: &str) -> Option<Rule> {
 
 /// The identity of a container's programs.
 pub(super) fn user(spec: &Spec) -> User {
-    let container::User { uid, gid, groups, capabilities } = spec.user.clone();
+    let container_api::User { uid, gid, groups, capabilities } = spec.user.clone();
     let (rules, refused) = (&spec.profiles.rules, spec.profiles.refused.clone());
     let rules: Vec<Rule> = rules.lines().filter(|line| !line.trim_start().starts_with('#')).filter_map(rule).collect();
     let is_free = rules.is_empty() && refused.is_empty();

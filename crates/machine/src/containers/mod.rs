@@ -20,10 +20,10 @@ mod webhook;
 use crate::Parts;
 use crate::podman::{Podman, SharedPodman};
 use crate::ssh::{self, RemoteCall};
-use border::Setup;
-use container::{Channel, Event, Neighbour, PacketAnswer, PacketRequest, Serves, Spec, Task, Volume};
+use container_api::{Channel, Event, Neighbour, PacketAnswer, PacketRequest, Serves, Spec, Task, Volume};
 use etcd::rpc::{HttpRequest, HttpResponse};
 use json::Value;
+use machine_api::Setup;
 use net::{Listening, PodNet};
 use nginx::Outcome;
 use programs::Store;
@@ -81,7 +81,7 @@ pub struct ContainerEnvironment(
 
 /// The programs in the containers of a cluster's nodes.
 pub trait Runtime {
-    /// Performs a task from a node's runtime: see [`container::Task`].
+    /// Performs a task from a node's runtime: see [`container_api::Task`].
     fn perform(&mut self, now: u64, node: NodeId, request: &[u8], machines: Machines);
 
     /// Runs the programs at this time. Returns the progress, and the time of the next event.
@@ -172,10 +172,10 @@ impl Containers {
         if is_published {
             // The node does not know the ports of a pushed image.
             let Spec { image, args, env, .. } = &container.spec;
-            events.push(Event::Listens(container::Command { image, command: args, args: &[], env }.ports()));
+            events.push(Event::Listens(container_api::Command { image, command: args, args: &[], env }.ports()));
         }
         let (node, id) = &key;
-        self.events.extend(events.into_iter().map(|event| (*node, container::encode(&(id, event)))));
+        self.events.extend(events.into_iter().map(|event| (*node, container_api::encode(&(id, event)))));
         self.all.insert(key, container);
     }
 
@@ -207,7 +207,7 @@ impl Containers {
 
 impl Runtime for Containers {
     fn perform(&mut self, now: u64, node: NodeId, request: &[u8], machines: Machines) {
-        let Some((id, task)) = container::decode::<(String, Task)>(request) else { return };
+        let Some((id, task)) = container_api::decode::<(String, Task)>(request) else { return };
         let key = (node, id);
         match task {
             Task::Create(spec) => self.create(key, *spec, machines),
@@ -221,14 +221,14 @@ impl Runtime for Containers {
             }
             Task::CheckPaths { node: name, disk, paths } => {
                 let errors = volumes::check_types(&volumes::of_node(machines(&name).files(), &disk), paths);
-                self.events.push((node, container::encode(&(key.1, Event::Checked(errors)))));
+                self.events.push((node, container_api::encode(&(key.1, Event::Checked(errors)))));
             }
             task => {
                 let Some(container) = self.all.get_mut(&key) else { return };
                 // Updates the clock, which may be outdated in an idle container.
                 container.os.run(now, 0);
                 let events = container.perform(task);
-                self.events.extend(events.into_iter().map(|event| (node, container::encode(&(&key.1, event)))));
+                self.events.extend(events.into_iter().map(|event| (node, container_api::encode(&(&key.1, event)))));
             }
         }
     }
@@ -243,7 +243,7 @@ impl Runtime for Containers {
                     return (progress, None);
                 }
                 let events = container.take_events();
-                self.events.extend(events.into_iter().map(|event| (*node, container::encode(&(&*id, event)))));
+                self.events.extend(events.into_iter().map(|event| (*node, container_api::encode(&(&*id, event)))));
             }
             next = [next, container.os.next_timer()].into_iter().flatten().min();
         }
@@ -345,10 +345,10 @@ impl Container {
     fn start_first(&mut self) -> Vec<Event> {
         let args = self.spec.args.clone();
         // The program of an unknown image cannot be simulated, so its container stays idle.
-        self.spec.rests |= container::find(&self.spec.image).is_unknown() && !self.has_program(args.first());
+        self.spec.rests |= container_api::find(&self.spec.image).is_unknown() && !self.has_program(args.first());
         if self.spec.rests {
             // A server ends normally after SIGTERM.
-            let is_server = !matches!(args.first().map_or("", |word| container::base_name(word)), "sleep" | "tail");
+            let is_server = !matches!(args.first().map_or("", |word| container_api::base_name(word)), "sleep" | "tail");
             let ends_with: &[Signal] = if is_server { &[Signal::Term, Signal::Quit, Signal::Int] } else { &[] };
             let (pty, _) = Pty::streams(false);
             if let Ok(child) = self.os.start_resting(args, ends_with) {
@@ -459,7 +459,7 @@ impl Container {
     /// Handles a request to a port of the container, either with a program that listens on it or with the server of its
     /// image.
     fn serve(&mut self, flow: u64, source: &str, port: u16, request: PacketRequest) -> Vec<Event> {
-        let serves = container::find(&self.spec.image).serves;
+        let serves = container_api::find(&self.spec.image).serves;
         let (answer, line) = match request {
             PacketRequest::Http(request) if serves == Serves::Nginx => {
                 match nginx::answer(&self.spec, &self.os, &request, source, port) {
@@ -525,7 +525,7 @@ impl Container {
 
     /// The response of a server to text typed into a connection.
     fn answer_text(&mut self, text: &str, from: &str, port: u16) -> String {
-        if container::find(&self.spec.image).serves == Serves::Redis {
+        if container_api::find(&self.spec.image).serves == Serves::Redis {
             let (files, now) = (self.os.files(), self.os.now());
             let words = |line: &str| line.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
             let lines = text.lines().map(words).filter(|words| !words.is_empty());
@@ -536,15 +536,15 @@ impl Container {
         if text.is_empty() {
             return String::new();
         }
-        let request = container::wire::request(text);
-        let answer = match container::find(&self.spec.image).serves {
+        let request = container_api::wire::request(text);
+        let answer = match container_api::find(&self.spec.image).serves {
             Serves::Nginx => match nginx::answer(&self.spec, &self.os, &request, from, port) {
                 Outcome::Answer(response, _) => PacketAnswer::Http(response.into()),
                 Outcome::Pass { .. } => PacketAnswer::Connected,
             },
             _ => serve::answer(&self.spec, &self.os, &request, from).0,
         };
-        if let PacketAnswer::Http(response) = answer { container::wire::response(&response) } else { String::new() }
+        if let PacketAnswer::Http(response) = answer { container_api::wire::response(&response) } else { String::new() }
     }
 
     fn measure(&mut self) -> Event {

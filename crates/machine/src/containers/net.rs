@@ -5,7 +5,7 @@ use crate::net::Net;
 use cli::network::names::{Found, resolve};
 use cli::transport::{Call, CallError, CallStream, Endpoint, Heard, LocalBoxFuture, Transport};
 use cli::web::Web;
-use container::{Answer, CERTIFICATE, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec};
+use container_api::{Answer, CERTIFICATE, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec};
 use etcd::rpc::{HttpRequest, HttpResponse, Request, Response};
 use shell::Files;
 use sorted::SortedMap;

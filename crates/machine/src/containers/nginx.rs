@@ -1,8 +1,8 @@
 //! The responses of nginx, according to the configuration and the files of its container (`src/http`).
 
 use calendar::Moment;
-use container::nginx::{Directive, Files, parse, servers};
-use container::{CERTIFICATE, SECURED, Spec, TLS_ALERT, TLS_VERSIONS};
+use container_api::nginx::{Directive, Files, parse, servers};
+use container_api::{CERTIFICATE, SECURED, Spec, TLS_ALERT, TLS_VERSIONS};
 use etcd::rpc::{HttpRequest, HttpResponse};
 use regex_lite::{Regex, RegexBuilder};
 use shell::{Os, path};
@@ -162,7 +162,7 @@ impl Exchange<'_> {
         let server = if self.server.value("server_tokens").or(http.value("server_tokens")) == Some("off") {
             "nginx".to_owned()
         } else {
-            format!("nginx/{}", container::nginx::version(&self.spec.image))
+            format!("nginx/{}", container_api::nginx::version(&self.spec.image))
         };
         let response = response.with("Server", server);
         let moment = Moment::of(self.os.wall_clock());
@@ -474,7 +474,7 @@ impl Exchange<'_> {
             "server_name" => self.server.value("server_name").unwrap_or_default().to_owned(),
             "server_port" => self.port.to_string(),
             "server_protocol" => "HTTP/1.1".to_owned(),
-            "nginx_version" => container::nginx::version(&self.spec.image),
+            "nginx_version" => container_api::nginx::version(&self.spec.image),
             "request_filename" => format!("{}{path}", self.root(None)),
             name => match (name.strip_prefix("http_"), name.strip_prefix("arg_")) {
                 (Some(name), _) => header(&name.replace('_', "-")),

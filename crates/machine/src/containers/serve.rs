@@ -2,7 +2,7 @@
 
 use super::nginx::kind_of;
 use calendar::Moment;
-use container::{PacketAnswer, Serves, Spec, find, flag};
+use container_api::{PacketAnswer, Serves, Spec, find, flag};
 use etcd::rpc::{HttpRequest, HttpResponse};
 use shell::{Kind, Os};
 

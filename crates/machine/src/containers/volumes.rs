@@ -21,10 +21,10 @@ pub(super) fn empty() -> Files {
 
 /// The files of a ConfigMap, a Secret or a similar volume in the kubelet's layout (`pkg/volume/util/atomic_writer.go`):
 /// each name is a link through `..data` to the current version.
-pub(super) fn of_files(all: &[container::File], group: Option<u32>) -> Files {
+pub(super) fn of_files(all: &[container_api::File], group: Option<u32>) -> Files {
     const VERSION: &str = "..2026_01_01_00_00_00.1000000000";
     let files = empty();
-    for container::File { path, content, mode } in all {
+    for container_api::File { path, content, mode } in all {
         let real = format!("/{VERSION}/{path}");
         let _ = files.mkdir_all(path::parent(&real)).and_then(|()| files.write(&real, content.clone()));
         let _ = files.with(|vfs| vfs.chmod(&real, *mode));

@@ -2,7 +2,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use container::{CERTIFICATE, SECURED};
+use container_api::{CERTIFICATE, SECURED};
 use etcd::rpc::{HttpRequest, HttpResponse};
 use json::{Value, json};
 

@@ -1,6 +1,6 @@
 //! Details of the interactive shell: prompts, history, jobs, completion, full-screen programs and limits.
 
-use kubarium_shell::{
+use shell::{
     Candidate, LocalBoxFuture, Os, Process, Program, Progress, Relay, Running, Session, Signal, State, Stream,
     Terminal, Vfs,
 };

@@ -2,7 +2,7 @@
 //! memory or the time of a simulation. They and a few other results differ from the real programs, so they
 //! cannot be recorded.
 
-use kubarium_shell::{Os, Progress, Reader, Session, Vfs};
+use shell::{Os, Progress, Reader, Session, Vfs};
 
 /// Runs a script on a new machine. Returns its standard output, followed by its standard error.
 fn run(script: &str) -> String {

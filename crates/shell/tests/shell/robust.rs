@@ -1,6 +1,6 @@
 //! The shell returns for any input, without a panic or a hang.
 
-use kubarium_shell::{Os, Progress, Reader, Session, Vfs};
+use shell::{Os, Progress, Reader, Session, Vfs};
 
 /// splitmix64
 fn random(state: &mut u64) -> u64 {
@@ -29,7 +29,7 @@ fn survive(os: &Os, script: &str) {
             }
         }
     }
-    job.signal(kubarium_shell::Signal::Kill);
+    job.signal(shell::Signal::Kill);
     os.run(now, 1000);
 }
 

@@ -1,8 +1,6 @@
 //! The machine runs programs in virtual time and releases killed ones.
 
-use kubarium_shell::{
-    LocalBoxFuture, Os, Process, Program, Progress, Reader, Session, SessionHandle, Signal, Terminal, Vfs,
-};
+use shell::{LocalBoxFuture, Os, Process, Program, Progress, Reader, Session, SessionHandle, Signal, Terminal, Vfs};
 use std::cell::Cell;
 use std::rc::Rc;
 

@@ -1,7 +1,7 @@
 //! The machine without a terminal: processes, signals, resource limits, copies, pipes, permissions and mounts.
 
-use kubarium_shell::FsError::{Denied, Exists, Invalid, IsADirectory, NoSpace, NotADirectory, NotPermitted, ReadOnly};
-use kubarium_shell::{
+use shell::FsError::{Denied, Exists, Invalid, IsADirectory, NoSpace, NotADirectory, NotPermitted, ReadOnly};
+use shell::{
     Capture, Child, Costs, Files, Guard, IoError, Limits, LocalBoxFuture, Os, Process, Program, Progress, Reader,
     Session, Signal, Stdio, Used, User, Vfs, login, pipe,
 };

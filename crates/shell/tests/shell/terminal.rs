@@ -1,6 +1,6 @@
 //! The interactive shell: prompts, continuation lines, keys, completion, and input that must not hang it.
 
-use kubarium_shell::{Os, Progress, Session, Signal, State, Stream, Terminal, Vfs};
+use shell::{Os, Progress, Session, Signal, State, Stream, Terminal, Vfs};
 
 struct Desk {
     os: Os,
@@ -317,7 +317,7 @@ fn a_fork_has_the_files_and_the_session_but_nothing_running() {
     let fork = desk.os.fork_idle();
     assert!(!fork.is_busy());
     let session = desk.terminal.session().into_handle();
-    let job = fork.exec_script("echo $x; cat f; echo changed > f", &session, kubarium_shell::Reader::null());
+    let job = fork.exec_script("echo $x; cat f; echo changed > f", &session, shell::Reader::null());
     let mut now = fork.now();
     while job.code().is_none() {
         fork.run(now, 1000);

@@ -1,6 +1,6 @@
 //! What the tools do that cannot be recorded from real ones: virtual time, the clock, and the limits of the machine.
 
-use kubarium_shell::{Os, Progress, Reader, Session, User, Vfs, gzip};
+use shell::{Os, Progress, Reader, Session, User, Vfs, gzip};
 
 const SECOND: u64 = 1_000_000;
 /// The capacity of the file system in bytes.

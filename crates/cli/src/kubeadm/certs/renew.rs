@@ -90,10 +90,10 @@ fn write(cli: &Cli, paper: &Paper) -> Result<(), Failure> {
     let authority = files.read(&AUTHORITIES[0].path()).map(|pem| String::from_utf8_lossy(&pem).into_owned());
     let authority = authority.unwrap_or_default();
     // The hosts of the old certificate are kept.
-    let before = files.read(&path).ok().and_then(|pem| border::Certificate::read(&pem));
-    let issue = |certificate: &border::Certificate| {
+    let before = files.read(&path).ok().and_then(|pem| machine_api::Certificate::read(&pem));
+    let issue = |certificate: &machine_api::Certificate| {
         let hosts = before.as_ref().map_or_else(|| certificate.hosts.clone(), |before| before.hosts.clone());
-        let certificate = border::Certificate { hosts, ..certificate.clone() };
+        let certificate = machine_api::Certificate { hosts, ..certificate.clone() };
         signer::issue(&cli.process, &certificate, &|path| path.to_owned())
     };
     let (name, address) = (node.name(), node.address());

@@ -6,7 +6,7 @@ use crate::kubeadm::identity;
 use crate::kubeadm::pki::{self, AUTHORITIES, CERTIFICATES, DIR, Paper, USERS};
 use crate::kubeadm::signer;
 use crate::kubectl::failure::Failure;
-use border::Certificate;
+use machine_api::Certificate;
 
 /// The kubeconfig file of the node's kubelet.
 const KUBELET: &str = "/etc/kubernetes/kubelet.conf";

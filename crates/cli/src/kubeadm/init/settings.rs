@@ -6,8 +6,8 @@ use crate::kubeadm::pki::Paper;
 use crate::kubeadm::{Node, invalid, token};
 use crate::kubectl::cli::Cli;
 use crate::kubectl::failure::Failure;
-use border::Certificate;
 use json::Value;
+use machine_api::Certificate;
 
 /// The directory for the files of `--dry-run`.
 const DRY_RUN: &str = "/etc/kubernetes/tmp/kubeadm-init-dryrun";

@@ -152,7 +152,7 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     let of_kubelet_start = |failure: Failure| failure.because("error execution phase kubelet-wait-bootstrap: ");
     wait_for_node(cli, &settings, &server, &authority, &*node).await.map_err(of_kubelet_start)?;
     // The kubelet now has a certificate, which replaces the token.
-    let certificate = border::Certificate {
+    let certificate = machine_api::Certificate {
         subject: format!("system:node:{}", node.name()),
         issuer: "kubernetes".into(),
         hosts: Vec::new(),

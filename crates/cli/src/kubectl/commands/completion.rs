@@ -89,7 +89,7 @@ pub fn completion(cli: &Cli) -> Result<(), Failure> {
 pub fn candidates(cli: &Cli) -> Result<(), Failure> {
     let words: Vec<String> = std::iter::once("kubectl".to_owned()).chain(cli.args().iter().cloned()).collect();
     // Only the console completes the names of objects.
-    for candidate in complete(&words).iter().filter(|candidate| border::Named::read(&candidate.text).is_none()) {
+    for candidate in complete(&words).iter().filter(|candidate| machine_api::Named::read(&candidate.text).is_none()) {
         cli.println(format_args!("{}\t{}", candidate.text, candidate.help));
     }
     cli.println(":4");

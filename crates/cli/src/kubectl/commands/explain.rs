@@ -68,7 +68,7 @@ pub async fn explain(cli: &Cli) -> Result<(), Failure> {
         group => format!("/openapi/v3/apis/{group}/{version}"),
     };
     let mut document = cli.client().await?.get(&path).await?;
-    api::schema::describe(&mut document["components"]["schemas"]);
+    kube_api::schema::describe(&mut document["components"]["schemas"]);
     let schemas = document["components"]["schemas"].as_object().cloned().unwrap_or_default();
     let is_kind = |schema: &&Value| {
         schema["x-kubernetes-group-version-kind"].as_array().into_iter().flatten().any(|gvk| {

@@ -130,7 +130,7 @@ fn check(cli: &Cli) -> Result<(), Failure> {
     if image.is_empty() {
         return Err(Failure::plain("--image is required"));
     }
-    if container::name_error(image).is_some() {
+    if container_api::name_error(image).is_some() {
         let words = format!("Invalid image name {}: invalid reference format", crate::go::quote(image));
         return Err(Failure::plain(words));
     }

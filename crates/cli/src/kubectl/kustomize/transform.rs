@@ -1,8 +1,8 @@
 //! Sets names, namespaces, labels, images and replicas (`api/internal/builtins`), and updates references to renamed
 //! objects (`api/internal/accumulator/namereferencetransformer.go`).
 
-use api::schema::is_cluster_scoped;
 use json::{Value, json};
+use kube_api::schema::is_cluster_scoped;
 use sha2::{Digest, Sha256};
 
 use super::{Item, list, text};

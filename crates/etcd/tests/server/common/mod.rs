@@ -1,7 +1,7 @@
 //! A simulated cluster, and a client outside of it.
 
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{Config, Msg, Server};
+use etcd::rpc::*;
+use etcd::server::{Config, Msg, Server};
 use sim::{Cause, EventId, Fault, Input, Micros, NodeId, Sim, Time};
 
 pub const CLIENT: NodeId = NodeId(1_000);

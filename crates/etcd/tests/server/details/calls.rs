@@ -1,9 +1,9 @@
 //! Calls that have to wait: for a leader, for the start of the member, or in vain.
 
-use kubarium_etcd::apply::{Command, Op};
-use kubarium_etcd::auth::AuthInfo;
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{Config, Msg};
+use etcd::apply::{Command, Op};
+use etcd::auth::AuthInfo;
+use etcd::rpc::*;
+use etcd::server::{Config, Msg};
 use sim::{Actor, Cause, Fault, Input, Kind, Micros, NodeId, Out};
 
 use super::{IDS, configured, pause, put, slow_disk};

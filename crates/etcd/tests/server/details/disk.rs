@@ -1,9 +1,9 @@
 //! What a member keeps on its disk, and how it starts from that.
 
-use kubarium_etcd::apply::Snapshot;
-use kubarium_etcd::invariants::{Checker, Violation};
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{Config, DataDir, Msg, RestoreOptions};
+use etcd::apply::Snapshot;
+use etcd::invariants::{Checker, Violation};
+use etcd::rpc::*;
+use etcd::server::{Config, DataDir, Msg, RestoreOptions};
 use sim::{Fault, Kind, Micros, NodeId, Payload};
 
 use super::{IDS, configured, slow_disk};

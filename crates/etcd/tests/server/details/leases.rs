@@ -1,7 +1,7 @@
 //! The times at which leases expire, are reported, and get checkpoints.
 
-use kubarium_etcd::lease::{Lessor, MAX_TTL, Renewal, min_ttl};
-use kubarium_etcd::rpc::*;
+use etcd::lease::{Lessor, MAX_TTL, Renewal, min_ttl};
+use etcd::rpc::*;
 use sim::Micros;
 
 use super::IDS;

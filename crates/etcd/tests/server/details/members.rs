@@ -1,7 +1,7 @@
 //! The limits of membership changes, learners, and members that fail to join.
 
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{Config, Server, member_id};
+use etcd::rpc::*;
+use etcd::server::{Config, Server, member_id};
 use sim::{Fault, Micros, NodeId};
 
 use super::{IDS, pause};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt::Debug;
 use std::sync::Arc;
 
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{Msg, Note, PeerMessage};
+use etcd::rpc::*;
+use etcd::server::{Msg, Note, PeerMessage};
 use raft::{Entry, Message, MessageKind};
 use sim::{Digest, Payload};
 

@@ -11,8 +11,8 @@ mod state;
 mod store;
 
 use crate::common::{Cluster, cluster_with};
-use kubarium_etcd::rpc::PutRequest;
-use kubarium_etcd::server::{Config, Msg, Server};
+use etcd::rpc::PutRequest;
+use etcd::server::{Config, Msg, Server};
 use sim::{EventId, Fault, Kind, Micros, NodeId};
 
 /// The ids of etcd-0, etcd-1 and etcd-2 in a local cluster.

@@ -1,7 +1,7 @@
 //! What panels and the trace show of a member.
 
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::server::{AutoCompaction, Config};
+use etcd::rpc::*;
+use etcd::server::{AutoCompaction, Config};
 use sim::{Micros, Time};
 
 use super::{IDS, configured, put};
@@ -69,7 +69,7 @@ fn the_trace_notes_each_step_of_an_election_and_a_restart() {
 
 #[test]
 fn the_log_keeps_its_last_200_lines_and_can_be_read_from_a_cursor() {
-    let mut server = kubarium_etcd::server::Server::new(Config::default());
+    let mut server = etcd::server::Server::new(Config::default());
     (0..205).for_each(|number| server.refuse_start(Time(1_500_000), &number.to_string()));
     let from = |cursor| {
         let (lines, next) = server.log_since(cursor);

@@ -1,6 +1,6 @@
 //! Connections between members, and the timers of elections.
 
-use kubarium_etcd::server::{Config, Msg};
+use etcd::server::{Config, Msg};
 use sim::{Actor, Cause, Fault, Micros, NodeId};
 
 use super::{IDS, configured, pause};

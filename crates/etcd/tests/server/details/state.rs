@@ -2,12 +2,12 @@
 
 use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
-use kubarium_etcd::Bytes;
-use kubarium_etcd::apply::{Command, Op, StateMachine};
-use kubarium_etcd::auth::{Auth, AuthInfo, hash_password, token_of_certificate};
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::store::KeyRange;
-use kubarium_etcd::v2::{self, KeyRequest, Method};
+use etcd::Bytes;
+use etcd::apply::{Command, Op, StateMachine};
+use etcd::auth::{Auth, AuthInfo, hash_password, token_of_certificate};
+use etcd::rpc::*;
+use etcd::store::KeyRange;
+use etcd::v2::{self, KeyRequest, Method};
 use serde::Deserialize;
 use serde::de::value::{BoolDeserializer, Error, StrDeserializer};
 

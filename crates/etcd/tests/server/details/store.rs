@@ -2,9 +2,9 @@
 
 use std::collections::BTreeSet;
 
-use kubarium_etcd::Bytes;
-use kubarium_etcd::rpc::*;
-use kubarium_etcd::store::{KeyRange, Store, WatchHub, crc32c};
+use etcd::Bytes;
+use etcd::rpc::*;
+use etcd::store::{KeyRange, Store, WatchHub, crc32c};
 
 const PAGE: i64 = 4_096;
 

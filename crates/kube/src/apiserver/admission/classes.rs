@@ -6,7 +6,7 @@ use json::Value;
 use super::super::quantity;
 use super::super::write::Context;
 use super::forbidden;
-use crate::api::{Object, Status};
+use kube_api::{Object, Status};
 
 /// The class that is marked as the default. If there are several, the newest one wins.
 fn default_class(context: &Context, folder: &str, mark: &str) -> Option<String> {

@@ -6,7 +6,7 @@ use json::{Value, json};
 use super::super::quantity;
 use super::super::write::Context;
 use super::forbidden;
-use crate::api::{Resource, Status};
+use kube_api::{Resource, Status};
 
 const ANNOTATION: &str = "kubernetes.io/limit-ranger";
 

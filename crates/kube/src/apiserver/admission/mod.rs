@@ -18,7 +18,7 @@ mod webhooks;
 use json::Value;
 
 use super::write::Context;
-use crate::api::{Object, Reason, Request, Resource, Status};
+use kube_api::{Object, Reason, Request, Resource, Status};
 
 pub(super) use plugins::Plugins;
 pub(super) use policies::{AdmissionAttributes, check as check_policies};

@@ -11,7 +11,7 @@ use super::policies::{
     AdmissionAttributes, BoundPolicy, ExpressionVariables, PolicyKind, conditions_hold, define_variables, evaluate,
     matching_policies,
 };
-use crate::api::{Reason, Request, Resource, Status};
+use kube_api::{Reason, Request, Resource, Status};
 
 const MUTATING: PolicyKind = PolicyKind {
     policies: "/registry/mutatingadmissionpolicies/",

@@ -3,7 +3,7 @@
 use json::{Value, json};
 
 use super::forbidden;
-use crate::api::{Object, Request, Status};
+use kube_api::{Object, Request, Status};
 
 /// Labels in the domain `kubernetes.io` that a kubelet may set on its node.
 const ALLOWED: [&str; 8] = [

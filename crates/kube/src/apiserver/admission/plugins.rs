@@ -5,9 +5,9 @@ use json::Value;
 
 use super::super::write::Context;
 use super::forbidden;
-use crate::api::Status;
 use crate::node::Invocation;
-use container::ADMISSION_PLUGINS;
+use container_api::ADMISSION_PLUGINS;
+use kube_api::Status;
 use sorted::SortedSet;
 
 /// The plugin that kubeadm enables.

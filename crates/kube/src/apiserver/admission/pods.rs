@@ -8,7 +8,7 @@ use json::{Value, json};
 use super::super::meta;
 use super::super::write::Context;
 use super::forbidden;
-use crate::api::{Object, Status};
+use kube_api::{Object, Status};
 
 const MOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";
 const MIRROR: &str = "kubernetes.io/config.mirror";

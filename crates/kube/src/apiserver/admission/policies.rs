@@ -10,7 +10,7 @@ use super::super::custom;
 use super::super::selector::selects;
 use super::super::write::Context;
 use super::forbidden;
-use crate::api::{Dry, Object, Request, Resource, Status, built_in};
+use kube_api::{Dry, Object, Request, Resource, Status, built_in};
 
 /// Validating or mutating policies: the keys of the policies and their bindings, and the admission plugin.
 pub(super) struct PolicyKind {

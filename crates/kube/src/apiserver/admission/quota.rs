@@ -5,8 +5,8 @@ use json::Value;
 
 use super::super::write::Context;
 use super::forbidden;
-use crate::api::quota::{Measure, covers};
-use crate::api::{Object, Resource, Status, quantity};
+use kube_api::quota::{Measure, covers};
+use kube_api::{Object, Resource, Status, quantity};
 
 /// Checks the quotas of the namespace before an object is created or updated.
 pub(super) fn check(context: &Context, resource: &Resource, old: Option<&Object>, value: &Value) -> Result<(), Status> {

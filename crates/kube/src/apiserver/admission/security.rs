@@ -5,9 +5,9 @@ use json::Value;
 
 use super::super::write::Context;
 use super::forbidden;
-use crate::api::kinds::{POD_SECURITY_LABELS as LABELS, POD_SECURITY_LEVELS as LEVELS};
-use crate::api::{Object, Resource, Status};
 use crate::node::SYSCTLS;
+use kube_api::kinds::{POD_SECURITY_LABELS as LABELS, POD_SECURITY_LEVELS as LEVELS};
+use kube_api::{Object, Resource, Status};
 
 /// A level and a version, such as `restricted:latest`.
 #[derive(Clone, Debug, PartialEq)]

@@ -8,7 +8,7 @@ use json::{Value, json};
 use super::super::meta;
 use super::super::validate::Faults;
 use super::super::write::Context;
-use crate::api::Object;
+use kube_api::Object;
 
 /// The beginning of each range is reserved for requests with a specific port or address.
 const KEPT_PORTS: u64 = 86;

@@ -2,8 +2,8 @@
 
 use json::{Value, json};
 
-use crate::api::Verb;
 use crate::apiserver::testing::{World, request};
+use kube_api::Verb;
 
 fn pod(name: &str, container: Value) -> Value {
     let mut one = json!({ "name": "c", "image": "nginx" });

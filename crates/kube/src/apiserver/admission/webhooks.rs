@@ -16,7 +16,7 @@ use super::super::webhook::{WebhookClient, uid};
 use super::super::write::Plan;
 use super::forbidden;
 use super::policies::{AdmissionAttributes, ExpressionVariables, admission_request, conditions_hold, matches_request};
-use crate::api::{Dry, Object, Reason, Request, Resource, Status, Verb};
+use kube_api::{Dry, Object, Reason, Request, Resource, Status, Verb};
 
 /// The keys of the configurations and their admission plugins, in the order of the calls.
 const CONFIGURATIONS: [(&str, &str); 3] = [

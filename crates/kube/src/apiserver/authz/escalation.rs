@@ -5,7 +5,7 @@ use json::{Value, json};
 
 use super::super::cache::Cache;
 use super::{Attributes, covers, decide, rules_of};
-use crate::api::{Reason, Request, Resource, Status};
+use kube_api::{Reason, Request, Resource, Status};
 
 /// Checks a role or binding before it is stored.
 pub(in super::super) fn check(

@@ -6,7 +6,7 @@ mod rbac;
 
 use super::cache::Cache;
 use super::server::Server;
-use crate::api::{Reason, Request, Resource, Status, User};
+use kube_api::{Reason, Request, Resource, Status, User};
 
 pub(super) use escalation::check as check_escalation;
 pub(super) use rbac::{Grants, cache_grants, rules_of};

@@ -4,7 +4,7 @@ use json::Value;
 
 use super::super::cache::Cache;
 use super::Attributes;
-use crate::api::{Object, User};
+use kube_api::{Object, User};
 
 const CLUSTER_BINDINGS: &str = "/registry/clusterrolebindings/";
 const BINDINGS: &str = "/registry/rolebindings/";

@@ -8,8 +8,8 @@ use json::{Value, json};
 
 use super::server::{Out, Server};
 use super::task::Caller;
-use crate::api::{Request, Resource, User, Verb};
 use crate::kubeadm::files;
+use kube_api::{Request, Resource, User, Verb};
 
 /// Namespaces that always exist.
 const NAMESPACES: [&str; 4] = ["default", "kube-node-lease", "kube-public", "kube-system"];

@@ -4,7 +4,7 @@ use std::cmp::Reverse;
 
 use etcd::rpc::{HttpRequest, HttpResponse};
 
-use crate::api::{Reason, Status};
+use kube_api::{Reason, Status};
 
 const JSON: &str = "application/json";
 const YAML: &str = "application/yaml";

@@ -3,7 +3,7 @@
 
 use json::{Value, json};
 
-use crate::api::{Object, Request};
+use kube_api::{Object, Request};
 
 const TARGET: &str = "targetCPUUtilizationPercentage";
 const CURRENT: &str = "currentCPUUtilizationPercentage";

@@ -8,7 +8,7 @@ use sha2::{Digest, Sha256};
 
 use super::super::server::Server;
 use super::super::{custom, schema};
-use crate::api::Resource;
+use kube_api::Resource;
 
 /// The groups in the aggregator's order.
 const GROUPS: [&str; 20] = [

@@ -6,7 +6,7 @@ use std::fmt::Write;
 use etcd::rpc::HttpResponse;
 
 use super::super::server::Server;
-use crate::api::{Object, Patch, Request, Status, Verb, Words};
+use kube_api::{Object, Patch, Request, Status, Verb, Words};
 
 /// The number of finished requests by resource, verb and status code.
 #[derive(Clone, Debug, Default)]

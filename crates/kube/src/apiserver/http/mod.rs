@@ -19,8 +19,8 @@ use super::authz::{self, Attributes};
 use super::custom;
 use super::server::{Out, Server};
 use super::task::Caller;
-use crate::api::{EventKind, Object, Reason, Request, Status, User, Verb};
 pub(super) use convert::metadata;
+use kube_api::{EventKind, Object, Reason, Request, Status, User, Verb};
 pub(super) use metrics::Counts;
 use route::Route;
 

@@ -9,7 +9,7 @@ use super::super::server::Server;
 use super::super::validate::Faults;
 use super::accept;
 use super::query::{Query, decode};
-use crate::api::{Deletion, Dry, Object, Options, Patch, Reason, Request, Status, User, Verb, Words};
+use kube_api::{Deletion, Dry, Object, Options, Patch, Reason, Request, Status, User, Verb, Words};
 
 /// The destination of a request.
 pub(super) enum Route {
@@ -197,7 +197,7 @@ fn body(http: &HttpRequest) -> Result<Object, Status> {
     }
     let value: Result<Value, _> = json::from_slice(&http.body);
     value.map(Object::from).map_err(|error| {
-        Status::new(Reason::BadRequest, crate::api::json_words::syntax_error(&http.body, &error.to_string()))
+        Status::new(Reason::BadRequest, kube_api::json_words::syntax_error(&http.body, &error.to_string()))
     })
 }
 

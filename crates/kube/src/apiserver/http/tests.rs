@@ -59,7 +59,7 @@ fn discovery_lists_groups_versions_and_resources() {
     check(world, "GET /api", &[], Value::Null, 200, "/versions/0", json!("v1"));
     check(world, "GET /apis", &[], Value::Null, 200, "/groups/1/name", json!("apps"));
     check(world, "GET /apis/apps/v1", &[], Value::Null, 200, "/resources/0/name", json!("controllerrevisions"));
-    check(world, "GET /version", &[], Value::Null, 200, "/gitVersion", json!(crate::api::RELEASE));
+    check(world, "GET /version", &[], Value::Null, 200, "/gitVersion", json!(kube_api::RELEASE));
     let aggregated = ("accept", "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList");
     check(
         world,
@@ -385,9 +385,8 @@ impl sim::Actor for Kubelet {
     fn handle(&mut self, _: sim::Time, input: sim::Input<crate::Msg>, out: &mut sim::Out<crate::Msg, crate::Note>) {
         if let sim::Input::Start = input {
             // This registers the kubelet's address with the server.
-            let user = crate::api::User::new("system:node:worker1", vec!["system:nodes".into()]);
-            let mut node =
-                crate::apiserver::testing::request(crate::api::Verb::Get, "nodes", "", "worker1", Value::Null);
+            let user = kube_api::User::new("system:node:worker1", vec!["system:nodes".into()]);
+            let mut node = crate::apiserver::testing::request(kube_api::Verb::Get, "nodes", "", "worker1", Value::Null);
             node.user = user.into();
             out.send(crate::apiserver::testing::API, crate::Msg::Call { id: 1, request: node.into() });
         }

@@ -10,7 +10,7 @@ use json::{Map, Value, json};
 use super::super::schema::{self, List, Place, Rules, key_of, types};
 use super::super::{custom, patch};
 use super::Context;
-use crate::api::{Object, Patch, Reason, Request, Resource, Status, Verb};
+use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb};
 
 /// Metadata that no manager owns.
 const NOBODYS: [&str; 9] = [

@@ -6,7 +6,7 @@ use super::super::task::ChangeResponse;
 use super::super::validate::{self, Faults};
 use super::super::{admission, authz, custom, defaults, meta, naming, schema, strategy};
 use super::{Context, Plan, apply, body};
-use crate::api::{Object, Reason, Request, Resource, Status};
+use kube_api::{Object, Reason, Request, Resource, Status};
 
 pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
     let value = prepared(context, request, resource)?;
@@ -69,7 +69,7 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
         return Err(status);
     }
     if resource.plural == "pods" {
-        value["status"]["qosClass"] = crate::api::pods::quality_of_service(&value).into();
+        value["status"]["qosClass"] = kube_api::pods::quality_of_service(&value).into();
         value["spec"].shrink_to_fit();
     }
     Ok(Plan::store(key, 0, value, ChangeResponse::Stored).with(allocated.other_ops, allocated.other_revisions))

@@ -8,7 +8,7 @@ use sim::{Micros, Time};
 use super::super::task::ChangeResponse;
 use super::super::{admission, cleanup, meta};
 use super::{Context, Plan, current};
-use crate::api::{Object, Reason, Request, Resource, Status};
+use kube_api::{Object, Reason, Request, Resource, Status};
 
 /// The finalizers of the garbage collector.
 const ORPHAN: &str = "orphan";

@@ -5,7 +5,7 @@ use json::{Value, json};
 
 use super::super::selector::selects;
 use super::{Context, Plan, current, delete};
-use crate::api::{Deletion, Object, Reason, Request, Resource, Status};
+use kube_api::{Deletion, Object, Reason, Request, Resource, Status};
 
 pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
     let pod = current(context, request, resource)?;

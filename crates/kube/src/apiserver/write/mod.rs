@@ -19,7 +19,7 @@ use super::conversion::{Conversions, as_requested};
 use super::meta;
 use super::task::ChangeResponse;
 use crate::Clock;
-use crate::api::{Object, Reason, Request, Resource, Status, Verb};
+use kube_api::{Object, Reason, Request, Resource, Status, Verb};
 
 pub(super) use scale::{Paths, scale_of};
 

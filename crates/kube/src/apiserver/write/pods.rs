@@ -5,7 +5,7 @@ use json::{Map, Value, json};
 use super::super::meta;
 use super::super::task::ChangeResponse;
 use super::{Context, Plan, body, current};
-use crate::api::{Object, Reason, Request, Resource, Status};
+use kube_api::{Object, Reason, Request, Resource, Status};
 
 /// Binds a pod to a node.
 pub(super) fn bind(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {

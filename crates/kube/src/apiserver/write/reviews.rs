@@ -9,7 +9,7 @@ use super::super::cache::Cache;
 use super::super::validate::Faults;
 use super::super::{meta, tokens};
 use super::{Context, Plan, body};
-use crate::api::{Object, Reason, Request, Resource, Status, User};
+use kube_api::{Object, Reason, Request, Resource, Status, User};
 
 /// Handles a review; `None` if the resource is not one.
 pub(super) fn plan(context: &Context, request: &Request, resource: &Resource) -> Option<Result<Plan, Status>> {

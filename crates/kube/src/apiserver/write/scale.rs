@@ -7,7 +7,7 @@ use super::super::cache::Cache;
 use super::super::task::ChangeResponse;
 use super::super::{custom, patch, strategy};
 use super::{Context, Plan, body, current, update};
-use crate::api::{Object, Patch, Reason, Request, Resource, Status, Verb};
+use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb};
 
 /// JSON pointers to the desired replicas, the current replicas and the selector.
 #[derive(Clone, Debug)]

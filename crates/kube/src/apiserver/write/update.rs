@@ -7,7 +7,7 @@ use super::super::task::ChangeResponse;
 use super::super::validate::{self, Faults};
 use super::super::{admission, authz, custom, defaults, meta, patch, schema, strategy};
 use super::{Context, Plan, apply, body, create, current};
-use crate::api::{Object, Patch, Reason, Request, Resource, Status, Verb};
+use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb};
 
 pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
     let subresource = request.subresource.as_ref();

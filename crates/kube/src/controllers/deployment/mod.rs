@@ -8,9 +8,9 @@ mod status;
 pub(super) use sets::{encoded_hash, scaled_value};
 
 use super::controller::{Controller, Enqueued, Plan, View, controller_key};
-use crate::api::Object;
 use crate::client::{Change, key, kinds, selects, split};
 use json::Value;
+use kube_api::Object;
 use sets::Sets;
 use sim::Micros;
 

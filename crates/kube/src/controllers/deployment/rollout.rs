@@ -4,8 +4,8 @@ use super::super::controller::{Plan, View};
 use super::super::pods;
 use super::sets::{Set, Sets, create, max_surge, max_unavailable, replicas};
 use super::status;
-use crate::api::Object;
 use crate::client::kinds;
+use kube_api::Object;
 
 /// Rolls out step by step, within `maxSurge` and `maxUnavailable`.
 pub(super) fn rollout_rolling(view: &View, deployment: &Object, sets: &mut Sets, plan: &mut Plan) {

@@ -2,7 +2,7 @@
 //! (`pkg/controller/deployment/sync.go`, `scale`).
 
 use super::sets::{Set, Sets, is_rolling, max_surge, replicas};
-use crate::api::Object;
+use kube_api::Object;
 
 /// Whether a ReplicaSet was last scaled for another number of replicas.
 pub(super) fn is_due(deployment: &Object, sets: &Sets) -> bool {

@@ -4,9 +4,9 @@
 use super::super::controller::{Call, Plan, View};
 use super::super::pods;
 use super::VOICE;
-use crate::api::{Object, Patch};
 use crate::client::{EventSpec, kinds, selects};
 use json::{Value, json};
+use kube_api::{Object, Patch};
 
 pub(super) const REVISION: &str = "deployment.kubernetes.io/revision";
 const HISTORY: &str = "deployment.kubernetes.io/revision-history";

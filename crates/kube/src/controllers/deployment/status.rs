@@ -3,9 +3,9 @@
 use super::super::controller::{Plan, View};
 use super::super::pods::condition;
 use super::sets::{REVISION, Sets, max_unavailable, replicas};
-use crate::api::Object;
 use crate::client::kinds;
 use json::{Value, json};
+use kube_api::Object;
 use sim::Micros;
 
 /// The value that disables the deadline.

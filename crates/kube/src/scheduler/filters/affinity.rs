@@ -3,9 +3,9 @@
 use sorted::SortedMap;
 
 use super::{Plugin, Rejection};
-use crate::api::Object;
 use crate::scheduler::nodes::{Node, Nodes, has_pod_affinity};
 use crate::scheduler::terms::{Namespaces, domain, required};
+use kube_api::Object;
 
 /// The number of matching pods in each domain, by topology key and value.
 type Domains = SortedMap<(String, String), usize>;

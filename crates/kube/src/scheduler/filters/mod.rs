@@ -14,7 +14,7 @@ mod volumes;
 use super::nodes::{Node, Nodes};
 use super::profiles::Profile;
 use super::resources::{Amounts, requests};
-use crate::api::Object;
+use kube_api::Object;
 
 pub(super) use affinity::Counts as AffinityCounts;
 pub(super) use node_affinity::{node_names, term_matches};

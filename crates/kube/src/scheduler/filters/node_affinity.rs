@@ -1,10 +1,10 @@
 //! Node selectors and required node affinity (`nodeaffinity`).
 
 use super::{Plugin, Rejection};
-use crate::api::Object;
 use crate::client::{expression, matches};
 use crate::scheduler::nodes::Node;
 use json::{Map, Value};
+use kube_api::Object;
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     if matches_node(pod, &node.object) {

@@ -1,8 +1,8 @@
 //! Pods that specify the name of their node (`nodename`).
 
 use super::{Plugin, Rejection};
-use crate::api::Object;
 use crate::scheduler::nodes::Node;
+use kube_api::Object;
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     if pod.text("/spec/nodeName") == node.name() {

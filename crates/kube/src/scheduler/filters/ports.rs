@@ -1,8 +1,8 @@
 //! Host ports (`nodeports`).
 
 use super::{Plugin, Rejection};
-use crate::api::Object;
 use crate::scheduler::nodes::Node;
+use kube_api::Object;
 
 /// Whether a pod needs host ports.
 pub(super) fn uses_host_ports(pod: &Object) -> bool {

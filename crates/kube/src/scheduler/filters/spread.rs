@@ -1,10 +1,10 @@
 //! Required topology spread constraints (`podtopologyspread`, `DoNotSchedule`).
 
 use super::{Plugin, Rejection, node_affinity, tolerates};
-use crate::api::Object;
 use crate::client::selects;
 use crate::scheduler::nodes::{Counter, Node, Nodes};
 use json::{Value, json};
+use kube_api::Object;
 use sorted::SortedMap;
 
 /// A constraint with the number of matching pods in each domain.

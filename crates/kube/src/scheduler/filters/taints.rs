@@ -1,9 +1,9 @@
 //! Taints and tolerations (`tainttoleration`).
 
 use super::{Plugin, Rejection};
-use crate::api::Object;
 use crate::scheduler::nodes::Node;
 use json::Value;
+use kube_api::Object;
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     if !node.has_taints {

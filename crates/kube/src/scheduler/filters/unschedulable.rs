@@ -1,9 +1,9 @@
 //! Cordoned nodes (`nodeunschedulable`).
 
 use super::{Plugin, Rejection, tolerates};
-use crate::api::Object;
 use crate::scheduler::nodes::Node;
 use json::json;
+use kube_api::Object;
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     if !node.unschedulable {

@@ -1,9 +1,9 @@
 //! The volumes of a pod's claims (`volumebinding`).
 
 use super::{Plugin, Rejection, term_matches};
-use crate::api::Object;
 use crate::client::volumes::capacity;
 use crate::scheduler::nodes::Node;
+use kube_api::Object;
 
 /// The volumes of a pod.
 #[derive(Clone, Debug, Default)]

@@ -1,9 +1,9 @@
 //! Preferred affinity and anti-affinity, of the pod and of existing pods (`interpodaffinity/scoring.go`).
 
-use crate::api::Object;
 use crate::scheduler::nodes::{Node, Nodes, has_pod_affinity};
 use crate::scheduler::terms::{domain, preferred, required};
 use json::Value;
+use kube_api::Object;
 use sorted::SortedMap;
 
 /// The weight of an existing pod's required affinity.

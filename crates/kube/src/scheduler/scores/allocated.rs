@@ -1,10 +1,10 @@
 //! Resource usage (`noderesources/least_allocated.go`, `most_allocated.go`). Most profiles prefer nodes with more free
 //! resources; others prefer fuller ones.
 
-use crate::api::Object;
 use crate::scheduler::nodes::Node;
 use crate::scheduler::profiles::Strategy;
 use crate::scheduler::resources::assumed_requests;
+use kube_api::Object;
 
 pub(super) fn score(pod: &Object, nodes: &[&Node], strategy: &Strategy) -> Vec<i64> {
     let wanted = assumed_requests(pod);

@@ -1,8 +1,8 @@
 //! Balance between CPU and memory usage with the pod (`noderesources/balanced_allocation.go`).
 
-use crate::api::Object;
 use crate::scheduler::nodes::{Node, Nodes};
 use crate::scheduler::resources::{Amounts, requests};
+use kube_api::Object;
 
 const WHOLE: i128 = 1_000_000;
 

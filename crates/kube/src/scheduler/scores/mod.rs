@@ -10,7 +10,7 @@ mod taints;
 
 use super::nodes::{Node, Nodes};
 use super::profiles::Profile;
-use crate::api::Object;
+use kube_api::Object;
 
 /// The name of a plugin, its weight, and its scoring function.
 type Plugin = (&'static str, i64, fn(&Object, &[&Node], &Nodes, &Profile) -> Vec<i64>);

@@ -1,9 +1,9 @@
 //! Preferred node affinity (`nodeaffinity`).
 
 use super::normalize;
-use crate::api::Object;
 use crate::scheduler::filters::term_matches;
 use crate::scheduler::nodes::{Node, Nodes};
+use kube_api::Object;
 
 pub(super) fn score(pod: &Object, nodes: &[&Node], _: &Nodes) -> Vec<i64> {
     let terms = pod.list("/spec/affinity/nodeAffinity/preferredDuringSchedulingIgnoredDuringExecution");

@@ -1,9 +1,9 @@
 //! Preferred topology spread constraints (`podtopologyspread/scoring.go`).
 
-use crate::api::Object;
 use crate::scheduler::filters::{by_default, selector};
 use crate::scheduler::nodes::{Counter, Node, Nodes};
 use json::Value;
+use kube_api::Object;
 use sorted::SortedMap;
 
 const HOSTNAME: &str = "kubernetes.io/hostname";

@@ -1,9 +1,9 @@
 //! Untolerated `PreferNoSchedule` taints (`tainttoleration`).
 
 use super::normalize;
-use crate::api::Object;
 use crate::scheduler::filters::tolerates;
 use crate::scheduler::nodes::{Node, Nodes};
+use kube_api::Object;
 
 pub(super) fn score(pod: &Object, nodes: &[&Node], _: &Nodes) -> Vec<i64> {
     let unwelcome = |node: &&Node| {

@@ -145,7 +145,7 @@ pub(super) async fn save(engine: &Engine, process: &Process, args: &[String]) ->
     let mut images = Vec::new();
     for name in &options.operands {
         let image = engine.find_or_error(name)?;
-        let names = [own_name(name), container::reference(name)];
+        let names = [own_name(name), container_api::reference(name)];
         let names = image.names.iter().filter(|known| names.contains(known)).cloned().collect();
         images.push((image, names));
     }

@@ -6,7 +6,7 @@ use super::image::{self, Config, Image, Layer, digest};
 use super::{Failure, fail};
 use crate::containers::FIRST;
 use cli::options::Options;
-use container::Channel;
+use container_api::Channel;
 use shell::{Files, Process, path};
 use sorted::SortedMap;
 
@@ -257,7 +257,8 @@ impl Builder<'_> {
         env.extend(self.args.iter().map(|(name, value)| (name.clone(), value.clone())));
         let args = command(text, &self.shell);
         let user = super::run::user_of(&image.os.files(), &image.config.user);
-        let spec = container::Spec { args, env: env.into(), cwd: image.config.cwd.clone(), user, ..super::run::spec() };
+        let spec =
+            container_api::Spec { args, env: env.into(), cwd: image.config.cwd.clone(), user, ..super::run::spec() };
         let plan =
             ContainerOptions { name: "build".to_owned(), ports: Vec::new(), network: String::new(), is_passing: false };
         let id = self.engine.create(image, plan, spec, Vec::new());

@@ -3,10 +3,10 @@
 use super::image::Image;
 use crate::containers::{Container, FIRST};
 use crate::{Parts, net::Net};
-use border::Setup;
 use cli::transport::{Call, CallError, Endpoint, LocalBoxFuture, Port, Transport};
-use container::{Answer, Channel, Event, PacketAnswer, PacketRequest, Task};
+use container_api::{Answer, Channel, Event, PacketAnswer, PacketRequest, Task};
 use etcd::rpc::{HttpResponse, Request, Response};
+use machine_api::Setup;
 use shell::{Files, Os, Process, Progress};
 use sorted::SortedMap;
 use std::cell::{Cell, RefCell};
@@ -74,8 +74,9 @@ impl Record {
 
     fn listens_on(&self, port: u16) -> bool {
         let spec = &self.inner.spec;
-        let command = container::Command { image: &spec.image, command: &spec.args, args: &[], env: &spec.env };
-        let is_own = container::find(&spec.image).serves == container::Serves::Nothing && self.exposed.contains(&port);
+        let command = container_api::Command { image: &spec.image, command: &spec.args, args: &[], env: &spec.env };
+        let is_own =
+            container_api::find(&spec.image).serves == container_api::Serves::Nothing && self.exposed.contains(&port);
         self.is_running() && (is_own || self.listens.contains(&port) || spec.rests && command.ports().contains(&port))
     }
 }
@@ -492,14 +493,14 @@ impl Engine {
         &self,
         image: &Image,
         plan: ContainerOptions,
-        mut spec: container::Spec,
+        mut spec: container_api::Spec,
         volumes: Vec<Files>,
     ) -> String {
         let id = self.new_id();
         spec.hostname = if spec.hostname.is_empty() { id[..12].to_owned() } else { spec.hostname };
         spec.ip = format!("10.88.0.{}", 2 + self.state.borrow().last % 250);
         spec.image.clone_from(&image.base);
-        spec.rests = container::rest(&image.base, &spec.args, false) == Some(container::Rest::Forever);
+        spec.rests = container_api::rest(&image.base, &spec.args, false) == Some(container_api::Rest::Forever);
         let os = image.os.fork_idle();
         os.reseed(self.setup.seed ^ u64::from_str_radix(&id[..15], 16).unwrap_or_default());
         let files = os.files();

@@ -46,10 +46,10 @@ pub(super) struct Image {
 impl Image {
     /// An image from a public registry, by its full name.
     pub(super) fn pulled(name: &str, os: Os, now: i64) -> Self {
-        let known = container::find(name);
+        let known = container_api::find(name);
         let owned = |words: &[&str]| words.iter().map(|word| (*word).to_owned()).collect::<Vec<_>>();
         let entry = if known.entry.is_empty() { Vec::new() } else { owned(&[known.entry]) };
-        let command = container::Command { image: name, command: &[], args: &[], env: &[] };
+        let command = container_api::Command { image: name, command: &[], args: &[], env: &[] };
         let env = vec![("PATH".to_owned(), super::super::files::PATH.to_owned())];
         let config = Config { entry, command: owned(known.args), env, ports: command.ports(), ..Config::default() };
         let id = digest(&[name.as_bytes()]);
@@ -89,7 +89,7 @@ pub(super) fn own_name(name: &str) -> String {
     let first = name.split_once('/').map(|(first, _)| first);
     let has_registry = first.is_some_and(|first| first == "localhost" || first.contains(['.', ':']));
     let name = if has_registry { name.to_owned() } else { format!("localhost/{name}") };
-    if container::short(&name).len() < path::file_name(&name).len() { name } else { format!("{name}:latest") }
+    if container_api::short(&name).len() < path::file_name(&name).len() { name } else { format!("{name}:latest") }
 }
 
 /// Copies a file or a directory with its contents.

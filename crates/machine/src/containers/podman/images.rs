@@ -12,7 +12,7 @@ use shell::Process;
 impl Engine {
     /// Finds an image by one of its names or a prefix of its ID.
     pub(super) fn find(&self, name: &str) -> Option<Image> {
-        let names = [own_name(name), container::reference(name)];
+        let names = [own_name(name), container_api::reference(name)];
         let state = self.state.borrow();
         let by_name = state.images.iter().find(|image| names.iter().any(|name| image.names.contains(name)));
         let is_id = name.len() >= 3 && name.bytes().all(|byte| byte.is_ascii_hexdigit());
@@ -141,7 +141,7 @@ pub(super) async fn remove(engine: &Engine, process: &Process, args: &[String]) 
     for name in &all {
         let image = engine.find_or_error(name)?;
         let named = own_name(name);
-        let tag = [named, container::reference(name)].into_iter().find(|name| image.names.contains(name));
+        let tag = [named, container_api::reference(name)].into_iter().find(|name| image.names.contains(name));
         let goes = tag.is_none() || image.names.len() == 1;
         let user = engine
             .state

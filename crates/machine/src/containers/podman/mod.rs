@@ -57,7 +57,7 @@ impl Podman for Engine {
 
     fn published(&self, image: &str) -> Option<Published> {
         let state = self.state.borrow();
-        let image = state.public.get(&container::reference(image))?;
+        let image = state.public.get(&container_api::reference(image))?;
         let image::Config { entry, command, env, cwd, .. } = image.config.clone();
         Some(Published { os: image.os.clone(), base: image.base.clone(), entry, args: command, env, cwd })
     }

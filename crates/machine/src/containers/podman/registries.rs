@@ -22,7 +22,7 @@ impl Engine {
 
     async fn pull(&self, process: &Process, name: &str) -> Result<Image, Failure> {
         let name = name.trim_start_matches("docker://");
-        let whole = container::reference(name);
+        let whole = container_api::reference(name);
         let source = format!("initializing source docker://{whole}");
         if !name.contains('/') {
             process.eprint(format!(
@@ -46,12 +46,12 @@ impl Engine {
                 Image { names: vec![whole.clone()], ..image }
             }
             (None, None) => {
-                if let Err(why) = container::look_up(&whole) {
+                if let Err(why) = container_api::look_up(&whole) {
                     let (place, tag) = whole.rsplit_once([':', '@']).unwrap_or((&whole, "latest"));
                     let why = match why {
-                        container::Missing::Tag => "manifest unknown",
-                        container::Missing::Repository => "requested access to the resource is denied",
-                        container::Missing::Registry(_) => "no such host",
+                        container_api::Missing::Tag => "manifest unknown",
+                        container_api::Missing::Repository => "requested access to the resource is denied",
+                        container_api::Missing::Registry(_) => "no such host",
                     };
                     return fail(125, format!("{source}: reading manifest {tag} in {place}: {why}"));
                 }
@@ -143,7 +143,7 @@ pub(super) async fn push(engine: &Engine, process: &Process, args: &[String]) ->
     // Without a destination, the image is pushed to the registry in its own name.
     let own = own_name(target);
     let whole =
-        if options.operands.len() == 1 && image.names.contains(&own) { own } else { container::reference(target) };
+        if options.operands.len() == 1 && image.names.contains(&own) { own } else { container_api::reference(target) };
     let mut text = "Getting image source signatures\n".to_owned();
     for layer in image.layers.iter().filter(|layer| layer.size > 0) {
         text += &format!("Copying blob sha256:{}\n", layer.id);

@@ -5,7 +5,7 @@ use super::image::{self, Image, span};
 use super::{Failure, fail, formatted, operand, table};
 use crate::containers::{FIRST, volumes};
 use cli::options::Options;
-use container::{Channel, Mount, Task, User, Volume};
+use container_api::{Channel, Mount, Task, User, Volume};
 use json::{Value, json};
 use shell::{Either, Files, Process, path, race};
 
@@ -19,9 +19,9 @@ const FIRST_NAMES: [&str; 8] = ["adoring", "brave", "eager", "gallant", "hopeful
 const LAST_NAMES: [&str; 8] = ["almeida", "curie", "euler", "hopper", "lovelace", "noether", "turing", "wozniak"];
 
 /// The settings that all containers share.
-pub(super) fn spec() -> container::Spec {
+pub(super) fn spec() -> container_api::Spec {
     let user = User { capabilities: CAPABILITIES, ..User::default() };
-    container::Spec { is_command: true, node: "controlplane".to_owned(), user, ..container::Spec::default() }
+    container_api::Spec { is_command: true, node: "controlplane".to_owned(), user, ..container_api::Spec::default() }
 }
 
 /// Parses `USER[:GROUP]`, with names or numbers.
@@ -71,7 +71,7 @@ pub(super) async fn run(engine: &Engine, process: &Process, args: &[String], sta
         network,
         is_passing: options.has("--rm") && is_detached,
     };
-    let id = engine.create(&image, plan, container::Spec { terminal, stdin, ..spec }, volumes);
+    let id = engine.create(&image, plan, container_api::Spec { terminal, stdin, ..spec }, volumes);
     if !starts {
         process.print(format!("{id}\n")).await;
         return Ok(0);
@@ -94,7 +94,7 @@ fn parse_options(
     process: &Process,
     options: &Options,
     image: &Image,
-) -> Result<(container::Spec, Vec<Files>), Failure> {
+) -> Result<(container_api::Spec, Vec<Files>), Failure> {
     let config = &image.config;
     let mut env = config.env.clone();
     let mut set = |text: &str| {
@@ -120,7 +120,7 @@ fn parse_options(
         (words, _) => words.to_vec(),
     };
     let args: Vec<String> = entry.unwrap_or_else(|| config.entry.clone()).into_iter().chain(args).collect();
-    if args.is_empty() && !container::find(&image.base).is_unknown() {
+    if args.is_empty() && !container_api::find(&image.base).is_unknown() {
         return fail(125, "no command or entrypoint provided, and no CMD or ENTRYPOINT from image");
     }
     let (mut mounts, mut files) = (Vec::new(), Vec::new());
@@ -149,9 +149,9 @@ fn parse_options(
     let cpu = options.value("--cpus").and_then(|text| text.parse::<f64>().ok()).map(|cpus| (cpus * 1_000.0) as u64);
     let user = options.value("-u --user").unwrap_or(&config.user);
     let user = if user.is_empty() { None } else { Some(user_of(&image.os.files(), user)) };
-    let base = container::find(&image.base).user();
+    let base = container_api::find(&image.base).user();
     let own = User { uid: base.0, gid: base.1, capabilities: CAPABILITIES, ..User::default() };
-    let spec = container::Spec {
+    let spec = container_api::Spec {
         args,
         env: env.into(),
         cwd: options.value("-w --workdir").unwrap_or(&config.cwd).to_owned(),

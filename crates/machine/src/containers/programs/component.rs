@@ -3,14 +3,14 @@
 
 use super::server;
 use crate::containers::net::PodNet;
-use container::ADMISSION_PLUGINS;
+use container_api::ADMISSION_PLUGINS;
 use shell::Process;
 
 pub(super) async fn run(process: Process, net: PodNet) -> i32 {
     let asks = |names: [&str; 2]| process.args.iter().any(|word| names.contains(&word.as_str()));
-    let name = container::base_name(&process.args[0]).to_owned();
+    let name = container_api::base_name(&process.args[0]).to_owned();
     if asks(["--version", "--version=true"]) {
-        let version = net.image().rsplit_once(':').map_or(api::RELEASE, |(_, tag)| tag).to_owned();
+        let version = net.image().rsplit_once(':').map_or(kube_api::RELEASE, |(_, tag)| tag).to_owned();
         process.print(format!("Kubernetes {version}\n")).await;
         return 0;
     }

@@ -47,7 +47,7 @@ impl Api<'_> {
 
 pub(super) async fn run(process: Process, net: PodNet) -> i32 {
     let word = process.args.get(1).map_or("", String::as_str);
-    let flag = |name: &str| container::flag(&process.args, name).unwrap_or_default().to_owned();
+    let flag = |name: &str| container_api::flag(&process.args, name).unwrap_or_default().to_owned();
     let controller = match word {
         "controller" => Controller::nginx(flag("gateway-ctlr-name"), flag("gatewayclass")),
         "server" => Controller::envoy(),

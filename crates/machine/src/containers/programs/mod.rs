@@ -15,7 +15,7 @@ mod stress;
 
 use super::net::PodNet;
 use cli::transport::LocalBoxFuture;
-use container::Spec;
+use container_api::Spec;
 use shell::{Os, Process, Program};
 use std::rc::Rc;
 
@@ -72,7 +72,7 @@ fn own(name: &str, net: &PodNet) -> Rc<Own> {
 /// Installs the missing programs of an image. Returns their names.
 pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet) -> Vec<&'static str> {
     let files = os.files();
-    let all = container::find(&spec.image).tools.split_ascii_whitespace();
+    let all = container_api::find(&spec.image).tools.split_ascii_whitespace();
     let names: Vec<&str> = all.filter(|name| !files.exists(&format!("/usr/bin/{name}"))).collect();
     for name in &names {
         // The disk of a new container has enough space for a few programs.

@@ -1,7 +1,7 @@
 //! The Redis server and `redis-cli`.
 
 use crate::containers::net::PodNet;
-use container::{PacketAnswer, PacketRequest, Reply, Spec};
+use container_api::{PacketAnswer, PacketRequest, Reply, Spec};
 use shell::{Files, Process};
 use sorted::SortedMap;
 use std::collections::VecDeque;
@@ -209,7 +209,7 @@ fn matches(pattern: &str, key: &str) -> bool {
 /// A setting of the server from its arguments, its configuration file, or the defaults.
 fn setting(spec: &Spec, files: &Files, key: &str) -> Option<String> {
     let words = spec.args.get(1..).unwrap_or_default();
-    let flag = container::flag(words, key).map(str::to_owned);
+    let flag = container_api::flag(words, key).map(str::to_owned);
     let file = words.first().filter(|word| !word.starts_with('-')).and_then(|path| files.read(path).ok());
     let file = String::from_utf8_lossy(&file.unwrap_or_default()).into_owned();
     let line = file.lines().find_map(|line| line.trim().strip_prefix(key)?.strip_prefix(' ')).map(str::trim);

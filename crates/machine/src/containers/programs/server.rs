@@ -11,7 +11,7 @@ pub(super) async fn run(process: Process, net: PodNet) -> i32 {
     let words = process.args.clone();
     let image = net.image().to_owned();
     let env: Vec<(String, String)> = process.env.iter().map(|(name, value)| (name.clone(), value.clone())).collect();
-    let ports = container::Command { image: &image, command: &words, args: &[], env: &env }.ports();
+    let ports = container_api::Command { image: &image, command: &words, args: &[], env: &env }.ports();
     let _listening = net.listen(ports);
     process.catch(&[Signal::Term, Signal::Quit, Signal::Int]).await;
     0

@@ -1,7 +1,7 @@
 //! Web applications that show whether they can connect to their database: a course's shop, and WordPress.
 
 use crate::containers::net::PodNet;
-use container::{PacketAnswer, PacketRequest, Reply};
+use container_api::{PacketAnswer, PacketRequest, Reply};
 use etcd::rpc::HttpResponse;
 use shell::{Process, Signal, race};
 

@@ -27,7 +27,7 @@ fn span(text: &str) -> Option<u64> {
 }
 
 pub(super) async fn run(process: Process) -> i32 {
-    let name = container::base_name(&process.args[0]).to_owned();
+    let name = container_api::base_name(&process.args[0]).to_owned();
     let value = |names: &[&str]| {
         let mut words = process.args.iter().enumerate();
         words.find_map(|(at, word)| match word.split_once('=') {

@@ -106,7 +106,7 @@ fn check(cli: &Cli, names: &[String], command: &[String]) -> Result<(), Failure>
         () if !copies && flags.bool("same-node") => "--same-node may only be used with --copy-to.",
         () if !copies && !set.is_empty() => "--set-image may only be used with --copy-to.",
         () if !copies && image.is_empty() => "you must specify --image when not using --copy-to.",
-        () if !image.is_empty() && container::name_error(image).is_some() => {
+        () if !image.is_empty() && container_api::name_error(image).is_some() => {
             let words = format!("invalid image name {}: invalid reference format", go::quote(image));
             return Err(Failure::plain(words));
         }
@@ -283,7 +283,7 @@ async fn copied(cli: &Cli, pod: &Info, command: &[String], profile: Profile) -> 
         .filter_map(|pair| pair.split_once('='))
         .map(|(name, image)| (name.to_owned(), image.to_owned()))
         .collect();
-    if let Some((name, image)) = images.iter().find(|(_, image)| container::name_error(image).is_some()) {
+    if let Some((name, image)) = images.iter().find(|(_, image)| container_api::name_error(image).is_some()) {
         let (image, name) = (go::quote(image), go::quote(name));
         let words = format!("invalid image name {image} for container {name}: invalid reference format");
         return Err(Failure::plain(words));

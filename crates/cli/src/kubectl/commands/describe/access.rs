@@ -1,9 +1,9 @@
 //! ConfigMaps, Secrets, ServiceAccounts and roles.
 
-use api::kinds::signing_status;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use json::Value;
+use kube_api::kinds::signing_status;
 
 use super::writer::{Writer, formatted, items, keys, plain, string, time};
 use super::{head, marks};
@@ -56,7 +56,7 @@ pub fn signing_request(w: &mut Writer, object: &Value) {
     }
     w.field(0, "Status", signing_status(object));
     let pem = STANDARD.decode(string(&spec["request"])).unwrap_or_default();
-    let Some(request) = border::Certificate::read_request(&pem) else { return };
+    let Some(request) = machine_api::Certificate::read_request(&pem) else { return };
     w.line(0, format_args!("Subject:\n\tCommon Name:\t{}\n\tSerial Number:\t", request.subject));
     let (addresses, names): (Vec<String>, Vec<String>) =
         request.hosts.into_iter().partition(|host| host.parse::<std::net::IpAddr>().is_ok());

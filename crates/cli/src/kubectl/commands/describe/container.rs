@@ -1,7 +1,7 @@
 //! Containers of pods and templates.
 
-use api::quantity::milli;
 use json::Value;
+use kube_api::quantity::milli;
 
 use super::writer::{Writer, items, joined, keys, number, plain, string, time, truth};
 

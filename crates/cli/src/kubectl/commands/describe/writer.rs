@@ -8,7 +8,7 @@ use crate::flags::tabwriter::{Fill, align};
 use crate::kubectl::age;
 use crate::kubectl::print::go_json;
 
-pub use api::selector::{show as selector, show_labels as formatted};
+pub use kube_api::selector::{show as selector, show_labels as formatted};
 
 /// Annotations that `describe` omits.
 const HIDDEN: [&str; 1] = ["kubectl.kubernetes.io/last-applied-configuration"];

@@ -44,7 +44,7 @@ async fn selector(cli: &Cli) -> Result<(), Failure> {
     let Some((expression, names)) = cli.args().split_last() else {
         return Err(Failure::plain("one selector is required"));
     };
-    let selector = api::selector::to_object(expression).map_err(Failure::plain)?;
+    let selector = kube_api::selector::to_object(expression).map_err(Failure::plain)?;
     let (infos, mut failures) = chosen(cli, names).await?;
     let others: Vec<String> = selector["matchExpressions"].as_array().into_iter().flatten().map(shown).collect();
     let mut changed = Vec::new();

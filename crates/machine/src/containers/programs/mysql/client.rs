@@ -2,7 +2,7 @@
 
 use super::PORT;
 use crate::containers::net::PodNet;
-use container::{PacketAnswer, PacketRequest, Reply};
+use container_api::{PacketAnswer, PacketRequest, Reply};
 use shell::Process;
 
 /// The server, the credentials and the output format.
@@ -201,7 +201,7 @@ async fn connect(process: &Process, net: PodNet, mut options: Options) -> Result
         options.password = Some(String::from_utf8_lossy(&line).trim_end().to_owned());
         process.print("\n").await;
     } else if options.password.is_some() && process.var("MYSQL_PWD").is_none() && !process.args[0].contains("maria") {
-        let tool = container::base_name(&process.args[0]);
+        let tool = container_api::base_name(&process.args[0]);
         process.eprint(format!("{tool}: [Warning] Using a password on the command line interface can be insecure.\n"));
     }
     if options.host == "localhost" {
@@ -217,7 +217,7 @@ async fn connect(process: &Process, net: PodNet, mut options: Options) -> Result
 
 /// `mysql [-h HOST] [-u USER] [-pPASSWORD] [-e STATEMENT] [DATABASE]`
 pub(in crate::containers::programs) async fn client(process: Process, net: PodNet) -> i32 {
-    let tool = container::base_name(&process.args[0]).to_owned();
+    let tool = container_api::base_name(&process.args[0]).to_owned();
     let mut options = match read(&process) {
         Ok(options) => options,
         Err(why) => {
@@ -291,7 +291,7 @@ async fn shell(process: &Process, connection: &mut Connection<'_>, prompt: &str)
 
 /// `mysqladmin ping` and `mysqladmin status`
 pub(in crate::containers::programs) async fn admin(process: Process, net: PodNet) -> i32 {
-    let tool = container::base_name(&process.args[0]).to_owned();
+    let tool = container_api::base_name(&process.args[0]).to_owned();
     let options = match read(&process) {
         Ok(options) => options,
         Err(why) => {

@@ -7,7 +7,7 @@ mod query;
 mod statement;
 
 use crate::containers::net::PodNet;
-use container::{Reply, Spec};
+use container_api::{Reply, Spec};
 use data::Data;
 use shell::{Files, Process, Signal};
 

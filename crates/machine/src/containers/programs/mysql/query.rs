@@ -4,7 +4,7 @@ use super::Error;
 use super::data::{Column, Table};
 use super::expression::{Fault, NameResolver, Reader, Token, Value};
 use super::statement::{Done, ROWS, Row, Server, full, of_fault, result, syntax, unsupported};
-use container::Reply;
+use container_api::Reply;
 use std::cmp::Ordering;
 
 impl Server<'_> {

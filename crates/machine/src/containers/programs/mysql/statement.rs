@@ -4,7 +4,7 @@ use super::data::{self, Column, Data, OWN, Table, User};
 use super::expression::{Fault, NameResolver, Reader, Token, Value, like, tokens};
 use super::{Error, Session, version};
 use calendar::Moment;
-use container::{Reply, Spec};
+use container_api::{Reply, Spec};
 use shell::Files;
 use std::cell::Cell;
 

@@ -1,0 +1,139 @@
+//! The learner's machine from the lab's point of view.
+
+use crate::{Arrival, Event, Network, Order, Sending};
+use protocol::{Candidate, CommandView, ConsoleChunk, Input, Nodes, PromptView, TerminalId};
+use serde::{Deserialize, Serialize};
+use sim::NodeId;
+use std::rc::Rc;
+
+/// The configuration of a machine.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Setup {
+    /// The seed of its random numbers.
+    pub seed: u64,
+    /// The version of etcd and etcdctl.
+    pub version: String,
+    /// Whether etcd's certificates are at kubeadm's paths.
+    pub tls: bool,
+    /// Whether a kubelet runs, with etcd's manifest as written by kubeadm.
+    pub kubelet: bool,
+    /// Whether etcd is installed. Otherwise, the learner downloads an archive with it.
+    pub etcd: bool,
+    /// Whether it is the control plane node of a Kubernetes cluster, with the administrator's kubeconfig.
+    pub kubernetes: bool,
+    /// Whether that cluster is not set up yet: its nodes only have a kubelet and a container runtime.
+    pub bare: bool,
+    /// The nodes of that cluster.
+    pub nodes: Nodes,
+    /// The calendar time when the world begins, in seconds since 1970.
+    pub epoch: u64,
+}
+
+/// Creates the machines of a world.
+pub type Maker = Rc<dyn Fn(&Setup) -> Box<dyn Machine>>;
+
+/// A shell session without a terminal: variables, directory, history.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SessionId(pub u32);
+
+/// The result of running the machine once.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Turn {
+    /// The budget was exhausted with work left at this time. The other fields are incomplete until that is done.
+    pub more: bool,
+    /// The remaining work waits for the code of a program to load, so running again at once is useless.
+    pub fetching: bool,
+    /// When the next timer expires, in microseconds.
+    pub next_timer: Option<u64>,
+    /// Messages that programs sent.
+    pub sendings: Vec<Sending>,
+    /// Requests of programs to the lab.
+    pub orders: Vec<Order>,
+    /// Reports of programs in containers for the container runtimes of these nodes.
+    pub container_events: Vec<(NodeId, Vec<u8>)>,
+}
+
+/// A machine with files, programs and terminals. It has no clock: the lab passes the time. Its behavior does not depend
+/// on how often it is called.
+pub trait Machine {
+    /// Whether the machine is usable. One whose code is still loading queues events and catches up later, but no
+    /// session can start on it.
+    fn is_here(&self) -> bool {
+        true
+    }
+
+    /// Runs programs at this time, for at most `polls` steps.
+    fn run(&mut self, now: u64, polls: u32) -> Turn;
+
+    /// Delivers a message from the network.
+    fn deliver(&mut self, arrival: Arrival);
+
+    /// Sets which hosts can be reached from now on.
+    fn connect(&mut self, network: Network);
+
+    /// Reports an event of a program's etcd member to the program.
+    fn notify(&mut self, program: u64, event: Event);
+
+    /// Performs a task from a node's container runtime: an encoded `container_api::Task`, with the id of its container.
+    fn perform_task(&mut self, node: NodeId, task: &[u8]);
+
+    /// Handles terminal inputs; other inputs have no effect.
+    fn input(&mut self, input: &Input);
+
+    /// Takes the pending output of the terminals, up to about `limit` bytes.
+    fn output(&mut self, limit: usize) -> Vec<ConsoleChunk>;
+
+    /// The prompts of the terminals.
+    fn prompts(&self) -> Vec<PromptView>;
+
+    /// The latest commands of all terminals.
+    fn commands(&self) -> Vec<CommandView>;
+
+    /// Completes a line at the cursor: returns where the replaced part begins, and the candidates. `None` while the
+    /// required code is loading; the call starts loading it.
+    fn complete(&self, terminal: TerminalId, line: &str, cursor: u32) -> Option<(u32, Vec<Candidate>)>;
+
+    /// The content of a file; `None` if it does not exist. Here and below, a path on another node is prefixed with the
+    /// node's name, as for `scp`: `controlplane2:/var/lib/etcd`.
+    fn read(&self, path: &str) -> Option<Vec<u8>>;
+
+    /// Writes a file and creates its parent directories; `false` if the disk is full.
+    fn write(&mut self, path: &str, content: &[u8]) -> bool;
+
+    /// Appends to a file. Creates it and its parent directories if they do not exist. Data that does not fit on the
+    /// disk is lost.
+    fn append(&mut self, path: &str, content: &[u8]);
+
+    /// Removes a file, or a directory with its contents, if it exists.
+    fn remove(&mut self, path: &str);
+
+    /// The paths of all files.
+    fn paths(&self) -> Vec<String>;
+
+    /// Opens a session without a terminal.
+    fn log_in(&mut self) -> SessionId;
+
+    /// Opens a session with a copy of another one's state.
+    fn copy(&mut self, session: SessionId) -> SessionId;
+
+    /// Runs a command line without a terminal.
+    fn exec(&mut self, script: &str, session: SessionId) -> Box<dyn Job>;
+
+    /// Creates a machine with the same files at the same time, without running programs.
+    fn fork(&self) -> Box<dyn Machine>;
+}
+
+/// A running command line, and its output so far.
+pub trait Job {
+    /// The standard output so far.
+    fn stdout(&self) -> Vec<u8>;
+
+    /// The standard error so far.
+    fn stderr(&self) -> Vec<u8>;
+
+    /// The exit code, once the command line has finished.
+    fn code(&self) -> Option<i32>;
+
+    /// Sends a signal to everything it runs, as Ctrl-C in a terminal does with `INT`. Unknown names count as `INT`.
+    fn signal(&self, name: &str);
+}

@@ -1,0 +1,22 @@
+//! The second wasm module of the Web Worker: the learner's machine. It answers the questions of the first module
+//! synchronously and in world time. It contains no logic.
+
+#![forbid(unsafe_code)]
+
+mod parts;
+
+use machine_api::Far;
+use std::cell::RefCell;
+use wasm_bindgen::prelude::wasm_bindgen;
+
+thread_local! {
+    static FAR: RefCell<Far> = RefCell::new(Far::new(machine::maker_with(parts::PARTS)));
+}
+
+/// Answers a question of [`machine_api::Near`].
+#[wasm_bindgen]
+pub fn answer(question: &[u8]) -> Vec<u8> {
+    FAR.with_borrow_mut(|far| far.answer(question))
+}
+
+fn main() {}

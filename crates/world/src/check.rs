@@ -1,0 +1,70 @@
+//! Checks whether a lab's goal is reached. A check runs in a fork of the world, so it changes nothing.
+
+use crate::World;
+use machine_api::Job;
+use protocol::Verdict;
+
+/// The world time a check may take, in microseconds. A client that reaches no server gives up after five seconds, and a
+/// check makes several requests.
+const LIMIT: u64 = 60_000_000;
+/// The number of budget checks before a check is aborted. This ends a check that loops without letting time pass.
+const TURNS: u32 = 1_000;
+/// The most characters of a check's output that are shown.
+const SAYS_MAX: usize = 1_000;
+
+/// A running check.
+pub(crate) struct Check {
+    fork: World,
+    job: Box<dyn Job>,
+    /// The world time at which it is aborted.
+    limit: u64,
+    turns: u32,
+}
+
+impl World {
+    /// Runs a check in a fork of this world. Exit code 0 means that the goal is reached; standard output tells the
+    /// learner what is missing.
+    pub fn check(&self, script: &str) -> Verdict {
+        let mut check = Check::start(self, script);
+        check.advance().unwrap_or_else(|| check.verdict())
+    }
+}
+
+impl Check {
+    /// Starts a check of the current world.
+    pub fn start(world: &World, script: &str) -> Self {
+        let mut fork = world.fork();
+        let job = fork.begin(script);
+        Self { limit: fork.now() + LIMIT, fork, job, turns: TURNS }
+    }
+
+    /// Runs the check to its end; `None` while it waits for the code of a program.
+    pub fn advance(&mut self) -> Option<Verdict> {
+        let Self { fork, job, limit, turns } = self;
+        let mut in_time = || {
+            *turns = turns.saturating_sub(1);
+            *turns > 0
+        };
+        while job.code().is_none() && fork.now() < *limit {
+            let next = fork.next_event().unwrap_or(*limit).clamp(fork.now(), *limit);
+            if !fork.advance(next, &mut in_time) {
+                if fork.is_fetching() {
+                    return None;
+                }
+                break;
+            }
+        }
+        Some(self.verdict())
+    }
+
+    fn verdict(&self) -> Verdict {
+        let says = String::from_utf8_lossy(&self.job.stdout()).trim().chars().take(SAYS_MAX).collect();
+        match self.job.code() {
+            Some(code) => Verdict { reached: code == 0, says },
+            None => Verdict {
+                reached: false,
+                says: "The check did not finish, because the cluster does not respond.".into(),
+            },
+        }
+    }
+}

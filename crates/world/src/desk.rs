@@ -1,0 +1,429 @@
+//! The desk: a world with clock controls, driven by the page. It converts wall time to world time, records the inputs,
+//! and reports what changed. The events in the world never depend on how it is pumped.
+
+use crate::{
+    World, WorldSetup,
+    check::Check,
+    clock_step::ClockStep,
+    inside::{self, Observer},
+    kubernetes::{Kubernetes, Reporter},
+    preparation::Preparation,
+    replay::Replay,
+    wire,
+};
+use machine_api::{Maker, Named};
+use protocol::{
+    Candidate, ClockControl, CommandView, ConsoleChunk, Details, Frame, FromLab, Input, Inside, Logged, MemberView,
+    PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, TerminalId, ToLab, Verdict,
+};
+use sim::Drift;
+use std::collections::VecDeque;
+
+/// The speed of real time, in thousandths as in [`ClockControl::Speed`].
+const SPEED_ONE: u32 = 1000;
+const SPEED_MAX: u32 = 1_000_000;
+/// The most world time that the simulation may lag behind, in microseconds of wall time. A world that is too heavy for
+/// the requested speed runs as fast as it can instead of falling further behind.
+const PENDING_MAX_WALL: u64 = 100_000;
+/// The most messages in a frame.
+const WIRE_MAX: usize = 256;
+/// The most output in a frame, in bytes. The rest is sent with the following frames.
+pub const CONSOLE_MAX: usize = 64 * 1024;
+/// The shortest interval between two frames of a busy world, in microseconds of wall time. Drawing a frame is more
+/// expensive for the page than computing it is here, and more frames would not be visible.
+const FRAME_MIN_WALL: u64 = 32_000;
+/// How long code may take to load before the page is informed, in microseconds of wall time.
+const FETCH_SILENT_WALL: u64 = 300_000;
+
+/// A world and its clock, controlled through the protocol.
+pub struct Desk {
+    world: World,
+    machines: Maker,
+    /// Support for worlds with Kubernetes, if this desk has it.
+    kubernetes: Option<Kubernetes>,
+    playing: bool,
+    speed: u32,
+    /// World time still to be simulated, in thousandths of a microsecond.
+    pending_time: u64,
+    inspected: Option<String>,
+    replay: Option<Replay>,
+    /// The replay progress last reported to the page.
+    replayed: u64,
+    /// Output from the replay that is still to be shown.
+    printed: VecDeque<ConsoleChunk>,
+    /// Inputs that wait for the end of the current instant. A replay applies an input after everything else that
+    /// happened at the same time, so the live world must do so, too.
+    waiting: VecDeque<Input>,
+    /// A step of the clock that is not finished.
+    clock_step: Option<ClockStep>,
+    /// The latest requested check, by id, while it waits for the code of a program.
+    check: Option<(u64, Check)>,
+    /// The completion request that waits for code to load.
+    pending_completion: Option<PendingCompletion>,
+    behind: bool,
+    /// How long code has been loading, in microseconds of wall time, and whether the page was informed.
+    fetching: u64,
+    fetching_reported: bool,
+    /// Wall time since the last frame, in microseconds.
+    since_frame: u64,
+    /// The state last sent to the page, so that only changes are sent.
+    last_sent: SentState,
+    observer: Observer,
+    /// Reports on Kubernetes, in worlds that have it.
+    reporter: Option<Box<dyn Reporter>>,
+}
+
+/// A pending [`ToLab::Complete`].
+struct PendingCompletion {
+    id: u64,
+    terminal: TerminalId,
+    line: String,
+    cursor: u32,
+}
+
+#[derive(Default)]
+struct SentState {
+    now: Option<u64>,
+    clock: Option<(bool, u32)>,
+    members: Vec<MemberView>,
+    prompts: Vec<PromptView>,
+    commands: Vec<CommandView>,
+    details: Option<Details>,
+    wire: u64,
+}
+
+impl Desk {
+    /// Creates the world of a session. The following pumps replay its log. If the session is invalid, or needs
+    /// Kubernetes and this desk has no support for it, the page gets a reason and a fresh world from the same seed.
+    pub fn open(session: Session, machines: &Maker, kubernetes: Option<Kubernetes>, out: &mut Vec<FromLab>) -> Self {
+        Self::open_drifting(session, machines, kubernetes, Drift::default(), out)
+    }
+
+    /// See [`World::stop_hashing`].
+    pub fn stop_hashing(&mut self) {
+        self.world.stop_hashing();
+    }
+
+    /// Like [`Desk::open`], in a world that deviates from the one in which the session was stored, as the world of
+    /// another release does.
+    pub fn open_drifting(
+        session: Session,
+        machines: &Maker,
+        kubernetes: Option<Kubernetes>,
+        drift: Drift,
+        out: &mut Vec<FromLab>,
+    ) -> Self {
+        let prepared = session.check().and_then(|()| prepare(&session, kubernetes));
+        let (mut session, preparation) = match prepared {
+            Ok(preparation) => (session, preparation),
+            Err(reason) => {
+                out.push(FromLab::SessionRefused { reason });
+                (Session::fresh(session.seed, Setup::default()), None)
+            }
+        };
+        let setup = WorldSetup { drift, ..WorldSetup::of_session(&session) };
+        let mut world = World::new(session.seed, &setup, machines);
+        world.open_terminal(protocol::TerminalId(0));
+        if let Some(kubernetes) = kubernetes.filter(|_| setup.kubernetes) {
+            (kubernetes.give_names)(&mut world, &mut session);
+        }
+        let replay = Replay::new(session, preparation, setup.kubelet, kubernetes.filter(|_| setup.kubernetes));
+        Self {
+            world,
+            machines: machines.clone(),
+            kubernetes,
+            playing: true,
+            speed: SPEED_ONE,
+            pending_time: 0,
+            inspected: None,
+            replay: Some(replay),
+            replayed: 0,
+            printed: VecDeque::new(),
+            waiting: VecDeque::new(),
+            clock_step: None,
+            check: None,
+            pending_completion: None,
+            behind: false,
+            fetching: 0,
+            fetching_reported: false,
+            since_frame: FRAME_MIN_WALL,
+            last_sent: SentState::default(),
+            observer: Observer::default(),
+            reporter: kubernetes.filter(|_| setup.kubernetes).map(Kubernetes::observer),
+        }
+    }
+
+    /// The world, for checks and for the native program.
+    pub fn world(&self) -> &World {
+        &self.world
+    }
+
+    /// Whether the world is ready: its preparation is finished, and its log is replayed.
+    pub fn is_ready(&self) -> bool {
+        self.replay.is_none()
+    }
+
+    /// Whether the last pump exhausted its budget with work left. Work that waits for code to load does not count.
+    pub fn is_behind(&self) -> bool {
+        self.behind && !self.world.is_fetching()
+    }
+
+    /// Handles a message from the page.
+    pub fn handle(&mut self, message: ToLab, out: &mut Vec<FromLab>) {
+        match message {
+            ToLab::Start(session) => *self = Self::open(session, &self.machines.clone(), self.kubernetes, out),
+            ToLab::Input(input) => self.waiting.push_back(input),
+            ToLab::Clock(control) => self.clock(control),
+            ToLab::Inspect(component) => {
+                self.inspected = component;
+                self.last_sent.details = None;
+            }
+            ToLab::Look(look) => self.observer.set_view(look),
+            ToLab::Follow(command) => out.push(FromLab::Waterfall(self.world.waterfall(command))),
+            ToLab::Replay(command) => out.push(FromLab::Story(self.story(command))),
+            ToLab::Complete { id, terminal, line, cursor } => {
+                self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
+                self.complete(out);
+            }
+            ToLab::Check { id, script } => {
+                if self.replay.is_none() && self.world.machine().is_here() {
+                    self.check = Some((id, Check::start(&self.world, &script)));
+                    self.continue_check(out);
+                } else {
+                    let says = "The cluster is still being prepared.".into();
+                    out.push(FromLab::Verdict { id, verdict: Verdict { reached: false, says } });
+                }
+            }
+        }
+    }
+
+    /// The effects of a command, step by step.
+    fn story(&self, command: u64) -> Option<Story> {
+        let view = self.world.commands().into_iter().find(|view| view.id == command)?;
+        match self.kubernetes.filter(|_| self.reporter.is_some()) {
+            Some(kubernetes) => (kubernetes.story)(&self.world, &view),
+            None => crate::story::of(&self.world.cluster, &view),
+        }
+    }
+
+    /// Answers the pending completion request once the required code is loaded. Only the latest request is answered.
+    fn complete(&mut self, out: &mut Vec<FromLab>) {
+        let Some(PendingCompletion { id, terminal, line, cursor }) = &self.pending_completion else { return };
+        if let Some((start, candidates)) = self.world.complete(*terminal, line, *cursor) {
+            let named = |candidate: Candidate| match (Named::read(&candidate.text), self.kubernetes) {
+                (Some(wanted), Some(kubernetes)) => (kubernetes.complete)(&self.world, &wanted),
+                (Some(_), None) => Vec::new(),
+                (None, _) => vec![candidate],
+            };
+            let candidates = candidates.into_iter().flat_map(named).collect();
+            out.push(FromLab::Completion { id: *id, start, candidates });
+            self.pending_completion = None;
+        }
+    }
+
+    /// Continues a check.
+    fn continue_check(&mut self, out: &mut Vec<FromLab>) {
+        let Some((id, mut check)) = self.check.take() else { return };
+        match check.advance() {
+            Some(verdict) => out.push(FromLab::Verdict { id, verdict }),
+            None => self.check = Some((id, check)),
+        }
+    }
+
+    fn clock(&mut self, control: ClockControl) {
+        (self.pending_time, self.clock_step) = (0, None);
+        match control {
+            ClockControl::Play => self.playing = true,
+            ClockControl::Pause => self.playing = false,
+            ClockControl::Speed(speed) => self.speed = speed.clamp(1, SPEED_MAX),
+            ClockControl::Step => self.start_step(ClockStep::to_arrival(&self.world)),
+            ClockControl::Catch => self.start_step(ClockStep::to_message(&self.world)),
+        }
+    }
+
+    fn start_step(&mut self, step: ClockStep) {
+        (self.playing, self.clock_step) = (false, Some(step));
+        self.continue_step(&mut || true);
+    }
+
+    /// Continues a step of the clock; `false` if it is not finished.
+    fn continue_step(&mut self, in_time: &mut dyn FnMut() -> bool) -> bool {
+        let arrived = self.clock_step.as_mut().is_none_or(|step| step.advance(&mut self.world, in_time));
+        if arrived {
+            self.clock_step = None;
+        }
+        arrived
+    }
+
+    /// Runs the world for `wall` microseconds of wall time at its speed, as long as `in_time` returns true, and reports
+    /// what changed.
+    pub fn pump(&mut self, wall: u64, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromLab>) {
+        if self.replay.is_some() {
+            self.pump_replay(in_time, out);
+            return;
+        }
+        self.complete(out);
+        self.continue_check(out);
+        self.behind = !(self.continue_step(in_time) && self.take_inputs(in_time, out));
+        if self.playing && !self.behind {
+            let pending_time = self.pending_time.saturating_add(wall.saturating_mul(u64::from(self.speed)));
+            self.pending_time = pending_time.min(PENDING_MAX_WALL * u64::from(self.speed));
+            let target = self.world.now() + self.pending_time / 1000;
+            let before = self.world.now();
+            self.behind = !self.world.advance(target, in_time);
+            self.pending_time = self.pending_time.saturating_sub((self.world.now() - before).saturating_mul(1000));
+        }
+        self.since_frame = self.since_frame.saturating_add(wall);
+        if !self.behind || self.since_frame >= FRAME_MIN_WALL {
+            self.since_frame = 0;
+            self.frame(out);
+        }
+        self.report_fetching(wall, out);
+    }
+
+    /// Informs the page when code takes long to load, and when it has loaded.
+    fn report_fetching(&mut self, wall: u64, out: &mut Vec<FromLab>) {
+        let fetching = self.world.is_fetching() || self.check.is_some();
+        self.fetching = if fetching { self.fetching.saturating_add(wall) } else { 0 };
+        let is_slow = self.fetching > FETCH_SILENT_WALL;
+        if self.fetching_reported != is_slow {
+            self.fetching_reported = is_slow;
+            out.push(FromLab::Fetching(is_slow));
+        }
+    }
+
+    /// Applies the waiting inputs at the end of the current instant; `false` if the budget ran out before that.
+    fn take_inputs(&mut self, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromLab>) -> bool {
+        loop {
+            // Commands can start while the clock is paused: they run until they need time to pass.
+            if !self.world.advance(self.world.now(), in_time) {
+                return false;
+            }
+            if !self.world.machine().is_here() {
+                return true;
+            }
+            let Some(input) = self.waiting.pop_front() else { return true };
+            if let Some(words) = inside::outcome(&self.world.cluster, &input) {
+                out.push(FromLab::Inside(Inside::Outcome(words)));
+                out.extend(inside::message(&self.world.cluster, &input).map(FromLab::MadeUp));
+            }
+            if let (Input::Submit { text, .. }, Some(kubernetes)) = (&input, self.kubernetes) {
+                out.extend((kubernetes.generated_names)(&self.world, text).into_iter().map(FromLab::MadeUp));
+            }
+            self.world.apply(&input);
+            // The page considers the prompt busy from here on. It has to be sent again even if the command ends before
+            // the next frame and the prompt has not changed.
+            if let Input::Submit { terminal, .. } = &input {
+                self.last_sent.prompts.retain(|prompt| prompt.terminal != *terminal);
+            }
+            out.push(FromLab::Logged(Logged { at: self.world.now(), input }));
+        }
+    }
+
+    fn pump_replay(&mut self, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromLab>) {
+        let Some(mut replay) = self.replay.take_if(|replay| !replay.needs_machine() || self.world.machine().is_here())
+        else {
+            return;
+        };
+        self.behind = true;
+        if replay.advance(&mut self.world, in_time) {
+            self.printed = std::mem::take(&mut replay.printed);
+            out.extend(
+                replay.recorded_session(&self.world).map(|(session, differ)| FromLab::Retold { session, differ }),
+            );
+            out.push(FromLab::Ready);
+            self.behind = false;
+            // Messages from before the learner's arrival are not reported.
+            self.last_sent.wire = wire::last(&self.world.cluster);
+            return self.frame(out);
+        }
+        if self.world.now() >= self.replayed + REPLAY_REPORT_INTERVAL {
+            self.replayed = self.world.now();
+            out.push(FromLab::Replaying { at: self.replayed, until: replay.until() });
+        }
+        self.replay = Some(replay);
+    }
+
+    fn details(&self, component: &str) -> Option<Details> {
+        let of_kubernetes = || self.reporter.as_ref()?.details(&self.world.cluster, component);
+        self.world.details(component).or_else(of_kubernetes)
+    }
+
+    /// Takes pending output, up to the limit of a frame.
+    fn console(&mut self) -> Vec<ConsoleChunk> {
+        let (mut console, mut budget) = (Vec::new(), CONSOLE_MAX);
+        while budget > 0 {
+            let Some(chunk) = self.printed.pop_front() else {
+                console.extend(self.world.take_console(budget));
+                break;
+            };
+            budget = budget.saturating_sub(chunk.text.len());
+            console.push(chunk);
+        }
+        console
+    }
+
+    fn frame(&mut self, out: &mut Vec<FromLab>) {
+        let slow = !self.playing || self.speed <= protocol::SLOW;
+        self.observer.report_changes(&self.world.cluster, slow, out);
+        let members = self.world.members();
+        let changes =
+            self.reporter.as_mut().and_then(|reporter| reporter.changes(&self.world.cluster)).map(FromLab::Kubernetes);
+        let details = self.inspected.as_deref().and_then(|component| self.details(component));
+        let (wire, wire_skipped) = self.world.wire_since(&mut self.last_sent.wire, WIRE_MAX);
+        let console = self.console();
+        let prompts = self.world.prompts();
+        let commands = self.world.commands();
+        let clock = (self.playing, self.speed);
+        let changed = self.last_sent.now != Some(self.world.now())
+            || self.last_sent.clock != Some(clock)
+            || self.last_sent.members != members
+            || self.last_sent.prompts != prompts
+            || self.last_sent.commands != commands
+            || self.last_sent.details != details
+            || !console.is_empty();
+        if !changed {
+            return out.extend(changes);
+        }
+        let news_of =
+            |all: &[CommandView]| all.iter().filter(|c| !self.last_sent.commands.contains(c)).cloned().collect();
+        let frame = Frame {
+            now: self.world.now(),
+            playing: self.playing,
+            speed: self.speed,
+            members: members.clone(),
+            wire,
+            wire_skipped,
+            console,
+            prompts: prompts.iter().filter(|p| !self.last_sent.prompts.contains(p)).cloned().collect(),
+            commands: news_of(&commands),
+            details: details.clone(),
+        };
+        out.push(FromLab::Frame(frame));
+        // Messages come first, followed by their effects.
+        out.extend(changes);
+        self.last_sent = SentState {
+            now: Some(self.world.now()),
+            clock: Some(clock),
+            members,
+            prompts,
+            commands,
+            details,
+            wire: self.last_sent.wire,
+        };
+    }
+}
+
+/// The preparation of a session's world before its log is replayed.
+///
+/// # Errors
+/// Describes what is not supported here.
+fn prepare(session: &Session, kubernetes: Option<Kubernetes>) -> Result<Option<Preparation>, String> {
+    match (&session.exercise, session.setup) {
+        (Some(exercise), _) => Preparation::of(exercise, kubernetes).map(Some),
+        (None, Setup::Kubernetes(_)) => Preparation::of_kubernetes(kubernetes).map(Some),
+        (None, Setup::BareNodes(_)) => Preparation::of_bare_nodes(kubernetes).map(Some),
+        (None, Setup::AtWork(_)) => Preparation::of_cluster_at_work(kubernetes).map(Some),
+        (None, _) => Ok(None),
+    }
+}

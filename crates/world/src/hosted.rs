@@ -1,0 +1,158 @@
+//! Members that the learner starts with the program `etcd`. The program runs on the learner's machine, its member in
+//! the simulation, and this module passes events between the two.
+
+use crate::{World, cluster::Member, condition::Condition};
+use machine_api::{Event, Launch, Order};
+use sim::{Fault, NodeId};
+use sorted::SortedMap;
+
+/// The most members with different names that a learner can start.
+const HAND_STARTED_MAX: usize = 16;
+
+/// What a program has received from its member. The key is the program's number.
+#[derive(Clone, Debug)]
+pub(crate) struct Link {
+    pub node: NodeId,
+    /// The position in the member's log up to which it was shown.
+    cursor: u64,
+    started: bool,
+    ready: bool,
+}
+
+/// The programs that have a running member.
+pub(crate) type Links = SortedMap<u64, Link>;
+
+/// The sockets of a member, one per line: address, port, program and process id.
+pub(crate) fn sockets(member: &Member) -> String {
+    let places = member.clients.iter().chain(&member.peers).chain(&member.metrics);
+    places.map(|(host, port)| format!("{host} {port} etcd {}\n", kube::number(member.node))).collect()
+}
+
+/// The process id and command line of a member.
+fn command_line(member: &Member) -> String {
+    let (number, port) = (kube::number(member.node), member.client_port);
+    let urls = format!("--listen-client-urls http://127.0.0.1:{port}");
+    format!("{number} etcd --name {} --data-dir {} {urls}\n", member.name, member.data_dir)
+}
+
+impl World {
+    /// Carries out the requests of programs.
+    pub(crate) fn execute_orders(&mut self, orders: Vec<Order>) {
+        self.cluster.run_until(self.now());
+        for order in orders {
+            match order {
+                Order::Launch { program, launch } => self.launch(program, *launch),
+                Order::Terminate { program } => {
+                    if let Some(node) = self.linked(program) {
+                        self.cluster.fault(&Fault::Terminate { node });
+                    }
+                }
+                Order::Abandon { program } => {
+                    let node = self.linked(program).filter(|node| self.cluster.is_running(*node));
+                    self.links.remove(&program);
+                    if let Some(name) = node.map(|node| self.cluster.name_of(node).to_owned()) {
+                        self.operate(&crate::Operation::Stop(name));
+                    }
+                }
+                order => match (self.supervision, order) {
+                    (Some(supervision), order) => (supervision.execute_order)(self, order),
+                    (None, Order::Ask { program, words, .. }) => {
+                        let answer = self.answer_of_members(&words);
+                        self.machine.notify(program, Event::Answer(answer));
+                    }
+                    _ => {}
+                },
+            }
+        }
+        self.forward_member_events();
+    }
+
+    /// Lists the processes of members that were not started by hand, or the sockets of all members, one per line;
+    /// `None` for other requests.
+    fn answer_of_members(&self, words: &[String]) -> Option<String> {
+        let running = self.cluster.members().iter().filter(|member| self.cluster.is_running(member.node));
+        match words {
+            [word] if word == "sockets" => Some(running.map(sockets).collect()),
+            [word] if word == "processes" => {
+                let by_hand: Vec<NodeId> = self.links.values().map(|link| link.node).collect();
+                Some(running.filter(|member| !by_hand.contains(&member.node)).map(command_line).collect())
+            }
+            _ => None,
+        }
+    }
+
+    fn linked(&self, program: u64) -> Option<NodeId> {
+        self.links.get(&program).map(|link| link.node)
+    }
+
+    fn launch(&mut self, program: u64, launch: Launch) {
+        let Some(name) = self.component_name(&launch) else {
+            self.machine.notify(program, Event::Ended { code: 1 });
+            return;
+        };
+        let Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics } = launch;
+        let port = |sockets: &[(String, u16)]| sockets.first().map_or(0, |(_, port)| *port);
+        let node = self.cluster.put(Member {
+            name: name.clone(),
+            node: NodeId(0),
+            host: "127.0.0.1".into(),
+            client_port: port(&clients),
+            peer_port: port(&peers),
+            clients,
+            peers,
+            metrics,
+            tls,
+            peer_tls,
+            data_dir,
+            wal_dir,
+            condition: Condition::default(),
+        });
+        self.cluster.set_config(&name, config);
+        self.cluster.share_addresses();
+        let cursor = self.cluster.server(node).map_or(0, |server| server.log_since(u64::MAX).1);
+        self.links.insert(program, Link { node, cursor, started: false, ready: false });
+        self.operate(&crate::Operation::Start(name));
+    }
+
+    /// The name of a member on the diagram: its own name, unless another running member has it.
+    fn component_name(&self, launch: &Launch) -> Option<String> {
+        let own = &launch.config.name;
+        let numbered = (2..=HAND_STARTED_MAX).map(|number| format!("{own}-{number}"));
+        let mut names = std::iter::once(own.clone()).chain(numbered);
+        let free = |name: &String| match self.cluster.find(name) {
+            Some(member) => !self.cluster.is_running(member.node),
+            None => self.cluster.members().len() < HAND_STARTED_MAX,
+        };
+        names.find(free)
+    }
+
+    /// Sends the events of members to their programs.
+    pub(crate) fn forward_member_events(&mut self) {
+        if self.links.is_empty() {
+            return;
+        }
+        let mut links = std::mem::take(&mut self.links);
+        links.retain(|program, link| {
+            let node = link.node;
+            let Some(server) = self.cluster.server(node) else { return true };
+            let (lines, cursor) = server.log_since(link.cursor);
+            let (member, published) = (server.member_id(), server.is_published());
+            let ended = !self.cluster.is_running(node);
+            let mut events: Vec<Event> = lines.into_iter().map(Event::Line).collect();
+            events.extend(member.filter(|_| !link.started).map(|id| Event::Started { id }));
+            events.extend((published && !link.ready).then_some(Event::Ready));
+            events.extend(ended.then(|| self.cluster.exit_event(node)));
+            events.into_iter().for_each(|event| self.machine.notify(*program, event));
+            link.cursor = cursor;
+            link.started |= member.is_some();
+            link.ready |= published;
+            if ended {
+                let name = self.cluster.name_of(node).to_owned();
+                self.save_disk(&name);
+                self.refresh_network();
+            }
+            !ended
+        });
+        self.links = links;
+    }
+}

@@ -1,0 +1,147 @@
+//! Support for worlds with Kubernetes: creates the components, and reports on them to the page.
+//!
+//! Everything is reached through [`Kubernetes`], which only desks with support for such worlds have. So the wasm module
+//! for worlds with only etcd is linked without it.
+
+mod completion;
+mod names;
+mod objects;
+mod registry;
+mod services;
+mod story;
+
+use crate::{
+    World,
+    cluster::{Cluster, Component},
+    quiet::written,
+    view,
+};
+use protocol::{ComponentView, Details, Fact, KubernetesNews, MadeUp, Nodes, Power, Session};
+use registry::Registry;
+pub(crate) use registry::{stored, stored_revision};
+use sorted::SortedMap;
+
+/// Adds the components of a cluster with these nodes to a world that already has their etcd members.
+pub type Components = fn(&mut World, Nodes);
+
+/// The functions needed for a world with Kubernetes.
+#[derive(Clone, Copy)]
+pub struct Kubernetes {
+    pub(crate) components: Components,
+    /// The components on nodes that are not set up yet.
+    pub(crate) bare: Components,
+    /// Creates the initial workload of a cluster.
+    pub(crate) workload: Components,
+    /// Whether every node is ready and all containers are running.
+    pub(crate) is_ready: fn(&World) -> bool,
+    observer: fn() -> Box<dyn Reporter>,
+    /// The time of the last write to the cluster after a record of the trace. Advances the record.
+    pub(crate) last_write: fn(&World, &mut u64) -> Option<u64>,
+    /// The generated names in a typed line.
+    pub(crate) generated_names: fn(&World, &str) -> Vec<MadeUp>,
+    /// Completes names in the cluster for a program.
+    pub(crate) complete: fn(&World, &machine_api::Named) -> Vec<protocol::Candidate>,
+    /// The story of a command.
+    pub(crate) story: fn(&World, &protocol::CommandView) -> Option<protocol::Story>,
+    /// Makes the cluster generate the names that a stored session contains or that were typed in it.
+    pub(crate) give_names: fn(&mut World, &mut Session),
+}
+
+impl Kubernetes {
+    /// Clusters in kubeadm's layout.
+    pub fn kubeadm() -> Self {
+        Self {
+            components: |world, nodes| place(world, kube::Layout::of(nodes)),
+            bare: |world, nodes| place(world, kube::Layout { set_up: false, ..kube::Layout::of(nodes) }),
+            workload: |world, nodes| world.place(kube::workload(world.cluster.epoch(), nodes)),
+            is_ready: |world| registry::is_ready(&world.cluster),
+            observer: || Box::new(Observer::default()),
+            last_write: |world, record| written(&world.cluster, record),
+            generated_names: names::generated_names,
+            complete: completion::names,
+            story: |world, command| story::of(&world.cluster, command),
+            give_names: names::set_names,
+        }
+    }
+
+    /// Creates an observer that has not reported anything yet.
+    pub(crate) fn observer(self) -> Box<dyn Reporter> {
+        (self.observer)()
+    }
+}
+
+fn place(world: &mut World, layout: kube::Layout) {
+    world.place(kube::placed(&world.etcd(), world.cluster.epoch(), layout));
+}
+
+/// An observer that remembers what it has reported, so that only changes are sent.
+pub(crate) trait Reporter {
+    /// Changes since the last call; `None` if there are none.
+    fn changes(&mut self, cluster: &Cluster) -> Option<KubernetesNews>;
+
+    /// The panel of a component, a node or a pod; `None` if it does not exist.
+    fn details(&self, cluster: &Cluster, part: &str) -> Option<Details>;
+}
+
+/// Components that are not on the diagram.
+const HIDDEN: [&str; 5] = ["kubeadm", "kubectl", "systemd ", kube::MACHINE, kube::SCHEDULERS];
+
+#[derive(Default)]
+struct Observer {
+    components: SortedMap<String, ComponentView>,
+    registry: Registry,
+}
+
+impl Reporter for Observer {
+    fn changes(&mut self, cluster: &Cluster) -> Option<KubernetesNews> {
+        let mut changes = self.registry.changes(cluster).unwrap_or_default();
+        let was_silent = changes == KubernetesNews::default();
+        // Components that are not on the diagram are not reported.
+        let is_shown = |component: &&Component| !HIDDEN.iter().any(|hidden| component.name.starts_with(hidden));
+        for component in cluster.components().iter().filter(is_shown) {
+            let view = ComponentView {
+                name: component.name.clone(),
+                power: view::power(cluster, component.node),
+                cut_off: component.condition.cut_outgoing || component.condition.cut_incoming,
+            };
+            // A component that has never run does not exist yet.
+            if self.components.get(&view.name).map_or(view.power != Power::Stopped, |known| *known != view) {
+                self.components.insert(view.name.clone(), view.clone());
+                changes.components.push(view);
+            }
+        }
+        (!was_silent || !changes.components.is_empty()).then_some(changes)
+    }
+
+    fn details(&self, cluster: &Cluster, part: &str) -> Option<Details> {
+        let mut details = component(cluster, part).or_else(|| objects::details(cluster, part))?;
+        if let Some(service) = self.registry.service(part) {
+            let fact = |name: &str, value: String| Fact { name: name.into(), value };
+            details
+                .facts
+                .push(fact("Endpoints", if service.pods.is_empty() { "none".into() } else { service.pods.join(", ") }));
+            if !service.trouble.is_empty() {
+                details.facts.insert(0, fact("Why no traffic arrives", service.trouble.clone()));
+            }
+        }
+        Some(details)
+    }
+}
+
+/// The panel of a component.
+fn component(cluster: &Cluster, name: &str) -> Option<Details> {
+    let component = cluster.components().iter().find(|component| component.name == name)?;
+    let summary = cluster.component_summary(component.node)?;
+    let fact = |(name, value)| Fact { name, value };
+    let mut facts = vec![fact(("Process".into(), view::process(cluster, component.node, component.condition)))];
+    // A dead process has no status, but its log is still on the disk.
+    if view::power(cluster, component.node) == Power::Stopped {
+        facts.extend(cluster.restart_plan(component.node).map(|after| fact(("Comes back".into(), after))));
+    } else {
+        facts.extend(summary.facts.into_iter().map(fact));
+    }
+    facts.extend(cluster.managed_summary(component.node).into_iter().flat_map(|summary| summary.facts).map(fact));
+    let earlier = summary.log.len().saturating_sub(view::LINES_MAX);
+    let lines = summary.log.into_iter().skip(earlier).collect();
+    Some(Details { component: name.to_owned(), facts, lines, ..Details::default() })
+}

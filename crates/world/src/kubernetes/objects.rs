@@ -1,0 +1,293 @@
+//! Summarizes nodes and pods in the words of `kubectl`.
+
+use super::registry::store;
+use crate::cluster::Cluster;
+use etcd::rpc::KeyValue;
+use etcd::store::{KeyRange, RangeOptions};
+use json::Value;
+use kube_api::{Object, pods};
+use protocol::{Details, Fact, NodeView, PodPhase, PodView};
+
+pub(super) fn object(stored: &[u8]) -> Option<Object> {
+    json::from_slice(stored).ok().map(Object::from).filter(|object| !object.name().is_empty())
+}
+
+/// The summary of a node.
+pub(super) fn node(stored: &[u8]) -> Option<NodeView> {
+    let node = object(stored)?;
+    Some(NodeView { name: node.name().into(), status: node_status(&node) })
+}
+
+/// The summary of a pod.
+pub(super) fn pod(stored: &[u8]) -> Option<PodView> {
+    pod_with_ports(stored).map(|(pod, _)| pod)
+}
+
+/// The summary of a pod, and the ports that its containers declare.
+pub(super) fn pod_with_ports(stored: &[u8]) -> Option<(PodView, Vec<u64>)> {
+    let pod = object(stored)?;
+    let summary = pods::summary(&pod);
+    let count = |many: usize| u16::try_from(many).unwrap_or(u16::MAX);
+    let view = PodView {
+        namespace: pod.namespace().into(),
+        name: pod.name().into(),
+        node: pod.text("/spec/nodeName").into(),
+        phase: PodPhase::of(pod.text("/status/phase")),
+        ready: (count(summary.ready), count(summary.total)),
+        status: summary.reason,
+        workload: workload(&pod),
+    };
+    let ports = pod.list("/spec/containers").iter().filter_map(|container| container["ports"].as_array()).flatten();
+    Some((view, ports.filter_map(|port| port["containerPort"].as_u64()).collect()))
+}
+
+/// The workload that owns a pod. A Deployment's pods belong to one of its ReplicaSets, whose name ends with the hash of
+/// the template.
+fn workload(pod: &Object) -> String {
+    let Some(owner) = pod.controller() else { return pod.name().into() };
+    let (name, hash) = (text(owner, "/name"), pod.label("pod-template-hash").unwrap_or("-"));
+    name.strip_suffix(hash).and_then(|name| name.strip_suffix('-')).unwrap_or(name).into()
+}
+
+/// Whether a Deployment has the desired number of pods, and all are available.
+pub(super) fn is_available(stored: &[u8]) -> bool {
+    object(stored).is_some_and(|of| of.number("/spec/replicas") == of.number("/status/availableReplicas"))
+}
+
+/// The number of endpoints in an EndpointSlice.
+pub(super) fn endpoints(stored: &[u8]) -> usize {
+    object(stored).map_or(0, |slice| slice.list("/endpoints").len())
+}
+
+pub(super) fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
+    value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
+}
+
+fn condition<'a>(object: &'a Object, kind: &str) -> Option<&'a Value> {
+    object.list("/status/conditions").iter().find(|condition| condition["type"] == kind)
+}
+
+fn is_true(object: &Object, kind: &str) -> bool {
+    condition(object, kind).is_some_and(|condition| condition["status"] == "True")
+}
+
+/// Upstream: pkg/printers/internalversion/printers.go, `printNode`.
+fn node_status(node: &Object) -> String {
+    let ready = match condition(node, "Ready") {
+        None => "Unknown",
+        Some(condition) if condition["status"] == "True" => "Ready",
+        Some(_) => "NotReady",
+    };
+    let closed = if node.flag("/spec/unschedulable") { ",SchedulingDisabled" } else { "" };
+    format!("{ready}{closed}")
+}
+
+/// A pod's status as a single word.
+pub(super) fn pod_status(pod: &Object) -> String {
+    pods::summary(pod).reason
+}
+
+/// Why a container is waiting, or how it ended; empty while it is running.
+fn reason(container: &Value) -> &str {
+    match text(container, "/state/waiting/reason") {
+        "" => text(container, "/state/terminated/reason"),
+        waiting => waiting,
+    }
+}
+
+/// The panel of `node NAME` or `pod NAMESPACE/NAME`; `None` if the object does not exist.
+pub(super) fn details(cluster: &Cluster, part: &str) -> Option<Details> {
+    let (kind, name) = part.split_once(' ')?;
+    let (folder, facts): (_, fn(&Object) -> Vec<Fact>) = match kind {
+        "node" => ("minions", node_facts),
+        "pod" => ("pods", pod_facts),
+        "service" => ("services/specs", service_facts),
+        _ => return None,
+    };
+    let range = KeyRange::single(&format!("/registry/{folder}/{name}").as_str().into());
+    let found = store(cluster)?.range(&range, RangeOptions::default()).ok()?;
+    let object = object(&found.kvs.first()?.value)?;
+    let mut facts: Vec<Fact> = facts(&object).into_iter().filter(|fact| !fact.value.is_empty()).collect();
+    if kind == "pod" && !is_true(&object, "Ready") && !object.text("/status/phase").starts_with("Succ") {
+        let warning =
+            || warning(&super::registry::stored(cluster, &format!("/registry/events/{name}."))).unwrap_or_default();
+        let why = Some(unready(&object)).filter(|why| !why.is_empty()).unwrap_or_else(warning);
+        if !why.is_empty() {
+            facts.insert(1, fact("Why it is not ready", why));
+        }
+    }
+    Some(Details { component: part.to_owned(), facts, ..Details::default() })
+}
+
+/// Why a pod is not ready, according to its conditions and containers.
+fn unready(pod: &Object) -> String {
+    let containers = pod.list("/status/containerStatuses").iter().chain(pod.list("/status/initContainerStatuses"));
+    let message = containers.map(|of| text(of, "/state/waiting/message")).find(|message| !message.is_empty());
+    let unmet = || {
+        let is_unmet = |condition: &&Value| condition["status"] == "False" && !text(condition, "/message").is_empty();
+        pod.list("/status/conditions").iter().find(is_unmet).map(|condition| text(condition, "/message"))
+    };
+    message.or_else(unmet).unwrap_or_default().into()
+}
+
+/// The latest event of type Warning.
+fn warning(events: &[KeyValue]) -> Option<String> {
+    let events = events.iter().filter_map(|kv| object(&kv.value)).filter(|event| event.text("/type") == "Warning");
+    events.max_by_key(Object::revision).map(|event| event.text("/message").into())
+}
+
+/// `a=1, b=2`
+fn pairs(object: &Object, pointer: &str) -> String {
+    let pair = |(key, value): (&json::Key, &Value)| format!("{key}={}", value.as_str().unwrap_or_default());
+    object.map(pointer).into_iter().flatten().map(pair).collect::<Vec<_>>().join(", ")
+}
+
+fn service_facts(service: &Object) -> Vec<Fact> {
+    let port =
+        |port: &Value| format!("{} → {} of the pods", port["port"], port.get("targetPort").unwrap_or(&port["port"]));
+    vec![
+        fact("Type", service.text("/spec/type")),
+        fact("Cluster IP", service.text("/spec/clusterIP")),
+        fact("Selector", pairs(service, "/spec/selector")),
+        fact("Ports", service.list("/spec/ports").iter().map(port).collect::<Vec<_>>().join(", ")),
+    ]
+}
+
+fn fact(name: &str, value: impl Into<String>) -> Fact {
+    Fact { name: name.into(), value: value.into() }
+}
+
+fn node_facts(node: &Object) -> Vec<Fact> {
+    let address = node.list("/status/addresses").iter().find(|address| address["type"] == "InternalIP");
+    let mut facts = vec![
+        fact("Status", node_status(node)),
+        fact("Address", address.map_or("", |address| text(address, "/address"))),
+        fact("Pod network", node.text("/spec/podCIDR")),
+        fact("Kubelet", node.text("/status/nodeInfo/kubeletVersion")),
+        fact("CPU", node.text("/status/capacity/cpu")),
+        fact("Memory", node.text("/status/capacity/memory")),
+    ];
+    for taint in node.list("/spec/taints") {
+        facts.push(fact("Taint", format!("{}:{}", text(taint, "/key"), text(taint, "/effect"))));
+    }
+    for condition in node.list("/status/conditions") {
+        let why = text(condition, "/reason");
+        facts.push(fact(text(condition, "/type"), format!("{} ({why})", text(condition, "/status"))));
+    }
+    facts
+}
+
+fn pod_facts(pod: &Object) -> Vec<Fact> {
+    let owner = pod.controller().map(|owner| format!("{} {}", text(owner, "/kind"), text(owner, "/name")));
+    let node = pod.text("/spec/nodeName");
+    let mut facts = vec![fact("Status", pod_status(pod))];
+    let statuses = pod.list("/status/containerStatuses");
+    for container in pod.list("/spec/containers") {
+        let name = text(container, "/name");
+        let status = statuses.iter().find(|status| status["name"] == name);
+        let state = status.map_or_else(String::new, |status| format!(", {}", container_state(status)));
+        facts.push(fact(&format!("Container {name}"), format!("{}{state}", text(container, "/image"))));
+    }
+    facts.extend([
+        fact("Node", if node.is_empty() { "none yet" } else { node }),
+        fact("Controlled by", owner.unwrap_or_default()),
+        fact("Labels", pairs(pod, "/metadata/labels")),
+        fact("IP", pod.text("/status/podIP")),
+        fact("Phase", pod.text("/status/phase")),
+        fact("Namespace", pod.namespace()),
+        fact("Started", pod.text("/status/startTime")),
+        fact("Deleted", pod.text("/metadata/deletionTimestamp")),
+    ]);
+    facts
+}
+
+/// A container's state and restart count.
+fn container_state(status: &Value) -> String {
+    let (mut words, ready) = match reason(status) {
+        "" if status.pointer("/state/running").is_some() => {
+            ("running".to_owned(), status["ready"] == Value::Bool(true))
+        }
+        "" => ("waiting".to_owned(), true),
+        reason => (reason.to_owned(), true),
+    };
+    if !ready {
+        words.push_str(", not ready");
+    }
+    match status["restartCount"].as_i64() {
+        None | Some(0) => {}
+        Some(1) => words.push_str(", restarted once"),
+        Some(times) => words.push_str(&format!(", restarted {times} times")),
+    }
+    words
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use json::json;
+
+    fn check(status: Value, deleted: bool, expected: &str) {
+        let mut pod = json!({"kind": "Pod", "metadata": {"name": "web", "namespace": "default"}, "status": status});
+        if deleted {
+            pod["metadata"]["deletionTimestamp"] = "2026-01-01T00:00:00Z".into();
+        }
+        pod["spec"]["initContainers"] = pod["status"]["initContainerStatuses"].clone();
+        assert_eq!(super::pod(pod.to_string().as_bytes()).map(|pod| pod.status).as_deref(), Some(expected));
+    }
+
+    fn containers(states: &[Value]) -> Value {
+        let of = |state: &Value| json!({"name": "c", "state": state, "ready": state.get("running").is_some()});
+        states.iter().map(of).collect()
+    }
+
+    #[test]
+    fn a_pod_has_the_status_of_its_containers() {
+        let running = json!({"running": {}});
+        let waiting = json!({"waiting": {"reason": "ContainerCreating"}});
+        let completed = json!({"terminated": {"reason": "Completed", "exitCode": 0}});
+        check(json!({"phase": "Pending"}), false, "Pending");
+        check(
+            json!({"phase": "Pending", "containerStatuses": containers(std::slice::from_ref(&waiting))}),
+            false,
+            "ContainerCreating",
+        );
+        let run = json!({"phase": "Running", "containerStatuses": containers(std::slice::from_ref(&running))});
+        check(run.clone(), false, "Running");
+        check(run, true, "Terminating");
+        check(
+            json!({"phase": "Succeeded", "containerStatuses": containers(std::slice::from_ref(&completed))}),
+            true,
+            "Completed",
+        );
+        check(
+            json!({"phase": "Running", "containerStatuses": containers(&[completed.clone(), running])}),
+            false,
+            "NotReady",
+        );
+        check(json!({"phase": "Failed", "reason": "Evicted"}), false, "Evicted");
+        let init = containers(&[completed, json!({"running": {}})]);
+        check(
+            json!({"phase": "Pending", "initContainerStatuses": init, "containerStatuses": containers(&[waiting])}),
+            false,
+            "Init:1/2",
+        );
+    }
+
+    #[test]
+    fn a_node_has_the_status_that_kubectl_prints() {
+        let status = |ready: &str, closed: bool| {
+            let conditions = json!([{"type": "Ready", "status": ready}]);
+            let node = json!({"metadata": {"name": "worker1"}, "spec": {"unschedulable": closed}, "status": {"conditions": conditions}});
+            super::node(node.to_string().as_bytes()).map(|node| node.status).unwrap_or_default()
+        };
+        assert_eq!(status("True", false), "Ready");
+        assert_eq!(status("Unknown", false), "NotReady");
+        assert_eq!(status("True", true), "Ready,SchedulingDisabled");
+    }
+
+    #[test]
+    fn values_other_than_pods_are_ignored() {
+        assert_eq!(super::pod(b"by hand"), None);
+        assert_eq!(super::pod(b"{}"), None);
+    }
+}

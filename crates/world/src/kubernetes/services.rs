@@ -1,0 +1,104 @@
+//! Services with their endpoints, and why there are none: a selector or port that does not match, or pods that are not
+//! ready.
+
+use super::objects::{object, text};
+use json::Value;
+use kube_api::Object;
+use protocol::ServiceView;
+
+/// The specification of a Service.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct ServiceSpec {
+    namespace: String,
+    name: String,
+    ports: String,
+    /// The values of `targetPort` that are numbers.
+    targets: Vec<u64>,
+    /// Whether it has a selector. Otherwise, its endpoints are managed by someone else.
+    selects: bool,
+    /// Whether it is an alias for a name outside the cluster.
+    is_external: bool,
+}
+
+/// The contents of an EndpointSlice.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct ServiceEndpoints {
+    namespace: String,
+    service: String,
+    /// The pods, and whether they are ready.
+    pods: Vec<(String, bool)>,
+    has_ports: bool,
+}
+
+/// Whether it is one of the cluster's own Services, which the learner did not create.
+fn is_own(namespace: &str, name: &str) -> bool {
+    namespace.starts_with("kube-") || (namespace, name) == ("default", "kubernetes")
+}
+
+pub(super) fn parse_service(stored: &[u8]) -> Option<ServiceSpec> {
+    let service = object(stored)?;
+    if is_own(service.namespace(), service.name()) {
+        return None;
+    }
+    let target = |port: &Value| port.get("targetPort").or(port.get("port")).and_then(Value::as_u64);
+    Some(ServiceSpec {
+        namespace: service.namespace().into(),
+        name: service.name().into(),
+        ports: ports(&service),
+        targets: service.list("/spec/ports").iter().filter_map(target).collect(),
+        selects: service.map("/spec/selector").is_some_and(|selector| !selector.is_empty()),
+        is_external: service.text("/spec/type") == "ExternalName",
+    })
+}
+
+/// The ports as `kubectl get services` prints them.
+pub(super) fn ports(service: &Object) -> String {
+    let port = |port: &Value| {
+        let node = port["nodePort"].as_u64().map_or(String::new(), |node| format!(":{node}"));
+        format!("{}{node}/{}", port["port"], text(port, "/protocol"))
+    };
+    service.list("/spec/ports").iter().map(port).collect::<Vec<_>>().join(",")
+}
+
+pub(super) fn parse_slice(stored: &[u8]) -> Option<ServiceEndpoints> {
+    let slice = object(stored)?;
+    let service = slice.label("kubernetes.io/service-name")?;
+    if is_own(slice.namespace(), service) {
+        return None;
+    }
+    let pod = |endpoint: &Value| {
+        let is_ready = endpoint.pointer("/conditions/ready") != Some(&Value::Bool(false));
+        (text(endpoint, "/targetRef/name").to_owned(), is_ready)
+    };
+    Some(ServiceEndpoints {
+        namespace: slice.namespace().into(),
+        service: service.into(),
+        pods: slice.list("/endpoints").iter().map(pod).collect(),
+        has_ports: !slice.list("/ports").is_empty(),
+    })
+}
+
+/// The view of a Service with its slices. `declared` returns the ports that the containers of a pod declare.
+pub(super) fn view<'a>(
+    spec: &ServiceSpec,
+    slices: impl Iterator<Item = &'a ServiceEndpoints>,
+    declared: impl Fn(&str, &str) -> Vec<u64>,
+) -> ServiceView {
+    let own = |slice: &&ServiceEndpoints| slice.namespace == spec.namespace && slice.service == spec.name;
+    let slices: Vec<&ServiceEndpoints> = slices.filter(own).collect();
+    let all = || slices.iter().flat_map(|slice| &slice.pods);
+    let pods: Vec<String> = all().filter(|(_, ready)| *ready).map(|(pod, _)| pod.clone()).collect();
+    let ports = pods.first().map_or_else(Vec::new, |pod| declared(&spec.namespace, pod));
+    let stray = spec.targets.iter().find(|target| !ports.is_empty() && !ports.contains(target));
+    let trouble = match stray {
+        _ if spec.is_external || !spec.selects => String::new(),
+        _ if slices.is_empty() => "no endpoints yet".into(),
+        _ if all().next().is_none() => "no pod matches the selector".into(),
+        _ if pods.is_empty() => "no pod is ready".into(),
+        _ if !slices.iter().any(|slice| slice.has_ports) => "no pod has a port of this name".into(),
+        Some(target) => format!("port {target} is not open: the pods use {}", ports[0]),
+        None => String::new(),
+    };
+    let (namespace, name, ports) = (spec.namespace.clone(), spec.name.clone(), spec.ports.clone());
+    ServiceView { namespace, name, ports, pods, trouble }
+}

@@ -1,0 +1,38 @@
+//! The world: cluster, learner's machine and faults on one clock, with replay and the data that the site displays.
+//!
+//! The Web Worker uses [`Desk`], which controls a world through the protocol. Native programs and tests use [`World`]
+//! directly.
+
+#![forbid(unsafe_code)]
+
+mod check;
+mod clock_step;
+mod cluster;
+mod condition;
+mod desk;
+mod generated_words;
+mod hosted;
+mod inside;
+mod kubernetes;
+pub mod load;
+mod messages;
+mod node;
+mod operations;
+mod pipe;
+mod preparation;
+mod quiet;
+mod replay;
+mod setup;
+mod story;
+mod supervised;
+mod view;
+mod waterfall;
+mod wire;
+mod world;
+
+pub use desk::{CONSOLE_MAX, Desk};
+pub use kubernetes::{Components, Kubernetes};
+pub use machine_api::{HOME, Job, Maker, SessionId};
+pub use operations::Operation;
+pub use setup::{EPOCH, WorldSetup};
+pub use world::World;

@@ -1,0 +1,114 @@
+//! The configuration of a world.
+
+use protocol::{Exercise, Nodes, Session, Setup};
+use sim::Drift;
+
+/// The default calendar time when a world begins: 2026-01-01, in seconds since 1970.
+pub const EPOCH: u64 = 1_767_225_600;
+
+/// The etcd release on a control plane node.
+fn kubeadm_etcd() -> String {
+    machine_api::release::of_tag(machine_api::release::KUBEADM_ETCD_TAG).to_owned()
+}
+
+/// The world to create.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct WorldSetup {
+    /// The number of etcd members; 0 for a machine without any server.
+    pub members: u8,
+    /// The version of etcd and etcdctl.
+    pub version: String,
+    /// TLS with the PKI of a kubeadm control plane.
+    pub tls: bool,
+    /// Adds a second cluster with one member, on port 42379.
+    pub extra: bool,
+    /// A control plane node in kubeadm's layout: the kubelet runs etcd as a static pod, with TLS. There are no other
+    /// members.
+    pub kubelet: bool,
+    /// Whether there is a Kubernetes cluster. Its components are added after the world has begun
+    /// ([`crate::World::place`]).
+    pub kubernetes: bool,
+    /// The nodes of that cluster.
+    pub nodes: Nodes,
+    /// Whether that cluster is not set up yet.
+    pub bare: bool,
+    /// Additional flags of every server: names without dashes, and values.
+    pub flags: Vec<(String, String)>,
+    /// The calendar time when the world begins, in seconds since 1970.
+    pub epoch: u64,
+    /// The deviation from the world that the seed produces.
+    pub drift: Drift,
+}
+
+impl WorldSetup {
+    /// A cluster with this many members, as in the notes.
+    pub fn of_members(members: u8) -> Self {
+        Self {
+            members,
+            version: machine_api::release::ETCD.into(),
+            tls: false,
+            extra: false,
+            kubelet: false,
+            kubernetes: false,
+            nodes: Nodes::FEW,
+            bare: false,
+            flags: Vec::new(),
+            epoch: EPOCH,
+            drift: Drift::default(),
+        }
+    }
+
+    /// The world of a session; the one of its lab, if there is one.
+    pub fn of_session(session: &Session) -> Self {
+        match (&session.exercise, session.setup) {
+            (Some(exercise), _) => Self::of_exercise(exercise),
+            (None, Setup::Etcd { members }) => Self::of_members(members),
+            (None, Setup::Bare) => Self::of_members(0),
+            (None, Setup::ControlPlane) => Self::control_plane(),
+            (None, Setup::Kubernetes(nodes) | Setup::AtWork(nodes)) => Self::of_nodes(nodes),
+            (None, Setup::BareNodes(nodes)) => Self::bare_nodes(nodes),
+        }
+    }
+
+    /// The world of a lab.
+    pub fn of_exercise(exercise: &Exercise) -> Self {
+        let Exercise { members, tls, mirror, kubernetes, flags, .. } = exercise;
+        if let Some(nodes) = *kubernetes {
+            return Self::of_nodes(nodes);
+        }
+        Self { tls: *tls, extra: *mirror, flags: flags.clone(), ..Self::of_members(*members) }
+    }
+
+    /// A control plane node in kubeadm's layout.
+    pub fn control_plane() -> Self {
+        Self { tls: true, kubelet: true, version: kubeadm_etcd(), ..Self::of_members(1) }
+    }
+
+    /// The etcd members of a Kubernetes cluster with these nodes, before its components are added.
+    pub fn of_nodes(nodes: Nodes) -> Self {
+        let version = kubeadm_etcd();
+        Self { tls: true, kubernetes: true, nodes, version, ..Self::of_members(nodes.control_planes) }
+    }
+
+    /// The nodes of such a cluster before it is set up.
+    pub fn bare_nodes(nodes: Nodes) -> Self {
+        Self { bare: true, ..Self::of_nodes(nodes) }
+    }
+
+    /// The learner's machine in such a world.
+    pub(crate) fn machine(&self, seed: u64) -> machine_api::Setup {
+        let Self { tls, kubelet, kubernetes, nodes, bare, epoch, .. } = *self;
+        let (version, etcd) = (self.version.clone(), self.members > 0 && !bare);
+        machine_api::Setup {
+            seed: seed ^ self.drift.chance,
+            version,
+            tls,
+            kubelet,
+            etcd,
+            kubernetes,
+            bare,
+            nodes,
+            epoch,
+        }
+    }
+}

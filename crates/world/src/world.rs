@@ -1,0 +1,398 @@
+//! The world: the cluster and the learner's machine with its terminals, on one clock.
+
+use crate::{
+    cluster::Cluster, hosted::Links, inside::MessageFault, kubernetes::Kubernetes, messages, preparation::Preparation,
+    setup::WorldSetup, supervised::Supervision, view, wire,
+};
+use etcd::rpc::KeyValue;
+use kube::Msg;
+use machine_api::{Job, Machine, Maker, Network, Order, SessionId};
+use protocol::{
+    Candidate, CommandView, ConsoleChunk, Details, Exercise, Input as Typed, MemberView, Nodes, PromptView, TerminalId,
+    Waterfall, WireMessage,
+};
+use sim::{Cause, Input, NodeId};
+use std::sync::Arc;
+
+/// Polls of the learner's programs between two budget checks.
+const POLLS: u32 = 256;
+/// Events of the simulation between two budget checks.
+const EVENTS: u32 = 128;
+
+/// A cluster and a learner's machine with a common clock.
+pub struct World {
+    pub(crate) cluster: Cluster,
+    pub(crate) machine: Box<dyn Machine>,
+    /// Programs on the machine that have a member in the cluster.
+    pub(crate) links: Links,
+    /// When the machine's next timer expires.
+    next_timer: Option<u64>,
+    /// Whether time is stopped because the code of a program on the learner's machine is loading.
+    fetching: bool,
+    /// Tasks from the nodes' container runtimes for the machine.
+    tasks: Vec<(NodeId, Arc<[u8]>)>,
+    cause: Cause,
+    /// The supervisor of the nodes of a Kubernetes cluster.
+    pub(crate) supervision: Option<Supervision>,
+    now: u64,
+}
+
+impl World {
+    /// Creates a world whose randomness comes from `seed`. Its servers have just started, and no terminal is open.
+    /// `machines` creates the learner's machine.
+    pub fn new(seed: u64, setup: &WorldSetup, machines: &Maker) -> Self {
+        let machine = machines(&setup.machine(seed));
+        let cluster = Cluster::new(seed, setup);
+        let mut world = Self {
+            cluster,
+            machine,
+            links: Links::new(),
+            next_timer: None,
+            fetching: false,
+            tasks: Vec::new(),
+            cause: Cause::default(),
+            supervision: None,
+            now: 0,
+        };
+        world.create_data_dirs();
+        world.refresh_network();
+        world
+    }
+
+    /// Creates the prepared world of a lab.
+    ///
+    /// # Errors
+    /// If the lab requires something that is not supported here, or its preparation fails.
+    pub fn of_exercise(
+        seed: u64,
+        exercise: &Exercise,
+        machines: &Maker,
+        kubernetes: Option<Kubernetes>,
+    ) -> Result<Self, String> {
+        let world = Self::new(seed, &WorldSetup::of_exercise(exercise), machines);
+        world.prepared(Preparation::of(exercise, kubernetes)?)
+    }
+
+    /// Creates a running Kubernetes cluster with these nodes ([`protocol::Setup::AtWork`]).
+    ///
+    /// # Errors
+    /// If it does not become idle.
+    pub fn at_work(seed: u64, nodes: Nodes, machines: &Maker, kubernetes: Kubernetes) -> Result<Self, String> {
+        let world = Self::new(seed, &WorldSetup::of_nodes(nodes), machines);
+        world.prepared(Preparation::of_cluster_at_work(Some(kubernetes))?)
+    }
+
+    fn prepared(mut self, mut preparation: Preparation) -> Result<Self, String> {
+        while !preparation.advance(&mut self, &mut || true) {}
+        preparation.failure().map_or(Ok(self), |failure| Err(failure.to_owned()))
+    }
+
+    /// Adds and starts Kubernetes components.
+    pub fn place(&mut self, placed: Vec<kube::Placed>) {
+        for (path, content) in placed.iter().flat_map(|placed| &placed.files) {
+            self.machine.write(path, content.as_bytes());
+        }
+        self.cluster.place(placed);
+        self.supervision = Some(Supervision::NODES);
+        self.refresh_network();
+    }
+
+    /// The addresses of the etcd members, for their clients.
+    pub fn etcd(&self) -> Vec<sim::NodeId> {
+        self.cluster.members().iter().map(|member| member.node).collect()
+    }
+
+    /// Updates the listeners known to the learner's machine after servers were started or stopped.
+    pub(crate) fn refresh_network(&mut self) {
+        let mut network = Network { names: self.cluster.names(), ..Network::default() };
+        network.tls.extend(self.cluster.tls());
+        for member in self.cluster.members() {
+            if self.cluster.is_running(member.node) {
+                member.listen(&mut network.taken);
+                network.held.push(member.data_dir.clone());
+            }
+        }
+        self.machine.connect(network);
+    }
+
+    /// The world time in microseconds.
+    pub fn now(&self) -> u64 {
+        self.now
+    }
+
+    /// The hash of the cluster's trace since the beginning.
+    pub fn trace_hash(&self) -> u64 {
+        self.cluster.sim.trace().hash()
+    }
+
+    /// Stops updating [`World::trace_hash`], which saves time where nobody compares it.
+    pub fn stop_hashing(&mut self) {
+        self.cluster.sim.set_hashing(false);
+    }
+
+    /// Lets time pass until `until`, including all events at that time. Returns `false` if `in_time` interrupted it or
+    /// the code of a program has to load first. The events do not depend on where it was interrupted.
+    pub fn advance(&mut self, until: u64, in_time: &mut dyn FnMut() -> bool) -> bool {
+        let mut events = 0;
+        loop {
+            let Some(orders) = self.run_machine(in_time) else { return false };
+            if !orders.is_empty() {
+                self.execute_orders(orders);
+                continue;
+            }
+            let event = self.cluster.next_event();
+            let Some(next) = [event, self.next_timer].into_iter().flatten().min().filter(|next| *next <= until) else {
+                self.now = self.now.max(until);
+                self.cluster.run_until(self.now);
+                return true;
+            };
+            if next > self.now {
+                self.cause = Cause::default();
+            }
+            self.now = self.now.max(next);
+            if event.is_some_and(|event| event <= self.now) {
+                self.step_cluster();
+            }
+            events += 1;
+            if events >= EVENTS {
+                events = 0;
+                if !in_time() {
+                    return false;
+                }
+            }
+        }
+    }
+
+    /// Runs the programs of the learner's machine until all of them wait, and sends their messages. Returns their
+    /// requests to the lab, or `None` if `in_time` interrupted them or code has to load first.
+    fn run_machine(&mut self, in_time: &mut dyn FnMut() -> bool) -> Option<Vec<Order>> {
+        if !self.forward_tasks() {
+            return None;
+        }
+        let mut turn = self.machine.run(self.now, POLLS);
+        while turn.more {
+            self.fetching = turn.fetching;
+            if turn.fetching || !in_time() {
+                return None;
+            }
+            turn = self.machine.run(self.now, POLLS);
+        }
+        self.fetching = false;
+        self.next_timer = turn.next_timer;
+        self.send(turn.sendings);
+        if !turn.container_events.is_empty() {
+            self.cluster.run_until(self.now);
+            for (node, events) in turn.container_events {
+                self.cluster.sim.inject(kube::host::SHIMS, node, Msg::Shim(events.into()), self.cause);
+            }
+        }
+        Some(turn.orders)
+    }
+
+    /// Simulates the next event of the cluster, and delivers its messages to the learner's machine.
+    fn step_cluster(&mut self) {
+        self.cluster.step();
+        for mail in self.cluster.take_messages() {
+            if let Input::Message { from, msg: Msg::Shim(task) } = &mail.input {
+                (self.cause, self.fetching) = (mail.cause, false);
+                self.tasks.push((*from, task.clone()));
+                continue;
+            }
+            match messages::machine_request(&mail) {
+                Some((kubelet, ordered)) => {
+                    if let Some(supervision) = self.supervision {
+                        (supervision.execute_request)(self, kubelet, &ordered);
+                    }
+                }
+                None => messages::arrival(mail).into_iter().for_each(|arrival| self.machine.deliver(arrival)),
+            }
+        }
+        self.forward_member_events();
+    }
+
+    /// Passes the tasks from the nodes' container runtimes to the machine; `false` if the machine is still loading.
+    /// Time is stopped until it has loaded.
+    fn forward_tasks(&mut self) -> bool {
+        if self.tasks.is_empty() {
+            return true;
+        }
+        if !self.machine.is_here() {
+            self.fetching = true;
+            return false;
+        }
+        for (node, task) in std::mem::take(&mut self.tasks) {
+            self.machine.perform_task(node, &task);
+        }
+        true
+    }
+
+    /// Lets time pass until `until`, regardless of how long that takes. Returns earlier only if the code of a program
+    /// has to load.
+    pub fn run_until(&mut self, until: u64) {
+        while !self.advance(until, &mut || true) && !self.fetching {}
+    }
+
+    /// Whether time is stopped because the code of a program on the learner's machine is loading.
+    pub fn is_fetching(&self) -> bool {
+        self.fetching
+    }
+
+    /// Lets time pass while `waiting` returns true, but at most until `limit`. Checks after every instant with an
+    /// event.
+    pub fn run_while(&mut self, limit: u64, waiting: &mut dyn FnMut() -> bool) {
+        while self.now < limit && waiting() {
+            let next = self.next_event().unwrap_or(limit);
+            self.run_until(next.clamp(self.now, limit));
+            if next >= limit {
+                self.now = limit;
+            }
+        }
+    }
+
+    /// The time of the next event, as far as it is known.
+    pub(crate) fn next_event(&mut self) -> Option<u64> {
+        [self.cluster.next_event(), self.next_timer].into_iter().flatten().min()
+    }
+
+    /// Lets time pass until the running members agree on a leader and have applied everything it committed; `false` if
+    /// that takes longer than `limit` microseconds.
+    pub fn wait_until_settled(&mut self, limit: u64) -> bool {
+        let until = self.now + limit;
+        while self.now < until {
+            if self.cluster.is_settled() {
+                return true;
+            }
+            self.run_until(self.now + 10_000);
+        }
+        self.cluster.is_settled()
+    }
+
+    /// Sends the messages of programs.
+    fn send(&mut self, sendings: Vec<machine_api::Sending>) {
+        if sendings.is_empty() {
+            return;
+        }
+        self.cluster.run_until(self.now);
+        for sending in sendings {
+            self.cluster.inject(sending);
+        }
+    }
+
+    /// Applies an input of the learner.
+    pub fn apply(&mut self, input: &Typed) {
+        match input {
+            Typed::Fault { component, fault } => self.press(component, *fault),
+            Typed::Drop { .. } | Typed::Delay { .. } => {
+                if let Some(fault) = MessageFault::of(input) {
+                    self.apply_message_fault(&fault);
+                }
+            }
+            at_terminal => self.machine.input(at_terminal),
+        }
+    }
+
+    /// Opens a terminal before the first input, so that its prompt is visible.
+    pub fn open_terminal(&mut self, terminal: TerminalId) {
+        self.machine.input(&Typed::OpenTerminal { terminal });
+    }
+
+    /// Opens a session without a terminal, for scripts and checks.
+    pub fn log_in(&mut self) -> SessionId {
+        self.machine.log_in()
+    }
+
+    /// Opens a session with a copy of another one's state.
+    pub fn copy_session(&mut self, session: SessionId) -> SessionId {
+        self.machine.copy(session)
+    }
+
+    /// Runs a command line without a terminal.
+    pub fn exec(&mut self, script: &str, session: SessionId) -> Box<dyn Job> {
+        self.machine.exec(script, session)
+    }
+
+    /// Runs a command line in a new session.
+    pub fn begin(&mut self, script: &str) -> Box<dyn Job> {
+        let session = self.log_in();
+        self.exec(script, session)
+    }
+
+    /// The learner's machine.
+    pub fn machine(&self) -> &dyn Machine {
+        &*self.machine
+    }
+
+    /// Forks the cluster and the files at the current time, without open terminals. Changes in the fork do not affect
+    /// this world.
+    pub fn fork(&self) -> Self {
+        let machine = self.machine.fork();
+        Self {
+            cluster: self.cluster.clone(),
+            machine,
+            links: Links::new(),
+            next_timer: None,
+            fetching: false,
+            tasks: self.tasks.clone(),
+            cause: Cause::default(),
+            supervision: self.supervision,
+            now: self.now,
+        }
+    }
+
+    /// The members of the etcd cluster.
+    pub fn members(&self) -> Vec<MemberView> {
+        view::members(&self.cluster)
+    }
+
+    /// The keys and values with a prefix in the cluster's etcd, read from the memory of the most advanced member. This
+    /// is for observers only and does not affect the world.
+    pub fn stored(&self, folder: &str) -> Vec<KeyValue> {
+        crate::kubernetes::stored(&self.cluster, folder)
+    }
+
+    /// The revision of the store that [`World::stored`] reads; 0 while no member runs.
+    pub fn stored_revision(&self) -> i64 {
+        crate::kubernetes::stored_revision(&self.cluster)
+    }
+
+    /// Whether a process with this name exists, running or not.
+    pub fn has_process(&self, name: &str) -> bool {
+        self.cluster.node(name).is_some()
+    }
+
+    /// The panel of a component; `None` if the simulation has no such component.
+    pub fn details(&self, component: &str) -> Option<Details> {
+        view::details(&self.cluster, component)
+    }
+
+    /// The latest `limit` messages sent after the record `cursor`, and the number of further ones. Advances the cursor.
+    pub fn wire_since(&self, cursor: &mut u64, limit: usize) -> (Vec<WireMessage>, u64) {
+        wire::since(&self.cluster, cursor, limit)
+    }
+
+    /// The causal tree of a command.
+    pub fn waterfall(&self, command: u64) -> Option<Waterfall> {
+        let view = self.commands().into_iter().find(|view| view.id == command)?;
+        crate::waterfall::of(&self.cluster, &view, self.now)
+    }
+
+    /// Takes the pending output of the terminals, up to about `limit` bytes.
+    pub fn take_console(&mut self, limit: usize) -> Vec<ConsoleChunk> {
+        self.machine.output(limit)
+    }
+
+    /// The prompts of the terminals.
+    pub fn prompts(&self) -> Vec<PromptView> {
+        self.machine.prompts()
+    }
+
+    /// The latest commands of all terminals.
+    pub fn commands(&self) -> Vec<CommandView> {
+        self.machine.commands()
+    }
+
+    /// Completes a line at the cursor: returns where the replaced part begins, and the candidates.
+    pub fn complete(&self, terminal: TerminalId, line: &str, cursor: u32) -> Option<(u32, Vec<Candidate>)> {
+        self.machine.complete(terminal, line, cursor)
+    }
+}

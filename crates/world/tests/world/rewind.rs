@@ -1,0 +1,94 @@
+//! Going back: a session without its later inputs gives the same world as before them. From there, it can continue in
+//! the same way or differently.
+
+use protocol::{ClockControl, Fault, FromLab, Input, Logged, Session, Setup, TerminalId, ToLab};
+use world::Desk;
+
+const SECOND: u64 = 1_000_000;
+const FRAME: u64 = 20_000;
+
+fn submit(text: &str) -> Input {
+    Input::Submit { terminal: TerminalId(0), text: text.into() }
+}
+
+fn kill(member: &str) -> Input {
+    Input::Fault { component: member.into(), fault: Fault::Kill }
+}
+
+fn whole() -> Session {
+    let inputs = [(2, submit("etcdctl put a $RANDOM")), (3, kill("etcd-2")), (5, submit("etcdctl put b $RANDOM"))];
+    let log = inputs.into_iter().map(|(at, input)| Logged { at: at * SECOND, input }).collect();
+    Session { log, now: 7 * SECOND, ..Session::fresh(5, Setup::default()) }
+}
+
+/// The session right before an input, by index in the log.
+fn before(input: usize) -> Session {
+    let whole = whole();
+    Session { now: whole.log[input].at, log: whole.log[..input].to_vec(), ..whole }
+}
+
+fn replay(desk: &mut Desk) {
+    let mut out = Vec::new();
+    while !out.contains(&FromLab::Ready) {
+        out.clear();
+        desk.pump(0, &mut || true, &mut out);
+    }
+}
+
+fn opened(session: Session) -> Desk {
+    let mut desk = Desk::open(session, &machine::maker(), None, &mut Vec::new());
+    replay(&mut desk);
+    desk
+}
+
+/// A desk that has run the whole session and then went back, as the page does it.
+fn rewound(input: usize) -> Desk {
+    let mut desk = opened(whole());
+    desk.handle(ToLab::Start(before(input)), &mut Vec::new());
+    desk.handle(ToLab::Clock(ClockControl::Pause), &mut Vec::new());
+    replay(&mut desk);
+    desk
+}
+
+/// Applies inputs, and runs the world to the end of the whole session.
+fn go_on(desk: &mut Desk, inputs: &[Input]) {
+    let mut out = Vec::new();
+    for input in inputs {
+        desk.handle(ToLab::Input(input.clone()), &mut out);
+        desk.pump(0, &mut || true, &mut out);
+    }
+    desk.handle(ToLab::Clock(ClockControl::Play), &mut out);
+    while desk.world().now() < whole().now {
+        desk.pump(FRAME, &mut || true, &mut out);
+    }
+}
+
+fn check(input: usize) {
+    let desk = rewound(input);
+    assert_eq!(desk.world().now(), before(input).now, "before input {input}");
+    assert_eq!(desk.world().trace_hash(), opened(before(input)).world().trace_hash(), "before input {input}");
+}
+
+#[test]
+fn a_rewound_world_equals_the_earlier_one() {
+    (0..whole().log.len()).for_each(check);
+}
+
+#[test]
+fn a_rewound_world_is_paused() {
+    let mut desk = rewound(1);
+    (0..50).for_each(|_| desk.pump(FRAME, &mut || true, &mut Vec::new()));
+    assert_eq!(desk.world().now(), 3 * SECOND);
+}
+
+#[test]
+fn the_future_after_a_rewind_depends_on_the_input() {
+    let as_it_was = opened(whole()).world().trace_hash();
+    let last = whole().log[2].input.clone();
+    let mut same = rewound(2);
+    go_on(&mut same, &[last]);
+    assert_eq!(same.world().trace_hash(), as_it_was);
+    let mut other = rewound(2);
+    go_on(&mut other, &[kill("etcd-1")]);
+    assert_ne!(other.world().trace_hash(), as_it_was);
+}

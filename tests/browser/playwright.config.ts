@@ -1,0 +1,36 @@
+import { defineConfig } from '@playwright/test';
+import { CHROMIUM } from './support/chromium.mjs';
+
+// `cargo xtask test` serves the built site and sets the address. To run tests by hand, start `cargo xtask serve`.
+const url = process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/';
+
+const MEASURING = /smooth\.spec\.ts$/;
+
+export default defineConfig({
+  testDir: 'specs',
+  outputDir: '../../test-results',
+  // These limits only delay failures, so they are long enough for a machine that compiles at the same time.
+  timeout: 240_000,
+  expect: { timeout: 30_000 },
+  // Clusters run in real time, so a test is idle half of the time, and two can run in parallel. The test that measures time
+  // runs after them, and in `cargo xtask test` after all other steps.
+  workers: 2,
+  fullyParallel: true,
+  projects: [
+    { name: 'site', testIgnore: MEASURING },
+    { name: 'measured', testMatch: MEASURING, dependencies: ['site'] },
+  ],
+  // Another step may keep both processors busy for half a minute. The summary of the check names each repeated test.
+  retries: 1,
+  forbidOnly: true,
+  use: {
+    baseURL: url,
+    // Tests cannot intercept the requests of a service worker. Only its own test allows it.
+    serviceWorkers: 'block',
+    viewport: { width: 1280, height: 800 },
+    // Traces slow down every test. Record one for a failed test with `npx playwright test --trace on NAME`.
+    trace: 'off',
+    screenshot: 'only-on-failure',
+    launchOptions: CHROMIUM,
+  },
+});

@@ -1,0 +1,80 @@
+// Runs axe on every page and its dialogs, in the light and the dark theme.
+import { readdirSync } from 'node:fs';
+import { button, expect, test, violations } from '../support/site';
+
+const notes = readdirSync(new URL('../../../content/notes', import.meta.url)).filter((name) => name.endsWith('.md'));
+
+test('the page has two looks, and neither has violations, wherever one is', async ({ site, page }) => {
+  await site.ready();
+  const background = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+  const seen = new Set<string>();
+  for (const colorScheme of ['light', 'dark'] as const) {
+    await page.emulateMedia({ colorScheme });
+    seen.add(await background());
+  }
+  expect(seen.size).toBe(2);
+  for (const place of ['Notes', 'Labs', 'Cluster', 'Console', 'Tour']) {
+    await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: place, exact: true }).click();
+    await expect(page.getByRole('heading', { level: 1 })).toBeAttached();
+    expect(await violations(page), place).toEqual([]);
+  }
+  await site.open('nowhere');
+  await expect(page.getByRole('heading', { level: 1, name: 'There is no such page' })).toBeVisible();
+  expect(await violations(page)).toEqual([]);
+});
+
+/**
+ * Marks the elements of a note that have a style which no earlier note of this page had, and returns their selector. Checking
+ * the colours of all text takes most of axe's time, and the notes use the same few styles.
+ */
+function markNewStyles(): string {
+  const known = ((window as { styles?: Set<string> }).styles ??= new Set());
+  const style = (element: Element | null): string => (element ? `${style(element.parentElement)}>${element.tagName}.${element.classList}` : '');
+  const hasText = (element: Element) => [...element.childNodes].some((node) => node instanceof Text && node.data.trim());
+  for (const element of document.querySelectorAll('.note *')) {
+    const isNew = hasText(element) && element.checkVisibility() && !known.has(style(element));
+    if (isNew) known.add(style(element));
+    element.toggleAttribute('data-new-style', isNew);
+  }
+  // With the title, because axe refuses a selector without a match.
+  return '.note :is(h1, [data-new-style])';
+}
+
+/** The notes are divided into several tests, which can run in parallel. */
+const SHARES = 2;
+
+for (let share = 0; share < SHARES; share += 1) {
+  test(`no note has violations, part ${share + 1} of ${SHARES}`, async ({ site, page }) => {
+    test.setTimeout(300_000);
+    // axe only checks visible elements, so the window is as high as a long note.
+    await page.setViewportSize({ width: 1280, height: 9_000 });
+    await site.ready();
+    // A running cluster makes the browser paint the whole high window again and again.
+    await button(page, 'Pause time').click();
+    const links = page.getByRole('navigation', { name: 'Notes' }).locator('a[href*="/notes/"]');
+    await expect(links).toHaveCount(notes.length);
+    for (const link of (await links.all()).filter((_, at) => at % SHARES === share)) {
+      const title = (await link.textContent()) ?? '';
+      await link.click();
+      await expect(page.getByRole('heading', { level: 1, name: title, exact: true })).toBeVisible();
+      // The rest of the page is the same for all notes.
+      expect(await violations(page, '.note', await page.evaluate(markNewStyles)), title).toEqual([]);
+    }
+  });
+}
+
+test('an open panel and a used console have no violations', async ({ site, page }) => {
+  await site.ready();
+  await site.inspect(await site.leader());
+  await site.outputOf('etcdctl put a b; frobnicate');
+  expect(await violations(page)).toEqual([]);
+});
+
+test('a phone has no violations', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await site.open();
+  for (const tab of ['Notes', 'Cluster', 'Console']) {
+    await page.getByRole('tab', { name: tab, exact: true }).click();
+    expect(await violations(page), tab).toEqual([]);
+  }
+});

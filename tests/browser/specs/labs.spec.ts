@@ -1,0 +1,293 @@
+// Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
+// and the progress is stored.
+import { button, excess, expect, test, violations, type Site } from '../support/site';
+import type { Page } from '@playwright/test';
+import { readdirSync, readFileSync } from 'node:fs';
+
+const desk = (page: Page) => page.getByRole('region', { name: 'Your work' });
+const verdict = (page: Page) => desk(page).getByRole('status');
+
+/** Starts the lab whose page is open, and waits until its world is prepared. */
+async function start(page: Page) {
+  await button(page, 'Start the lab').click();
+  await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
+}
+
+async function check(page: Page, expected: RegExp) {
+  await button(page, 'Check').click();
+  await expect(verdict(page)).toHaveText(expected);
+}
+
+/** Submits the text in the console's input, and waits until it has run. */
+async function runDraft(site: Site) {
+  const mark = Math.random().toString(36).slice(2, 10);
+  await site.input.fill(`${await site.input.inputValue()}\necho e''${mark}`);
+  await site.input.press('Enter');
+  await expect(site.log).toContainText(`e${mark}`, { timeout: 60_000 });
+}
+
+/** Follows the steps of the page's solution. */
+async function solve(site: Site, page: Page) {
+  const solution = page.locator('details.solution');
+  await solution.locator('summary').click();
+  for (const step of await solution.locator('.typed, .pressed').all()) {
+    const pressed = await step.locator('strong').allTextContents();
+    if (pressed.length > 0) {
+      const [, action, component] = /^(Kill|Stop|Restart|Pause|Resume|Cut off|Reconnect) (.*)$/.exec(pressed[0]) ?? [];
+      await site.act(component, action);
+    } else {
+      await step.getByRole('button', { name: 'Put into the console' }).click();
+      await runDraft(site);
+    }
+  }
+}
+
+/** The titles of the labs that use a Kubernetes cluster, according to their files. */
+function titlesWithKubernetes(): Set<string> {
+  const folder = new URL('../../../content/labs/', import.meta.url);
+  const files = readdirSync(folder).filter((name) => name.endsWith('.md'));
+  const texts = files.map((name) => readFileSync(new URL(name, folder), 'utf8'));
+  const front = texts.map((text) => text.split('---')[1]).filter((front) => /^world: (kubernetes|ha)$/m.test(front));
+  return new Set(front.map((front) => /^title: (.*)$/m.exec(front)?.[1] ?? ''));
+}
+
+/** The titles in the list of all labs, in order. `kubernetes` selects the kind of cluster. */
+async function titles(site: Site, page: Page, kubernetes: boolean): Promise<string[]> {
+  await site.open('labs');
+  const known = titlesWithKubernetes();
+  // The site's code redraws the prerendered list when it starts.
+  let found: string[] = [];
+  await expect(async () => {
+    found = await page.locator('.all-labs .cards a').allTextContents();
+    expect(found.length).toBeGreaterThanOrEqual(15 + known.size);
+  }).toPass();
+  return found.filter((title) => known.has(title) === kubernetes);
+}
+
+async function openLab(page: Page, title: string) {
+  await page.getByRole('navigation', { name: 'Labs' }).getByRole('link', { name: title, exact: true }).click();
+  await expect(page.getByRole('heading', { level: 1, name: title })).toBeVisible();
+}
+
+/** Solves every `of`th lab, starting with the one at `first`, and then checks the progress in the list. */
+async function solveEach(site: Site, page: Page, kubernetes: boolean, { first, of }: { first: number; of: number }, one: () => Promise<void>) {
+  // This starts a dozen clusters one after another, which takes long on a busy machine.
+  test.setTimeout(600_000);
+  const all = await titles(site, page, kubernetes);
+  expect(all.length).toBeGreaterThanOrEqual(15);
+  const labs = all.filter((_, at) => at % of === first);
+  for (const title of labs) {
+    await test.step(title, async () => {
+      await openLab(page, title);
+      await one();
+    });
+  }
+  await page.getByRole('link', { name: 'All labs' }).click();
+  await expect(page.getByText(new RegExp(`^${labs.length} of \\d+ solved$`))).toBeVisible();
+}
+
+/** `cargo xtask test labs` proves each lab without a browser. One in four shows that the site plays them the same way. */
+const EVERY = 4;
+
+/** The labs are divided into several tests, which can run in parallel. */
+const shares = (count: number) =>
+  Array.from({ length: count }, (_, at) => ({ first: at * EVERY, of: count * EVERY, name: `part ${at + 1} of ${count}` }));
+
+for (const share of shares(1)) {
+  test(`labs of etcd are solved through the console by their own solutions, ${share.name}`, async ({ site, page }) => {
+    await solveEach(site, page, false, share, async () => {
+      await start(page);
+      await check(page, /^Not yet\. \S/);
+      await solve(site, page);
+      await check(page, /^Solved\./);
+      // Otherwise, the next lab would ask before it discards the work on this one.
+      await button(page, 'Leave the lab').click();
+      await expect(button(page, 'Start the lab')).toBeEnabled();
+    });
+  });
+}
+
+for (const share of shares(2)) {
+  test(`labs of Kubernetes are solved through the console by their own solutions, ${share.name}`, async ({ site, page }) => {
+    await solveEach(site, page, true, share, async () => {
+      // The next lab uses the same worker, so the Kubernetes modules stay loaded. Work on a solved lab can be discarded.
+      await button(page, 'Start the lab').click();
+      await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
+      await expect(page.getByText("The diagram and the console now show this lab's cluster.")).toBeVisible({ timeout: 60_000 });
+      // Solutions wait for pods and nodes, so the test runs the clock faster.
+      await page.getByRole('slider', { name: 'Speed' }).fill('15');
+      await check(page, /^Not yet\. \S/);
+      await solve(site, page);
+      await check(page, /^Solved\./);
+    });
+  });
+}
+
+test('a block of a note that needs Kubernetes offers to begin such a cluster, and runs there once its nodes are ready', async ({ site, page }) => {
+  await site.ready();
+  await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Notes' }).click();
+  await page.locator('#main').getByRole('link', { name: /^Cluster architecture/ }).first().click();
+  const block = page.locator('.run').filter({ hasText: 'kubectl get nodes' });
+  await block.getByRole('button', { name: 'Run in console' }).click();
+  await expect(block.getByRole('status')).toContainText('Kubernetes cluster');
+  await button(page, 'Begin a Kubernetes cluster').click();
+  await expect(block.getByRole('button', { name: 'Run in console' })).toBeFocused();
+  await expect(block.getByRole('status')).toContainText('once');
+  for (const node of ['controlplane', 'worker1', 'worker2']) {
+    await expect(site.log).toContainText(new RegExp(`${node} +Ready`), { timeout: 60_000 });
+  }
+  expect(await site.log.innerText()).not.toContain('No resources found');
+  await expect(block.getByRole('status')).toBeHidden();
+});
+
+test('a lab leaves the learner their own cluster, and a reload leaves them the lab', async ({ site, page }) => {
+  await site.ready('labs/first-steps');
+  await site.outputOf('etcdctl put mine yes');
+  await start(page);
+  expect(await site.outputOf('etcdctl get mine')).toEqual([]);
+  await site.outputOf('etcdctl put /pay/currency EUR');
+
+  await page.reload();
+  await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
+  await check(page, /Not yet\. .*retries/);
+  expect(await site.outputOf('etcdctl get /pay/currency')).toEqual(['/pay/currency', 'EUR']);
+
+  await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Notes' }).click();
+  await expect(page.getByRole('region', { name: 'The lab you are at' })).toContainText('First steps');
+  await button(page, 'Leave the lab').click();
+  await site.answers();
+  expect(await site.outputOf('etcdctl get mine')).toEqual(['mine', 'yes']);
+});
+
+test('an input is undone, and work is given up only when asked twice', async ({ site, page }) => {
+  await site.open('labs/first-steps');
+  await start(page);
+  await site.answers();
+  await site.run('etcdctl put /pay/currency EUR; etcdctl put /pay/retries 3');
+  await expect(site.log).toContainText('OK');
+  await check(page, /^Solved/);
+  await button(page, 'Undo').click();
+  await expect(button(page, 'Check')).toBeEnabled();
+  await check(page, /^Not yet/);
+
+  await button(page, 'Start over').click();
+  await expect(page.getByText('will be lost')).toBeVisible();
+  await button(page, 'Yes, give it up').click();
+  await expect(button(page, 'Start over')).toBeEnabled({ timeout: 60_000 });
+  await expect(verdict(page)).toBeEmpty();
+});
+
+test('labs are chosen by exam, level and time, and the choice stays', async ({ site, page }) => {
+  await site.open('labs');
+  const choices = page.getByRole('group', { name: 'Choose labs' });
+  const shown = page.locator('.all-labs .cards li:visible');
+  await expect(choices).toBeVisible();
+  const all = await shown.count();
+  await choices.getByLabel('Exam').selectOption({ label: 'Storage' });
+  await expect(page.getByText(/^Labs that match: \d+$/)).toBeVisible();
+  const ofStorage = await shown.count();
+  expect(ofStorage).toBeGreaterThan(0);
+  expect(ofStorage).toBeLessThan(all);
+  await expect(shown.filter({ hasNotText: 'CKA: Storage' })).toHaveCount(0);
+  await page.reload();
+  await expect(shown).toHaveCount(ofStorage);
+  await choices.getByLabel('Exam').selectOption({ label: 'Any' });
+  await expect(shown).toHaveCount(all);
+});
+
+test('the items of a goal are ticked as they are reached, and what is solved is explained', async ({ site, page }) => {
+  await site.open('labs/first-steps');
+  await start(page);
+  await site.answers();
+  const ticks = page.getByRole('region', { name: 'Goal' }).getByRole('img', { name: 'Reached' });
+  await expect(ticks).toHaveCount(1);
+  await site.run('etcdctl put /pay/currency EUR');
+  await expect(ticks).toHaveCount(2);
+  await expect(verdict(page)).toBeEmpty();
+  await site.run('etcdctl put /pay/retries 3');
+  await expect(ticks).toHaveCount(3);
+  await expect(verdict(page)).toHaveText(/^Solved\./);
+  const after = page.getByRole('region', { name: 'After the lab' });
+  await expect(after).toContainText('string of bytes');
+  await expect(after.getByRole('link')).toHaveCount(2);
+  expect(await violations(page)).toEqual([]);
+  // The next lab does not show the goals of this one as reached.
+  await after.getByRole('link').last().click();
+  await expect(button(page, 'Start the lab')).toBeVisible();
+  await expect(ticks).toHaveCount(0);
+});
+
+test('hints come one by one, and the solution is put into the console unrun', async ({ site, page }) => {
+  await site.ready('labs/first-steps');
+  await start(page);
+  await check(page, /^Not yet/);
+  const hints = page.locator('.hints li');
+  const count = await hints.count();
+  for (let shown = 0; shown < count; shown++) {
+    await expect(page.locator('.hints li:visible')).toHaveCount(shown);
+    await page.getByRole('button', { name: /hint/ }).click();
+  }
+  await expect(page.locator('.hints li:visible')).toHaveCount(count);
+  await page.getByText('Solution', { exact: true }).click();
+  await page.getByRole('button', { name: 'Put into the console' }).first().click();
+  await expect(site.input).toBeFocused();
+  await expect(site.input).toHaveValue(/etcdctl put \/pay\/currency EUR/);
+  expect(await site.log.innerText()).not.toContain('/pay/currency');
+  expect(await violations(page)).toEqual([]);
+});
+
+test('progress is taken along as a file, and other files are refused in words', async ({ site, page }) => {
+  await site.open('labs/watch');
+  await start(page);
+  await site.open('labs');
+  await expect(page.getByText('Started', { exact: true })).toHaveCount(1);
+  const download = page.waitForEvent('download');
+  await button(page, 'Export').click();
+  expect((await download).suggestedFilename()).toBe('kubarium-progress.txt');
+
+  const taken = page.getByRole('region', { name: 'Your progress' });
+  const give = (name: string, text: string | Buffer) =>
+    taken.getByLabel('Import').setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
+  await give('other.txt', '{"solved": true}');
+  await expect(taken.getByRole('status')).toContainText('not imported: it is not a progress file');
+  await give('large.txt', Buffer.alloc(200_000, 'x'));
+  await expect(taken.getByRole('status')).toContainText('not imported: it is larger');
+  await give('progress.txt', 'kubarium-progress 1\nsolved first-steps\nstarted ranges\n');
+  await expect(taken.getByRole('status')).toContainText('Labs imported: 2');
+  await expect(page.getByText('Solved', { exact: true })).toHaveCount(1);
+  await page.reload();
+  await expect(page.getByText('Started', { exact: true })).toHaveCount(2);
+  await site.open('labs/no-such-lab');
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('There is no such page');
+});
+
+test('a lab is worked with the keyboard alone', async ({ site, page }) => {
+  await site.ready('labs/first-steps');
+  await button(page, 'Start the lab').focus();
+  await page.keyboard.press('Enter');
+  await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
+  await expect(button(page, 'Start over')).toBeFocused();
+  await page.keyboard.press('Shift+Tab');
+  await page.keyboard.press('Shift+Tab');
+  await expect(button(page, 'Check')).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(verdict(page)).toHaveText(/^Not yet/);
+});
+
+test.describe('on a phone', () => {
+  test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
+
+  test('a lab fits the screen and is solved', async ({ site, page }) => {
+    await site.open('labs');
+    await expect(page.getByRole('heading', { level: 1, name: 'Labs' })).toBeVisible();
+    expect(await excess(page)).toBeLessThanOrEqual(0);
+    await page.getByRole('link', { name: 'First steps' }).last().tap();
+    await start(page);
+    expect(await excess(page)).toBeLessThanOrEqual(0);
+    await page.getByText('Solution', { exact: true }).tap();
+    await page.getByRole('button', { name: 'Put into the console' }).first().tap();
+    await runDraft(site);
+    await page.getByRole('tab', { name: 'Notes' }).tap();
+    await check(page, /^Solved/);
+  });
+});
