@@ -1,5 +1,5 @@
-// Starts the wasm modules of the Web Worker: first the lab's, then the one with the learner's machine. The worker's
-// name selects the lab: for etcd alone, or for Kubernetes (`-kubernetes`). The page receives errors from a worker, but
+// Starts the wasm modules of the Web Worker: first the world's, then the one with the learner's machine. The worker's
+// name selects the world: for etcd alone, or for Kubernetes (`-kubernetes`). The page receives errors from a worker, but
 // not rejected promises, so errors while loading are thrown again outside of the promise.
 const failed = (error) => setTimeout(() => { throw error; });
 
@@ -10,7 +10,7 @@ const load = async (name) => {
   return script;
 };
 
-// The lab's calls to the machine. They return nothing until the machine is loaded (crates/wasm-cluster, `ask_console`).
+// The world's calls to the machine. They return nothing until the machine is loaded (crates/wasm-cluster, `ask_console`).
 let machine;
 globalThis.askConsole = (question) => machine?.answer(question);
 

@@ -4,7 +4,6 @@ use crate::reactive::{Effect, live_option, live_text, on};
 use crate::{
     dom,
     embed::{self, Event},
-    lab_link::{Lab, Phase, REPLAY_PARAMETER},
     new_cluster::World,
     notes::{
         catalog::{Catalog, Loaded},
@@ -18,6 +17,7 @@ use crate::{
     router::Router,
     theme::ThemeButton,
     workbench::{Stage, Workbench, piece},
+    world_link::{Phase, REPLAY_PARAMETER, WorldLink},
 };
 use leptos::prelude::*;
 use protocol::Setup;
@@ -38,17 +38,17 @@ pub fn App(prerendered: Prerendered) -> impl IntoView {
     site
 }
 
-/// Connects the page to the lab.
+/// Connects the page to the world.
 #[component]
 fn Site() -> impl IntoView {
     let router: Router = expect_context();
     let stage: Stage = expect_context();
     // An embedded page begins in the world that its author expects.
-    let lab = Lab::new(router, if router.embedded { Setup::default() } else { worlds::first() });
-    provide_context(lab);
+    let world = WorldLink::new(router, if router.embedded { Setup::default() } else { worlds::first() });
+    provide_context(world);
     Effect::new(move |_| {
         if stage.is_built() {
-            dom::after(WORKER_DELAY_MS, move || lab.load());
+            dom::after(WORKER_DELAY_MS, move || world.load());
         }
     });
     piece(|| view! { <Page /> }.into_any())
@@ -57,7 +57,7 @@ fn Site() -> impl IntoView {
 #[component]
 fn Page() -> impl IntoView {
     let router: Router = expect_context();
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let catalog = Catalog::fetch(router);
     provide_context(catalog);
     provide_context(Progress::restore());
@@ -65,7 +65,7 @@ fn Page() -> impl IntoView {
     provide_context(parts);
     // Everything else has loaded by then, and start.js can let the browser cache the site.
     Effect::new(move |_| {
-        if lab.phase.get() == Phase::Ready {
+        if world.phase.get() == Phase::Ready {
             parts.fetch(Part::Picture);
             parts.fetch(Part::Views);
             embed::tell(router, Event::Ready);
@@ -79,18 +79,18 @@ fn Page() -> impl IntoView {
     });
     // A link can lead to a step of a replay, and can contain a session.
     if let Some(moment) = router.asked(REPLAY_PARAMETER) {
-        lab.follow_link(&moment);
+        world.follow_link(&moment);
     }
     Effect::new(move |_| {
         // An embedded page opens its session again after a reload.
-        if lab.open_link(&router.fragment.get()) && !router.embedded {
+        if world.open_link(&router.fragment.get()) && !router.embedded {
             router.drop_fragment();
         }
     });
     title(router, catalog);
     let workbench = piece(|| view! { <Workbench /> }.into_any());
     if router.embedded {
-        embed::start(router, lab);
+        embed::start(router, world);
         if let Some(body) = dom::document().and_then(|page| page.body()) {
             let _ = body.class_list().add_1("embedded");
         }
@@ -139,12 +139,12 @@ fn SiteNav() -> impl IntoView {
 #[component]
 fn EmbedBar() -> impl IntoView {
     let router: Router = expect_context();
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let href = move || router.own_page();
     // The session changes with every command, so the address is updated when the link is followed.
     let follow = move |event: MouseEvent| {
         if let Some(link) = event.current_target().and_then(|link| link.dyn_into::<Element>().ok()) {
-            dom::set(&link, "href", &lab.address());
+            dom::set(&link, "href", &world.address());
         }
     };
     view! {

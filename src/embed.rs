@@ -4,10 +4,10 @@
 
 use crate::{
     dom,
-    lab_link::{Lab, Notice, random_seed},
     route::{Route, parameter},
     router::{Router, query},
     theme,
+    world_link::{Notice, WorldLink, random_seed},
 };
 use protocol::{Nodes, Session, Setup};
 use web_sys::MessageEvent;
@@ -52,7 +52,7 @@ pub fn tell(router: Router, event: Event) {
 }
 
 /// Handles the requests in the address, and later ones of the outer page.
-pub fn start(router: Router, lab: Lab) {
+pub fn start(router: Router, world: WorldLink) {
     let query = query();
     query.split('&').for_each(theme::ask);
     if let Some(window) = dom::window() {
@@ -63,21 +63,21 @@ pub fn start(router: Router, lab: Lab) {
         });
     }
     if let Some(name) = parameter(&query, "world") {
-        let opened = world(name, parameter(&query, "workers")).and_then(|setup| {
+        let opened = setup_of(name, parameter(&query, "workers")).and_then(|setup| {
             let session = Session::fresh(random_seed(), setup);
             session.check()?;
-            lab.open_session(session)
+            world.open_session(session)
         });
         if let Err(reason) = opened {
             let text = format!("This is not the cluster that the page requested: {reason}.");
-            lab.notice.set(Some(Notice { text, kept: None }));
+            world.notice.set(Some(Notice { text, kept: None }));
         }
     }
     tell(router, Event::Loaded);
 }
 
 /// The world with this name in an address, with the number of workers if it has nodes.
-fn world(name: &str, workers: Option<&str>) -> Result<Setup, String> {
+fn setup_of(name: &str, workers: Option<&str>) -> Result<Setup, String> {
     // An invalid number is replaced with one that sessions reject.
     let nodes =
         |nodes: Nodes| Nodes { workers: workers.map_or(nodes.workers, |text| text.parse().unwrap_or(0)), ..nodes };
@@ -98,7 +98,7 @@ fn world(name: &str, workers: Option<&str>) -> Result<Setup, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::world;
+    use super::setup_of;
     use protocol::{Nodes, Setup};
 
     #[test]
@@ -112,7 +112,7 @@ mod tests {
             ("kubernetes", Some("many"), kubernetes(0)),
             ("Kubernetes", None, Err("there is no world “Kubernetes”".to_owned())),
         ] {
-            assert_eq!(world(name, workers), expected, "{name} {workers:?}");
+            assert_eq!(setup_of(name, workers), expected, "{name} {workers:?}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Kubarium's site: notes, diagram, console and timeline. It contains no simulation; all data comes from the lab's
+//! Kubarium's site: notes, diagram, console and timeline. It contains no simulation; all data comes from the world's
 //! worker as `protocol` messages.
 
 #![forbid(unsafe_code)]
@@ -10,7 +10,6 @@ mod diagram;
 mod dom;
 mod embed;
 mod key_view;
-mod lab_link;
 mod new_cluster;
 mod notes;
 mod paint;
@@ -29,6 +28,7 @@ mod theme;
 mod timeline;
 mod waterfall;
 mod workbench;
+mod world_link;
 
 fn main() {
     console_error_panic_hook::set_once();

@@ -4,8 +4,8 @@ use crate::reactive::{live_flag, live_text, on};
 use crate::{
     console::type_on_after_click,
     dom,
-    lab_link::Lab,
     parts::{Dialog, Parts},
+    world_link::WorldLink,
 };
 use leptos::prelude::*;
 use protocol::{Nodes, Setup, WORKERS_MAX};
@@ -77,11 +77,11 @@ fn words(setup: Setup) -> &'static str {
 /// Shows the current world in the header, with a button to change it.
 #[component]
 pub fn World() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let words = move || {
         // A new world begins with a new phase.
-        lab.phase.track();
-        if lab.exercise.with(Option::is_some) { "A lab\u{2019}s cluster" } else { words(lab.setup()) }
+        world.phase.track();
+        if world.lab.with(Option::is_some) { "A lab\u{2019}s cluster" } else { words(world.setup()) }
     };
     view! {
         <div class="world">
@@ -93,7 +93,7 @@ pub fn World() -> impl IntoView {
 
 #[component]
 pub fn NewCluster() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let parts: Parts = expect_context();
     view! {
         <button
@@ -102,7 +102,7 @@ pub fn NewCluster() -> impl IntoView {
             aria-label="New cluster"
             title="New cluster"
             // A lab has its own button to start again.
-            hidden=live_flag(move || lab.exercise.with(Option::is_some))
+            hidden=live_flag(move || world.lab.with(Option::is_some))
             on:click=on(move |_: MouseEvent| parts.dialog.set(Some(Dialog::NewCluster)))
         >
             <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
@@ -126,7 +126,7 @@ fn with_workers(setup: Setup, workers: u16) -> Setup {
 
 /// Opens the dialog. The browser restores the focus when it closes.
 pub fn ask() {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let parts: Parts = expect_context();
     let body = dom::document().and_then(|page| page.query_selector("body").ok().flatten());
     let dialog = body.and_then(|body| dom::html(&body, "dialog", "search worlds"));
@@ -137,8 +137,8 @@ pub fn ask() {
         dom::query(dialog, which).and_then(|radio| radio.dyn_into::<HtmlInputElement>().ok())
     };
     // The current world and its number of workers are preselected. A world that is not in the list counts as none.
-    let workers = lab.nodes().unwrap_or_default().workers;
-    let now = WORLDS.iter().position(|world| with_workers(*world, workers) == lab.setup()).unwrap_or(0);
+    let workers = world.nodes().unwrap_or_default().workers;
+    let now = WORLDS.iter().position(|setup| with_workers(*setup, workers) == world.setup()).unwrap_or(0);
     let first = radio(&dialog, &format!("[value=\"{now}\"]"));
     let count = radio(&dialog, "[name=workers]");
     if let Some(count) = &count {
@@ -162,7 +162,7 @@ pub fn ask() {
         parts.dialog.set(None);
         // Escape and the other button return no choice.
         if let Some(setup) = chosen.filter(|_| shown.return_value() == "start") {
-            lab.start_fresh(with_workers(*setup, workers));
+            world.start_fresh(with_workers(*setup, workers));
             type_on_after_click();
         }
     });

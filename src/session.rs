@@ -4,7 +4,7 @@ use base64::{
     Engine,
     engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
 };
-use protocol::{CommandState, CommandView, Ended, Exercise, Logged, MadeUp, SESSION_LIMITS, Session, Setup};
+use protocol::{CommandState, CommandView, Ended, LabSetup, Logged, MadeUp, SESSION_LIMITS, Session, Setup};
 
 /// The storage key for the session of the learner's own cluster.
 pub const KEY: &str = "kubarium.session";
@@ -60,7 +60,7 @@ pub fn to_text(session: &Session) -> Result<String, String> {
 /// Decodes a session from stored text, which is untrusted input.
 ///
 /// # Errors
-/// Describes why the lab cannot accept the session.
+/// Describes why the world cannot accept the session.
 pub fn from_text(text: &str) -> Result<Session, String> {
     if text.len() / 4 * 3 > SESSION_LIMITS.bytes {
         return Err(format!("it is larger than {} bytes", SESSION_LIMITS.bytes));
@@ -73,8 +73,8 @@ pub fn from_text(text: &str) -> Result<Session, String> {
 
 /// The initial number of members in a session's world.
 pub fn members_at_first(session: &Session) -> u8 {
-    match (&session.exercise, session.setup) {
-        (Some(exercise), _) => exercise.kubernetes.map_or(exercise.members, |nodes| nodes.control_planes),
+    match (&session.lab, session.setup) {
+        (Some(lab), _) => lab.kubernetes.map_or(lab.members, |nodes| nodes.control_planes),
         (None, Setup::Etcd { members }) => members,
         (None, Setup::Bare) => 0,
         (None, Setup::ControlPlane) => 1,
@@ -106,8 +106,8 @@ impl Record {
     }
 
     /// The initial world of a lab.
-    pub fn of_exercise(seed: u64, exercise: Exercise) -> Self {
-        Self::of(Session::of_exercise(seed, exercise))
+    pub fn of_lab(seed: u64, lab: LabSetup) -> Self {
+        Self::of(Session::of_lab(seed, lab))
     }
 
     /// Removes the last input: the session then ends at the time before it. Does nothing if there are no inputs.
@@ -257,7 +257,7 @@ mod tests {
 
     #[test]
     fn undo_restores_the_previous_session() {
-        let mut record = Record::of_exercise(1, Exercise { name: "first".into(), members: 3, ..Exercise::default() });
+        let mut record = Record::of_lab(1, LabSetup { name: "first".into(), members: 3, ..LabSetup::default() });
         record.add(submit(5, "etcdctl put a b"));
         let before = Session { now: 9, ..record.session().clone() };
         record.add(submit(9, "etcdctl del a"));
@@ -309,8 +309,8 @@ mod tests {
         check_members(&own(Setup::ControlPlane), 1);
         check_members(&own(Setup::Kubernetes(Nodes::FEW)), 1);
         check_members(&own(Setup::Kubernetes(Nodes::HIGHLY_AVAILABLE)), 3);
-        let lab = Exercise { members: 1, ..Exercise::default() };
-        check_members(&Session::of_exercise(1, lab), 1);
+        let lab = LabSetup { members: 1, ..LabSetup::default() };
+        check_members(&Session::of_lab(1, lab), 1);
     }
 
     #[test]

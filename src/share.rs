@@ -3,10 +3,10 @@
 use crate::reactive::{RwSignal, live_text, on};
 use crate::{
     dom,
-    lab_link::{Lab, aside},
     parts::{Dialog, Parts, opened_dialog},
     router::Router,
     session, storage,
+    world_link::{WorldLink, aside},
 };
 use leptos::prelude::*;
 use protocol::SESSION_LIMITS;
@@ -69,7 +69,7 @@ fn LinkField(link: String, said: RwSignal<String>) -> impl IntoView {
 /// The dialog, which opens when it is created.
 #[component]
 pub fn Share() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let router: Router = expect_context();
     let parts: Parts = expect_context();
     let dialog = opened_dialog();
@@ -79,8 +79,8 @@ pub fn Share() -> impl IntoView {
         }
     };
     let said = RwSignal::new(String::new());
-    let link = session::to_link(&lab.session()).map(|text| router.with_fragment(&lab.moment(), &text));
-    let open = move |found: Result<protocol::Session, String>| match found.and_then(|found| lab.open_session(found)) {
+    let link = session::to_link(&world.session()).map(|text| router.with_fragment(&world.moment(), &text));
+    let open = move |found: Result<protocol::Session, String>| match found.and_then(|found| world.open_session(found)) {
         Ok(()) => close(),
         Err(reason) => said.set(format!("The session could not be opened: {reason}.")),
     };
@@ -97,7 +97,7 @@ pub fn Share() -> impl IntoView {
             open(session::from_text(&text));
         });
     };
-    let keep = move || match session::to_text(&lab.session()) {
+    let keep = move || match session::to_text(&world.session()) {
         Ok(text) => dom::download(FILE, &text),
         Err(reason) => said.set(format!("The session could not be saved: {reason}.")),
     };
@@ -136,7 +136,7 @@ pub fn Share() -> impl IntoView {
                 "A session contains a random seed and everything that you typed and did. Anyone who opens it gets exactly this cluster, down to the last message."
             </p>
             {link}
-            {lab.playback.story.with_untracked(Option::is_some).then(|| {
+            {world.playback.story.with_untracked(Option::is_some).then(|| {
                 view! { <p class="quiet">"The link opens the replay at the step that is shown now, with diagram and caption on the whole page."</p> }
             })}
             <div class="actions">

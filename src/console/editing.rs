@@ -1,4 +1,4 @@
-//! Edits the input line like `readline`. Browsers count positions in UTF-16 units, the lab in bytes.
+//! Edits the input line like `readline`. Browsers count positions in UTF-16 units, the world in bytes.
 
 /// A line, with the cursor as a byte offset at a character boundary.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -3,7 +3,7 @@
 
 use super::screen_output::ScreenOutput;
 use crate::reactive::{Effect, RwSignal, live_text};
-use crate::{dom, lab_link::Lab};
+use crate::{dom, world_link::WorldLink};
 use leptos::prelude::*;
 use std::cell::{Cell, RefCell};
 use std::num::NonZeroU16;
@@ -40,7 +40,7 @@ struct Span {
 
 #[component]
 pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let root = NodeRef::<leptos::html::Div>::new();
     let told = RwSignal::new(String::new());
     let sheet: Rc<RefCell<Option<Sheet>>> = Rc::default();
@@ -51,7 +51,7 @@ pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
         let root: &Element = &root;
         if sheet.borrow().is_none() {
             *sheet.borrow_mut() = begin(root);
-            follow_size(root, lab, drawn, sheet.clone());
+            follow_size(root, world, drawn, sheet.clone());
         }
         let codes = drawn.codes();
         if let Some(sheet) = &mut *sheet.borrow_mut() {
@@ -86,7 +86,7 @@ fn begin(root: &Element) -> Option<Sheet> {
 }
 
 /// Sends the size of the display to the terminal, now and whenever it changes while a program draws.
-fn follow_size(root: &Element, lab: Lab, drawn: ScreenOutput, sheet: Rc<RefCell<Option<Sheet>>>) {
+fn follow_size(root: &Element, world: WorldLink, drawn: ScreenOutput, sheet: Rc<RefCell<Option<Sheet>>>) {
     let Some(measure) = dom::html(root, "span", "measure") else { return };
     dom::set(&measure, "aria-hidden", "true");
     measure.set_text_content(Some(&"0".repeat(MEASURED)));
@@ -106,7 +106,7 @@ fn follow_size(root: &Element, lab: Lab, drawn: ScreenOutput, sheet: Rc<RefCell<
             && told.replace((rows, columns)) != Some((rows, columns))
         {
             sheet.parser.screen_mut().set_size(rows, columns);
-            lab.resize(drawn.terminal, rows.get(), columns.get());
+            world.resize(drawn.terminal, rows.get(), columns.get());
         }
     });
     if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {

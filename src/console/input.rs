@@ -6,8 +6,8 @@ use super::{
     history::History,
     keys::{self, Pressed},
 };
-use crate::lab_link::{Lab, Phase};
 use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on};
+use crate::world_link::{Phase, WorldLink};
 use leptos::prelude::*;
 use protocol::{Candidate, PromptState, TerminalId};
 use web_sys::{HtmlTextAreaElement, KeyboardEvent};
@@ -33,7 +33,7 @@ struct Searching {
 /// The state used by the key handlers; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Keys {
-    lab: Lab,
+    world: WorldLink,
     output: Output,
     area: NodeRef<leptos::html::Textarea>,
     /// The history and the unsent text of the terminals that are not visible.
@@ -56,51 +56,51 @@ pub struct Keys {
 
 #[component]
 pub fn InputLine() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let keys: Keys = expect_context();
     let output = keys.output;
     let mut before = None;
     Effect::new(move |_| {
-        let now = lab.terminals.active.get();
+        let now = world.terminals.active.get();
         if before != Some(now) {
             keys.switch(before.replace(now), now);
         }
     });
     Effect::new(move |_| {
-        let open = lab.terminals.open.get();
+        let open = world.terminals.open.get();
         keys.kept.update_value(|kept| kept.retain(|(terminal, ..)| open.contains(terminal)));
     });
     Effect::new(move |_| {
-        if let Some(completion) = lab.completion.get() {
+        if let Some(completion) = world.completion.get() {
             keys.complete_with(completion.id, completion.start, completion.candidates);
         }
     });
     Effect::new(move |_| {
         // Text inserted here can be reviewed first: nothing runs before Enter.
-        if let Some(text) = lab.draft.get() {
+        if let Some(text) = world.draft.get() {
             keys.candidates.set(Vec::new());
             keys.show(Line { cursor: text.len(), text });
             if let Some(area) = keys.area() {
                 crate::dom::focus_element(&area);
             }
-            lab.draft.set(None);
+            world.draft.set(None);
         }
     });
-    let ready = Memo::new(move |_| lab.phase.get() == Phase::Ready);
+    let ready = Memo::new(move |_| world.phase.get() == Phase::Ready);
     // Keys typed before the program was ready to read them still go to it.
-    let takes_keys = Memo::new(move |_| lab.takes_keys());
+    let takes_keys = Memo::new(move |_| world.takes_keys());
     Effect::new(move |_| {
         let text = keys.text().replace(SENTINEL, "");
         if takes_keys.get() {
             if !text.is_empty() {
-                lab.press(&keys::entered(&text));
+                world.press(&keys::entered(&text));
             }
             keys.show(Line { cursor: SENTINEL.len_utf8(), text: SENTINEL.to_string() });
         } else if keys.text().contains(SENTINEL) {
             keys.show(Line { cursor: 0, text: String::new() });
         }
     });
-    let prompt = Memo::new(move |_| match (keys.searching.get(), lab.prompt.get()) {
+    let prompt = Memo::new(move |_| match (keys.searching.get(), world.prompt.get()) {
         (Some(_), _) => "search: ".to_owned(),
         // The program's last output may be a question.
         (None, Some(prompt)) if prompt.state == PromptState::Running => output.begun(),
@@ -115,8 +115,8 @@ pub fn InputLine() -> impl IntoView {
             let _ = web_sys::HtmlElement::style(&area).set_property("--prompt", &width.to_string());
         }
     });
-    let failed = Memo::new(move |_| matches!(lab.phase.get(), Phase::Failed { .. }));
-    let placeholder = move || match (ready.get(), lab.prompt.get().map(|prompt| prompt.state)) {
+    let failed = Memo::new(move |_| matches!(world.phase.get(), Phase::Failed { .. }));
+    let placeholder = move || match (ready.get(), world.prompt.get().map(|prompt| prompt.state)) {
         (false, _) if failed.get() => "The cluster is not running",
         (false, _) => "The cluster is being started…",
         (true, Some(PromptState::Running)) => "Input for the running program; Ctrl-C stops it",
@@ -160,7 +160,7 @@ pub fn InputLine() -> impl IntoView {
                 })}
             </p>
             <p class="hint" role="status">
-                {live_option(move || lab.fetching.get().then_some("Loading this program… The cluster's clock is paused."))}
+                {live_option(move || world.fetching.get().then_some("Loading this program… The cluster's clock is paused."))}
             </p>
             <p class="hint" id="console-hint">
                 {live_text(move || {
@@ -176,9 +176,9 @@ pub fn InputLine() -> impl IntoView {
 }
 
 impl Keys {
-    pub fn new(lab: Lab, output: Output) -> Self {
+    pub fn new(world: WorldLink, output: Output) -> Self {
         Self {
-            lab,
+            world,
             output,
             area: NodeRef::new(),
             kept: StoredValue::new(Vec::new()),
@@ -197,11 +197,11 @@ impl Keys {
     /// Handles a button of the key row.
     pub fn press(self, key: &str) {
         let one = key.chars().next().filter(|_| key.chars().count() == 1);
-        if self.lab.takes_keys() {
+        if self.world.takes_keys() {
             let control = one.filter(|_| self.control.get_untracked()).and_then(keys::control);
             self.control.set(false);
             let sent = control.or(one).map(String::from);
-            return self.lab.press(&sent.unwrap_or_else(|| keys::named(key, false).unwrap_or_default().to_owned()));
+            return self.world.press(&sent.unwrap_or_else(|| keys::named(key, false).unwrap_or_default().to_owned()));
         }
         match (key, one) {
             (_, Some(_)) => {
@@ -225,7 +225,7 @@ impl Keys {
         self.searching.set(None);
         self.candidates.set(Vec::new());
         let text = self.text();
-        let open = self.lab.terminals.open.get_untracked();
+        let open = self.world.terminals.open.get_untracked();
         let found = self.kept.try_update_value(|kept| {
             if let Some(before) = before.filter(|before| open.contains(before)) {
                 kept.retain(|(terminal, ..)| *terminal != before);
@@ -235,7 +235,7 @@ impl Keys {
             let (_, history, text) = kept.remove(at);
             Some((history, text))
         });
-        let fresh = || (History::of(self.lab.past_lines(now)), String::new());
+        let fresh = || (History::of(self.world.past_lines(now)), String::new());
         let (history, text) = found.flatten().unwrap_or_else(fresh);
         self.history.set_value(history);
         if before.is_some() {
@@ -248,13 +248,13 @@ impl Keys {
         if event.is_composing() {
             return;
         }
-        if self.lab.takes_keys() {
+        if self.world.takes_keys() {
             match keys::pressed(event) {
                 Pressed::Nothing => return,
                 // If text is selected, Ctrl-C copies it, as usual.
                 Pressed::Sent(sent) if sent == "\x03" && self.has_selection() => return,
-                Pressed::Sent(sent) => self.lab.press(&sent),
-                Pressed::Leave => self.lab.interrupt(),
+                Pressed::Sent(sent) => self.world.press(&sent),
+                Pressed::Leave => self.world.interrupt(),
             }
             event.prevent_default();
             return;
@@ -294,7 +294,7 @@ impl Keys {
             }
             "a" => self.edit(|line| Line { cursor: 0, ..line.clone() }),
             "e" => self.edit(|line| Line { cursor: line.text.len(), ..line.clone() }),
-            "d" if self.text().is_empty() => self.lab.end_of_input(),
+            "d" if self.text().is_empty() => self.world.end_of_input(),
             _ => return false,
         }
         true
@@ -389,16 +389,16 @@ impl Keys {
     }
 
     fn edited(self) {
-        if self.lab.takes_keys() {
+        if self.world.takes_keys() {
             // Text from an on-screen keyboard, an input method or the clipboard has no key events.
             let text = self.text();
             let typed = text.replace(SENTINEL, "");
             let control = typed.chars().next().filter(|_| self.control.get_untracked()).and_then(keys::control);
             self.control.set(false);
             match (control, text.contains(SENTINEL)) {
-                (Some(control), _) => self.lab.press(&control.to_string()),
-                (None, false) if typed.is_empty() => self.lab.press("\x7f"),
-                _ => self.lab.press(&keys::entered(&typed)),
+                (Some(control), _) => self.world.press(&control.to_string()),
+                (None, false) if typed.is_empty() => self.world.press("\x7f"),
+                _ => self.world.press(&keys::entered(&typed)),
             }
             return self.show(Line { cursor: SENTINEL.len_utf8(), text: SENTINEL.to_string() });
         }
@@ -455,7 +455,7 @@ impl Keys {
     }
 
     fn enter(self) {
-        if self.lab.phase.get_untracked() != Phase::Ready {
+        if self.world.phase.get_untracked() != Phase::Ready {
             return;
         }
         if self.searching.with_untracked(Option::is_some) {
@@ -472,7 +472,7 @@ impl Keys {
             ));
             return;
         }
-        let is_command = self.lab.prompt.with_untracked(|prompt| {
+        let is_command = self.world.prompt.with_untracked(|prompt| {
             prompt.as_ref().is_some_and(|prompt| matches!(prompt.state, PromptState::Ready | PromptState::Closed))
         });
         let expanded = match is_command && !text.contains('\n') {
@@ -485,14 +485,14 @@ impl Keys {
         };
         self.history.update_value(|history| history.push(text.clone()));
         self.output.to_end();
-        self.lab.submit(text);
+        self.world.submit(text);
     }
 
     fn interrupt(self) {
         self.searching.set(None);
         self.candidates.set(Vec::new());
         self.show(Line { text: String::new(), cursor: 0 });
-        self.lab.interrupt();
+        self.world.interrupt();
     }
 
     fn tab(self, shift: bool) -> bool {
@@ -502,7 +502,7 @@ impl Keys {
             self.leaving.set(false);
             return false;
         }
-        let id = self.lab.complete(line.text.clone(), line.cursor);
+        let id = self.world.complete(line.text.clone(), line.cursor);
         self.asked.set_value(Some((id, line)));
         true
     }
@@ -519,7 +519,7 @@ impl Keys {
         match candidates.as_slice() {
             [] => {}
             [only] => {
-                // The lab knows whether the word is complete, and adds a space if it is.
+                // The world knows whether the word is complete, and adds a space if it is.
                 self.show(line.replaced(start, &only.text));
             }
             several => {

@@ -18,10 +18,10 @@ pub use screen_output::ScreenOutput;
 use crate::reactive::{Effect, Memo, live_flag, live_text, live_view, on};
 use crate::{
     dom,
-    lab_link::{Lab, Phase},
     parts::{View, late},
     waterfall::WaterfallPane,
     workbench::{FillButton, Pane, piece},
+    world_link::{Phase, WorldLink},
 };
 use input::{InputLine, Keys};
 use key_row::KeyRow;
@@ -41,16 +41,16 @@ pub struct Output {
     drawn: StoredValue<Vec<ScreenOutput>>,
     /// Frames that arrived before the log of their terminal existed.
     early: StoredValue<Vec<(TerminalId, Frame)>, LocalStorage>,
-    lab: Lab,
+    world: WorldLink,
 }
 
 impl Output {
-    fn new(lab: Lab) -> Self {
+    fn new(world: WorldLink) -> Self {
         Self {
             logs: StoredValue::new_local(Vec::new()),
             drawn: StoredValue::new(Vec::new()),
             early: StoredValue::new_local(Vec::new()),
-            lab,
+            world,
         }
     }
 
@@ -68,7 +68,7 @@ impl Output {
 
     /// The incomplete line of the visible terminal, after which typed text appears.
     pub fn begun(self) -> String {
-        let log = self.of(self.lab.terminals.active.get());
+        let log = self.of(self.world.terminals.active.get());
         log.map_or_else(String::new, |log| log.begun().get())
     }
 
@@ -80,7 +80,7 @@ impl Output {
 
     /// Calls a function with the log of the visible terminal.
     fn with(self, call: impl FnOnce(&Log)) {
-        if let Some(log) = self.of(self.lab.terminals.active.get_untracked()) {
+        if let Some(log) = self.of(self.world.terminals.active.get_untracked()) {
             call(&log);
         }
     }
@@ -104,7 +104,7 @@ impl Output {
 
     /// Distributes a frame to the terminals.
     fn take(self, frame: &Frame) {
-        for terminal in self.lab.terminals.open.get_untracked() {
+        for terminal in self.world.terminals.open.get_untracked() {
             let drawn = self.drawn(terminal);
             let chunks = frame.console.iter().filter(|chunk| chunk.terminal == terminal);
             let printed = chunks.map(|chunk| ConsoleChunk { text: drawn.take(&chunk.text), ..chunk.clone() });
@@ -147,21 +147,21 @@ impl Output {
 
 #[component]
 pub fn Console() -> impl IntoView {
-    let lab: Lab = expect_context();
-    let output = Output::new(lab);
+    let world: WorldLink = expect_context();
+    let output = Output::new(world);
     provide_context(output);
-    provide_context(Keys::new(lab, output));
-    lab.on_frame(move |frame: &Frame| {
+    provide_context(Keys::new(world, output));
+    world.on_frame(move |frame: &Frame| {
         if !frame.console.is_empty() || !frame.commands.is_empty() {
             output.take(frame);
         }
     });
-    lab.on_reset(move || {
+    world.on_reset(move || {
         output.early.update_value(Vec::clear);
         output.drawn.get_value().into_iter().for_each(ScreenOutput::reset);
         output.logs.with_value(|logs| logs.iter().for_each(|(_, log)| log.reset()));
     });
-    Effect::new(move |_| output.closed(&lab.terminals.open.get()));
+    Effect::new(move |_| output.closed(&world.terminals.open.get()));
 
     let click = move |event: MouseEvent| {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
@@ -169,9 +169,9 @@ pub fn Console() -> impl IntoView {
             return type_on();
         };
         let id = button.get_attribute("data-command").and_then(|id| id.parse().ok());
-        let log = output.of(lab.terminals.active.get_untracked());
+        let log = output.of(world.terminals.active.get_untracked());
         if let Some(command) = log.zip(id).and_then(|(log, id)| log.command(id)) {
-            lab.follow(command);
+            world.follow(command);
         }
     };
     // Text typed while a log or a tab has the focus goes to the prompt, which is focused before the character arrives.
@@ -184,18 +184,18 @@ pub fn Console() -> impl IntoView {
         }
     };
     let running = Memo::new(move |_| {
-        lab.prompt.with(|prompt| prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running))
+        world.prompt.with(|prompt| prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running))
     });
-    let playing = Memo::new(move |_| lab.clock.get().playing);
+    let playing = Memo::new(move |_| world.clock.get().playing);
     view! {
         <section class="console" aria-label="Console" on:keydown=on(key)>
             <div class="pane-bar">
                 <h2 class="pane-title visually-hidden">"Console"</h2>
                 {piece(|| view! { <TerminalTabs /> }.into_any())}
-                <span class="running" class:on=live_flag(move || running.get() || lab.queued.get() > 0) aria-live="off">
-                    {live_text(move || match (running.get(), lab.queued.get()) {
+                <span class="running" class:on=live_flag(move || running.get() || world.queued.get() > 0) aria-live="off">
+                    {live_text(move || match (running.get(), world.queued.get()) {
                         (false, 0) => String::new(),
-                        (false, _) if lab.waits.with(String::is_empty) => "waiting".to_owned(),
+                        (false, _) if world.waits.with(String::is_empty) => "waiting".to_owned(),
                         (false, _) => "waiting for the cluster".to_owned(),
                         (true, 0) if !playing.get() => "running; time is paused".to_owned(),
                         (true, 0) => "running".to_owned(),
@@ -206,9 +206,9 @@ pub fn Console() -> impl IntoView {
                 <button
                     type="button"
                     class="button small"
-                    disabled=live_flag(move || lab.phase.get() != Phase::Ready)
+                    disabled=live_flag(move || world.phase.get() != Phase::Ready)
                     title="Ctrl-C"
-                    on:click=on(move |_| lab.interrupt())
+                    on:click=on(move |_| world.interrupt())
                 >
                     "Interrupt"
                 </button>
@@ -220,11 +220,11 @@ pub fn Console() -> impl IntoView {
             {piece(|| view! { <WaterfallPane /> }.into_any())}
             <div class="flow" on:click=on(click)>
                 <div class="flow-text" class:asked=live_flag(move || running.get() && !output.begun().is_empty())>
-                    {piece(move || each_terminal(lab, Arc::new(move |terminal| terminal_log(terminal, output))))}
+                    {piece(move || each_terminal(world, Arc::new(move |terminal| terminal_log(terminal, output))))}
                     {piece(|| view! { <InputLine /> }.into_any())}
                 </div>
             </div>
-            {piece(move || each_terminal(lab, Arc::new(move |terminal| full_screen_view(terminal, output))))}
+            {piece(move || each_terminal(world, Arc::new(move |terminal| full_screen_view(terminal, output))))}
             {piece(|| view! { <KeyRow /> }.into_any())}
         </section>
     }
@@ -251,7 +251,7 @@ pub fn type_on_after_click() {
 
 /// The log of a terminal. Only the visible terminal's log is available to screen readers.
 fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let root = NodeRef::<leptos::html::Div>::new();
     Effect::new(move |_| {
         if let Some(root) = root.get() {
@@ -265,7 +265,7 @@ fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
             role="log"
             aria-label="Console output"
             tabindex="0"
-            hidden=live_flag(move || lab.terminals.active.get() != terminal)
+            hidden=live_flag(move || world.terminals.active.get() != terminal)
         >
             <div class="lines" node_ref=root></div>
         </div>
@@ -275,7 +275,7 @@ fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
 
 /// The display for full-screen programs, which covers everything else in the terminal. Created for the first one.
 fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let drawn = output.drawn(terminal);
     let was_on = StoredValue::new(false);
     let is_made = Memo::new(move |_| {
@@ -288,7 +288,7 @@ fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
             class="full"
             role="region"
             aria-label="Console screen"
-            hidden=live_flag(move || !drawn.is_on.get() || lab.terminals.active.get() != terminal)
+            hidden=live_flag(move || !drawn.is_on.get() || world.terminals.active.get() != terminal)
             on:click=on(move |_: MouseEvent| type_on())
         >
             {live_view(move || is_made.get().then(|| late(View::Terminal(drawn))))}

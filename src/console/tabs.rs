@@ -4,7 +4,7 @@ use super::type_on;
 use crate::reactive::{live_flag, live_text, on};
 use crate::{
     dom,
-    lab_link::{Lab, Phase},
+    world_link::{Phase, WorldLink},
 };
 use leptos::prelude::*;
 use protocol::{TERMINALS_MAX, TerminalId};
@@ -21,16 +21,16 @@ pub fn log_id(terminal: TerminalId) -> String {
 }
 
 /// Creates a view for every open terminal. Existing views are kept when others are added or removed.
-pub fn each_terminal(lab: Lab, draw: Arc<dyn Fn(TerminalId) -> AnyView + Send + Sync>) -> AnyView {
-    view! { <For each=move || lab.terminals.open.get() key=|terminal| terminal.0 children=move |terminal| draw(terminal) /> }
+pub fn each_terminal(world: WorldLink, draw: Arc<dyn Fn(TerminalId) -> AnyView + Send + Sync>) -> AnyView {
+    view! { <For each=move || world.terminals.open.get() key=|terminal| terminal.0 children=move |terminal| draw(terminal) /> }
         .into_any()
 }
 
 #[component]
 pub fn TerminalTabs() -> impl IntoView {
-    let lab: Lab = expect_context();
-    let terminals = lab.terminals;
-    let ready = move || lab.phase.get() == Phase::Ready;
+    let world: WorldLink = expect_context();
+    let terminals = world.terminals;
+    let ready = move || world.phase.get() == Phase::Ready;
     let key = move |event: KeyboardEvent| {
         let open = terminals.open.get_untracked();
         let now = open.iter().position(|terminal| *terminal == terminals.active.get_untracked()).unwrap_or(0);
@@ -42,13 +42,13 @@ pub fn TerminalTabs() -> impl IntoView {
             "End" => count - 1,
             "Delete" if count > 1 => {
                 event.prevent_default();
-                lab.close_terminal(open[now]);
+                world.close_terminal(open[now]);
                 return dom::focus(&tab_id(terminals.active.get_untracked()));
             }
             _ => return,
         };
         event.prevent_default();
-        lab.select_terminal(open[next]);
+        world.select_terminal(open[next]);
         dom::focus(&tab_id(open[next]));
     };
     let tab = move |terminal: TerminalId| {
@@ -62,7 +62,7 @@ pub fn TerminalTabs() -> impl IntoView {
                 aria-selected=live_text(move || selected().to_string())
                 tabindex=live_text(move || if selected() { "0" } else { "-1" })
                 on:click=on(move |event: MouseEvent| {
-                    lab.select_terminal(terminal);
+                    world.select_terminal(terminal);
                     // A press of a key has a click count of 0.
                     if event.detail() > 0 {
                         type_on();
@@ -77,7 +77,7 @@ pub fn TerminalTabs() -> impl IntoView {
     view! {
         <div class="terminal-tabs">
             <div role="tablist" aria-label="Terminals" on:keydown=on(key)>
-                {each_terminal(lab, Arc::new(move |terminal| tab(terminal).into_any()))}
+                {each_terminal(world, Arc::new(move |terminal| tab(terminal).into_any()))}
             </div>
             <button
                 type="button"
@@ -86,7 +86,7 @@ pub fn TerminalTabs() -> impl IntoView {
                 title="New terminal"
                 disabled=live_flag(move || !ready() || terminals.open.with(|open| open.len() >= TERMINALS_MAX as usize))
                 on:click=on(move |_| {
-                    lab.open_terminal();
+                    world.open_terminal();
                     dom::focus("console-input");
                 })
             >
@@ -99,7 +99,7 @@ pub fn TerminalTabs() -> impl IntoView {
                 title="Close this terminal (or press Delete on its tab)"
                 hidden=live_flag(move || !several())
                 on:click=on(move |_| {
-                    lab.close_terminal(terminals.active.get_untracked());
+                    world.close_terminal(terminals.active.get_untracked());
                     dom::focus("console-input");
                 })
             >

@@ -9,8 +9,8 @@ use super::{
 use crate::{
     component::{self, title},
     dom,
-    lab_link::Known,
     paint::Painter,
+    world_link::Known,
 };
 use protocol::{ComponentView, MemberView, NodeView, Power, Role, WatchView};
 use std::{cell::RefCell, fmt::Write as _, sync::Arc};

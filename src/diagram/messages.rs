@@ -4,9 +4,9 @@ use super::{kinds, schedule::is_heartbeat};
 use crate::reactive::{Effect, RwSignal, each, live_flag, live_text, live_view, on};
 use crate::{
     component::{Family, title},
-    lab_link::Lab,
     parts::{View, late},
     timeline::clock_text,
+    world_link::WorldLink,
 };
 use leptos::prelude::*;
 use protocol::{Frame, WireFate, WireMessage};
@@ -29,11 +29,11 @@ pub fn Legend(listing: RwSignal<bool>) -> impl IntoView {
             </li>
         }
     });
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let asleep = move || {
         // A new world begins with a new phase.
-        lab.phase.track();
-        (!lab.has_kubernetes()).then(|| {
+        world.phase.track();
+        (!world.has_kubernetes()).then(|| {
             view! {
                 <p class="asleep">
                     <svg viewBox="0 0 22 14" width="22" height="14" aria-hidden="true">
@@ -45,10 +45,10 @@ pub fn Legend(listing: RwSignal<bool>) -> impl IntoView {
         })
     };
     let replay = move || {
-        let (id, text) = lab.playback.latest.get()?;
+        let (id, text) = world.playback.latest.get()?;
         let label = format!("Replay {text}");
         Some(view! {
-            <button type="button" class="button small replays" id="replay" aria-label=label.clone() title=label on:click=on(move |_| lab.replay(id))>
+            <button type="button" class="button small replays" id="replay" aria-label=label.clone() title=label on:click=on(move |_| world.replay(id))>
                 "▶ Replay"
             </button>
         })
@@ -74,11 +74,11 @@ pub fn Legend(listing: RwSignal<bool>) -> impl IntoView {
 /// The latest messages other than heartbeats. Screen readers do not announce changes in the list.
 #[component]
 pub fn Messages(open: RwSignal<bool>) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let kept: StoredValue<VecDeque<WireMessage>> = StoredValue::new(VecDeque::new());
     let shown = RwSignal::new(Vec::<WireMessage>::new());
     let show = move || shown.set(kept.with_value(|kept| kept.iter().rev().cloned().collect()));
-    lab.on_frame(move |frame: &Frame| {
+    world.on_frame(move |frame: &Frame| {
         let mut news = false;
         kept.update_value(|kept| {
             let mut latest: Vec<&WireMessage> =
@@ -95,7 +95,7 @@ pub fn Messages(open: RwSignal<bool>) -> impl IntoView {
             show();
         }
     });
-    lab.on_reset(move || {
+    world.on_reset(move || {
         kept.update_value(VecDeque::clear);
         show();
     });

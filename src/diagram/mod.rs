@@ -17,13 +17,13 @@ mod watches;
 use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_view, on};
 use crate::{
     dom, key_view,
-    lab_link::{Known, Lab, Phase},
     new_cluster::NewCluster,
     panel::Panel,
     parts::{View, late},
     share::ShareButton,
     timeline::Timeline,
     workbench::{FillButton, Layout, Pane, Tab, TabList, piece},
+    world_link::{Known, Phase, WorldLink},
 };
 pub use draw::{NOBODY, cut, letters, role_word};
 pub use kinds::mark;
@@ -34,7 +34,7 @@ pub use svg::Diagram;
 
 use leptos::prelude::*;
 use messages::{Legend, Messages};
-use protocol::{Look, MemberView, Power, Role};
+use protocol::{MemberView, Power, Role, Subscription};
 
 /// The views of the cluster.
 const VIEWS: [Tab; 3] = [("view-diagram", "Diagram"), ("view-raft", "Raft"), ("view-keys", "Keys")];
@@ -45,32 +45,32 @@ const KEYS: usize = 2;
 /// The views of the cluster, with the clock above them and the panel of a component beside them.
 #[component]
 pub fn ClusterPane() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let layout: Layout = expect_context();
     let listing = RwSignal::new(dom::reduced_motion());
     let chosen = RwSignal::new(DIAGRAM);
     let query = RwSignal::new(key_view::first_query());
     let shows = move |view: usize| Signal::derive(move || chosen.get() == view);
-    // The lab only reports on the visible view.
+    // The world only reports on the visible view.
     let look = Memo::new(move |_| match chosen.get() {
-        RAFT if layout.shows(Pane::Cluster) => Look::Raft,
+        RAFT if layout.shows(Pane::Cluster) => Subscription::Raft,
         KEYS if layout.shows(Pane::Cluster) => query.with(key_view::look),
-        _ => Look::Nothing,
+        _ => Subscription::Nothing,
     });
-    Effect::new(move |_| lab.inside.look.set(look.get()));
+    Effect::new(move |_| world.inside.subscription.set(look.get()));
     Effect::new(move |_| {
-        if lab.playback.is_presented.get() {
+        if world.playback.is_presented.get() {
             layout.reveal(Pane::Cluster);
         }
     });
     // The browser's own key has ended full-screen mode.
     let leave = move |_: web_sys::Event| {
         if dom::document().is_some_and(|page| page.fullscreen_element().is_none()) {
-            lab.playback.is_presented.set(false);
+            world.playback.is_presented.set(false);
         }
     };
     view! {
-        <section class="cluster" class:presented=live_flag(move || lab.playback.is_presented.get()) aria-label="Cluster" on:fullscreenchange=on(leave)>
+        <section class="cluster" class:presented=live_flag(move || world.playback.is_presented.get()) aria-label="Cluster" on:fullscreenchange=on(leave)>
             <div class="pane-bar">
                 <h2 class="pane-title">"Cluster"</h2>
                 <div class="views">
@@ -89,8 +89,8 @@ pub fn ClusterPane() -> impl IntoView {
                 {piece(|| view! { <Starting /><Announcer /> }.into_any())}
                 {piece(move || view! { <Messages open=listing /><Panel /> }.into_any())}
             </div>
-            {live_view(move || lab.playback.story.get().map(|story| late(View::Replay(story))))}
-            <div hidden=live_flag(move || chosen.get() == KEYS || lab.playback.story.with(Option::is_some))>
+            {live_view(move || world.playback.story.get().map(|story| late(View::Replay(story))))}
+            <div hidden=live_flag(move || chosen.get() == KEYS || world.playback.story.with(Option::is_some))>
                 {piece(move || view! { <Legend listing=listing /> }.into_any())}
             </div>
         </section>
@@ -121,18 +121,18 @@ fn once_opened(shown: Signal<bool>, view: View) -> impl IntoView {
 /// can be looked up.
 #[component]
 fn Announcer() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let leader = Memo::new(move |_| {
-        lab.members.with(|members| {
+        world.members.with(|members| {
             let leads = |member: &&MemberView| member.role == Role::Leader && member.power == Power::Running;
             let newest = members.iter().filter(leads).max_by_key(|member| member.term);
             newest.map(|member| (member.name.clone(), member.term))
         })
     });
-    let troubled = Memo::new(move |_| lab.kubernetes.with(trouble));
+    let troubled = Memo::new(move |_| world.kubernetes.with(trouble));
     let words = move || match leader.get() {
         Some((name, term)) => format!("{name} leads in term {term}{}", troubled.get()),
-        None if lab.members.with_untracked(Vec::is_empty) => String::new(),
+        None if world.members.with_untracked(Vec::is_empty) => String::new(),
         None => "No member leads".to_owned(),
     };
     view! { <p class="visually-hidden" role="status">{words}</p> }
@@ -147,10 +147,10 @@ fn trouble(known: &Known) -> String {
 /// Shown while there is no world yet.
 #[component]
 fn Starting() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     view! {
         <div class="starting" role="status">
-            {live_view(move || match lab.phase.get() {
+            {live_view(move || match world.phase.get() {
                 Phase::Waiting | Phase::Loading => {
                     Some(view! { <p><span class="spinner" aria-hidden="true"></span>"Starting the cluster…"</p> })
                         .into_any()

@@ -8,8 +8,8 @@ use super::{
 };
 use crate::{
     component::named,
-    lab_link::Known,
     paint::{Node, el},
+    world_link::Known,
 };
 use protocol::{PodPhase, PodView, ServiceView};
 use std::sync::Arc;

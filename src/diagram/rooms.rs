@@ -7,8 +7,8 @@ use super::{
 };
 use crate::{
     dom,
-    lab_link::Known,
     paint::{self, Painter},
+    world_link::Known,
 };
 use protocol::{PodView, ServiceView};
 use std::{

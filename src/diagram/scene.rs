@@ -3,8 +3,8 @@
 use super::{draw::Drawing, packets::Packets};
 use crate::{
     dom,
-    lab_link::{Known, Lab, Scene},
     reactive::RwSignal,
+    world_link::{Known, Scene, WorldLink},
 };
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -18,7 +18,7 @@ const WAITING: usize = 60;
 pub struct Stage {
     pub drawing: Rc<RefCell<Option<Drawing>>>,
     pub packets: Packets,
-    lab: Lab,
+    world: WorldLink,
     pub unfolded: RwSignal<Vec<String>>,
     shown: Rc<RefCell<Scene>>,
     /// Each with the time at which it is due, in milliseconds since the page was opened.
@@ -29,11 +29,11 @@ pub struct Stage {
 }
 
 impl Stage {
-    pub fn new(lab: Lab, unfolded: RwSignal<Vec<String>>) -> Self {
+    pub fn new(world: WorldLink, unfolded: RwSignal<Vec<String>>) -> Self {
         Self {
             drawing: Rc::default(),
             packets: Packets::default(),
-            lab,
+            world,
             unfolded,
             shown: Rc::default(),
             waiting: Rc::default(),
@@ -55,13 +55,13 @@ impl Stage {
         self.is_stale.set(false);
         let Some(drawing) = &*self.drawing.borrow() else { return };
         let Scene { members, known } = &*self.shown.borrow();
-        let (selected, unfolded) = (self.lab.selected.get_untracked(), self.unfolded.get_untracked());
+        let (selected, unfolded) = (self.world.selected.get_untracked(), self.unfolded.get_untracked());
         drawing.show(members);
         if !drawing.show_kubernetes(known, selected.as_deref(), &unfolded) {
             self.redraw();
         }
-        self.lab.inside.watches.with_untracked(|watches| drawing.show_watches(watches));
-        self.lab.highlighted.with_untracked(|forward| drawing.mark(selected.as_deref(), forward));
+        self.world.inside.watches.with_untracked(|watches| drawing.show_watches(watches));
+        self.world.highlighted.with_untracked(|forward| drawing.mark(selected.as_deref(), forward));
     }
 
     /// Shows a scene as soon as all current messages have arrived.
@@ -114,7 +114,7 @@ impl Stage {
 
     /// The latest state of the cluster.
     pub fn live(&self) -> Scene {
-        let known: Known = self.lab.kubernetes.get_untracked();
-        Scene { members: self.lab.members.get_untracked(), known }
+        let known: Known = self.world.kubernetes.get_untracked();
+        Scene { members: self.world.members.get_untracked(), known }
     }
 }

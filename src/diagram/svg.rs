@@ -10,7 +10,7 @@ use super::{
 use crate::reactive::{Effect, Memo, RwSignal, on};
 use crate::{
     dom,
-    lab_link::{Known, Lab},
+    world_link::{Known, WorldLink},
 };
 use leptos::prelude::*;
 use protocol::{Frame, MemberView, PodView};
@@ -25,35 +25,35 @@ type Root = NodeRef<leptos::svg::Svg>;
 
 #[component]
 pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let root = Root::new();
     let size = RwSignal::new((690.0, 370.0));
     let unfolded = RwSignal::new(Vec::<String>::new());
-    let stage = Stage::new(lab, unfolded);
-    lay_out(lab, root, size, stage.clone());
-    follow_cluster(lab, &stage);
-    keep_selection_in_sight(lab, root);
+    let stage = Stage::new(world, unfolded);
+    lay_out(world, root, size, stage.clone());
+    follow_cluster(world, &stage);
+    keep_selection_in_sight(world, root);
     Effect::new(move |_| {
         // The size of diagram and panel together, so that opening a panel does not change the layout.
         if let Some(room) = root.get().and_then(|root| root.closest(".stage").ok().flatten()) {
             observe(&room, size);
         }
     });
-    lab.on_frame(move |frame: &Frame| {
+    world.on_frame(move |frame: &Frame| {
         if let Some(drawing) = &*stage.drawing.borrow()
             && shown.get_untracked()
-            && lab.playback.shot.with_untracked(Option::is_none)
+            && world.playback.shot.with_untracked(Option::is_none)
         {
             stage.packets.add(&drawing.picture, &drawing.packets, &frame.wire);
         }
     });
-    let click = move |event: MouseEvent| choose(lab, unfolded, event.target());
+    let click = move |event: MouseEvent| choose(world, unfolded, event.target());
     let key = move |event: KeyboardEvent| {
         if event.key() == "Escape" {
-            lab.selected.set(None);
+            world.selected.set(None);
         } else if event.key() == "Enter" || event.key() == " " {
             event.prevent_default();
-            choose(lab, unfolded, event.target());
+            choose(world, unfolded, event.target());
         }
     };
     view! {
@@ -70,15 +70,15 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
 }
 
 /// Builds the picture when the members, the nodes or the available size change.
-fn lay_out(lab: Lab, root: Root, size: RwSignal<Point>, stage: Stage) {
-    let parts = Memo::new(move |_| (member_names(lab), lab.nodes()));
+fn lay_out(world: WorldLink, root: Root, size: RwSignal<Point>, stage: Stage) {
+    let parts = Memo::new(move |_| (member_names(world), world.nodes()));
     let has_services = Memo::new(move |_| {
         let in_replay =
-            lab.playback.shot.with(|shot| shot.as_ref().is_some_and(|shot| !shot.after.known.services.is_empty()));
-        in_replay || lab.kubernetes.with(|known| !known.services.is_empty())
+            world.playback.shot.with(|shot| shot.as_ref().is_some_and(|shot| !shot.after.known.services.is_empty()));
+        in_replay || world.kubernetes.with(|known| !known.services.is_empty())
     });
     let unfolded = stage.unfolded;
-    let open = Memo::new(move |_| lab.kubernetes.with(|known| open_nodes(known, unfolded.get())));
+    let open = Memo::new(move |_| world.kubernetes.with(|known| open_nodes(known, unfolded.get())));
     Effect::new(move |_| {
         let Some(root) = root.get() else { return };
         let (members, nodes) = parts.get();
@@ -100,14 +100,14 @@ fn lay_out(lab: Lab, root: Root, size: RwSignal<Point>, stage: Stage) {
     });
 }
 
-/// The names of the members. Before the lab has reported any, they follow from the expected number.
-fn member_names(lab: Lab) -> Vec<String> {
+/// The names of the members. Before the world has reported any, they follow from the expected number.
+fn member_names(world: WorldLink) -> Vec<String> {
     let names: Vec<String> =
-        lab.members.with(|members: &Vec<MemberView>| members.iter().map(|member| member.name.clone()).collect());
+        world.members.with(|members: &Vec<MemberView>| members.iter().map(|member| member.name.clone()).collect());
     if !names.is_empty() {
         return names;
     }
-    match (lab.nodes(), lab.members_at_first()) {
+    match (world.nodes(), world.members_at_first()) {
         (Some(nodes), count) => (0..u32::from(count)).map(|node| nodes.name(node)).collect(),
         (None, 1) => vec!["etcd".to_owned()],
         (None, count) => (0..count).map(|member| format!("etcd-{member}")).collect(),
@@ -129,39 +129,39 @@ fn open_nodes(known: &Known, unfolded: Vec<String>) -> Vec<String> {
 }
 
 /// Shows the current state of the cluster, or the step of a replay.
-fn follow_cluster(lab: Lab, stage: &Stage) {
+fn follow_cluster(world: WorldLink, stage: &Stage) {
     let marked = stage.clone();
     Effect::new(move |_| {
         marked.unfolded.track();
-        lab.selected.track();
-        lab.highlighted.track();
-        lab.inside.watches.track();
+        world.selected.track();
+        world.highlighted.track();
+        world.inside.watches.track();
         marked.redraw();
     });
     let powers = Memo::new(move |_| {
-        let members = lab.members.with(|members| members.iter().map(|of| (of.power, of.cut_off)).collect::<Vec<_>>());
-        let components = lab.kubernetes.with(|known| known.components.clone());
+        let members = world.members.with(|members| members.iter().map(|of| (of.power, of.cut_off)).collect::<Vec<_>>());
+        let components = world.kubernetes.with(|known| known.components.clone());
         (members, components)
     });
     let powered = stage.clone();
     Effect::new(move |_| {
         // Changes made to a component are visible at once.
         powers.with(|_| ());
-        if lab.playback.shot.with_untracked(Option::is_none) {
+        if world.playback.shot.with_untracked(Option::is_none) {
             powered.packets.clear();
             powered.cut_to(powered.live());
         }
     });
     let live = stage.clone();
     Effect::new(move |_| {
-        lab.members.track();
-        lab.kubernetes.track();
-        if lab.playback.shot.with_untracked(Option::is_none) {
+        world.members.track();
+        world.kubernetes.track();
+        if world.playback.shot.with_untracked(Option::is_none) {
             live.follow(live.live());
         }
     });
     let replayed = stage.clone();
-    Effect::new(move |_| match lab.playback.shot.get() {
+    Effect::new(move |_| match world.playback.shot.get() {
         Some(shot) => {
             replayed.cut_to(shot.before);
             if let Some(drawing) = &*replayed.drawing.borrow() {
@@ -177,9 +177,9 @@ fn follow_cluster(lab: Lab, stage: &Stage) {
 }
 
 /// An open panel takes space; its component stays visible.
-fn keep_selection_in_sight(lab: Lab, root: Root) {
+fn keep_selection_in_sight(world: WorldLink, root: Root) {
     Effect::new(move |_| {
-        let Some(name) = lab.selected.get() else { return };
+        let Some(name) = world.selected.get() else { return };
         dom::on_next_frame(move |_| {
             let group =
                 root.get_untracked().and_then(|root| dom::query(&root, &format!("[data-component=\"{name}\"]")));
@@ -191,7 +191,7 @@ fn keep_selection_in_sight(lab: Lab, root: Root) {
 }
 
 /// Opens or closes the panel of the component at `target`, or its line of system pods.
-fn choose(lab: Lab, unfolded: RwSignal<Vec<String>>, target: Option<web_sys::EventTarget>) {
+fn choose(world: WorldLink, unfolded: RwSignal<Vec<String>>, target: Option<web_sys::EventTarget>) {
     let Some(target) = target.and_then(|target| target.dyn_into::<Element>().ok()) else { return };
     let Ok(Some(group)) = target.closest("[data-component],[data-fold]") else { return };
     if let Some(node) = group.get_attribute("data-fold") {
@@ -201,7 +201,7 @@ fn choose(lab: Lab, unfolded: RwSignal<Vec<String>>, target: Option<web_sys::Eve
         });
     }
     let name = group.get_attribute("data-component");
-    lab.selected.update(|selected| *selected = if *selected == name { None } else { name });
+    world.selected.update(|selected| *selected = if *selected == name { None } else { name });
 }
 
 /// Keeps `size` in sync with the inner size of the container.

@@ -8,11 +8,11 @@ mod tree;
 
 use crate::reactive::{Effect, Memo, RwSignal, on};
 use crate::{
-    lab_link::Lab,
     paint::{Node, Painter, el, pressed},
+    world_link::WorldLink,
 };
 use leptos::prelude::*;
-use protocol::{KeysQuery, KeysView as View, Look, Power, Role};
+use protocol::{KeysQuery, KeysView as View, Power, Role, Subscription};
 use web_sys::MouseEvent;
 
 /// The number of children of a folder shown at first, and added with each request for more.
@@ -28,8 +28,8 @@ pub fn first_query() -> KeysQuery {
 
 #[component]
 pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView {
-    let lab: Lab = expect_context();
-    let keys = lab.inside.keys;
+    let world: WorldLink = expect_context();
+    let keys = world.inside.keys;
     let (picker, facts, branches, versions, running) = (
         NodeRef::<leptos::html::Select>::new(),
         NodeRef::<leptos::html::P>::new(),
@@ -44,7 +44,7 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
         if chosen || !shown.get() {
             return;
         }
-        let leader = lab.members.with(|members| {
+        let leader = world.members.with(|members| {
             let leads = members.iter().find(|member| member.role == Role::Leader && member.power == Power::Running);
             leads.or(members.first()).map(|member| member.name.clone())
         });
@@ -58,7 +58,7 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
         let member = query.with(|query| query.member.clone());
         painter.paint(
             &host,
-            lab.members.with(|members| {
+            world.members.with(|members| {
                 members
                     .iter()
                     .map(|found| {
@@ -69,18 +69,19 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
             }),
         );
     });
-    let paint =
-        move |host: NodeRef<leptos::html::Div>, draw: fn(&View, &[u8], u64) -> Vec<Node>, more: fn(Lab) -> u64| {
-            let painter = Painter::default();
-            Effect::new(move |_| {
-                let (Some(host), true) = (host.get(), shown.get()) else { return };
-                let more = more(lab);
-                painter.paint(&host, keys.with(|view| root.with(|root| draw(view, root, more))));
-            });
-        };
-    paint(branches, |view, root, nobody| tree::draw(view, root, nobody > 0), |lab| u64::from(lab.has_no_members()));
+    let paint = move |host: NodeRef<leptos::html::Div>,
+                      draw: fn(&View, &[u8], u64) -> Vec<Node>,
+                      more: fn(WorldLink) -> u64| {
+        let painter = Painter::default();
+        Effect::new(move |_| {
+            let (Some(host), true) = (host.get(), shown.get()) else { return };
+            let more = more(world);
+            painter.paint(&host, keys.with(|view| root.with(|root| draw(view, root, more))));
+        });
+    };
+    paint(branches, |view, root, nobody| tree::draw(view, root, nobody > 0), |world| u64::from(world.has_no_members()));
     paint(versions, |view, _, _| history::draw(view), |_| 0);
-    paint(running, |view, _, now| leases::draw(view, now), |lab| lab.clock.get().now);
+    paint(running, |view, _, now| leases::draw(view, now), |world| world.clock.get().now);
     Effect::new(move |_| {
         if let Some(line) = facts.get() {
             line.set_text_content(Some(&keys.with(summary)));
@@ -88,7 +89,7 @@ pub fn KeyView(shown: Signal<bool>, query: RwSignal<KeysQuery>) -> impl IntoView
     });
 
     // Another world has other members.
-    lab.on_reset(move || query.update(|query| query.member.clear()));
+    world.on_reset(move || query.update(|query| query.member.clear()));
     let choose = move |event| query.update(|query| query.member = event_target_value(&event));
     let begin = move |event| {
         let prefix = event_target_value(&event).into_bytes();
@@ -143,7 +144,7 @@ fn summary(view: &View) -> String {
     words
 }
 
-/// The request to the lab for this view; none before a member is known.
-pub fn look(query: &KeysQuery) -> Look {
-    if query.member.is_empty() { Look::Nothing } else { Look::Keys(query.clone()) }
+/// The request to the world for this view; none before a member is known.
+pub fn look(query: &KeysQuery) -> Subscription {
+    if query.member.is_empty() { Subscription::Nothing } else { Subscription::Keys(query.clone()) }
 }

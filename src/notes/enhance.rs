@@ -9,9 +9,9 @@ use crate::reactive::{Effect, Memo, on};
 use crate::{
     component::{Family, named},
     dom,
-    lab_link::{Lab, Phase},
     practice::hints,
     workbench::{Layout, Pane, Stage},
+    world_link::{Phase, WorldLink},
 };
 use leptos::prelude::*;
 use protocol::Setup;
@@ -21,7 +21,7 @@ use web_sys::{Element, Event, KeyboardEvent, MouseEvent};
 /// A page. `html` comes from the site's build, which escapes all strings of the content.
 #[component]
 pub fn Body(html: String, class: &'static str) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let layout: Layout = expect_context();
     let prerendered: Prerendered = expect_context();
     let body = NodeRef::<leptos::html::Div>::new();
@@ -41,18 +41,18 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
         }
     });
     // A reopened world reports its pods with a delay, and the learner can also create the Deployment.
-    let has_web = Memo::new(move |_| lab.kubernetes.with(worlds::has_web));
+    let has_web = Memo::new(move |_| world.kubernetes.with(worlds::has_web));
     Effect::new(move |_| {
         has_web.get();
         // A new world begins with a new phase.
-        let stands = lab.phase.get() == Phase::Ready;
+        let stands = world.phase.get() == Phase::Ready;
         if let Some(body) = body.get().filter(|_| stands) {
-            offer_world(lab, layout, &body);
+            offer_world(world, layout, &body);
         }
     });
     // A block that waits for the cluster says what it is waiting for.
     Effect::new(move |_| {
-        let words = lab.waits.get();
+        let words = world.waits.get();
         for hint in body.get_untracked().map(|body| all(&body, WAITING)).unwrap_or_default() {
             hint.set_text_content(Some(&words));
             if words.is_empty() {
@@ -64,20 +64,20 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
         let Some(target) = element(&event) else { return };
         if let Ok(Some(button)) = target.closest(".run-button") {
             let Some(run) = button.closest(".run").ok().flatten() else { return };
-            if suits(lab, layout, &run) {
-                start(lab, layout, &run);
+            if suits(world, layout, &run) {
+                start(world, layout, &run);
             }
         } else if let Ok(Some(button)) = target.closest(".put-button") {
             let typed = button.parent_element().and_then(|typed| typed.query_selector("code").ok().flatten());
             layout.reveal(Pane::Console);
-            lab.draft.set(typed.and_then(|code| code.text_content()));
+            world.draft.set(typed.and_then(|code| code.text_content()));
         } else if let Ok(Some(link)) = target.closest("a[data-component]") {
             if event.ctrl_key() || event.meta_key() || event.shift_key() {
                 return;
             }
             event.prevent_default();
             layout.reveal(Pane::Cluster);
-            lab.selected.set(link.get_attribute("data-component").map(|id| named(&id)));
+            world.selected.set(link.get_attribute("data-component").map(|id| named(&id)));
         } else if let Ok(Some(term)) = target.closest(".term") {
             toggle_term(&term);
         }
@@ -108,14 +108,14 @@ const SETTLED: i32 = 200;
 const WAITING: &str = ".run-hint.waits";
 
 /// Runs a block as soon as the cluster is ready for it.
-fn start(lab: Lab, layout: Layout, run: &Element) {
+fn start(world: WorldLink, layout: Layout, run: &Element) {
     let Some(script) = dom::query(run, "code").and_then(|code| code.text_content()) else { return };
     if worlds::of_block(run).nodes().is_some()
         && let Some(hint) = dom::query(run, ".run-hint")
     {
         let _ = hint.class_list().add_1("waits");
     }
-    run_in_console(lab, layout, script);
+    run_in_console(world, layout, script);
     // The result may have taken some of the space.
     let run = run.clone();
     dom::on_next_frame(move |_| dom::keep_in_sight(&run));
@@ -168,17 +168,17 @@ fn make_wide_blocks_focusable(body: &Element) {
 }
 
 /// Whether a block can run in the current cluster. If not, a hint below the block says so.
-fn suits(lab: Lab, layout: Layout, run: &Element) -> bool {
-    let (needed, lack) = (worlds::of_block(run), worlds::lack(lab, run));
+fn suits(world: WorldLink, layout: Layout, run: &Element) -> bool {
+    let (needed, lack) = (worlds::of_block(run), worlds::lack(world, run));
     let called = worlds::called(needed);
-    let is_own = lab.exercise.with_untracked(Option::is_none);
+    let is_own = world.lab.with_untracked(Option::is_none);
     let words = match (lack, is_own) {
         (Some(Lack::Web), _) => "These commands use the Deployment web, which your cluster does not have. ".to_owned(),
         (Some(Lack::World), true) => {
             format!("These commands need {called}. If you start one, you can bring your current cluster back later. ")
         }
         (Some(Lack::World), false) => format!("These commands need {called}. Leave the lab to start one."),
-        (None, true) if needed == Setup::default() && lab.setup() != needed => {
+        (None, true) if needed == Setup::default() && world.setup() != needed => {
             "These commands expect three etcd members. In your cluster, they may fail.".to_owned()
         }
         (None, _) => String::new(),
@@ -199,11 +199,11 @@ fn suits(lab: Lab, layout: Layout, run: &Element) -> bool {
         let run = run.clone();
         dom::listen(&begin, "click", move |_: Event| {
             match lack {
-                Lack::Web => lab.run(worlds::CREATE_WEB.to_owned()),
-                Lack::World => lab.start_fresh(needed),
+                Lack::Web => world.run(worlds::CREATE_WEB.to_owned()),
+                Lack::World => world.start_fresh(needed),
             }
             hint.set_text_content(None);
-            start(lab, layout, &run);
+            start(world, layout, &run);
             // The pressed button no longer exists.
             if let Some(button) = dom::query(&run, ".run-button") {
                 dom::focus_element(&button);
@@ -214,11 +214,11 @@ fn suits(lab: Lab, layout: Layout, run: &Element) -> bool {
 }
 
 /// If a page is about a different world, its first block offers to start that world.
-fn offer_world(lab: Lab, layout: Layout, body: &Element) {
+fn offer_world(world: WorldLink, layout: Layout, body: &Element) {
     let Some(run) = dom::query(body, ".run") else { return };
     let waits = dom::query(&run, WAITING).is_some();
-    if !waits && (dom::query(&run, ".run-hint button").is_some() || worlds::lack(lab, &run).is_some()) {
-        suits(lab, layout, &run);
+    if !waits && (dom::query(&run, ".run-hint button").is_some() || worlds::lack(world, &run).is_some()) {
+        suits(world, layout, &run);
     }
 }
 

@@ -16,11 +16,11 @@ use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{
     component::named,
     embed::{self, Event},
-    lab_link::Lab,
-    practice::{DESK, PageWithDesk},
+    practice::{DESK, PageWithDriver},
     route::Route,
     router::{Router, TEXT},
     workbench::{FillButton, Layout, Pane, Stage, piece},
+    world_link::WorldLink,
 };
 use catalog::{Catalog, Loaded};
 pub use enhance::{Body, all};
@@ -84,7 +84,7 @@ pub fn NotesPane() -> impl IntoView {
 fn draw(page: Page, catalog: Catalog) -> AnyView {
     match page {
         Page::Loading => view! { <Body html=LOADING.to_owned() class="note note-loading" /> }.into_any(),
-        Page::Opened(html) if html.contains(DESK) => view! { <PageWithDesk html=html /> }.into_any(),
+        Page::Opened(html) if html.contains(DESK) => view! { <PageWithDriver html=html /> }.into_any(),
         Page::Opened(html) => view! { <Body html=html class="note" /> }.into_any(),
         Page::Missing => view! { <Body html=MISSING.to_owned() class="note" /> }.into_any(),
         Page::Failed(reason) => view! {
@@ -117,7 +117,7 @@ fn focus(html: &str) -> Vec<String> {
 
 /// Keeps `page` in sync with the address.
 fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let prerendered: Prerendered = expect_context();
     // Responses that arrive after the reader has left the page are ignored.
     let turn = StoredValue::new(0_u32);
@@ -127,7 +127,7 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
         }
         if let Page::Opened(html) = &shown {
             // The diagram highlights the components of the page.
-            lab.highlighted.set(focus(html));
+            world.highlighted.set(focus(html));
         }
         if page.with_untracked(|page| *page != shown) {
             page.set(shown);
@@ -175,7 +175,7 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
 }
 
 /// Runs a block of the notes and makes the console visible.
-fn run_in_console(lab: Lab, layout: Layout, script: String) {
+fn run_in_console(world: WorldLink, layout: Layout, script: String) {
     layout.reveal_result();
-    lab.run(script);
+    world.run(script);
 }

@@ -1,9 +1,8 @@
 //! The worlds for pages: the first page to be opened starts its own world, and a block says if it needs another one.
 
 use crate::{
-    dom,
-    lab_link::{Known, Lab},
-    practice,
+    dom, practice,
+    world_link::{Known, WorldLink},
 };
 use protocol::{Nodes, Setup};
 use web_sys::Element;
@@ -13,8 +12,8 @@ pub const TOUR: Setup = Setup::AtWork(Nodes::FEW);
 
 /// The world of the prerendered page: that of its lab, or of its first block.
 pub fn first() -> Setup {
-    if let Some(exercise) = practice::exercise() {
-        return if exercise.kubernetes.is_some() { TOUR } else { Setup::default() };
+    if let Some(lab) = practice::lab() {
+        return if lab.kubernetes.is_some() { TOUR } else { Setup::default() };
     }
     let body = dom::document().and_then(|page| page.query_selector("#shell [data-page] .run").ok().flatten());
     body.map_or(TOUR, |run| of_block(&run))
@@ -57,12 +56,13 @@ pub fn has_web(known: &Known) -> bool {
 }
 
 /// What a block requires and the current cluster lacks. In a lab, the cluster can differ from the one in the note.
-pub fn lack(lab: Lab, run: &Element) -> Option<Lack> {
-    let own = lab.setup();
+pub fn lack(world: WorldLink, run: &Element) -> Option<Lack> {
+    let own = world.setup();
     let suits = match (of_block(run), own.nodes()) {
-        (Setup::Etcd { .. }, nodes) => nodes.is_none() || lab.exercise.with_untracked(Option::is_some),
+        (Setup::Etcd { .. }, nodes) => nodes.is_none() || world.lab.with_untracked(Option::is_some),
         (_, Some(_)) if run.get_attribute("data-world").as_deref() == Some("web") => {
-            let (has_web, has_nodes) = lab.kubernetes.with_untracked(|known| (has_web(known), !known.nodes.is_empty()));
+            let (has_web, has_nodes) =
+                world.kubernetes.with_untracked(|known| (has_web(known), !known.nodes.is_empty()));
             // The learner may have set up a cluster on bare nodes.
             return match own {
                 Setup::AtWork(_) => None,

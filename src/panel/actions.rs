@@ -1,7 +1,7 @@
 //! The buttons for faults of a component.
 
-use crate::lab_link::Lab;
 use crate::reactive::{Memo, each, live_view, on};
+use crate::world_link::WorldLink;
 use leptos::prelude::*;
 use protocol::{ComponentView, Fault, MemberView, Power};
 
@@ -54,12 +54,12 @@ fn possible(member: &MemberView) -> Vec<(Fault, &'static str)> {
 
 #[component]
 pub fn Actions(name: String) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let list = {
         let name = name.clone();
         Memo::new(move |_| {
-            let of_kubernetes = || lab.kubernetes.with(|known| known.component(&name).map(possible_of));
-            let looked_after = lab.kubernetes.with(|known| !known.components.is_empty());
+            let of_kubernetes = || world.kubernetes.with(|known| known.component(&name).map(possible_of));
+            let looked_after = world.kubernetes.with(|known| !known.components.is_empty());
             let of_member = |member: &MemberView| {
                 let mut list = possible(member);
                 if looked_after {
@@ -67,7 +67,8 @@ pub fn Actions(name: String) -> impl IntoView {
                 }
                 list
             };
-            let of_etcd = lab.members.with(|members| members.iter().find(|member| member.name == name).map(of_member));
+            let of_etcd =
+                world.members.with(|members| members.iter().find(|member| member.name == name).map(of_member));
             of_etcd.or_else(of_kubernetes).unwrap_or_default()
         })
     };
@@ -81,7 +82,7 @@ pub fn Actions(name: String) -> impl IntoView {
                         let name = name.clone();
                         let class = if matches!(fault, Fault::Kill | Fault::Stop | Fault::CutOff | Fault::CutOutgoing | Fault::CutIncoming) { "button danger" } else { "button" };
                         view! {
-                            <button type="button" class=class on:click=on(move |_| lab.fault(&name, fault))>
+                            <button type="button" class=class on:click=on(move |_| world.fault(&name, fault))>
                                 {label}
                             </button>
                         }

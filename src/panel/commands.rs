@@ -1,9 +1,9 @@
 //! Suggested commands for an object: each button inserts one into the console.
 
 use crate::{
-    lab_link::Lab,
     reactive::{each, on},
     workbench::{Layout, Pane},
+    world_link::WorldLink,
 };
 use leptos::prelude::*;
 
@@ -29,9 +29,9 @@ fn commands(part: &str) -> Vec<String> {
 
 #[component]
 pub fn Commands(name: String) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let layout: Layout = expect_context();
-    let all = if lab.has_kubernetes() { commands(&name) } else { Vec::new() };
+    let all = if world.has_kubernetes() { commands(&name) } else { Vec::new() };
     let shell = all.iter().find(|line| line.ends_with("-- sh")).cloned();
     let button = move |line: String| {
         // The label is the verb; the button's accessible name is the whole line.
@@ -39,7 +39,7 @@ pub fn Commands(name: String) -> impl IntoView {
         let typed = line.clone();
         let put = move |_| {
             layout.reveal(Pane::Console);
-            lab.draft.set(Some(typed.clone()));
+            world.draft.set(Some(typed.clone()));
         };
         let title = format!("Put into the console: {line}");
         view! { <button type="button" class="button" aria-label=line title=title on:click=on(put)><code>"kubectl " {verb}</code></button> }
@@ -47,8 +47,8 @@ pub fn Commands(name: String) -> impl IntoView {
     let terminal = shell.map(|line| {
         let open = move |_| {
             layout.reveal(Pane::Console);
-            lab.open_terminal();
-            lab.submit(line.clone());
+            world.open_terminal();
+            world.submit(line.clone());
         };
         view! { <button type="button" class="button primary" on:click=on(open)>"Open a terminal here"</button> }
     });

@@ -10,12 +10,12 @@ use crate::reactive::{Memo, live_view, on};
 use crate::{
     component::{Family, LEARNER, content_ids, title},
     dom,
-    lab_link::Lab,
     notes::{
         catalog::{Catalog, Loaded},
         worlds,
     },
     parts::{View, late},
+    world_link::WorldLink,
 };
 use actions::Actions;
 use commands::Commands;
@@ -28,20 +28,20 @@ use web_sys::KeyboardEvent;
 
 #[component]
 pub fn Panel() -> impl IntoView {
-    let lab: Lab = expect_context();
-    live_view(move || lab.selected.get().map(|name| late(View::Panel(name))))
+    let world: WorldLink = expect_context();
+    live_view(move || world.selected.get().map(|name| late(View::Panel(name))))
 }
 
 #[component]
 pub fn Open(name: String) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let catalog: Catalog = expect_context();
     catalog.fetch_components();
     let shown = title(&name);
     let close = {
         let name = name.clone();
         move || {
-            lab.selected.set(None);
+            world.selected.set(None);
             // Returns the focus to its previous element, or to the visible view.
             let drawn = ["diagram", "raft"].map(|id| format!("#view-{id}:not([hidden]) [data-component=\"{name}\"]"));
             let tab = ".views [aria-selected=true]";
@@ -65,8 +65,8 @@ pub fn Open(name: String) -> impl IntoView {
     let live = {
         let name = name.clone();
         Memo::new(move |_| {
-            let is_member = lab.members.with(|members| members.iter().any(|member| member.name == name));
-            let [acts, tells] = lab.kubernetes.with(|known| [known.component(&name).is_some(), known.knows(&name)]);
+            let is_member = world.members.with(|members| members.iter().any(|member| member.name == name));
+            let [acts, tells] = world.kubernetes.with(|known| [known.component(&name).is_some(), known.knows(&name)]);
             (is_member || acts, is_member || tells)
         })
     };
@@ -99,8 +99,8 @@ pub fn Open(name: String) -> impl IntoView {
                         view! { <Now name=telling.clone() /> }.into_any()
                     } else {
                         view! {
-                            <p class="quiet">{away(&absent, lab.setup())}</p>
-                            {offers_kubernetes(&absent, lab).then(|| begin_kubernetes(absent.clone(), lab))}
+                            <p class="quiet">{away(&absent, world.setup())}</p>
+                            {offers_kubernetes(&absent, world).then(|| begin_kubernetes(absent.clone(), world))}
                         }
                         .into_any()
                     }
@@ -132,16 +132,16 @@ fn away(name: &str, setup: Setup) -> &'static str {
 }
 
 /// Whether a component that is only drawn in this world is simulated in another one.
-fn offers_kubernetes(name: &str, lab: Lab) -> bool {
+fn offers_kubernetes(name: &str, world: WorldLink) -> bool {
     let of_kubernetes = !matches!(Family::of(name), Family::Etcd | Family::Learner) && !name.starts_with("pod ");
-    of_kubernetes && !lab.has_kubernetes() && lab.exercise.with(Option::is_none)
+    of_kubernetes && !world.has_kubernetes() && world.lab.with(Option::is_none)
 }
 
 /// The button that starts that world and opens the same panel in it.
-fn begin_kubernetes(name: String, lab: Lab) -> impl IntoView {
+fn begin_kubernetes(name: String, world: WorldLink) -> impl IntoView {
     let begin = move |_| {
-        lab.start_fresh(worlds::TOUR);
-        lab.selected.set(Some(name.clone()));
+        world.start_fresh(worlds::TOUR);
+        world.selected.set(Some(name.clone()));
     };
     view! {
         <p><button type="button" class="button primary" on:click=on(begin)>"Begin a Kubernetes cluster"</button></p>

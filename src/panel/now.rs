@@ -1,15 +1,15 @@
 //! The current state of a component: facts, the Raft log, the peers as the leader sees them, and its own log.
 
 use crate::reactive::{Memo, each, live_view};
-use crate::{component::Family, lab_link::Lab};
+use crate::{component::Family, world_link::WorldLink};
 use leptos::prelude::*;
 use protocol::{Details, Fact, LogEntry, PeerView};
 
 #[component]
 pub fn Now(name: String) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     // The parts are compared individually, so that a heartbeat does not redraw the log.
-    let part = move |name: String| move || lab.details.get().filter(|details| details.component == name);
+    let part = move |name: String| move || world.details.get().filter(|details| details.component == name);
     let details = part(name);
     let details = Memo::new(move |_| details());
     let facts = Memo::new(move |_| details.with(|found| found.as_ref().map(|found| found.facts.clone())));

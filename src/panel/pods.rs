@@ -4,8 +4,8 @@
 use crate::reactive::{Effect, on};
 use crate::{
     component::ON_EVERY_NODE,
-    lab_link::Lab,
     paint::{Painter, button, el, pressed},
+    world_link::WorldLink,
 };
 use leptos::prelude::*;
 use web_sys::MouseEvent;
@@ -16,12 +16,12 @@ const OPEN: &str = "open ";
 /// Empty if the component is not a node, or has no pods.
 #[component]
 pub fn Pods(name: String) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let host = NodeRef::<leptos::html::Div>::new();
     let painter = Painter::default();
     Effect::new(move |_| {
         let (Some(host), Some(node)) = (host.get(), name.strip_prefix("node ")) else { return };
-        let rows: Vec<_> = lab.kubernetes.with(|known| {
+        let rows: Vec<_> = world.kubernetes.with(|known| {
             let here = known.pods.iter().filter(|pod| pod.node == node);
             let row = |pod: &std::sync::Arc<protocol::PodView>| {
                 let part = pod.part();
@@ -35,7 +35,7 @@ pub fn Pods(name: String) -> impl IntoView {
         let runs: Vec<_> = ON_EVERY_NODE
             .iter()
             .map(|part| format!("{part} {node}"))
-            .filter(|part| lab.kubernetes.with_untracked(|known| known.component(part).is_some()))
+            .filter(|part| world.kubernetes.with_untracked(|known| known.component(part).is_some()))
             .map(|part| el("li", "").kid(button("button small", &format!("{OPEN}{part}"), &part)))
             .collect();
         let mut kids = match rows.is_empty() {
@@ -50,7 +50,7 @@ pub fn Pods(name: String) -> impl IntoView {
     });
     let open = move |event: MouseEvent| {
         if let Some(part) = pressed(event.target()).as_deref().and_then(|does| does.strip_prefix(OPEN)) {
-            lab.selected.set(Some(part.to_owned()));
+            world.selected.set(Some(part.to_owned()));
         }
     };
     view! { <div node_ref=host on:click=on(open)></div> }

@@ -3,8 +3,8 @@
 use crate::reactive::Effect;
 use crate::{
     component::title,
-    lab_link::Lab,
     paint::{Painter, el},
+    world_link::WorldLink,
 };
 use leptos::prelude::*;
 use protocol::WatchView;
@@ -12,7 +12,7 @@ use protocol::WatchView;
 /// Empty if there are none.
 #[component]
 pub fn Watches(name: String) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let host = NodeRef::<leptos::html::Div>::new();
     let painter = Painter::default();
     Effect::new(move |_| {
@@ -28,7 +28,7 @@ pub fn Watches(name: String) -> impl IntoView {
                 .kid(el("span", "of c-etcd").text(&watch.member))
                 .kid(el("span", "quiet").text(&format!(" · {events} so far")))
         };
-        let lines: Vec<_> = lab.inside.watches.with(|all| all.iter().filter(mine).map(line).collect());
+        let lines: Vec<_> = world.inside.watches.with(|all| all.iter().filter(mine).map(line).collect());
         let kids = match lines.is_empty() {
             true => Vec::new(),
             false => vec![

@@ -15,19 +15,19 @@ use crate::{
     console::type_on_after_click,
     dom,
     embed::{self, Event},
-    lab_link::{CheckState, Lab, Phase},
     notes::{Body, catalog::Catalog},
     parts::{View, late},
     route::Route,
     router::Router,
     workbench::{once_built, piece},
+    world_link::{CheckState, Phase, WorldLink},
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
 use exam::{Bar, Sitting};
 use leptos::prelude::*;
 use lesson::goals;
 use progress::Progress;
-use protocol::Exercise;
+use protocol::LabSetup;
 use std::cell::Cell;
 
 /// The placeholder in a lab's page for the parts that need the script.
@@ -35,14 +35,14 @@ pub const DESK: &str = "<!--desk-->";
 
 /// A lab or the list of labs, with the interactive parts inserted into the text.
 #[component]
-pub fn PageWithDesk(html: String) -> impl IntoView {
+pub fn PageWithDriver(html: String) -> impl IntoView {
     let (before, after) = html.split_once(DESK).unwrap_or((&html, ""));
     let is_list = after.contains("class=\"filters\"");
     let (before, after) = (before.to_owned(), after.to_owned());
     view! {
         <div class="note lab-page">
             {piece(move || view! { <Body html=before.clone() class="lab-part" /> }.into_any())}
-            {once_built(move || late(if is_list { View::Labs } else { View::Desk }))}
+            {once_built(move || late(if is_list { View::Labs } else { View::Driver }))}
             {piece(move || view! { <Body html=after.clone() class="lab-part" /> }.into_any())}
             {is_list.then(|| late(View::Progress))}
         </div>
@@ -56,7 +56,7 @@ fn attribute(name: &str) -> String {
 }
 
 /// The initial world of this page's lab.
-pub fn exercise() -> Option<Exercise> {
+pub fn lab() -> Option<LabSetup> {
     STANDARD.decode(attribute("data-world")).ok().and_then(|bytes| protocol::decode(&bytes).ok())
 }
 
@@ -65,8 +65,8 @@ fn reached(judged: &CheckState) -> bool {
 }
 
 /// Where the lab's cluster is, and what starting the lab does to the cluster that is shown.
-fn state_text(phase: &Phase, active: bool, exercise: Option<String>, catalog: Catalog) -> String {
-    match (phase, active, exercise) {
+fn state_text(phase: &Phase, active: bool, lab: Option<String>, catalog: Catalog) -> String {
+    match (phase, active, lab) {
         (Phase::Failed { .. }, ..) => "The cluster is not running.".to_owned(),
         (Phase::Ready, true, _) => "The diagram and the console now show this lab's cluster.".to_owned(),
         (_, true, _) => "The lab's cluster is being prepared…".to_owned(),
@@ -105,8 +105,8 @@ fn after_lab(slug: &str, router: Router, catalog: Catalog, progress: Progress) -
 }
 
 #[component]
-pub fn Desk() -> impl IntoView {
-    let lab: Lab = expect_context();
+pub fn Driver() -> impl IntoView {
+    let world: WorldLink = expect_context();
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
     let progress: Progress = expect_context();
@@ -115,26 +115,26 @@ pub fn Desk() -> impl IntoView {
         _ => String::new(),
     };
     let slug = StoredValue::new(slug);
-    let active = Memo::new(move |_| lab.exercise.with(|name| slug.with_value(|slug| name.as_ref() == Some(slug))));
-    let ready = Memo::new(move |_| lab.phase.get() == Phase::Ready);
+    let active = Memo::new(move |_| world.lab.with(|name| slug.with_value(|slug| name.as_ref() == Some(slug))));
+    let ready = Memo::new(move |_| world.phase.get() == Phase::Ready);
     // Disabling the button while the world is prepared would lose the focus.
-    let busy = Memo::new(move |_| matches!(lab.phase.get(), Phase::Waiting | Phase::Loading | Phase::Replaying(_)));
+    let busy = Memo::new(move |_| matches!(world.phase.get(), Phase::Waiting | Phase::Loading | Phase::Replaying(_)));
     // A confirmation is required if work would be lost.
     let asking = RwSignal::new(false);
     Effect::new(move |_| {
-        if lab.verdict.with(reached) && active.get() {
+        if world.verdict.with(reached) && active.get() {
             slug.with_value(|slug| progress.note(slug, true));
             embed::tell(router, Event::Solved);
         }
     });
 
     let sitting = Sitting::of(&slug.get_value());
-    ticks::keep(lab, slug.get_value(), move |marks| sitting.iter().for_each(|sitting| sitting.record(marks)));
+    ticks::keep(world, slug.get_value(), move |marks| sitting.iter().for_each(|sitting| sitting.record(marks)));
 
     let begin = move || {
-        if let Some(exercise) = exercise() {
-            progress.note(&exercise.name, false);
-            lab.start_exercise(exercise);
+        if let Some(lab) = lab() {
+            progress.note(&lab.name, false);
+            world.start_lab(lab);
             type_on_after_click();
         }
     };
@@ -144,7 +144,7 @@ pub fn Desk() -> impl IntoView {
         }
         // Once the goal is reached, nothing is lost.
         let gives_up_work =
-            lab.is_touched() && lab.exercise.get_untracked().is_some() && !lab.verdict.with_untracked(reached);
+            world.is_touched() && world.lab.get_untracked().is_some() && !world.verdict.with_untracked(reached);
         if gives_up_work && !asking.get_untracked() {
             return asking.set(true);
         }
@@ -156,20 +156,20 @@ pub fn Desk() -> impl IntoView {
         (false, true) => "Start over",
         (false, false) => "Start the lab",
     };
-    let state = move || state_text(&lab.phase.get(), active.get(), lab.exercise.get(), catalog);
+    let state = move || state_text(&world.phase.get(), active.get(), world.lab.get(), catalog);
     let question = move || asking.get().then(|| view! { <p>"What you did in the lab's cluster will be lost."</p> });
-    let verdict = move || verdict_line(&if active.get() { lab.verdict.get() } else { CheckState::Nothing });
+    let verdict = move || verdict_line(&if active.get() { world.verdict.get() } else { CheckState::Nothing });
     let after = move || {
-        if !active.get() || !lab.verdict.with(reached) {
+        if !active.get() || !world.verdict.with(reached) {
             return None;
         }
         slug.with_value(|slug| after_lab(slug, router, catalog, progress))
     };
-    let with_active = move |label: &'static str, act: fn(Lab)| {
+    let with_active = move |label: &'static str, act: fn(WorldLink)| {
         let act = move |_| {
             asking.set(false);
             if ready.get_untracked() {
-                act(lab);
+                act(world);
             }
         };
         view! {
@@ -199,8 +199,8 @@ pub fn Desk() -> impl IntoView {
             <p class="desk-state">{live_text(state)}</p>
             <div role="alert">{live_view(question)}</div>
             <div class="actions">
-                {with_active("Check", |lab| lab.check(attribute("data-check"), true))}
-                {with_active("Undo", Lab::undo)}
+                {with_active("Check", |world| world.check(attribute("data-check"), true))}
+                {with_active("Undo", WorldLink::undo)}
                 <button
                     type="button"
                     class="button"
@@ -210,7 +210,7 @@ pub fn Desk() -> impl IntoView {
                 >
                     {live_text(start_words)}
                 </button>
-                {with_active("Leave the lab", Lab::leave_exercise)}
+                {with_active("Leave the lab", WorldLink::leave_lab)}
             </div>
             <p role="status" class=live_text(move || verdict().0)>
                 {live_text(move || verdict().1)}
@@ -223,11 +223,11 @@ pub fn Desk() -> impl IntoView {
 /// Says on other pages that the cluster belongs to a lab.
 #[component]
 pub fn AwayFromLab() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
     live_view(move || {
-        let name = lab.exercise.get()?;
+        let name = world.lab.get()?;
         let route = Route::Lab(name.clone());
         // Other labs say so themselves.
         if matches!(router.route.get(), Route::Lab(_)) {
@@ -239,7 +239,7 @@ pub fn AwayFromLab() -> impl IntoView {
             <section class="banner away" aria-label="The lab you are at">
                 <p>"This is the cluster of the lab " <a href=href>{title}</a> "."</p>
                 <div class="actions">
-                    <button type="button" class="button small" on:click=on(move |_| lab.leave_exercise())>
+                    <button type="button" class="button small" on:click=on(move |_| world.leave_lab())>
                         "Leave the lab"
                     </button>
                 </div>

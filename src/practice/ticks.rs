@@ -4,8 +4,8 @@ use super::{attribute, reached};
 use crate::reactive::{Effect, Memo};
 use crate::{
     dom,
-    lab_link::{Lab, Phase},
     notes::all,
+    world_link::{Phase, WorldLink},
 };
 use lesson::goals;
 use protocol::Verdict;
@@ -20,7 +20,7 @@ const PAUSE_MAX: f64 = 30_000.0;
 
 /// The automatic checks of a lab, one at a time.
 struct Checks {
-    lab: Lab,
+    world: WorldLink,
     /// The name of the lab.
     name: String,
     /// Whether the next check is scheduled.
@@ -35,17 +35,19 @@ struct Checks {
 
 /// Checks a lab after each command and each change of the cluster, and marks the items that are reached. Calls `judged`
 /// with the marks after each check.
-pub fn keep(lab: Lab, name: String, judged: impl Fn(&[bool]) + 'static) {
+pub fn keep(world: WorldLink, name: String, judged: impl Fn(&[bool]) + 'static) {
     let [waits, stale] = [false; 2].map(Cell::new);
-    let checks = Rc::new(Checks { lab, name, waits, asked: Cell::new(None), stale, took: Cell::new(0.0) });
+    let checks = Rc::new(Checks { world, name, waits, asked: Cell::new(None), stale, took: Cell::new(0.0) });
     // A member's log grows all the time, but its role and state do not change.
     let members = Memo::new(move |_| {
-        lab.members.with(|members| members.iter().map(|member| (member.name.clone(), member.role)).collect::<Vec<_>>())
+        world
+            .members
+            .with(|members| members.iter().map(|member| (member.name.clone(), member.role)).collect::<Vec<_>>())
     });
     let answered = checks.clone();
     Effect::new(move |_| {
         // On the page of another lab, the last verdict is still about the lab whose cluster is shown.
-        let verdict = lab.last_verdict.get().filter(|_| answered.is_active());
+        let verdict = world.last_verdict.get().filter(|_| answered.is_active());
         if let Some(when) = answered.asked.take()
             && verdict.is_some()
         {
@@ -60,9 +62,9 @@ pub fn keep(lab: Lab, name: String, judged: impl Fn(&[bool]) + 'static) {
         }
     });
     Effect::new(move |_| {
-        lab.phase.track();
-        lab.prompt.track();
-        lab.kubernetes.track();
+        world.phase.track();
+        world.prompt.track();
+        world.kubernetes.track();
         let _ = members.get();
         // Another request would replace the pending one.
         if checks.asked.get().is_some() {
@@ -76,13 +78,13 @@ pub fn keep(lab: Lab, name: String, judged: impl Fn(&[bool]) + 'static) {
 impl Checks {
     /// Whether the cluster is that of this lab.
     fn is_active(&self) -> bool {
-        self.lab.exercise.with_untracked(|exercise| exercise.as_ref() == Some(&self.name))
+        self.world.lab.with_untracked(|lab| lab.as_ref() == Some(&self.name))
     }
 
     fn are_useful(&self) -> bool {
-        self.lab.phase.with_untracked(|phase| *phase == Phase::Ready)
+        self.world.phase.with_untracked(|phase| *phase == Phase::Ready)
             && self.is_active()
-            && !self.lab.verdict.with_untracked(reached)
+            && !self.world.verdict.with_untracked(reached)
     }
 
     fn ask_soon(self: &Rc<Self>) {
@@ -95,7 +97,7 @@ impl Checks {
             let script = attribute("data-check");
             if checks.are_useful() && !script.is_empty() {
                 checks.asked.set(Some(dom::now()));
-                checks.lab.check(script, false);
+                checks.world.check(script, false);
             }
         });
     }

@@ -9,8 +9,8 @@ mod told;
 use crate::reactive::{Effect, Memo, RwSignal, live_text, on};
 use crate::{
     diagram::Packets,
-    lab_link::Lab,
     paint::{Painter, el, focus_on, pressed},
+    world_link::WorldLink,
 };
 use leptos::prelude::*;
 use protocol::{ClockControl, Frame, Input, SLOW};
@@ -22,15 +22,15 @@ use web_sys::{KeyboardEvent, MouseEvent};
 const DELAYS: [u64; 2] = [200_000, 2_000_000];
 
 /// Whether the clock is paused or slow enough to show messages at their real positions.
-fn is_slow(lab: Lab) -> bool {
-    let clock = lab.clock.get();
+fn is_slow(world: WorldLink) -> bool {
+    let clock = world.clock.get();
     !clock.playing || clock.speed <= SLOW
 }
 
 #[component]
 pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
-    let lab: Lab = expect_context();
-    let inside = lab.inside;
+    let world: WorldLink = expect_context();
+    let inside = world.inside;
     let chosen = RwSignal::new(None::<u64>);
     let (picture, layer, side, tables) = (
         NodeRef::<leptos::svg::G>::new(),
@@ -38,19 +38,19 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
         NodeRef::<leptos::html::Div>::new(),
         NodeRef::<leptos::html::Div>::new(),
     );
-    let slow = Memo::new(move |_| is_slow(lab));
+    let slow = Memo::new(move |_| is_slow(world));
     let packets = Packets::default();
 
     let painter = Painter::default();
     Effect::new(move |_| {
         let (Some(host), true) = (picture.get(), shown.get()) else { return };
-        let now = lab.clock.get().now;
-        let mut kids = lab.members.with(|members| {
+        let now = world.clock.get().now;
+        let mut kids = world.members.with(|members| {
             inside
                 .raft
-                .with(|raft| ring::draw(members, raft, now, slow.get(), lab.selected.get().as_deref(), chosen.get()))
+                .with(|raft| ring::draw(members, raft, now, slow.get(), world.selected.get().as_deref(), chosen.get()))
         });
-        if lab.has_no_members() {
+        if world.has_no_members() {
             kids.extend(ring::nobody());
         }
         painter.paint(&host, kids);
@@ -59,7 +59,7 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
     Effect::new(move |_| {
         let (Some(host), true) = (side.get(), shown.get()) else { return };
         // The time is only read while the clock is paused or very slow, so that a fast one does not redraw the list.
-        let now = if slow.get() { lab.clock.get().now } else { 0 };
+        let now = if slow.get() { world.clock.get().now } else { 0 };
         let kids = inside.raft.with(|raft| {
             let mut kids = vec![told::happened(raft), el("h3", "").text("Messages on their way")];
             kids.extend(flights::list(raft, now, slow.get(), chosen.get()));
@@ -68,16 +68,16 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
         painter.paint(&host, kids);
     });
     // Timers have a resolution of a tenth of a second, and the logs are only laid out again when one of them changes.
-    let tenths = Memo::new(move |_| lab.clock.get().now / 100_000);
+    let tenths = Memo::new(move |_| world.clock.get().now / 100_000);
     let logs = Memo::new(move |_| {
-        shown.get().then(|| lab.members.with(|members| inside.raft.with(|raft| logs::side_by_side(members, raft))))
+        shown.get().then(|| world.members.with(|members| inside.raft.with(|raft| logs::side_by_side(members, raft))))
     });
     let painter = Painter::default();
     Effect::new(move |_| {
         let (Some(host), true) = (tables.get(), shown.get()) else { return };
         let now = tenths.get() * 100_000;
         let logs = logs.get().unwrap_or_default();
-        let kids = lab
+        let kids = world
             .members
             .with(|members| inside.raft.with(|raft| vec![told::members(members, raft, now), told::peers(raft), logs]));
         painter.paint(&host, kids);
@@ -92,7 +92,7 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
         });
     }
     let ring = StoredValue::new_local(Rc::new(Ring::default()));
-    lab.on_frame(move |frame: &Frame| {
+    world.on_frame(move |frame: &Frame| {
         if shown.get_untracked() && !slow.get_untracked() {
             let names: Vec<&str> = frame.members.iter().map(|member| member.name.as_str()).collect();
             if let Some(layer) = layer.get_untracked() {
@@ -108,24 +108,24 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
         match verb {
             "member" => {
                 let name = Some(object.to_owned());
-                lab.selected.update(|selected| *selected = if *selected == name { None } else { name });
+                world.selected.update(|selected| *selected = if *selected == name { None } else { name });
             }
             "choose" => {
                 // To select a message, it has to stay where it is.
-                lab.clock(ClockControl::Pause);
+                world.clock(ClockControl::Pause);
                 chosen.set(Some(message));
                 focus_on(&format!("drop {message}"));
             }
-            "drop" => lab.affect_message(Input::Drop { message }),
-            "delay" => lab.affect_message(Input::Delay { message, by: DELAYS[0] }),
-            "hold" => lab.affect_message(Input::Delay { message, by: DELAYS[1] }),
-            "catch" => lab.clock(ClockControl::Catch),
+            "drop" => world.affect_message(Input::Drop { message }),
+            "delay" => world.affect_message(Input::Delay { message, by: DELAYS[0] }),
+            "hold" => world.affect_message(Input::Delay { message, by: DELAYS[1] }),
+            "catch" => world.clock(ClockControl::Catch),
             _ => {}
         }
     };
     // A running cluster would cause endless announcements; when it is stepped, each step is announced.
     let latest = move || {
-        let standing = !lab.clock.get().playing;
+        let standing = !world.clock.get().playing;
         inside.raft.with(|raft| raft.happened.last().filter(|_| standing).map(|happening| happening.text.clone()))
     };
     let click = move |event: MouseEvent| act(pressed(event.target()));

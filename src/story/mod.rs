@@ -2,8 +2,8 @@
 
 use crate::{
     dom,
-    lab_link::{Known, Lab, Scene, Shot},
     reactive::{Effect, each, live_option, live_text, on},
+    world_link::{Known, Scene, Shot, WorldLink},
 };
 use leptos::prelude::*;
 use protocol::Story;
@@ -27,12 +27,12 @@ fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
 
 #[component]
 pub fn Replay(story: Story) -> impl IntoView {
-    let lab: Lab = expect_context();
-    let at = lab.playback.at;
+    let world: WorldLink = expect_context();
+    let at = world.playback.at;
     let last = story.steps.len().saturating_sub(1);
     // A link may name a step that does not exist in this release.
     at.set(at.get_untracked().min(last));
-    let scenes = lab.kubernetes.with_untracked(|now| scenes(&story, now));
+    let scenes = world.kubernetes.with_untracked(|now| scenes(&story, now));
     let label = format!("Replay of {}", story.text);
     let captions: Vec<String> = story.steps.iter().map(|step| step.caption.clone()).collect();
     let steps = StoredValue::new(story.steps);
@@ -41,13 +41,13 @@ pub fn Replay(story: Story) -> impl IntoView {
         steps.with_value(|steps| {
             let Some(step) = steps.get(now) else { return };
             let (before, after) = (scenes[now].clone(), scenes[now + 1].clone());
-            lab.highlighted.set(step.about.clone());
-            lab.playback.shot.set(Some(Shot { before, wire: step.wire.clone(), after }));
+            world.highlighted.set(step.about.clone());
+            world.playback.shot.set(Some(Shot { before, wire: step.wire.clone(), after }));
         });
     });
     let close = move || {
-        lab.highlighted.set(Vec::new());
-        lab.playback.end();
+        world.highlighted.set(Vec::new());
+        world.playback.end();
         dom::after(0, || dom::focus("replay"));
     };
     let key = move |event: web_sys::Event| {
@@ -55,7 +55,7 @@ pub fn Replay(story: Story) -> impl IntoView {
         let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let is_here = target.is_some_and(|target| target.closest(".replay").is_ok_and(|replay| replay.is_some()));
         // A presentation fills the page, so its keys also work after a click on the diagram.
-        if event.default_prevented() || !(is_here || lab.playback.is_presented.get_untracked()) {
+        if event.default_prevented() || !(is_here || world.playback.is_presented.get_untracked()) {
             return;
         }
         let now = at.get_untracked();
@@ -64,8 +64,8 @@ pub fn Replay(story: Story) -> impl IntoView {
             "ArrowLeft" => at.set(now.saturating_sub(1)),
             "Home" => at.set(0),
             "End" => at.set(last),
-            "f" => present(lab),
-            "Escape" if lab.playback.is_presented.get_untracked() => present(lab),
+            "f" => present(world),
+            "Escape" if world.playback.is_presented.get_untracked() => present(world),
             "Escape" => close(),
             _ => return,
         }
@@ -104,8 +104,8 @@ pub fn Replay(story: Story) -> impl IntoView {
                 <button type="button" class="button primary" aria-label="Next step" disabled=move || at.get() == last on:click=on(move |_| at.update(|at| *at = (*at + 1).min(last)))>
                     "→"
                 </button>
-                <button type="button" class="button" title="Diagram and captions on the full screen (F)" on:click=on(move |_| present(lab))>
-                    {live_text(move || if lab.playback.is_presented.get() { "Leave the presentation" } else { "Present" })}
+                <button type="button" class="button" title="Diagram and captions on the full screen (F)" on:click=on(move |_| present(world))>
+                    {live_text(move || if world.playback.is_presented.get() { "Leave the presentation" } else { "Present" })}
                 </button>
                 <button type="button" class="button" on:click=on(move |_| close())>"Back to now"</button>
             </div>
@@ -115,10 +115,10 @@ pub fn Replay(story: Story) -> impl IntoView {
 
 /// Expands diagram and captions to the whole page, and to the whole screen if the browser allows it; or restores the
 /// layout.
-fn present(lab: Lab) {
+fn present(world: WorldLink) {
     let Some(page) = dom::document() else { return };
-    let is_presented = !lab.playback.is_presented.get_untracked();
-    lab.playback.is_presented.set(is_presented);
+    let is_presented = !world.playback.is_presented.get_untracked();
+    world.playback.is_presented.set(is_presented);
     if !is_presented {
         if page.fullscreen_element().is_some() {
             page.exit_fullscreen();

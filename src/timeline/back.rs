@@ -3,8 +3,8 @@
 use super::clock_text;
 use crate::reactive::{each, on};
 use crate::{
-    lab_link::Lab,
     parts::{Parts, opened_dialog},
+    world_link::WorldLink,
 };
 use leptos::prelude::*;
 use protocol::{Fault, Input, Logged};
@@ -16,7 +16,7 @@ const OFFERED: usize = 200;
 /// The dialog, which opens when it is created.
 #[component]
 pub fn Back() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let parts: Parts = expect_context();
     let dialog = opened_dialog();
     let close = move || {
@@ -30,7 +30,7 @@ pub fn Back() -> impl IntoView {
         let label = format!("Before {words}, at {time}");
         let go = move |_| {
             close();
-            lab.rewind(place);
+            world.rewind(place);
         };
         view! {
             <li>
@@ -41,7 +41,7 @@ pub fn Back() -> impl IntoView {
             </li>
         }
     };
-    let mut inputs: Vec<(usize, Logged)> = lab.inputs().into_iter().enumerate().collect();
+    let mut inputs: Vec<(usize, Logged)> = world.inputs().into_iter().enumerate().collect();
     // Keys typed in a program belong to its command.
     inputs.retain(|(_, logged)| !matches!(logged.input, Input::Keys { .. } | Input::Resize { .. }));
     let advice = match inputs.len() {

@@ -7,8 +7,8 @@ pub use back::Back;
 
 use crate::reactive::{Memo, live_text, on};
 use crate::{
-    lab_link::{Lab, Phase},
     parts::{Dialog, Parts},
+    world_link::{Phase, WorldLink},
 };
 use leptos::prelude::*;
 use protocol::ClockControl;
@@ -35,15 +35,15 @@ pub fn duration(micros: u64) -> String {
 
 #[component]
 pub fn Timeline() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let parts: Parts = expect_context();
-    let playing = Memo::new(move |_| lab.clock.get().playing);
-    let shown_speed = Memo::new(move |_| lab.clock.get().speed);
-    let idle = move || lab.phase.get() != Phase::Ready;
+    let playing = Memo::new(move |_| world.clock.get().playing);
+    let shown_speed = Memo::new(move |_| world.clock.get().speed);
+    let idle = move || world.phase.get() != Phase::Ready;
     let position = move || speed::position(shown_speed.get());
     let choose = move |event| {
         if let Ok(position) = event_target_value(&event).parse() {
-            lab.clock(ClockControl::Speed(speed::at(position)));
+            world.clock(ClockControl::Speed(speed::at(position)));
         }
     };
     view! {
@@ -65,7 +65,7 @@ pub fn Timeline() -> impl IntoView {
                 title="Play"
                 disabled=idle
                 aria-pressed=live_text(move || playing.get().to_string())
-                on:click=on(move |_| lab.clock(ClockControl::Play))
+                on:click=on(move |_| world.clock(ClockControl::Play))
             >
                 <Icon d="M5 3.5v13l11-6.5z" />
             </button>
@@ -76,7 +76,7 @@ pub fn Timeline() -> impl IntoView {
                 title="Pause time"
                 disabled=idle
                 aria-pressed=live_text(move || (!playing.get()).to_string())
-                on:click=on(move |_| lab.clock(ClockControl::Pause))
+                on:click=on(move |_| world.clock(ClockControl::Pause))
             >
                 <Icon d="M5 3.5h3.5v13H5zM11.5 3.5H15v13h-3.5z" />
             </button>
@@ -86,7 +86,7 @@ pub fn Timeline() -> impl IntoView {
                 aria-label="Step"
                 title="Step: to the next message or event, then stand still"
                 disabled=idle
-                on:click=on(move |_| lab.clock(ClockControl::Step))
+                on:click=on(move |_| world.clock(ClockControl::Step))
             >
                 <Icon d="M4 3.5v13l8-6.5zM13.5 3.5H16v13h-2.5z" />
             </button>
@@ -105,7 +105,7 @@ pub fn Timeline() -> impl IntoView {
                 <span class="speed-value" aria-hidden="true">{live_text(move || speed::short(shown_speed.get()))}</span>
             </label>
             <span class="clock" role="timer" aria-label="Time in the cluster" aria-live="off">
-                {live_text(move || clock_text(lab.clock.get().now))}
+                {live_text(move || clock_text(world.clock.get().now))}
             </span>
         </div>
     }

@@ -5,10 +5,10 @@ mod layout;
 use crate::reactive::{RwSignal, each, live_view, on};
 use crate::{
     component::{Family, title},
-    lab_link::{Followed, Lab},
     parts::{View, late},
     timeline::duration,
     workbench::{Layout, Pane},
+    world_link::{Followed, WorldLink},
 };
 use layout::{Row, rows};
 use leptos::prelude::*;
@@ -20,10 +20,10 @@ const FIRST: usize = 120;
 
 #[component]
 pub fn WaterfallPane() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let close = move || {
-        lab.followed.set(Followed::Nothing);
-        lab.highlighted.set(Vec::new());
+        world.followed.set(Followed::Nothing);
+        world.highlighted.set(Vec::new());
         crate::dom::focus("console-input");
     };
     let key = move |event: KeyboardEvent| {
@@ -33,7 +33,7 @@ pub fn WaterfallPane() -> impl IntoView {
         }
     };
     live_view(move || {
-        let followed = lab.followed.get();
+        let followed = world.followed.get();
         let command = match &followed {
             Followed::Nothing => return ().into_any(),
             Followed::Asked(command) => command.text.clone(),
@@ -71,7 +71,7 @@ pub fn WaterfallPane() -> impl IntoView {
 
 #[component]
 pub fn Tree(waterfall: Waterfall) -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let layout: Layout = expect_context();
     let rows = rows(&waterfall);
     let whole = rows.iter().map(|row| row.start + row.took).max().unwrap_or(0);
@@ -84,7 +84,7 @@ pub fn Tree(waterfall: Waterfall) -> impl IntoView {
     let show = move |span: &WaterfallSpan| {
         let mut names = vec![span.component.clone()];
         names.extend(span.to.clone());
-        lab.highlighted.set(names);
+        world.highlighted.set(names);
         layout.reveal(Pane::Cluster);
     };
     let row = move |(span, row): &(WaterfallSpan, Row)| {
@@ -115,7 +115,7 @@ pub fn Tree(waterfall: Waterfall) -> impl IntoView {
     };
     let replay = move |_| {
         layout.reveal(Pane::Cluster);
-        lab.replay(command);
+        world.replay(command);
     };
     view! {
         <div class="waterfall-scroll" tabindex="0" role="group" aria-label="Steps">

@@ -3,20 +3,20 @@
 use crate::reactive::{live_view, on};
 use crate::{
     dom,
-    lab_link::{Lab, Notice, Phase, Stage, aside},
     practice::AwayFromLab,
     session,
     share::FILE,
     storage,
+    world_link::{Notice, Phase, Stage, WorldLink, aside},
 };
 use leptos::prelude::*;
 
 #[component]
 pub fn Banner() -> impl IntoView {
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     view! {
         <AwayFromLab />
-        {live_view(move || match lab.phase.get() {
+        {live_view(move || match world.phase.get() {
             Phase::Failed { reason, during } => {
                 let (title, promise) = words(during);
                 Some(
@@ -26,10 +26,10 @@ pub fn Banner() -> impl IntoView {
                             <p>{format!("The reason given: {reason}.")}</p>
                             <p>{promise}</p>
                             <div class="actions">
-                                <button type="button" class="button primary" on:click=on(move |_| lab.load())>
+                                <button type="button" class="button primary" on:click=on(move |_| world.load())>
                                     "Start again"
                                 </button>
-                                <button type="button" class="button" on:click=on(move |_| lab.start_fresh(lab.setup()))>
+                                <button type="button" class="button" on:click=on(move |_| world.start_fresh(world.setup()))>
                                     "Start fresh"
                                 </button>
                             </div>
@@ -40,7 +40,7 @@ pub fn Banner() -> impl IntoView {
             _ => None,
         })}
         {live_view(move || {
-            lab.notice
+            world.notice
                 .get()
                 .map(|notice| {
                     view! {
@@ -56,10 +56,10 @@ pub fn Banner() -> impl IntoView {
                                             <button type="button" class="button" on:click=on(move |_| download(key))>
                                                 {words}
                                             </button>
-                                            {(is_aside && aside().is_some()).then(|| bring_back(lab))}
+                                            {(is_aside && aside().is_some()).then(|| bring_back(world))}
                                         }
                                     })}
-                                <button type="button" class="button" on:click=on(move |_| lab.notice.set(None))>
+                                <button type="button" class="button" on:click=on(move |_| world.notice.set(None))>
                                     "Dismiss"
                                 </button>
                             </div>
@@ -71,11 +71,11 @@ pub fn Banner() -> impl IntoView {
 }
 
 /// The button that restores the saved session, if that is valid.
-fn bring_back(lab: Lab) -> impl IntoView {
+fn bring_back(world: WorldLink) -> impl IntoView {
     let act = move |_| {
-        if let Err(reason) = lab.bring_back() {
+        if let Err(reason) = world.bring_back() {
             let text = format!("The old session was not opened: {reason}.");
-            lab.notice.set(Some(Notice { text, kept: Some(session::KEY_ASIDE) }));
+            world.notice.set(Some(Notice { text, kept: Some(session::KEY_ASIDE) }));
         }
     };
     view! { <button type="button" class="button" on:click=on(act)>"Bring it back"</button> }

@@ -1,4 +1,4 @@
-// Checks that the shipped worker answers with the same bytes as the native lab. Usage: node parity.mjs MESSAGES WORKER
+// Checks that the shipped worker answers with the same bytes as the native world. Usage: node parity.mjs MESSAGES WORKER
 //
 // MESSAGES is the output of crates/world/examples/parity.rs, and WORKER is the path of the worker's script in the site.
 import { readFileSync } from 'node:fs';
@@ -15,7 +15,7 @@ async function difference({ script, world, lines }) {
     start(queue) {
       worker.onmessage = ({ data }) => PROGRESS.includes(data[0]) || queue.enqueue(data);
       worker.onerror = ({ message }) => queue.error(new Error(message));
-      setTimeout(() => queue.error(new Error('the worker sends fewer messages than the native lab')), PATIENCE_MILLIS);
+      setTimeout(() => queue.error(new Error('the worker sends fewer messages than the native world')), PATIENCE_MILLIS);
     },
   }).getReader();
   // The worker first reports that it has loaded.
@@ -39,7 +39,7 @@ try {
   for (const session of sessions) {
     const [[world], ...lines] = session.trim().split('\n').map((line) => line.split(' '));
     const page = await browser.newPage();
-    // A file of the site without a lab of its own.
+    // A file of the site without a world of its own.
     await page.goto(new URL(script, process.env.KUBARIUM_URL).href);
     const found = await page.evaluate(difference, { script: page.url(), world, lines });
     console.log(found ? `FAILED  ${world}: ${found}` : `ok      ${world}: all ${lines.length} messages are the same`);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use protocol::{Input, Look, Nodes, Session, Setup, TerminalId, ToLab};
+use protocol::{Input, Nodes, Session, Setup, Subscription, TerminalId, ToWorld};
 use wasm_encoder::reencode::{Reencode, utils};
 use wasm_encoder::{CodeSection, ConstExpr, ExportKind, ExportSection, Function, GlobalSection, GlobalType, ValType};
 use wasmparser::{CodeSectionReader, ExportSectionReader, FunctionBody, GlobalSectionReader};
@@ -41,17 +41,17 @@ pub fn run(folder: &Path, name: &str, console: &Path) -> Result<BTreeSet<u32>, S
 }
 
 /// What the page sends on its own, and the first command, whose code is not there yet.
-fn messages(kubernetes: bool) -> Vec<ToLab> {
+fn messages(kubernetes: bool) -> Vec<ToWorld> {
     let (setup, text) = match kubernetes {
         true => (Setup::AtWork(Nodes::FEW), "kubectl get pods"),
         false => (Setup::default(), "etcdctl put key value"),
     };
     vec![
-        ToLab::Start(Session::fresh(1, setup)),
-        ToLab::Inspect(None),
-        ToLab::Look(Look::Nothing),
-        ToLab::Input(Input::Resize { terminal: TerminalId(0), rows: 24, columns: 80 }),
-        ToLab::Input(Input::Submit { terminal: TerminalId(0), text: text.into() }),
+        ToWorld::Start(Session::fresh(1, setup)),
+        ToWorld::Inspect(None),
+        ToWorld::Subscribe(Subscription::Nothing),
+        ToWorld::Input(Input::Resize { terminal: TerminalId(0), rows: 24, columns: 80 }),
+        ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: text.into() }),
     ]
 }
 

@@ -33,13 +33,13 @@ pub struct Own {
     /// Whether the code is loaded. If it is not, the first call starts to fetch it.
     pub is_here: fn() -> bool,
     /// Runs the program. Requires that the code is loaded.
-    pub run: fn(Process, Rc<Surroundings>) -> LocalBoxFuture<'static, i32>,
+    pub run: fn(Process, Rc<Environment>) -> LocalBoxFuture<'static, i32>,
     /// Completes the words of a command line. Requires that the code is loaded.
-    pub complete: fn(&[String], &Surroundings) -> Vec<Candidate>,
+    pub complete: fn(&[String], &Environment) -> Vec<Candidate>,
 }
 
 /// The environment that a machine provides to such a program.
-pub struct Surroundings {
+pub struct Environment {
     /// The connection to the cluster.
     pub transport: Rc<dyn Transport>,
     /// The installed release of etcd.
@@ -80,28 +80,28 @@ impl Own {
         Self { is_here: || true, run: |process, _| openssl::run(process), complete: |_, _| Vec::new() };
 
     /// Creates the program for this environment.
-    pub fn program(self, surroundings: &Rc<Surroundings>) -> Rc<dyn shell::Program> {
-        Rc::new(OwnProgram { own: self, surroundings: surroundings.clone() })
+    pub fn program(self, environment: &Rc<Environment>) -> Rc<dyn shell::Program> {
+        Rc::new(OwnProgram { own: self, environment: environment.clone() })
     }
 }
 
 struct OwnProgram {
     own: Own,
-    surroundings: Rc<Surroundings>,
+    environment: Rc<Environment>,
 }
 
 impl shell::Program for OwnProgram {
     fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
-        let (run, surroundings) = (self.own.run, self.surroundings.clone());
+        let (run, environment) = (self.own.run, self.environment.clone());
         let fetched = process.fetched(self.own.is_here);
         Box::pin(async move {
             fetched.await;
-            run(process, surroundings).await
+            run(process, environment).await
         })
     }
 
     fn complete(&self, words: &[String]) -> Option<Vec<Candidate>> {
-        (self.own.is_here)().then(|| (self.own.complete)(words, &self.surroundings))
+        (self.own.is_here)().then(|| (self.own.complete)(words, &self.environment))
     }
 }
 

@@ -47,14 +47,14 @@ use shell::Program;
 use apart::{Curl, Etcd, Etcdutl, Network};
 use transport::Transport;
 
-pub use apart::{Apart, Call, Completing, Own, Surroundings};
+pub use apart::{Apart, Call, Completing, Environment, Own};
 pub use datadir::protect as protect_data;
 pub use kubectl::{RareCall, RareCommands};
 pub use version::Release;
 
 /// The programs by name, connected to the cluster through `transport`.
 pub fn programs(transport: Rc<dyn Transport>) -> Vec<(&'static str, Rc<dyn Program>)> {
-    let surroundings = Surroundings {
+    let environment = Environment {
         transport,
         release: Release::DEFAULT,
         apart: Apart::HERE,
@@ -62,15 +62,15 @@ pub fn programs(transport: Rc<dyn Transport>) -> Vec<(&'static str, Rc<dyn Progr
         node: None,
         host: None,
     };
-    programs_among(&Rc::new(surroundings), Own::ETCDCTL)
+    programs_among(&Rc::new(environment), Own::ETCDCTL)
 }
 
 /// The programs for an environment. `etcdctl` can be in a separate part.
-pub fn programs_among(surroundings: &Rc<Surroundings>, etcdctl: Own) -> Vec<(&'static str, Rc<dyn Program>)> {
-    let Surroundings { transport, release, apart, .. } = &**surroundings;
+pub fn programs_among(environment: &Rc<Environment>, etcdctl: Own) -> Vec<(&'static str, Rc<dyn Program>)> {
+    let Environment { transport, release, apart, .. } = &**environment;
     let etcdutl = Etcdutl { apart: *apart, transport: transport.clone(), release: release.clone() };
     let curl = Curl { apart: *apart, transport: transport.clone() };
-    vec![("etcdctl", etcdctl.program(surroundings)), ("etcdutl", Rc::new(etcdutl)), ("curl", Rc::new(curl))]
+    vec![("etcdctl", etcdctl.program(environment)), ("etcdutl", Rc::new(etcdutl)), ("curl", Rc::new(curl))]
 }
 
 /// Small network tools, connected through `transport`.

@@ -1,4 +1,4 @@
-//! The connection between programs and the cluster. The lab implements [`Transport`] on the simulated network; tests
+//! The connection between programs and the cluster. The world implements [`Transport`] on the simulated network; tests
 //! connect it to a single store. The client ([`crate::client`]) is responsible for balancing, retries and timeouts.
 
 use std::any::Any;

@@ -3,7 +3,7 @@
 
 use crate::{content, parallel};
 use lesson::{Lab, Move};
-use protocol::{Exercise, Input, PromptState, TerminalId, Verdict};
+use protocol::{Input, LabSetup, PromptState, TerminalId, Verdict};
 use world::{Kubernetes, World};
 
 const SECOND: u64 = 1_000_000;
@@ -48,8 +48,8 @@ fn prove(lab: &Lab) -> Result<String, String> {
 }
 
 fn prove_with(lab: &Lab, seed: u64) -> Result<String, String> {
-    let mut waiting = open(seed, &lab.exercise)?;
-    let mut solving = open(seed, &lab.exercise)?;
+    let mut waiting = open(seed, &lab.lab_setup)?;
+    let mut solving = open(seed, &lab.lab_setup)?;
 
     let before = Look::at(&waiting);
     let first = waiting.check(&lab.check);
@@ -81,8 +81,8 @@ fn prove_with(lab: &Lab, seed: u64) -> Result<String, String> {
     ))
 }
 
-fn open(seed: u64, exercise: &Exercise) -> Result<World, String> {
-    let mut world = World::of_exercise(seed, exercise, &machine::maker(), Some(Kubernetes::kubeadm()))
+fn open(seed: u64, lab_setup: &LabSetup) -> Result<World, String> {
+    let mut world = World::of_lab(seed, lab_setup, &machine::maker(), Some(Kubernetes::kubeadm()))
         .map_err(|problem| format!("its setup: {problem}"))?;
     world.open_terminal(TERMINAL);
     Ok(world)

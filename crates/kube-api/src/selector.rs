@@ -156,7 +156,7 @@ pub fn set_based(operator: &str, value: Option<&str>, values: &[Value]) -> bool 
 }
 
 /// Converts a label selector such as `app=web,tier in (front)` to `matchLabels` and `matchExpressions`
-/// (`metav1.ParseToLabelSelector`).
+/// (`metav1.ParseToWorldelSelector`).
 ///
 /// # Errors
 /// The parser's message, or an operator that label selectors in objects do not have.

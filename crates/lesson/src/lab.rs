@@ -1,6 +1,6 @@
 //! A lab: a goal to reach in the cluster.
 
-use protocol::{Exercise, Fault, Nodes, Preparation};
+use protocol::{Fault, LabSetup, Nodes, Preparation};
 use serde::{Deserialize, Serialize};
 
 use crate::block::{Block, Reference};
@@ -63,7 +63,7 @@ pub struct Lab {
     /// The recorded keys to load into the store first: the name of a file in `labs/data`, without its extension.
     pub data: Option<String>,
     /// The initial world.
-    pub exercise: Exercise,
+    pub lab_setup: LabSetup,
     /// The check, which runs in a fork of the world. Exit code 0 means that the goal is reached.
     pub check: String,
     pub solution: Vec<Move>,
@@ -101,8 +101,8 @@ impl Lab {
     ///
     /// # Errors
     /// Only if the data cannot be represented, which does not happen with plain data.
-    pub fn encoded_exercise(&self) -> Result<Vec<u8>, String> {
-        protocol::encode(&self.exercise)
+    pub fn encoded_setup(&self) -> Result<Vec<u8>, String> {
+        protocol::encode(&self.lab_setup)
     }
 
     /// Adds recorded keys to the beginning of the preparation. Each line consists of a key, a space and a value.
@@ -111,7 +111,7 @@ impl Lab {
             "while read -r key value; do etcdctl put \"$key\" \"$value\"; done <<'END_OF_DATA'\n{}\nEND_OF_DATA",
             recorded.trim_end()
         );
-        self.exercise.steps.insert(0, Preparation::Script(script));
+        self.lab_setup.steps.insert(0, Preparation::Script(script));
     }
 }
 
@@ -139,7 +139,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
         goal: Vec::new(),
         hints: Vec::new(),
         data: front.get("data").map(str::to_string),
-        exercise: exercise(slug, &front)?,
+        lab_setup: lab_setup(slug, &front)?,
         check: String::new(),
         solution: Vec::new(),
         explanation: Vec::new(),
@@ -166,7 +166,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
             }
             "Setup" => {
                 let steps = preparation(&part.body).map_err(|what| ParseError::new(first_line, what))?;
-                lab.exercise.steps.extend(steps);
+                lab.lab_setup.steps.extend(steps);
             }
             "Check" => {
                 let (check, judged) = goals::script(&script(&part.body));
@@ -179,7 +179,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
                         format!("the goal has {items} items, and the check has to judge each: see `# goal {item}`");
                     return Err(ParseError::new(first_line, what));
                 }
-                let as_administrator = lab.exercise.kubernetes.map_or("", |_| AS_ADMINISTRATOR);
+                let as_administrator = lab.lab_setup.kubernetes.map_or("", |_| AS_ADMINISTRATOR);
                 lab.check = format!("{as_administrator}{check}");
             }
             "Explanation" => lab.explanation = part.body,
@@ -215,7 +215,7 @@ fn items(block: Block) -> Vec<Vec<Block>> {
 }
 
 /// The world described in the header; three members without TLS by default.
-fn exercise(name: &str, front: &front::Front) -> Result<Exercise, ParseError> {
+fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, ParseError> {
     let refused = |key: &str, what: String| ParseError::new(front.line(key), what);
     let yes = |key: &str| match front.get(key) {
         None | Some("no") => Ok(false),
@@ -246,7 +246,7 @@ fn exercise(name: &str, front: &front::Front) -> Result<Exercise, ParseError> {
         let names: Vec<String> = (0..nodes.count()).map(|node| nodes.name(node)).collect();
         Preparation::Script(KUBERNETES_READY.replace("{nodes}", &names.join(" ")))
     };
-    let exercise = Exercise {
+    let lab_setup = LabSetup {
         name: name.to_string(),
         members: if kubernetes.is_some() { 1 } else { u8::try_from(front.number("members", 3)?).unwrap_or(u8::MAX) },
         tls: yes("tls")?,
@@ -255,8 +255,8 @@ fn exercise(name: &str, front: &front::Front) -> Result<Exercise, ParseError> {
         flags,
         steps: kubernetes.map(ready).into_iter().collect(),
     };
-    exercise.check().map_err(|what| refused("members", what))?;
-    Ok(exercise)
+    lab_setup.check().map_err(|what| refused("members", what))?;
+    Ok(lab_setup)
 }
 
 /// The fences of a section, with their kinds and texts.

@@ -1,7 +1,7 @@
 //! The semantics of the format: Markdown as input, values as output.
 
 use lesson::{Block, Callout, Inline, Move, Run, Target, html, parse_glossary, parse_lab, parse_note, parse_tour};
-use protocol::{Exercise, Fault, Nodes, Preparation};
+use protocol::{Fault, LabSetup, Nodes, Preparation};
 
 const HEADER: &str = "---\ntitle: T\nsummary: S.\nsection: A\n---\n";
 
@@ -240,8 +240,8 @@ fn a_lab_names_its_world_what_happened_there_and_what_is_pressed() {
     let servers = |line: &str| Preparation::Servers(line.into());
     let steps = vec![Preparation::Script("ls".into()), servers("stop etcd-2"), servers("sleep 3")];
     let expected =
-        Exercise { name: "first".into(), members: 1, tls: true, mirror: false, kubernetes: None, flags, steps };
-    assert_eq!(parsed.exercise, expected);
+        LabSetup { name: "first".into(), members: 1, tls: true, mirror: false, kubernetes: None, flags, steps };
+    assert_eq!(parsed.lab_setup, expected);
     let press = |component: &str, fault| Move::Press { component: component.into(), fault };
     assert_eq!(parsed.solution, [press("etcd-0", Fault::CutOff), press("etcd-2", Fault::Restart)]);
 
@@ -258,8 +258,8 @@ fn a_lab_with_kubernetes_begins_when_its_cluster_is_ready() {
                ## Setup\n\n```sh\nls\n```\n\n## Check\n\n```sh\ntrue\n```\n\n## Solution\n\n\
                ```press\nRestart kubelet worker1\n```\n";
     let parsed = parse_lab("labs/03-first.md", lab).unwrap();
-    assert_eq!(parsed.exercise.kubernetes, Some(Nodes::FEW));
-    let steps = parsed.exercise.steps.as_slice();
+    assert_eq!(parsed.lab_setup.kubernetes, Some(Nodes::FEW));
+    let steps = parsed.lab_setup.steps.as_slice();
     assert!(
         matches!(steps, [Preparation::Script(ready), Preparation::Script(own)] if ready.contains("Ready") && own == "ls"),
         "{steps:?}"

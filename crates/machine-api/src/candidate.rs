@@ -3,7 +3,7 @@
 /// A placeholder for completion candidates: the objects of a kind, or the kinds.
 ///
 /// Completion is synchronous, so a program cannot query the cluster. It returns this placeholder as a candidate's text,
-/// and the lab replaces it with names.
+/// and the world replaces it with names.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Named<'a> {
     /// The kind as typed, such as `po`; empty for the list of kinds, and `pods/NAME` for the containers of a pod.

@@ -1,5 +1,5 @@
 //! The paths of a member's data in the machine's file system: `member/snap/db` and `member/wal`, as in a real data
-//! directory. The lab writes the disk of a stopped member there, and starts members from directories that `etcdutl
+//! directory. The world writes the disk of a stopped member there, and starts members from directories that `etcdutl
 //! snapshot restore` created.
 
 /// The content of a running member's files. The member owns its disk until it stops.

@@ -1,29 +1,29 @@
 //! The interface between the cluster and the learner's machine.
 //!
-//! The lab has the clock, the cluster and the network; the machine has a shell, files and programs. The trait
+//! The world has the clock, the cluster and the network; the machine has a shell, files and programs. The trait
 //! [`Machine`] contains all calls between them, and only plain data crosses. So the machine can be in the same program,
-//! as in native builds, or in a wasm module of its own: then [`Near`] is a proxy for it, and [`Far`] answers on the
+//! as in native builds, or in a wasm module of its own: then [`MachineClient`] is a proxy for it, and [`MachineServer`] answers on the
 //! other side.
 
 #![forbid(unsafe_code)]
 
 mod candidate;
+mod client;
 mod disk;
-mod far;
 mod machine;
 mod messages;
 mod names;
-mod near;
 mod question;
 pub mod release;
+mod server;
 mod unit;
 
 pub use candidate::Named;
 pub use certificate::{Certificate, ServerTls, key_of, of_kubeadm, short_key};
+pub use client::{Channel, MachineClient};
 pub use disk::{IN_USE, WAL_FILE, database, snap_dir, wal_dir};
-pub use far::Far;
 pub use machine::{Job, Machine, Maker, SessionId, Setup, Turn};
-pub use messages::{Arrival, Event, Launch, Message, Network, Order, Sending};
+pub use messages::{Arrival, Event, Launch, MachineRequest, Message, Network, Sending};
 pub use names::{HOME, LEARNER, Listener, MANIFESTS, Names, OWN_ADDRESSES, is_own, resolves};
-pub use near::{Channel, Near};
+pub use server::MachineServer;
 pub use unit::{Disk, Unit};

@@ -1,6 +1,6 @@
-//! The learner's machine from the lab's point of view.
+//! The learner's machine from the world's point of view.
 
-use crate::{Arrival, Event, Network, Order, Sending};
+use crate::{Arrival, Event, MachineRequest, Network, Sending};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, Nodes, PromptView, TerminalId};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
@@ -47,13 +47,13 @@ pub struct Turn {
     pub next_timer: Option<u64>,
     /// Messages that programs sent.
     pub sendings: Vec<Sending>,
-    /// Requests of programs to the lab.
-    pub orders: Vec<Order>,
+    /// Requests of programs to the world.
+    pub requests: Vec<MachineRequest>,
     /// Reports of programs in containers for the container runtimes of these nodes.
     pub container_events: Vec<(NodeId, Vec<u8>)>,
 }
 
-/// A machine with files, programs and terminals. It has no clock: the lab passes the time. Its behavior does not depend
+/// A machine with files, programs and terminals. It has no clock: the world passes the time. Its behavior does not depend
 /// on how often it is called.
 pub trait Machine {
     /// Whether the machine is usable. One whose code is still loading queues events and catches up later, but no

@@ -49,7 +49,7 @@ pub enum Arrival {
     Disconnected { peer: NodeId },
 }
 
-/// Reachable hosts and occupied resources. Valid until the lab sends the next version.
+/// Reachable hosts and occupied resources. Valid until the world sends the next version.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Network {
     /// All listeners, including those of dead members: messages to them are refused on the way.
@@ -62,7 +62,7 @@ pub struct Network {
     pub held: Vec<String>,
 }
 
-/// A member that the program `etcd` asks the lab to start.
+/// A member that the program `etcd` asks the world to start.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Launch {
     pub config: Config,
@@ -80,9 +80,9 @@ pub struct Launch {
     pub metrics: Vec<(String, u16)>,
 }
 
-/// A request from a program to the lab. Programs that own a member are identified by a number that the machine assigns.
+/// A request from a program to the world. Programs that own a member are identified by a number that the machine assigns.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum Order {
+pub enum MachineRequest {
     /// Starts a member for this program.
     Launch { program: u64, launch: Box<Launch> },
     /// Asks the program's member to end.

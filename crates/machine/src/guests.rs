@@ -1,7 +1,7 @@
 //! The other nodes of a cluster. Each is a machine with its own files and programs, which you reach from the learner's
 //! machine with `ssh`. A machine is created on first use, so unused workers cost nothing.
 
-use crate::{Parts, furnish, hosting::Hosting, net::Net, node::Node, ssh};
+use crate::{Parts, hosting::Hosting, net::Net, node::Node, provision, ssh};
 use cli::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Transport};
 use cli::web::Web;
 use etcd::rpc::Response;
@@ -84,7 +84,7 @@ impl Guests {
     fn install(&self, guest: &Guest, os: &Os) {
         let Cluster { setup, parts, net, .. } = &*self.0;
         let transport = Rc::new(FromNode { net: net.clone(), address: guest.node.address.clone() });
-        furnish::install_programs(os, *parts, transport, &guest.node, setup);
+        provision::install_programs(os, *parts, transport, &guest.node, setup);
         ssh::install(os, &self.reach(), self.0.parts.containers);
     }
 
@@ -102,9 +102,9 @@ impl Guests {
                 let _ = files.mkdir_all(directory);
             }
             let _ = files.write("/etc/hostname", format!("{name}\n"));
-            furnish::add_runtime(&files);
+            provision::add_runtime(&files);
             if !setup.bare {
-                furnish::set_up(&files, setup, name, address);
+                provision::set_up(&files, setup, name, address);
             }
             self.install(guest, &os);
             // Sets its clock to the time of the other machines.

@@ -1,9 +1,9 @@
-//! The `etcd` processes on the machines, which receive events from their members in the lab.
+//! The `etcd` processes on the machines, which receive events from their members in the world.
 
 use crate::tls;
 use cli::host::{Host, Launch, Listen, Member as Handle};
 use cli::transport::LocalBoxFuture;
-use machine_api::{Event, Names, Order, is_own};
+use machine_api::{Event, MachineRequest, Names, is_own};
 use sorted::SortedMap;
 use std::{
     cell::RefCell,
@@ -23,7 +23,7 @@ struct Link {
 #[derive(Default)]
 struct State {
     last: u64,
-    orders: Vec<Order>,
+    requests: Vec<MachineRequest>,
     links: SortedMap<u64, Link>,
     /// The addresses on which running members listen.
     names: Names,
@@ -67,14 +67,14 @@ impl Hosting {
         (state.names, state.data_dirs) = (names, data_dirs);
     }
 
-    /// Takes the orders of the programs since the last call.
-    pub fn take_orders(&self) -> Vec<Order> {
-        std::mem::take(&mut self.state.borrow_mut().orders)
+    /// Takes the requests of the programs since the last call.
+    pub fn take_requests(&self) -> Vec<MachineRequest> {
+        std::mem::take(&mut self.state.borrow_mut().requests)
     }
 
-    /// Sends an order to the lab.
-    pub fn order(&self, order: Order) {
-        self.state.borrow_mut().orders.push(order);
+    /// Sends a request to the world.
+    pub fn request(&self, request: MachineRequest) {
+        self.state.borrow_mut().requests.push(request);
     }
 
     /// Sends an event of a member to its program.
@@ -115,7 +115,7 @@ impl Host for Hosting {
             state.links.insert(program, Link::default());
             let words = words.iter().map(|word| (*word).to_owned()).collect();
             let node = self.node.to_string();
-            state.orders.push(Order::Ask { program, node, words });
+            state.requests.push(MachineRequest::Ask { program, node, words });
             program
         };
         // The answer does not come from a member, but arrives as an event in the same way.
@@ -133,12 +133,12 @@ impl Host for Hosting {
         state.last += 1;
         let id = state.last;
         state.links.insert(id, Link::default());
-        state.orders.push(Order::Launch { program: id, launch: Box::new(ordered(launch)) });
+        state.requests.push(MachineRequest::Launch { program: id, launch: Box::new(ordered(launch)) });
         Box::new(Launched { hosting: self.clone(), id })
     }
 }
 
-/// Converts a launch for the lab, with the content of certificates instead of their files.
+/// Converts a launch for the world, with the content of certificates instead of their files.
 fn ordered(launch: Launch) -> machine_api::Launch {
     let Launch { config, data_dir, wal_dir, clients, peers, metrics } = launch;
     // The program has already checked with `can_listen` that the certificates are valid.
@@ -173,7 +173,7 @@ impl Handle for Launched {
     }
 
     fn terminate(&self) {
-        self.hosting.state.borrow_mut().orders.push(Order::Terminate { program: self.id });
+        self.hosting.state.borrow_mut().requests.push(MachineRequest::Terminate { program: self.id });
     }
 }
 
@@ -181,6 +181,6 @@ impl Drop for Launched {
     fn drop(&mut self) {
         let mut state = self.hosting.state.borrow_mut();
         state.links.remove(&self.id);
-        state.orders.push(Order::Abandon { program: self.id });
+        state.requests.push(MachineRequest::Abandon { program: self.id });
     }
 }

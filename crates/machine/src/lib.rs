@@ -1,11 +1,10 @@
 //! The learner's machine: shell, files, programs and terminals.
 //!
-//! It implements [`machine_api::Machine`] for the lab. Programs reach the cluster only with messages, see [`net`].
+//! It implements [`machine_api::Machine`] for the world. Programs reach the cluster only with messages, see [`net`].
 
 #![forbid(unsafe_code)]
 
 mod containers;
-mod furnish;
 mod guests;
 mod hosting;
 mod local;
@@ -13,6 +12,7 @@ mod logs;
 mod net;
 mod node;
 mod podman;
+mod provision;
 mod ssh;
 mod terminal;
 mod tls;

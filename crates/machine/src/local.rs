@@ -1,17 +1,17 @@
-//! The machine in this program: handles the lab's requests with the shell's [`Os`].
+//! The machine in this program: handles the world's requests with the shell's [`Os`].
 
 use crate::{
     Parts,
     containers::{ContainerEnvironment, Runtime},
-    furnish,
     guests::Guests,
     hosting::Hosting,
     net::Net,
     podman::{self, SharedPodman},
+    provision,
     terminal::ConsoleTerminal,
     watch::Watched,
 };
-use machine_api::{Arrival, Event, Job, Machine, Maker, Network, Order, SessionId, Setup, Turn};
+use machine_api::{Arrival, Event, Job, Machine, MachineRequest, Maker, Network, SessionId, Setup, Turn};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TERMINALS_MAX, TerminalId};
 use shell::{Files, JobHandle, Os, Progress, Reader, SessionHandle, Signal};
 use sim::NodeId;
@@ -48,8 +48,8 @@ struct Local {
 
 impl Local {
     fn new(setup: &Setup, parts: Parts) -> Self {
-        let (net, hosting) = (Net::with_web(parts.web), Hosting::new(furnish::NAME));
-        let os = furnish::build(setup, parts, &net, &hosting);
+        let (net, hosting) = (Net::with_web(parts.web), Hosting::new(provision::NAME));
+        let os = provision::build(setup, parts, &net, &hosting);
         let guests = Guests::of(setup, parts, &net, &hosting, &os);
         let mut machine = Self::on(setup.clone(), parts, os, net, hosting, guests);
         if setup.kubelet {
@@ -115,8 +115,8 @@ impl Local {
     }
 
     /// Changes by programs to the files that kubelets use, since the last call.
-    fn changed_files(&mut self) -> Vec<Order> {
-        let nodes = std::iter::once((furnish::NAME, &self.os)).chain(self.guests.nodes());
+    fn changed_files(&mut self) -> Vec<MachineRequest> {
+        let nodes = std::iter::once((provision::NAME, &self.os)).chain(self.guests.nodes());
         let watched = &mut self.watched;
         let changes = |(node, os): (&str, &Os)| watched.entry(node.to_owned()).or_default().changes(node, &os.files());
         nodes.flat_map(changes).collect()
@@ -130,7 +130,7 @@ impl Local {
     /// Returns a session, and opens it if necessary.
     fn session(&self, SessionId(number): SessionId) -> SessionHandle {
         let known = self.sessions.get(number as usize).cloned();
-        known.unwrap_or_else(|| furnish::login_session().into_handle())
+        known.unwrap_or_else(|| provision::login_session().into_handle())
     }
 }
 
@@ -171,10 +171,10 @@ impl Machine for Local {
         }
         let sendings = self.net.take_outbox();
         // A service that starts must find the files that were written before.
-        let mut orders = if self.setup.kubernetes { self.changed_files() } else { Vec::new() };
-        orders.extend(self.hosting.take_orders());
+        let mut requests = if self.setup.kubernetes { self.changed_files() } else { Vec::new() };
+        requests.extend(self.hosting.take_requests());
         let container_events = self.containers.as_mut().map_or(Vec::new(), |containers| containers.take_events());
-        Turn { next_timer, sendings, orders, container_events, ..Turn::default() }
+        Turn { next_timer, sendings, requests, container_events, ..Turn::default() }
     }
 
     fn deliver(&mut self, arrival: Arrival) {
@@ -240,7 +240,7 @@ impl Machine for Local {
         let (files, path) = self.on_node(path);
         let is_written = files.mkdir_all(shell::path::parent(path)).and_then(|()| files.write(path, content)).is_ok();
         cli::protect_data(&files, path);
-        // The lab does not have to be informed about its own changes.
+        // The world does not have to be informed about its own changes.
         self.changed_files();
         is_written
     }
@@ -278,7 +278,7 @@ impl Machine for Local {
     }
 
     fn log_in(&mut self) -> SessionId {
-        self.open_session(furnish::login_session().into_handle())
+        self.open_session(provision::login_session().into_handle())
     }
 
     fn copy(&mut self, session: SessionId) -> SessionId {
@@ -293,7 +293,7 @@ impl Machine for Local {
     fn fork(&self) -> Box<dyn Machine> {
         let (net, hosting) = (self.net.fork(), self.hosting.fork());
         let os = self.os.fork_idle();
-        furnish::install_own_programs(&os, self.parts, &net, &hosting, &self.setup);
+        provision::install_own_programs(&os, self.parts, &net, &hosting, &self.setup);
         let guests = self.guests.fork(&net, &hosting, &os);
         let mut fork = Self::on(self.setup.clone(), self.parts, os, net, hosting, guests);
         fork.watched = self.watched.clone();
@@ -301,7 +301,7 @@ impl Machine for Local {
         let others =
             self.guests.nodes().filter_map(|(name, os)| Some((name.into(), os.clone(), fork.guests.os(name)?)));
         let nodes: Vec<_> =
-            std::iter::once((furnish::NAME.into(), self.os.clone(), fork.os.clone())).chain(others).collect();
+            std::iter::once((provision::NAME.into(), self.os.clone(), fork.os.clone())).chain(others).collect();
         let environment =
             || ContainerEnvironment(fork.setup.clone(), fork.parts, fork.net.clone(), fork.podman.clone());
         if let Some(podman) = self.podman.get() {

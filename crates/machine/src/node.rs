@@ -1,7 +1,7 @@
 //! The interface of a node for `kubeadm`.
 
 use crate::hosting::Hosting;
-use machine_api::{Certificate, Order};
+use machine_api::{Certificate, MachineRequest};
 
 /// A node of the cluster: the learner's machine or another one.
 #[derive(Clone)]
@@ -31,6 +31,6 @@ impl cli::kubeadm::Node for Node {
     }
 
     fn run_kubelet(&self, runs: bool) {
-        self.hosting.order(Order::Kubelet { node: self.name.clone(), runs });
+        self.hosting.request(MachineRequest::Kubelet { node: self.name.clone(), runs });
     }
 }

@@ -21,14 +21,14 @@ pub(crate) struct ConsoleTerminal {
 
 impl ConsoleTerminal {
     pub fn open(os: &Os, id: TerminalId) -> Self {
-        let terminal = Terminal::new(os, crate::furnish::login_session());
+        let terminal = Terminal::new(os, crate::provision::login_session());
         Self { id, terminal, output: VecDeque::new(), commands: VecDeque::new() }
     }
 
     /// Types a line. If the shell has ended, this starts a new one.
     pub fn submit(&mut self, text: &str) {
         if self.terminal.state() == State::Closed {
-            self.terminal.start_again(crate::furnish::login_session());
+            self.terminal.start_again(crate::provision::login_session());
         }
         if !self.terminal.submit(text) {
             self.terminal.announce("kubarium: too much typed ahead; this input was not taken\n");

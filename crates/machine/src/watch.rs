@@ -1,7 +1,7 @@
 //! Watches the files of a node that affect its kubelet: the manifest directory, which the kubelet watches
 //! (`pkg/kubelet/config/file_linux.go`), and the files that it reads when it starts.
 
-use machine_api::{MANIFESTS, Order};
+use machine_api::{MANIFESTS, MachineRequest};
 use shell::Files;
 use std::rc::Rc;
 
@@ -126,22 +126,22 @@ fn sent(found: &Found) -> Vec<(String, Vec<u8>)> {
 
 impl Watched {
     /// The changes for this node's kubelet since the last call.
-    pub fn changes(&mut self, node: &str, files: &Files) -> Vec<Order> {
+    pub fn changes(&mut self, node: &str, files: &Files) -> Vec<MachineRequest> {
         let changes = files.with(|files| files.changes());
         if std::mem::replace(&mut self.changes, changes) == changes {
             return Vec::new();
         }
-        let mut orders = Vec::new();
+        let mut requests = Vec::new();
         let others = of_kubelet(files);
         if others != self.others {
-            orders.push(Order::Disk { node: node.to_owned(), files: sent(&others) });
+            requests.push(MachineRequest::Disk { node: node.to_owned(), files: sent(&others) });
             self.others = others;
         }
         let manifests = of_folder(files, &folder_of_manifests(files));
         if manifests != self.manifests {
-            orders.push(Order::Manifests { node: node.to_owned(), files: sent(&manifests) });
+            requests.push(MachineRequest::Manifests { node: node.to_owned(), files: sent(&manifests) });
             self.manifests = manifests;
         }
-        orders
+        requests
     }
 }

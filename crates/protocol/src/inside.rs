@@ -9,7 +9,7 @@ pub const SLOW: u32 = 20;
 
 /// The internals that the page shows besides the diagram.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Look {
+pub enum Subscription {
     #[default]
     Nothing,
     Raft,
@@ -19,9 +19,9 @@ pub enum Look {
 /// The contents of a view.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Inside {
-    /// The answer to [`Look::Raft`].
+    /// The answer to [`Subscription::Raft`].
     Raft(RaftView),
-    /// The answer to [`Look::Keys`].
+    /// The answer to [`Subscription::Keys`].
     Keys(KeysView),
     /// The open watches. Sent regardless of the current view, because the diagram draws them.
     Watches(Vec<WatchView>),

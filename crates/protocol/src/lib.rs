@@ -1,27 +1,27 @@
-//! The messages between the site (main thread) and the lab (Web Worker): plain data, no logic.
+//! The messages between the site (main thread) and the world (Web Worker): plain data, no logic.
 //!
-//! The page sends [`ToLab`], the worker answers with [`FromLab`]; both are encoded with postcard, one `Uint8Array` per
+//! The page sends [`ToWorld`], the worker answers with [`FromWorld`]; both are encoded with postcard, one `Uint8Array` per
 //! message. Times are microseconds of world time since the world began, never wall-clock time.
 
 #![forbid(unsafe_code)]
 
-mod exercise;
 mod input;
 mod inside;
 mod kubernetes;
+mod lab;
 mod nodes;
 mod session;
 mod story;
 mod view;
 mod waterfall;
 
-pub use exercise::{Exercise, Preparation, Verdict};
 pub use input::{Fault, Input, TERMINALS_MAX, TerminalId};
 pub use inside::{
-    Child, Folder, Happening, History, Inside, KeysQuery, KeysView, LeaseView, Look, RaftMember, RaftView, SLOW,
-    VersionView, WatchView,
+    Child, Folder, Happening, History, Inside, KeysQuery, KeysView, LeaseView, RaftMember, RaftView, SLOW,
+    Subscription, VersionView, WatchView,
 };
 pub use kubernetes::{ComponentView, KubernetesNews, NodeView, PodPhase, PodView, ServiceView};
+pub use lab::{LabSetup, Preparation, Verdict};
 pub use nodes::{Nodes, WORKERS_MAX};
 pub use session::{Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
 pub use story::{STEPS_MAX, Story, StoryStep};
@@ -35,10 +35,10 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 /// A message from the page to the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum ToLab {
+pub enum ToWorld {
     /// The first message: build the world of this session and replay its log.
     Start(Session),
-    /// An input that changes the world. The worker answers with [`FromLab::Logged`] and the time it took effect.
+    /// An input that changes the world. The worker answers with [`FromWorld::Logged`] and the time it took effect.
     Input(Input),
     /// Controls how fast world time passes; changes nothing in the world.
     Clock(ClockControl),
@@ -46,16 +46,16 @@ pub enum ToLab {
     Inspect(Option<String>),
     /// Requests the causal tree of one command, by [`CommandView::id`].
     Follow(u64),
-    /// Requests completions at the cursor (a byte offset into `line`); answered by [`FromLab::Completion`] with the
+    /// Requests completions at the cursor (a byte offset into `line`); answered by [`FromWorld::Completion`] with the
     /// same `id`.
     Complete { id: u64, terminal: TerminalId, line: String, cursor: u32 },
-    /// Selects what else the page shows, so that [`FromLab::Inside`] is sent when it changes. [`Look::Nothing`]
+    /// Selects what else the page shows, so that [`FromWorld::Inside`] is sent when it changes. [`Subscription::Nothing`]
     /// initially.
-    Look(Look),
+    Subscribe(Subscription),
     /// Checks whether a lab's goal is reached by running the script in a fork of the world; answered by
-    /// [`FromLab::Verdict`] with the same `id`.
+    /// [`FromWorld::Verdict`] with the same `id`.
     Check { id: u64, script: String },
-    /// Requests the story of one command, by [`CommandView::id`]; answered by [`FromLab::Story`].
+    /// Requests the story of one command, by [`CommandView::id`]; answered by [`FromWorld::Story`].
     Replay(u64),
 }
 
@@ -74,13 +74,13 @@ pub enum ClockControl {
     Catch,
 }
 
-/// The interval between two [`FromLab::Replaying`] reports, in microseconds of world time.
+/// The interval between two [`FromWorld::Replaying`] reports, in microseconds of world time.
 pub const REPLAY_REPORT_INTERVAL: u64 = 10_000_000;
 
 /// A message from the worker to the page.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub enum FromLab {
-    /// The worker's code is loaded and waits for [`ToLab::Start`].
+pub enum FromWorld {
+    /// The worker's code is loaded and waits for [`ToWorld::Start`].
     Loaded,
     /// A stored session is being replayed: the current world time, and the time at which the replay ends.
     Replaying { at: u64, until: u64 },
@@ -97,19 +97,19 @@ pub enum FromLab {
     MadeUp(MadeUp),
     /// The current state of the display; sent only when something changed.
     Frame(Frame),
-    /// Candidates for [`ToLab::Complete`]; the part of the line from `start` (a byte offset) to the cursor is replaced.
+    /// Candidates for [`ToWorld::Complete`]; the part of the line from `start` (a byte offset) to the cursor is replaced.
     Completion { id: u64, start: u32, candidates: Vec<Candidate> },
-    /// The answer to [`ToLab::Follow`]; `None` if the trace no longer contains that command.
+    /// The answer to [`ToWorld::Follow`]; `None` if the trace no longer contains that command.
     Waterfall(Option<Waterfall>),
     /// The internals the page shows, sent when they change.
     Inside(Inside),
-    /// The answer to [`ToLab::Check`].
+    /// The answer to [`ToWorld::Check`].
     Verdict { id: u64, verdict: Verdict },
     /// Whether the world, or a check, is waiting for the code of a program to load.
     Fetching(bool),
     /// Changes in Kubernetes, in worlds that have it.
     Kubernetes(KubernetesNews),
-    /// The answer to [`ToLab::Replay`]; `None` if the trace no longer contains that command, or the command reached no
+    /// The answer to [`ToWorld::Replay`]; `None` if the trace no longer contains that command, or the command reached no
     /// component.
     Story(Option<Story>),
 }
@@ -143,12 +143,12 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, String> {
 mod tests {
     use super::*;
 
-    fn check(message: &ToLab) {
+    fn check(message: &ToWorld) {
         let bytes = encode(message).expect("plain data can be written");
-        assert_eq!(decode::<ToLab>(&bytes).as_ref(), Ok(message));
+        assert_eq!(decode::<ToWorld>(&bytes).as_ref(), Ok(message));
         for cut in 0..bytes.len() {
             // A truncated message gives an error or a different message, never a panic.
-            let _ = decode::<ToLab>(&bytes[..cut]);
+            let _ = decode::<ToWorld>(&bytes[..cut]);
         }
     }
 
@@ -156,17 +156,17 @@ mod tests {
     fn every_message_survives_the_wire_and_a_cut_one_is_no_panic() {
         let input = Input::Submit { terminal: TerminalId(0), text: "etcdctl put greeting \"Hello, etcd\"".into() };
         let log = vec![Logged { at: 1_500_000, input: input.clone() }];
-        check(&ToLab::Start(Session {
+        check(&ToWorld::Start(Session {
             log,
             now: 2_000_000,
-            exercise: Some(Exercise { name: "first-steps".into(), members: 3, ..Exercise::default() }),
+            lab: Some(LabSetup { name: "first-steps".into(), members: 3, ..LabSetup::default() }),
             ..Session::fresh(7, Setup::ControlPlane)
         }));
-        check(&ToLab::Input(input));
-        check(&ToLab::Input(Input::Fault { component: "etcd-0".into(), fault: Fault::Kill }));
-        check(&ToLab::Input(Input::Delay { message: 7, by: 200_000 }));
-        check(&ToLab::Clock(ClockControl::Speed(1000)));
-        check(&ToLab::Look(Look::Keys(KeysQuery { member: "etcd-0".into(), ..KeysQuery::default() })));
-        check(&ToLab::Complete { id: 1, terminal: TerminalId(0), line: "etc".into(), cursor: 3 });
+        check(&ToWorld::Input(input));
+        check(&ToWorld::Input(Input::Fault { component: "etcd-0".into(), fault: Fault::Kill }));
+        check(&ToWorld::Input(Input::Delay { message: 7, by: 200_000 }));
+        check(&ToWorld::Clock(ClockControl::Speed(1000)));
+        check(&ToWorld::Subscribe(Subscription::Keys(KeysQuery { member: "etcd-0".into(), ..KeysQuery::default() })));
+        check(&ToWorld::Complete { id: 1, terminal: TerminalId(0), line: "etc".into(), cursor: 3 });
     }
 }

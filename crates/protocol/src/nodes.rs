@@ -64,7 +64,7 @@ impl Nodes {
     /// The load balancer's address.
     pub const BALANCER: &str = "172.18.0.9";
 
-    /// Whether the lab can build it.
+    /// Whether the world can build it.
     ///
     /// # Errors
     /// Describes what is wrong.

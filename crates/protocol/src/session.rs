@@ -1,12 +1,12 @@
 //! A session is a seed and an input log: replaying them gives the same world, bit for bit. In later releases, the world
 //! may differ, but the inputs keep their meaning.
 //!
-//! The stored form is the fields of [`Session`] in postcard's encoding. Version 5 ended with `exercise`. Later
+//! The stored form is the fields of [`Session`] in postcard's encoding. Version 5 ended with `lab`. Later
 //! additions go into `more`, each under its own tag. A release preserves sections with unknown tags, so the version
 //! changes only when ignoring a section would misread the session. New variants of the enums in this module are only
 //! added at the end.
 
-use crate::{Exercise, Input, Nodes, TerminalId};
+use crate::{Input, LabSetup, Nodes, TerminalId};
 use serde::{Deserialize, Serialize};
 
 /// The version of the session's format.
@@ -28,14 +28,14 @@ pub struct SessionLimits {
     pub members: u8,
 }
 
-/// The limits that the lab accepts.
+/// The limits that the world accepts.
 pub const SESSION_LIMITS: SessionLimits =
     SessionLimits { bytes: 4 << 20, inputs: 10_000, now: 7 * 24 * 3600 * 1_000_000, members: 7 };
 
 /// Everything that determines a world.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Session {
-    /// The [`SESSION_VERSION`] of the build that wrote it. The lab upgrades an older session when it replays it.
+    /// The [`SESSION_VERSION`] of the build that wrote it. The world upgrades an older session when it replays it.
     pub version: u32,
     /// The seed of all random numbers of the world.
     pub seed: u64,
@@ -45,7 +45,7 @@ pub struct Session {
     /// The world time when the session was stored.
     pub now: u64,
     /// The lab of this session; its world replaces the one in `setup`.
-    pub exercise: Option<Exercise>,
+    pub lab: Option<LabSetup>,
     /// The commands that have ended, in order for each terminal.
     pub ended: Vec<Ended>,
     /// Generated names that occur in the input.
@@ -126,7 +126,7 @@ impl Session {
             setup,
             log: Vec::new(),
             now: 0,
-            exercise: None,
+            lab: None,
             ended: Vec::new(),
             names: Vec::new(),
             more: Vec::new(),
@@ -136,7 +136,7 @@ impl Session {
     /// Decodes a stored session of this release or an earlier one from untrusted bytes.
     ///
     /// # Errors
-    /// Describes why the lab cannot accept it.
+    /// Describes why the world cannot accept it.
     pub fn read(bytes: &[u8]) -> Result<Self, String> {
         let version = crate::decode(bytes).unwrap_or_default();
         check_version(version)?;
@@ -155,27 +155,27 @@ impl Session {
     }
 
     /// The initial world of a lab.
-    pub fn of_exercise(seed: u64, exercise: Exercise) -> Self {
-        Self { exercise: Some(exercise), ..Self::fresh(seed, Setup::default()) }
+    pub fn of_lab(seed: u64, lab: LabSetup) -> Self {
+        Self { lab: Some(lab), ..Self::fresh(seed, Setup::default()) }
     }
 
     /// Whether its world has Kubernetes.
     pub fn has_kubernetes(&self) -> bool {
-        match &self.exercise {
-            Some(exercise) => exercise.kubernetes.is_some(),
+        match &self.lab {
+            Some(lab) => lab.kubernetes.is_some(),
             None => matches!(self.setup, Setup::Kubernetes(_) | Setup::AtWork(_)),
         }
     }
 
     /// The nodes of its world, if it has any.
     pub fn nodes(&self) -> Option<Nodes> {
-        match &self.exercise {
-            Some(exercise) => exercise.kubernetes,
+        match &self.lab {
+            Some(lab) => lab.kubernetes,
             None => self.setup.nodes(),
         }
     }
 
-    /// Whether the lab can accept this session.
+    /// Whether the world can accept this session.
     ///
     /// # Errors
     /// Describes what is wrong with it.
@@ -199,7 +199,7 @@ impl Session {
         if !self.log.is_sorted_by_key(|entry| entry.at) || self.log.last().is_some_and(|entry| entry.at > self.now) {
             return Err("its inputs are out of order".into());
         }
-        self.exercise.as_ref().map_or(Ok(()), Exercise::check)
+        self.lab.as_ref().map_or(Ok(()), LabSetup::check)
     }
 }
 
@@ -239,7 +239,7 @@ mod tests {
     }
 
     #[test]
-    fn a_session_is_refused_in_words_when_it_is_not_one_the_lab_can_take() {
+    fn a_session_is_refused_in_words_when_it_is_not_one_the_world_can_take() {
         check(|_| {}, Ok(()));
         check(|session| session.version = 99, Err("another version"));
         let members = |members| move |session: &mut Session| session.setup = Setup::Etcd { members };
@@ -262,14 +262,14 @@ mod tests {
         check(|session| session.now = u64::MAX, Err("past a week"));
         check(|session| session.now = 4, Err("out of order"));
         check(|session| session.log = vec![session.log[0].clone(); 10_001], Err("more than 10000"));
-        let exercise = |members| Exercise { name: "first-steps".into(), members, ..Exercise::default() };
-        check(|session| session.exercise = Some(exercise(3)), Ok(()));
-        check(|session| session.exercise = Some(exercise(4)), Err("1, 3, 5 or 7 members"));
+        let lab = |members| LabSetup { name: "first-steps".into(), members, ..LabSetup::default() };
+        check(|session| session.lab = Some(lab(3)), Ok(()));
+        check(|session| session.lab = Some(lab(4)), Err("1, 3, 5 or 7 members"));
     }
 
     #[test]
     fn a_lab_s_world_counts_and_not_the_one_it_takes_the_place_of() {
-        let lab = |kubernetes| Session::of_exercise(1, Exercise { kubernetes, ..Exercise::default() });
+        let lab = |kubernetes| Session::of_lab(1, LabSetup { kubernetes, ..LabSetup::default() });
         let own = Setup::Kubernetes(Nodes::FEW);
         assert!(!Session::fresh(1, Setup::ControlPlane).has_kubernetes());
         assert!(Session::fresh(1, own).has_kubernetes());
@@ -305,7 +305,7 @@ mod tests {
             Setup::Bare,
             vec![Logged { at: 3, input: Input::Drop { message: 4 } }],
             9_u64,
-            None::<Exercise>,
+            None::<LabSetup>,
         );
         let bytes = crate::encode(&old).expect("plain data can be written");
         let expected = Session { version: 5, log: old.3, now: 9, ..Session::fresh(7, Setup::Bare) };

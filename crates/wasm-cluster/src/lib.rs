@@ -1,4 +1,4 @@
-//! The Web Worker: owns a desk (a world and its clock), pumps it, and transports the protocol. It contains no logic.
+//! The Web Worker: owns a driver (a world and its clock), pumps it, and transports the protocol. It contains no logic.
 //!
 //! It is built as two wasm modules: one for worlds with only etcd, and one that also supports worlds with Kubernetes.
 
@@ -6,13 +6,13 @@
 
 use gloo_timers::callback::Timeout;
 use js_sys::Uint8Array;
-use machine_api::{Channel, Maker, Near};
-use protocol::{FromLab, ToLab};
+use machine_api::{Channel, MachineClient, Maker};
+use protocol::{FromWorld, ToWorld};
 use std::{cell::RefCell, rc::Rc};
 use wasm_alloc::Headroom;
 use wasm_bindgen::{JsCast, prelude::*};
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
-use world::{Desk, Kubernetes};
+use world::{Driver, Kubernetes};
 
 /// How long one pump may block the worker, in milliseconds. Messages from the page are handled between pumps.
 const PUMP_MILLIS: f64 = 10.0;
@@ -42,7 +42,7 @@ impl Channel for Console {
 
 struct Worker {
     scope: DedicatedWorkerGlobalScope,
-    desk: Option<Desk>,
+    driver: Option<Driver>,
     machines: Maker,
     kubernetes: Option<Kubernetes>,
     /// The wall time of the last pump in milliseconds. Only the pace depends on it, never the events in the world.
@@ -55,7 +55,7 @@ impl Worker {
         self.scope.performance().map_or(0.0, |performance| performance.now())
     }
 
-    fn post(&self, messages: Vec<FromLab>) {
+    fn post(&self, messages: Vec<FromWorld>) {
         for message in messages {
             let Ok(bytes) = protocol::encode(&message) else { continue };
             // If the page is gone, no one needs the message.
@@ -63,16 +63,16 @@ impl Worker {
         }
     }
 
-    fn receive(&mut self, message: ToLab) {
+    fn receive(&mut self, message: ToWorld) {
         let mut out = Vec::new();
         match message {
-            ToLab::Start(session) => {
-                self.desk.insert(Desk::open(session, &self.machines, self.kubernetes, &mut out)).stop_hashing();
+            ToWorld::Start(session) => {
+                self.driver.insert(Driver::open(session, &self.machines, self.kubernetes, &mut out)).stop_hashing();
                 self.pumped_at = self.wall();
             }
             other => {
-                if let Some(desk) = &mut self.desk {
-                    desk.handle(other, &mut out);
+                if let Some(driver) = &mut self.driver {
+                    driver.handle(other, &mut out);
                 }
             }
         }
@@ -84,24 +84,24 @@ impl Worker {
         let passed = ((started - self.pumped_at) * 1000.0).clamp(0.0, 1e9) as u64;
         self.pumped_at = started;
         let scope = self.scope.clone();
-        let is_alone = |desk: &Desk| !desk.is_ready() && desk.world().machine().is_here();
-        let limit = if self.desk.as_ref().is_some_and(is_alone) { PREPARING_MILLIS } else { PUMP_MILLIS };
+        let is_alone = |driver: &Driver| !driver.is_ready() && driver.world().machine().is_here();
+        let limit = if self.driver.as_ref().is_some_and(is_alone) { PREPARING_MILLIS } else { PUMP_MILLIS };
         let mut in_time = || scope.performance().is_none_or(|performance| performance.now() - started < limit);
         let mut out = Vec::new();
-        if let Some(desk) = &mut self.desk {
-            desk.pump(passed, &mut in_time, &mut out);
+        if let Some(driver) = &mut self.driver {
+            driver.pump(passed, &mut in_time, &mut out);
         }
         self.post(out);
         self.headroom.keep();
     }
 }
 
-/// Pumps the desk repeatedly, with a pause in between. A busy world gets the next turn at once.
+/// Pumps the driver repeatedly, with a pause in between. A busy world gets the next turn at once.
 fn keep_pumping(worker: Rc<RefCell<Worker>>) {
     let busy = {
         let mut worker = worker.borrow_mut();
         worker.pump();
-        worker.desk.as_ref().is_some_and(Desk::is_behind)
+        worker.driver.as_ref().is_some_and(Driver::is_behind)
     };
     Timeout::new(if busy { 0 } else { FRAME_MILLIS }, move || keep_pumping(worker)).forget();
 }
@@ -111,8 +111,8 @@ pub fn start(kubernetes: Option<Kubernetes>) {
     let Ok(scope) = js_sys::global().dyn_into::<DedicatedWorkerGlobalScope>() else { return };
     let worker = Rc::new(RefCell::new(Worker {
         scope: scope.clone(),
-        desk: None,
-        machines: Near::maker(Box::new(Console)),
+        driver: None,
+        machines: MachineClient::maker(Box::new(Console)),
         kubernetes,
         pumped_at: 0.0,
         headroom: Headroom::default(),
@@ -120,12 +120,12 @@ pub fn start(kubernetes: Option<Kubernetes>) {
     let receiver = worker.clone();
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
         let bytes = Uint8Array::new(&event.data()).to_vec();
-        if let Ok(message) = protocol::decode::<ToLab>(&bytes) {
+        if let Ok(message) = protocol::decode::<ToWorld>(&bytes) {
             receiver.borrow_mut().receive(message);
         }
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     on_message.forget();
-    worker.borrow().post(vec![FromLab::Loaded]);
+    worker.borrow().post(vec![FromWorld::Loaded]);
     keep_pumping(worker);
 }

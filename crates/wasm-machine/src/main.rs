@@ -5,18 +5,18 @@
 
 mod parts;
 
-use machine_api::Far;
+use machine_api::MachineServer;
 use std::cell::RefCell;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 thread_local! {
-    static FAR: RefCell<Far> = RefCell::new(Far::new(machine::maker_with(parts::PARTS)));
+    static SERVER: RefCell<MachineServer> = RefCell::new(MachineServer::new(machine::maker_with(parts::PARTS)));
 }
 
-/// Answers a question of [`machine_api::Near`].
+/// Answers a question of [`machine_api::MachineClient`].
 #[wasm_bindgen]
 pub fn answer(question: &[u8]) -> Vec<u8> {
-    FAR.with_borrow_mut(|far| far.answer(question))
+    SERVER.with_borrow_mut(|server| server.answer(question))
 }
 
 fn main() {}

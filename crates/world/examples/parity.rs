@@ -1,12 +1,14 @@
-//! Prints the messages between a page and its lab, for sessions with everything that could differ between platforms.
+//! Prints the messages between a page and its world, for sessions with everything that could differ between platforms.
 //!
 //! `cargo xtask test parity` sends the page's messages to the shipped worker in Chromium, whose answers must have the
-//! same bytes (`tests/browser/parity.mjs`). Each line is `session WORKER`, `page HEX` or `lab HEX`.
+//! same bytes (`tests/browser/parity.mjs`). Each line is `session WORKER`, `page HEX` or `world HEX`.
 
 #![forbid(unsafe_code)]
 
-use protocol::{ClockControl, Fault, FromLab, Input, Logged, Look, Nodes, Session, Setup, TerminalId, ToLab};
-use world::{Desk, Kubernetes};
+use protocol::{
+    ClockControl, Fault, FromWorld, Input, Logged, Nodes, Session, Setup, Subscription, TerminalId, ToWorld,
+};
+use world::{Driver, Kubernetes};
 
 /// The number of steps of the clock after a session. Each shows the messages on the wire, with their times.
 const STEPS: usize = 50;
@@ -57,42 +59,42 @@ pub fn kubernetes(seed: u64) -> Session {
     Session { log, now: 32_000_000, ..Session::fresh(seed, Setup::Kubernetes(Nodes::FEW)) }
 }
 
-/// Replays a session with the clock paused, and returns the desk and what it has sent.
-pub fn replayed(session: Session) -> (Desk, Vec<FromLab>) {
+/// Replays a session with the clock paused, and returns the driver and what it has sent.
+pub fn replayed(session: Session) -> (Driver, Vec<FromWorld>) {
     let mut out = Vec::new();
-    let mut desk = Desk::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
-    desk.handle(ToLab::Clock(ClockControl::Pause), &mut out);
-    while !desk.is_ready() {
-        desk.pump(0, &mut || true, &mut out);
+    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+    driver.handle(ToWorld::Clock(ClockControl::Pause), &mut out);
+    while !driver.is_ready() {
+        driver.pump(0, &mut || true, &mut out);
     }
-    (desk, out)
+    (driver, out)
 }
 
 /// Prints the replay of a session, and then everything that a page can find out about the world.
 fn print(worker: &str, session: Session, components: &[&str]) -> Result<(), String> {
     println!("session {worker}");
-    print_line("page", &protocol::encode(&ToLab::Start(session.clone()))?);
-    print_line("page", &protocol::encode(&ToLab::Clock(ClockControl::Pause))?);
-    let (mut desk, out) = replayed(session);
+    print_line("page", &protocol::encode(&ToWorld::Start(session.clone()))?);
+    print_line("page", &protocol::encode(&ToWorld::Clock(ClockControl::Pause))?);
+    let (mut driver, out) = replayed(session);
     print_answers(&out)?;
-    let mut questions = vec![ToLab::Look(Look::Raft)];
-    questions.extend(components.iter().map(|name| ToLab::Inspect(Some(name.to_string()))));
-    questions.extend(desk.world().commands().iter().flat_map(|it| [ToLab::Follow(it.id), ToLab::Replay(it.id)]));
-    questions.extend(std::iter::repeat_n(ToLab::Clock(ClockControl::Step), STEPS));
+    let mut questions = vec![ToWorld::Subscribe(Subscription::Raft)];
+    questions.extend(components.iter().map(|name| ToWorld::Inspect(Some(name.to_string()))));
+    questions.extend(driver.world().commands().iter().flat_map(|it| [ToWorld::Follow(it.id), ToWorld::Replay(it.id)]));
+    questions.extend(std::iter::repeat_n(ToWorld::Clock(ClockControl::Step), STEPS));
     for question in questions {
         print_line("page", &protocol::encode(&question)?);
         let mut out = Vec::new();
-        desk.handle(question, &mut out);
-        desk.pump(0, &mut || true, &mut out);
+        driver.handle(question, &mut out);
+        driver.pump(0, &mut || true, &mut out);
         print_answers(&out)?;
     }
     Ok(())
 }
 
 /// Leaves out the reports of progress, which depend on the speed of the machine.
-fn print_answers(answers: &[FromLab]) -> Result<(), String> {
-    for answer in answers.iter().filter(|answer| !matches!(answer, FromLab::Replaying { .. })) {
-        print_line("lab", &protocol::encode(answer)?);
+fn print_answers(answers: &[FromWorld]) -> Result<(), String> {
+    for answer in answers.iter().filter(|answer| !matches!(answer, FromWorld::Replaying { .. })) {
+        print_line("world", &protocol::encode(answer)?);
     }
     Ok(())
 }

@@ -9,7 +9,9 @@ mod stored;
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
 use json::json;
-use protocol::{ClockControl, Exercise, Fault, Input, Look, Nodes, Preparation, Session, Setup, TerminalId, ToLab};
+use protocol::{
+    ClockControl, Fault, Input, LabSetup, Nodes, Preparation, Session, Setup, Subscription, TerminalId, ToWorld,
+};
 use stored::{Page, Stored};
 
 type Story = fn(&mut Page) -> &'static str;
@@ -347,9 +349,9 @@ const STORIES: &[(&str, Setup, Story)] = &[
     }),
     ("one-lost-message", Setup::Etcd { members: 3 }, |page| {
         page.run("etcdctl put a 1");
-        page.desk.handle(ToLab::Look(Look::Raft), &mut Vec::new());
+        page.driver.handle(ToWorld::Subscribe(Subscription::Raft), &mut Vec::new());
         for by in [None, Some(300_000)] {
-            page.desk.handle(ToLab::Clock(ClockControl::Catch), &mut Vec::new());
+            page.driver.handle(ToWorld::Clock(ClockControl::Catch), &mut Vec::new());
             page.submit(0, "etcdctl put a 2");
             (0..200).for_each(|_| page.pump());
             let message = page.flights.first().copied().expect("a message was caught");
@@ -357,7 +359,7 @@ const STORIES: &[(&str, Setup, Story)] = &[
                 None => Input::Drop { message },
                 Some(by) => Input::Delay { message, by },
             });
-            page.desk.handle(ToLab::Clock(ClockControl::Play), &mut Vec::new());
+            page.driver.handle(ToWorld::Clock(ClockControl::Play), &mut Vec::new());
             page.wait(2_000_000);
         }
         page.run("etcdctl put b 3");
@@ -398,11 +400,11 @@ const STORIES: &[(&str, Setup, Story)] = &[
 ];
 
 /// The world of a lab: a Deployment whose image does not exist.
-fn lab() -> Exercise {
+fn lab() -> LabSetup {
     let ready = "until kubectl wait --for=condition=Ready nodes controlplane worker1 worker2 --timeout=60s; do sleep 1; done; \
         until kubectl get serviceaccount default; do sleep 1; done; kubectl create deployment web --image=ngnix --replicas=2";
     let steps = vec![Preparation::Script(ready.into())];
-    Exercise { name: "sample".into(), members: 1, kubernetes: Some(Nodes::FEW), steps, ..Exercise::default() }
+    LabSetup { name: "sample".into(), members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() }
 }
 
 fn word(lines: &[String], line: usize, word: usize) -> String {
@@ -421,7 +423,7 @@ fn main() {
         }
         let seed = seeds + number as u64;
         let mut page = Page::open(match name.starts_with("lab-") {
-            true => Session::of_exercise(seed, lab()),
+            true => Session::of_lab(seed, lab()),
             false => Session::fresh(seed, *setup),
         });
         page.wait(3_000_000);

@@ -2,7 +2,7 @@
 //! the simulation, and this module passes events between the two.
 
 use crate::{World, cluster::Member, condition::Condition};
-use machine_api::{Event, Launch, Order};
+use machine_api::{Event, Launch, MachineRequest};
 use sim::{Fault, NodeId};
 use sorted::SortedMap;
 
@@ -37,26 +37,26 @@ fn command_line(member: &Member) -> String {
 
 impl World {
     /// Carries out the requests of programs.
-    pub(crate) fn execute_orders(&mut self, orders: Vec<Order>) {
+    pub(crate) fn execute_orders(&mut self, requests: Vec<MachineRequest>) {
         self.cluster.run_until(self.now());
-        for order in orders {
-            match order {
-                Order::Launch { program, launch } => self.launch(program, *launch),
-                Order::Terminate { program } => {
+        for request in requests {
+            match request {
+                MachineRequest::Launch { program, launch } => self.launch(program, *launch),
+                MachineRequest::Terminate { program } => {
                     if let Some(node) = self.linked(program) {
                         self.cluster.fault(&Fault::Terminate { node });
                     }
                 }
-                Order::Abandon { program } => {
+                MachineRequest::Abandon { program } => {
                     let node = self.linked(program).filter(|node| self.cluster.is_running(*node));
                     self.links.remove(&program);
                     if let Some(name) = node.map(|node| self.cluster.name_of(node).to_owned()) {
                         self.operate(&crate::Operation::Stop(name));
                     }
                 }
-                order => match (self.supervision, order) {
-                    (Some(supervision), order) => (supervision.execute_order)(self, order),
-                    (None, Order::Ask { program, words, .. }) => {
+                request => match (self.supervision, request) {
+                    (Some(supervision), request) => (supervision.execute_order)(self, request),
+                    (None, MachineRequest::Ask { program, words, .. }) => {
                         let answer = self.answer_of_members(&words);
                         self.machine.notify(program, Event::Answer(answer));
                     }

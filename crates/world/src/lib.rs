@@ -1,6 +1,6 @@
 //! The world: cluster, learner's machine and faults on one clock, with replay and the data that the site displays.
 //!
-//! The Web Worker uses [`Desk`], which controls a world through the protocol. Native programs and tests use [`World`]
+//! The Web Worker uses [`Driver`], which controls a world through the protocol. Native programs and tests use [`World`]
 //! directly.
 
 #![forbid(unsafe_code)]
@@ -9,7 +9,7 @@ mod check;
 mod clock_step;
 mod cluster;
 mod condition;
-mod desk;
+mod driver;
 mod generated_words;
 mod hosted;
 mod inside;
@@ -30,7 +30,7 @@ mod waterfall;
 mod wire;
 mod world;
 
-pub use desk::{CONSOLE_MAX, Desk};
+pub use driver::{CONSOLE_MAX, Driver};
 pub use kubernetes::{Components, Kubernetes};
 pub use machine_api::{HOME, Job, Maker, SessionId};
 pub use operations::Operation;

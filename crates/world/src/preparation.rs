@@ -6,7 +6,7 @@ use crate::{
     operations::TERMINATE_LIMIT,
 };
 use machine_api::{Job, SessionId};
-use protocol::{Exercise, Fault, Preparation as Step};
+use protocol::{Fault, LabSetup, Preparation as Step};
 use std::collections::VecDeque;
 
 const SECOND: u64 = 1_000_000;
@@ -21,7 +21,7 @@ const REST_LIMIT: u64 = 300 * SECOND;
 /// How often to check whether a step has finished.
 const STRIDE: u64 = SECOND / 100;
 
-/// The error of a desk without support for Kubernetes.
+/// The error of a driver without support for Kubernetes.
 const NO_KUBERNETES: &str = "it needs a cluster with Kubernetes, which this program does not include";
 
 /// A preparation in progress. Its result does not depend on where it is interrupted.
@@ -74,12 +74,12 @@ impl Preparation {
     ///
     /// # Errors
     /// Describes what is not supported here.
-    pub fn of(exercise: &Exercise, kubernetes: Option<Kubernetes>) -> Result<Self, String> {
+    pub fn of(lab: &LabSetup, kubernetes: Option<Kubernetes>) -> Result<Self, String> {
         let mut remaining = VecDeque::from([Task::Settle]);
-        if exercise.kubernetes.is_some() {
+        if lab.kubernetes.is_some() {
             remaining.push_back(Task::Place(kubernetes.ok_or(NO_KUBERNETES)?.components));
         }
-        for step in &exercise.steps {
+        for step in &lab.steps {
             match step {
                 Step::Script(text) => remaining.push_back(Task::Script(text.clone())),
                 Step::Servers(line) => remaining.push_back(task(line)?),

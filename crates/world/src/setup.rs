@@ -1,6 +1,6 @@
 //! The configuration of a world.
 
-use protocol::{Exercise, Nodes, Session, Setup};
+use protocol::{LabSetup, Nodes, Session, Setup};
 use sim::Drift;
 
 /// The default calendar time when a world begins: 2026-01-01, in seconds since 1970.
@@ -60,8 +60,8 @@ impl WorldSetup {
 
     /// The world of a session; the one of its lab, if there is one.
     pub fn of_session(session: &Session) -> Self {
-        match (&session.exercise, session.setup) {
-            (Some(exercise), _) => Self::of_exercise(exercise),
+        match (&session.lab, session.setup) {
+            (Some(lab), _) => Self::of_lab(lab),
             (None, Setup::Etcd { members }) => Self::of_members(members),
             (None, Setup::Bare) => Self::of_members(0),
             (None, Setup::ControlPlane) => Self::control_plane(),
@@ -71,8 +71,8 @@ impl WorldSetup {
     }
 
     /// The world of a lab.
-    pub fn of_exercise(exercise: &Exercise) -> Self {
-        let Exercise { members, tls, mirror, kubernetes, flags, .. } = exercise;
+    pub fn of_lab(lab: &LabSetup) -> Self {
+        let LabSetup { members, tls, mirror, kubernetes, flags, .. } = lab;
         if let Some(nodes) = *kubernetes {
             return Self::of_nodes(nodes);
         }

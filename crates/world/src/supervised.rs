@@ -5,7 +5,7 @@
 
 use crate::{World, hosted::sockets};
 use kube::{Msg, UnitVerb, number};
-use machine_api::{Certificate, Disk, Event, MANIFESTS, Order, Unit};
+use machine_api::{Certificate, Disk, Event, MANIFESTS, MachineRequest, Unit};
 use sim::NodeId;
 
 /// The directory for manifests that are disabled.
@@ -61,7 +61,7 @@ fn on_node(node: &str, path: &str) -> String {
 #[derive(Clone, Copy)]
 pub(crate) struct Supervision {
     /// Carries out a program's request to a node.
-    pub execute_order: fn(&mut World, Order),
+    pub execute_order: fn(&mut World, MachineRequest),
     /// Carries out a kubelet's request to its machine.
     pub execute_request: fn(&mut World, NodeId, &Msg),
 }
@@ -71,16 +71,16 @@ impl Supervision {
 }
 
 impl World {
-    fn execute_on_node(&mut self, order: Order) {
-        match order {
-            Order::Ask { program, node, words } => {
+    fn execute_on_node(&mut self, request: MachineRequest) {
+        match request {
+            MachineRequest::Ask { program, node, words } => {
                 let answer = self.answer(&node, &words);
                 self.machine.notify(program, Event::Answer(answer));
             }
-            Order::Manifests { node, files } => self.manifests_changed(&node, files),
-            Order::Disk { node, files } => self.disk_changed(&node, &files),
-            Order::Kubelet { node, runs } => self.control_kubelet(&node, runs),
-            Order::Launch { .. } | Order::Terminate { .. } | Order::Abandon { .. } => {}
+            MachineRequest::Manifests { node, files } => self.manifests_changed(&node, files),
+            MachineRequest::Disk { node, files } => self.disk_changed(&node, &files),
+            MachineRequest::Kubelet { node, runs } => self.control_kubelet(&node, runs),
+            MachineRequest::Launch { .. } | MachineRequest::Terminate { .. } | MachineRequest::Abandon { .. } => {}
         }
     }
 

@@ -6,9 +6,9 @@ use crate::{
 };
 use etcd::rpc::KeyValue;
 use kube::Msg;
-use machine_api::{Job, Machine, Maker, Network, Order, SessionId};
+use machine_api::{Job, Machine, MachineRequest, Maker, Network, SessionId};
 use protocol::{
-    Candidate, CommandView, ConsoleChunk, Details, Exercise, Input as Typed, MemberView, Nodes, PromptView, TerminalId,
+    Candidate, CommandView, ConsoleChunk, Details, Input as Typed, LabSetup, MemberView, Nodes, PromptView, TerminalId,
     Waterfall, WireMessage,
 };
 use sim::{Cause, Input, NodeId};
@@ -63,14 +63,9 @@ impl World {
     ///
     /// # Errors
     /// If the lab requires something that is not supported here, or its preparation fails.
-    pub fn of_exercise(
-        seed: u64,
-        exercise: &Exercise,
-        machines: &Maker,
-        kubernetes: Option<Kubernetes>,
-    ) -> Result<Self, String> {
-        let world = Self::new(seed, &WorldSetup::of_exercise(exercise), machines);
-        world.prepared(Preparation::of(exercise, kubernetes)?)
+    pub fn of_lab(seed: u64, lab: &LabSetup, machines: &Maker, kubernetes: Option<Kubernetes>) -> Result<Self, String> {
+        let world = Self::new(seed, &WorldSetup::of_lab(lab), machines);
+        world.prepared(Preparation::of(lab, kubernetes)?)
     }
 
     /// Creates a running Kubernetes cluster with these nodes ([`protocol::Setup::AtWork`]).
@@ -135,9 +130,9 @@ impl World {
     pub fn advance(&mut self, until: u64, in_time: &mut dyn FnMut() -> bool) -> bool {
         let mut events = 0;
         loop {
-            let Some(orders) = self.run_machine(in_time) else { return false };
-            if !orders.is_empty() {
-                self.execute_orders(orders);
+            let Some(requests) = self.run_machine(in_time) else { return false };
+            if !requests.is_empty() {
+                self.execute_orders(requests);
                 continue;
             }
             let event = self.cluster.next_event();
@@ -164,8 +159,8 @@ impl World {
     }
 
     /// Runs the programs of the learner's machine until all of them wait, and sends their messages. Returns their
-    /// requests to the lab, or `None` if `in_time` interrupted them or code has to load first.
-    fn run_machine(&mut self, in_time: &mut dyn FnMut() -> bool) -> Option<Vec<Order>> {
+    /// requests to the world, or `None` if `in_time` interrupted them or code has to load first.
+    fn run_machine(&mut self, in_time: &mut dyn FnMut() -> bool) -> Option<Vec<MachineRequest>> {
         if !self.forward_tasks() {
             return None;
         }
@@ -186,7 +181,7 @@ impl World {
                 self.cluster.sim.inject(kube::host::SHIMS, node, Msg::Shim(events.into()), self.cause);
             }
         }
-        Some(turn.orders)
+        Some(turn.requests)
     }
 
     /// Simulates the next event of the cluster, and delivers its messages to the learner's machine.

@@ -3,7 +3,7 @@
 use super::{Exam, clock};
 use crate::practice::attribute;
 use crate::reactive::{Effect, RwSignal, live_text, on};
-use crate::{dom, lab_link::Lab, notes::catalog::Catalog, route::Route, router::Router};
+use crate::{dom, notes::catalog::Catalog, route::Route, router::Router, world_link::WorldLink};
 use leptos::prelude::*;
 use web_sys::Element;
 
@@ -62,7 +62,7 @@ impl Sitting {
 pub fn Bar(sitting: Sitting) -> impl IntoView {
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
-    let lab: Lab = expect_context();
+    let world: WorldLink = expect_context();
     let face = NodeRef::<leptos::html::Span>::new();
     Effect::new(move |_| {
         if let Some(face) = face.get() {
@@ -90,7 +90,7 @@ pub fn Bar(sitting: Sitting) -> impl IntoView {
             return sitting.end(router);
         }
         // What was done in the last second counts, too.
-        lab.check(attribute("data-check"), false);
+        world.check(attribute("data-check"), false);
         asking.set(true);
     };
     view! {

@@ -6,8 +6,8 @@
 #![forbid(unsafe_code)]
 
 use chaos::plan::{Act, Plan};
-use protocol::{ClockControl, FromLab, Input, Nodes, Session, Setup, TerminalId, ToLab};
-use world::{Desk, Kubernetes};
+use protocol::{ClockControl, FromWorld, Input, Nodes, Session, Setup, TerminalId, ToWorld};
+use world::{Driver, Kubernetes};
 
 const SECOND: u64 = 1_000_000;
 const HOUR: u64 = 3600 * SECOND;
@@ -22,30 +22,30 @@ fn main() {
     let hours = std::env::args().nth(1).and_then(|word| word.parse().ok()).unwrap_or(168);
     let mut out = Vec::new();
     let session = Session::fresh(1, Setup::Kubernetes(Nodes::FEW));
-    let mut desk = Desk::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
-    while !out.contains(&FromLab::Ready) {
+    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+    while !out.contains(&FromWorld::Ready) {
         out.clear();
-        desk.pump(FRAME, &mut || true, &mut out);
+        driver.pump(FRAME, &mut || true, &mut out);
     }
-    desk.handle(ToLab::Clock(ClockControl::Speed(1_000_000)), &mut out);
+    driver.handle(ToWorld::Clock(ClockControl::Speed(1_000_000)), &mut out);
     println!("hours  commands  memory");
     let (mut commands, mut told) = (0, 0);
     for (pause, act) in (1..).flat_map(|seed| Plan::new(seed).acts) {
-        let until = desk.world().now() + pause * PACE;
-        while desk.world().now() < until {
+        let until = driver.world().now() + pause * PACE;
+        while driver.world().now() < until {
             out.clear();
-            desk.pump(FRAME, &mut || true, &mut out);
+            driver.pump(FRAME, &mut || true, &mut out);
         }
-        if desk.world().now() >= told {
+        if driver.world().now() >= told {
             println!("{:5}  {commands:8}  {}", told / HOUR, memory());
             told += STRIDE;
         }
-        if desk.world().now() >= hours * HOUR {
+        if driver.world().now() >= hours * HOUR {
             return;
         }
         if let Act::Command(text) = act {
             commands += 1;
-            desk.handle(ToLab::Input(Input::Submit { terminal: TerminalId(0), text }), &mut out);
+            driver.handle(ToWorld::Input(Input::Submit { terminal: TerminalId(0), text }), &mut out);
         }
     }
 }

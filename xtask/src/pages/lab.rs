@@ -29,7 +29,7 @@ fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) ->
         let _ = write!(page, "<p class=\"lab-facts\">{facts}</p>");
     }
     let _ = write!(page, "<div class=\"prose\">{}</div>", blocks(context, &lab.situation));
-    let world = STANDARD.encode(lab.encoded_exercise()?);
+    let world = STANDARD.encode(lab.encoded_setup()?);
     let _ = write!(
         page,
         "<section class=\"goal\" aria-labelledby=\"goal\" data-world=\"{world}\" data-check=\"{}\"><h2 \

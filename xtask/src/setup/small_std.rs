@@ -2,7 +2,7 @@
 //! messages from the download.
 //!
 //! The shipped standard library is built for speed. If its source is available, Cargo rebuilds it with `opt-level=z`,
-//! `optimize_for_size` and panics that abort immediately, which saves about 85 kB (brotli) in the lab and a sixth of
+//! `optimize_for_size` and panics that abort immediately, which saves about 85 kB (brotli) in the world and a sixth of
 //! the page. This feature of Cargo is still unstable, so the variable that allows it with a stable compiler is only set
 //! for the wasm build. Without the source, the build works as well, but its modules are larger.
 

@@ -33,7 +33,7 @@ use std::rc::Rc;
 
 use shell::{Candidate, LocalBoxFuture, Process};
 
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::completion::COMPLETION;
 use crate::flags::{self, CommandSpec, FlagSpec, Kind, Tool, UsageStyle};
 use crate::installed;
@@ -43,10 +43,10 @@ use crate::version::Release;
 pub use apart::run as run_apart;
 
 /// Runs the program, which supports two versions of the API (etcd: etcdctl/main.go).
-pub fn run(process: Process, surroundings: Rc<Surroundings>) -> LocalBoxFuture<'static, i32> {
+pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         let stdout = process.stdout.clone();
-        let Surroundings { transport, release, apart, .. } = &*surroundings;
+        let Environment { transport, release, apart, .. } = &*environment;
         let release = &installed::etcd(&process, release);
         // Since 3.6, there is only one version of the API.
         let api = process.var("ETCDCTL_API").filter(|_| !release.is_3_6());
@@ -64,8 +64,8 @@ pub fn run(process: Process, surroundings: Rc<Surroundings>) -> LocalBoxFuture<'
 }
 
 /// Completes the words of a command line.
-pub fn complete(words: &[String], surroundings: &Surroundings) -> Vec<Candidate> {
-    flags::complete(&etcdctl(&surroundings.release), words)
+pub fn complete(words: &[String], environment: &Environment) -> Vec<Candidate> {
+    flags::complete(&etcdctl(&environment.release), words)
 }
 
 /// The program of a release.

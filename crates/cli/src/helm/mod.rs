@@ -21,7 +21,7 @@ use std::rc::Rc;
 use json::Value;
 use shell::{Candidate, LocalBoxFuture, Process};
 
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::kubectl::GLOBAL_FLAGS;
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Found, find, suggestions};
@@ -73,7 +73,7 @@ Common actions for Helm:
 ";
 
 /// Runs `helm` or `kustomize`.
-pub(crate) fn run(process: Process, found: Rc<Surroundings>) -> LocalBoxFuture<'static, i32> {
+pub(crate) fn run(process: Process, found: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         let stdout = process.stdout.clone();
         let process = Rc::new(process);
@@ -89,7 +89,7 @@ pub(crate) fn complete(words: &[String]) -> Vec<Candidate> {
     crate::kubectl::complete_of(&ROOT, &GLOBAL_FLAGS, words)
 }
 
-async fn run_line(process: Rc<Process>, surroundings: &Surroundings) -> i32 {
+async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     // Helm has another name for this flag than kubectl.
     let own = |word: &String| match word.strip_prefix("--kube-context") {
         Some(rest) => format!("--context{rest}"),
@@ -112,8 +112,8 @@ async fn run_line(process: Rc<Process>, surroundings: &Surroundings) -> i32 {
             }
         };
     };
-    let (transport, path) = (surroundings.transport.clone(), found.path());
-    let cli = Cli::new(process.clone(), transport, surroundings.rare, flags, command, path);
+    let (transport, path) = (environment.transport.clone(), found.path());
+    let cli = Cli::new(process.clone(), transport, environment.rare, flags, command, path);
     conclude(&process, run(Rc::new(cli)).await)
 }
 

@@ -3,7 +3,7 @@
 use json::{Value, json};
 use shell::Process;
 
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::options::Options;
 
 const VERSION: &str = "v5.8.0";
@@ -21,10 +21,10 @@ Available Commands:
   version   Prints the kustomize version
 ";
 
-pub(super) async fn run(process: &Process, surroundings: &Surroundings) -> i32 {
+pub(super) async fn run(process: &Process, environment: &Environment) -> i32 {
     let words = process.args.get(1..).unwrap_or_default();
     let result = match words.split_first().map(|(first, rest)| (first.as_str(), rest)) {
-        Some(("build", rest)) => build(process, surroundings, rest).await,
+        Some(("build", rest)) => build(process, environment, rest).await,
         Some(("create", rest)) => create(process, rest),
         Some(("edit", rest)) => edit(process, rest),
         Some(("version", _)) => {
@@ -46,11 +46,11 @@ pub(super) async fn run(process: &Process, surroundings: &Surroundings) -> i32 {
     }
 }
 
-async fn build(process: &Process, surroundings: &Surroundings, words: &[String]) -> Result<(), String> {
+async fn build(process: &Process, environment: &Environment, words: &[String]) -> Result<(), String> {
     let options = Options::read(words, "-o --output --load-restrictor --env -e", usize::MAX);
     let directory = options.operands.first().map_or(".", String::as_str);
-    process.fetched(surroundings.rare.is_here).await;
-    let objects = (surroundings.rare.kustomize)(process, directory).map_err(|failure| failure.text())?;
+    process.fetched(environment.rare.is_here).await;
+    let objects = (environment.rare.kustomize)(process, directory).map_err(|failure| failure.text())?;
     let texts: Vec<String> = objects.iter().map(yaml::write).collect();
     match options.value("-o --output") {
         None => process.stdout.put(texts.join("---\n")),

@@ -31,7 +31,7 @@ use std::rc::Rc;
 
 use shell::{Candidate, LocalBoxFuture, Process};
 
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::kubectl::cli::Cli;
 use crate::kubectl::cmdline::{Command, Flag, Found, find};
 use crate::kubectl::failure::Failure;
@@ -70,7 +70,7 @@ static ROOT: Command = Command::group(
 .help_on_stdout();
 
 /// Runs kubeadm on a node.
-pub(crate) fn run(process: Process, found: Rc<Surroundings>) -> LocalBoxFuture<'static, i32> {
+pub(crate) fn run(process: Process, found: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         let stdout = process.stdout.clone();
         let code = run_line(Rc::new(process), &found).await;
@@ -79,7 +79,7 @@ pub(crate) fn run(process: Process, found: Rc<Surroundings>) -> LocalBoxFuture<'
     })
 }
 
-async fn run_line(process: Rc<Process>, surroundings: &Surroundings) -> i32 {
+async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     let words = process.args.get(1..).unwrap_or_default();
     let words = if words.first().is_some_and(|word| word == "help") { &words[1..] } else { words };
     let asks_for_help = words.len() + 1 < process.args.len();
@@ -95,8 +95,8 @@ async fn run_line(process: Rc<Process>, surroundings: &Surroundings) -> i32 {
     }
     let Some(run) = command.run else { return unrunnable(&process, &found) };
     let path = found.path();
-    let (transport, node) = (surroundings.transport.clone(), surroundings.node.clone());
-    let mut cli = Cli::new(process.clone(), transport, surroundings.rare, flags, command, path);
+    let (transport, node) = (environment.transport.clone(), environment.node.clone());
+    let mut cli = Cli::new(process.clone(), transport, environment.rare, flags, command, path);
     cli.node = node;
     conclude(&process, run(Rc::new(cli)).await)
 }

@@ -182,7 +182,7 @@ impl Paper {
             issuer: signer.map_or("", |signer| signer.subject).to_owned(),
             hosts,
             key: match self.file.strip_prefix("etcd/") {
-                // The certificates of etcd are identified by their file names, as the lab does (`machine_api::of_kubeadm`).
+                // The certificates of etcd are identified by their file names, as the world does (`machine_api::of_kubeadm`).
                 Some(name) => name.to_owned(),
                 None => format!("kubernetes-{}", self.name),
             },

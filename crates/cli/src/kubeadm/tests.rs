@@ -7,7 +7,7 @@ use machine_api::Certificate;
 use shell::{Os, Process, Program, Vfs};
 
 use super::{Node, VERSION, pki};
-use crate::apart::{Apart, Surroundings};
+use crate::apart::{Apart, Environment};
 use crate::kubectl::tests::{Server, Wire};
 use crate::testing::{Typed, typed};
 use crate::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Transport};
@@ -49,7 +49,7 @@ impl Program for Kubeadm {
     fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
         let transport = Rc::new(Free(Wire(self.0.clone())));
         let node: Option<Rc<dyn Node>> = Some(self.1.clone());
-        let surroundings = Surroundings {
+        let environment = Environment {
             transport,
             release: Release::DEFAULT,
             apart: Apart::HERE,
@@ -57,7 +57,7 @@ impl Program for Kubeadm {
             node,
             host: None,
         };
-        super::run(process, Rc::new(surroundings))
+        super::run(process, Rc::new(environment))
     }
 }
 

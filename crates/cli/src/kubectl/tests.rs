@@ -12,7 +12,7 @@ use super::merge;
 use crate::testing::{Typed, typed};
 use crate::transport::{Call, CallError, CallStream, LocalBoxFuture, Transport};
 use crate::version::Release;
-use crate::{Apart, Own, RareCommands, apart::Surroundings};
+use crate::{Apart, Own, RareCommands, apart::Environment};
 
 /// The server's resources: group, plural, kind and short name.
 const RESOURCES: [(&str, &str, &str, &str); 6] = [
@@ -125,7 +125,7 @@ impl CallStream for Once {
 pub(crate) fn run(script: &str) -> (String, String, Option<i32>, Vec<String>) {
     let server = Rc::new(Server::default());
     let os = Os::new(Vfs::new(1 << 20), 1);
-    let surroundings = Surroundings {
+    let environment = Environment {
         transport: Rc::new(Wire(server.clone())),
         release: Release::DEFAULT,
         apart: Apart::HERE,
@@ -133,9 +133,9 @@ pub(crate) fn run(script: &str) -> (String, String, Option<i32>, Vec<String>) {
         node: None,
         host: None,
     };
-    let surroundings = Rc::new(surroundings);
+    let environment = Rc::new(environment);
     for (name, program) in [("kubectl", Own::KUBECTL), ("helm", Own::HELM), ("kustomize", Own::HELM)] {
-        assert!(os.install(name, program.program(&surroundings)).is_ok(), "{name} is installed");
+        assert!(os.install(name, program.program(&environment)).is_ok(), "{name} is installed");
     }
     let config = "current-context: a\ncontexts:\n- {name: a, context: {cluster: c, user: u}}\nclusters:\n- {name: c, \
                   cluster: {server: 'http://10.0.0.1:6443'}}\nusers:\n- {name: u, user: {token: t}}\n";

@@ -9,7 +9,7 @@ use shell::{Either, Process, race};
 
 use super::hosts::listed;
 use super::text;
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::http::{Url, exchange};
 use crate::network::names::kind_of_option;
 use crate::options::Options;
@@ -52,7 +52,7 @@ impl Question {
     }
 }
 
-async fn ask(process: &Process, found: &Rc<Surroundings>, question: &Question) -> Found {
+async fn ask(process: &Process, found: &Rc<Environment>, question: &Question) -> Found {
     let Question { server, name, kind } = question;
     let kind = *kind;
     let resolv = text(process, "/etc/resolv.conf");
@@ -110,7 +110,7 @@ async fn ask(process: &Process, found: &Rc<Surroundings>, question: &Question) -
     Found { server, status: status.into(), records, additional }
 }
 
-pub async fn run(process: &Process, found: &Rc<Surroundings>) -> i32 {
+pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     match shell::path::file_name(&process.args[0]) {
         "getent" => getent(process),
         "dig" => dig(process, found).await,
@@ -160,7 +160,7 @@ fn typed(process: &Process, with_value: &str) -> Option<Question> {
     Some(Question::new(options.operands.first()?, options.operands.get(1).cloned(), kind))
 }
 
-async fn nslookup(process: &Process, found: &Rc<Surroundings>) -> i32 {
+async fn nslookup(process: &Process, found: &Rc<Environment>) -> i32 {
     let Some(question) = typed(process, "") else {
         process.eprint("Usage: nslookup [-option] host [server]\n");
         return 1;
@@ -194,7 +194,7 @@ async fn nslookup(process: &Process, found: &Rc<Surroundings>) -> i32 {
     0
 }
 
-async fn host(process: &Process, found: &Rc<Surroundings>) -> i32 {
+async fn host(process: &Process, found: &Rc<Environment>) -> i32 {
     let Some(question) = typed(process, "-t -W") else {
         process.eprint("Usage: host [-t type] name [server]\n");
         return 1;
@@ -223,7 +223,7 @@ async fn host(process: &Process, found: &Rc<Surroundings>) -> i32 {
     0
 }
 
-async fn dig(process: &Process, found: &Rc<Surroundings>) -> i32 {
+async fn dig(process: &Process, found: &Rc<Environment>) -> i32 {
     let (mut server, mut name, mut kind) = (None, None, None);
     let (mut is_short, mut only_answer) = (false, false);
     for word in &process.args[1..] {

@@ -21,7 +21,7 @@ use std::rc::Rc;
 
 use shell::{LocalBoxFuture, Process};
 
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 
 /// The names under which they are installed.
 pub const NAMES: [&str; 55] = [
@@ -86,7 +86,7 @@ pub const NAMES: [&str; 55] = [
 type AtOnce = fn(&Process) -> i32;
 
 /// Runs the tool that was called.
-pub(crate) fn run(process: Process, found: Rc<Surroundings>) -> LocalBoxFuture<'static, i32> {
+pub(crate) fn run(process: Process, found: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
     let name = shell::path::file_name(process.args.first().map_or("", String::as_str)).to_owned();
     let at_once: AtOnce = match name.as_str() {
         "apt" | "apt-get" | "apt-cache" | "apt-mark" | "dpkg" => packages::run,
@@ -113,7 +113,7 @@ pub(crate) fn run(process: Process, found: Rc<Surroundings>) -> LocalBoxFuture<'
 }
 
 /// Runs a tool that waits for other processes.
-async fn waiting(name: &str, process: Process, found: &Rc<Surroundings>) -> i32 {
+async fn waiting(name: &str, process: Process, found: &Rc<Environment>) -> i32 {
     match name {
         "dig" | "getent" | "host" | "nslookup" => lookup::run(&process, found).await,
         "apparmor_parser" => apparmor::parser(&process).await,

@@ -6,7 +6,7 @@ use shell::{Either, Process, race};
 
 use super::hosts::address_of;
 use super::ip::{Network, Way};
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::options::Options;
 use crate::transport::{CallError, Endpoint};
 
@@ -24,7 +24,7 @@ pub enum Reached {
 }
 
 /// Tries to connect within a number of microseconds.
-pub async fn connect(process: &Process, found: &Rc<Surroundings>, host: &str, port: u16, patience: u64) -> Reached {
+pub async fn connect(process: &Process, found: &Rc<Environment>, host: &str, port: u16, patience: u64) -> Reached {
     let to = Endpoint { host: host.to_owned(), port, tls: None };
     match race(found.transport.dial(process.command_id(), &to), process.sleep(patience)).await {
         Either::First(Err(CallError::Refused | CallError::NoSuchHost(_))) => Reached::Refused,
@@ -35,7 +35,7 @@ pub async fn connect(process: &Process, found: &Rc<Surroundings>, host: &str, po
 }
 
 /// `ping`
-pub async fn run(process: &Process, found: &Rc<Surroundings>) -> i32 {
+pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     let options = Options::read(&process.args[1..], "-c -i -W -w -s -I", usize::MAX);
     let Some(host) = options.operands.last() else {
         process.eprint("ping: usage error: Destination address required\n");

@@ -6,7 +6,7 @@ use std::rc::Rc;
 use shell::Process;
 
 use super::text;
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::options::Options;
 
 /// A process as `ps` displays it.
@@ -88,7 +88,7 @@ fn line(columns: &[Column], cell: impl Fn(&Column) -> String) -> String {
     format!("{}\n", cells.join(" ").trim_end())
 }
 
-pub async fn ps(process: &Process, found: &Rc<Surroundings>) -> i32 {
+pub async fn ps(process: &Process, found: &Rc<Environment>) -> i32 {
     // `ps aux` has no dash, `ps -ef` has one. `-aux` would select the processes of a user `x`; because there is none,
     // ps ignores the dash.
     let first = process
@@ -140,7 +140,7 @@ pub async fn ps(process: &Process, found: &Rc<Surroundings>) -> i32 {
 }
 
 /// All processes, sorted by id.
-async fn rows(process: &Process, found: &Rc<Surroundings>) -> Vec<Row> {
+async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
     let told = match &found.host {
         Some(host) => host.ask(&["processes"]).await.unwrap_or_default(),
         None => String::new(),

@@ -6,7 +6,7 @@ use shell::{Process, race};
 
 use super::hosts::address_of;
 use super::ping::{Reached, connect};
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::network::nc::converse;
 use crate::options::Options;
 use crate::transport::Endpoint;
@@ -40,7 +40,7 @@ impl Socket {
 }
 
 /// The sockets of this machine, as reported by its services.
-async fn sockets(found: &Rc<Surroundings>) -> Vec<Socket> {
+async fn sockets(found: &Rc<Environment>) -> Vec<Socket> {
     let Some(host) = &found.host else { return Vec::new() };
     let told = host.ask(&["sockets"]).await.unwrap_or_default();
     let socket = |line: &str| {
@@ -52,7 +52,7 @@ async fn sockets(found: &Rc<Surroundings>) -> Vec<Socket> {
 }
 
 /// `ss` and `netstat`
-pub async fn run(process: &Process, found: &Rc<Surroundings>) -> i32 {
+pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     let is_netstat = process.args[0].ends_with("netstat");
     let options = Options::read(&process.args[1..], "-f --family", usize::MAX);
     if is_netstat && options.has("-r --route") {
@@ -112,7 +112,7 @@ pub async fn run(process: &Process, found: &Rc<Surroundings>) -> i32 {
 
 /// `nc` and `telnet`: check whether a port is open. `nc` also sends its input, but not from a terminal: it would take
 /// the lines that follow in a stored session.
-pub async fn nc(process: &Process, found: &Rc<Surroundings>) -> i32 {
+pub async fn nc(process: &Process, found: &Rc<Environment>) -> i32 {
     let tool = shell::path::file_name(&process.args[0]).to_owned();
     let options = Options::read(&process.args[1..], "-i -w -p -s -q", usize::MAX);
     if options.has("-l") {

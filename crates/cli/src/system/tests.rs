@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use shell::{Os, Vfs};
 
-use crate::apart::{Own, Surroundings};
+use crate::apart::{Environment, Own};
 use crate::kubectl::RareCommands;
 use crate::testing::typed;
 use crate::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Transport};
@@ -32,7 +32,7 @@ impl Transport for Nobody {
 fn check(script: &str, expected: &str) {
     let os = Os::new(Vfs::new(8 << 20), 1);
     os.set_epoch(1_767_225_600);
-    let surroundings = Rc::new(Surroundings {
+    let environment = Rc::new(Environment {
         transport: Rc::new(Nobody),
         release: Release::DEFAULT,
         apart: Apart::HERE,
@@ -41,7 +41,7 @@ fn check(script: &str, expected: &str) {
         host: None,
     });
     for name in super::NAMES {
-        assert!(os.install(name, Own::SYSTEM.program(&surroundings)).is_ok(), "{name} is installed");
+        assert!(os.install(name, Own::SYSTEM.program(&environment)).is_ok(), "{name} is installed");
     }
     let files = os.files();
     for (path, text) in

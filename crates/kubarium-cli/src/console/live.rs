@@ -5,12 +5,12 @@ use super::TERMINAL;
 use super::keyboard::{Raw, Typed, keys, typed};
 use super::readiness::Readiness;
 use super::screen::Screen;
-use protocol::{Candidate, CommandState, Frame, FromLab, Input, PromptState, PromptView, Session, ToLab};
+use protocol::{Candidate, CommandState, Frame, FromWorld, Input, PromptState, PromptView, Session, ToWorld};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use world::{Desk, Kubernetes};
+use world::{Driver, Kubernetes};
 
 /// The pause between two pumps while a program runs and the world keeps up.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -29,7 +29,7 @@ const INTERRUPTED: i32 = 130;
 
 /// A handle for the running world.
 pub struct Live {
-    lab: Sender<ToLab>,
+    lab: Sender<ToWorld>,
     shared: Arc<Shared>,
 }
 
@@ -70,10 +70,10 @@ impl Shared {
         self.changed.notify_all();
     }
 
-    fn give(&self, lab: &Sender<ToLab>, input: Input) {
+    fn give(&self, lab: &Sender<ToWorld>, input: Input) {
         self.given.fetch_add(1, Ordering::SeqCst);
         // If the world is gone, the wait for the prompt returns an error.
-        let _ = lab.send(ToLab::Input(input));
+        let _ = lab.send(ToWorld::Input(input));
     }
 
     /// Waits for news, for at most `limit`.
@@ -186,7 +186,7 @@ impl Live {
     pub fn complete(&self, line: &str, cursor: usize) -> Option<(usize, Vec<Candidate>)> {
         let asked = self.shared.asked.fetch_add(1, Ordering::SeqCst);
         let cursor = u32::try_from(cursor).ok()?;
-        self.lab.send(ToLab::Complete { id: asked, terminal: TERMINAL, line: line.to_owned(), cursor }).ok()?;
+        self.lab.send(ToWorld::Complete { id: asked, terminal: TERMINAL, line: line.to_owned(), cursor }).ok()?;
         let until = Instant::now() + COMPLETION;
         let mut news = self.shared.news();
         loop {
@@ -223,23 +223,23 @@ impl Drop for Gone<'_> {
 }
 
 /// Runs the world until the handle is dropped.
-fn live(session: Session, inbox: &Receiver<ToLab>, shared: &Shared, screen: &Screen) {
+fn live(session: Session, inbox: &Receiver<ToWorld>, shared: &Shared, screen: &Screen) {
     let _gone = Gone(shared);
     let mut readiness = Readiness::of(session.setup);
     let mut out = Vec::new();
-    let mut desk = Desk::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
     // The cluster starts as fast as possible, and always in the same way.
     let mut is_there = false;
     while !is_there || readiness.lacks().is_some() {
-        desk.pump(STRIDE, &mut || true, &mut out);
+        driver.pump(STRIDE, &mut || true, &mut out);
         for message in out.drain(..) {
             match message {
-                FromLab::Ready => is_there = true,
-                FromLab::Frame(frame) => {
+                FromWorld::Ready => is_there = true,
+                FromWorld::Frame(frame) => {
                     readiness.see(&frame);
                     show(&frame, screen);
                 }
-                FromLab::Kubernetes(news) => readiness.hear(&news),
+                FromWorld::Kubernetes(news) => readiness.hear(&news),
                 _ => {}
             }
         }
@@ -249,14 +249,14 @@ fn live(session: Session, inbox: &Receiver<ToLab>, shared: &Shared, screen: &Scr
     let (mut pumped, mut runs) = (Instant::now(), false);
     loop {
         let pause = match runs {
-            _ if desk.is_behind() => Duration::ZERO,
+            _ if driver.is_behind() => Duration::ZERO,
             true => PAUSE,
             false => IDLE_PAUSE,
         };
         let mut limit = PUMP;
         match inbox.recv_timeout(pause) {
             Ok(message) => {
-                desk.handle(message, &mut out);
+                driver.handle(message, &mut out);
                 limit = PUMP_INPUT;
             }
             Err(RecvTimeoutError::Timeout) => {}
@@ -265,15 +265,15 @@ fn live(session: Session, inbox: &Receiver<ToLab>, shared: &Shared, screen: &Scr
         let started = Instant::now();
         let passed = u64::try_from((started - pumped).as_micros()).unwrap_or(u64::MAX);
         pumped = started;
-        desk.pump(passed, &mut || started.elapsed() < limit, &mut out);
+        driver.pump(passed, &mut || started.elapsed() < limit, &mut out);
         // Without a frame, nothing has changed, unless there was no time for one.
-        let mut is_printed = !desk.is_behind();
+        let mut is_printed = !driver.is_behind();
         for message in &out {
-            if let FromLab::Frame(frame) = message {
+            if let FromWorld::Frame(frame) = message {
                 is_printed = show(frame, screen) < world::CONSOLE_MAX;
             }
         }
-        let prompt = desk.world().prompts().into_iter().find(|prompt| prompt.terminal == TERMINAL);
+        let prompt = driver.world().prompts().into_iter().find(|prompt| prompt.terminal == TERMINAL);
         runs = prompt.as_ref().is_none_or(|prompt| prompt.state == PromptState::Running);
         shared.tell(|news| {
             (news.prompt, news.is_printed) = (prompt, is_printed);
@@ -283,11 +283,11 @@ fn live(session: Session, inbox: &Receiver<ToLab>, shared: &Shared, screen: &Scr
 }
 
 impl News {
-    fn hear(&mut self, message: FromLab) {
+    fn hear(&mut self, message: FromWorld) {
         match message {
-            FromLab::Logged(_) => self.taken += 1,
-            FromLab::Completion { id, start, candidates } => self.completion = Some((id, start, candidates)),
-            FromLab::Frame(frame) => {
+            FromWorld::Logged(_) => self.taken += 1,
+            FromWorld::Completion { id, start, candidates } => self.completion = Some((id, start, candidates)),
+            FromWorld::Frame(frame) => {
                 let ended = frame.commands.iter().rev().find_map(|command| match command.state {
                     CommandState::Ended { code, .. } => Some(code),
                     CommandState::Running => None,

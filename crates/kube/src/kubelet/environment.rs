@@ -9,7 +9,7 @@ use json::Value;
 use kube_api::Object;
 
 /// The context for the variables of a container.
-pub(super) struct Surroundings<'a> {
+pub(super) struct PodContext<'a> {
     pub(super) pod: &'a Object,
     pub(super) read: &'a Read,
     /// The pod's address, which can be that of the node.
@@ -25,7 +25,7 @@ pub(super) struct Surroundings<'a> {
     pub(super) settings: &'a Settings,
 }
 
-impl Surroundings<'_> {
+impl PodContext<'_> {
     /// The variables of a container: first those for Services, then its own.
     pub(super) fn variables<'s>(
         &self,

@@ -3,7 +3,7 @@
 
 use super::actor::Kubelet;
 use super::config;
-use super::environment::{Surroundings, expanded};
+use super::environment::{PodContext, expanded};
 use super::local_probes::Pending;
 use super::runtime::{Notice, Sandbox};
 use super::security;
@@ -233,11 +233,11 @@ impl Kubelet {
         let (worker, sandbox, made) = (self.workers.get(uid)?, self.runtime.sandbox(uid)?, self.made(uid, id)?);
         let pod = &worker.pod;
         let spec = worker.container(&made.name)?;
-        let around = self.surroundings(worker, sandbox, tokens);
-        let (on_host_network, hostname) = (around.on_host_network, around.hostname);
+        let context = self.pod_context(worker, sandbox, tokens);
+        let (on_host_network, hostname) = (context.on_host_network, context.hostname);
         let full_name = format!("{hostname}.{}", volumes::domain(pod));
         let is_full = pod.flag("/spec/setHostnameAsFQDN") && !pod.text("/spec/subdomain").is_empty();
-        let env = self.environment(&around, spec);
+        let env = self.environment(&context, spec);
         let expand = |words: Vec<String>| words.iter().map(|word| expanded(word, &env)).collect::<Vec<String>>();
         let (command, args) = (expand(string_list(spec, "command")), expand(string_list(spec, "args")));
         let command = Command { image: &made.image, command: &command, args: &args, env: &env };
@@ -252,7 +252,7 @@ impl Kubelet {
             rests: made.is_idle(),
             cwd: spec["workingDir"].as_str().unwrap_or_default().to_owned(),
             hostname: if is_full { full_name } else { hostname.to_owned() },
-            ip: around.ip.to_owned(),
+            ip: context.ip.to_owned(),
             on_host_network,
             node: self.config.name.clone(),
             user: security::user(pod, spec),
@@ -263,7 +263,7 @@ impl Kubelet {
             memory,
             cpu,
             neighbours: visible_processes(pod, spec),
-            mounts: volumes::mounts(&around, spec, &env),
+            mounts: volumes::mounts(&context, spec, &env),
             disk: Vec::new(),
             terminal: spec["tty"] == true,
             stdin: spec["stdin"] == true,
@@ -287,14 +287,14 @@ impl Kubelet {
         })
     }
 
-    fn surroundings<'a>(&'a self, worker: &'a PodWorker, sandbox: &'a Sandbox, tokens: &'a Tokens) -> Surroundings<'a> {
+    fn pod_context<'a>(&'a self, worker: &'a PodWorker, sandbox: &'a Sandbox, tokens: &'a Tokens) -> PodContext<'a> {
         let (pod, on_host_network) = (&worker.pod, sandbox.ip.is_empty());
         let hostname = match (on_host_network, pod.text("/spec/hostname")) {
             (true, _) => self.config.name.as_str(),
             (false, "") => pod.name(),
             (false, name) => name,
         };
-        Surroundings {
+        PodContext {
             pod,
             read: &worker.read,
             ip: if on_host_network { &self.config.ip } else { &sandbox.ip },
@@ -315,7 +315,7 @@ impl Kubelet {
         let mut paths = paths.peekable();
         paths.peek()?;
         let tokens = Tokens::default();
-        let env = self.environment(&self.surroundings(worker, sandbox, &tokens), spec);
+        let env = self.environment(&self.pod_context(worker, sandbox, &tokens), spec);
         paths.map(|path| expanded(path, &env)).find_map(|path| match path.split('/').find(|part| *part == "..") {
             _ if path.starts_with('/') => Some(format!("error SubPath `{path}` must not be an absolute path")),
             Some(_) => Some(format!("unable to provision SubPath `{path}`: must not contain '..'")),
@@ -324,13 +324,13 @@ impl Kubelet {
     }
 
     /// The variables of a container, including those for Services in its pod's namespace.
-    fn environment(&self, around: &Surroundings, spec: &Value) -> Vec<(String, String)> {
-        let pod = around.pod;
+    fn environment(&self, context: &PodContext, spec: &Value) -> Vec<(String, String)> {
+        let pod = context.pod;
         let services = self.client.cache(&kinds::SERVICES);
         let links = pod.pointer("/spec/enableServiceLinks") != Some(&Value::Bool(false));
         let own = services.in_namespace(pod.namespace()).filter(|_| links);
         let master = services.get("default", "kubernetes").filter(|_| !links || pod.namespace() != "default");
-        around.variables(spec, own.chain(master))
+        context.variables(spec, own.chain(master))
     }
 
     /// Handles a request to run a program in a container.

@@ -2,7 +2,7 @@
 
 use super::actor::Kubelet;
 use super::config::{Read, Source, plain};
-use super::environment::{Surroundings, expanded};
+use super::environment::{PodContext, expanded};
 use super::startup::Settings;
 use super::worker::{PodWorker, Stage};
 use crate::Msg;
@@ -20,9 +20,10 @@ type Files = Vec<File>;
 const MODE: u32 = 0o644;
 
 /// The mounts of a container, beginning with the files that the kubelet manages.
-pub(super) fn mounts(around: &Surroundings, spec: &Value, env: &[(String, String)]) -> Vec<Mount> {
-    let pod = around.pod;
-    let managed = [("hosts", hosts(around)), ("resolv.conf", resolver(pod, around.on_host_network, around.settings))];
+pub(super) fn mounts(context: &PodContext, spec: &Value, env: &[(String, String)]) -> Vec<Mount> {
+    let pod = context.pod;
+    let managed =
+        [("hosts", hosts(context)), ("resolv.conf", resolver(pod, context.on_host_network, context.settings))];
     let managed = managed.map(|(name, text)| (format!("/etc/{name}"), text));
     // Kernel settings are files, too.
     let sysctls = pod.list("/spec/securityContext/sysctls").iter().filter_map(|sysctl| {
@@ -43,7 +44,7 @@ pub(super) fn mounts(around: &Surroundings, spec: &Value, env: &[(String, String
     for mount in spec["volumeMounts"].as_array().into_iter().flatten() {
         let (Some(path), Some(name)) = (mount["mountPath"].as_str(), mount["name"].as_str()) else { continue };
         let Some(source) = volumes.iter().find(|volume| volume["name"] == name) else { continue };
-        let Some((volume, of_volume)) = volume(around, source, spec) else { continue };
+        let Some((volume, of_volume)) = volume(context, source, spec) else { continue };
         let sub_path = match (mount["subPath"].as_str(), mount["subPathExpr"].as_str()) {
             (Some(part), _) => part.to_owned(),
             (None, Some(part)) => expanded(part, env),
@@ -59,8 +60,8 @@ pub(super) fn mounts(around: &Surroundings, spec: &Value, env: &[(String, String
 }
 
 /// The files of a volume, and whether it is read-only.
-fn volume(around: &Surroundings, source: &Value, container: &Value) -> Option<(Volume, bool)> {
-    let Surroundings { pod, read, .. } = around;
+fn volume(context: &PodContext, source: &Value, container: &Value) -> Option<(Volume, bool)> {
+    let PodContext { pod, read, .. } = context;
     let own = |name: &Value| Volume::Named(format!("{}/{}", pod.uid(), name.as_str().unwrap_or_default()));
     let kind = ["configMap", "secret", "downwardAPI", "projected"].into_iter().find(|kind| source[*kind].is_object());
     let mode = kind.and_then(|kind| bits(&source[kind]["defaultMode"])).unwrap_or(MODE);
@@ -81,21 +82,21 @@ fn volume(around: &Surroundings, source: &Value, container: &Value) -> Option<(V
         return files(keys(read, source, mode));
     }
     if source["downwardAPI"].is_object() {
-        return files(downward(around, &source["downwardAPI"], container, mode));
+        return files(downward(context, &source["downwardAPI"], container, mode));
     }
     if let Some(sources) = source["projected"]["sources"].as_array() {
         let mut all = Vec::new();
         for source in sources {
             all.extend(keys(read, source, mode));
-            all.extend(downward(around, &source["downwardAPI"], container, mode));
+            all.extend(downward(context, &source["downwardAPI"], container, mode));
             if let Some((path, kind)) = token(source) {
-                let content = around.tokens.get(&kind).cloned().unwrap_or_default().into_bytes();
+                let content = context.tokens.get(&kind).cloned().unwrap_or_default().into_bytes();
                 all.push(File { path, content, mode });
             }
         }
         // The authority's certificate is in a ConfigMap of every namespace.
         if let Some(file) = all.iter_mut().find(|file| file.path == "ca.crt" && file.content.is_empty()) {
-            file.content.clone_from(&around.settings.authority);
+            file.content.clone_from(&context.settings.authority);
         }
         return files(all);
     }
@@ -235,12 +236,12 @@ pub(super) fn keys(read: &Read, source: &Value, mode: u32) -> Files {
 }
 
 /// The fields of a pod as files (`pkg/volume/downwardapi`).
-fn downward(around: &Surroundings, source: &Value, container: &Value, mode: u32) -> Files {
+fn downward(context: &PodContext, source: &Value, container: &Value, mode: u32) -> Files {
     let items = source["items"].as_array().into_iter().flatten();
     let file = |item: &Value| {
         let path = item["path"].as_str()?.to_owned();
-        let field = item["fieldRef"]["fieldPath"].as_str().and_then(|field| around.field(field));
-        let text = field.or_else(|| around.resource(container, &item["resourceFieldRef"])).unwrap_or_default();
+        let field = item["fieldRef"]["fieldPath"].as_str().and_then(|field| context.field(field));
+        let text = field.or_else(|| context.resource(container, &item["resourceFieldRef"])).unwrap_or_default();
         Some(File { path, content: text.into_bytes(), mode: bits(&item["mode"]).unwrap_or(mode) })
     };
     items.filter_map(file).collect()
@@ -252,13 +253,13 @@ pub(super) fn domain(pod: &Object) -> String {
 }
 
 /// `/etc/hosts`
-fn hosts(around: &Surroundings) -> String {
-    let Surroundings { pod, ip, hostname, .. } = around;
+fn hosts(context: &PodContext) -> String {
+    let PodContext { pod, ip, hostname, .. } = context;
     let names = match pod.text("/spec/subdomain") {
         "" => (*hostname).to_owned(),
         _ => format!("{hostname}.{}\t{hostname}", domain(pod)),
     };
-    let network = if around.on_host_network { " (host network)" } else { "" };
+    let network = if context.on_host_network { " (host network)" } else { "" };
     let mut hosts = format!(
         "# Kubernetes-managed hosts file{network}.\n127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\nfe00::0\tip6-localnet\nfe00::0\tip6-mcastprefix\nfe00::1\tip6-allnodes\nfe00::2\tip6-allrouters\n{ip}\t{names}\n"
     );

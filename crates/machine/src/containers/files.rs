@@ -2,7 +2,7 @@
 
 use super::net::PodNet;
 use crate::Parts;
-use cli::{Release, Surroundings};
+use cli::{Environment, Release};
 use container_api::{Base, Serves, Spec, Volume, find};
 use machine_api::Setup;
 use shell::{Files, Os, Program, Vfs};
@@ -140,7 +140,7 @@ fn mounts(spec: &Spec) -> String {
 }
 
 /// Writes the files that the runtime creates in a container.
-pub(super) fn furnish(files: &Files, spec: &Spec) {
+pub(super) fn provision(files: &Files, spec: &Spec) {
     let user = &spec.user;
     let groups: Vec<String> = user.groups.iter().map(u32::to_string).collect();
     let name = spec.args.first().map_or("", |word| container_api::base_name(word));
@@ -199,7 +199,7 @@ pub(super) fn install_own(os: &Os, spec: &Spec, name: &str, program: Rc<dyn Prog
 /// Installs the programs that use the network. Returns the names of those that only exist in images.
 pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, parts: Parts) -> Vec<&'static str> {
     let image = find(&spec.image);
-    let surroundings = Rc::new(Surroundings {
+    let environment = Rc::new(Environment {
         transport: Rc::new(net.clone()),
         release: Release::new(&setup.version),
         apart: parts.programs,
@@ -207,10 +207,10 @@ pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, parts: 
         node: None,
         host: None,
     });
-    let programs = cli::programs_among(&surroundings, parts.etcdctl);
-    let kubectl = ("kubectl", parts.kubectl.program(&surroundings));
-    let tools = cli::network_tools(&surroundings.transport, parts.programs);
-    let system = parts.system.program(&surroundings);
+    let programs = cli::programs_among(&environment, parts.etcdctl);
+    let kubectl = ("kubectl", parts.kubectl.program(&environment));
+    let tools = cli::network_tools(&environment.transport, parts.programs);
+    let system = parts.system.program(&environment);
     let others = SYSTEM.map(|name| (name, Rc::clone(&system)));
     for (name, program) in others.into_iter().chain(programs).chain([kubectl]).chain(tools) {
         // BusyBox has its own `ps`.

@@ -285,7 +285,7 @@ impl Container {
         (setup, parts, net): (&Setup, Parts, &crate::net::Net),
     ) -> Self {
         let files = os.files();
-        files::furnish(&files, &spec);
+        files::provision(&files, &spec);
         let (mut filled, mut own) = (Vec::new(), Vec::new());
         for (mount, volume) in spec.mounts.iter().zip(volumes) {
             let inside = match &mount.volume {

@@ -10,19 +10,19 @@ const SECOND: u64 = 1_000_000;
 const ENTER: &str = "\x1b[?1049h";
 const LEAVE: &str = "\x1b[?1049l";
 
-struct Desk {
+struct Driver {
     os: Os,
     terminal: Terminal,
 }
 
-impl Desk {
+impl Driver {
     fn new() -> Self {
         let os = Os::new(Vfs::new(16 << 20), 1);
         os.files().write("/etc/hostname", "web.shop\n").unwrap();
         let terminal = Terminal::new(&os, Session::new("/root"));
-        let desk = Self { os, terminal };
-        desk.pass(0);
-        desk
+        let driver = Self { os, terminal };
+        driver.pass(0);
+        driver
     }
 
     fn pass(&self, micros: u64) {
@@ -62,19 +62,19 @@ impl Desk {
 /// Types lines at a new terminal, and checks their output.
 #[track_caller]
 fn check(lines: &str, output: &str) {
-    assert_eq!(Desk::new().enter(lines), output, "{lines}");
+    assert_eq!(Driver::new().enter(lines), output, "{lines}");
 }
 
 /// The same for a part of the output.
 #[track_caller]
 fn check_part(lines: &str, part: &str) {
-    let output = Desk::new().enter(lines);
+    let output = Driver::new().enter(lines);
     assert!(output.contains(part), "{lines}: {output:?}");
 }
 
 #[test]
 fn the_prompt_expands_its_escapes() {
-    let mut desk = Desk::new();
+    let mut driver = Driver::new();
     for (line, prompt) in [
         ("mkdir /rootless sub", "root@web:~# "),
         (r"PS1='\H \w \W \101\060'", "web.shop ~ ~ A0"),
@@ -85,8 +85,8 @@ fn the_prompt_expands_its_escapes() {
         ("echo 'open", "> "),
         ("'", "xx"),
     ] {
-        desk.enter(line);
-        assert_eq!(desk.terminal.prompt(), prompt, "{line}");
+        driver.enter(line);
+        assert_eq!(driver.terminal.prompt(), prompt, "{line}");
     }
 }
 
@@ -103,20 +103,20 @@ fn a_command_is_complete_when_its_brackets_are_closed() {
     check("echo \\\\", "\\\n");
     check("cat <<-E\n\ta\n\tE", "a\n");
     check("[[ a &&\nb ]]; echo $?", "0\n");
-    let mut desk = Desk::new();
-    desk.enter("if true");
-    desk.terminal.eof();
-    assert_eq!(desk.read(false), "bash: syntax error: unexpected end of file\n");
+    let mut driver = Driver::new();
+    driver.enter("if true");
+    driver.terminal.eof();
+    assert_eq!(driver.read(false), "bash: syntax error: unexpected end of file\n");
 }
 
 #[test]
 fn the_history_skips_repetitions_and_keeps_a_thousand_lines() {
     check(": a\n: a\n\nhistory\nhistory -c\nhistory", "    1  : a\n    2  history\n    1  history\n");
-    let mut desk = Desk::new();
-    desk.enter(&(1..=1002).map(|number| format!(": {number}\n")).collect::<String>());
-    let session = desk.terminal.session();
+    let mut driver = Driver::new();
+    driver.enter(&(1..=1002).map(|number| format!(": {number}\n")).collect::<String>());
+    let session = driver.terminal.session();
     assert_eq!((session.history().next(), session.history().count()), (Some((3, ": 3")), 1000));
-    assert_eq!(desk.terminal.take_finished().len(), 1000);
+    assert_eq!(driver.terminal.take_finished().len(), 1000);
 }
 
 #[test]
@@ -130,38 +130,38 @@ fn references_to_the_history_respect_quotes() {
         ("^word^other", "x1 other"),
         ("!x1", "x1 word"),
     ] {
-        let mut desk = Desk::new();
-        desk.enter(&format!("x1 word\n{line}"));
-        assert_eq!(desk.terminal.history().last().unwrap(), expanded);
+        let mut driver = Driver::new();
+        driver.enter(&format!("x1 word\n{line}"));
+        assert_eq!(driver.terminal.history().last().unwrap(), expanded);
     }
     check(": a\n!x1", "bash: !x1: event not found\n");
 }
 
 #[test]
 fn the_terminal_reports_what_runs_and_what_has_ended() {
-    let mut desk = Desk::new();
-    desk.enter("true\n# a comment");
-    desk.enter("sleep 2\nread x");
+    let mut driver = Driver::new();
+    driver.enter("true\n# a comment");
+    driver.enter("sleep 2\nread x");
     let running = Running { command: 2, text: "sleep 2\n".to_owned(), started: SECOND };
-    assert_eq!((desk.terminal.running(), desk.terminal.command_id()), (Some(running), 2));
-    assert_eq!((desk.terminal.wants_input(), desk.terminal.has_pending_input()), (false, true));
-    desk.pass(2 * SECOND);
-    assert_eq!((desk.terminal.wants_input(), desk.terminal.has_pending_input()), (true, false));
-    let finished = desk.terminal.take_finished();
-    assert_eq!((finished.len(), desk.terminal.ended()), (2, (2, finished[1].ended)));
-    assert_eq!(desk.interrupt(), "root@web:~# read x\n^C\n");
-    desk.terminal.announce("news");
-    assert_eq!(desk.terminal.take_output(), [(Stream::Stderr, b"news".to_vec())]);
-    desk.enter("kill -KILL $$");
-    assert_eq!(desk.terminal.state(), State::Closed);
+    assert_eq!((driver.terminal.running(), driver.terminal.command_id()), (Some(running), 2));
+    assert_eq!((driver.terminal.wants_input(), driver.terminal.has_pending_input()), (false, true));
+    driver.pass(2 * SECOND);
+    assert_eq!((driver.terminal.wants_input(), driver.terminal.has_pending_input()), (true, false));
+    let finished = driver.terminal.take_finished();
+    assert_eq!((finished.len(), driver.terminal.ended()), (2, (2, finished[1].ended)));
+    assert_eq!(driver.interrupt(), "root@web:~# read x\n^C\n");
+    driver.terminal.announce("news");
+    assert_eq!(driver.terminal.take_output(), [(Stream::Stderr, b"news".to_vec())]);
+    driver.enter("kill -KILL $$");
+    assert_eq!(driver.terminal.state(), State::Closed);
 }
 
 #[test]
 fn the_digest_ignores_numbers_and_repeated_lines() {
-    let mut desk = Desk::new();
+    let mut driver = Driver::new();
     let mut digest = |text: &str| {
-        desk.enter(&format!("printf '{text}'"));
-        desk.terminal.take_finished()[0].digest
+        driver.enter(&format!("printf '{text}'"));
+        driver.terminal.take_finished()[0].digest
     };
     let ready = digest(r"pod ready\n");
     for same in [r"pod  ready 5s\n", r"pod web-x7k ready\n", r"pod ready\npod ready\n"] {
@@ -175,29 +175,29 @@ fn the_digest_ignores_numbers_and_repeated_lines() {
 
 #[test]
 fn input_and_output_have_limits() {
-    let mut desk = Desk::new();
-    desk.terminal.announce(&"x".repeat((1 << 20) + 5));
-    let output = desk.read(false);
+    let mut driver = Driver::new();
+    driver.terminal.announce(&"x".repeat((1 << 20) + 5));
+    let output = driver.read(false);
     assert_eq!(
         output.split_once('\n').map(|(a, b)| (a, b.len())),
         Some(("[5 bytes of older output dropped]", 1 << 20))
     );
     for (length, end) in [(8191, "###\n"), (8192, "#… (8193 bytes)\n")] {
-        desk.terminal.submit(&"#".repeat(length));
-        assert!(desk.read(true).ends_with(end), "{length}");
+        driver.terminal.submit(&"#".repeat(length));
+        assert!(driver.read(true).ends_with(end), "{length}");
     }
-    let lines = [(4 << 20) - 3, 3, 1, 0].map(|length| desk.terminal.submit(&"#".repeat(length)));
+    let lines = [(4 << 20) - 3, 3, 1, 0].map(|length| driver.terminal.submit(&"#".repeat(length)));
     assert_eq!(lines, [true, false, true, false]);
 }
 
 #[test]
 fn jobs_have_their_own_process_group_until_they_are_in_the_foreground() {
-    let mut desk = Desk::new();
-    assert!(desk.enter("sleep 50 &\nsleep 60 &").starts_with("[1] "));
-    assert_eq!(desk.enter("fg"), "sleep 60\n");
-    desk.interrupt();
-    assert_eq!(desk.enter("pgrep -a sleep | cut -d' ' -f2-"), "sleep 50\n");
-    assert_eq!(desk.enter("kill -INT %1"), "[1]+  Interrupt               sleep 50\n");
+    let mut driver = Driver::new();
+    assert!(driver.enter("sleep 50 &\nsleep 60 &").starts_with("[1] "));
+    assert_eq!(driver.enter("fg"), "sleep 60\n");
+    driver.interrupt();
+    assert_eq!(driver.enter("pgrep -a sleep | cut -d' ' -f2-"), "sleep 50\n");
+    assert_eq!(driver.enter("kill -INT %1"), "[1]+  Interrupt               sleep 50\n");
 }
 
 #[test]
@@ -211,10 +211,10 @@ fn an_interactive_shell_survives_what_ends_a_script() {
 
 #[test]
 fn ctrl_c_leaves_the_running_functions() {
-    let mut desk = Desk::new();
-    desk.enter("x=outer; f() { local x=inner; sleep 9; }; f");
-    desk.interrupt();
-    assert_eq!(desk.enter("echo $x ${#FUNCNAME[@]}"), "outer 0\n");
+    let mut driver = Driver::new();
+    driver.enter("x=outer; f() { local x=inner; sleep 9; }; f");
+    driver.interrupt();
+    assert_eq!(driver.enter("echo $x ${#FUNCNAME[@]}"), "outer 0\n");
 }
 
 #[test]
@@ -224,7 +224,7 @@ fn test_knows_which_streams_are_the_terminal() {
 
 #[test]
 fn help_fills_lines_of_76_columns() {
-    let output = Desk::new().enter("help");
+    let output = Driver::new().enter("help");
     assert!(output.starts_with("Shell commands:\n  . alias bg "), "{output}");
     let lines: Vec<&str> = output.lines().collect();
     for pair in lines.windows(2).filter(|pair| pair.iter().all(|line| line.starts_with("  "))) {
@@ -236,10 +236,10 @@ fn help_fills_lines_of_76_columns() {
 
 #[test]
 fn time_shows_minutes_and_milliseconds() {
-    let mut desk = Desk::new();
-    desk.enter("time sleep 125.5");
-    desk.pass(130 * SECOND);
-    assert!(desk.read(false).starts_with("\nreal\t2m5.50"));
+    let mut driver = Driver::new();
+    driver.enter("time sleep 125.5");
+    driver.pass(130 * SECOND);
+    assert!(driver.read(false).starts_with("\nreal\t2m5.50"));
 }
 
 /// Relays a remote full-screen program, whose connection breaks if it has an argument. Completes to the words it got.
@@ -266,20 +266,20 @@ impl Program for Remote {
 
 #[test]
 fn a_relay_reports_the_size_and_restores_the_screen() {
-    let mut desk = Desk::new();
-    desk.os.install("remote", Rc::new(Remote)).unwrap();
-    assert_eq!(desk.enter("remote > out"), format!("{ENTER}screen{LEAVE}"));
-    assert_eq!(desk.enter("cat out"), "beforeafter\x1b[48;24;80;0;0t");
-    assert_eq!(desk.enter("remote breaks"), format!("before{ENTER}screen{LEAVE}"));
-    assert!(!desk.terminal.takes_keys());
+    let mut driver = Driver::new();
+    driver.os.install("remote", Rc::new(Remote)).unwrap();
+    assert_eq!(driver.enter("remote > out"), format!("{ENTER}screen{LEAVE}"));
+    assert_eq!(driver.enter("cat out"), "beforeafter\x1b[48;24;80;0;0t");
+    assert_eq!(driver.enter("remote breaks"), format!("before{ENTER}screen{LEAVE}"));
+    assert!(!driver.terminal.takes_keys());
 }
 
 #[test]
 fn completion_follows_the_syntax_of_the_line() {
-    let mut desk = Desk::new();
-    desk.os.install("remote", Rc::new(Remote)).unwrap();
-    desk.enter("mkdir -p w/zdir; touch w/zdata w/zrun w/.zhid 'a b' k=v; chmod +x w/zrun; PATH+=:w; MY_VAR=1");
-    desk.enter("complete -F __start_remote r");
+    let mut driver = Driver::new();
+    driver.os.install("remote", Rc::new(Remote)).unwrap();
+    driver.enter("mkdir -p w/zdir; touch w/zdata w/zrun w/.zhid 'a b' k=v; chmod +x w/zrun; PATH+=:w; MY_VAR=1");
+    driver.enter("complete -F __start_remote r");
     for (line, start, expected) in [
         ("z", 0, &["zrun"][..]),
         ("A=1 zr", 4, &["zrun"]),
@@ -296,7 +296,7 @@ fn completion_follows_the_syntax_of_the_line() {
         ("cat k=", 4, &["k=v"]),
         ("echo ${MY_", 7, &["MY_VAR}"]),
     ] {
-        let (at, found) = desk.terminal.complete(line, line.len()).unwrap();
+        let (at, found) = driver.terminal.complete(line, line.len()).unwrap();
         let texts: Vec<&str> = found.iter().map(|one| one.text.as_str()).filter(|text| *text != "zcat").collect();
         assert_eq!((at, texts.as_slice()), (start, expected), "{line}");
         assert!(found.iter().all(|one| one.complete != one.text.ends_with('/')), "no blank after a directory");
@@ -308,9 +308,9 @@ fn a_pager_prints_a_short_text_only_if_it_is_asked_to() {
     for (line, pages) in
         [("seq 23 | more", false), ("seq 24 | more", true), ("seq 3 | less -F", false), ("seq 3 | less", true)]
     {
-        let mut desk = Desk::new();
-        let output = desk.enter(line);
-        assert_eq!((desk.terminal.takes_keys(), output.contains("1\n2\n3\n")), (pages, !pages), "{line}");
+        let mut driver = Driver::new();
+        let output = driver.enter(line);
+        assert_eq!((driver.terminal.takes_keys(), output.contains("1\n2\n3\n")), (pages, !pages), "{line}");
     }
     check("echo b > f; echo a | less - f | cat", "a\nb\n");
     check("more", "more: bad usage\nTry 'more --help' for more information.\n");
@@ -318,32 +318,32 @@ fn a_pager_prints_a_short_text_only_if_it_is_asked_to() {
 
 #[test]
 fn a_pager_runs_until_q() {
-    let mut desk = Desk::new();
-    assert!(desk.enter("seq 3 | less +G").contains("(END)"));
-    assert!(!desk.press("k").contains("\x1b[2J") && desk.terminal.takes_keys());
-    desk.terminal.resize(10, 40);
-    assert!(desk.read(false).contains("\x1b[2J"), "another size clears the screen");
-    assert!(desk.press("q").ends_with(LEAVE));
-    assert!(desk.enter("{ seq 30; sleep 9; } | more").contains("--More--"), "a full page does not wait for the end");
+    let mut driver = Driver::new();
+    assert!(driver.enter("seq 3 | less +G").contains("(END)"));
+    assert!(!driver.press("k").contains("\x1b[2J") && driver.terminal.takes_keys());
+    driver.terminal.resize(10, 40);
+    assert!(driver.read(false).contains("\x1b[2J"), "another size clears the screen");
+    assert!(driver.press("q").ends_with(LEAVE));
+    assert!(driver.enter("{ seq 30; sleep 9; } | more").contains("--More--"), "a full page does not wait for the end");
 }
 
 #[test]
 fn nano_edits_the_named_file() {
-    let mut desk = Desk::new();
-    desk.enter("seq 2 > f; nano +2 f");
-    desk.press("x\x0f\r\x18");
-    assert_eq!(desk.enter("cat f"), "1\nx2\n");
+    let mut driver = Driver::new();
+    driver.enter("seq 2 > f; nano +2 f");
+    driver.press("x\x0f\r\x18");
+    assert_eq!(driver.enter("cat f"), "1\nx2\n");
 }
 
 #[test]
 fn ctrl_c_ends_a_command_that_vi_runs() {
-    let mut desk = Desk::new();
-    desk.enter("vi f");
-    desk.press(":r !sleep 100\r");
-    desk.press("x");
-    assert!(desk.os.next_timer().is_some());
-    desk.press("\x03");
-    assert_eq!((desk.os.next_timer(), desk.terminal.takes_keys()), (None, true));
+    let mut driver = Driver::new();
+    driver.enter("vi f");
+    driver.press(":r !sleep 100\r");
+    driver.press("x");
+    assert!(driver.os.next_timer().is_some());
+    driver.press("\x03");
+    assert_eq!((driver.os.next_timer(), driver.terminal.takes_keys()), (None, true));
 }
 
 #[test]
@@ -356,18 +356,18 @@ fn vi_warns_without_a_terminal_unless_it_runs_a_script() {
 #[test]
 fn watch_repeats_a_command_until_a_key_or_a_change_ends_it() {
     for key in ["q", "\x03"] {
-        let mut desk = Desk::new();
-        desk.os.set_epoch(86_400);
-        let screen = desk.enter("watch 'expr 40 + 2; false'");
+        let mut driver = Driver::new();
+        driver.os.set_epoch(86_400);
+        let screen = driver.enter("watch 'expr 40 + 2; false'");
         for part in ["Every 2.0s: ", "Fri Jan  2 00:00:00 1970", "42", "\x1b[24;1H"] {
             assert!(screen.contains(part), "{part}: {screen:?}");
         }
-        desk.press("x");
-        assert!(desk.terminal.takes_keys());
-        desk.press(key);
-        assert_eq!(desk.terminal.state(), State::Prompt);
+        driver.press("x");
+        assert!(driver.terminal.takes_keys());
+        driver.press(key);
+        assert_eq!(driver.terminal.state(), State::Prompt);
     }
-    let output = Desk::new().enter("watch -tg -n 0.1 'ls; touch f'; ls");
+    let output = Driver::new().enter("watch -tg -n 0.1 'ls; touch f'; ls");
     assert!(output.ends_with(&format!("{LEAVE}f\n")) && !output.contains("Every"), "{output:?}");
 }
 

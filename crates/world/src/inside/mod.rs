@@ -7,7 +7,7 @@ mod recent_events;
 mod watches;
 
 use crate::cluster::Cluster;
-use protocol::{FromLab, Inside, KeysView, Look, RaftView, WatchView};
+use protocol::{FromWorld, Inside, KeysView, RaftView, Subscription, WatchView};
 
 pub(crate) use message_faults::{MessageFault, message, outcome, redirect};
 pub(crate) use raft::is_caught;
@@ -15,7 +15,7 @@ pub(crate) use raft::is_caught;
 /// An observer that remembers what was shown last, so that only changes are sent.
 #[derive(Default)]
 pub(crate) struct Observer {
-    view: Look,
+    view: Subscription,
     recent_events: recent_events::RecentEvents,
     keys: keys::KeysCache,
     raft_shown: Option<RaftView>,
@@ -25,34 +25,34 @@ pub(crate) struct Observer {
 
 impl Observer {
     /// Switches to another view.
-    pub fn set_view(&mut self, view: Look) {
+    pub fn set_view(&mut self, view: Subscription) {
         self.view = view;
         self.raft_shown = None;
         self.keys_shown = None;
     }
 
     /// Reports what changed since the last call. `slow` says whether the clock runs slowly.
-    pub fn report_changes(&mut self, cluster: &Cluster, slow: bool, out: &mut Vec<FromLab>) {
+    pub fn report_changes(&mut self, cluster: &Cluster, slow: bool, out: &mut Vec<FromWorld>) {
         let watches = watches::open(cluster);
         if self.watches_shown != watches {
             self.watches_shown.clone_from(&watches);
-            out.push(FromLab::Inside(Inside::Watches(watches)));
+            out.push(FromWorld::Inside(Inside::Watches(watches)));
         }
         match &self.view {
-            Look::Nothing => {}
-            Look::Raft => {
+            Subscription::Nothing => {}
+            Subscription::Raft => {
                 self.recent_events.read_trace(cluster);
                 let view = raft::view(cluster, self.recent_events.latest(), slow);
                 if self.raft_shown.as_ref() != Some(&view) {
                     self.raft_shown = Some(view.clone());
-                    out.push(FromLab::Inside(Inside::Raft(view)));
+                    out.push(FromWorld::Inside(Inside::Raft(view)));
                 }
             }
-            Look::Keys(query) => {
+            Subscription::Keys(query) => {
                 let view = self.keys.view(cluster, query);
                 if self.keys_shown.as_ref() != Some(&view) {
                     self.keys_shown = Some(view.clone());
-                    out.push(FromLab::Inside(Inside::Keys(view)));
+                    out.push(FromWorld::Inside(Inside::Keys(view)));
                 }
             }
         }

@@ -1,6 +1,6 @@
 //! Support for worlds with Kubernetes: creates the components, and reports on them to the page.
 //!
-//! Everything is reached through [`Kubernetes`], which only desks with support for such worlds have. So the wasm module
+//! Everything is reached through [`Kubernetes`], which only drivers with support for such worlds have. So the wasm module
 //! for worlds with only etcd is linked without it.
 
 mod completion;

@@ -1,9 +1,9 @@
 //! Worlds whose cluster already runs a workload when the learner starts.
 
 use crate::stored::Page;
-use protocol::{FromLab, Nodes, Session, Setup};
+use protocol::{FromWorld, Nodes, Session, Setup};
 use sim::Drift;
-use world::{Desk, Kubernetes};
+use world::{Driver, Kubernetes};
 
 const SECOND: u64 = 1_000_000;
 
@@ -40,17 +40,17 @@ fn a_prepared_cluster_can_have_three_control_plane_nodes() {
 /// checks.
 fn hash_at_first(looks: u32) -> (u64, u64) {
     let mut out = Vec::new();
-    let mut desk = Desk::open(fresh(Nodes::FEW), &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
-    while !out.contains(&FromLab::Ready) {
+    let mut driver = Driver::open(fresh(Nodes::FEW), &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+    while !out.contains(&FromWorld::Ready) {
         out.clear();
         let mut left = looks;
         let mut in_time = || {
             left = left.saturating_sub(1);
             left > 0
         };
-        desk.pump(0, &mut in_time, &mut out);
+        driver.pump(0, &mut in_time, &mut out);
     }
-    (desk.world().now(), desk.world().trace_hash())
+    (driver.world().now(), driver.world().trace_hash())
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! The panels of the scheduler and the controller manager show their decisions and their work.
 
 use crate::stored::Page;
-use protocol::{FromLab, Nodes, Session, Setup, ToLab};
+use protocol::{FromWorld, Nodes, Session, Setup, ToWorld};
 
 const SECOND: u64 = 1_000_000;
 const SCHEDULER: &str = "kube-scheduler";
@@ -36,13 +36,13 @@ fn create_pod(page: &mut Page, metadata: &str, spec: &str) {
 /// The lines of a component's panel, without the first one, which is about its process.
 fn panel(page: &mut Page, component: &str) -> Vec<String> {
     let mut said = Vec::new();
-    page.desk.handle(ToLab::Inspect(Some(component.into())), &mut said);
+    page.driver.handle(ToWorld::Inspect(Some(component.into())), &mut said);
     for _ in 0..3 {
-        page.desk.pump(SECOND / 50, &mut || true, &mut said);
+        page.driver.pump(SECOND / 50, &mut || true, &mut said);
     }
-    page.desk.handle(ToLab::Inspect(None), &mut Vec::new());
+    page.driver.handle(ToWorld::Inspect(None), &mut Vec::new());
     let details = said.into_iter().rev().find_map(|message| match message {
-        FromLab::Frame(frame) => frame.details,
+        FromWorld::Frame(frame) => frame.details,
         _ => None,
     });
     let facts = details.expect("the component has a panel").facts;

@@ -1,6 +1,6 @@
 //! Clusters with three control plane nodes: the failures they survive, and how to set them up.
 
-use protocol::{Exercise, Fault, Input, Nodes, Preparation};
+use protocol::{Fault, Input, LabSetup, Nodes, Preparation};
 use world::{Kubernetes, World, WorldSetup};
 
 const SECOND: u64 = 1_000_000;
@@ -13,14 +13,14 @@ fn cluster() -> World {
     let ready = "until kubectl wait --for=condition=Ready nodes --all --timeout=60s && \
         [ $(kubectl get nodes -o name | wc -l) = 5 ] && \
         kubectl -n kube-system get lease kube-scheduler; do sleep 1; done";
-    let exercise = Exercise {
+    let lab = LabSetup {
         name: "highly-available".into(),
         members: 1,
         kubernetes: Some(Nodes::HIGHLY_AVAILABLE),
         steps: vec![Preparation::Script(ready.into())],
-        ..Exercise::default()
+        ..LabSetup::default()
     };
-    World::of_exercise(7, &exercise, &machine::maker(), Some(Kubernetes::kubeadm())).expect("it is prepared")
+    World::of_lab(7, &lab, &machine::maker(), Some(Kubernetes::kubeadm())).expect("it is prepared")
 }
 
 /// The output of a script, including error messages.

@@ -2,16 +2,16 @@
 //! that are dropped or delayed by hand.
 
 use protocol::{
-    ClockControl, Fault, FromLab, Input, Inside, KeysQuery, KeysView, Logged, Look, RaftView, Session, Setup,
-    TerminalId, ToLab, WatchView, WireKind, WireMessage,
+    ClockControl, Fault, FromWorld, Input, Inside, KeysQuery, KeysView, Logged, RaftView, Session, Setup, Subscription,
+    TerminalId, ToWorld, WatchView, WireKind, WireMessage,
 };
-use world::Desk;
+use world::Driver;
 
 const SECOND: u64 = 1_000_000;
 
 /// A page that keeps what it last received.
 struct Page {
-    desk: Desk,
+    driver: Driver,
     log: Vec<Logged>,
     raft: RaftView,
     keys: KeysView,
@@ -22,12 +22,12 @@ struct Page {
 impl Page {
     fn open(session: Session) -> Self {
         let mut out = Vec::new();
-        let mut desk = Desk::open(session, &machine::maker(), None, &mut out);
-        while !out.contains(&FromLab::Ready) {
-            desk.pump(0, &mut || true, &mut out);
+        let mut driver = Driver::open(session, &machine::maker(), None, &mut out);
+        while !out.contains(&FromWorld::Ready) {
+            driver.pump(0, &mut || true, &mut out);
         }
         let (log, watches, outcome) = (Vec::new(), Vec::new(), String::new());
-        Self { desk, log, raft: RaftView::default(), keys: KeysView::default(), watches, outcome }
+        Self { driver, log, raft: RaftView::default(), keys: KeysView::default(), watches, outcome }
     }
 
     /// Three members that have elected etcd-0.
@@ -37,14 +37,14 @@ impl Page {
         page
     }
 
-    fn hear(&mut self, messages: Vec<FromLab>) {
+    fn hear(&mut self, messages: Vec<FromWorld>) {
         for message in messages {
             match message {
-                FromLab::Logged(entry) => self.log.push(entry),
-                FromLab::Inside(Inside::Raft(view)) => self.raft = view,
-                FromLab::Inside(Inside::Keys(view)) => self.keys = view,
-                FromLab::Inside(Inside::Watches(watches)) => self.watches = watches,
-                FromLab::Inside(Inside::Outcome(words)) => self.outcome = words,
+                FromWorld::Logged(entry) => self.log.push(entry),
+                FromWorld::Inside(Inside::Raft(view)) => self.raft = view,
+                FromWorld::Inside(Inside::Keys(view)) => self.keys = view,
+                FromWorld::Inside(Inside::Watches(watches)) => self.watches = watches,
+                FromWorld::Inside(Inside::Outcome(words)) => self.outcome = words,
                 _ => {}
             }
         }
@@ -53,29 +53,29 @@ impl Page {
     fn pass(&mut self, wall: u64) {
         for _ in 0..(wall / 50_000).max(1) {
             let mut out = Vec::new();
-            self.desk.pump(wall.min(50_000), &mut || true, &mut out);
+            self.driver.pump(wall.min(50_000), &mut || true, &mut out);
             self.hear(out);
         }
     }
 
-    fn send(&mut self, message: ToLab) {
+    fn send(&mut self, message: ToWorld) {
         let mut out = Vec::new();
-        self.desk.handle(message, &mut out);
-        self.desk.pump(0, &mut || true, &mut out);
+        self.driver.handle(message, &mut out);
+        self.driver.pump(0, &mut || true, &mut out);
         self.hear(out);
     }
 
     fn run(&mut self, text: &str) {
-        self.send(ToLab::Input(Input::Submit { terminal: TerminalId(0), text: text.into() }));
+        self.send(ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: text.into() }));
         self.pass(SECOND);
     }
 
     fn press(&mut self, component: &str, fault: Fault) {
-        self.send(ToLab::Input(Input::Fault { component: component.into(), fault }));
+        self.send(ToWorld::Input(Input::Fault { component: component.into(), fault }));
     }
 
     fn catch(&mut self) {
-        self.send(ToLab::Clock(ClockControl::Catch));
+        self.send(ToWorld::Clock(ClockControl::Catch));
     }
 
     /// Runs until messages of this kind are in flight, and returns them.
@@ -93,7 +93,7 @@ impl Page {
 
     fn keys(&mut self, member: &str, open: &[&str], key: Option<&str>) -> &KeysView {
         let bytes = |text: &&str| text.as_bytes().to_vec();
-        self.send(ToLab::Look(Look::Keys(KeysQuery {
+        self.send(ToWorld::Subscribe(Subscription::Keys(KeysQuery {
             member: member.into(),
             open: open.iter().map(bytes).collect(),
             children: 100,
@@ -108,16 +108,16 @@ impl Page {
     }
 
     fn session(&self) -> Session {
-        Session { log: self.log.clone(), now: self.desk.world().now(), ..Session::fresh(7, Setup::default()) }
+        Session { log: self.log.clone(), now: self.driver.world().now(), ..Session::fresh(7, Setup::default()) }
     }
 }
 
 #[test]
 fn the_raft_view_has_timers_logs_and_peers() {
     let mut page = Page::settled();
-    page.send(ToLab::Look(Look::Raft));
+    page.send(ToWorld::Subscribe(Subscription::Raft));
     page.run("etcdctl put greeting hello");
-    let now = page.desk.world().now();
+    let now = page.driver.world().now();
     let [leader, follower, _] = page.raft.members.as_slice() else { panic!("{:#?}", page.raft) };
     assert_eq!((leader.name.as_str(), leader.patience), ("etcd-0", 100_000));
     assert!((now..=now + 100_000).contains(&leader.acts_at), "{} at {now}", leader.acts_at);
@@ -136,7 +136,7 @@ fn the_raft_view_has_timers_logs_and_peers() {
 #[test]
 fn an_election_is_described_with_the_names_of_members() {
     let mut page = Page::settled();
-    page.send(ToLab::Look(Look::Raft));
+    page.send(ToWorld::Subscribe(Subscription::Raft));
     page.press("etcd-0", Fault::Kill);
     let asked = page.catch_kind(WireKind::Vote);
     let candidate = asked[0].from.clone();
@@ -146,7 +146,7 @@ fn an_election_is_described_with_the_names_of_members() {
         page.happened()
     );
     assert!(page.happened().contains(&"etcd-0 is killed"));
-    page.send(ToLab::Clock(ClockControl::Play));
+    page.send(ToWorld::Clock(ClockControl::Play));
     page.pass(SECOND);
     let ids = page.happened().iter().any(|text| text.contains("8e9e05c52164694d"));
     assert!(
@@ -159,14 +159,14 @@ fn an_election_is_described_with_the_names_of_members() {
 #[test]
 fn raft_repeats_a_dropped_append() {
     let mut page = Page::settled();
-    page.send(ToLab::Look(Look::Raft));
-    page.send(ToLab::Clock(ClockControl::Pause));
-    page.send(ToLab::Input(Input::Submit { terminal: TerminalId(0), text: "etcdctl put a 1".into() }));
+    page.send(ToWorld::Subscribe(Subscription::Raft));
+    page.send(ToWorld::Clock(ClockControl::Pause));
+    page.send(ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: "etcdctl put a 1".into() }));
     let last = |page: &Page, at: usize| page.raft.members[at].log.last().map(|entry| entry.index);
     let appends = page.catch_kind(WireKind::Append);
     let before = last(&page, 1);
     let victim = appends.iter().find(|append| append.to == "etcd-1").expect("an append to etcd-1").id;
-    page.send(ToLab::Input(Input::Drop { message: victim }));
+    page.send(ToWorld::Input(Input::Drop { message: victim }));
     assert!(page.outcome.starts_with("Dropped: append entries from etcd-0 to etcd-1"), "{}", page.outcome);
     assert!(page.raft.flights.iter().all(|flight| flight.id != victim));
     assert!(page.happened().contains(&"append entries from etcd-0 to etcd-1 is taken off the wire by hand"));
@@ -178,7 +178,7 @@ fn raft_repeats_a_dropped_append() {
         }
     }
     assert_eq!((last(&page, 1), last(&page, 2)), (before, before.map(|index| index + 1)), "only etcd-2 has it");
-    page.send(ToLab::Clock(ClockControl::Play));
+    page.send(ToWorld::Clock(ClockControl::Play));
     page.pass(SECOND);
     assert_eq!(last(&page, 1), last(&page, 0), "the leader sends it again");
 }
@@ -186,15 +186,15 @@ fn raft_repeats_a_dropped_append() {
 #[test]
 fn a_candidate_loses_if_its_vote_requests_are_dropped() {
     let mut page = Page::settled();
-    page.send(ToLab::Look(Look::Raft));
+    page.send(ToWorld::Subscribe(Subscription::Raft));
     page.press("etcd-0", Fault::Kill);
     let asked = page.catch_kind(WireKind::Vote);
     let candidate = asked[0].from.clone();
     for request in asked {
-        page.send(ToLab::Input(Input::Drop { message: request.id }));
+        page.send(ToWorld::Input(Input::Drop { message: request.id }));
     }
-    let term = |page: &Page| page.desk.world().members()[1].term;
-    page.send(ToLab::Clock(ClockControl::Play));
+    let term = |page: &Page| page.driver.world().members()[1].term;
+    page.send(ToWorld::Clock(ClockControl::Play));
     page.pass(100_000);
     assert_eq!(term(&page), 2, "{candidate} has not got a new term");
     page.pass(4 * SECOND);
@@ -204,11 +204,11 @@ fn a_candidate_loses_if_its_vote_requests_are_dropped() {
 #[test]
 fn a_delay_postpones_the_arrival_of_a_message() {
     let mut page = Page::settled();
-    page.send(ToLab::Look(Look::Raft));
-    page.send(ToLab::Clock(ClockControl::Pause));
-    page.send(ToLab::Input(Input::Submit { terminal: TerminalId(0), text: "etcdctl put a 1".into() }));
+    page.send(ToWorld::Subscribe(Subscription::Raft));
+    page.send(ToWorld::Clock(ClockControl::Pause));
+    page.send(ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: "etcdctl put a 1".into() }));
     let append = page.catch_kind(WireKind::Append)[0].clone();
-    page.send(ToLab::Input(Input::Delay { message: append.id, by: 2 * SECOND }));
+    page.send(ToWorld::Input(Input::Delay { message: append.id, by: 2 * SECOND }));
     let delayed = page.raft.flights.iter().find(|flight| flight.id == append.id);
     assert_eq!(delayed.map(|flight| flight.arrives_at), Some(append.arrives_at + 2 * SECOND));
     assert!(page.outcome.starts_with("Held up for 2000 ms: append entries"), "{}", page.outcome);
@@ -217,43 +217,43 @@ fn a_delay_postpones_the_arrival_of_a_message() {
 #[test]
 fn a_message_that_has_arrived_cannot_be_dropped() {
     let mut page = Page::settled();
-    page.send(ToLab::Look(Look::Raft));
-    let hash = page.desk.world().trace_hash();
+    page.send(ToWorld::Subscribe(Subscription::Raft));
+    let hash = page.driver.world().trace_hash();
     for input in [Input::Drop { message: 1 }, Input::Drop { message: u64::MAX }, Input::Delay { message: 5, by: 1 }] {
         page.outcome.clear();
-        page.send(ToLab::Input(input));
+        page.send(ToWorld::Input(input));
         assert_eq!(page.outcome, "Too late: that message had already arrived.");
     }
-    assert_eq!(page.desk.world().trace_hash(), hash);
+    assert_eq!(page.driver.world().trace_hash(), hash);
 }
 
 #[test]
 fn a_session_with_dropped_messages_can_be_replayed() {
     let mut page = Page::settled();
-    page.send(ToLab::Look(Look::Raft));
-    page.send(ToLab::Clock(ClockControl::Pause));
-    page.send(ToLab::Input(Input::Submit { terminal: TerminalId(0), text: "etcdctl put a 1".into() }));
+    page.send(ToWorld::Subscribe(Subscription::Raft));
+    page.send(ToWorld::Clock(ClockControl::Pause));
+    page.send(ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: "etcdctl put a 1".into() }));
     let appends = page.catch_kind(WireKind::Append);
-    page.send(ToLab::Input(Input::Drop { message: appends[0].id }));
-    page.send(ToLab::Input(Input::Delay { message: appends[1].id, by: SECOND / 2 }));
-    page.send(ToLab::Clock(ClockControl::Play));
+    page.send(ToWorld::Input(Input::Drop { message: appends[0].id }));
+    page.send(ToWorld::Input(Input::Delay { message: appends[1].id, by: SECOND / 2 }));
+    page.send(ToWorld::Clock(ClockControl::Play));
     page.pass(2 * SECOND);
-    let hash = page.desk.world().trace_hash();
+    let hash = page.driver.world().trace_hash();
     let again = Page::open(page.session());
-    assert_eq!(again.desk.world().trace_hash(), hash);
+    assert_eq!(again.driver.world().trace_hash(), hash);
 }
 
 #[test]
 fn views_do_not_affect_the_world() {
-    let hash = |look: Look| {
+    let hash = |look: Subscription| {
         let mut page = Page::settled();
-        page.send(ToLab::Look(look));
+        page.send(ToWorld::Subscribe(look));
         page.run("etcdctl put a 1");
-        page.desk.world().trace_hash()
+        page.driver.world().trace_hash()
     };
     let keys = KeysQuery { member: "etcd-1".into(), open: vec![Vec::new()], children: 9, ..KeysQuery::default() };
-    assert_eq!(hash(Look::Raft), hash(Look::Nothing));
-    assert_eq!(hash(Look::Keys(keys)), hash(Look::Nothing));
+    assert_eq!(hash(Subscription::Raft), hash(Subscription::Nothing));
+    assert_eq!(hash(Subscription::Keys(keys)), hash(Subscription::Nothing));
 }
 
 #[test]
@@ -298,7 +298,7 @@ fn the_keys_view_shows_the_store_of_one_member() {
 fn an_expired_lease_removes_its_keys() {
     let mut page = Page::settled();
     page.run("id=$(etcdctl lease grant 5 | awk '{print $2}'); etcdctl put lock mine --lease=$id");
-    let now = page.desk.world().now();
+    let now = page.driver.world().now();
     let [lease] = page.keys("etcd-0", &[""], None).leases.as_slice() else { panic!("one lease") };
     let left = lease.ends_at.expect("the leader knows") - now;
     assert!(left > 3 * SECOND && left < 5 * SECOND, "{left}");

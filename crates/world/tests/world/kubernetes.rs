@@ -1,39 +1,39 @@
 //! A world with Kubernetes, controlled through the protocol like the page does.
 
 use protocol::{
-    Exercise, Fault, FromLab, Input, KubernetesNews, Logged, NodeView, Nodes, Power, Preparation, Session, Setup,
-    TerminalId, ToLab,
+    Fault, FromWorld, Input, KubernetesNews, LabSetup, Logged, NodeView, Nodes, Power, Preparation, Session, Setup,
+    TerminalId, ToWorld,
 };
-use world::{Desk, Kubernetes, World};
+use world::{Driver, Kubernetes, World};
 
 const SECOND: u64 = 1_000_000;
 
-/// A desk and its reports on Kubernetes.
+/// A driver and its reports on Kubernetes.
 struct Page {
-    desk: Desk,
-    said: Vec<FromLab>,
+    driver: Driver,
+    said: Vec<FromWorld>,
     log: Vec<Logged>,
 }
 
 impl Page {
     fn open(session: Session) -> Self {
         let mut said = Vec::new();
-        let desk = Desk::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut said);
-        Self { desk, said, log: Vec::new() }
+        let driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut said);
+        Self { driver, said, log: Vec::new() }
     }
 
-    fn say(&mut self, message: ToLab) {
-        self.desk.handle(message, &mut self.said);
+    fn say(&mut self, message: ToWorld) {
+        self.driver.handle(message, &mut self.said);
     }
 
     /// Lets `time` pass, in steps of `stride`.
     fn pass(&mut self, time: u64, stride: u64) {
-        let until = self.desk.world().now() + time;
-        while self.desk.world().now() < until {
-            self.desk.pump(stride, &mut || true, &mut self.said);
+        let until = self.driver.world().now() + time;
+        while self.driver.world().now() < until {
+            self.driver.pump(stride, &mut || true, &mut self.said);
         }
         self.log.extend(self.said.iter().filter_map(|message| match message {
-            FromLab::Logged(logged) => Some(logged.clone()),
+            FromWorld::Logged(logged) => Some(logged.clone()),
             _ => None,
         }));
     }
@@ -42,7 +42,7 @@ impl Page {
     fn take_news(&mut self) -> KubernetesNews {
         let mut all = KubernetesNews::default();
         for message in self.said.drain(..) {
-            if let FromLab::Kubernetes(news) = message {
+            if let FromWorld::Kubernetes(news) = message {
                 all.components.extend(news.components);
                 all.nodes.extend(news.nodes);
                 all.pods.extend(news.pods);
@@ -53,7 +53,7 @@ impl Page {
     }
 
     fn session(&self) -> Session {
-        Session { log: self.log.clone(), now: self.desk.world().now(), ..fresh() }
+        Session { log: self.log.clone(), now: self.driver.world().now(), ..fresh() }
     }
 }
 
@@ -62,12 +62,13 @@ fn fresh() -> Session {
 }
 
 #[test]
-fn a_desk_without_kubernetes_refuses_its_sessions() {
+fn a_driver_without_kubernetes_refuses_its_sessions() {
     let mut said = Vec::new();
-    let desk = Desk::open(fresh(), &machine::maker(), None, &mut said);
-    let refused = said.iter().any(|m| matches!(m, FromLab::SessionRefused { reason } if reason.contains("Kubernetes")));
+    let driver = Driver::open(fresh(), &machine::maker(), None, &mut said);
+    let refused =
+        said.iter().any(|m| matches!(m, FromWorld::SessionRefused { reason } if reason.contains("Kubernetes")));
     assert!(refused, "{said:?}");
-    assert_eq!(desk.world().members().len(), 3, "the default world has begun instead");
+    assert_eq!(driver.world().members().len(), 3, "the default world has begun instead");
 }
 
 #[test]
@@ -100,7 +101,7 @@ fn a_fault_only_reports_the_affected_component() {
         (Fault::CutOff, Power::Running, true),
         (Fault::Reconnect, Power::Running, false),
     ] {
-        page.say(ToLab::Input(Input::Fault { component: "kube-scheduler".into(), fault }));
+        page.say(ToWorld::Input(Input::Fault { component: "kube-scheduler".into(), fault }));
         page.pass(100_000, 20_000);
         let told = page.take_news().components;
         let told: Vec<_> = told.iter().map(|of| (of.name.as_str(), of.power, of.cut_off)).collect();
@@ -113,10 +114,10 @@ fn components_and_nodes_have_panels() {
     let mut page = Page::open(fresh());
     page.pass(30 * SECOND, 100_000);
     for (part, fact) in [("kube-apiserver", "Process"), ("node worker1", "Status")] {
-        page.say(ToLab::Inspect(Some(part.into())));
+        page.say(ToWorld::Inspect(Some(part.into())));
         page.pass(50_000, 20_000);
         let told = page.said.iter().rev().find_map(|message| match message {
-            FromLab::Frame(frame) => frame.details.clone(),
+            FromWorld::Frame(frame) => frame.details.clone(),
             _ => None,
         });
         let details = told.unwrap_or_else(|| panic!("{part} tells nothing"));
@@ -128,7 +129,7 @@ fn components_and_nodes_have_panels() {
 /// Presses a button, and returns the component's state after each of several seconds.
 fn powers(page: &mut Page, component: &str, fault: Option<Fault>, seconds: &[u64]) -> Vec<Power> {
     if let Some(fault) = fault {
-        page.say(ToLab::Input(Input::Fault { component: component.into(), fault }));
+        page.say(ToWorld::Input(Input::Fault { component: component.into(), fault }));
     }
     let mut last = Power::Running;
     let mut at = 0;
@@ -146,9 +147,9 @@ fn powers(page: &mut Page, component: &str, fault: Option<Fault>, seconds: &[u64
 /// The output of a command at a terminal of the control plane.
 fn output(page: &mut Page, line: &str) -> String {
     let text = format!("rm -f /tmp/code; {{ {line}\n}} >/tmp/said 2>&1; echo $? >/tmp/code\n");
-    page.say(ToLab::Input(Input::Submit { terminal: TerminalId(1), text }));
+    page.say(ToWorld::Input(Input::Submit { terminal: TerminalId(1), text }));
     page.pass(SECOND / 10, 100_000);
-    let read = |page: &Page, path: &str| page.desk.world().machine().read(path);
+    let read = |page: &Page, path: &str| page.driver.world().machine().read(path);
     for _ in 0..1_000 {
         if read(page, "/tmp/code").is_some() {
             break;
@@ -178,7 +179,7 @@ fn a_killed_component_is_not_restarted_without_a_kubelet() {
     powers(&mut page, "kubelet controlplane", Some(Fault::Stop), &[1]);
     let dead = powers(&mut page, "kube-scheduler", Some(Fault::Kill), &[1, 60]);
     assert_eq!(dead, [Power::Stopped; 2]);
-    page.say(ToLab::Input(Input::Fault { component: "kubelet controlplane".into(), fault: Fault::Restart }));
+    page.say(ToWorld::Input(Input::Fault { component: "kubelet controlplane".into(), fault: Fault::Restart }));
     page.pass(5 * SECOND, 100_000);
     let told = page.take_news().components;
     let scheduler = told.iter().rfind(|of| of.name == "kube-scheduler").map(|of| of.power);
@@ -274,12 +275,12 @@ fn etcd_as_a_static_pod_keeps_its_data() {
     output(&mut page, "kubectl create configmap kept --from-literal=a=b");
     output(&mut page, "mv /etc/kubernetes/manifests/etcd.yaml /root/");
     page.pass(5 * SECOND, 100_000);
-    let member = |page: &Page| page.desk.world().members()[0].power;
+    let member = |page: &Page| page.driver.world().members()[0].power;
     assert_eq!(member(&page), Power::Stopped);
     output(&mut page, "mv /root/etcd.yaml /etc/kubernetes/manifests/");
     page.pass(20 * SECOND, 100_000);
     assert_eq!(member(&page), Power::Running);
-    page.say(ToLab::Input(Input::Fault { component: "controlplane".into(), fault: Fault::Kill }));
+    page.say(ToWorld::Input(Input::Fault { component: "controlplane".into(), fault: Fault::Kill }));
     page.pass(30 * SECOND, 100_000);
     assert_eq!(member(&page), Power::Running, "the kubelet has started it again");
     let kept = output(&mut page, "kubectl get configmap kept -o jsonpath='{.data.a}'");
@@ -339,10 +340,10 @@ fn a_panel_has_the_decisions_and_the_log_of_a_process() {
         ("kubelet worker1", "Pods on this node", "Successfully registered node"),
         ("container runtime controlplane", "Containers", ""),
     ] {
-        page.say(ToLab::Inspect(Some(part.into())));
+        page.say(ToWorld::Inspect(Some(part.into())));
         page.pass(50_000, 20_000);
         let told = page.said.iter().rev().find_map(|message| match message {
-            FromLab::Frame(frame) => frame.details.clone(),
+            FromWorld::Frame(frame) => frame.details.clone(),
             _ => None,
         });
         let details = told.unwrap_or_else(|| panic!("{part} tells nothing"));
@@ -356,14 +357,14 @@ fn a_panel_has_the_decisions_and_the_log_of_a_process() {
 fn pumping_does_not_affect_the_trace_of_a_replay() {
     let mut page = Page::open(fresh());
     page.pass(3 * SECOND, 70_000);
-    page.say(ToLab::Input(Input::Fault { component: "kubelet worker1".into(), fault: Fault::Kill }));
+    page.say(ToWorld::Input(Input::Fault { component: "kubelet worker1".into(), fault: Fault::Kill }));
     page.pass(3 * SECOND, 30_000);
-    let (session, hash) = (page.session(), page.desk.world().trace_hash());
+    let (session, hash) = (page.session(), page.driver.world().trace_hash());
     assert_eq!(session.log.len(), 1);
     let mut again = Page::open(session.clone());
-    while again.desk.world().now() < session.now {
+    while again.driver.world().now() < session.now {
         let mut looks = 0;
-        again.desk.pump(
+        again.driver.pump(
             10_000,
             &mut || {
                 looks += 1;
@@ -372,7 +373,7 @@ fn pumping_does_not_affect_the_trace_of_a_replay() {
             &mut again.said,
         );
     }
-    assert_eq!((again.desk.world().now(), again.desk.world().trace_hash()), (session.now, hash));
+    assert_eq!((again.driver.world().now(), again.driver.world().trace_hash()), (session.now, hash));
 }
 
 #[test]
@@ -381,12 +382,12 @@ fn a_check_does_not_affect_the_cluster() {
     page.pass(5 * SECOND, 100_000);
     let mut other = Page::open(fresh());
     other.pass(5 * SECOND, 100_000);
-    let verdict = other.desk.world().check("sleep 5");
+    let verdict = other.driver.world().check("sleep 5");
     assert!(verdict.reached, "{verdict:?}");
     for page in [&mut page, &mut other] {
         page.pass(5 * SECOND, 100_000);
     }
-    assert_eq!(page.desk.world().trace_hash(), other.desk.world().trace_hash());
+    assert_eq!(page.driver.world().trace_hash(), other.driver.world().trace_hash());
 }
 
 #[test]
@@ -408,11 +409,11 @@ fn scripts_in_containers_continue_in_a_check() {
     page.pass(15 * SECOND, 100_000);
     let before = scripts.map(|(name, _)| output(&mut page, &format!("kubectl logs {name}")));
     let verdict =
-        page.desk.world().check("sleep 9; for pod in loop words jobs pipe; do kubectl logs $pod | tr '\\n' ,; done");
-    let here = page.desk.world().trace_hash();
+        page.driver.world().check("sleep 9; for pod in loop words jobs pipe; do kubectl logs $pod | tr '\\n' ,; done");
+    let here = page.driver.world().trace_hash();
     page.pass(9 * SECOND, 100_000);
     let after = scripts.map(|(name, _)| output(&mut page, &format!("kubectl logs {name} | tr '\\n' ,")));
-    assert_ne!(here, page.desk.world().trace_hash());
+    assert_ne!(here, page.driver.world().trace_hash());
     for ((name, _), (before, after)) in scripts.iter().zip(before.iter().zip(&after)) {
         let lines = |text: &str| text.split([',', '\n']).filter(|line| !line.is_empty()).count();
         assert!(lines(before) > 1 && lines(after) >= lines(before) + 3, "{name}: {before} and then {after}");
@@ -434,13 +435,12 @@ fn a_lab_can_start_with_a_stopped_kubelet() {
         Preparation::Servers("stop kubelet worker1".into()),
         Preparation::Servers("sleep 60".into()),
     ];
-    let exercise =
-        Exercise { name: "silent".into(), members: 1, kubernetes: Some(Nodes::FEW), steps, ..Exercise::default() };
-    let refused = World::of_exercise(7, &exercise, &machine::maker(), None);
+    let lab =
+        LabSetup { name: "silent".into(), members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() };
+    let refused = World::of_lab(7, &lab, &machine::maker(), None);
     assert!(refused.is_err_and(|reason| reason.contains("Kubernetes")));
 
-    let world =
-        World::of_exercise(7, &exercise, &machine::maker(), Some(Kubernetes::kubeadm())).expect("it is prepared");
+    let world = World::of_lab(7, &lab, &machine::maker(), Some(Kubernetes::kubeadm())).expect("it is prepared");
     let check = "kubectl get node worker1; kubectl wait --for=condition=Ready node/worker2 --timeout=1s >/dev/null";
     let verdict = world.check(check);
     assert!(verdict.reached && verdict.says.contains("NotReady"), "{verdict:?}");
@@ -452,10 +452,10 @@ fn a_rejected_edit_reopens_with_the_reason() {
     let mut page = Page::open(fresh());
     let terminal = TerminalId(0);
     let after = |page: &mut Page, input: Input| {
-        page.say(ToLab::Input(input));
+        page.say(ToWorld::Input(input));
         page.pass(3 * SECOND, 100_000);
         let frames = page.said.drain(..).filter_map(|message| match message {
-            FromLab::Frame(frame) => Some(frame.console),
+            FromWorld::Frame(frame) => Some(frame.console),
             _ => None,
         });
         frames.flatten().map(|chunk| chunk.text).collect::<String>()
@@ -474,8 +474,8 @@ fn a_rejected_edit_reopens_with_the_reason() {
     let session = page.session();
     let until = session.now;
     let mut again = Page::open(session);
-    while again.desk.world().now() < until {
-        again.desk.pump(100_000, &mut || true, &mut again.said);
+    while again.driver.world().now() < until {
+        again.driver.pump(100_000, &mut || true, &mut again.said);
     }
-    assert_eq!(again.desk.world().trace_hash(), page.desk.world().trace_hash());
+    assert_eq!(again.driver.world().trace_hash(), page.driver.world().trace_hash());
 }

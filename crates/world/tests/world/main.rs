@@ -2,20 +2,20 @@
 
 mod at_work;
 mod bare_nodes;
-mod border;
+mod basics;
 mod decisions;
 mod deployment;
 mod drills;
 mod etcd_program;
-mod exercise;
 mod high_availability;
 mod inside;
 mod kubernetes;
+mod lab;
 mod nodes;
 mod programs;
+mod remote_machine;
 mod rewind;
 mod sessions;
 mod stored;
 mod story;
 mod trace_hash;
-mod world;

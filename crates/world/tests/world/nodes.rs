@@ -141,7 +141,7 @@ fn check_vi(page: &mut Page, command: &str, read: &str) {
         page.give(Input::Keys { terminal: TerminalId(0), keys: keys.into() });
         page.wait(SECOND);
     };
-    let takes_keys = |page: &Page| page.desk.world().prompts().iter().any(|prompt| prompt.takes_keys);
+    let takes_keys = |page: &Page| page.driver.world().prompts().iter().any(|prompt| prompt.takes_keys);
     page.submit(0, command);
     page.wait(SECOND);
     // The remote shell reads lines, but its editor reads keys.

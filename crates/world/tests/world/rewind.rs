@@ -1,8 +1,8 @@
 //! Going back: a session without its later inputs gives the same world as before them. From there, it can continue in
 //! the same way or differently.
 
-use protocol::{ClockControl, Fault, FromLab, Input, Logged, Session, Setup, TerminalId, ToLab};
-use world::Desk;
+use protocol::{ClockControl, Fault, FromWorld, Input, Logged, Session, Setup, TerminalId, ToWorld};
+use world::Driver;
 
 const SECOND: u64 = 1_000_000;
 const FRAME: u64 = 20_000;
@@ -27,46 +27,46 @@ fn before(input: usize) -> Session {
     Session { now: whole.log[input].at, log: whole.log[..input].to_vec(), ..whole }
 }
 
-fn replay(desk: &mut Desk) {
+fn replay(driver: &mut Driver) {
     let mut out = Vec::new();
-    while !out.contains(&FromLab::Ready) {
+    while !out.contains(&FromWorld::Ready) {
         out.clear();
-        desk.pump(0, &mut || true, &mut out);
+        driver.pump(0, &mut || true, &mut out);
     }
 }
 
-fn opened(session: Session) -> Desk {
-    let mut desk = Desk::open(session, &machine::maker(), None, &mut Vec::new());
-    replay(&mut desk);
-    desk
+fn opened(session: Session) -> Driver {
+    let mut driver = Driver::open(session, &machine::maker(), None, &mut Vec::new());
+    replay(&mut driver);
+    driver
 }
 
-/// A desk that has run the whole session and then went back, as the page does it.
-fn rewound(input: usize) -> Desk {
-    let mut desk = opened(whole());
-    desk.handle(ToLab::Start(before(input)), &mut Vec::new());
-    desk.handle(ToLab::Clock(ClockControl::Pause), &mut Vec::new());
-    replay(&mut desk);
-    desk
+/// A driver that has run the whole session and then went back, as the page does it.
+fn rewound(input: usize) -> Driver {
+    let mut driver = opened(whole());
+    driver.handle(ToWorld::Start(before(input)), &mut Vec::new());
+    driver.handle(ToWorld::Clock(ClockControl::Pause), &mut Vec::new());
+    replay(&mut driver);
+    driver
 }
 
 /// Applies inputs, and runs the world to the end of the whole session.
-fn go_on(desk: &mut Desk, inputs: &[Input]) {
+fn go_on(driver: &mut Driver, inputs: &[Input]) {
     let mut out = Vec::new();
     for input in inputs {
-        desk.handle(ToLab::Input(input.clone()), &mut out);
-        desk.pump(0, &mut || true, &mut out);
+        driver.handle(ToWorld::Input(input.clone()), &mut out);
+        driver.pump(0, &mut || true, &mut out);
     }
-    desk.handle(ToLab::Clock(ClockControl::Play), &mut out);
-    while desk.world().now() < whole().now {
-        desk.pump(FRAME, &mut || true, &mut out);
+    driver.handle(ToWorld::Clock(ClockControl::Play), &mut out);
+    while driver.world().now() < whole().now {
+        driver.pump(FRAME, &mut || true, &mut out);
     }
 }
 
 fn check(input: usize) {
-    let desk = rewound(input);
-    assert_eq!(desk.world().now(), before(input).now, "before input {input}");
-    assert_eq!(desk.world().trace_hash(), opened(before(input)).world().trace_hash(), "before input {input}");
+    let driver = rewound(input);
+    assert_eq!(driver.world().now(), before(input).now, "before input {input}");
+    assert_eq!(driver.world().trace_hash(), opened(before(input)).world().trace_hash(), "before input {input}");
 }
 
 #[test]
@@ -76,9 +76,9 @@ fn a_rewound_world_equals_the_earlier_one() {
 
 #[test]
 fn a_rewound_world_is_paused() {
-    let mut desk = rewound(1);
-    (0..50).for_each(|_| desk.pump(FRAME, &mut || true, &mut Vec::new()));
-    assert_eq!(desk.world().now(), 3 * SECOND);
+    let mut driver = rewound(1);
+    (0..50).for_each(|_| driver.pump(FRAME, &mut || true, &mut Vec::new()));
+    assert_eq!(driver.world().now(), 3 * SECOND);
 }
 
 #[test]

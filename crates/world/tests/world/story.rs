@@ -1,17 +1,17 @@
 //! The story of a command: a few steps with captions, derived from the causes in the trace.
 
 use crate::stored::Page;
-use protocol::{FromLab, KubernetesNews, Nodes, STEPS_MAX, Session, Setup, Story, ToLab};
+use protocol::{FromWorld, KubernetesNews, Nodes, STEPS_MAX, Session, Setup, Story, ToWorld};
 use std::collections::BTreeMap;
 
 /// Runs a command, waits until the cluster is idle, and requests the story.
 fn story(page: &mut Page, line: &str) -> Option<Story> {
     page.run(line);
     page.wait(4_000_000);
-    let command = page.desk.world().commands().last().map_or(0, |command| command.id);
+    let command = page.driver.world().commands().last().map_or(0, |command| command.id);
     let mut out = Vec::new();
-    page.desk.handle(ToLab::Replay(command), &mut out);
-    let [FromLab::Story(story)] = out.as_slice() else { panic!("{line} is answered by {out:?}") };
+    page.driver.handle(ToWorld::Replay(command), &mut out);
+    let [FromWorld::Story(story)] = out.as_slice() else { panic!("{line} is answered by {out:?}") };
     story.clone()
 }
 

@@ -6,7 +6,7 @@ use std::collections::LinkedList;
 use std::rc::Rc;
 
 use load::{Load, Seen};
-use machine_api::{Channel, Near};
+use machine_api::{Channel, MachineClient};
 use wasm_alloc::Headroom;
 use world::{World, WorldSetup};
 
@@ -52,7 +52,7 @@ impl Cluster {
     fn new(workers: u32, rates: kube::Rates) -> Cluster {
         let setup = WorldSetup::of_nodes(Default::default());
         let layout = kube::Layout { control_planes: 1, workers, rates, set_up: true };
-        let mut world = World::new(1, &setup, &Near::maker(Box::new(Nobody)));
+        let mut world = World::new(1, &setup, &MachineClient::maker(Box::new(Nobody)));
         // As in the worker.
         world.stop_hashing();
         world.wait_until_settled(30_000_000);

@@ -1,7 +1,7 @@
 //! The data that page and worker receive from outside: stored and shared sessions, and messages.
 
-use protocol::{Ended, Fault, FromLab, Input, Logged, MadeUp, SESSION_VERSION, Session, Setup, TerminalId, ToLab};
-use world::Desk;
+use protocol::{Ended, Fault, FromWorld, Input, Logged, MadeUp, SESSION_VERSION, Session, Setup, TerminalId, ToWorld};
+use world::Driver;
 
 use super::Target;
 use crate::samples;
@@ -9,7 +9,7 @@ use crate::samples;
 /// A session from a link or a file: refused, or valid and unchanged when it is encoded again.
 pub const SESSION: Target =
     Target { name: "session", samples: sessions, prepare: || Box::new(reads_a_session), quick: 5_000 };
-/// Sessions that the lab opens: their replay ends.
+/// Sessions that the world opens: their replay ends.
 pub const REPLAY: Target = Target { name: "replay", samples: short_sessions, prepare: || Box::new(opens), quick: 100 };
 /// A message between page and worker.
 pub const MESSAGE: Target =
@@ -69,19 +69,19 @@ fn opens(input: &[u8]) -> Result<(), String> {
         return Ok(());
     }
     let mut out = Vec::new();
-    let mut desk = Desk::open(Session::read(input)?, &machine::maker(), None, &mut out);
-    while !out.contains(&FromLab::Ready) {
+    let mut driver = Driver::open(Session::read(input)?, &machine::maker(), None, &mut out);
+    while !out.contains(&FromWorld::Ready) {
         out.clear();
-        desk.pump(0, &mut || true, &mut out);
+        driver.pump(0, &mut || true, &mut out);
     }
     Ok(())
 }
 
 fn messages() -> Vec<Vec<u8>> {
-    inputs().into_iter().filter_map(|input| protocol::encode(&ToLab::Input(input)).ok()).collect()
+    inputs().into_iter().filter_map(|input| protocol::encode(&ToWorld::Input(input)).ok()).collect()
 }
 
 fn reads_a_message(input: &[u8]) -> Result<(), String> {
-    let Ok(message) = protocol::decode::<ToLab>(input) else { return Ok(()) };
+    let Ok(message) = protocol::decode::<ToWorld>(input) else { return Ok(()) };
     protocol::encode(&message).map(drop)
 }

@@ -7,7 +7,7 @@ use shell::Process;
 
 use super::links::{prefix, share};
 use super::{NET_ADMIN, refused};
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::options::Options;
 use crate::system::{text, write};
 
@@ -68,7 +68,7 @@ fn change(process: &Process, table: &str) -> i32 {
     i32::from(!write(process, ADDED, &rules.iter().map(|rule| format!("{rule}\n")).collect::<String>()))
 }
 
-pub async fn run(process: &Process, found: &Rc<Surroundings>) -> i32 {
+pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     // The chain after `-L` is optional: a word that starts with a dash is the next option.
     let mut words = process.args[1..].to_vec();
     let lists = |word: &String| word.starts_with('-') && (word.ends_with(['L', 'S']) || word.starts_with("--list"));

@@ -7,7 +7,7 @@ use shell::Process;
 
 use super::super::hosts::{address_of, listed};
 use super::super::text;
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 
 /// Interfaces, addresses and routes added by the user, one per line.
 const ADDED: &str = "/run/network/added";
@@ -97,7 +97,7 @@ pub struct Network {
 }
 
 impl Network {
-    pub async fn of(process: &Process, found: &Rc<Surroundings>) -> Self {
+    pub async fn of(process: &Process, found: &Rc<Environment>) -> Self {
         let own = found.node.as_ref().map_or_else(|| own_address(process), |node| node.address());
         let hardware = text(process, "/sys/class/net/eth0/address").trim().to_owned();
         let link = |index, name: &str, mac, address: String| Link {

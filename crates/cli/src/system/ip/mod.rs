@@ -11,7 +11,7 @@ use std::rc::Rc;
 use shell::Process;
 
 use super::{text, write};
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::options::Options;
 pub use links::Network;
 use links::{SPACES, after, prefix, route_to};
@@ -37,7 +37,7 @@ fn refused(process: &Process, why: &str) -> i32 {
 }
 
 /// `ip`
-pub async fn run(process: &Process, found: &Rc<Surroundings>) -> i32 {
+pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     let options = Options::read(&process.args[1..], "-f -family -n -netns", 1);
     let mut words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     let is_namespace = words.first().is_some_and(|object| object.len() > 2 && "netns".starts_with(object));

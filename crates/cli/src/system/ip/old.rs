@@ -7,7 +7,7 @@ use shell::Process;
 
 use super::links::{Link, after, prefix};
 use super::{Network, change, change_route, mtu_of, refused};
-use crate::apart::Surroundings;
+use crate::apart::Environment;
 use crate::options::Options;
 use crate::system::text;
 
@@ -16,7 +16,7 @@ fn mask(length: u32) -> u32 {
 }
 
 /// Runs the program by its name.
-pub async fn run(process: &Process, found: &Rc<Surroundings>) -> i32 {
+pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     let mut network = Network::of(process, found).await;
     let space = process.network();
     let options = Options::read(&process.args[1..], "-i -H -A", usize::MAX);
@@ -125,7 +125,7 @@ fn ifconfig(process: &Process, network: &mut Network, space: &str, options: &Opt
 }
 
 /// `netstat -r`
-pub async fn routes(process: &Process, found: &Rc<Surroundings>, is_numeric: bool) -> i32 {
+pub async fn routes(process: &Process, found: &Rc<Environment>, is_numeric: bool) -> i32 {
     let network = Network::of(process, found).await;
     table(process, &network, &process.network(), is_numeric, false);
     0

@@ -2,9 +2,11 @@
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use json::Value;
-use protocol::{CommandState, CommandView, Ended, FromLab, Input, Inside, Logged, Session, Stream, TerminalId, ToLab};
+use protocol::{
+    CommandState, CommandView, Ended, FromWorld, Input, Inside, Logged, Session, Stream, TerminalId, ToWorld,
+};
 use sim::Drift;
-use world::{Desk, Kubernetes};
+use world::{Driver, Kubernetes};
 
 /// The time between two frames of the page, in microseconds.
 const FRAME: u64 = 20_000;
@@ -36,7 +38,7 @@ impl Stored {
 
 /// A page without a screen: it types, presses buttons, reads, and stores the session.
 pub struct Page {
-    pub desk: Desk,
+    pub driver: Driver,
     pub session: Session,
     /// Commands with results that differ from the stored session.
     pub differ: Vec<CommandView>,
@@ -55,9 +57,9 @@ impl Page {
     pub fn open_drifting(session: Session, drift: Drift) -> Self {
         let mut out = Vec::new();
         let kubernetes = Some(Kubernetes::kubeadm());
-        let desk = Desk::open_drifting(session.clone(), &machine::maker(), kubernetes, drift, &mut out);
+        let driver = Driver::open_drifting(session.clone(), &machine::maker(), kubernetes, drift, &mut out);
         let mut page = Self {
-            desk,
+            driver,
             session,
             differ: Vec::new(),
             printed: vec![String::new(); 8],
@@ -65,22 +67,22 @@ impl Page {
             opened_at: 0,
             tags: 0,
         };
-        while !out.contains(&FromLab::Ready) {
+        while !out.contains(&FromWorld::Ready) {
             page.take(std::mem::take(&mut out));
-            page.desk.pump(0, &mut || true, &mut out);
+            page.driver.pump(0, &mut || true, &mut out);
         }
-        page.opened_at = page.desk.world().now();
+        page.opened_at = page.driver.world().now();
         page.take(out);
         page
     }
 
-    fn take(&mut self, out: Vec<FromLab>) {
+    fn take(&mut self, out: Vec<FromWorld>) {
         for message in out {
             match message {
-                FromLab::Logged(logged) => self.log(logged),
-                FromLab::MadeUp(name) => self.session.names.push(name),
-                FromLab::Retold { session, differ } => (self.session, self.differ) = (session, differ),
-                FromLab::Frame(frame) => {
+                FromWorld::Logged(logged) => self.log(logged),
+                FromWorld::MadeUp(name) => self.session.names.push(name),
+                FromWorld::Retold { session, differ } => (self.session, self.differ) = (session, differ),
+                FromWorld::Frame(frame) => {
                     self.session.now = self.session.now.max(frame.now);
                     frame.commands.iter().for_each(|command| self.end(command));
                     for chunk in frame.console {
@@ -89,10 +91,10 @@ impl Page {
                         }
                     }
                 }
-                FromLab::Inside(Inside::Raft(view)) => {
+                FromWorld::Inside(Inside::Raft(view)) => {
                     self.flights = view.flights.iter().map(|flight| flight.id).collect();
                 }
-                FromLab::SessionRefused { reason } => panic!("refused: {reason}"),
+                FromWorld::SessionRefused { reason } => panic!("refused: {reason}"),
                 _ => {}
             }
         }
@@ -112,19 +114,19 @@ impl Page {
 
     pub fn pump(&mut self) {
         let mut out = Vec::new();
-        self.desk.pump(FRAME, &mut || true, &mut out);
+        self.driver.pump(FRAME, &mut || true, &mut out);
         self.take(out);
     }
 
     pub fn wait(&mut self, time: u64) {
-        let until = self.desk.world().now() + time;
-        while self.desk.world().now() < until {
+        let until = self.driver.world().now() + time;
+        while self.driver.world().now() < until {
             self.pump();
         }
     }
 
     pub fn give(&mut self, input: Input) {
-        self.desk.handle(ToLab::Input(input), &mut Vec::new());
+        self.driver.handle(ToWorld::Input(input), &mut Vec::new());
         self.pump();
     }
 
@@ -138,7 +140,7 @@ impl Page {
         let tag = format!("{}x{}", self.session.log.len(), self.tags);
         let from = self.printed[terminal as usize].len();
         self.submit(terminal, &format!("echo b''{tag}; {line}; echo e''{tag}"));
-        let until = self.desk.world().now() + LINE_LIMIT;
+        let until = self.driver.world().now() + LINE_LIMIT;
         loop {
             let printed = &self.printed[terminal as usize][from..];
             if let Some((_, rest)) = printed.split_once(&format!("b{tag}\n"))
@@ -146,7 +148,7 @@ impl Page {
             {
                 return found.lines().map(|line| line.trim_end().to_owned()).collect();
             }
-            if self.desk.world().now() > until {
+            if self.driver.world().now() > until {
                 return vec![format!("(no end) {printed}")];
             }
             self.pump();
@@ -157,7 +159,7 @@ impl Page {
 impl Page {
     /// Whether a program runs in the foreground of a terminal.
     pub fn is_busy(&self, terminal: u32) -> bool {
-        let prompts = self.desk.world().prompts();
+        let prompts = self.driver.world().prompts();
         prompts.iter().any(|prompt| prompt.terminal.0 == terminal && prompt.state == protocol::PromptState::Running)
     }
 
@@ -169,8 +171,8 @@ impl Page {
     pub fn run_at(&mut self, terminal: u32, line: &str) -> Vec<String> {
         let from = self.printed[terminal as usize].len();
         self.submit(terminal, line);
-        let until = self.desk.world().now() + LINE_LIMIT;
-        while self.is_busy(terminal) && self.desk.world().now() < until {
+        let until = self.driver.world().now() + LINE_LIMIT;
+        while self.is_busy(terminal) && self.driver.world().now() < until {
             self.pump();
         }
         self.pump();

@@ -24,7 +24,7 @@ pub static POD_DISRUPTION_BUDGET: Command = Command::leaf(
 .aliases(&["pdb"])
 .examples(&[("Keep at least one pod", "kubectl create pdb web --selector=app=web --min-available=1")]);
 
-/// Converts a selector to its form in objects (`metav1.ParseToLabelSelector`).
+/// Converts a selector to its form in objects (`metav1.ParseToWorldelSelector`).
 fn label_selector(text: &str) -> Result<Value, Failure> {
     let (mut labels, mut expressions) = (Map::new(), Vec::new());
     for requirement in requirements(text) {

@@ -1,4 +1,4 @@
-//! The state of Kubernetes as known to the page, combined from the lab's updates.
+//! The state of Kubernetes as known to the page, combined from the world's updates.
 
 use protocol::{ComponentView, KubernetesNews, NodeView, PodPhase, PodView, ServiceView};
 use std::{cmp::Ordering, sync::Arc};

@@ -7,7 +7,7 @@ use sim::NodeId;
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
-/// Sends questions to the [`Far`](crate::Far) end. The answer is synchronous: for the lab it is a function call.
+/// Sends questions to the [`MachineServer`](crate::MachineServer) end. The answer is synchronous: for the world it is a function call.
 pub trait Channel {
     /// The answer, or `None` until the other end exists. From then on it always answers.
     fn ask(&self, question: &[u8]) -> Option<Vec<u8>>;
@@ -25,7 +25,7 @@ struct Connection {
 /// Until the other end exists, it queues changes with their times and replays them later. The result is the same as
 /// long as nothing that communicates runs on the machine: there is no session, and no kubelet watches its manifests.
 /// Other worlds wait for the machine to load (see [`Machine::is_here`]).
-pub struct Near(Rc<Remote>);
+pub struct MachineClient(Rc<Remote>);
 
 /// The state shared by a machine and its jobs.
 struct Remote {
@@ -50,7 +50,7 @@ struct State {
     caught_up: Turn,
 }
 
-impl Near {
+impl MachineClient {
     /// Creates machines at the other end of the channel.
     pub fn maker(channel: Box<dyn Channel>) -> Maker {
         let connection = Rc::new(Connection { channel, last: Cell::new(0) });
@@ -131,7 +131,7 @@ impl Remote {
                 return;
             }
             state.caught_up.sendings.extend(turn.sendings);
-            state.caught_up.orders.extend(turn.orders);
+            state.caught_up.requests.extend(turn.requests);
             state.caught_up.container_events.extend(turn.container_events);
             match turn.next_timer.filter(|next| *next <= until) {
                 Some(next) => at = next.max(at),
@@ -172,7 +172,7 @@ impl Remote {
     }
 }
 
-impl Machine for Near {
+impl Machine for MachineClient {
     fn is_here(&self) -> bool {
         self.0.try_connect()
     }
@@ -197,9 +197,9 @@ impl Machine for Near {
         }
         let mut whole = std::mem::take(&mut self.0.state.borrow_mut().caught_up);
         whole.sendings.extend(turn.sendings);
-        whole.orders.extend(turn.orders);
+        whole.requests.extend(turn.requests);
         whole.container_events.extend(turn.container_events);
-        Turn { sendings: whole.sendings, orders: whole.orders, container_events: whole.container_events, ..turn }
+        Turn { sendings: whole.sendings, requests: whole.requests, container_events: whole.container_events, ..turn }
     }
 
     fn deliver(&mut self, arrival: Arrival) {
@@ -295,7 +295,7 @@ impl Machine for Near {
     fn exec(&mut self, script: &str, session: SessionId) -> Box<dyn Job> {
         let id = self.0.connection.next_id();
         self.0.tell(Tell::Exec { job: id, script: script.to_owned(), session });
-        Box::new(NearJob { machine: self.0.clone(), id })
+        Box::new(RemoteJob { machine: self.0.clone(), id })
     }
 
     fn fork(&self) -> Box<dyn Machine> {
@@ -313,12 +313,12 @@ impl Drop for Remote {
     }
 }
 
-struct NearJob {
+struct RemoteJob {
     machine: Rc<Remote>,
     id: u32,
 }
 
-impl NearJob {
+impl RemoteJob {
     fn content(&self, what: Ask) -> Vec<u8> {
         match self.machine.ask(what) {
             Some(Answer::Content(Some(content))) => content,
@@ -327,7 +327,7 @@ impl NearJob {
     }
 }
 
-impl Job for NearJob {
+impl Job for RemoteJob {
     fn stdout(&self) -> Vec<u8> {
         self.content(Ask::Stdout { job: self.id })
     }
@@ -348,7 +348,7 @@ impl Job for NearJob {
     }
 }
 
-impl Drop for NearJob {
+impl Drop for RemoteJob {
     fn drop(&mut self) {
         self.machine.send(What::Tell(Tell::DropJob { job: self.id }));
     }

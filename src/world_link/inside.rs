@@ -1,13 +1,13 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
 use crate::reactive::RwSignal;
-use protocol::{Inside, KeysView, Look, RaftView, WatchView};
+use protocol::{Inside, KeysView, RaftView, Subscription, WatchView};
 
 /// The signals for the views of the internals; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct InsideSignals {
-    /// The current request to the lab.
-    pub look: RwSignal<Look>,
+    /// The current subscription.
+    pub subscription: RwSignal<Subscription>,
     pub raft: RwSignal<RaftView>,
     pub keys: RwSignal<KeysView>,
     pub watches: RwSignal<Vec<WatchView>>,
@@ -18,7 +18,7 @@ pub struct InsideSignals {
 impl InsideSignals {
     pub fn new() -> Self {
         Self {
-            look: RwSignal::default(),
+            subscription: RwSignal::default(),
             raft: RwSignal::default(),
             keys: RwSignal::default(),
             watches: RwSignal::default(),

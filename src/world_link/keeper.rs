@@ -4,7 +4,7 @@ use crate::{
     session::{self, Record},
     storage,
 };
-use protocol::{Exercise, Frame, Input, Logged, MadeUp, Session, Setup, TerminalId};
+use protocol::{Frame, Input, LabSetup, Logged, MadeUp, Session, Setup, TerminalId};
 
 /// The session, and whether the stored copy is outdated.
 pub struct Keeper {
@@ -46,7 +46,7 @@ impl Keeper {
 
     /// The storage key of this session.
     pub(super) fn key(&self) -> &'static str {
-        if self.record.session().exercise.is_some() { session::KEY_LAB } else { session::KEY }
+        if self.record.session().lab.is_some() { session::KEY_LAB } else { session::KEY }
     }
 
     /// Starts another session with this world, or with the lab's world in a lab. Saves the old session, in case the
@@ -57,8 +57,8 @@ impl Keeper {
             put_aside(&text, self.key());
         }
         storage::remove(self.key());
-        let record = match self.record.session().exercise.clone() {
-            Some(exercise) => Record::of_exercise(random_seed(), exercise),
+        let record = match self.record.session().lab.clone() {
+            Some(lab) => Record::of_lab(random_seed(), lab),
             None => Record::fresh(random_seed(), setup),
         };
         *self = Self::of(record, self.first);
@@ -68,14 +68,14 @@ impl Keeper {
 
     /// Replaces the current world with that of a lab. The learner's own session stays stored; a session of another lab
     /// is dropped.
-    pub fn start_exercise(&mut self, exercise: Exercise) {
+    pub fn start_lab(&mut self, lab: LabSetup) {
         self.store();
-        *self = Self::of(Record::of_exercise(random_seed(), exercise), self.first);
+        *self = Self::of(Record::of_lab(random_seed(), lab), self.first);
         self.store();
     }
 
     /// Returns to the learner's own session, and drops that of the lab.
-    pub fn leave_exercise(&mut self) -> Option<String> {
+    pub fn leave_lab(&mut self) -> Option<String> {
         storage::remove(session::KEY_LAB);
         let (own, trouble) = Self::restore(self.first);
         *self = own;
@@ -94,15 +94,15 @@ impl Keeper {
     }
 
     /// The lab of this session.
-    pub fn exercise(&self) -> Option<String> {
-        self.record.session().exercise.as_ref().map(|exercise| exercise.name.clone())
+    pub fn lab(&self) -> Option<String> {
+        self.record.session().lab.as_ref().map(|lab| lab.name.clone())
     }
 
     /// The world that the learner has chosen, or that of the lab if it has Kubernetes.
     pub fn setup(&self) -> Setup {
         let session = self.record.session();
-        match &session.exercise {
-            Some(exercise) => exercise.kubernetes.map_or(session.setup, Setup::Kubernetes),
+        match &session.lab {
+            Some(lab) => lab.kubernetes.map_or(session.setup, Setup::Kubernetes),
             None => session.setup,
         }
     }
@@ -161,7 +161,7 @@ impl Keeper {
     /// Stores the session. Returns whether the browser accepted it. A default world without inputs is not stored.
     pub fn store(&mut self) -> bool {
         self.marked = false;
-        if !self.is_touched() && self.exercise().is_none() && self.setup() == self.first {
+        if !self.is_touched() && self.lab().is_none() && self.setup() == self.first {
             return true;
         }
         session::to_text(self.record.session()).is_ok_and(|text| storage::write(self.key(), &text))

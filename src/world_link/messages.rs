@@ -1,52 +1,52 @@
 //! Handles the messages from the worker.
 
-use super::{CheckState, Clock, Completion, Followed, Inner, Lab, Notice, Phase};
+use super::{CheckState, Clock, Completion, Followed, Inner, Notice, Phase, WorldLink};
 use crate::session;
 use leptos::prelude::{UpdateValue, WithValue};
-use protocol::{Frame, FromLab, Logged, ToLab, Verdict};
+use protocol::{Frame, FromWorld, Logged, ToWorld, Verdict};
 
-impl Lab {
-    pub(super) fn handle_message(self, message: FromLab) {
+impl WorldLink {
+    pub(super) fn handle_message(self, message: FromWorld) {
         // A world first reports that it is ready; earlier messages are from the previous world.
         let is_about_start = matches!(
             message,
-            FromLab::Loaded
-                | FromLab::Replaying { .. }
-                | FromLab::Ready
-                | FromLab::Retold { .. }
-                | FromLab::SessionRefused { .. }
+            FromWorld::Loaded
+                | FromWorld::Replaying { .. }
+                | FromWorld::Ready
+                | FromWorld::Retold { .. }
+                | FromWorld::SessionRefused { .. }
         );
         if !is_about_start && self.phase.with_untracked(|phase| *phase != Phase::Ready) {
             return;
         }
         match message {
-            FromLab::Loaded => self.start_session(),
-            FromLab::Replaying { at, until } => {
+            FromWorld::Loaded => self.start_session(),
+            FromWorld::Replaying { at, until } => {
                 self.inner.update_value(|inner| inner.replayed = at);
                 self.phase.set(Phase::Replaying((at * 100).checked_div(until).unwrap_or(100).min(100)));
             }
-            FromLab::Ready => {
+            FromWorld::Ready => {
                 self.phase.set(Phase::Ready);
                 self.run_queued();
             }
-            FromLab::SessionRefused { reason } => self.session_refused(&reason),
-            FromLab::Retold { session, differ } => self.retold(session, &differ),
-            FromLab::MadeUp(name) => self.inner.update_value(|inner| inner.keeper.name(name)),
-            FromLab::Logged(logged) => self.add_input(logged),
-            FromLab::Frame(frame) => self.show(&frame),
-            FromLab::Completion { id, start, candidates } => {
+            FromWorld::SessionRefused { reason } => self.session_refused(&reason),
+            FromWorld::Retold { session, differ } => self.retold(session, &differ),
+            FromWorld::MadeUp(name) => self.inner.update_value(|inner| inner.keeper.name(name)),
+            FromWorld::Logged(logged) => self.add_input(logged),
+            FromWorld::Frame(frame) => self.show(&frame),
+            FromWorld::Completion { id, start, candidates } => {
                 let start = usize::try_from(start).unwrap_or(usize::MAX);
                 self.completion.set(Some(Completion { id, start, candidates }));
             }
-            FromLab::Kubernetes(news) => {
+            FromWorld::Kubernetes(news) => {
                 self.kubernetes.update(|known| known.take(news));
                 self.run_queued();
             }
-            FromLab::Inside(inside) => self.inside.take(inside),
-            FromLab::Story(story) => self.show_story(story),
-            FromLab::Verdict { id, verdict } => self.show_verdict(id, verdict),
-            FromLab::Fetching(fetching) => self.fetching.set(fetching),
-            FromLab::Waterfall(found) => {
+            FromWorld::Inside(inside) => self.inside.take(inside),
+            FromWorld::Story(story) => self.show_story(story),
+            FromWorld::Verdict { id, verdict } => self.show_verdict(id, verdict),
+            FromWorld::Fetching(fetching) => self.fetching.set(fetching),
+            FromWorld::Waterfall(found) => {
                 self.followed.set(found.map_or(Followed::Forgotten, Followed::Found));
             }
         }
@@ -57,17 +57,17 @@ impl Lab {
         // Earlier inputs went to the previous world, or to none.
         self.inner.update_value(|inner| inner.sent.clear());
         let session = self.inner.with_value(|inner| inner.keeper.session());
-        self.send(&ToLab::Start(session));
-        self.send(&ToLab::Inspect(self.selected.get_untracked()));
-        self.send(&ToLab::Look(self.inside.look.get_untracked()));
+        self.send(&ToWorld::Start(session));
+        self.send(&ToWorld::Inspect(self.selected.get_untracked()));
+        self.send(&ToWorld::Subscribe(self.inside.subscription.get_untracked()));
     }
 
     /// Explains why the simulation continues with another world than that of the session.
     fn session_refused(self, reason: &str) {
         self.inner.update_value(|inner| inner.keeper.put_aside_refused());
-        let text = if self.exercise.get_untracked().is_some() {
+        let text = if self.lab.get_untracked().is_some() {
             // The learner's own cluster still exists.
-            self.leave_exercise();
+            self.leave_lab();
             format!("The lab could not be started: {reason}. Your own cluster is back.")
         } else {
             format!("The stored session could not be replayed: {reason}. A fresh cluster was started.")

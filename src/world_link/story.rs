@@ -1,11 +1,11 @@
 //! The story of a command: which commands have one, and the step that the diagram shows.
 
-use super::{Known, Lab, Notice, Phase};
+use super::{Known, Notice, Phase, WorldLink};
 use crate::{
     component::LEARNER,
     reactive::{Effect, RwSignal},
 };
-use protocol::{Frame, MemberView, Story, ToLab, WireMessage};
+use protocol::{Frame, MemberView, Story, ToWorld, WireMessage};
 
 /// The prefix in an address that leads to a step of a story, followed by the number of the command, a dot, and the
 /// step.
@@ -84,11 +84,11 @@ impl Playback {
     }
 }
 
-impl Lab {
+impl WorldLink {
     /// Requests the story of a command.
     pub fn replay(self, command: u64) {
         self.playback.linked.set(None);
-        self.send(&ToLab::Replay(command));
+        self.send(&ToWorld::Replay(command));
     }
 
     /// Shows the step in the page's link as soon as the cluster is ready.
@@ -99,7 +99,7 @@ impl Lab {
             if self.phase.get() == Phase::Ready
                 && let Some((command, _)) = self.playback.linked.get_untracked()
             {
-                self.send(&ToLab::Replay(command));
+                self.send(&ToWorld::Replay(command));
             }
         });
     }

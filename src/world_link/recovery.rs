@@ -3,7 +3,7 @@
 //! To find that command, the session is replayed without one suspect at a time, the most likely first, until the world
 //! continues to work.
 
-use super::{Lab, Notice, Phase};
+use super::{Notice, Phase, WorldLink};
 use leptos::prelude::UpdateValue;
 use protocol::{Input, Logged, REPLAY_REPORT_INTERVAL, Session, TerminalId};
 
@@ -83,7 +83,7 @@ fn name(input: &Input) -> String {
     }
 }
 
-impl Lab {
+impl WorldLink {
     /// Opens the session again without the input that caused the panic; `false` if that was not found.
     pub(super) fn recover(self) -> bool {
         let is_ready = self.phase.get_untracked() == Phase::Ready;
@@ -135,7 +135,7 @@ mod tests {
         session
     }
 
-    /// The names of the suspects in order. The lab must accept every session.
+    /// The names of the suspects in order. The world must accept every session.
     fn suspects(mut recovery: Recovery) -> Vec<String> {
         let next = || {
             let (session, name) = recovery.next()?;

@@ -1,10 +1,10 @@
 //! Replaces the current session with another one: a shared session, a saved one, or an earlier state of the same one.
 //! The current session is saved before that, and can be restored.
 
-use super::{Keeper, Lab, Notice, Phase};
+use super::{Keeper, Notice, Phase, WorldLink};
 use crate::{dom, session, storage};
 use leptos::prelude::{UpdateValue, WithValue};
-use protocol::{ClockControl, CommandView, Logged, Session, ToLab};
+use protocol::{ClockControl, CommandView, Logged, Session, ToWorld};
 
 /// How long an opened session may take to become ready, in milliseconds.
 const PATIENCE: i32 = 120_000;
@@ -16,13 +16,13 @@ impl Keeper {
     /// # Errors
     /// While the learner works on a lab, because there would be two sessions to save.
     fn take_over(&mut self, session: Session) -> Result<bool, String> {
-        if let Some(here) = self.exercise()
-            && session.exercise.as_ref().is_none_or(|exercise| exercise.name != here)
+        if let Some(here) = self.lab()
+            && session.lab.as_ref().is_none_or(|lab| lab.name != here)
         {
             return Err("you are working on a lab; leave the lab first".to_owned());
         }
         self.store();
-        let aside = session.exercise.is_none() == self.exercise().is_none() && self.put_aside_present();
+        let aside = session.lab.is_none() == self.lab().is_none() && self.put_aside_present();
         self.replace(session);
         Ok(aside)
     }
@@ -51,11 +51,11 @@ pub fn aside() -> Option<Session> {
 
 /// Whether `whole` is a continuation of `session`.
 fn begins(session: &Session, whole: &Session) -> bool {
-    let same = session.seed == whole.seed && session.setup == whole.setup && session.exercise == whole.exercise;
+    let same = session.seed == whole.seed && session.setup == whole.setup && session.lab == whole.lab;
     same && whole.log.starts_with(&session.log)
 }
 
-impl Lab {
+impl WorldLink {
     /// The inputs of the session, oldest first.
     pub fn inputs(self) -> Vec<Logged> {
         self.session().log
@@ -97,7 +97,7 @@ impl Lab {
         self.notice.set(Some(Notice { text, kept: Some(session::KEY_ASIDE) }));
         self.begin_here();
         // Sent after the session, whose replay continues although the clock is paused.
-        self.send(&ToLab::Clock(ClockControl::Pause));
+        self.send(&ToWorld::Clock(ClockControl::Pause));
     }
 
     /// Opens a session from a link or a file.

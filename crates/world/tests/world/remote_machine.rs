@@ -1,26 +1,28 @@
 //! The learner's machine in a module of its own. The events must not depend on where the machine is, or when it
 //! finishes loading.
 
-use machine_api::{Channel, Far, Maker, Near};
-use protocol::{ClockControl, Exercise, Fault, FromLab, Input, Logged, Preparation, Session, Setup, TerminalId, ToLab};
+use machine_api::{Channel, MachineClient, MachineServer, Maker};
+use protocol::{
+    ClockControl, Fault, FromWorld, Input, LabSetup, Logged, Preparation, Session, Setup, TerminalId, ToWorld,
+};
 use std::{
     cell::{Cell, RefCell},
     rc::Rc,
 };
-use world::Desk;
+use world::Driver;
 
 const FRAME: u64 = 16_000;
 const SECOND: u64 = 1_000_000;
 
 /// A second module in the same program, which is available once `here` is true.
 struct Module {
-    far: RefCell<Far>,
+    server: RefCell<MachineServer>,
     here: Rc<Cell<bool>>,
 }
 
 impl Channel for Module {
     fn ask(&self, question: &[u8]) -> Option<Vec<u8>> {
-        self.here.get().then(|| self.far.borrow_mut().answer(question))
+        self.here.get().then(|| self.server.borrow_mut().answer(question))
     }
 }
 
@@ -29,7 +31,7 @@ fn elsewhere(here: &Rc<Cell<bool>>) -> Maker {
 }
 
 fn module(machines: Maker, here: &Rc<Cell<bool>>) -> Maker {
-    Near::maker(Box::new(Module { far: RefCell::new(Far::new(machines)), here: here.clone() }))
+    MachineClient::maker(Box::new(Module { server: RefCell::new(MachineServer::new(machines)), here: here.clone() }))
 }
 
 thread_local! {
@@ -64,27 +66,27 @@ struct Seen {
 
 /// Plays a session for `frames` frames; `before` returns the page's messages before each frame. A machine in another
 /// module finishes loading before the frame `comes`.
-fn play(session: Session, machines: &Maker, frames: u64, mut before: impl FnMut(u64) -> Vec<ToLab>) -> Seen {
+fn play(session: Session, machines: &Maker, frames: u64, mut before: impl FnMut(u64) -> Vec<ToWorld>) -> Seen {
     let (mut seen, mut out) = (Seen::default(), Vec::new());
-    let mut desk = Desk::open(session, machines, None, &mut out);
+    let mut driver = Driver::open(session, machines, None, &mut out);
     for frame in 0..frames {
-        before(frame).into_iter().for_each(|message| desk.handle(message, &mut out));
-        desk.pump(FRAME, &mut || true, &mut out);
+        before(frame).into_iter().for_each(|message| driver.handle(message, &mut out));
+        driver.pump(FRAME, &mut || true, &mut out);
         for said in out.drain(..) {
             match said {
-                FromLab::Frame(frame) => seen.text.extend(frame.console.into_iter().map(|chunk| chunk.text)),
-                FromLab::Logged(logged) => seen.log.push(logged),
-                FromLab::Ready => seen.ready_at = Some(frame),
+                FromWorld::Frame(frame) => seen.text.extend(frame.console.into_iter().map(|chunk| chunk.text)),
+                FromWorld::Logged(logged) => seen.log.push(logged),
+                FromWorld::Ready => seen.ready_at = Some(frame),
                 _ => {}
             }
         }
     }
-    (seen.hash, seen.now) = (desk.world().trace_hash(), desk.world().now());
+    (seen.hash, seen.now) = (driver.world().trace_hash(), driver.world().now());
     seen
 }
 
 /// The learner's inputs at each frame: commands, files, faults, terminals.
-fn learner(frame: u64) -> Vec<ToLab> {
+fn learner(frame: u64) -> Vec<ToWorld> {
     let submit = |terminal, text: &str| Input::Submit { terminal: TerminalId(terminal), text: text.into() };
     let fault = |component: &str, fault| Input::Fault { component: component.into(), fault };
     let inputs = match frame {
@@ -96,11 +98,11 @@ fn learner(frame: u64) -> Vec<ToLab> {
         500 => vec![submit(0, "kill %1; etcdctl endpoint status --cluster -w table\n")],
         _ => Vec::new(),
     };
-    inputs.into_iter().map(ToLab::Input).collect()
+    inputs.into_iter().map(ToWorld::Input).collect()
 }
 
 /// Inputs that use programs in parts that load on demand: in pipes, in the background, and several at the same time.
-fn learner_of_parts(frame: u64) -> Vec<ToLab> {
+fn learner_of_parts(frame: u64) -> Vec<ToWorld> {
     let text = match frame {
         130 => "for i in 1 2 3; do etcdctl put key$i $RANDOM; done | sort | uniq -c\n",
         135 => "sleep 0.01 & curl -s 127.0.0.1:2379/version | jq -c .; seq 3 | tac; date\n",
@@ -108,7 +110,7 @@ fn learner_of_parts(frame: u64) -> Vec<ToLab> {
         230 => "etcdctl lock name echo held | sed s/held/was-held/\n",
         _ => return Vec::new(),
     };
-    vec![ToLab::Input(Input::Submit { terminal: TerminalId(0), text: text.into() })]
+    vec![ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: text.into() })]
 }
 
 fn fresh() -> Session {
@@ -140,8 +142,8 @@ fn inputs_wait_until_the_machine_has_loaded() {
     let early = play(fresh(), &elsewhere(&here), 400, |frame| {
         here.set(frame >= 150);
         let text = "etcdctl put early bird\n".into();
-        let submit = ToLab::Input(Input::Submit { terminal: TerminalId(0), text });
-        let kill = ToLab::Input(Input::Fault { component: "etcd-2".into(), fault: Fault::Kill });
+        let submit = ToWorld::Input(Input::Submit { terminal: TerminalId(0), text });
+        let kill = ToWorld::Input(Input::Fault { component: "etcd-2".into(), fault: Fault::Kill });
         if frame == 20 { vec![submit, kill] } else { Vec::new() }
     });
     assert!(early.text.contains("OK"), "{}", early.text);
@@ -152,15 +154,15 @@ fn inputs_wait_until_the_machine_has_loaded() {
 
 #[test]
 fn the_replay_of_commands_waits_for_the_machine() {
-    let exercise = Exercise {
+    let lab = LabSetup {
         name: "somewhere".into(),
         members: 3,
         steps: vec![Preparation::Script("etcdctl put lab prepared".into())],
-        ..Exercise::default()
+        ..LabSetup::default()
     };
     let recorded = play(fresh(), &machine::maker(), 700, learner);
     let stored = Session { log: recorded.log, now: 11 * SECOND, ..fresh() };
-    for session in [stored, Session::of_exercise(7, exercise)] {
+    for session in [stored, Session::of_lab(7, lab)] {
         let same = play(session.clone(), &machine::maker(), 300, |_| Vec::new());
         let here = Rc::new(Cell::new(false));
         let late = play(session, &elsewhere(&here), 600, |frame| {
@@ -177,7 +179,7 @@ fn a_control_plane_waits_for_the_machine_that_starts_etcd() {
     let session = || Session::fresh(7, Setup::ControlPlane);
     let typed = |frame| {
         let text = "cd /etc/kubernetes/pki/etcd; etcdctl --endpoints=https://127.0.0.1:2379 --cacert=ca.crt --cert=server.crt --key=server.key put a b\n".into();
-        let submit = ToLab::Input(Input::Submit { terminal: TerminalId(0), text });
+        let submit = ToWorld::Input(Input::Submit { terminal: TerminalId(0), text });
         if frame == 400 { vec![submit] } else { Vec::new() }
     };
     let same = play(session(), &machine::maker(), 500, typed);
@@ -227,21 +229,21 @@ fn programs_behave_the_same_if_their_code_loads_late() {
 fn the_world_continues_while_a_check_waits_for_code() {
     let script = "test $(echo '{\"a\": 7}' | jq .a) = 7 && echo seven";
     let mut asked = None;
-    let mut desk = Desk::open(fresh(), &in_parts(), None, &mut Vec::new());
+    let mut driver = Driver::open(fresh(), &in_parts(), None, &mut Vec::new());
     let mut out = Vec::new();
     let (mut verdicts, mut told) = (Vec::new(), Vec::new());
     for frame in 0..200 {
         parts_come(&mut asked, frame, 40);
         if frame == 100 {
-            desk.handle(ToLab::Check { id: 5, script: script.into() }, &mut out);
+            driver.handle(ToWorld::Check { id: 5, script: script.into() }, &mut out);
         }
-        let before = desk.world().now();
-        desk.pump(FRAME, &mut || true, &mut out);
-        assert!(frame == 0 || desk.world().now() > before, "frame {frame}");
+        let before = driver.world().now();
+        driver.pump(FRAME, &mut || true, &mut out);
+        assert!(frame == 0 || driver.world().now() > before, "frame {frame}");
         for said in out.drain(..) {
             match said {
-                FromLab::Verdict { id, verdict } => verdicts.push((frame, id, verdict.reached, verdict.says)),
-                FromLab::Fetching(fetching) => told.push((frame, fetching)),
+                FromWorld::Verdict { id, verdict } => verdicts.push((frame, id, verdict.reached, verdict.says)),
+                FromWorld::Fetching(fetching) => told.push((frame, fetching)),
                 _ => {}
             }
         }
@@ -253,20 +255,21 @@ fn the_world_continues_while_a_check_waits_for_code() {
 #[test]
 fn completion_waits_for_the_code_of_the_program() {
     let (mut asked, mut answers) = (None, Vec::new());
-    let mut desk = Desk::open(fresh(), &in_parts(), None, &mut Vec::new());
+    let mut driver = Driver::open(fresh(), &in_parts(), None, &mut Vec::new());
     let mut out = Vec::new();
     for frame in 0..200 {
         parts_come(&mut asked, frame, 20);
         if frame == 100 || frame == 110 {
             let line = if frame == 100 { "etcdctl wa" } else { "etcdctl member ad" };
             let cursor = line.len() as u32;
-            desk.handle(ToLab::Complete { id: frame, terminal: TerminalId(0), line: line.into(), cursor }, &mut out);
+            driver
+                .handle(ToWorld::Complete { id: frame, terminal: TerminalId(0), line: line.into(), cursor }, &mut out);
         }
-        let before = desk.world().now();
-        desk.pump(FRAME, &mut || true, &mut out);
-        assert!(frame == 0 || desk.world().now() > before, "the world does not wait for it: frame {frame}");
+        let before = driver.world().now();
+        driver.pump(FRAME, &mut || true, &mut out);
+        assert!(frame == 0 || driver.world().now() > before, "the world does not wait for it: frame {frame}");
         for said in out.drain(..) {
-            if let FromLab::Completion { id, candidates, .. } = said {
+            if let FromWorld::Completion { id, candidates, .. } = said {
                 answers.extend(candidates.into_iter().map(|candidate| (frame, id, candidate.text)));
             }
         }
@@ -277,22 +280,22 @@ fn completion_waits_for_the_code_of_the_program() {
 #[test]
 fn a_clock_step_waits_for_the_code_of_a_program() {
     let mut asked = None;
-    let mut desk = Desk::open(fresh(), &in_parts(), None, &mut Vec::new());
+    let mut driver = Driver::open(fresh(), &in_parts(), None, &mut Vec::new());
     let mut out = Vec::new();
     let mut stood_at = Vec::new();
     for frame in 0..200 {
         parts_come(&mut asked, frame, 30);
         if frame == 100 {
             let text = "etcdctl lock name echo\n".into();
-            desk.handle(ToLab::Clock(ClockControl::Pause), &mut out);
-            desk.handle(ToLab::Input(Input::Submit { terminal: TerminalId(0), text }), &mut out);
+            driver.handle(ToWorld::Clock(ClockControl::Pause), &mut out);
+            driver.handle(ToWorld::Input(Input::Submit { terminal: TerminalId(0), text }), &mut out);
         }
         if frame == 101 {
-            desk.handle(ToLab::Clock(ClockControl::Step), &mut out);
+            driver.handle(ToWorld::Clock(ClockControl::Step), &mut out);
         }
-        desk.pump(FRAME, &mut || true, &mut out);
+        driver.pump(FRAME, &mut || true, &mut out);
         if frame >= 101 {
-            stood_at.push(desk.world().now());
+            stood_at.push(driver.world().now());
         }
     }
     let (first, last) = (stood_at[0], stood_at[98]);

@@ -1,4 +1,4 @@
-//! The page's connection to the lab: the known state of the world, and requests to it.
+//! The page's connection to the world: its known state, and requests to it.
 
 mod branch;
 mod inside;
@@ -20,8 +20,8 @@ pub use keeper::random_seed;
 pub use kubernetes::Known;
 use leptos::prelude::*;
 use protocol::{
-    Candidate, ClockControl, CommandView, Details, Exercise, Fault, Frame, FromLab, Input, MemberView, Nodes,
-    PromptView, Setup, TerminalId, ToLab, Verdict, Waterfall,
+    Candidate, ClockControl, CommandView, Details, Fault, Frame, FromWorld, Input, LabSetup, MemberView, Nodes,
+    PromptView, Setup, TerminalId, ToWorld, Verdict, Waterfall,
 };
 use recovery::{Recovery, is_panic};
 use std::collections::VecDeque;
@@ -29,9 +29,9 @@ use std::rc::Rc;
 use story::Playback;
 pub use story::{REPLAY_PARAMETER, Scene, Shot};
 use terminals::Terminals;
-use worker::{LabWorker, Report};
+use worker::{Report, WorldWorker};
 
-/// The state of the lab.
+/// The state of the world.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Phase {
     /// The worker has not been requested yet, because the page paints first.
@@ -102,7 +102,7 @@ type FrameListener = Rc<dyn Fn(&Frame)>;
 type ResetListener = Rc<dyn Fn()>;
 
 struct Inner {
-    worker: Option<LabWorker>,
+    worker: Option<WorldWorker>,
     keeper: Keeper,
     on_frame: Vec<FrameListener>,
     on_reset: Vec<ResetListener>,
@@ -115,7 +115,7 @@ struct Inner {
     recovery: Option<Recovery>,
     /// Whether the cluster is set up, or old enough to be considered so.
     is_settled: bool,
-    /// When the time in [`Lab::clock`] last changed, in milliseconds of the page.
+    /// When the time in [`WorldLink::clock`] last changed, in milliseconds of the page.
     clock_shown_at: f64,
     next_completion: u64,
     next_check: u64,
@@ -123,9 +123,9 @@ struct Inner {
     begun: u64,
 }
 
-/// The lab as known to the page; a handle that can be copied.
+/// The world as known to the page; a handle that can be copied.
 #[derive(Clone, Copy)]
-pub struct Lab {
+pub struct WorldLink {
     router: Router,
     pub phase: RwSignal<Phase>,
     pub notice: RwSignal<Option<Notice>>,
@@ -149,7 +149,7 @@ pub struct Lab {
     pub inside: InsideSignals,
     pub playback: Playback,
     /// The name of the lab to which this world belongs; `None` in the learner's own cluster.
-    pub exercise: RwSignal<Option<String>>,
+    pub lab: RwSignal<Option<String>>,
     pub verdict: RwSignal<CheckState>,
     /// The last verdict, even if the learner did not request it.
     pub last_verdict: RwSignal<Option<Verdict>>,
@@ -160,12 +160,12 @@ pub struct Lab {
     inner: StoredValue<Inner, LocalStorage>,
 }
 
-impl Lab {
+impl WorldLink {
     /// Restores the stored session, or starts one with the world `first`. [`Self::load`] starts the worker.
     pub fn new(router: Router, first: Setup) -> Self {
         let (keeper, trouble) = Keeper::restore(first);
-        let exercise = keeper.exercise();
-        let lab = Self {
+        let lab = keeper.lab();
+        let world = Self {
             router,
             phase: RwSignal::new(Phase::Waiting),
             notice: RwSignal::new(trouble.map(|text| Notice { text, kept: Some(session::KEY_ASIDE) })),
@@ -183,7 +183,7 @@ impl Lab {
             waits: RwSignal::default(),
             inside: InsideSignals::new(),
             playback: Playback::new(),
-            exercise: RwSignal::new(exercise),
+            lab: RwSignal::new(lab),
             verdict: RwSignal::new(CheckState::Nothing),
             last_verdict: RwSignal::default(),
             fetching: RwSignal::new(false),
@@ -206,16 +206,16 @@ impl Lab {
         };
         if let Some(window) = dom::window() {
             // The last opportunity to store what was typed.
-            dom::listen(&window, "pagehide", move |_: web_sys::Event| lab.store_now());
+            dom::listen(&window, "pagehide", move |_: web_sys::Event| world.store_now());
         }
-        Effect::new(move |_| lab.send(&ToLab::Look(lab.inside.look.get())));
+        Effect::new(move |_| world.send(&ToWorld::Subscribe(world.inside.subscription.get())));
         // The frames contain the facts for the component with an open panel.
         Effect::new(move |_| {
-            let selected = lab.selected.get();
-            lab.details.set(None);
-            lab.send(&ToLab::Inspect(selected));
+            let selected = world.selected.get();
+            world.details.set(None);
+            world.send(&ToWorld::Inspect(selected));
         });
-        lab
+        world
     }
 
     /// Calls a function for every frame, for code that draws without the reactive system.
@@ -232,7 +232,7 @@ impl Lab {
     pub fn load(self) {
         self.forget_world();
         let script = self.router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
-        let spawned = LabWorker::spawn(&script, self.modules(), move |report| self.handle_report(report));
+        let spawned = WorldWorker::spawn(&script, self.modules(), move |report| self.handle_report(report));
         match spawned {
             Ok(worker) => self.inner.update_value(|inner| {
                 // Dropping the old worker ends it.
@@ -264,9 +264,9 @@ impl Lab {
             inner.sent.clear();
             inner.replayed = 0;
         });
-        let exercise = self.inner.with_value(|inner| inner.keeper.exercise());
-        if self.exercise.get_untracked() != exercise {
-            self.exercise.set(exercise);
+        let lab = self.inner.with_value(|inner| inner.keeper.lab());
+        if self.lab.get_untracked() != lab {
+            self.lab.set(lab);
         }
         let listeners = self.inner.with_value(|inner| inner.on_reset.clone());
         listeners.iter().for_each(|listener| listener());
@@ -285,18 +285,18 @@ impl Lab {
             return self.load();
         }
         self.forget_world();
-        self.handle_message(FromLab::Loaded);
+        self.handle_message(FromWorld::Loaded);
     }
 
     /// Replaces the current world with the prepared world of a lab.
-    pub fn start_exercise(self, exercise: Exercise) {
-        self.inner.update_value(|inner| inner.keeper.start_exercise(exercise));
+    pub fn start_lab(self, lab: LabSetup) {
+        self.inner.update_value(|inner| inner.keeper.start_lab(lab));
         self.begin();
     }
 
     /// Leaves the lab and returns to the learner's own cluster.
-    pub fn leave_exercise(self) {
-        let trouble = self.inner.try_update_value(|inner| inner.keeper.leave_exercise()).flatten();
+    pub fn leave_lab(self) {
+        let trouble = self.inner.try_update_value(|inner| inner.keeper.leave_lab()).flatten();
         self.notice.set(trouble.map(|text| Notice { text, kept: Some(session::KEY_ASIDE) }));
         self.begin();
     }
@@ -326,7 +326,7 @@ impl Lab {
                 inner.next_check
             })
             .unwrap_or(0);
-        self.send(&ToLab::Check { id, script });
+        self.send(&ToWorld::Check { id, script });
     }
 
     /// Starts another session with a new seed and this world.
@@ -365,8 +365,8 @@ impl Lab {
     }
 
     /// Sends a message. Does nothing while there is no worker.
-    pub fn send(self, message: &ToLab) {
-        if let ToLab::Input(input) = message {
+    pub fn send(self, message: &ToWorld) {
+        if let ToWorld::Input(input) = message {
             self.inner.update_value(|inner| inner.sent.extend(inner.worker.is_some().then(|| input.clone())));
         }
         let sent = self.inner.with_value(|inner| inner.worker.as_ref().map(|worker| worker.send(message)));
@@ -382,32 +382,32 @@ impl Lab {
 
     /// Submits one or several lines to the terminal.
     pub fn submit(self, text: String) {
-        self.send(&ToLab::Input(Input::Submit { terminal: self.terminal(), text }));
+        self.send(&ToWorld::Input(Input::Submit { terminal: self.terminal(), text }));
     }
 
     /// Ctrl-D on an empty line.
     pub fn end_of_input(self) {
-        self.send(&ToLab::Input(Input::EndOfInput { terminal: self.terminal() }));
+        self.send(&ToWorld::Input(Input::EndOfInput { terminal: self.terminal() }));
     }
 
     pub fn fault(self, component: &str, fault: Fault) {
-        self.send(&ToLab::Input(Input::Fault { component: component.to_owned(), fault }));
+        self.send(&ToWorld::Input(Input::Fault { component: component.to_owned(), fault }));
     }
 
     /// Drops or delays a message in flight.
     pub fn affect_message(self, input: Input) {
-        self.send(&ToLab::Input(input));
+        self.send(&ToWorld::Input(input));
     }
 
     pub fn clock(self, control: ClockControl) {
-        self.send(&ToLab::Clock(control));
+        self.send(&ToWorld::Clock(control));
     }
 
     /// Requests the causal tree of a finished command.
     pub fn follow(self, command: CommandView) {
         let id = command.id;
         self.followed.set(Followed::Asked(command));
-        self.send(&ToLab::Follow(id));
+        self.send(&ToWorld::Follow(id));
     }
 
     /// Requests completions at `cursor`, a byte offset into `line`. Returns the id that the response will have.
@@ -420,7 +420,7 @@ impl Lab {
             })
             .unwrap_or(0);
         let cursor = u32::try_from(cursor).unwrap_or(u32::MAX);
-        self.send(&ToLab::Complete { id, terminal: self.terminal(), line, cursor });
+        self.send(&ToWorld::Complete { id, terminal: self.terminal(), line, cursor });
         id
     }
 

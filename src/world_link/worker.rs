@@ -1,7 +1,7 @@
-//! The Web Worker in which the lab runs.
+//! The Web Worker in which the world runs.
 
 use js_sys::Uint8Array;
-use protocol::{FromLab, ToLab};
+use protocol::{FromWorld, ToWorld};
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast, prelude::Closure};
@@ -9,13 +9,13 @@ use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType
 
 /// A report from the worker.
 pub enum Report {
-    Message(Box<FromLab>),
+    Message(Box<FromWorld>),
     /// The worker has ended; contains the reason for the learner.
     Died(String),
 }
 
 /// A running worker. Dropping it ends it.
-pub struct LabWorker {
+pub struct WorldWorker {
     worker: Worker,
     /// The suffix of its modules' names.
     pub modules: &'static str,
@@ -25,7 +25,7 @@ pub struct LabWorker {
     _on_error: Closure<dyn FnMut(web_sys::Event)>,
 }
 
-impl LabWorker {
+impl WorldWorker {
     /// Starts the script, an ES module that loads the wasm modules with this suffix, and passes its messages to
     /// `report`.
     ///
@@ -46,7 +46,7 @@ impl LabWorker {
                     return;
                 }
                 let Some(bytes) = event.data().dyn_ref::<Uint8Array>().map(Uint8Array::to_vec) else { return };
-                report(match protocol::decode::<FromLab>(&bytes) {
+                report(match protocol::decode::<FromWorld>(&bytes) {
                     Ok(message) => Report::Message(Box::new(message)),
                     Err(reason) => Report::Died(format!("the page cannot read a message of the simulation: {reason}")),
                 });
@@ -73,13 +73,13 @@ impl LabWorker {
     ///
     /// # Errors
     /// If the message cannot be encoded or the worker is gone.
-    pub fn send(&self, message: &ToLab) -> Result<(), String> {
+    pub fn send(&self, message: &ToWorld) -> Result<(), String> {
         let bytes = Uint8Array::from(protocol::encode(message)?.as_slice());
         self.worker.post_message(&bytes).map_err(|_| "the simulation has ended".to_owned())
     }
 }
 
-impl Drop for LabWorker {
+impl Drop for WorldWorker {
     fn drop(&mut self) {
         self.alive.set(false);
         self.worker.set_onmessage(None);

@@ -1,11 +1,11 @@
-//! The far end of the border, where the machines are. It answers the questions of [`Near`](crate::Near).
+//! The far end of the border, where the machines are. It answers the questions of [`MachineClient`](crate::MachineClient).
 
 use crate::question::{Answer, Ask, Question, Tell, What};
 use crate::{Job, Machine, Maker};
 use sorted::SortedMap;
 
 /// The machines in a wasm module of their own, and the jobs that run on them.
-pub struct Far {
+pub struct MachineServer {
     maker: Maker,
     machines: SortedMap<u32, Hosted>,
 }
@@ -22,7 +22,7 @@ impl Hosted {
     }
 }
 
-impl Far {
+impl MachineServer {
     /// Starts without machines; `maker` creates them on request.
     pub fn new(maker: Maker) -> Self {
         Self { maker, machines: SortedMap::new() }

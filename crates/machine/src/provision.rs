@@ -1,7 +1,7 @@
 //! Sets up new machines: files, programs, and the logged-in user.
 
 use crate::{Parts, hosting::Hosting, net::Net, node::Node};
-use cli::{Surroundings, kubeadm::identity, transport::Transport};
+use cli::{Environment, kubeadm::identity, transport::Transport};
 use machine_api::{HOME, Setup};
 use protocol::Nodes;
 use shell::{Files, Os, Session, Vfs};
@@ -122,7 +122,7 @@ pub(crate) fn install_own_programs(os: &Os, parts: Parts, net: &Net, hosting: &H
 /// Installs the programs of all machines, which connect to the cluster through `transport`.
 pub(crate) fn install_programs(os: &Os, parts: Parts, transport: Rc<dyn Transport>, node: &Node, setup: &Setup) {
     let host = setup.kubernetes.then(|| Rc::new(node.hosting.clone()) as Rc<dyn cli::host::Host>);
-    let surroundings = Rc::new(Surroundings {
+    let environment = Rc::new(Environment {
         transport,
         release: cli::Release::new(&setup.version),
         apart: parts.programs,
@@ -130,16 +130,16 @@ pub(crate) fn install_programs(os: &Os, parts: Parts, transport: Rc<dyn Transpor
         node: setup.kubernetes.then(|| Rc::new(node.clone()) as Rc<dyn cli::kubeadm::Node>),
         host: Some(Rc::new(node.hosting.clone())),
     });
-    let mut programs = cli::programs_among(&surroundings, parts.etcdctl);
-    let system = parts.system.program(&surroundings);
+    let mut programs = cli::programs_among(&environment, parts.etcdctl);
+    let system = parts.system.program(&environment);
     programs.extend(cli::system::NAMES.iter().map(|name| (*name, Rc::clone(&system))));
     cli::system::COMPONENTS.iter().for_each(|name| os.register(name, Rc::clone(&system)));
-    let openssl = parts.openssl.program(&surroundings);
+    let openssl = parts.openssl.program(&environment);
     programs.extend(cli::openssl::NAMES.iter().map(|name| (*name, Rc::clone(&openssl))));
     if setup.kubernetes {
         programs.extend(
             [("kubectl", parts.kubectl), ("kubeadm", parts.kubeadm), ("helm", parts.helm), ("kustomize", parts.helm)]
-                .map(|(name, program)| (name, program.program(&surroundings))),
+                .map(|(name, program)| (name, program.program(&environment))),
         );
     }
     for (name, program) in programs {

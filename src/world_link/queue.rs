@@ -2,9 +2,9 @@
 //! and pods are ready. In the first second, `kubectl get nodes` would report that there are none, which is correct but
 //! teaches nothing.
 
-use super::Lab;
+use super::WorldLink;
 use leptos::prelude::{UpdateValue, WithValue};
-use protocol::{Input, PromptState, Setup, ToLab};
+use protocol::{Input, PromptState, Setup, ToWorld};
 
 /// The most scripts in the queue; more can only be a mistake.
 const LIMIT: usize = 200;
@@ -13,7 +13,7 @@ const LIMIT: usize = 200;
 /// to wait.
 const NEW_UNTIL: u64 = 30_000_000;
 
-impl Lab {
+impl WorldLink {
     /// Runs a script from a note: at once if the prompt is free, otherwise after the running program.
     pub fn run(self, script: String) {
         self.inner.update_value(|inner| {
@@ -48,7 +48,7 @@ impl Lab {
     pub fn interrupt(self) {
         self.inner.update_value(|inner| inner.queue.clear());
         self.count_queued(None);
-        self.send(&ToLab::Input(Input::Interrupt { terminal: self.terminal() }));
+        self.send(&ToWorld::Input(Input::Interrupt { terminal: self.terminal() }));
     }
 
     /// Clears the queue for a new world.

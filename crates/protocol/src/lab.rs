@@ -12,7 +12,7 @@ const NAME_MAX: usize = 80;
 
 /// The world of a lab, and the steps that prepare it for the learner.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Exercise {
+pub struct LabSetup {
     /// The lab's address, which links a stored session to its lab.
     pub name: String,
     /// The number of etcd members: 1, 3 or 5.
@@ -38,7 +38,7 @@ pub enum Preparation {
     Servers(String),
 }
 
-impl Exercise {
+impl LabSetup {
     /// Whether the lab can build this world.
     ///
     /// # Errors

@@ -1,19 +1,19 @@
 //! A world as the page sees it: typed commands run, and their effects can be followed and replayed.
 
 use protocol::{
-    CommandState, Fault, Frame, FromLab, Input, Logged, Power, PromptState, Role, Session, Setup, TerminalId, ToLab,
+    CommandState, Fault, Frame, FromWorld, Input, Logged, Power, PromptState, Role, Session, Setup, TerminalId, ToWorld,
 };
-use world::Desk;
+use world::Driver;
 
 /// A page that keeps what it received.
 struct Page {
-    desk: Desk,
+    driver: Driver,
     text: String,
     log: Vec<Logged>,
     last: Frame,
     commands: Vec<protocol::CommandView>,
     wire: Vec<protocol::WireMessage>,
-    said: Vec<FromLab>,
+    said: Vec<FromWorld>,
 }
 
 const SECOND: u64 = 1_000_000;
@@ -21,12 +21,12 @@ const SECOND: u64 = 1_000_000;
 impl Page {
     fn open(session: Session) -> Self {
         let mut said = Vec::new();
-        let desk = Desk::open(session, &machine::maker(), None, &mut said);
+        let driver = Driver::open(session, &machine::maker(), None, &mut said);
         let (log, commands, wire) = (Vec::new(), Vec::new(), Vec::new());
         let mut page =
-            Self { desk, text: String::new(), log, last: Frame::default(), commands, wire, said: Vec::new() };
+            Self { driver, text: String::new(), log, last: Frame::default(), commands, wire, said: Vec::new() };
         page.hear(said);
-        while !page.said.contains(&FromLab::Ready) {
+        while !page.said.contains(&FromWorld::Ready) {
             page.pump(0);
         }
         page
@@ -40,16 +40,16 @@ impl Page {
         self.last.members.iter().map(|member| member.name.as_str()).collect()
     }
 
-    fn hear(&mut self, messages: Vec<FromLab>) {
+    fn hear(&mut self, messages: Vec<FromWorld>) {
         for message in messages {
             match &message {
-                FromLab::Frame(frame) => {
+                FromWorld::Frame(frame) => {
                     self.text.extend(frame.console.iter().map(|chunk| chunk.text.as_str()));
                     self.commands.extend(frame.commands.iter().cloned());
                     self.wire.extend(frame.wire.iter().cloned());
                     self.last = frame.clone();
                 }
-                FromLab::Logged(entry) => self.log.push(entry.clone()),
+                FromWorld::Logged(entry) => self.log.push(entry.clone()),
                 _ => self.said.push(message),
             }
         }
@@ -57,7 +57,7 @@ impl Page {
 
     fn pump(&mut self, wall: u64) {
         let mut out = Vec::new();
-        self.desk.pump(wall, &mut || true, &mut out);
+        self.driver.pump(wall, &mut || true, &mut out);
         self.hear(out);
     }
 
@@ -67,18 +67,18 @@ impl Page {
         }
     }
 
-    fn send(&mut self, message: ToLab) {
+    fn send(&mut self, message: ToWorld) {
         let mut out = Vec::new();
-        self.desk.handle(message, &mut out);
+        self.driver.handle(message, &mut out);
         self.hear(out);
     }
 
     fn submit(&mut self, text: &str) {
-        self.send(ToLab::Input(Input::Submit { terminal: TerminalId(0), text: text.into() }));
+        self.send(ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: text.into() }));
     }
 
     fn press(&mut self, component: &str, fault: Fault) {
-        self.send(ToLab::Input(Input::Fault { component: component.into(), fault }));
+        self.send(ToWorld::Input(Input::Fault { component: component.into(), fault }));
     }
 
     fn leader(&self) -> Option<&str> {
@@ -87,7 +87,7 @@ impl Page {
     }
 
     fn session(&self) -> Session {
-        Session { log: self.log.clone(), now: self.desk.world().now(), ..Session::fresh(7, Setup::default()) }
+        Session { log: self.log.clone(), now: self.driver.world().now(), ..Session::fresh(7, Setup::default()) }
     }
 }
 
@@ -122,8 +122,8 @@ fn the_causal_tree_contains_every_message_of_a_write() {
     page.pass(SECOND);
     let ended = page.commands.iter().rfind(|command| matches!(command.state, CommandState::Ended { code: 0, .. }));
     let id = ended.expect("the command ended well").id;
-    page.send(ToLab::Follow(id));
-    let Some(FromLab::Waterfall(Some(waterfall))) = page.said.pop() else { panic!("no waterfall") };
+    page.send(ToWorld::Follow(id));
+    let Some(FromWorld::Waterfall(Some(waterfall))) = page.said.pop() else { panic!("no waterfall") };
     for member in ["etcd-1", "etcd-2"] {
         let append = |span: &&protocol::WaterfallSpan| {
             span.kind == Some(protocol::WireKind::Append) && span.to.as_deref() == Some(member)
@@ -153,33 +153,33 @@ fn pumping_does_not_affect_a_replay() {
     page.pass(3 * SECOND);
     let session = page.session();
     assert_eq!(session.check(), Ok(()));
-    let hash = page.desk.world().trace_hash();
+    let hash = page.driver.world().trace_hash();
 
     let again = Page::open(session.clone());
-    assert_eq!(again.desk.world().now(), session.now);
-    assert_eq!(again.desk.world().trace_hash(), hash);
+    assert_eq!(again.driver.world().now(), session.now);
+    assert_eq!(again.driver.world().trace_hash(), hash);
     assert_eq!(again.text, page.text);
 
     // A replay in the smallest possible pieces gives the same result.
-    let mut desk = Desk::open(session.clone(), &machine::maker(), None, &mut Vec::new());
+    let mut driver = Driver::open(session.clone(), &machine::maker(), None, &mut Vec::new());
     let mut out = Vec::new();
-    while !out.contains(&FromLab::Ready) {
-        desk.pump(0, &mut || false, &mut out);
+    while !out.contains(&FromWorld::Ready) {
+        driver.pump(0, &mut || false, &mut out);
     }
-    assert_eq!(desk.world().trace_hash(), hash);
+    assert_eq!(driver.world().trace_hash(), hash);
 }
 
 #[test]
 fn a_fork_does_not_affect_its_world() {
     let mut page = Page::fresh();
     page.pass(2 * SECOND);
-    let world = page.desk.world();
+    let world = page.driver.world();
     let (hash, mut fork) = (world.trace_hash(), world.fork());
     let job = fork.begin("etcdctl put fork only && etcdctl get fork");
     let limit = fork.now() + 10 * SECOND;
     fork.run_while(limit, &mut || job.code().is_none());
     assert_eq!((job.code(), job.stdout()), (Some(0), b"OK\nfork\nonly\n".to_vec()));
-    assert_eq!(page.desk.world().trace_hash(), hash);
+    assert_eq!(page.driver.world().trace_hash(), hash);
     page.submit("etcdctl get fork");
     page.pass(SECOND);
     assert!(!page.text.contains("only"), "{}", page.text);
@@ -191,7 +191,7 @@ fn an_endless_loop_can_be_interrupted() {
     page.pass(2 * SECOND);
     page.submit("while true; do :; done");
     page.pass(SECOND);
-    page.send(ToLab::Input(Input::Interrupt { terminal: TerminalId(0) }));
+    page.send(ToWorld::Input(Input::Interrupt { terminal: TerminalId(0) }));
     page.submit("echo still here");
     page.pass(SECOND / 2);
     assert!(page.text.contains("still here\n"), "{}", page.text);
@@ -203,7 +203,7 @@ fn an_invalid_session_is_refused_with_a_reason() {
     session.version = 99;
     let page = Page::open(session);
     assert!(
-        page.said.iter().any(|said| matches!(said, FromLab::SessionRefused { reason } if reason.contains("version")))
+        page.said.iter().any(|said| matches!(said, FromWorld::SessionRefused { reason } if reason.contains("version")))
     );
 }
 
@@ -218,10 +218,10 @@ fn each_setup_has_its_members_and_replays() {
         assert_eq!(page.members(), then, "{setup:?}: {}", page.text);
         let leads = page.leader().map(str::to_owned);
         assert_eq!(leads.is_some(), !then.is_empty(), "{setup:?}: {}", page.text);
-        let now = page.desk.world().now();
+        let now = page.driver.world().now();
         let again = Page::open(Session { log: page.log.clone(), now, ..Session::fresh(7, setup) });
         assert_eq!((again.members(), again.leader()), (page.members(), page.leader()), "{setup:?}");
-        assert_eq!(again.desk.world().trace_hash(), page.desk.world().trace_hash(), "{setup:?}");
+        assert_eq!(again.driver.world().trace_hash(), page.driver.world().trace_hash(), "{setup:?}");
     };
     let of_members = |members| Setup::Etcd { members };
     check(of_members(1), "", &["default"], &["default"]);
@@ -268,11 +268,11 @@ fn the_prompt_returns_after_a_command_shorter_than_a_frame() {
     for line in ["true", "etcdctl put a 1", "etcdctl get a"] {
         let mut out = Vec::new();
         let submit = Input::Submit { terminal: TerminalId(0), text: line.into() };
-        page.desk.handle(ToLab::Input(submit), &mut out);
+        page.driver.handle(ToWorld::Input(submit), &mut out);
         // No report is sent until a second has passed at once.
-        page.desk.pump(SECOND, &mut || true, &mut out);
+        page.driver.pump(SECOND, &mut || true, &mut out);
         let told = out.iter().filter_map(|said| match said {
-            FromLab::Frame(frame) => frame.prompts.iter().find(|prompt| prompt.terminal == TerminalId(0)),
+            FromWorld::Frame(frame) => frame.prompts.iter().find(|prompt| prompt.terminal == TerminalId(0)),
             _ => None,
         });
         let states: Vec<PromptState> = told.map(|prompt| prompt.state).collect();

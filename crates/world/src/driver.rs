@@ -1,4 +1,4 @@
-//! The desk: a world with clock controls, driven by the page. It converts wall time to world time, records the inputs,
+//! The driver: a world with clock controls, driven by the page. It converts wall time to world time, records the inputs,
 //! and reports what changed. The events in the world never depend on how it is pumped.
 
 use crate::{
@@ -13,8 +13,8 @@ use crate::{
 };
 use machine_api::{Maker, Named};
 use protocol::{
-    Candidate, ClockControl, CommandView, ConsoleChunk, Details, Frame, FromLab, Input, Inside, Logged, MemberView,
-    PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, TerminalId, ToLab, Verdict,
+    Candidate, ClockControl, CommandView, ConsoleChunk, Details, Frame, FromWorld, Input, Inside, Logged, MemberView,
+    PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, TerminalId, ToWorld, Verdict,
 };
 use sim::Drift;
 use std::collections::VecDeque;
@@ -36,10 +36,10 @@ const FRAME_MIN_WALL: u64 = 32_000;
 const FETCH_SILENT_WALL: u64 = 300_000;
 
 /// A world and its clock, controlled through the protocol.
-pub struct Desk {
+pub struct Driver {
     world: World,
     machines: Maker,
-    /// Support for worlds with Kubernetes, if this desk has it.
+    /// Support for worlds with Kubernetes, if this driver has it.
     kubernetes: Option<Kubernetes>,
     playing: bool,
     speed: u32,
@@ -73,7 +73,7 @@ pub struct Desk {
     reporter: Option<Box<dyn Reporter>>,
 }
 
-/// A pending [`ToLab::Complete`].
+/// A pending [`ToWorld::Complete`].
 struct PendingCompletion {
     id: u64,
     terminal: TerminalId,
@@ -92,10 +92,10 @@ struct SentState {
     wire: u64,
 }
 
-impl Desk {
+impl Driver {
     /// Creates the world of a session. The following pumps replay its log. If the session is invalid, or needs
-    /// Kubernetes and this desk has no support for it, the page gets a reason and a fresh world from the same seed.
-    pub fn open(session: Session, machines: &Maker, kubernetes: Option<Kubernetes>, out: &mut Vec<FromLab>) -> Self {
+    /// Kubernetes and this driver has no support for it, the page gets a reason and a fresh world from the same seed.
+    pub fn open(session: Session, machines: &Maker, kubernetes: Option<Kubernetes>, out: &mut Vec<FromWorld>) -> Self {
         Self::open_drifting(session, machines, kubernetes, Drift::default(), out)
     }
 
@@ -104,20 +104,20 @@ impl Desk {
         self.world.stop_hashing();
     }
 
-    /// Like [`Desk::open`], in a world that deviates from the one in which the session was stored, as the world of
+    /// Like [`Driver::open`], in a world that deviates from the one in which the session was stored, as the world of
     /// another release does.
     pub fn open_drifting(
         session: Session,
         machines: &Maker,
         kubernetes: Option<Kubernetes>,
         drift: Drift,
-        out: &mut Vec<FromLab>,
+        out: &mut Vec<FromWorld>,
     ) -> Self {
         let prepared = session.check().and_then(|()| prepare(&session, kubernetes));
         let (mut session, preparation) = match prepared {
             Ok(preparation) => (session, preparation),
             Err(reason) => {
-                out.push(FromLab::SessionRefused { reason });
+                out.push(FromWorld::SessionRefused { reason });
                 (Session::fresh(session.seed, Setup::default()), None)
             }
         };
@@ -169,29 +169,29 @@ impl Desk {
     }
 
     /// Handles a message from the page.
-    pub fn handle(&mut self, message: ToLab, out: &mut Vec<FromLab>) {
+    pub fn handle(&mut self, message: ToWorld, out: &mut Vec<FromWorld>) {
         match message {
-            ToLab::Start(session) => *self = Self::open(session, &self.machines.clone(), self.kubernetes, out),
-            ToLab::Input(input) => self.waiting.push_back(input),
-            ToLab::Clock(control) => self.clock(control),
-            ToLab::Inspect(component) => {
+            ToWorld::Start(session) => *self = Self::open(session, &self.machines.clone(), self.kubernetes, out),
+            ToWorld::Input(input) => self.waiting.push_back(input),
+            ToWorld::Clock(control) => self.clock(control),
+            ToWorld::Inspect(component) => {
                 self.inspected = component;
                 self.last_sent.details = None;
             }
-            ToLab::Look(look) => self.observer.set_view(look),
-            ToLab::Follow(command) => out.push(FromLab::Waterfall(self.world.waterfall(command))),
-            ToLab::Replay(command) => out.push(FromLab::Story(self.story(command))),
-            ToLab::Complete { id, terminal, line, cursor } => {
+            ToWorld::Subscribe(look) => self.observer.set_view(look),
+            ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
+            ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
+            ToWorld::Complete { id, terminal, line, cursor } => {
                 self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
                 self.complete(out);
             }
-            ToLab::Check { id, script } => {
+            ToWorld::Check { id, script } => {
                 if self.replay.is_none() && self.world.machine().is_here() {
                     self.check = Some((id, Check::start(&self.world, &script)));
                     self.continue_check(out);
                 } else {
                     let says = "The cluster is still being prepared.".into();
-                    out.push(FromLab::Verdict { id, verdict: Verdict { reached: false, says } });
+                    out.push(FromWorld::Verdict { id, verdict: Verdict { reached: false, says } });
                 }
             }
         }
@@ -207,7 +207,7 @@ impl Desk {
     }
 
     /// Answers the pending completion request once the required code is loaded. Only the latest request is answered.
-    fn complete(&mut self, out: &mut Vec<FromLab>) {
+    fn complete(&mut self, out: &mut Vec<FromWorld>) {
         let Some(PendingCompletion { id, terminal, line, cursor }) = &self.pending_completion else { return };
         if let Some((start, candidates)) = self.world.complete(*terminal, line, *cursor) {
             let named = |candidate: Candidate| match (Named::read(&candidate.text), self.kubernetes) {
@@ -216,16 +216,16 @@ impl Desk {
                 (None, _) => vec![candidate],
             };
             let candidates = candidates.into_iter().flat_map(named).collect();
-            out.push(FromLab::Completion { id: *id, start, candidates });
+            out.push(FromWorld::Completion { id: *id, start, candidates });
             self.pending_completion = None;
         }
     }
 
     /// Continues a check.
-    fn continue_check(&mut self, out: &mut Vec<FromLab>) {
+    fn continue_check(&mut self, out: &mut Vec<FromWorld>) {
         let Some((id, mut check)) = self.check.take() else { return };
         match check.advance() {
-            Some(verdict) => out.push(FromLab::Verdict { id, verdict }),
+            Some(verdict) => out.push(FromWorld::Verdict { id, verdict }),
             None => self.check = Some((id, check)),
         }
     }
@@ -257,7 +257,7 @@ impl Desk {
 
     /// Runs the world for `wall` microseconds of wall time at its speed, as long as `in_time` returns true, and reports
     /// what changed.
-    pub fn pump(&mut self, wall: u64, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromLab>) {
+    pub fn pump(&mut self, wall: u64, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromWorld>) {
         if self.replay.is_some() {
             self.pump_replay(in_time, out);
             return;
@@ -282,18 +282,18 @@ impl Desk {
     }
 
     /// Informs the page when code takes long to load, and when it has loaded.
-    fn report_fetching(&mut self, wall: u64, out: &mut Vec<FromLab>) {
+    fn report_fetching(&mut self, wall: u64, out: &mut Vec<FromWorld>) {
         let fetching = self.world.is_fetching() || self.check.is_some();
         self.fetching = if fetching { self.fetching.saturating_add(wall) } else { 0 };
         let is_slow = self.fetching > FETCH_SILENT_WALL;
         if self.fetching_reported != is_slow {
             self.fetching_reported = is_slow;
-            out.push(FromLab::Fetching(is_slow));
+            out.push(FromWorld::Fetching(is_slow));
         }
     }
 
     /// Applies the waiting inputs at the end of the current instant; `false` if the budget ran out before that.
-    fn take_inputs(&mut self, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromLab>) -> bool {
+    fn take_inputs(&mut self, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromWorld>) -> bool {
         loop {
             // Commands can start while the clock is paused: they run until they need time to pass.
             if !self.world.advance(self.world.now(), in_time) {
@@ -304,11 +304,11 @@ impl Desk {
             }
             let Some(input) = self.waiting.pop_front() else { return true };
             if let Some(words) = inside::outcome(&self.world.cluster, &input) {
-                out.push(FromLab::Inside(Inside::Outcome(words)));
-                out.extend(inside::message(&self.world.cluster, &input).map(FromLab::MadeUp));
+                out.push(FromWorld::Inside(Inside::Outcome(words)));
+                out.extend(inside::message(&self.world.cluster, &input).map(FromWorld::MadeUp));
             }
             if let (Input::Submit { text, .. }, Some(kubernetes)) = (&input, self.kubernetes) {
-                out.extend((kubernetes.generated_names)(&self.world, text).into_iter().map(FromLab::MadeUp));
+                out.extend((kubernetes.generated_names)(&self.world, text).into_iter().map(FromWorld::MadeUp));
             }
             self.world.apply(&input);
             // The page considers the prompt busy from here on. It has to be sent again even if the command ends before
@@ -316,11 +316,11 @@ impl Desk {
             if let Input::Submit { terminal, .. } = &input {
                 self.last_sent.prompts.retain(|prompt| prompt.terminal != *terminal);
             }
-            out.push(FromLab::Logged(Logged { at: self.world.now(), input }));
+            out.push(FromWorld::Logged(Logged { at: self.world.now(), input }));
         }
     }
 
-    fn pump_replay(&mut self, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromLab>) {
+    fn pump_replay(&mut self, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromWorld>) {
         let Some(mut replay) = self.replay.take_if(|replay| !replay.needs_machine() || self.world.machine().is_here())
         else {
             return;
@@ -329,9 +329,9 @@ impl Desk {
         if replay.advance(&mut self.world, in_time) {
             self.printed = std::mem::take(&mut replay.printed);
             out.extend(
-                replay.recorded_session(&self.world).map(|(session, differ)| FromLab::Retold { session, differ }),
+                replay.recorded_session(&self.world).map(|(session, differ)| FromWorld::Retold { session, differ }),
             );
-            out.push(FromLab::Ready);
+            out.push(FromWorld::Ready);
             self.behind = false;
             // Messages from before the learner's arrival are not reported.
             self.last_sent.wire = wire::last(&self.world.cluster);
@@ -339,7 +339,7 @@ impl Desk {
         }
         if self.world.now() >= self.replayed + REPLAY_REPORT_INTERVAL {
             self.replayed = self.world.now();
-            out.push(FromLab::Replaying { at: self.replayed, until: replay.until() });
+            out.push(FromWorld::Replaying { at: self.replayed, until: replay.until() });
         }
         self.replay = Some(replay);
     }
@@ -363,12 +363,15 @@ impl Desk {
         console
     }
 
-    fn frame(&mut self, out: &mut Vec<FromLab>) {
+    fn frame(&mut self, out: &mut Vec<FromWorld>) {
         let slow = !self.playing || self.speed <= protocol::SLOW;
         self.observer.report_changes(&self.world.cluster, slow, out);
         let members = self.world.members();
-        let changes =
-            self.reporter.as_mut().and_then(|reporter| reporter.changes(&self.world.cluster)).map(FromLab::Kubernetes);
+        let changes = self
+            .reporter
+            .as_mut()
+            .and_then(|reporter| reporter.changes(&self.world.cluster))
+            .map(FromWorld::Kubernetes);
         let details = self.inspected.as_deref().and_then(|component| self.details(component));
         let (wire, wire_skipped) = self.world.wire_since(&mut self.last_sent.wire, WIRE_MAX);
         let console = self.console();
@@ -399,7 +402,7 @@ impl Desk {
             commands: news_of(&commands),
             details: details.clone(),
         };
-        out.push(FromLab::Frame(frame));
+        out.push(FromWorld::Frame(frame));
         // Messages come first, followed by their effects.
         out.extend(changes);
         self.last_sent = SentState {
@@ -419,8 +422,8 @@ impl Desk {
 /// # Errors
 /// Describes what is not supported here.
 fn prepare(session: &Session, kubernetes: Option<Kubernetes>) -> Result<Option<Preparation>, String> {
-    match (&session.exercise, session.setup) {
-        (Some(exercise), _) => Preparation::of(exercise, kubernetes).map(Some),
+    match (&session.lab, session.setup) {
+        (Some(lab), _) => Preparation::of(lab, kubernetes).map(Some),
         (None, Setup::Kubernetes(_)) => Preparation::of_kubernetes(kubernetes).map(Some),
         (None, Setup::BareNodes(_)) => Preparation::of_bare_nodes(kubernetes).map(Some),
         (None, Setup::AtWork(_)) => Preparation::of_cluster_at_work(kubernetes).map(Some),

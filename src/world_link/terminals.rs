@@ -1,10 +1,10 @@
 //! The console's terminals as known to the page: which are open, which one is visible, and the prompt of each.
 
-use super::Lab;
+use super::WorldLink;
 use crate::dom;
 use crate::reactive::RwSignal;
 use leptos::prelude::{SetValue, StoredValue, UpdateValue};
-use protocol::{Frame, Input, PromptView, TERMINALS_MAX, TerminalId, ToLab};
+use protocol::{Frame, Input, PromptView, TERMINALS_MAX, TerminalId, ToWorld};
 
 /// The signals of the terminals; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -74,7 +74,7 @@ impl Terminals {
 /// Keys typed within this many milliseconds form a single input, because the number of inputs in a session is limited.
 const TOGETHER: i32 = 50;
 
-impl Lab {
+impl WorldLink {
     /// Whether single keys are sent to a program.
     pub fn takes_keys(self) -> bool {
         self.prompt.with(|prompt| prompt.as_ref().is_some_and(|prompt| prompt.takes_keys))
@@ -95,7 +95,7 @@ impl Lab {
             }
         });
         if waits == Some(false) {
-            self.send(&ToLab::Input(Input::Keys { terminal, keys: keys.to_owned() }));
+            self.send(&ToWorld::Input(Input::Keys { terminal, keys: keys.to_owned() }));
             dom::after(TOGETHER, move || self.send_keys());
         }
     }
@@ -104,14 +104,14 @@ impl Lab {
         let waiting = self.terminals.keys.try_update_value(Option::take).flatten();
         if let Some((terminal, keys)) = waiting.filter(|(_, keys)| !keys.is_empty()) {
             self.terminals.keys.set_value(Some((terminal, String::new())));
-            self.send(&ToLab::Input(Input::Keys { terminal, keys }));
+            self.send(&ToWorld::Input(Input::Keys { terminal, keys }));
             dom::after(TOGETHER, move || self.send_keys());
         }
     }
 
     /// Reports the size of a terminal in characters.
     pub fn resize(self, terminal: TerminalId, rows: u16, columns: u16) {
-        self.send(&ToLab::Input(Input::Resize { terminal, rows, columns }));
+        self.send(&ToWorld::Input(Input::Resize { terminal, rows, columns }));
     }
 
     /// Makes a terminal visible.
@@ -125,7 +125,7 @@ impl Lab {
     pub fn open_terminal(self) {
         let open = self.terminals.open.get_untracked();
         let Some(free) = (0..TERMINALS_MAX).map(TerminalId).find(|terminal| !open.contains(terminal)) else { return };
-        self.send(&ToLab::Input(Input::OpenTerminal { terminal: free }));
+        self.send(&ToWorld::Input(Input::OpenTerminal { terminal: free }));
         self.terminals.open.update(|open| {
             open.push(free);
             open.sort_unstable();
@@ -137,7 +137,7 @@ impl Lab {
     pub fn close_terminal(self, terminal: TerminalId) {
         let open = self.terminals.open.get_untracked();
         let Some(at) = open.iter().position(|other| *other == terminal).filter(|_| open.len() > 1) else { return };
-        self.send(&ToLab::Input(Input::CloseTerminal { terminal }));
+        self.send(&ToWorld::Input(Input::CloseTerminal { terminal }));
         self.terminals.prompts.update(|prompts| prompts.retain(|prompt| prompt.terminal != terminal));
         self.terminals.open.update(|open| {
             open.remove(at);
