@@ -10,15 +10,15 @@ pub fn world(seed: u64) -> World {
 
 /// A cluster with these nodes.
 pub fn of_nodes(seed: u64, nodes: Nodes) -> World {
-    placed(seed, nodes, kube::Layout::of(nodes))
+    placed(seed, nodes, kube_cluster::Layout::of(nodes))
 }
 
 /// The nodes of such a cluster before `kubeadm` has run.
 pub fn bare_nodes(seed: u64, nodes: Nodes) -> World {
     let setup = WorldSetup::bare_nodes(nodes);
     let mut world = World::new(seed, &setup, &machine::maker());
-    let layout = kube::Layout { set_up: false, ..kube::Layout::of(nodes) };
-    world.place(kube::placed(&world.etcd(), setup.epoch, layout));
+    let layout = kube_cluster::Layout { set_up: false, ..kube_cluster::Layout::of(nodes) };
+    world.place(kube_cluster::placed(&world.etcd(), setup.epoch, layout));
     world
 }
 
@@ -32,13 +32,13 @@ pub fn at_work(seed: u64, nodes: Nodes) -> Result<World, String> {
 
 /// A cluster with one control plane node and `workers` workers.
 pub fn with_workers(seed: u64, workers: u32) -> World {
-    placed(seed, Nodes::FEW, kube::Layout { workers, ..kube::Layout::of(Nodes::FEW) })
+    placed(seed, Nodes::FEW, kube_cluster::Layout { workers, ..kube_cluster::Layout::of(Nodes::FEW) })
 }
 
-fn placed(seed: u64, nodes: Nodes, layout: kube::Layout) -> World {
+fn placed(seed: u64, nodes: Nodes, layout: kube_cluster::Layout) -> World {
     let setup = WorldSetup::of_nodes(nodes);
     let mut world = World::new(seed, &setup, &machine::maker());
     world.wait_until_settled(30_000_000);
-    world.place(kube::placed(&world.etcd(), setup.epoch, layout));
+    world.place(kube_cluster::placed(&world.etcd(), setup.epoch, layout));
     world
 }

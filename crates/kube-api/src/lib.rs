@@ -9,6 +9,7 @@ pub mod defaults;
 mod facts;
 pub mod json_words;
 pub mod kinds;
+pub mod kubeadm;
 mod object;
 pub mod patch;
 mod path;

@@ -2,7 +2,7 @@
 
 use crate::{condition::Condition, messages, node::Node, operations::socket, pipe::Pipe, setup::WorldSetup};
 use etcd::server::{Config, Server};
-use kube::{Msg, Placed};
+use kube_runtime::{Msg, Placed};
 use machine_api::{Certificate, Event, LEARNER, Listener, Names, OWN_ADDRESSES, Sending, ServerTls};
 use protocol::Nodes;
 use sim::{Cause, EventId, Fault, Kind, Mail, NodeId, Power, Sim, Time};
@@ -100,7 +100,7 @@ impl Cluster {
     /// Creates a cluster whose members have just started.
     pub fn new(seed: u64, setup: &WorldSetup) -> Self {
         let mut sim = Sim::drifting(seed, setup.drift);
-        [LEARNER, kube::host::SHIMS].into_iter().for_each(|address| sim.add_outside(address));
+        [LEARNER, kube_runtime::addresses::SHIMS].into_iter().for_each(|address| sim.add_outside(address));
         let scheme = if setup.tls { "https" } else { "http" };
         let mut cluster = Self { sim, members: Vec::new(), components: Vec::new(), seed, scheme, setup: setup.clone() };
         let names: Vec<String> = match (setup.members, setup.tls) {
@@ -451,11 +451,11 @@ impl Cluster {
     }
 
     /// The status of a Kubernetes component.
-    pub fn component_summary(&self, node: NodeId) -> Option<kube::Summary> {
+    pub fn component_summary(&self, node: NodeId) -> Option<kube_runtime::Summary> {
         self.sim.actor(node).and_then(Node::component).map(|component| component.summary())
     }
 
-    pub fn component_mut(&mut self, node: NodeId) -> Option<&mut dyn kube::Component> {
+    pub fn component_mut(&mut self, node: NodeId) -> Option<&mut dyn kube_runtime::Component> {
         self.sim.actor_mut(node).and_then(Node::component_mut)
     }
 
@@ -468,7 +468,7 @@ impl Cluster {
     }
 
     /// The status of a process that another component manages.
-    pub fn managed_summary(&self, node: NodeId) -> Option<kube::Summary> {
+    pub fn managed_summary(&self, node: NodeId) -> Option<kube_runtime::Summary> {
         let now = self.sim.now();
         let mut all = self.components.iter().filter_map(|one| self.sim.actor(one.node).and_then(Node::component));
         all.find_map(|component| component.managed_summary(node, now))

@@ -25,12 +25,12 @@ pub(crate) type Links = SortedMap<u64, Link>;
 /// The sockets of a member, one per line: address, port, program and process id.
 pub(crate) fn sockets(member: &Member) -> String {
     let places = member.clients.iter().chain(&member.peers).chain(&member.metrics);
-    places.map(|(host, port)| format!("{host} {port} etcd {}\n", kube::number(member.node))).collect()
+    places.map(|(host, port)| format!("{host} {port} etcd {}\n", kube_runtime::process::number(member.node))).collect()
 }
 
 /// The process id and command line of a member.
 fn command_line(member: &Member) -> String {
-    let (number, port) = (kube::number(member.node), member.client_port);
+    let (number, port) = (kube_runtime::process::number(member.node), member.client_port);
     let urls = format!("--listen-client-urls http://127.0.0.1:{port}");
     format!("{number} etcd --name {} --data-dir {} {urls}\n", member.name, member.data_dir)
 }

@@ -6,7 +6,7 @@ use etcd::{
     rpc::{PutRequest, Request},
     server::Msg as EtcdMsg,
 };
-use kube::Msg;
+use kube_runtime::Msg;
 use machine_api::{LEARNER, Listener, Message, Sending};
 use sim::{Input, NodeId};
 

@@ -3,7 +3,7 @@
 
 use crate::node::of_etcd;
 use etcd::server::Msg;
-use kube::Msg as Carried;
+use kube_runtime::Msg as Carried;
 use machine_api::{Arrival, Message};
 use sim::{Input, Mail, NodeId};
 

@@ -2,7 +2,7 @@
 
 use crate::pipe::Pipe;
 use etcd::server::Server;
-use kube::{Component, Msg, Note};
+use kube_runtime::{Component, Msg, Note};
 use sim::{Actor, Input, NodeId, Out, Time};
 
 /// A process of the cluster.

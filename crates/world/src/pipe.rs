@@ -1,7 +1,7 @@
 //! The output of an etcd member that a kubelet runs: its log, and the lines that the program prints itself.
 
 use etcd::server::{Fields, Server, log_line};
-use kube::Msg;
+use kube_runtime::Msg;
 use sim::{NodeId, Time};
 
 /// Passes a member's log to its kubelet.

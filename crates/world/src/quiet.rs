@@ -6,7 +6,7 @@ use etcd::{
     rpc::{Request, RequestOp, TxnRequest},
     server::Msg as EtcdMsg,
 };
-use kube::Msg;
+use kube_runtime::Msg;
 use sim::{EventId, Kind};
 
 /// The prefixes of keys that are renewed forever.

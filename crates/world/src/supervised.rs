@@ -4,7 +4,8 @@
 //! A world without Kubernetes has no supervisors, and a killed process stays down.
 
 use crate::{World, hosted::sockets};
-use kube::{Msg, UnitVerb, number};
+use kube_runtime::process::number;
+use kube_runtime::{Msg, UnitVerb};
 use machine_api::{Certificate, Disk, Event, MANIFESTS, MachineRequest, Unit};
 use sim::NodeId;
 
@@ -304,7 +305,7 @@ impl World {
         if let Some(kubelet) = self.cluster.node(&format!("kubelet {node}"))
             && let Some(component) = self.cluster.component_mut(kubelet)
         {
-            component.on_disk(kube::kubelet::BOOT_ID, &[]);
+            component.on_disk(kube_node::kubelet::BOOT_ID, &[]);
         }
         for part in ["machine", "systemd"] {
             self.kill(&format!("{part} {node}"));

@@ -2,7 +2,7 @@
 
 use crate::cluster::Cluster;
 use etcd::server::Msg as EtcdMsg;
-use kube::{Msg, Note};
+use kube_runtime::{Msg, Note};
 use protocol::{WireFate, WireKind, WireMessage};
 use raft::MessageKind;
 use sim::{EventId, Kind, Record};
@@ -70,13 +70,14 @@ pub(crate) fn message(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<W
 
 /// The component on the diagram where a message begins or ends: traffic of a node's machine comes from its containers.
 fn drawn_at(name: &str) -> String {
-    name.strip_prefix(kube::MACHINE).map_or_else(|| name.to_owned(), |node| format!("{}{node}", kube::RUNTIME))
+    name.strip_prefix(kube_cluster::MACHINE)
+        .map_or_else(|| name.to_owned(), |node| format!("{}{node}", kube_cluster::RUNTIME))
 }
 
 /// The kind of a message; `None` for messages that would only add noise.
 pub(crate) fn kind(msg: &Msg) -> Option<WireKind> {
     Some(match msg {
-        msg if kube::kubelet::is_local_probe(msg) => return None,
+        msg if kube_node::kubelet::is_local_probe(msg) => return None,
         Msg::Etcd(msg) => return kind_of_etcd(msg),
         Msg::Call { .. } | Msg::Cancel { .. } => WireKind::Request,
         Msg::Answer { .. } | Msg::End { .. } => WireKind::Reply,

@@ -5,7 +5,7 @@ use crate::{
     setup::WorldSetup, supervised::Supervision, view, wire,
 };
 use etcd::rpc::KeyValue;
-use kube::Msg;
+use kube_runtime::Msg;
 use machine_api::{Job, Machine, MachineRequest, Maker, Network, SessionId};
 use protocol::{
     Candidate, CommandView, ConsoleChunk, Details, Input as Typed, LabSetup, MemberView, Nodes, PromptView, TerminalId,
@@ -83,7 +83,7 @@ impl World {
     }
 
     /// Adds and starts Kubernetes components.
-    pub fn place(&mut self, placed: Vec<kube::Placed>) {
+    pub fn place(&mut self, placed: Vec<kube_runtime::Placed>) {
         for (path, content) in placed.iter().flat_map(|placed| &placed.files) {
             self.machine.write(path, content.as_bytes());
         }
@@ -178,7 +178,7 @@ impl World {
         if !turn.container_events.is_empty() {
             self.cluster.run_until(self.now);
             for (node, events) in turn.container_events {
-                self.cluster.sim.inject(kube::host::SHIMS, node, Msg::Shim(events.into()), self.cause);
+                self.cluster.sim.inject(kube_runtime::addresses::SHIMS, node, Msg::Shim(events.into()), self.cause);
             }
         }
         Some(turn.requests)

@@ -65,7 +65,7 @@ impl Play {
         let setup = WorldSetup::of_nodes(nodes);
         let mut world = World::new(seed, &setup, &machine::maker());
         world.wait_until_settled(30 * SECOND);
-        world.place(kube::placed(&world.etcd(), setup.epoch, kube::Layout::of(nodes)));
+        world.place(kube_cluster::placed(&world.etcd(), setup.epoch, kube_cluster::Layout::of(nodes)));
         world.wait_until_quiet(3 * SECOND, 120 * SECOND);
         let session = world.log_in();
         Self { world, session, running: Vec::new(), checker: always::Checker::default(), story: Vec::new() }

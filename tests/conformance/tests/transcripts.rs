@@ -100,7 +100,7 @@ fn replay_with_kubernetes<'a>(sections: &'a Sections) -> Box<dyn Iterator<Item =
     let setup = WorldSetup::of_nodes(protocol::Nodes::FEW);
     let mut world = World::new(1, &setup, &machine::maker());
     assert!(world.wait_until_settled(30_000_000), "no leader");
-    world.place(kube::placed(&world.etcd(), setup.epoch, kube::Layout::of(protocol::Nodes::FEW)));
+    world.place(kube_cluster::placed(&world.etcd(), setup.epoch, kube_cluster::Layout::of(protocol::Nodes::FEW)));
     world.wait_until_quiet(3_000_000, 120_000_000);
     Box::new(sections.iter().map(move |(title, transcript)| play(&mut world, title, transcript)))
 }

@@ -4,9 +4,9 @@
 pub const PARTS: [(&str, &str); 7] = [
     ("raft", "lib/raft/src/"),
     ("etcd", "crates/etcd/src/"),
-    ("apiserver", "crates/kube/src/apiserver/"),
-    ("controllers", "crates/kube/src/controllers/"),
-    ("scheduler", "crates/kube/src/scheduler/"),
+    ("apiserver", "crates/kube-apiserver/src/"),
+    ("controllers", "crates/kube-controllers/src/"),
+    ("scheduler", "crates/kube-scheduler/src/"),
     ("shell", "crates/shell/src/"),
     ("kubectl", "crates/cli/src/kubectl/"),
 ];

@@ -2,7 +2,7 @@
 
 use super::raft::flights;
 use crate::{World, cluster::Cluster, wire};
-use kube::Msg;
+use kube_runtime::Msg;
 use protocol::{Input, MadeUp, WireKind};
 use sim::{EventId, Fault, InFlight, Micros};
 

@@ -5,7 +5,7 @@ use crate::{
     view, wire,
 };
 use etcd::server::Server;
-use kube::Msg;
+use kube_runtime::Msg;
 use protocol::{Happening, RaftMember, RaftView, WireFate, WireMessage};
 use sim::{InFlight, NodeId};
 

@@ -2,7 +2,7 @@
 
 use crate::{cluster::Cluster, wire};
 use etcd::server::Msg as EtcdMsg;
-use kube::{Msg, Note};
+use kube_runtime::{Msg, Note};
 use protocol::{Happening, WireKind};
 use raft::MessageKind;
 use sim::{EventId, Fault, Kind, Record, Why};

@@ -51,9 +51,11 @@ impl Kubernetes {
     /// Clusters in kubeadm's layout.
     pub fn kubeadm() -> Self {
         Self {
-            components: |world, nodes| place(world, kube::Layout::of(nodes)),
-            bare: |world, nodes| place(world, kube::Layout { set_up: false, ..kube::Layout::of(nodes) }),
-            workload: |world, nodes| world.place(kube::workload(world.cluster.epoch(), nodes)),
+            components: |world, nodes| place(world, kube_cluster::Layout::of(nodes)),
+            bare: |world, nodes| {
+                place(world, kube_cluster::Layout { set_up: false, ..kube_cluster::Layout::of(nodes) })
+            },
+            workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes)),
             is_ready: |world| registry::is_ready(&world.cluster),
             observer: || Box::new(Observer::default()),
             last_write: |world, record| written(&world.cluster, record),
@@ -70,8 +72,8 @@ impl Kubernetes {
     }
 }
 
-fn place(world: &mut World, layout: kube::Layout) {
-    world.place(kube::placed(&world.etcd(), world.cluster.epoch(), layout));
+fn place(world: &mut World, layout: kube_cluster::Layout) {
+    world.place(kube_cluster::placed(&world.etcd(), world.cluster.epoch(), layout));
 }
 
 /// An observer that remembers what it has reported, so that only changes are sent.
@@ -84,7 +86,7 @@ pub(crate) trait Reporter {
 }
 
 /// Components that are not on the diagram.
-const HIDDEN: [&str; 5] = ["kubeadm", "kubectl", "systemd ", kube::MACHINE, kube::SCHEDULERS];
+const HIDDEN: [&str; 5] = ["kubeadm", "kubectl", "systemd ", kube_cluster::MACHINE, kube_cluster::SCHEDULERS];
 
 #[derive(Default)]
 struct Observer {

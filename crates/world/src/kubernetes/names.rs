@@ -6,7 +6,7 @@ use protocol::{Input, MadeUp, Session};
 /// The names in a line that were generated in this world.
 pub(super) fn generated_names(world: &World, line: &str) -> Vec<MadeUp> {
     let found = generated_words::generated_names(line).filter_map(|(owner, name)| {
-        let all = kube::apiserver::generated(&world.cluster.sim, owner);
+        let all = kube_apiserver::generated(&world.cluster.sim, owner);
         let ordinal = all.iter().position(|known| known == name)?;
         Some(MadeUp { owner: owner.into(), ordinal: ordinal as u32, name: name.into() })
     });

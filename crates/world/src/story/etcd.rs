@@ -7,7 +7,7 @@ use etcd::{
     rpc::Request,
     server::{Msg as EtcdMsg, Note as EtcdNote},
 };
-use kube::{Msg, Note};
+use kube_runtime::{Msg, Note};
 use protocol::{CommandView, STEPS_MAX};
 use raft::MessageKind;
 use sim::{EventId, Kind, NodeId, Record};

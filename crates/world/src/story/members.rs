@@ -5,7 +5,7 @@ use crate::{
     view,
 };
 use etcd::server::Note as EtcdNote;
-use kube::Note;
+use kube_runtime::Note;
 use protocol::{MemberView, Power, Role};
 use sim::{EventId, Kind};
 

@@ -7,7 +7,7 @@ use crate::{
     cluster::{Cluster, LEARNER_NAME},
     wire,
 };
-use kube::{Msg, Note};
+use kube_runtime::{Msg, Note};
 use protocol::{CommandView, STEPS_MAX, Story, StoryStep, WireKind, WireMessage};
 use sim::Record;
 

@@ -23,10 +23,10 @@ impl Console {
         let nodes = Nodes::FEW;
         let setup = WorldSetup::bare_nodes(nodes);
         let mut world = World::new(7, &setup, &machine::maker());
-        world.place(kube::placed(
+        world.place(kube_cluster::placed(
             &world.etcd(),
             setup.epoch,
-            kube::Layout { set_up: false, ..kube::Layout::of(nodes) },
+            kube_cluster::Layout { set_up: false, ..kube_cluster::Layout::of(nodes) },
         ));
         world.run_until(SECOND);
         let session = world.log_in();

@@ -114,8 +114,8 @@ fn control_plane_nodes_join_a_cluster_that_has_an_endpoint() {
     let nodes = Nodes { workers: 1, ..Nodes::HIGHLY_AVAILABLE };
     let setup = WorldSetup::bare_nodes(nodes);
     let mut world = World::new(7, &setup, &machine::maker());
-    let layout = kube::Layout { set_up: false, ..kube::Layout::of(nodes) };
-    world.place(kube::placed(&world.etcd(), setup.epoch, layout));
+    let layout = kube_cluster::Layout { set_up: false, ..kube_cluster::Layout::of(nodes) };
+    world.place(kube_cluster::placed(&world.etcd(), setup.epoch, layout));
     let token = "abcdef.0123456789abcdef";
     let key = "f8902e114ef118304e561c3ecd4d0b543adc226b7a07f675f56564185ffe0c07";
     let init = format!(

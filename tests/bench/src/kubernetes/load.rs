@@ -6,9 +6,9 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use json::{Value, json};
-use kube::client::{Client, Notification, Out, Settings, kinds};
-use kube::{Clock, Msg, Note, Placed, Summary};
 use kube_api::{Object, User};
+use kube_runtime::client::{Client, Notification, Out, Settings, kinds};
+use kube_runtime::{Clock, Msg, Note, Placed, Summary};
 use sim::{Actor, Input, NodeId, Time};
 
 /// The address of the API server, and the first address of the clients.
@@ -116,7 +116,7 @@ impl Actor for Load {
     fn wipe(&mut self) {}
 }
 
-impl kube::Daemon for Load {
+impl kube_runtime::Daemon for Load {
     fn summary(&self) -> Summary {
         Summary::default()
     }

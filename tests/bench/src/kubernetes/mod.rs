@@ -49,14 +49,14 @@ struct Cluster {
 }
 
 impl Cluster {
-    fn new(workers: u32, rates: kube::Rates) -> Cluster {
+    fn new(workers: u32, rates: kube_cluster::Rates) -> Cluster {
         let setup = WorldSetup::of_nodes(Default::default());
-        let layout = kube::Layout { control_planes: 1, workers, rates, set_up: true };
+        let layout = kube_cluster::Layout { control_planes: 1, workers, rates, set_up: true };
         let mut world = World::new(1, &setup, &MachineClient::maker(Box::new(Nobody)));
         // As in the worker.
         world.stop_hashing();
         world.wait_until_settled(30_000_000);
-        world.place(kube::placed(&world.etcd(), setup.epoch, layout));
+        world.place(kube_cluster::placed(&world.etcd(), setup.epoch, layout));
         let seen = Rc::new(Seen::default());
         let mut cluster = Cluster { world, seen, setup, loads: 0, headroom: Headroom::default() };
         cluster.place(Vec::new());
@@ -135,7 +135,7 @@ impl KubernetesPlan {
         if "three nodes".contains(&self.only) {
             let mut cluster = None;
             measure("three nodes ready", 3, &mut || {
-                let mut new = Cluster::new(2, kube::Rates::Usual);
+                let mut new = Cluster::new(2, kube_cluster::Rates::Usual);
                 new.wait("three nodes ready", |seen| seen.ready_nodes() == 3)?;
                 Ok(cluster.insert(new).world.now())
             })?;
@@ -146,7 +146,9 @@ impl KubernetesPlan {
                 }
             }
         }
-        for (nodes, pods, rates) in [(100, 1_000, kube::Rates::Usual), (self.nodes, self.pods, kube::Rates::Lifted)] {
+        for (nodes, pods, rates) in
+            [(100, 1_000, kube_cluster::Rates::Usual), (self.nodes, self.pods, kube_cluster::Rates::Lifted)]
+        {
             let (start, load) = (format!("{nodes} nodes ready"), format!("{pods} pods on {nodes} nodes"));
             if pods == 0 || !load.contains(&self.only) {
                 continue;
@@ -179,7 +181,7 @@ impl KubernetesPlan {
 
 /// The bytes that 1,000 pods add to a cluster, and the seconds of world time that this took to measure.
 fn idle_pods(memory: &dyn Fn() -> u64) -> Result<(u64, u64), String> {
-    let mut cluster = Cluster::new(10, kube::Rates::Usual);
+    let mut cluster = Cluster::new(10, kube_cluster::Rates::Usual);
     cluster.settle();
     let before = in_use(memory);
     cluster.place(vec![1_000]);

@@ -43,7 +43,7 @@ fn kubernetes() -> World {
     let setup = WorldSetup::of_nodes(nodes);
     let mut world = World::new(1, &setup, &machine::maker());
     world.wait_until_settled(30 * SECOND);
-    world.place(kube::placed(&world.etcd(), setup.epoch, kube::Layout::of(nodes)));
+    world.place(kube_cluster::placed(&world.etcd(), setup.epoch, kube_cluster::Layout::of(nodes)));
     world.wait_until_quiet(3 * SECOND, 120 * SECOND);
     world
 }

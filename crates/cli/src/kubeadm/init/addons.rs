@@ -1,15 +1,13 @@
 //! The phase `addon`: CoreDNS and kube-proxy (`cmd/kubeadm/app/phases/addons`).
 
 use json::Value;
+use kube_api::kubeadm::OBJECTS;
 
 use super::Init;
 use super::files::address;
 use crate::kubeadm::configuration::merge;
 use crate::kubeadm::connection::put;
 use crate::kubectl::failure::Failure;
-
-/// The objects to install, in order: the same as in worlds that start with a cluster.
-const OBJECTS: &str = include_str!("../../../../kube/src/kubeadm/objects.json");
 
 /// The kinds of these objects, and the paths under which they are created.
 const KINDS: [(&str, &str, &str); 9] = [

@@ -2,6 +2,7 @@
 //! (`cmd/kubeadm/app/phases/controlplane`, `phases/etcd`).
 
 use json::{Value, json};
+use kube_api::kubeadm::MANIFESTS;
 
 use super::Init;
 use crate::kubeadm::configuration::arguments;
@@ -12,14 +13,6 @@ use crate::kubectl::failure::Failure;
 pub const DIR: &str = "/etc/kubernetes/manifests";
 /// The names of the static pods, in the order of the preflight checks.
 pub const NAMES: [&str; 4] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "etcd"];
-
-/// The manifests of the clusters that are set up in advance.
-const PODS: [(&str, &str); 4] = [
-    ("etcd", include_str!("../../../../kube/src/kubeadm/manifests/etcd.yaml")),
-    ("kube-apiserver", include_str!("../../../../kube/src/kubeadm/manifests/kube-apiserver.yaml")),
-    ("kube-controller-manager", include_str!("../../../../kube/src/kubeadm/manifests/kube-controller-manager.yaml")),
-    ("kube-scheduler", include_str!("../../../../kube/src/kubeadm/manifests/kube-scheduler.yaml")),
-];
 
 pub fn path(name: &str) -> String {
     format!("{DIR}/{name}.yaml")
@@ -63,7 +56,7 @@ async fn write(init: &Init, name: &str) -> Result<(), Failure> {
 
 /// The pod with the settings of this cluster.
 pub fn pod(init: &Init, name: &str) -> Value {
-    let text = PODS.iter().find(|(known, _)| *known == name).map_or("", |(_, text)| text);
+    let text = MANIFESTS.iter().find(|(file, _)| file.strip_suffix(".yaml") == Some(name)).map_or("", |(_, text)| text);
     let settings = &init.settings;
     let text = text.replace("172.18.0.10", &settings.address).replace("=controlplane", &format!("={}", settings.name));
     let mut pod = yaml::documents(&text).unwrap_or_default().into_iter().next().unwrap_or_default();

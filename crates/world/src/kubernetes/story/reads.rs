@@ -9,8 +9,8 @@ use etcd::{
     rpc::{HttpRequest, Request, Response},
     server::Msg as EtcdMsg,
 };
-use kube::Msg;
 use kube_api::{Verb, built_in, find};
+use kube_runtime::Msg;
 use protocol::{CommandView, STEPS_MAX};
 use sim::{EventId, Kind};
 

@@ -8,8 +8,8 @@ use etcd::{
     rpc::{Request as EtcdRequest, RequestOp, Response as EtcdResponse},
     server::Msg as EtcdMsg,
 };
-use kube::{Msg, Note};
 use kube_api::Object;
+use kube_runtime::{Msg, Note};
 use protocol::CommandView;
 use sim::{EventId, Kind, NodeId, Record};
 use sorted::SortedMap;

@@ -1,0 +1,12 @@
+//! What `kubeadm init` installs. The program and the worlds that start with a cluster use the same files.
+
+/// The manifests of the first node, as `kubeadm init` writes them. `RELEASE` is a placeholder for the Kubernetes release.
+pub const MANIFESTS: [(&str, &str); 4] = [
+    ("etcd.yaml", include_str!("manifests/etcd.yaml")),
+    ("kube-apiserver.yaml", include_str!("manifests/kube-apiserver.yaml")),
+    ("kube-controller-manager.yaml", include_str!("manifests/kube-controller-manager.yaml")),
+    ("kube-scheduler.yaml", include_str!("manifests/kube-scheduler.yaml")),
+];
+
+/// The add-ons and their permissions as a JSON list, in the order of their creation.
+pub const OBJECTS: &str = include_str!("objects.json");

@@ -1,0 +1,253 @@
+//! Allocates cluster IPs and node ports of Services (`pkg/registry/core/service/storage/alloc.go`).
+
+use std::net::Ipv4Addr;
+
+use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp};
+use json::{Value, json};
+
+use crate::meta;
+use crate::validate::Faults;
+use crate::write::Context;
+use kube_api::Object;
+
+/// The beginning of each range is reserved for requests with a specific port or address.
+const KEPT_PORTS: u64 = 86;
+const KEPT_ADDRESSES: u64 = 256;
+const NO_PORT: &str = "failed to allocate a nodePort: range is full";
+
+fn range(cidr: &str) -> (u32, u32) {
+    let (address, bits) = cidr.split_once('/').unwrap_or((cidr, "32"));
+    let address: Ipv4Addr = address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
+    let bits: u32 = bits.parse().unwrap_or(32);
+    let size = 1_u32.checked_shl(32_u32.saturating_sub(bits)).unwrap_or(u32::MAX);
+    (address.into(), size)
+}
+
+/// The IP ranges for Services: the server's own, and those of ServiceCIDRs.
+fn ranges(context: &Context) -> Vec<String> {
+    let own = &context.config.service_cidr;
+    let more = context.cache.range("/registry/servicecidrs/", "").filter(|(_, range)| !range.is_terminating());
+    let more = more.flat_map(|(_, range)| range.list("/spec/cidrs")).filter_map(Value::as_str);
+    let more = more.filter(|cidr| *cidr != own && !cidr.contains(':'));
+    std::iter::once(own.as_str()).chain(more).map(str::to_owned).collect()
+}
+
+/// The first cluster IP for a Service.
+pub(in super::super) fn first_address(cidr: &str) -> String {
+    Ipv4Addr::from(range(cidr).0 + 1).to_string()
+}
+
+fn address_key(address: &str) -> String {
+    format!("/registry/ipaddresses/{address}")
+}
+
+/// The allocations to store. Their keys must not exist yet, so that no address is allocated twice.
+#[derive(Default)]
+pub(in super::super) struct Allocation {
+    pub(in super::super) other_ops: Vec<RequestOp>,
+    pub(in super::super) other_revisions: Vec<(String, i64)>,
+}
+
+/// Allocates the addresses and ports that the type of a Service requires.
+pub(in super::super) fn allocate(
+    context: &mut Context,
+    service: &mut Value,
+    old: Option<&Object>,
+    faults: &mut Faults,
+) -> Allocation {
+    let mut allocated = Allocation::default();
+    let kind = service["spec"]["type"].as_str().unwrap_or("ClusterIP").to_owned();
+    if kind != "ExternalName" {
+        cluster_ip(context, service, old, faults, &mut allocated);
+    } else if let Some(fields) = service["spec"].as_object_mut().filter(|_| old.is_some()) {
+        // The address of the previous type is released (`dropTypeDependentFields`).
+        fields.retain(|name, _| !matches!(name.as_str(), "clusterIP" | "clusterIPs" | "ipFamilies" | "ipFamilyPolicy"));
+    }
+    if matches!(kind.as_str(), "NodePort" | "LoadBalancer") {
+        if let Some(old) = old {
+            keep_ports(service, old);
+        }
+        node_ports(context, service, faults);
+    } else if old.is_some() {
+        // If the new type has no node ports, the allocated ones are released.
+        for port in service["spec"]["ports"].as_array_mut().into_iter().flatten() {
+            if let Some(port) = port.as_object_mut() {
+                port.remove("nodePort");
+            }
+        }
+    }
+    let spec = &mut service["spec"];
+    let is_checked = kind == "LoadBalancer" && spec["externalTrafficPolicy"] == "Local";
+    if let Some(fields) = spec.as_object_mut().filter(|_| !is_checked) {
+        fields.remove("healthCheckNodePort");
+    }
+    allocated
+}
+
+fn cluster_ip(
+    context: &mut Context,
+    service: &mut Value,
+    old: Option<&Object>,
+    faults: &mut Faults,
+    allocated: &mut Allocation,
+) {
+    let requested = service["spec"]["clusterIP"].as_str().unwrap_or_default().to_owned();
+    let kept = old.map(|old| old.text("/spec/clusterIP").to_owned()).filter(|kept| !kept.is_empty());
+    if requested == "None" || kept.as_ref().is_some_and(|kept| *kept == requested) {
+        service["spec"]["clusterIPs"] = json!([requested]);
+        return;
+    }
+    let address = match (requested.is_empty(), kept) {
+        (true, Some(kept)) => {
+            service["spec"]["clusterIP"] = kept.as_str().into();
+            service["spec"]["clusterIPs"] = json!([kept]);
+            return;
+        }
+        (true, None) => free_address(context),
+        (false, _) => requested.clone(),
+    };
+    let number = address.parse::<Ipv4Addr>().map(u32::from).ok();
+    let Some(number) = number else {
+        return faults.invalid(
+            "spec.clusterIPs[0]",
+            json!(requested),
+            "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)",
+        );
+    };
+    let is_in = |cidr: &String| {
+        let (first, size) = range(cidr);
+        number > first && number - first < size
+    };
+    if !ranges(context).iter().any(is_in) {
+        let why = format!("failed to allocate IP {address}: the provided network does not match the current range");
+        return faults.invalid("spec.clusterIPs", json!([address]), &why);
+    }
+    let key = address_key(&address);
+    if context.cache.get(&key).is_some() {
+        let why = format!("failed to allocate IP {address}: provided IP is already allocated");
+        return faults.invalid("spec.clusterIPs", json!([address]), &why);
+    }
+    service["spec"]["clusterIP"] = address.as_str().into();
+    service["spec"]["clusterIPs"] = json!([address]);
+    let parent = json!({
+        "resource": "services", "namespace": service["metadata"]["namespace"], "name": service["metadata"]["name"],
+    });
+    let object = json!({
+        "kind": "IPAddress", "apiVersion": "networking.k8s.io/v1",
+        "metadata": {
+            "name": address, "uid": meta::uid(context.random),
+            "creationTimestamp": context.clock.stamp(context.now),
+            "labels": {
+                "ipaddress.kubernetes.io/ip-family": "IPv4", "ipaddress.kubernetes.io/managed-by": "ipallocator.k8s.io",
+            },
+        },
+        "spec": { "parentRef": parent },
+    });
+    let put = PutRequest { key: key.as_str().into(), value: object.to_string().into(), ..PutRequest::default() };
+    allocated.other_ops.push(RequestOp::Put(put));
+    allocated.other_revisions.push((key, 0));
+}
+
+fn free_address(context: &mut Context) -> String {
+    ranges(context).iter().find_map(|cidr| free_address_of(context, cidr)).unwrap_or_default()
+}
+
+fn free_address_of(context: &mut Context, cidr: &str) -> Option<String> {
+    let (first, size) = range(cidr);
+    let kept = if u64::from(size) > 4 * KEPT_ADDRESSES { KEPT_ADDRESSES } else { 1 };
+    let span = u64::from(size).saturating_sub(kept + 1).max(1);
+    let start = (context.random)() % span;
+    let candidates = (0..span).map(|step| kept + (start + step) % span);
+    let address = |offset: u64| Ipv4Addr::from(first.saturating_add(u32::try_from(offset).unwrap_or(0))).to_string();
+    candidates.map(address).find(|address| context.cache.get(&address_key(address)).is_none())
+}
+
+/// Whether ports of a Service get a node port if they have none.
+fn allocates_ports(service: &Value) -> bool {
+    service["spec"]["allocateLoadBalancerNodePorts"] != false
+}
+
+/// Keeps the allocated ports that an update omits (`patchAllocatedValues`).
+fn keep_ports(service: &mut Value, old: &Object) {
+    let allocates = allocates_ports(service);
+    let ports = service["spec"]["ports"].as_array().into_iter().flatten();
+    let mut used: Vec<i64> = ports.filter_map(|port| port["nodePort"].as_i64()).collect();
+    for port in service["spec"]["ports"].as_array_mut().into_iter().flatten().filter(|_| allocates) {
+        let before = old.list("/spec/ports").iter().find(|before| before["name"] == port["name"]);
+        let kept = before.and_then(|before| before["nodePort"].as_i64()).filter(|kept| !used.contains(kept));
+        if let Some(kept) = kept.filter(|_| port["nodePort"].as_i64().unwrap_or(0) == 0) {
+            port["nodePort"] = kept.into();
+            used.push(kept);
+        }
+    }
+    let kept = old.number("/spec/healthCheckNodePort").filter(|_| service["spec"]["healthCheckNodePort"].is_null());
+    if let Some(kept) = kept {
+        service["spec"]["healthCheckNodePort"] = kept.into();
+    }
+}
+
+fn node_ports(context: &mut Context, service: &mut Value, faults: &mut Faults) {
+    let own = (service["metadata"]["namespace"].clone(), service["metadata"]["name"].clone());
+    let (first, last) = context.config.node_ports;
+    let mut used: Vec<i64> = Vec::new();
+    for (_, other) in context.cache.range("/registry/services/specs/", "") {
+        if own.0 == other.namespace() && own.1 == other.name() {
+            continue;
+        }
+        used.extend(other.list("/spec/ports").iter().filter_map(|port| port["nodePort"].as_i64()));
+        used.extend(other.number("/spec/healthCheckNodePort"));
+    }
+    let allocates = allocates_ports(service);
+    for (at, port) in service["spec"]["ports"].as_array_mut().into_iter().flatten().enumerate() {
+        let field = format!("spec.ports[{at}].nodePort");
+        match port["nodePort"].as_i64().filter(|number| *number != 0) {
+            Some(number) if !(first..=last).contains(&number) => {
+                let why =
+                    format!("provided port is not in the valid range. The range of valid ports is {first}-{last}");
+                faults.invalid(&field, number.into(), &why);
+            }
+            Some(number) if used.contains(&number) => {
+                faults.invalid(&field, number.into(), "provided port is already allocated");
+            }
+            Some(number) => used.push(number),
+            None if !allocates => {}
+            None => match free_port(context, &mut used) {
+                Some(free) => port["nodePort"] = free.into(),
+                None => faults.invalid(&field, Value::Null, NO_PORT),
+            },
+        }
+    }
+    // A load balancer asks this port whether the node has pods of the Service.
+    if service["spec"]["type"] == "LoadBalancer"
+        && service["spec"]["externalTrafficPolicy"] == "Local"
+        && service["spec"]["healthCheckNodePort"].is_null()
+    {
+        match free_port(context, &mut used) {
+            Some(free) => service["spec"]["healthCheckNodePort"] = free.into(),
+            None => faults.invalid("spec.healthCheckNodePort", Value::Null, NO_PORT),
+        }
+    }
+}
+
+/// A node port that no Service uses; `None` if there is none.
+fn free_port(context: &mut Context, used: &mut Vec<i64>) -> Option<i64> {
+    let (first, last) = context.config.node_ports;
+    let count = u64::try_from(last - first + 1).unwrap_or(1);
+    let kept = if count > 2 * KEPT_PORTS { KEPT_PORTS } else { 0 };
+    let span = count - kept;
+    let start = (context.random)() % span;
+    let port_at = |step: u64| first + i64::try_from(kept + (start + step) % span).unwrap_or(0);
+    let free = (0..span).map(port_at).find(|number| !used.contains(number));
+    used.extend(free);
+    free
+}
+
+/// The allocations to delete with a Service.
+pub(in super::super) fn release(service: &Object) -> Vec<RequestOp> {
+    let address = service.text("/spec/clusterIP");
+    if address.is_empty() || address == "None" {
+        return Vec::new();
+    }
+    let key = address_key(address);
+    vec![RequestOp::DeleteRange(DeleteRangeRequest { key: key.as_str().into(), ..DeleteRangeRequest::default() })]
+}

@@ -1,0 +1,175 @@
+//! Authorization by the node authorizer and RBAC (`--authorization-mode=Node,RBAC`).
+
+mod escalation;
+mod node;
+mod rbac;
+
+use crate::cache::Cache;
+use crate::server::Server;
+use kube_api::{Reason, Request, Resource, Status, User};
+
+pub(super) use escalation::check as check_escalation;
+pub(super) use rbac::{Grants, cache_grants, rules_of};
+
+use rbac::covers;
+
+/// The attributes of a request.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Attributes<'a> {
+    pub(super) user: &'a User,
+    pub(super) verb: &'a str,
+    pub(super) group: &'a str,
+    pub(super) resource: &'a str,
+    pub(super) subresource: &'a str,
+    pub(super) namespace: &'a str,
+    pub(super) name: &'a str,
+    /// A non-resource URL. The other fields are then empty.
+    pub(super) path: &'a str,
+}
+
+impl<'a> Attributes<'a> {
+    pub(super) fn of(request: &'a Request) -> Self {
+        Self {
+            user: &request.user,
+            verb: request.verb.name(),
+            group: &request.group,
+            resource: &request.resource,
+            subresource: &request.subresource,
+            namespace: &request.namespace,
+            name: &request.name,
+            path: "",
+        }
+    }
+
+    /// A request for a non-resource URL.
+    pub(super) fn of_path(user: &'a User, verb: &'a str, path: &'a str) -> Self {
+        Self { user, verb, path, group: "", resource: "", subresource: "", namespace: "", name: "" }
+    }
+
+    /// `pods/log`
+    pub(super) fn full_resource(&self) -> String {
+        match self.subresource {
+            "" => self.resource.to_owned(),
+            subresource => format!("{}/{subresource}", self.resource),
+        }
+    }
+}
+
+/// The enabled authorizers (`--authorization-mode`).
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Modes {
+    /// All requests are allowed (`AlwaysAllow`).
+    all: bool,
+    node: bool,
+    rbac: bool,
+}
+
+impl Default for Modes {
+    fn default() -> Self {
+        Self { all: false, node: true, rbac: true }
+    }
+}
+
+impl Modes {
+    /// Reads the flag. The default is kubeadm's, `Node,RBAC`.
+    ///
+    /// # Errors
+    /// The mode is unknown, in the words of the real API server.
+    pub(super) fn read(flag: Option<&str>) -> Result<Self, String> {
+        let Some(flag) = flag else { return Ok(Self::default()) };
+        let mut modes = Self { all: false, node: false, rbac: false };
+        for mode in flag.split(',') {
+            match mode {
+                "AlwaysAllow" => modes.all = true,
+                "Node" => modes.node = true,
+                "RBAC" => modes.rbac = true,
+                "AlwaysDeny" => {}
+                "ABAC" => return Err("authorization-mode ABAC's authorization policy file not passed".into()),
+                "Webhook" => return Err("authorization-mode Webhook's authorization config file not passed".into()),
+                _ => return Err(format!("authorization-mode {mode:?} is not a valid mode")),
+            }
+        }
+        Ok(modes)
+    }
+}
+
+/// Why a request is allowed. Only RBAC gives a reason, if no earlier authorizer has decided.
+pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
+    let by_node = cache.modes.node && node::decide(cache, attributes) == Some(Ok(()));
+    if is_always_allowed(cache, attributes.user) || by_node { None } else { rbac::reason(cache, attributes) }
+}
+
+fn is_always_allowed(cache: &Cache, user: &User) -> bool {
+    cache.modes.all || user.groups.iter().any(|group| group == "system:masters")
+}
+
+/// Authorizes a request. `Err` contains the reasons of the authorizers, which is usually empty.
+pub(super) fn decide(cache: &Cache, attributes: &Attributes) -> Result<(), String> {
+    let modes = cache.modes;
+    if is_always_allowed(cache, attributes.user) {
+        return Ok(());
+    }
+    let by_node = if modes.node { node::decide(cache, attributes) } else { None };
+    if by_node == Some(Ok(())) {
+        return Ok(());
+    }
+    let by_role = if modes.rbac { rbac::allows(cache, attributes) } else { Err(String::new()) };
+    by_role.map_err(|roles| match by_node {
+        Some(Err(node)) if roles.is_empty() => node,
+        Some(Err(node)) => format!("{node}\n{roles}"),
+        _ => roles,
+    })
+}
+
+impl Server {
+    /// Authorizes a request for a resource.
+    pub(super) fn authorize(&self, request: &Request, resource: &Resource) -> Result<(), Status> {
+        let attributes = Attributes::of(request);
+        decide(&self.cache, &attributes).map_err(|why| forbidden(&attributes, resource, &why))
+    }
+
+    pub(super) fn authorize_path(&self, user: &User, verb: &str, path: &str) -> Result<(), Status> {
+        let attributes = Attributes::of_path(user, verb, path);
+        decide(&self.cache, &attributes).map_err(|why| {
+            let why = if why.is_empty() { why } else { format!(": {why}") };
+            let message = format!("forbidden: User {:?} cannot {verb} path {path:?}{why}", user.name);
+            Status::new(Reason::Forbidden, message)
+        })
+    }
+
+    pub(super) fn may_impersonate(&self, user: &User, resource: &str, name: &str) -> bool {
+        let attributes = Attributes {
+            user,
+            verb: "impersonate",
+            resource,
+            name,
+            group: "",
+            subresource: "",
+            namespace: "",
+            path: "",
+        };
+        decide(&self.cache, &attributes).is_ok()
+    }
+}
+
+/// The error, in the words of `responsewriters.ForbiddenStatusError`.
+fn forbidden(attributes: &Attributes, resource: &Resource, why: &str) -> Status {
+    let qualified = resource.qualified();
+    let what =
+        if attributes.name.is_empty() { qualified.clone() } else { format!("{qualified} {:?}", attributes.name) };
+    let place = match attributes.namespace {
+        "" => "at the cluster scope".to_owned(),
+        namespace => format!("in the namespace {namespace:?}"),
+    };
+    let mut message = format!(
+        "{what} is forbidden: User {:?} cannot {} resource {:?} in API group {:?} {place}",
+        attributes.user.name,
+        attributes.verb,
+        attributes.full_resource(),
+        attributes.group,
+    );
+    if !why.is_empty() {
+        message = format!("{message}: {why}");
+    }
+    Status::of(Reason::Forbidden, &qualified, attributes.name, message)
+}

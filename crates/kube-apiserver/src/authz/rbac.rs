@@ -1,0 +1,252 @@
+//! Role-based access control (`plugin/pkg/auth/authorizer/rbac`).
+
+use json::Value;
+
+use super::Attributes;
+use crate::cache::Cache;
+use kube_api::{Object, User};
+
+const CLUSTER_BINDINGS: &str = "/registry/clusterrolebindings/";
+const BINDINGS: &str = "/registry/rolebindings/";
+
+/// Whether a role allows the request. `Err` contains roles that the user's bindings refer to but that do not exist.
+pub(super) fn allows(cache: &Cache, attributes: &Attributes) -> Result<(), String> {
+    let mut missing = Vec::new();
+    if find(cache, attributes.user, attributes.namespace, &mut missing, &mut |rule| rule_allows(rule, attributes)) {
+        return Ok(());
+    }
+    missing.dedup();
+    Err(match missing.as_slice() {
+        [] => String::new(),
+        [one] => format!("RBAC: {one}"),
+        several => format!("RBAC: [{}]", several.join(", ")),
+    })
+}
+
+/// The binding that allows a request, in the words of a review.
+pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
+    let allows = |role: &Object| role.list("/rules").iter().any(|rule| rule_allows(rule, attributes));
+    let (binding, subject) = bindings(cache, attributes.user, attributes.namespace)
+        .find(|(binding, _)| role_of(cache, binding).is_some_and(allows))?;
+    let qualified = |name: &str, namespace: &str| [name, namespace].join(if namespace.is_empty() { "" } else { "/" });
+    let text = |field: &str| subject[field].as_str().unwrap_or_default();
+    let home = if text("kind") == "ServiceAccount" { home(subject, binding) } else { "" };
+    Some(format!(
+        "RBAC: allowed by {} {:?} of {} {:?} to {} {:?}",
+        binding.kind(),
+        qualified(binding.name(), binding.namespace()),
+        binding.text("/roleRef/kind"),
+        binding.text("/roleRef/name"),
+        text("kind"),
+        qualified(text("name"), home),
+    ))
+}
+
+/// The rules that apply to a user in a namespace.
+pub(in super::super) fn rules_of(cache: &Cache, user: &User, namespace: &str) -> Vec<Value> {
+    let mut rules = Vec::new();
+    find(cache, user, namespace, &mut Vec::new(), &mut |rule| {
+        rules.push(rule.clone());
+        false
+    });
+    rules
+}
+
+/// Visits the rules that apply to a user until `visit` returns true.
+fn find(
+    cache: &Cache,
+    user: &User,
+    namespace: &str,
+    missing: &mut Vec<String>,
+    visit: &mut dyn FnMut(&Value) -> bool,
+) -> bool {
+    let found;
+    let granted = match cache.grants(&cache_key(user, namespace)) {
+        Some(granted) => granted,
+        None => {
+            found = collect_grants(cache, user, namespace);
+            &found
+        }
+    };
+    missing.extend_from_slice(&granted.missing);
+    granted.roles.iter().any(|role| role.list("/rules").iter().any(&mut *visit))
+}
+
+/// The roles that bindings grant to a user.
+#[derive(Clone, Debug, Default)]
+pub(in super::super) struct Grants {
+    roles: Vec<Object>,
+    /// Missing roles of bindings, in the words of the error.
+    missing: Vec<String>,
+}
+
+/// Looks up the roles of a user and caches them until a role or binding changes, because every request needs them.
+/// Kubelets are excluded, since the node authorizer usually decides about them.
+pub(in super::super) fn cache_grants(cache: &mut Cache, user: &User, namespace: &str) {
+    if user.name.starts_with("system:node:") {
+        return;
+    }
+    let key = cache_key(user, namespace);
+    if cache.grants(&key).is_none() {
+        let granted = collect_grants(cache, user, namespace);
+        cache.set_grants(key, granted);
+    }
+}
+
+fn cache_key(user: &User, namespace: &str) -> String {
+    [user.name.as_str(), "\n", &user.groups.join("\n"), "\n", namespace].concat()
+}
+
+/// Collects the roles that bindings grant to a user in a namespace.
+fn collect_grants(cache: &Cache, user: &User, namespace: &str) -> Grants {
+    let mut grants = Grants::default();
+    for (binding, _) in bindings(cache, user, namespace) {
+        match role_of(cache, binding) {
+            Some(role) => grants.roles.push(role.clone()),
+            None => {
+                let kind = binding.text("/roleRef/kind").to_lowercase();
+                let name = binding.text("/roleRef/name");
+                grants.missing.push(format!("{kind}.rbac.authorization.k8s.io {name:?} not found"));
+            }
+        }
+    }
+    grants
+}
+
+/// The bindings that apply to a user in a namespace, each with the subject that matches.
+fn bindings<'a>(cache: &'a Cache, user: &'a User, namespace: &str) -> impl Iterator<Item = (&'a Object, &'a Value)> {
+    let local: Vec<_> = cache.range(&format!("{BINDINGS}{namespace}/"), "").collect();
+    cache.range(CLUSTER_BINDINGS, "").chain(local).filter_map(|(_, binding)| {
+        Some((binding, binding.list("/subjects").iter().find(|subject| is_subject(subject, user, binding))?))
+    })
+}
+
+fn role_of<'a>(cache: &'a Cache, binding: &Object) -> Option<&'a Object> {
+    let name = binding.text("/roleRef/name");
+    match binding.text("/roleRef/kind") {
+        "ClusterRole" => cache.get(&format!("/registry/clusterroles/{name}")),
+        _ => cache.get(&format!("/registry/roles/{}/{name}", binding.namespace())),
+    }
+}
+
+/// The namespace of a service account in a binding.
+fn home<'a>(subject: &'a Value, binding: &'a Object) -> &'a str {
+    subject["namespace"].as_str().filter(|namespace| !namespace.is_empty()).unwrap_or(binding.namespace())
+}
+
+fn is_subject(subject: &Value, user: &User, binding: &Object) -> bool {
+    let text = |name: &str| subject[name].as_str().unwrap_or_default();
+    match text("kind") {
+        "User" => text("name") == user.name,
+        "Group" => user.groups.iter().any(|group| group == text("name")),
+        "ServiceAccount" => {
+            let account = user.name.strip_prefix("system:serviceaccount:").and_then(|rest| rest.split_once(':'));
+            account == Some((home(subject, binding), text("name")))
+        }
+        _ => false,
+    }
+}
+
+fn has(rule: &Value, field: &str, wanted: &str) -> bool {
+    let values = rule[field].as_array().map_or(&[][..], Vec::as_slice);
+    values.iter().any(|value| value == wanted || value == "*")
+}
+
+fn rule_allows(rule: &Value, attributes: &Attributes) -> bool {
+    if !has(rule, "verbs", attributes.verb) {
+        return false;
+    }
+    if !attributes.path.is_empty() {
+        let urls = rule["nonResourceURLs"].as_array().map_or(&[][..], Vec::as_slice);
+        return urls.iter().filter_map(Value::as_str).any(|url| match url.strip_suffix('*') {
+            Some(beginning) => attributes.path.starts_with(beginning),
+            None => url == attributes.path,
+        });
+    }
+    let names = rule["resourceNames"].as_array().map_or(&[][..], Vec::as_slice);
+    has(rule, "apiGroups", attributes.group)
+        && covers_resource(rule, attributes.resource, attributes.subresource)
+        && (names.is_empty() || names.iter().any(|name| name == attributes.name))
+}
+
+fn covers_resource(rule: &Value, resource: &str, subresource: &str) -> bool {
+    let resources = rule["resources"].as_array().map_or(&[][..], Vec::as_slice);
+    resources.iter().filter_map(Value::as_str).any(|known| match (known.split_once('/'), subresource) {
+        _ if known == "*" => true,
+        (None, "") => known == resource,
+        (Some((of, part)), subresource) => {
+            (of == "*" || of == resource) && part == subresource && !subresource.is_empty()
+        }
+        _ => false,
+    })
+}
+
+/// Whether the rules of a user cover every part of a rule to grant
+/// (`pkg/registry/rbac/validation/policy_comparator.go`).
+pub(in super::super) fn covers(owned: &[Value], wanted: &Value) -> bool {
+    let each = |rule: &Value, field: &str| -> Vec<String> {
+        let values = rule[field].as_array().map_or(&[][..], Vec::as_slice);
+        values.iter().filter_map(Value::as_str).map(str::to_owned).collect()
+    };
+    let contains = |rule: &Value, field: &str, value: &str| has(rule, field, value);
+    let (urls, names) = (each(wanted, "nonResourceURLs"), each(wanted, "resourceNames"));
+    let verbs = each(wanted, "verbs");
+    let url_owned = |url: &str, verb: &str| {
+        owned.iter().any(|rule| {
+            let fits = |known: &String| match known.strip_suffix('*') {
+                Some(beginning) => url.starts_with(beginning),
+                None => known == url,
+            };
+            contains(rule, "verbs", verb) && each(rule, "nonResourceURLs").iter().any(fits)
+        })
+    };
+    let owned_one = |verb: &str, group: &str, resource: &str, name: &str| {
+        owned.iter().any(|rule| {
+            let (resource, part) = resource.split_once('/').unwrap_or((resource, ""));
+            let names = each(rule, "resourceNames");
+            contains(rule, "verbs", verb)
+                && contains(rule, "apiGroups", group)
+                && covers_resource(rule, resource, part)
+                && (names.is_empty() || names.iter().any(|known| known == name))
+        })
+    };
+    verbs.iter().all(|verb| urls.iter().all(|url| url_owned(url, verb)))
+        && verbs.iter().all(|verb| {
+            each(wanted, "apiGroups").iter().all(|group| {
+                each(wanted, "resources").iter().all(|resource| {
+                    if names.is_empty() {
+                        owned_one(verb, group, resource, "")
+                    } else {
+                        names.iter().all(|name| owned_one(verb, group, resource, name))
+                    }
+                })
+            })
+        })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::covers_resource;
+    use json::json;
+
+    #[test]
+    fn a_rule_for_a_resource_does_not_cover_its_subresources() {
+        for (known, resource, subresource, covered) in [
+            ("pods", "pods", "", true),
+            ("pods", "pods", "log", false),
+            ("pods", "services", "", false),
+            ("pods/log", "pods", "log", true),
+            ("pods/log", "pods", "", false),
+            ("pods/log", "pods", "exec", false),
+            ("pods/log", "jobs", "log", false),
+            ("*/scale", "deployments", "scale", true),
+            ("*/scale", "deployments", "status", false),
+            ("*/scale", "deployments", "", false),
+            ("*", "pods", "", true),
+            ("*", "pods", "exec", true),
+        ] {
+            let rule = json!({ "resources": ["secrets", known] });
+            assert_eq!(covers_resource(&rule, resource, subresource), covered, "{known}: {resource}/{subresource}");
+        }
+    }
+}

@@ -1,0 +1,236 @@
+//! Converts objects between the stored version and the one of a request. For custom resources, a webhook can do this
+//! (`apiextensions-apiserver/pkg/apiserver/conversion/webhook_converter.go`).
+//!
+//! A request first has the stored objects converted that it needs, and is then processed again. A change is converted to
+//! the storage version just before it is stored.
+
+use std::collections::BTreeMap;
+
+use json::{Value, json};
+
+use crate::cache::Cache;
+use crate::server::{Out, Server};
+use crate::task::{Caller, ChangeResponse};
+use crate::webhook::{WebhookClient, uid};
+use crate::write::Change;
+use crate::{custom, read, schema};
+use kube_api::{EventKind, Object, Reason, Request, Resource, Status, Verb};
+
+/// How long a webhook may take, in seconds. A definition has no field for this.
+const TIMEOUT: u64 = 30;
+
+/// What a webhook has converted for a request.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Conversions {
+    /// Stored objects in the requested version, by UID and revision.
+    done: BTreeMap<(String, i64), Object>,
+    /// The call for which the request waits.
+    pub(super) call: Option<Box<Call>>,
+}
+
+/// A request to a conversion webhook.
+#[derive(Clone, Debug)]
+pub(super) struct Call {
+    definition: Object,
+    /// The objects, and the API version that they should have.
+    objects: Vec<Object>,
+    version: String,
+    /// What errors name: the API version and the kind of the first object.
+    subject: String,
+    /// The change that gets the converted object as its value; `None` if the objects are stored ones.
+    change: Option<Change>,
+}
+
+impl Conversions {
+    /// A stored object as the webhook has converted it, or the same one if it needs no webhook.
+    pub(super) fn of<'a>(&'a self, stored: &'a Object) -> &'a Object {
+        self.find(stored).unwrap_or(stored)
+    }
+
+    fn find(&self, stored: &Object) -> Option<&Object> {
+        if self.done.is_empty() { None } else { self.done.get(&key(stored)) }
+    }
+}
+
+fn key(stored: &Object) -> (String, i64) {
+    (stored.uid().to_owned(), stored.revision())
+}
+
+/// A stored object as clients of this resource see it.
+pub(super) fn as_requested(cache: &Cache, resource: &Resource, done: &Conversions, object: &Object) -> Object {
+    if let Some(conversion) = resource.strategy.conversion {
+        return (conversion.from_stored)(object).into();
+    }
+    let schema = if resource.custom { custom::schema(cache, resource) } else { None };
+    schema.map_or_else(|| object.clone(), |schema| custom::converted(done.of(object), &resource.api_version(), schema))
+}
+
+/// The definition of a resource, if a webhook converts its objects.
+pub(super) fn definition<'a>(cache: &'a Cache, resource: &Resource) -> Option<&'a Object> {
+    let definition = if resource.custom { custom::definition(cache, resource) } else { None };
+    definition.filter(|definition| definition.text("/spec/conversion/strategy") == "Webhook")
+}
+
+impl Call {
+    fn new(definition: &Object, objects: Vec<Object>, version: String) -> Self {
+        let subject = objects.first().map(|first| format!("{}, Kind={}", first.text("/apiVersion"), first.kind()));
+        Self { definition: definition.clone(), objects, version, subject: subject.unwrap_or_default(), change: None }
+    }
+
+    fn client(&self) -> WebhookClient<'_> {
+        WebhookClient { config: &self.definition["spec"]["conversion"]["webhook"]["clientConfig"], timeout: TIMEOUT }
+    }
+
+    fn review(&self, task: u64) -> Value {
+        let known = self.definition.list("/spec/conversion/webhook/conversionReviewVersions").iter();
+        let version = known.filter_map(Value::as_str).find(|version| matches!(*version, "v1" | "v1beta1"));
+        let objects: Vec<&Value> = self.objects.iter().map(|object| &**object).collect();
+        json!({
+            "kind": "ConversionReview", "apiVersion": format!("apiextensions.k8s.io/{}", version.unwrap_or("v1")),
+            "request": { "uid": uid(task), "desiredAPIVersion": self.version, "objects": objects },
+        })
+    }
+
+    /// The error for the client. `what` continues the sentence.
+    fn error(&self, what: &str) -> Status {
+        Status::new(Reason::Unknown, format!("conversion webhook for {} {what}", self.subject))
+    }
+
+    /// The converted objects in a response, without the fields that their schema does not have.
+    ///
+    /// # Errors
+    /// If the webhook reports a failure, or has changed what it must not change.
+    fn converted(&self, response: &Value) -> Result<Vec<Object>, String> {
+        let result = &response["result"];
+        if result["status"] != "Success" {
+            return Err(match result["message"].as_str().filter(|message| !message.is_empty()) {
+                Some(message) => format!("failed: {message}"),
+                None => {
+                    let status = result["status"].as_str().unwrap_or_default();
+                    format!("failed: response.result.status was '{status}', not 'Success'")
+                }
+            });
+        }
+        let all = response["convertedObjects"].as_array().map_or(&[][..], Vec::as_slice);
+        if all.len() != self.objects.len() {
+            return Err(format!("returned {} objects, expected {}", all.len(), self.objects.len()));
+        }
+        let name = self.version.rsplit('/').next().unwrap_or_default();
+        let known = custom::version(&self.definition, name).map(|version| &version["schema"]["openAPIV3Schema"]);
+        let one = |(original, converted): (&Object, &Value)| {
+            let mut converted = checked(original, converted.clone().into(), &self.version)?;
+            known.into_iter().for_each(|known| drop(schema::prune(&mut converted, known, "")));
+            Ok(converted.into())
+        };
+        self.objects.iter().zip(all).map(one).collect()
+    }
+}
+
+/// A converted object with the metadata of the original, of which a webhook can only change labels and annotations
+/// (`validateConvertedObject`, `restoreObjectMeta`).
+fn checked(original: &Object, converted: Object, version: &str) -> Result<Value, String> {
+    let received = converted.text("/apiVersion");
+    if received != version {
+        let why = format!("invalid groupVersion (expected {version}, received {received})");
+        return Err(format!("returned invalid object at index 0: {why}"));
+    }
+    let identity = [("kind", Object::kind as fn(&Object) -> &str), ("name", Object::name)];
+    for (what, of) in identity.into_iter().chain([("namespace", Object::namespace as _), ("UID", Object::uid as _)]) {
+        if of(original) != of(&converted) {
+            let why = format!("must have the same {what}: {} != {}", of(original), of(&converted));
+            return Err(format!("returned invalid object: {why}"));
+        }
+    }
+    let mut metadata = original["metadata"].clone();
+    for field in ["labels", "annotations"] {
+        match converted["metadata"].get(field) {
+            Some(changed) => metadata[field] = changed.clone(),
+            None => drop(metadata.make_object().remove(field)),
+        }
+    }
+    Ok(converted.with("metadata", metadata).into_value())
+}
+
+/// The stored objects that a request reads.
+fn stored_objects(cache: &Cache, request: &Request, resource: &Resource) -> Vec<Object> {
+    match request.verb {
+        Verb::Create => Vec::new(),
+        Verb::List | Verb::DeleteCollection => {
+            let page = read::select(cache, request, resource);
+            page.into_iter().flat_map(|page| page.objects).cloned().collect()
+        }
+        Verb::Watch => {
+            let events = read::open(cache, request, resource).into_iter().flat_map(|opened| opened.events);
+            events.filter(|(kind, _)| *kind != EventKind::Bookmark).map(|(_, object)| object).collect()
+        }
+        _ => cache.get(&resource.key(&request.namespace, &request.name)).into_iter().cloned().collect(),
+    }
+}
+
+impl Server {
+    /// Has the stored objects converted that a request still needs in its version. Returns whether there are any.
+    pub(super) fn convert_stored(&mut self, number: u64, resource: &Resource, out: &mut Out) -> bool {
+        let Some(definition) = definition(&self.cache, resource) else { return false };
+        let Some(task) = self.tasks.get(&number) else { return false };
+        // Informers only use the metadata. The controllers wait for all of them, so a broken webhook would stop them.
+        if task.request.verb == Verb::Watch && matches!(task.caller, Caller::Component { .. }) {
+            return false;
+        }
+        let version = resource.api_version();
+        let mut objects = stored_objects(&self.cache, &task.request, resource);
+        objects.retain(|object| object["apiVersion"] != version && task.conversions.find(object).is_none());
+        if objects.is_empty() {
+            return false;
+        }
+        let call = Call::new(definition, objects, version);
+        self.call_converter(number, call, out);
+        true
+    }
+
+    /// Stores a change in the storage version of its resource. The client gets the version that it has sent.
+    pub(super) fn store_converted(&mut self, number: u64, mut change: Change, resource: &Resource, out: &mut Out) {
+        let Some(value) = change.value.clone() else { return self.store(number, change, out) };
+        let version = custom::storage_version(&self.cache, resource).filter(|version| value["apiVersion"] != *version);
+        let stored = match (&version, resource.strategy.conversion) {
+            (Some(version), _) => value.with("apiVersion", version.as_str().into()),
+            (None, Some(conversion)) => (conversion.to_stored)(&value).into(),
+            (None, None) => return self.store(number, change, out),
+        };
+        change.response = match change.response {
+            ChangeResponse::Stored => ChangeResponse::InVersion(value.clone(), None),
+            ChangeResponse::Scale(paths) => ChangeResponse::InVersion(value.clone(), Some(paths)),
+            other => other,
+        };
+        match definition(&self.cache, resource).zip(version) {
+            Some((definition, version)) => {
+                let call = Call { change: Some(change), ..Call::new(definition, vec![value], version) };
+                self.call_converter(number, call, out);
+            }
+            None => self.store(number, Change { value: Some(stored), ..change }, out),
+        }
+    }
+
+    fn call_converter(&mut self, number: u64, call: Call, out: &mut Out) {
+        if let Err(why) = self.call_webhook(number, &call.client(), &call.review(number), out) {
+            self.finish(number, Err(call.error(&format!("failed: {why}"))), out);
+        } else if let Some(task) = self.tasks.get_mut(&number) {
+            task.conversions.call = Some(Box::new(call));
+        }
+    }
+
+    pub(super) fn handle_conversion_response(&mut self, number: u64, call: Call, text: Option<&str>, out: &mut Out) {
+        let response = call.client().response(&self.cache, number, text).map_err(|why| format!("failed: {why}"));
+        let converted = match response.and_then(|response| call.converted(&response)) {
+            Ok(converted) => converted,
+            Err(what) => return self.finish(number, Err(call.error(&what)), out),
+        };
+        match (call.change, self.tasks.get_mut(&number)) {
+            (Some(change), _) => self.store(number, Change { value: converted.into_iter().next(), ..change }, out),
+            (None, Some(task)) => {
+                task.conversions.done.extend(call.objects.iter().map(key).zip(converted));
+                self.process(number, out);
+            }
+            (None, None) => {}
+        }
+    }
+}

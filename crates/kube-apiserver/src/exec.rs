@@ -1,0 +1,168 @@
+//! `exec`, `attach` and `port-forward`: the API server forwards requests to the pod's kubelet, and data in both
+//! directions (`pkg/registry/core/pod/rest/subresources.go`).
+//!
+//! An HTTP client gets status 101 and then frames of the protocol `v5.channel.k8s.io`: a byte with the channel, and the
+//! data. Channel 0 is standard input, 1 standard output, 2 standard error, and 3 a `Status` with the result. 255 closes
+//! the channel in the next byte.
+
+use std::sync::Arc;
+
+use etcd::rpc::{HttpRequest, HttpResponse, Response};
+use etcd::server::Msg as EtcdMsg;
+use json::{Value, json};
+use sim::NodeId;
+
+use crate::http;
+use crate::server::{Out, Server};
+use crate::task::Caller;
+use container_api::Channel;
+use kube_api::{Reason, Request, Status};
+use kube_runtime::Msg;
+use kube_runtime::host::{Exec, HostMsg};
+
+const CLOSE: u8 = 255;
+
+/// The error when the kubelet cannot be reached.
+pub(super) fn unreachable_backend(host: &str) -> Status {
+    let why = format!("error dialing backend: dial tcp {host}:10250: connect: connection refused");
+    Status::new(Reason::Unknown, why)
+}
+
+impl Server {
+    /// Whether a request opens a stream to a container.
+    pub(super) fn is_exec(request: &Request) -> bool {
+        request.resource == "pods" && matches!(request.subresource.as_ref(), "exec" | "attach" | "portforward")
+    }
+
+    /// Forwards a request to the kubelet.
+    pub(super) fn forward_exec(&mut self, number: u64, request: &Request, out: &mut Out) {
+        let (kubelet, request) = match self.kubelet_of(request) {
+            Ok(Some(found)) => found,
+            Ok(None) => {
+                let why = format!("pod {} does not have a host assigned", request.name);
+                return self.finish(number, Err(Status::new(Reason::BadRequest, why)), out);
+            }
+            Err(status) => return self.finish(number, Err(status), out),
+        };
+        let Some(options) = &request.body else { return };
+        let words = options.list("/command").iter().filter_map(|word| word.as_str().map(str::to_owned));
+        let exec = Exec {
+            namespace: request.namespace.to_string(),
+            pod: request.name.to_string(),
+            container: options.text("/container").to_owned(),
+            target: String::new(),
+            command: words.collect(),
+            port: options.number("/port").and_then(|port| u16::try_from(port).ok()),
+            stdin: options.flag("/stdin"),
+            tty: options.flag("/tty"),
+        };
+        self.kubelet_requests.insert(number, (kubelet, false));
+        // The program can run for any time, so the request has no deadline.
+        if let Some(task) = self.tasks.get(&number) {
+            let deadline = task.deadline;
+            self.deadlines.remove(&(deadline, number));
+        }
+        out.send(kubelet, Msg::from(HostMsg::Exec { id: number, exec: Arc::new(exec) }));
+    }
+
+    /// Handles the output or the result of a program, or an error of its kubelet.
+    pub(super) fn handle_exec_message(&mut self, from: NodeId, msg: HostMsg, out: &mut Out) {
+        let (HostMsg::Output { id, .. } | HostMsg::Exited { id, .. } | HostMsg::Refused { id, .. }) = &msg else {
+            return;
+        };
+        let number = *id;
+        if self.handle_forwarded_response(number, &msg, out) {
+            return;
+        }
+        let Some((kubelet, has_started)) =
+            self.kubelet_requests.get(&number).copied().filter(|(kubelet, _)| *kubelet == from)
+        else {
+            return;
+        };
+        match msg {
+            HostMsg::Refused { why, .. } => {
+                self.kubelet_requests.remove(&number);
+                let Some(task) = self.tasks.get(&number) else { return };
+                // The kubelet's message is returned unchanged.
+                if let Caller::Http { node, id } = task.caller {
+                    let response = HttpResponse::new(404, "text/plain; charset=utf-8", &why);
+                    let reply = EtcdMsg::Reply { id, result: Ok(Response::Http(response)) };
+                    out.with_cause(task.cause, |out| out.send(node, reply.into()));
+                    self.remove_task(number);
+                    return;
+                }
+                self.finish(number, Err(Status::new(Reason::NotFound, why)), out);
+            }
+            HostMsg::Output { channel, text, .. } => {
+                self.kubelet_requests.insert(number, (kubelet, true));
+                let channel = if channel == Channel::Out { 1 } else { 2 };
+                self.send_frame(number, has_started, channel, &text, out);
+            }
+            HostMsg::Exited { result, .. } => {
+                let status = match result {
+                    Ok(0) => json!({ "metadata": {}, "status": "Success" }),
+                    Ok(code) => json!({
+                        "metadata": {}, "status": "Failure",
+                        "message": format!("command terminated with non-zero exit code: exit status {code}"),
+                        "reason": "NonZeroExitCode",
+                        "details": { "causes": [{ "reason": "ExitCode", "message": code.to_string() }] },
+                    }),
+                    Err(why) => json!({
+                        "metadata": {}, "status": "Failure", "message": format!("Internal error occurred: {why}"),
+                        "reason": "InternalError", "details": { "causes": [{ "message": why }] }, "code": 500,
+                    }),
+                };
+                self.send_frame(number, has_started, 3, &status.to_string(), out);
+                self.end_stream(number, out);
+            }
+            _ => {}
+        }
+    }
+
+    /// Fails a request whose kubelet cannot be reached.
+    pub(super) fn fail_unreachable(&mut self, number: u64, host: &str, out: &mut Out) {
+        self.finish(number, Err(unreachable_backend(host)), out);
+    }
+
+    fn send_frame(&mut self, number: u64, has_started: bool, channel: u8, text: &str, out: &mut Out) {
+        let Some(task) = self.tasks.get(&number) else { return };
+        let Caller::Http { node, id } = task.caller else { return };
+        let cause = task.cause;
+        out.with_cause(cause, |out| {
+            if !has_started {
+                let mut head = HttpResponse::new(101, "", "").with("Upgrade", "websocket".to_owned());
+                head.more = true;
+                out.send(node, EtcdMsg::StreamItem { id, response: head.into() }.into());
+            }
+            if !text.is_empty() {
+                let frame = [&[channel], text.as_bytes()].concat();
+                let part = HttpResponse { body: frame.into(), more: true, ..HttpResponse::default() };
+                out.send(node, EtcdMsg::StreamItem { id, response: part.into() }.into());
+            }
+        });
+    }
+
+    fn end_stream(&mut self, number: u64, out: &mut Out) {
+        self.kubelet_requests.remove(&number);
+        let Some(task) = self.remove_task(number) else { return };
+        match task.caller {
+            Caller::Http { node, id } => http::end(node, id, out),
+            Caller::Component { node, id } => {
+                out.send(node, Msg::Answer { id, result: Ok(Value::from("").into()) });
+            }
+            Caller::Inside | Caller::Part { .. } => {}
+        }
+    }
+
+    /// Forwards standard input to a program.
+    pub(super) fn forward_input(&mut self, node: NodeId, id: u64, frame: &HttpRequest, out: &mut Out) {
+        let Some(number) = self.by_caller.get(&(node, id)).copied() else { return };
+        let Some((kubelet, _)) = self.kubelet_requests.get(&number).copied() else { return };
+        let text = match frame.body.split_first() {
+            Some((0, text)) => Some(String::from_utf8_lossy(text).into_owned()),
+            Some((&CLOSE, _)) => None,
+            _ => return,
+        };
+        out.send(kubelet, Msg::from(HostMsg::Input { id: number, text }));
+    }
+}

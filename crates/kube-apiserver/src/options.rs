@@ -1,0 +1,171 @@
+//! The flags of kube-apiserver and the files that they name (`pkg/controlplane/apiserver/options`).
+
+use std::net::IpAddr;
+
+use crate::admission::Plugins;
+use crate::audit::Audit;
+use crate::authn::tokens_of_file;
+use crate::encryption::Encryption;
+use crate::{Config, Modes};
+use kube_runtime::Invocation;
+
+/// Flags whose files must exist, in the order in which the files are opened. Their content is not used.
+const FILES: [&str; 13] = [
+    "tls-cert-file",
+    "tls-private-key-file",
+    "service-account-key-file",
+    "service-account-signing-key-file",
+    "client-ca-file",
+    "requestheader-client-ca-file",
+    "proxy-client-cert-file",
+    "proxy-client-key-file",
+    "kubelet-client-certificate",
+    "kubelet-client-key",
+    "etcd-cafile",
+    "etcd-certfile",
+    "etcd-keyfile",
+];
+
+/// Reads the configuration of an API server from its command line.
+///
+/// # Errors
+/// The problem, in the words of the real API server.
+pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, String> {
+    let usual = Config::default();
+    let mut wrong = Vec::new();
+    let mut noted = |result: Result<(), String>| wrong.extend(result.err());
+    let mut config = Config {
+        version: invocation.release_or(&before.version),
+        service_cidr: usual.service_cidr,
+        node_ports: usual.node_ports,
+        anonymous: invocation.flag("anonymous-auth") != Some("false"),
+        extends_tokens: invocation.flag("service-account-extend-token-expiration") != Some("false"),
+        ..before.clone()
+    };
+    if let Some(range) = invocation.flag("service-cluster-ip-range") {
+        noted(network(range).map(|network| config.service_cidr = network));
+    }
+    if let Some(range) = invocation.flag("service-node-port-range") {
+        noted(ports(range).map(|ports| config.node_ports = ports));
+    }
+    noted(longest_token(invocation).map(|seconds| config.max_token_seconds = seconds));
+    noted(Modes::read(invocation.flag("authorization-mode")).map(|modes| config.modes = modes));
+    noted(Plugins::read(invocation).map(|plugins| config.plugins = plugins));
+    match &wrong[..] {
+        [] => {}
+        [one] => return Err(one.clone()),
+        all => return Err(format!("[{}]", all.join(", "))),
+    }
+    for flag in FILES {
+        invocation.flag(flag).map_or(Ok(&[][..]), |path| invocation.read(path))?;
+    }
+    config.plugins.configure(invocation)?;
+    config.encryption = Encryption::read(invocation)?.into();
+    config.tokens = invocation
+        .flag("token-auth-file")
+        .map_or(Ok(Vec::new()), |path| tokens_of_file(path, &String::from_utf8_lossy(invocation.read(path)?)))?;
+    config.audit = Audit::read(invocation)?.into();
+    Ok(config)
+}
+
+fn network(range: &str) -> Result<String, String> {
+    let first = range.split(',').next().unwrap_or_default();
+    let parts = first.split_once('/').map(|(address, bits)| (address.parse::<IpAddr>(), bits.parse::<u8>()));
+    match parts {
+        Some((Ok(IpAddr::V4(_)), Ok(bits))) if bits < 12 => {
+            Err("specified --service-cluster-ip-range is too large; for 32-bit addresses, the mask must be >= 12"
+                .into())
+        }
+        Some((Ok(_), Ok(..=128))) => Ok(first.to_owned()),
+        _ => Err("service-cluster-ip-range[0] is not a valid cidr".into()),
+    }
+}
+
+/// The longest lifetime of a token in seconds (`--service-account-max-token-expiration`), if it is limited.
+fn longest_token(invocation: &Invocation) -> Result<Option<i64>, String> {
+    let name = "service-account-max-token-expiration";
+    let Some(text) = invocation.flag(name) else { return Ok(None) };
+    let nanos = calendar::duration::parse(text)
+        .map_err(|why| format!("invalid argument {text:?} for \"--{name}\" flag: {why}"))?;
+    match nanos / 1_000_000_000 {
+        0 => Ok(None),
+        seconds @ 3_600..=4_294_967_296 => Ok(Some(seconds)),
+        _ => Err(format!("the {name} must be between 1 hour and 2^32 seconds")),
+    }
+}
+
+/// The first and last port of `30000-32767` or `30000+100`.
+fn ports(range: &str) -> Result<(i64, i64), String> {
+    let number = |text: &str| text.trim().parse::<u16>().map(i64::from).ok();
+    let ends = match (range.split_once('-'), range.split_once('+')) {
+        (Some((first, last)), _) => number(first).zip(number(last)),
+        (_, Some((first, more))) => number(first).zip(number(more)).map(|(first, more)| (first, first + more)),
+        _ => number(range).map(|port| (port, port)),
+    };
+    ends.filter(|(first, last)| first <= last).ok_or_else(|| {
+        format!(
+            "invalid argument {range:?} for \"--service-node-port-range\" flag: unable to parse port range: {range}"
+        )
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn check(flags: &str, expected: Result<(), &str>) {
+        let arguments = std::iter::once("kube-apiserver").chain(flags.split_whitespace()).map(str::to_owned).collect();
+        let files = [
+            ("/tokens", "abc,ann,u1,\"dev,ops\"\n"),
+            ("/short", "abc,ann\n"),
+            ("/policy", "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n"),
+            ("/empty", "apiVersion: audit.k8s.io/v1\nkind: Policy\n"),
+            ("/level", "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: All\n"),
+        ];
+        let files = files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec()));
+        let invocation = Invocation { arguments, files: Some(files.into()), ..Invocation::default() };
+        let found = read(&Config::default(), &invocation).map(|_| ());
+        assert_eq!(found.as_ref().copied().map_err(String::as_str), expected, "{flags}");
+    }
+
+    #[test]
+    fn version_of_the_api_server_is_the_tag_of_its_image() {
+        let invocation = Invocation { release: "v1.35.1".into(), ..Invocation::default() };
+        assert_eq!(read(&Config::default(), &invocation).map(|config| config.version), Ok("v1.35.1".into()));
+    }
+
+    #[test]
+    fn invalid_api_server_flags_are_reported_with_the_real_messages() {
+        check("--token-auth-file=/tokens --audit-policy-file=/policy --audit-log-path=-", Ok(()));
+        check("--service-account-max-token-expiration=24h0m0s", Ok(()));
+        check(
+            "--service-account-max-token-expiration=30m",
+            Err("the service-account-max-token-expiration must be between 1 hour and 2^32 seconds"),
+        );
+        check("--client-ca-file=/none", Err("open /none: no such file or directory"));
+        check(
+            "--authorization-mode=Foo --enable-admission-plugins=Foo --disable-admission-plugins=Bar",
+            Err(
+                "[authorization-mode \"Foo\" is not a valid mode, enable-admission-plugins plugin \"Foo\" is unknown, \
+                disable-admission-plugins plugin \"Bar\" is unknown]",
+            ),
+        );
+        check(
+            "--token-auth-file=/short",
+            Err("token file '/short' must have at least 3 columns (token, user name, user uid), found 2"),
+        );
+        check(
+            "--audit-policy-file=/none --audit-log-path=-",
+            Err("loading audit policy file: failed to read file path \"/none\": open /none: no such file or directory"),
+        );
+        check(
+            "--audit-policy-file=/empty --audit-log-path=-",
+            Err("loading audit policy file: loaded illegal policy with 0 rules: from file /empty"),
+        );
+        check(
+            "--audit-policy-file=/level --audit-log-path=-",
+            Err("loading audit policy file: rules[0].level: Unsupported value: \"All\": supported values: \"None\", \
+                \"Metadata\", \"Request\", \"RequestResponse\": from file /level"),
+        );
+    }
+}

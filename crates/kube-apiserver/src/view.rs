@@ -1,0 +1,95 @@
+//! The representation of objects that a client requests: unchanged, or as rows of a table.
+
+use json::{Value, json};
+
+use crate::cache::Cache;
+use crate::{custom, http, table};
+use kube_api::kinds::Conversion;
+use kube_api::{EventKind, Object, Request, Resource};
+
+/// What the rows contain of their objects.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+enum Include {
+    None,
+    #[default]
+    Metadata,
+    Object,
+}
+
+/// The requested representation.
+#[derive(Clone, Debug, Default)]
+pub(super) struct View {
+    table: bool,
+    only_metadata: bool,
+    include: Include,
+    columns: table::Columns,
+    /// The API version and the schema of a custom resource.
+    custom: Option<(String, Value)>,
+    conversion: Option<Conversion>,
+}
+
+impl View {
+    pub(super) fn of(cache: &Cache, request: &Request, resource: &Resource) -> Self {
+        let include = match request.options.include_object.as_ref() {
+            "None" => Include::None,
+            "Object" => Include::Object,
+            _ => Include::Metadata,
+        };
+        let columns = match custom::definition(cache, resource) {
+            _ if request.subresource == "scale" => table::Columns::scale(),
+            Some(definition) if resource.custom => table::Columns::custom(definition, &resource.version),
+            _ => table::Columns::of(resource),
+        };
+        let schema = custom::schema(cache, resource).filter(|_| resource.custom);
+        let custom = schema.map(|schema| (resource.api_version(), schema.clone()));
+        let (table, only_metadata) = (request.options.table, request.options.only_metadata);
+        Self { table, only_metadata, include, columns, custom, conversion: resource.strategy.conversion }
+    }
+
+    /// Formats an event as a line of a watch.
+    pub(super) fn line(&self, kind: EventKind, object: Object, unix: i64) -> String {
+        if kind == EventKind::Bookmark {
+            return http::line(kind, &object);
+        }
+        let object = match (&self.custom, self.conversion) {
+            (Some((version, schema)), _) => custom::converted(&object, version, schema),
+            (None, Some(conversion)) => (conversion.from_stored)(&object).into(),
+            (None, None) => object,
+        };
+        if !self.table {
+            return match self.only_metadata {
+                true => http::line(kind, &http::metadata(&object)),
+                false => http::line(kind, &object),
+            };
+        }
+        let metadata = json!({ "resourceVersion": object.resource_version() });
+        http::line(kind, &self.table(&[&object], metadata, unix))
+    }
+
+    /// Formats objects as a table (`k8s.io/apimachinery/pkg/apis/meta/v1`, `Table`).
+    pub(super) fn table(&self, objects: &[&Object], metadata: Value, unix: i64) -> Value {
+        let row = |object: &&Object| {
+            let stored = self.conversion.map(|conversion| (conversion.to_stored)(object).into());
+            let (cells, conditions) = self.columns.cells(stored.as_ref().unwrap_or(object), unix);
+            let mut row = json!({ "cells": cells });
+            if !conditions.is_null() {
+                row["conditions"] = conditions;
+            }
+            row["object"] = self.included(object);
+            row
+        };
+        let rows: Vec<Value> = objects.iter().map(row).collect();
+        json!({
+            "kind": "Table", "apiVersion": "meta.k8s.io/v1", "metadata": metadata,
+            "columnDefinitions": self.columns.definitions(), "rows": rows,
+        })
+    }
+
+    fn included(&self, object: &Object) -> Value {
+        match self.include {
+            Include::None => Value::Null,
+            Include::Object => (**object).clone(),
+            Include::Metadata => http::metadata(object),
+        }
+    }
+}

@@ -1,0 +1,149 @@
+//! Computes the change that a request makes (`staging/src/k8s.io/apiserver/pkg/registry/generic/registry/store.go`).
+
+mod apply;
+mod create;
+mod delete;
+mod eviction;
+mod pods;
+mod reviews;
+mod scale;
+mod update;
+
+use etcd::rpc::RequestOp;
+use json::Value;
+use sim::Time;
+
+use crate::Config;
+use crate::cache::Cache;
+use crate::conversion::{Conversions, as_requested};
+use crate::meta;
+use crate::task::ChangeResponse;
+use kube_api::{Object, Reason, Request, Resource, Status, Verb};
+use kube_runtime::Clock;
+
+pub(super) use scale::{Paths, scale_of};
+
+/// The input for computing a change.
+pub(super) struct Context<'a> {
+    pub(super) cache: &'a Cache,
+    pub(super) conversions: &'a Conversions,
+    pub(super) config: &'a Config,
+    pub(super) clock: Clock,
+    pub(super) now: Time,
+    pub(super) random: &'a mut dyn FnMut() -> u64,
+    /// The generated part of a name, if it is given instead of random.
+    pub(super) name: Option<String>,
+    /// Warnings for the client.
+    pub(super) warnings: Vec<String>,
+    /// Whether a webhook has changed the requested object.
+    pub(super) is_changed: bool,
+}
+
+/// The result of a computation. A change is only stored if its inputs are still current.
+pub(super) enum Plan {
+    /// Nothing has to be stored.
+    Answer(Object),
+    Change(Change),
+}
+
+/// A change of a key, together with related changes.
+#[derive(Clone, Debug)]
+pub(super) struct Change {
+    pub(super) key: String,
+    /// The current revision of the key; 0 if it does not exist.
+    pub(super) revision: i64,
+    /// The new value without a resource version; `None` deletes the key.
+    pub(super) value: Option<Object>,
+    pub(super) response: ChangeResponse,
+    /// Other operations in the same transaction.
+    pub(super) other_ops: Vec<RequestOp>,
+    /// Other keys with their required revisions; 0 if they must not exist.
+    pub(super) other_revisions: Vec<(String, i64)>,
+}
+
+impl Plan {
+    fn store(key: String, revision: i64, value: Value, response: ChangeResponse) -> Self {
+        let value = Some(meta::order(value).into());
+        Self::Change(Change { key, revision, value, response, other_ops: Vec::new(), other_revisions: Vec::new() })
+    }
+
+    fn remove(key: String, revision: i64, response: Object) -> Self {
+        let response = ChangeResponse::Other(response);
+        Self::Change(Change {
+            key,
+            revision,
+            value: None,
+            response,
+            other_ops: Vec::new(),
+            other_revisions: Vec::new(),
+        })
+    }
+
+    /// Adds related changes.
+    fn with(mut self, ops: Vec<RequestOp>, revisions: Vec<(String, i64)>) -> Self {
+        if let Self::Change(Change { other_ops, other_revisions, .. }) = &mut self {
+            other_ops.extend(ops);
+            other_revisions.extend(revisions);
+        }
+        self
+    }
+
+    /// Sets a different response for the client.
+    fn with_response(self, answer: Object) -> Self {
+        match self {
+            Self::Answer(_) => Self::Answer(answer),
+            Self::Change(change) => Self::Change(Change { response: ChangeResponse::Other(answer), ..change }),
+        }
+    }
+}
+
+/// Computes the change that a request makes.
+pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
+    let not_allowed = || {
+        let message = "the server does not allow this method on the requested resource";
+        Status::new(Reason::MethodNotAllowed, message)
+    };
+    if request.verb == Verb::Create
+        && let Some(answered) = reviews::plan(context, request, resource)
+    {
+        return answered;
+    }
+    match (&request.verb, request.subresource.as_ref()) {
+        (Verb::Create, "") => create::plan(context, request, resource),
+        (Verb::Create, "binding") if resource.plural == "pods" => pods::bind(context, request, resource),
+        (Verb::Create, "eviction") if resource.plural == "pods" => eviction::plan(context, request, resource),
+        (Verb::Create, "token") if resource.plural == "serviceaccounts" => reviews::token(context, request, resource),
+        (Verb::Update | Verb::Patch(_), "scale") => scale::plan(context, request, resource),
+        (Verb::Update | Verb::Patch(_), _) => update::plan(context, request, resource),
+        (Verb::Delete, "") => delete::plan(context, request, resource),
+        _ => Err(not_allowed()),
+    }
+}
+
+/// The response to a dry run: the same as otherwise, but nothing is stored.
+pub(super) fn dry_run(change: Change) -> Object {
+    let (object, scale) = match change.response {
+        ChangeResponse::Other(object) => return object,
+        ChangeResponse::Stored => (change.value, None),
+        ChangeResponse::Scale(paths) => (change.value, Some(paths)),
+        ChangeResponse::InVersion(object, scale) => (Some(object), scale),
+    };
+    match (object.unwrap_or_else(|| Value::Null.into()), scale) {
+        (object, Some(paths)) => scale_of(&object, &paths),
+        (object, None) if change.revision > 0 => super::cache::with_resource_version(object, change.revision),
+        (object, None) => object,
+    }
+}
+
+/// The current object of a request.
+fn current(context: &Context, request: &Request, resource: &Resource) -> Result<Object, Status> {
+    let found = context.cache.get(&resource.key(&request.namespace, &request.name));
+    let found = found.ok_or_else(|| Status::not_found(&resource.qualified(), &request.name))?;
+    Ok(as_requested(context.cache, resource, context.conversions, found))
+}
+
+/// The body of a request, which must be an object.
+fn body(request: &Request) -> Result<&Object, Status> {
+    let missing = || Status::new(Reason::BadRequest, "the body of the request was empty");
+    request.body.as_ref().filter(|body| body.is_object()).ok_or_else(missing)
+}

@@ -1,0 +1,42 @@
+//! Collects the rules of aggregated ClusterRoles (`pkg/controller/clusterroleaggregation`).
+
+use crate::controller::{Controller, Enqueued, Plan, View};
+use json::Value;
+use kube_api::Object;
+use kube_runtime::client::{Change, key, kinds, selects};
+use sim::Micros;
+
+pub(super) static CONTROLLER: Controller =
+    Controller { account: "clusterrole-aggregation-controller", workers: 5, seeds: &[], enqueue, sync };
+
+fn selectors(role: &Object) -> &[Value] {
+    role.list("/aggregationRule/clusterRoleSelectors")
+}
+
+fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
+    if *view.client.kind(change.kind) == kinds::CLUSTER_ROLES {
+        let roles = view.client.cache(&kinds::CLUSTER_ROLES).all();
+        enqueued.extend(roles.filter(|role| !selectors(role).is_empty()).map(|role| (key(role), Micros::ZERO)));
+    }
+}
+
+fn sync(view: &mut View, name: &str) -> Plan {
+    let mut plan = Plan::default();
+    let roles = view.client.cache(&kinds::CLUSTER_ROLES);
+    let Some(role) = roles.get("", name).filter(|role| !selectors(role).is_empty()) else { return plan };
+    let mut rules: Vec<&Value> = Vec::new();
+    for selector in selectors(role) {
+        let fits = |other: &&Object| other.name() != name && selects(selector, other.map("/metadata/labels"));
+        for rule in roles.all().filter(fits).flat_map(|other| other.list("/rules")) {
+            if !rules.contains(&rule) {
+                rules.push(rule);
+            }
+        }
+    }
+    let old = role.list("/rules");
+    // The order of the rules does not matter.
+    if rules.len() != old.len() || !old.iter().all(|rule| rules.contains(&rule)) {
+        plan.then(kinds::CLUSTER_ROLES.update(role.edit(|role| role["rules"] = rules.into_iter().cloned().collect())));
+    }
+    plan
+}

@@ -1,0 +1,234 @@
+//! The flags of kube-controller-manager (`cmd/kube-controller-manager/names`).
+
+use kube_runtime::Invocation;
+use kube_runtime::clock::parse_duration;
+use sim::Micros;
+use std::net::Ipv4Addr;
+use std::str::FromStr;
+
+/// The names of the controllers in the order of [`super::manager`], with their former names.
+const NAMES: [&str; 33] = [
+    "serviceaccount-controller",
+    "root-ca-certificate-publisher-controller root-ca-cert-publisher",
+    "node-ipam-controller nodeipam",
+    "node-lifecycle-controller nodelifecycle",
+    "node-lifecycle-controller nodelifecycle",
+    "taint-eviction-controller",
+    "deployment-controller",
+    "replicaset-controller",
+    "replicationcontroller-controller",
+    "job-controller",
+    "cronjob-controller",
+    "daemonset-controller",
+    "statefulset-controller",
+    "endpoints-controller endpoint",
+    "endpointslice-controller",
+    "endpointslice-mirroring-controller endpointslicemirroring",
+    "namespace-controller",
+    "garbage-collector-controller garbagecollector",
+    "pod-garbage-collector-controller podgc",
+    "serviceaccount-token-controller",
+    "ttl-after-finished-controller",
+    "disruption-controller",
+    "horizontal-pod-autoscaler-controller horizontalpodautoscaling",
+    "resourcequota-controller",
+    "token-cleaner-controller tokencleaner",
+    "bootstrap-signer-controller bootstrapsigner",
+    "certificatesigningrequest-signing-controller csrsigning",
+    "persistentvolume-binder-controller",
+    "persistentvolumeclaim-protection-controller pvc-protection",
+    "persistentvolume-protection-controller pv-protection",
+    "ephemeral-volume-controller",
+    "clusterrole-aggregation-controller",
+    "service-cidr-controller",
+];
+/// Controllers that `*` does not enable.
+const OFF: [&str; 2] = ["token-cleaner-controller", "bootstrap-signer-controller"];
+/// Controllers of the real component that do not exist here.
+const OTHERS: &str = "attachdetach persistentvolume-attach-detach persistentvolume-expander csrapproving csrcleaner \
+    certificatesigningrequest-approving certificatesigningrequest-cleaner ttl resourceclaim \
+    legacy-serviceaccount-token-cleaner validatingadmissionpolicy-status service-lb service route node-route \
+    cloud-node-lifecycle volumeattributesclass-protection storageversion-garbage-collector device-taint-eviction \
+    selinux-warning storage-version-migrator podcertificaterequest-cleaner \
+    kube-apiserver-serving-clustertrustbundle-publisher";
+
+fn is_called(names: &str, word: &str) -> bool {
+    names.split(' ').any(|name| name == word || name.strip_suffix("-controller") == Some(word))
+}
+
+/// The enabled controllers. Without the flag, these are the ones that kubeadm enables.
+///
+/// # Errors
+/// A name is unknown.
+pub(super) fn controllers(invocation: &Invocation) -> Result<Vec<bool>, String> {
+    let Some(flag) = invocation.flag("controllers") else { return Ok(vec![true; NAMES.len()]) };
+    let words = || flag.split(',').map(str::trim).filter(|word| !word.is_empty());
+    let is_known = |word: &&str| {
+        let name = word.trim_start_matches('-');
+        name == "*"
+            || NAMES.iter().any(|names| is_called(names, name))
+            || OTHERS.split_whitespace().any(|other| name.strip_suffix("-controller").unwrap_or(name) == other)
+    };
+    let unknown = words().filter(|word| !is_known(word));
+    let unknown: Vec<String> =
+        unknown.map(|word| format!("{word:?} is not in the list of known controllers")).collect();
+    match &unknown[..] {
+        [] => {}
+        [one] => return Err(one.clone()),
+        all => return Err(format!("[{}]", all.join(", "))),
+    }
+    let is_on = |names: &str| {
+        let named = words().find(|word| is_called(names, word.trim_start_matches('-')));
+        let own = names.split(' ').next().unwrap_or_default();
+        named.map_or_else(|| words().any(|word| word == "*") && !OFF.contains(&own), |word| !word.starts_with('-'))
+    };
+    Ok(NAMES.iter().map(|names| is_on(names)).collect())
+}
+
+/// The pod address range of the cluster and the size of each node's part (`--cluster-cidr`, `--node-cidr-mask-size`).
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Ranges {
+    first: u32,
+    /// The prefix length of a node's range.
+    mask: u32,
+}
+
+impl Default for Ranges {
+    fn default() -> Self {
+        Self { first: u32::from(Ipv4Addr::new(10, 244, 0, 0)), mask: 24 }
+    }
+}
+
+impl Ranges {
+    /// # Errors
+    /// A node's range is larger than that of the cluster.
+    pub(super) fn new(invocation: &Invocation) -> Result<Self, String> {
+        let usual = Self::default();
+        let whole = invocation.flag("cluster-cidr").and_then(|range| range.split(',').next()?.split_once('/'));
+        let (first, whole) = whole
+            .and_then(|(first, bits)| Some((first.parse::<Ipv4Addr>().ok()?, bits.parse().ok()?)))
+            .map_or((usual.first, 16), |(first, bits): (_, u32)| (u32::from(first), bits));
+        let flags = ["node-cidr-mask-size-ipv4", "node-cidr-mask-size"];
+        let mask = flags.iter().find_map(|flag| invocation.flag(flag)?.parse().ok()).unwrap_or(usual.mask);
+        if mask < whole || mask > 32 {
+            return Err("the subnet mask size must be greater than or equal to the cluster CIDR mask size".into());
+        }
+        Ok(Self { first, mask })
+    }
+
+    /// The range with this number. In large clusters, the numbers can exceed the cluster's range; the addresses then
+    /// keep their first byte.
+    pub(super) fn nth(self, number: u32) -> String {
+        let beyond = number.wrapping_shl(32 - self.mask.clamp(1, 32));
+        let address = self.first & 0xff00_0000 | self.first.wrapping_add(beyond) & 0x00ff_ffff;
+        format!("{}/{}", Ipv4Addr::from(address), self.mask)
+    }
+}
+
+/// How nodes are monitored, and how quickly failed ones lose their pods.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Monitoring {
+    /// The interval between checks of all nodes (`--node-monitor-period`).
+    pub(super) period: Micros,
+    /// The time without a heartbeat after which a node's state is unknown (`--node-monitor-grace-period`).
+    pub(super) grace: Micros,
+    /// How many nodes of a zone lose their pods in a second (`--node-eviction-rate`).
+    rate: f32,
+    /// The same in a large zone of which a great part has failed (`--secondary-node-eviction-rate`).
+    secondary_rate: f32,
+    /// How great that part is (`--unhealthy-zone-threshold`).
+    threshold: f32,
+    /// A zone with more nodes is large (`--large-cluster-size-threshold`).
+    large: usize,
+}
+
+impl Default for Monitoring {
+    fn default() -> Self {
+        Self::new(&Invocation::default())
+    }
+}
+
+impl Monitoring {
+    pub(super) fn new(invocation: &Invocation) -> Self {
+        fn number<T: FromStr>(invocation: &Invocation, name: &str, usual: T) -> T {
+            invocation.flag(name).and_then(|value| value.parse().ok()).unwrap_or(usual)
+        }
+        let duration = |name, usual| {
+            let given = invocation.flag(name).and_then(parse_duration);
+            given.filter(|span| *span > Micros::ZERO).unwrap_or(Micros::secs(usual))
+        };
+        Self {
+            period: duration("node-monitor-period", 5),
+            grace: duration("node-monitor-grace-period", 50),
+            rate: number(invocation, "node-eviction-rate", 0.1),
+            secondary_rate: number(invocation, "secondary-node-eviction-rate", 0.01),
+            threshold: number(invocation, "unhealthy-zone-threshold", 0.55),
+            large: number(invocation, "large-cluster-size-threshold", 50),
+        }
+    }
+
+    /// The time between the evictions of two nodes in a zone with so many nodes that are ready and that are not. `None`
+    /// if there are no evictions.
+    pub(super) fn pause(&self, ready: usize, failed: usize) -> Option<Micros> {
+        let is_disrupted = ready > 0 && failed > 2 && failed as f32 / (ready + failed) as f32 >= self.threshold;
+        let rate = match is_disrupted {
+            true if ready + failed > self.large => self.secondary_rate,
+            true => 0.0,
+            false => self.rate,
+        };
+        (rate > 0.0).then(|| Micros((1e6 / rate) as u64))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn eviction_rate_is_reduced_when_most_nodes_of_a_zone_have_failed() {
+        let pause = |flags: &str, ready, failed| {
+            let arguments = flags.split(' ').map(str::to_owned).collect();
+            let monitoring = Monitoring::new(&Invocation { arguments, ..Invocation::default() });
+            monitoring.pause(ready, failed).map(Micros::as_secs)
+        };
+        let usual = [(4, 1), (1, 2), (2, 3), (9, 11), (10, 10), (20, 31), (0, 3)]
+            .map(|(ready, failed)| pause("", ready, failed));
+        assert_eq!(usual, [Some(10), Some(10), None, None, Some(10), Some(100), Some(10)]);
+        let flags = "--node-eviction-rate=0.5 --unhealthy-zone-threshold=0.8 --large-cluster-size-threshold=4";
+        assert_eq!([(2, 3), (1, 4)].map(|(ready, failed)| pause(flags, ready, failed)), [Some(2), Some(100)]);
+    }
+
+    fn check(flag: &str, expected: Result<&str, &str>) {
+        let arguments = vec!["kube-controller-manager".to_owned(), format!("--controllers={flag}")];
+        let found = controllers(&Invocation { arguments, ..Invocation::default() });
+        // The controllers that kubeadm enables but this flag does not.
+        let off = found.map(|on| {
+            let off = NAMES.iter().zip(on).filter(|(_, is_on)| !is_on);
+            off.map(|(names, _)| names.split(' ').next().unwrap_or_default()).collect::<Vec<_>>().join(" ")
+        });
+        assert_eq!(off.as_deref().map_err(String::as_str), expected, "{flag}");
+    }
+
+    #[test]
+    fn pod_cidr_of_a_node_is_a_subnet_of_the_cluster_cidr() {
+        let part = |flags: &str, number| {
+            let arguments = flags.split(' ').map(str::to_owned).collect();
+            Ranges::new(&Invocation { arguments, ..Invocation::default() }).map(|ranges| ranges.nth(number))
+        };
+        assert_eq!(part("", 3).as_deref(), Ok("10.244.3.0/24"));
+        assert_eq!(part("", 12 * 256).as_deref(), Ok("10.0.0.0/24"));
+        assert_eq!(part("--cluster-cidr=10.9.0.0/16 --node-cidr-mask-size=25", 3).as_deref(), Ok("10.9.1.128/25"));
+        assert!(part("--cluster-cidr=10.9.0.0/16 --node-cidr-mask-size=12", 0).is_err());
+    }
+
+    #[test]
+    fn controllers_flag_enables_and_disables_controllers() {
+        check("*,bootstrapsigner,tokencleaner", Ok(""));
+        check("*", Ok("token-cleaner-controller bootstrap-signer-controller"));
+        check(
+            "*,bootstrapsigner,tokencleaner,-cronjob-controller,-podgc",
+            Ok("cronjob-controller pod-garbage-collector-controller"),
+        );
+        check("*,-ttl,nope", Err("\"nope\" is not in the list of known controllers"));
+    }
+}

@@ -1,0 +1,300 @@
+//! Manages pods with stable names, which are created and deleted in order (`pkg/controller/statefulset`).
+
+use crate::controller::{Call, Controller, Enqueued, Plan, View};
+use crate::{history, pods, replicaset};
+use json::{Value, json};
+use kube_api::Object;
+use kube_runtime::client::{Change, EventSpec, key, kinds, split};
+use sim::Micros;
+
+pub(super) static CONTROLLER: Controller =
+    Controller { account: "statefulset-controller", workers: 5, seeds: &[], enqueue, sync };
+
+const VOICE: &str = "statefulset-controller";
+
+fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
+    let Some(object) = change.object() else { return };
+    let kind = view.client.kind(change.kind);
+    if *kind == kinds::STATEFUL_SETS {
+        enqueued.push((key(object), Micros::ZERO));
+    } else if *kind == kinds::PODS {
+        replicaset::enqueue_owners(view, change, &kinds::STATEFUL_SETS, enqueued);
+    }
+}
+
+/// The ordinal at the end of a pod's name.
+fn ordinal(set: &Object, pod: &Object) -> Option<i64> {
+    pod.name().strip_prefix(set.name())?.strip_prefix('-')?.parse().ok()
+}
+
+struct Counts {
+    replicas: i64,
+    ready: i64,
+    available: i64,
+    current: i64,
+    updated: i64,
+}
+
+fn sync(view: &mut View, place: &str) -> Plan {
+    let mut plan = Plan::default();
+    let (namespace, name) = split(place);
+    let view = &*view;
+    let Some(set) = view.client.cache(&kinds::STATEFUL_SETS).get(namespace, name) else { return plan };
+    if set.is_terminating() {
+        return plan;
+    }
+    let history = history::sync(view, &kinds::STATEFUL_SETS, set, &mut plan);
+    let update = history.current;
+    let current = match set.text("/status/currentRevision") {
+        "" => update.clone(),
+        current => current.to_owned(),
+    };
+    let claimed = replicaset::claim_pods(view, &kinds::STATEFUL_SETS, set, &mut plan);
+    let mut all: Vec<(i64, &Object)> = claimed.into_iter().filter_map(|pod| Some((ordinal(set, pod)?, pod))).collect();
+    all.sort_by_key(|(number, _)| *number);
+    let first = set.number("/spec/ordinals/start").unwrap_or(0);
+    let wanted = set.number("/spec/replicas").unwrap_or(1).max(0);
+    let min_ready = set.number("/spec/minReadySeconds").unwrap_or(0);
+    let is_available = |pod: &Object| pods::availability(view, pod, min_ready).is_ok() && !pod.is_terminating();
+    for (_, pod) in &all {
+        if let Err(Some(wait)) = pods::availability(view, pod, min_ready) {
+            plan.requeue_after(wait);
+        }
+    }
+    let counts = counts(&all, &current, &update, &is_available);
+    manage_pods(view, set, &all, (first, wanted), (&current, &update), &is_available, &mut plan);
+    manage_claims(view, set, &all, (first, wanted), &mut plan);
+    update_status(set, counts, (&current, &update), wanted, &mut plan);
+    plan
+}
+
+fn counts(all: &[(i64, &Object)], current: &str, update: &str, is_available: &dyn Fn(&Object) -> bool) -> Counts {
+    let has = |pod: &Object, revision: &str| pod.label(history::HASH) == Some(revision) && !pod.is_terminating();
+    let count = |test: &dyn Fn(&Object) -> bool| all.iter().filter(|(_, pod)| test(pod)).count() as i64;
+    Counts {
+        replicas: count(&|_| true),
+        ready: count(&|pod| pods::is_ready(pod)),
+        available: count(&|pod| is_available(pod)),
+        current: count(&|pod| has(pod, current)),
+        updated: count(&|pod| has(pod, update)),
+    }
+}
+
+/// Plans the next action, or all actions at once with the policy `Parallel`.
+fn manage_pods(
+    view: &View,
+    set: &Object,
+    all: &[(i64, &Object)],
+    (first, wanted): (i64, i64),
+    (current, update): (&str, &str),
+    is_available: &dyn Fn(&Object) -> bool,
+    plan: &mut Plan,
+) {
+    let in_order = set.text("/spec/podManagementPolicy") != "Parallel";
+    let partition = set.number("/spec/updateStrategy/rollingUpdate/partition").unwrap_or(0);
+    let mut calls = Vec::new();
+    for number in first..first + wanted {
+        match all.iter().find(|(ordinal, _)| *ordinal == number) {
+            None => {
+                // Pods below the partition keep the old template.
+                let revision = if number - first >= partition || current == update { update } else { current };
+                claims(set, number, plan);
+                calls.push(create(set, number, revision, &template(view, set, revision, update)));
+                if in_order {
+                    return plan.step(calls);
+                }
+            }
+            Some((_, pod)) if pods::is_done(pod) && !pod.is_terminating() => {
+                let reason = if pod.text("/status/phase") == "Failed" {
+                    "RecreatingFailedPod"
+                } else {
+                    "RecreatingTerminatedPod"
+                };
+                let message = format!(
+                    "StatefulSet {}/{} is recreating {} Pod {}",
+                    set.namespace(),
+                    set.name(),
+                    pod.text("/status/phase"),
+                    pod.name()
+                );
+                plan.events.push(EventSpec::warning(set, VOICE, reason, message));
+                return plan.step(vec![delete(set, pod)]);
+            }
+            Some((_, pod)) if in_order && (pod.is_terminating() || !is_available(pod)) => return plan.step(calls),
+            Some(_) => {}
+        }
+    }
+    plan.step(calls);
+    // Excess pods are deleted one at a time, the highest ordinal first.
+    let mut extra: Vec<&Object> = Vec::new();
+    for (number, pod) in all.iter().rev() {
+        if *number < first || *number >= first + wanted {
+            extra.push(pod);
+        }
+    }
+    if in_order {
+        if let Some(pod) = extra.first() {
+            // Of several pods that are not available, the one with the lowest ordinal has to recover first.
+            let waits = !is_available(pod) && extra[1..].iter().any(|pod| !is_available(pod));
+            if !pod.is_terminating() && !waits {
+                plan.step(vec![delete(set, pod)]);
+            }
+            return;
+        }
+    } else {
+        plan.step(extra.iter().filter(|pod| !pod.is_terminating()).map(|pod| delete(set, pod)).collect());
+    }
+    if set.text("/spec/updateStrategy/type") == "OnDelete" {
+        return;
+    }
+    // Outdated pods are replaced from the highest ordinal down, each after the previous one is available.
+    for number in (first + partition.max(0)..first + wanted).rev() {
+        // A pod that was just created is not available yet.
+        let Some((_, pod)) = all.iter().find(|(ordinal, _)| *ordinal == number) else { return };
+        if pod.label(history::HASH) != Some(update) && !pod.is_terminating() {
+            return plan.step(vec![delete(set, pod)]);
+        }
+        if !is_available(pod) {
+            return;
+        }
+    }
+}
+
+fn delete(set: &Object, pod: &Object) -> Call {
+    let message = |what: &str| format!("Delete Pod {} in StatefulSet {} {what}", pod.name(), set.name());
+    Call::new(kinds::PODS.delete(pod)).with_events(
+        EventSpec::normal(set, VOICE, "SuccessfulDelete", message("successful")),
+        EventSpec::warning(set, VOICE, "FailedDelete", format!("{} error: {{error}}", message("failed"))),
+    )
+}
+
+/// The pod template of a revision.
+fn template(view: &View, set: &Object, revision: &str, update: &str) -> Value {
+    let kept = view.client.cache(&kinds::REVISIONS).get(set.namespace(), revision).filter(|_| revision != update);
+    let template = kept.and_then(|kept| kept.pointer("/data/spec/template")).or(set.pointer("/spec/template"));
+    template.cloned().unwrap_or_default()
+}
+
+/// Handles the claims of removed pods and of a deleted set (`persistentVolumeClaimRetentionPolicy`).
+fn manage_claims(view: &View, set: &Object, all: &[(i64, &Object)], (first, wanted): (i64, i64), plan: &mut Plan) {
+    let deletes = |when: &str| set.text(&format!("/spec/persistentVolumeClaimRetentionPolicy/{when}")) == "Delete";
+    let (with_set, with_pod) = (deletes("whenDeleted"), deletes("whenScaled"));
+    let names: Vec<String> = set
+        .list("/spec/volumeClaimTemplates")
+        .iter()
+        .map(|volume_claim_template| {
+            format!("{}-{}-", volume_claim_template["metadata"]["name"].as_str().unwrap_or_default(), set.name())
+        })
+        .collect();
+    let mut calls = Vec::new();
+    for claim in view.client.cache(&kinds::CLAIMS).in_namespace(set.namespace()).filter(|claim| !claim.is_terminating())
+    {
+        let number = names.iter().find_map(|name| claim.name().strip_prefix(name.as_str())?.parse::<i64>().ok());
+        let Some(number) = number else { continue };
+        let is_left = !(first..first + wanted).contains(&number) && !all.iter().any(|(ordinal, _)| *ordinal == number);
+        let mut owners = claim.list("/metadata/ownerReferences").to_vec();
+        let is_owned = owners.iter().any(|owner| owner["uid"] == set.uid());
+        owners.retain(|owner| owner["uid"] != set.uid());
+        // Other owners stay, and a claim can have only one controller (`updateClaimOwnerRefForSetAndPod`).
+        let should_own = with_set && !owners.iter().any(|owner| owner["controller"] == true);
+        if with_pod && is_left {
+            calls.push(Call::new(kinds::CLAIMS.delete(claim)));
+        } else if should_own != is_owned {
+            if should_own {
+                owners.push(pods::owner(&kinds::STATEFUL_SETS, set));
+            }
+            // The controller is not allowed to patch claims.
+            let changed = claim.edit(|claim| claim["metadata"]["ownerReferences"] = owners.into());
+            calls.push(Call::new(kinds::CLAIMS.update(changed)));
+        }
+    }
+    plan.step(calls);
+}
+
+fn create(set: &Object, number: i64, revision: &str, template: &Value) -> Call {
+    let mut pod = pods::from_template(template, &kinds::STATEFUL_SETS, set);
+    let name = format!("{}-{number}", set.name());
+    pod["metadata"]["name"] = name.as_str().into();
+    for (label, value) in [
+        ("apps.kubernetes.io/pod-index", number.to_string()),
+        (history::HASH, revision.to_owned()),
+        ("statefulset.kubernetes.io/pod-name", name.clone()),
+    ] {
+        pod["metadata"]["labels"][label] = value.into();
+    }
+    pod["spec"]["hostname"] = name.as_str().into();
+    if !set.text("/spec/serviceName").is_empty() {
+        pod["spec"]["subdomain"] = set.text("/spec/serviceName").into();
+    }
+    let templates = set
+        .list("/spec/volumeClaimTemplates")
+        .iter()
+        .filter_map(|volume_claim_template| volume_claim_template["metadata"]["name"].as_str());
+    for claim in templates {
+        let volume = json!({ "name": claim, "persistentVolumeClaim": { "claimName": format!("{claim}-{name}") } });
+        match pod["spec"]["volumes"].as_array_mut() {
+            Some(volumes) => {
+                volumes.retain(|other| other["name"] != claim);
+                volumes.push(volume);
+            }
+            None => pod["spec"]["volumes"] = json!([volume]),
+        }
+    }
+    let message = |what: &str| format!("Create Pod {name} in StatefulSet {} {what}", set.name());
+    Call::new(kinds::PODS.create(pod)).with_events(
+        EventSpec::normal(set, VOICE, "SuccessfulCreate", message("successful")),
+        EventSpec::warning(set, VOICE, "FailedCreate", format!("{} error: {{error}}", message("failed"))),
+    )
+}
+
+/// Creates the claims of a pod before the pod itself. Existing claims are kept.
+fn claims(set: &Object, number: i64, plan: &mut Plan) {
+    let mut calls = Vec::new();
+    for template in set.list("/spec/volumeClaimTemplates") {
+        let mut claim = template.clone();
+        let name = format!("{}-{}-{number}", claim["metadata"]["name"].as_str().unwrap_or_default(), set.name());
+        claim["kind"] = "PersistentVolumeClaim".into();
+        claim["apiVersion"] = "v1".into();
+        claim["metadata"]["name"] = name.as_str().into();
+        claim["metadata"]["namespace"] = set.namespace().into();
+        if let Some(labels) = set.map("/spec/selector/matchLabels") {
+            for (label, value) in labels {
+                claim["metadata"]["labels"][label] = value.clone();
+            }
+        }
+        if let Some(fields) = claim.as_object_mut() {
+            fields.remove("status");
+        }
+        let message = format!("Claim {name} Pod {}-{number} in StatefulSet {}", set.name(), set.name());
+        let mut call = Call::new(kinds::CLAIMS.create(claim)).with_events(
+            EventSpec::normal(set, VOICE, "SuccessfulCreate", format!("Create {message} success")),
+            EventSpec::warning(set, VOICE, "FailedCreate", format!("Create {message} failed error: {{error}}")),
+        );
+        call.ignores = |status| status.reason == kube_api::Reason::AlreadyExists;
+        calls.push(call);
+    }
+    plan.step(calls);
+}
+
+fn update_status(set: &Object, counts: Counts, (current, update): (&str, &str), wanted: i64, plan: &mut Plan) {
+    // When all pods have the new template, its revision becomes the current one.
+    let is_rolled_out = counts.updated == wanted && counts.ready == wanted && counts.replicas == wanted;
+    let (current, has_current) = if is_rolled_out { (update, counts.updated) } else { (current, counts.current) };
+    let mut status = json!({ "observedGeneration": set.number("/metadata/generation").unwrap_or(0),
+        "replicas": counts.replicas });
+    for (field, count) in
+        [("readyReplicas", counts.ready), ("currentReplicas", has_current), ("updatedReplicas", counts.updated)]
+    {
+        if count > 0 {
+            status[field] = count.into();
+        }
+    }
+    status["currentRevision"] = current.into();
+    status["updateRevision"] = update.into();
+    status["collisionCount"] = 0.into();
+    status["availableReplicas"] = counts.available.into();
+    let is_same = set.pointer("/status").is_some_and(|old: &Value| *old == status);
+    if !is_same {
+        plan.then_always(kinds::STATEFUL_SETS.update_status(set.edit(|set| set["status"] = status)));
+    }
+}

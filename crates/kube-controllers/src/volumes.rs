@@ -1,0 +1,346 @@
+//! Binds claims to volumes, and protects both from deletion while they are in use (`pkg/controller/volume`:
+//! `persistentvolume`, `pvcprotection`, `pvprotection`).
+
+use crate::controller::{Controller, Enqueued, Plan, View, controller_key};
+use crate::pods;
+use json::{Value, json};
+use kube_api::Object;
+use kube_runtime::client::volumes::{capacity, claims, class, ephemeral_claim, fits, is_free, taken};
+use kube_runtime::client::{Change, EventSpec, Key, key, kinds, split, units};
+use sim::Micros;
+
+pub(super) static BINDER: Controller =
+    Controller { account: "persistent-volume-binder", workers: 1, seeds: &[], enqueue, sync };
+
+pub(super) static CLAIM_PROTECTION: Controller = Controller {
+    account: "pvc-protection-controller",
+    workers: 1,
+    seeds: &[],
+    enqueue: |view, change, enqueued| protect(view, change, enqueued, true),
+    sync: |view, place| unprotect(view, place, true),
+};
+
+pub(super) static VOLUME_PROTECTION: Controller = Controller {
+    account: "pv-protection-controller",
+    workers: 1,
+    seeds: &[],
+    enqueue: |view, change, enqueued| protect(view, change, enqueued, false),
+    sync: |view, place| unprotect(view, place, false),
+};
+
+/// Creates the claims of generic ephemeral volumes, which their pod owns (`ephemeral`).
+pub(super) static EPHEMERAL: Controller = Controller {
+    account: "ephemeral-volume-controller",
+    workers: 10,
+    seeds: &[],
+    enqueue: |view, change, enqueued| {
+        let kind = view.client.kind(change.kind);
+        let is_ephemeral = |pod: &&Object| pod.list("/spec/volumes").iter().any(|one| one["ephemeral"].is_object());
+        let new = change.new.as_ref().filter(|_| change.old.is_none() && *kind == kinds::PODS);
+        enqueued.extend(new.filter(is_ephemeral).map(|pod| (key(pod), Micros::ZERO)));
+        // A claim is created again if it is deleted before its pod.
+        let deleted = change.old.as_ref().filter(|_| change.new.is_none() && *kind == kinds::CLAIMS);
+        let owner = deleted.and_then(|claim| controller_key(claim, "Pod"));
+        enqueued.extend(owner.map(|pod| (pod, Micros::ZERO)));
+    },
+    sync: |view, place| {
+        let mut plan = Plan::default();
+        let Some(pod) = view.client.cache(&kinds::PODS).by_key(place).filter(|pod| !pod.is_terminating()) else {
+            return plan;
+        };
+        for volume in pod.list("/spec/volumes") {
+            let Some(name) = ephemeral_claim(pod, volume) else { continue };
+            let template = &volume["ephemeral"]["volumeClaimTemplate"];
+            let mut metadata = template["metadata"].as_object().cloned().unwrap_or_default();
+            if view.client.cache(&kinds::CLAIMS).get(pod.namespace(), &name).is_none() {
+                metadata.insert("name", name.into());
+                metadata.insert("namespace", pod.namespace().into());
+                metadata.insert("ownerReferences", json!([pods::owner(&kinds::PODS, pod)]));
+                let claim = json!({ "kind": "PersistentVolumeClaim", "apiVersion": "v1", "metadata": metadata,
+                    "spec": template["spec"] });
+                plan.then(kinds::CLAIMS.create(claim));
+            }
+        }
+        plan
+    },
+};
+
+const VOICE: &str = "persistentvolume-controller";
+const BOUND: &str = "pv.kubernetes.io/bind-completed";
+const BY_CONTROLLER: &str = "pv.kubernetes.io/bound-by-controller";
+const DEFAULT: &str = "storageclass.kubernetes.io/is-default-class";
+const SELECTED_NODE: &str = "volume.kubernetes.io/selected-node";
+const PROVISIONERS: [&str; 2] =
+    ["volume.kubernetes.io/storage-provisioner", "volume.beta.kubernetes.io/storage-provisioner"];
+/// The interval for claims without a matching volume (`--pvclaimbinder-sync-period`).
+const PERIOD: Micros = Micros::secs(15);
+
+/// Volumes have the key `/NAME`, which no claim has.
+fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
+    let Some(object) = change.object() else { return };
+    let kind = view.client.kind(change.kind);
+    if *kind == kinds::CLAIMS {
+        enqueued.push((key(object), Micros::ZERO));
+        let volume = object.text("/spec/volumeName");
+        if change.new.is_none() && !volume.is_empty() {
+            enqueued.push((Key::from(format!("/{volume}")), Micros::ZERO));
+        }
+    } else if *kind == kinds::VOLUMES {
+        enqueued.push((Key::from(format!("/{}", object.name())), Micros::ZERO));
+        let waiting = view.client.cache(&kinds::CLAIMS).all().filter(|claim| claim.text("/spec/volumeName").is_empty());
+        enqueued.extend(waiting.map(|claim| (key(claim), Micros::ZERO)));
+    }
+}
+
+fn sync(view: &mut View, place: &str) -> Plan {
+    match place.strip_prefix('/') {
+        Some(name) => sync_volume(view, name),
+        None => sync_claim(view, place),
+    }
+}
+
+fn is_for(volume: &Object, claim: &Object) -> bool {
+    let reference = |field: &str| volume.text(&format!("/spec/claimRef/{field}")).to_owned();
+    reference("namespace") == claim.namespace()
+        && reference("name") == claim.name()
+        && (reference("uid").is_empty() || reference("uid") == claim.uid())
+}
+
+fn sync_claim(view: &mut View, place: &str) -> Plan {
+    let mut plan = Plan::default();
+    let (namespace, name) = split(place);
+    let Some(claim) = view.client.cache(&kinds::CLAIMS).get(namespace, name) else { return plan };
+    let bound = claim.text("/spec/volumeName");
+    if !bound.is_empty() && claim.annotation(BOUND).is_some() {
+        let phase = claim.text("/status/phase");
+        match view.client.cache(&kinds::VOLUMES).get("", bound) {
+            None if phase == "Bound" => {
+                let message = "Bound claim has lost its PersistentVolume. Data on the volume is lost!";
+                plan.events.push(EventSpec::warning(claim, VOICE, "ClaimLost", message));
+                plan.then(kinds::CLAIMS.update_status(claim.edit(|claim| claim["status"]["phase"] = "Lost".into())));
+            }
+            Some(volume) if phase != "Bound" && is_for(volume, claim) => {
+                plan.then(kinds::CLAIMS.update_status(with_binding(claim, volume)));
+            }
+            Some(volume)
+                if units(claim.pointer("/spec/resources/requests/storage").unwrap_or(&Value::Null))
+                    > capacity(volume) =>
+            {
+                let message = "Ignoring the PVC: didn't find a plugin capable of expanding the volume; waiting for an \
+                    external controller to process this PVC.";
+                plan.events.push(EventSpec::normal(claim, "volume_expand", "ExternalExpanding", message));
+            }
+            _ => {}
+        }
+        return plan;
+    }
+    if claim.is_terminating() {
+        return plan;
+    }
+    let volumes: Vec<&Object> = view.client.cache(&kinds::VOLUMES).all().collect();
+    let reserved =
+        volumes.iter().find(|volume| if bound.is_empty() { is_for(volume, claim) } else { volume.name() == bound });
+    if let Some(event) = reserved.and_then(|volume| mismatch(claim, volume)) {
+        plan.events.push(event);
+        plan.requeue_after(PERIOD);
+        return plan;
+    }
+    let smallest =
+        || volumes.iter().filter(|volume| is_free(volume) && fits(claim, volume)).min_by_key(|volume| capacity(volume));
+    let classes = view.client.cache(&kinds::STORAGE_CLASSES);
+    let known = classes.get("", class(claim));
+    // The first pod that uses the claim determines the node.
+    let waits_for_consumer = known.is_some_and(|known| known.text("/volumeBindingMode") == "WaitForFirstConsumer");
+    let Some(volume) = reserved.or_else(|| if bound.is_empty() && !waits_for_consumer { smallest() } else { None })
+    else {
+        plan.events.push(unbound_event(claim, known, waits_for_consumer));
+        // A default class that is created later also applies to claims without a class (`assignDefaultStorageClass`).
+        let default = classes.all().find(|class| class.annotation(DEFAULT) == Some("true"));
+        if let Some(default) = default.filter(|_| claim.pointer("/spec/storageClassName").is_none()) {
+            plan.then(
+                kinds::CLAIMS.update(claim.edit(|claim| claim["spec"]["storageClassName"] = default.name().into())),
+            );
+        }
+        // Assigns the claim to its provisioner (`setClaimProvisioner`).
+        let provisioner = known.map_or("", |known| known.text("/provisioner"));
+        let has_node = !waits_for_consumer || claim.annotation(SELECTED_NODE).is_some();
+        if has_node && !provisioner.is_empty() && claim.annotation(PROVISIONERS[0]) != Some(provisioner) {
+            plan.then(kinds::CLAIMS.update(claim.edit(|claim| {
+                for name in PROVISIONERS {
+                    claim["metadata"]["annotations"][name] = provisioner.into();
+                }
+            })));
+        }
+        plan.requeue_after(PERIOD);
+        return plan;
+    };
+    bind(claim, volume, &view.stamp(), &mut plan);
+    plan
+}
+
+/// The reason why a claim cannot use the volume that it names (`checkVolumeSatisfyClaim`).
+fn mismatch(claim: &Object, volume: &Object) -> Option<EventSpec> {
+    if is_for(volume, claim) {
+        return None;
+    }
+    let name = volume.name();
+    if !is_free(volume) {
+        let message = format!("volume {name:?} already bound to a different claim.");
+        return Some(EventSpec::warning(claim, VOICE, "FailedBinding", message));
+    }
+    let why = match () {
+        () if fits(claim, volume) => return None,
+        () if units(claim.pointer("/spec/resources/requests/storage").unwrap_or(&Value::Null)) > capacity(volume) => {
+            "requested PV is too small"
+        }
+        () if class(claim) != class(volume) => "storageClassName does not match",
+        () => "incompatible accessMode",
+    };
+    Some(EventSpec::warning(claim, VOICE, "VolumeMismatch", format!("Cannot bind to requested volume {name:?}: {why}")))
+}
+
+/// The event that explains why a claim has no volume.
+fn unbound_event(claim: &Object, known: Option<&Object>, waits_for_consumer: bool) -> EventSpec {
+    let name = class(claim);
+    let Some(known) = known else {
+        return match name {
+            "" => {
+                let message = "no persistent volumes available for this claim and no storage class is set";
+                EventSpec::normal(claim, VOICE, "FailedBinding", message)
+            }
+            _ => {
+                let message = format!("storageclass.storage.k8s.io {name:?} not found");
+                EventSpec::warning(claim, VOICE, "ProvisioningFailed", message)
+            }
+        };
+    };
+    let provisioner = known.text("/provisioner");
+    if waits_for_consumer && claim.annotation(SELECTED_NODE).is_none() {
+        let message = "waiting for first consumer to be created before binding";
+        EventSpec::normal(claim, VOICE, "WaitForFirstConsumer", message)
+    } else if provisioner.starts_with("kubernetes.io/") {
+        let message = format!("no volume plugin matched name: {provisioner}");
+        EventSpec::warning(claim, VOICE, "ProvisioningFailed", message)
+    } else {
+        let message = format!(
+            "Waiting for a volume to be created either by the external provisioner '{provisioner}' or manually by the \
+             system administrator. If volume creation is delayed, please verify that the provisioner is running and \
+             correctly registered."
+        );
+        EventSpec::normal(claim, VOICE, "ExternalProvisioning", message)
+    }
+}
+
+/// Binds the volume, then the claim, and updates the status of each.
+fn bind(claim: &Object, volume: &Object, now: &str, plan: &mut Plan) {
+    let taken = taken(volume, claim);
+    plan.then(kinds::VOLUMES.update(taken.clone()));
+    // The status update follows another write, so it cannot contain a resource version.
+    let unversioned = |object: Object| {
+        object.edit(|object| {
+            if let Some(metadata) = object["metadata"].as_object_mut() {
+                metadata.remove("resourceVersion");
+            }
+        })
+    };
+    plan.then(kinds::VOLUMES.update_status(unversioned(with_phase(&taken, "Bound", now))));
+    let bound = claim.edit(|claim| {
+        claim["spec"]["volumeName"] = volume.name().into();
+        claim["metadata"]["annotations"][BOUND] = "yes".into();
+        claim["metadata"]["annotations"][BY_CONTROLLER] = "yes".into();
+    });
+    plan.then(kinds::CLAIMS.update(bound.clone()));
+    plan.then(kinds::CLAIMS.update_status(unversioned(with_binding(&bound, volume))));
+}
+
+fn with_binding(claim: &Object, volume: &Object) -> Object {
+    claim.edit(|claim| {
+        claim["status"] = json!({ "phase": "Bound", "accessModes": volume["spec"]["accessModes"],
+            "capacity": volume["spec"]["capacity"] });
+    })
+}
+
+/// Sets the phase of a volume by its claim.
+fn sync_volume(view: &mut View, name: &str) -> Plan {
+    let mut plan = Plan::default();
+    let Some(volume) = view.client.cache(&kinds::VOLUMES).get("", name) else { return plan };
+    let claimed = volume.pointer("/spec/claimRef").filter(|reference| !reference.is_null());
+    let phase = match claimed {
+        None => "Available",
+        Some(reference) => {
+            let text = |field: &str| reference[field].as_str().unwrap_or_default();
+            let claim = view.client.cache(&kinds::CLAIMS).get(text("namespace"), text("name"));
+            match claim {
+                _ if text("uid").is_empty() => "Available",
+                Some(claim) if claim.uid() == text("uid") => "Bound",
+                _ => "Released",
+            }
+        }
+    };
+    // A volume that is still marked as bound is protected from deletion, so it is released first.
+    if volume.text("/status/phase") != phase {
+        plan.then(kinds::VOLUMES.update_status(with_phase(volume, phase, &view.stamp())));
+    } else if phase == "Released"
+        && volume.text("/spec/persistentVolumeReclaimPolicy") == "Delete"
+        && !volume.is_terminating()
+    {
+        plan.then(kinds::VOLUMES.delete(volume));
+    }
+    plan
+}
+
+fn with_phase(volume: &Object, phase: &str, now: &str) -> Object {
+    volume.edit(|volume| {
+        volume["status"]["phase"] = phase.into();
+        volume["status"]["lastPhaseTransitionTime"] = now.into();
+    })
+}
+
+fn finalizer(is_claim: bool) -> &'static str {
+    if is_claim { "kubernetes.io/pvc-protection" } else { "kubernetes.io/pv-protection" }
+}
+
+fn protect(view: &View, change: &Change, enqueued: &mut Enqueued, is_claim: bool) {
+    let Some(object) = change.object() else { return };
+    let kind = view.client.kind(change.kind);
+    let own = if is_claim { kinds::CLAIMS } else { kinds::VOLUMES };
+    if *kind == own {
+        enqueued.push((key(object), Micros::ZERO));
+    } else if is_claim && *kind == kinds::PODS && change.new.as_ref().is_none_or(pods::is_done) {
+        enqueued.extend(claims(object).map(|name| (format!("{}/{name}", object.namespace()).into(), Micros::ZERO)));
+    }
+}
+
+/// Adds the finalizer to new objects, and removes it from terminating ones that are no longer in use.
+fn unprotect(view: &mut View, place: &str, is_claim: bool) -> Plan {
+    let mut plan = Plan::default();
+    let kind = if is_claim { kinds::CLAIMS } else { kinds::VOLUMES };
+    let Some(object) = view.client.cache(&kind).by_key(place) else { return plan };
+    let finalizer = finalizer(is_claim);
+    let has = object.list("/metadata/finalizers").iter().any(|one| one == finalizer);
+    if !object.is_terminating() {
+        if !has {
+            plan.then(kind.update(object.edit(|object| match object["metadata"]["finalizers"].as_array_mut() {
+                Some(finalizers) => finalizers.push(finalizer.into()),
+                None => object["metadata"]["finalizers"] = json!([finalizer]),
+            })));
+        }
+        return plan;
+    }
+    // A pod without a node does not count, because it cannot be scheduled while the claim is being deleted.
+    let uses = |pod: &Object| {
+        !pods::is_done(pod) && !pod.text("/spec/nodeName").is_empty() && claims(pod).any(|claim| claim == object.name())
+    };
+    let is_used = match is_claim {
+        true => view.client.cache(&kinds::PODS).in_namespace(object.namespace()).any(uses),
+        false => object.text("/status/phase") == "Bound",
+    };
+    if has && !is_used {
+        plan.then(kind.update(object.edit(|object| {
+            if let Some(finalizers) = object.pointer_mut("/metadata/finalizers").and_then(Value::as_array_mut) {
+                finalizers.retain(|one| one != finalizer);
+            }
+        })));
+    }
+    plan
+}

@@ -1,0 +1,491 @@
+//! A node's operating system: its network with the rules from kube-proxy, the running containers, and their programs.
+//! It continues to run if the kubelet or kube-proxy stops.
+//!
+//! A connection is a single packet with its only request. The packet passes through the node's rules to the node with
+//! the address, and there to the container whose process listens on the port. If nothing responds, the sender times
+//! out. The programs themselves run on other machines: see [`tasks`].
+
+mod addon;
+mod balancer;
+mod corefile;
+mod dns;
+mod ingress;
+mod kernel_log;
+mod metrics;
+mod outside;
+mod policy;
+mod process;
+mod provisioner;
+mod tasks;
+mod traffic;
+mod usage;
+
+use addon::Addon;
+use container_api::{Packet, PacketAnswer, Serves, short};
+use dns::Dns;
+use etcd::rpc::HttpResponse;
+use kernel_log::KernelLog;
+use kube_runtime::addresses::SHIMS;
+use kube_runtime::client::Out;
+use kube_runtime::files;
+use kube_runtime::host::{Container, HostMsg};
+use kube_runtime::netfilter::Ruleset;
+use kube_runtime::{Daemon, Summary};
+use kube_runtime::{Msg, Note};
+use metrics::Metrics;
+use policy::Plugin;
+use process::StartOptions;
+use sim::{Actor, Input, NodeId, Time};
+use sorted::SortedMap;
+use std::collections::VecDeque;
+use std::sync::Arc;
+use tasks::Session;
+use traffic::Flow;
+use usage::Measured;
+
+/// The most messages that are queued while the kubelet is stopped.
+const BACKLOG: usize = 1_000;
+/// The exit code of a process after SIGKILL.
+const KILLED: i64 = 137;
+/// A container that starts with more memory than this, in KiB, is reported to the kubelet immediately.
+const LARGE: u64 = 100 << 10;
+/// Network plugins that enforce NetworkPolicies, by the images of their DaemonSets.
+const ENFORCERS: [&str; 6] = ["calico/node", "cilium/cilium", "kindnetd", "antrea-agent", "kube-router", "weave-npc"];
+/// The first call id for flows, to distinguish them from the calls of processes that are API clients.
+const FLOWS: u64 = 1 << 48;
+
+/// The node for a range of addresses.
+#[derive(Clone, Debug)]
+pub struct Route {
+    pub ip: String,
+    /// The first three numbers of its pods' addresses, with the dot: `10.244.1.`
+    pub network: String,
+    pub host: NodeId,
+}
+
+/// The configuration of a host.
+#[derive(Clone, Debug)]
+pub struct Config {
+    /// The node's name.
+    pub name: String,
+    pub ip: String,
+    pub network: String,
+    /// The API server for the cluster's name server.
+    pub server: NodeId,
+    /// The API servers by address.
+    pub servers: Arc<[(String, NodeId)]>,
+    pub kubelet: NodeId,
+    pub proxy: NodeId,
+    /// All nodes.
+    pub routes: Arc<[Route]>,
+    /// Whether the node was created with a network plugin, which enforces NetworkPolicies.
+    pub has_plugin: bool,
+    /// The Unix time at which the simulation starts, in seconds.
+    pub epoch: u64,
+    /// The source of the files on its disk, if it has one.
+    pub disk: Option<crate::systemd::Disk>,
+}
+
+impl Config {
+    /// Adds the files from the disk to a container's specification.
+    fn with_disk(&self, spec: &container_api::Spec) -> Box<container_api::Spec> {
+        let sees_disk = spec.mounts.iter().any(|mount| matches!(mount.volume, container_api::Volume::Host(_)));
+        let disk = if sees_disk { self.disk_files() } else { Vec::new() };
+        Box::new(container_api::Spec { disk, ..spec.clone() })
+    }
+
+    /// The initial files on the node's disk.
+    fn disk_files(&self) -> Vec<(String, String)> {
+        self.disk.map(|(nodes, node, is_set_up)| files::of(nodes, node, is_set_up)).unwrap_or_default()
+    }
+}
+
+/// A container with its state.
+#[derive(Clone, Debug)]
+struct Running {
+    spec: Arc<Container>,
+    end: Option<Time>,
+    /// Its process, if it is a name server. This and the next two are boxed, because most containers have none.
+    dns: Option<Box<Dns>>,
+    /// Its process, if it is another client of the API server.
+    addon: Option<Box<Addon>>,
+    /// Its process, if it is a metrics server.
+    metrics: Option<Box<Metrics>>,
+    measured: Measured,
+    /// Whether it was created on the machine that runs its programs.
+    is_created: bool,
+    /// The clients attached to its first process, and the incomplete line of that process.
+    attached: Vec<(NodeId, u64)>,
+    partial: String,
+    /// The ports of programs other than the first process.
+    listens: Vec<u16>,
+    /// Whether the kubelet knows that it has ended.
+    is_reported: bool,
+    /// Whether its end was handled.
+    has_ended: bool,
+}
+
+impl Running {
+    fn is_running(&self, now: Time) -> bool {
+        !self.has_ended && self.end.is_none_or(|end| end > now)
+    }
+
+    /// Whether a program in it listens on a port.
+    fn listens_on(&self, port: u16) -> bool {
+        self.spec.ports.contains(&port) || self.listens.contains(&port)
+    }
+}
+
+/// A node's operating system.
+#[derive(Clone, Debug)]
+pub struct Host {
+    config: Config,
+    now: Time,
+    /// The containers by id.
+    containers: SortedMap<String, Running>,
+    rules: Arc<Ruleset>,
+    plugin: Option<Plugin>,
+    /// Packets that a policy has dropped, with the time at which their senders repeat them.
+    repeated: SortedMap<(Time, u64), Packet>,
+    /// When addresses were added to the lists of the `recent` rules.
+    recent: SortedMap<(String, String), Time>,
+    flows: SortedMap<u64, Flow>,
+    /// Delayed responses.
+    delayed: SortedMap<(Time, u64), PacketAnswer>,
+    sessions: SortedMap<u64, Session>,
+    last: u64,
+    /// Messages for the kubelet while it was stopped.
+    backlog: VecDeque<HostMsg>,
+    kernel_log: KernelLog,
+}
+
+impl Host {
+    pub fn new(config: Config) -> Self {
+        Self {
+            config,
+            now: Time::ZERO,
+            containers: SortedMap::new(),
+            rules: Arc::default(),
+            plugin: None,
+            repeated: SortedMap::new(),
+            recent: SortedMap::new(),
+            flows: SortedMap::new(),
+            delayed: SortedMap::new(),
+            sessions: SortedMap::new(),
+            last: 0,
+            backlog: VecDeque::new(),
+            kernel_log: KernelLog::default(),
+        }
+    }
+
+    fn next_id(&mut self) -> u64 {
+        self.last += 1;
+        self.last
+    }
+
+    fn handle_message(&mut self, from: NodeId, msg: HostMsg, out: &mut Out) {
+        if from == self.config.kubelet {
+            std::mem::take(&mut self.backlog).into_iter().for_each(|msg| out.send(from, Msg::from(msg)));
+        }
+        match msg {
+            HostMsg::Run(container) => self.start_container(container, out),
+            HostMsg::Ends { id, at } => {
+                if let Some(running) = self.containers.get_mut(&id) {
+                    running.end = Some(at);
+                }
+            }
+            HostMsg::Stop { id, grace } => self.stop(&id, grace, out),
+            HostMsg::Down { uid } => {
+                self.containers.values_mut().filter(|container| container.spec.uid == uid).for_each(|container| {
+                    container.end = Some(container.end.map_or(self.now, |end| end.min(self.now)));
+                });
+                self.end_containers(out);
+                self.containers.retain(|_, container| container.spec.uid != uid);
+                // Deletes the pod's own volumes, too.
+                let forget = container_api::Task::Forget { volumes: uid };
+                out.send(SHIMS, Msg::Shim(container_api::encode(&("", forget)).into()));
+            }
+            HostMsg::Put { id, path, text } => {
+                let now = self.now;
+                self.containers.entry(id.clone()).and_modify(|container| {
+                    container
+                        .dns
+                        .iter_mut()
+                        .for_each(|dns| dns.update_file(now, &path, text.as_deref().unwrap_or_default()));
+                });
+                // A container that does not exist yet is created with all its files, except for the token, which is not
+                // accessible there.
+                let is_created = self.containers.get(&id).is_some_and(|container| container.is_created);
+                if is_created || path.ends_with("/token") {
+                    self.task(&id, container_api::Task::Put { path, content: text.map(String::into_bytes) }, out);
+                }
+            }
+            HostMsg::Limit { id, memory, cpu } => {
+                let Some(container) = self.containers.get_mut(&id) else { return };
+                let spec = &mut Arc::make_mut(&mut container.spec).spec;
+                (spec.memory, spec.cpu) = (memory, cpu);
+                if container.is_created {
+                    self.task(&id, container_api::Task::Limit { memory, cpu }, out);
+                }
+            }
+            HostMsg::Scraped { flow } => {
+                let text = self.resource_metrics(out);
+                self.send_answer(
+                    flow,
+                    PacketAnswer::Http(HttpResponse::new(200, "text/plain; version=0.0.4", text).into()),
+                );
+            }
+            HostMsg::CheckPaths { uid, paths } => self.check_paths(&uid, paths, out),
+            HostMsg::Report { id, disk } => self.report(from, id, disk, out),
+            HostMsg::Measure => self.send_stats(out),
+            HostMsg::Restore(rules) => self.rules = rules,
+            HostMsg::Begun if from == self.config.proxy => self.notify_proxy(out),
+            HostMsg::Begun => {}
+            HostMsg::Exec { id, exec } => self.exec(from, id, &exec, out),
+            HostMsg::Input { id, text } => self.forward_input(from, id, text, out),
+            HostMsg::HangUp { id } => self.kill_session(from, id, out),
+            HostMsg::Packet(packet) => self.handle_packet(from, packet, out),
+            HostMsg::Answer { flow, answer } => self.handle_answer(flow, answer, out),
+            // Messages that a host sends itself.
+            HostMsg::Process { .. }
+            | HostMsg::Output { .. }
+            | HostMsg::Exited { .. }
+            | HostMsg::Refused { .. }
+            | HostMsg::Printed { .. }
+            | HostMsg::Scrape { .. }
+            | HostMsg::Stats(_)
+            | HostMsg::CheckedPaths { .. }
+            | HostMsg::Ended { .. } => {}
+        }
+    }
+
+    fn start_container(&mut self, spec: Arc<Container>, out: &mut Out) {
+        if let Some(known) = self.containers.get_mut(&spec.id) {
+            if !known.is_created {
+                known.spec = spec;
+            }
+            return;
+        }
+        let number = self.next_id();
+        let is_dns = container_api::find(&spec.spec.image).serves == Serves::Dns;
+        let Config { server, epoch, .. } = self.config;
+        let options = StartOptions { now: self.now, server, epoch, host: &spec.pod, first: number << 20 };
+        // The plugin starts with the node's first pod, or is such a pod.
+        let image = &spec.spec.image;
+        let is_plugin = ENFORCERS.iter().any(|name| image.contains(name));
+        if self.plugin.is_none() && (is_plugin || self.config.has_plugin && short(image) == "kube-proxy") {
+            let options = StartOptions { host: &self.config.name, first: (number << 20) + (1 << 19), ..options };
+            self.plugin = Some(Plugin::start(&options, out));
+        }
+        let is_metrics = container_api::find(&spec.spec.image).serves == Serves::Metrics && spec.spec.rests;
+        let metrics = is_metrics.then(|| Metrics::start(&options, &spec.spec.args, out));
+        let id = spec.id.clone();
+        let (mut dns, mut error) = (None, None);
+        if is_dns {
+            let printed = match Dns::start(&options, &spec, out) {
+                Ok((process, lines)) => {
+                    dns = Some(process);
+                    lines
+                }
+                Err(why) => {
+                    error = Some(why.clone());
+                    vec![why]
+                }
+            };
+            self.print(&id, printed, out);
+        }
+        if spec.spec.args.first().is_some_and(|word| container_api::base_name(word) == "nginx")
+            && let Err(why) = container_api::nginx::ports(&spec.spec)
+        {
+            self.print(&id, [format!("nginx: [emerg] {why}")], out);
+            error = Some(why);
+        }
+        let addon = Addon::start(&options, &spec, out);
+        let rests = spec.spec.rests;
+        let is_large = !spec.spec.on_host_network && container_api::find(&spec.spec.image).idle().1 >= LARGE;
+        let is_reported = rests;
+        self.containers.insert(
+            id.clone(),
+            Running {
+                end: spec.end,
+                spec,
+                dns: dns.map(Box::new),
+                addon: addon.map(Box::new),
+                metrics: metrics.map(Box::new),
+                measured: Measured::default(),
+                is_created: false,
+                attached: Vec::new(),
+                partial: String::new(),
+                listens: Vec::new(),
+                is_reported,
+                has_ended: false,
+            },
+        );
+        if !rests {
+            self.create_container(&id, out);
+        }
+        if is_large {
+            self.send_stats(out);
+        }
+        if error.is_some() {
+            let ended = HostMsg::Ended {
+                id: id.clone(),
+                code: 1,
+                message: String::new(),
+                is_started: true,
+                out_of_memory: false,
+            };
+            self.notify_kubelet(ended, out);
+            self.containers.entry(id).and_modify(|container| container.end = Some(self.now));
+        }
+        self.notify_proxy(out);
+    }
+
+    /// Forwards the output of a container's first process.
+    fn print(&self, id: &str, lines: impl IntoIterator<Item = String>, out: &mut Out) {
+        for line in lines {
+            self.notify_kubelet(HostMsg::Printed { id: id.to_owned(), at: self.now, line }, out);
+        }
+    }
+
+    /// Tells kube-proxy's process whether its container is running.
+    fn notify_proxy(&mut self, out: &mut Out) {
+        let is_proxy =
+            |container: &&Running| container.is_running(self.now) && short(&container.spec.spec.image) == "kube-proxy";
+        let runs = self.containers.values().find(is_proxy).is_some();
+        let has_proxy = self.containers.values().any(|container| short(&container.spec.spec.image) == "kube-proxy");
+        if has_proxy {
+            out.send(self.config.proxy, Msg::from(HostMsg::Process { runs }));
+        }
+    }
+
+    /// Handles containers that have ended.
+    fn end_containers(&mut self, out: &mut Out) {
+        let now = self.now;
+        let ended = |container: &Running| !container.has_ended && !container.is_running(now);
+        let over: Vec<String> =
+            self.containers.iter().filter(|(_, container)| ended(container)).map(|(id, _)| id.clone()).collect();
+        for id in over {
+            let Some(container) = self.containers.get_mut(&id) else { continue };
+            container.has_ended = true;
+            for (from, id) in std::mem::take(&mut container.attached) {
+                out.send(from, Msg::from(HostMsg::Exited { id, result: Ok(0) }));
+            }
+            if let Some(dns) = container.dns.take() {
+                dns.end(out);
+            }
+            if let Some(addon) = container.addon.take() {
+                addon.end(out);
+            }
+            if let Some(metrics) = container.metrics.take() {
+                metrics.end(out);
+            }
+            let was_proxy = short(&container.spec.spec.image) == "kube-proxy";
+            if !std::mem::replace(&mut container.is_reported, true) {
+                // It did not end in time after SIGTERM.
+                let (id, message) = (id.clone(), String::new());
+                let ended = HostMsg::Ended { id, code: KILLED, message, is_started: true, out_of_memory: false };
+                self.notify_kubelet(ended, out);
+            }
+            self.delete_container(&id, out);
+            if was_proxy {
+                self.notify_proxy(out);
+            }
+        }
+    }
+
+    fn notify_kubelet(&self, msg: HostMsg, out: &mut Out) {
+        out.send(self.config.kubelet, Msg::from(msg));
+    }
+}
+
+impl Actor for Host {
+    type Msg = Msg;
+    type Note = Note;
+
+    fn handle(&mut self, now: Time, input: Input<Msg>, out: &mut Out) {
+        self.now = now;
+        let mut printed = Vec::new();
+        for container in self.containers.values_mut() {
+            if let Some(dns) = &mut container.dns {
+                dns.input(now, &input, out);
+                let lines = dns.reload(now);
+                if !lines.is_empty() {
+                    printed.push((container.spec.id.clone(), lines));
+                }
+            }
+            if let Some(addon) = &mut container.addon {
+                addon.input(now, &input, out);
+            }
+            if let Some(metrics) = &mut container.metrics {
+                metrics.input(now, &input, out);
+            }
+        }
+        printed.into_iter().for_each(|(id, lines)| self.print(&id, lines, out));
+        if let Some(plugin) = &mut self.plugin {
+            plugin.input(now, &input, out);
+        }
+        match input {
+            Input::Message { from, msg: Msg::Host(msg) } => self.handle_message(from, msg.message().clone(), out),
+            Input::Message { msg: Msg::Shim(bytes), .. } => self.handle_container_event(&bytes, out),
+            Input::Message { from, msg: Msg::Etcd(msg) } => self.handle_server_message(from, msg, out),
+            Input::Refused { peer, msg: Msg::Host(msg) }
+                if peer == self.config.kubelet
+                    && matches!(msg.message(), HostMsg::Printed { .. } | HostMsg::Ended { .. })
+                    && self.backlog.len() < BACKLOG =>
+            {
+                self.backlog.push_back(msg.message().clone());
+            }
+            Input::Refused { msg: Msg::Etcd(msg), .. } => self.handle_server_refusal(&msg, out),
+            Input::Refused { msg: Msg::Host(msg), .. } => {
+                if let HostMsg::Scrape { flow } = msg.message() {
+                    self.handle_answer(*flow, PacketAnswer::Refused, out);
+                }
+            }
+            _ => {}
+        }
+        self.end_containers(out);
+        self.scrape(out);
+        self.handle_deadlines(out);
+    }
+
+    fn next_wakeup(&self) -> Option<Time> {
+        let ends =
+            self.containers.values().filter(|container| !container.has_ended).filter_map(|container| container.end);
+        let names = self.containers.values().filter_map(|container| container.dns.as_ref()?.next_wakeup());
+        let addons = self.containers.values().filter_map(|container| container.addon.as_ref()?.next_wakeup());
+        let metrics = self.containers.values().filter_map(|container| container.metrics.as_ref()?.next_wakeup());
+        let flows = self.flows.values().map(|flow| flow.deadline);
+        let delayed = self.delayed.keys().chain(self.repeated.keys()).map(|(at, _)| *at);
+        let plugin = self.plugin.as_ref().and_then(Plugin::next_wakeup);
+        ends.chain(names).chain(addons).chain(metrics).chain(flows).chain(delayed).chain(plugin).min()
+    }
+
+    fn crash(&mut self, _lose_unsynced: bool) {
+        // The machine is switched off, which ends all processes and clears the memory.
+        *self = Self::new(self.config.clone());
+    }
+
+    fn wipe(&mut self) {}
+}
+
+impl Daemon for Host {
+    fn summary(&self) -> Summary {
+        let runs = self.containers.values().filter(|container| container.is_running(self.now)).count();
+        Summary::default()
+            .with("Node", &self.config.name)
+            .with("Running containers", runs)
+            .with("Rules in the kernel", self.rules.count())
+            .with("Waiting connections", self.flows.len())
+            .with("Waiting programs", self.sessions.len())
+    }
+
+    fn answer(&self, words: &[&str], now: Time) -> Option<String> {
+        match words {
+            ["rules", table] => Some(self.rules.to_iptables_save((!table.is_empty()).then_some(*table))),
+            ["dmesg"] => Some(self.kernel_log.lines()),
+            ["stats"] => Some(self.usage_lines(now)),
+            _ => None,
+        }
+    }
+}

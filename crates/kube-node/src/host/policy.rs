@@ -1,0 +1,223 @@
+//! The network plugin's enforcement of NetworkPolicies
+//! (<https://kubernetes.io/docs/concepts/services-networking/network-policies/>).
+
+use super::process::StartOptions;
+use json::Value;
+use kube_api::Object;
+use kube_runtime::Msg;
+use kube_runtime::client::{Cache, Client, Notification, Out, kinds, selects};
+use kube_runtime::netfilter::is_in;
+use sim::{Input, Time};
+
+/// A connection between addresses, after Services have been resolved.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Connection<'a> {
+    pub(super) source: &'a str,
+    pub(super) to: &'a str,
+    pub(super) port: u16,
+    pub(super) udp: bool,
+}
+
+/// The plugin's process on a node. It only watches pods if there are policies.
+#[derive(Clone, Debug)]
+pub(super) struct Plugin {
+    client: Client,
+}
+
+impl Plugin {
+    /// Starts the process.
+    pub(super) fn start(options: &StartOptions, out: &mut Out) -> Self {
+        let now = options.now;
+        let mut client = options.client("network-plugin", "system:network-plugin", &["system:masters"]);
+        client.watch(now, kinds::NETWORK_POLICIES, "", out);
+        Self { client }
+    }
+
+    pub(super) fn input(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) {
+        let notifications = self.client.handle(now, input, out);
+        let is_changed = notifications.iter().any(|notification| matches!(notification, Notification::Changed(_)));
+        if is_changed && !self.client.watches(&kinds::PODS) && !self.client.cache(&kinds::NETWORK_POLICIES).is_empty() {
+            self.client.watch(now, kinds::PODS, "", out);
+            self.client.watch(now, kinds::NAMESPACES, "", out);
+        }
+    }
+
+    pub(super) fn next_wakeup(&self) -> Option<Time> {
+        self.client.next_wakeup()
+    }
+
+    /// Whether the policies allow a connection: those of the receiving pod for `Ingress`, those of the sending pod for
+    /// `Egress`.
+    pub(super) fn allows(&self, connection: &Connection, direction: &str) -> bool {
+        let [policies, pods, namespaces] =
+            [kinds::NETWORK_POLICIES, kinds::PODS, kinds::NAMESPACES].map(|kind| self.client.cache(&kind));
+        policies.is_empty() || allows(policies, pods, namespaces, connection, direction)
+    }
+}
+
+fn allows(policies: &Cache, pods: &Cache, namespaces: &Cache, connection: &Connection, direction: &str) -> bool {
+    let pod_at = |ip: &str| {
+        let is_at = |pod: &&Object| {
+            pod.text("/status/podIP") == ip
+                && !pod.flag("/spec/hostNetwork")
+                && !matches!(pod.text("/status/phase"), "Succeeded" | "Failed")
+        };
+        pods.all().find(is_at)
+    };
+    let (sender, receiver) = (pod_at(connection.source), pod_at(connection.to));
+    let (own, peer, address, rules, peers) = match direction {
+        "Ingress" => (receiver, sender, connection.source, "/spec/ingress", "from"),
+        _ => (sender, receiver, connection.to, "/spec/egress", "to"),
+    };
+    let Some(own) = own else { return true };
+    let mut is_isolated = false;
+    for policy in policies.in_namespace(own.namespace()) {
+        let selector = policy.pointer("/spec/podSelector");
+        let concerns = selector.is_none_or(|selector| selects(selector, own.map("/metadata/labels")))
+            && policy.list("/spec/policyTypes").iter().any(|kind| kind == direction);
+        if !concerns {
+            continue;
+        }
+        is_isolated = true;
+        let fits = |rule: &Value| {
+            let list = |field: &str| rule[field].as_array().filter(|list| !list.is_empty());
+            list(peers).is_none_or(|list| {
+                list.iter().any(|peer_rule| is_peer(peer_rule, policy.namespace(), peer, address, namespaces))
+            }) && list("ports").is_none_or(|list| list.iter().any(|port| is_port(port, receiver, connection)))
+        };
+        if policy.list(rules).iter().any(fits) {
+            return true;
+        }
+    }
+    !is_isolated
+}
+
+fn is_peer(peer: &Value, namespace: &str, pod: Option<&Object>, address: &str, namespaces: &Cache) -> bool {
+    if let Some(range) = peer["ipBlock"]["cidr"].as_str() {
+        let except = peer["ipBlock"]["except"].as_array();
+        let is_out = |range: &Value| is_in(address, range.as_str().unwrap_or_default());
+        return is_in(address, range) && !except.is_some_and(|list| list.iter().any(is_out));
+    }
+    let Some(pod) = pod else { return false };
+    let fits = |selector: &Value, object: Option<&Object>| {
+        selects(selector, object.and_then(|object| object.map("/metadata/labels")))
+    };
+    let in_namespace = match &peer["namespaceSelector"] {
+        Value::Null => pod.namespace() == namespace,
+        selector => fits(selector, namespaces.get("", pod.namespace())),
+    };
+    in_namespace && (peer["podSelector"].is_null() || fits(&peer["podSelector"], Some(pod)))
+}
+
+fn is_port(port: &Value, receiver: Option<&Object>, connection: &Connection) -> bool {
+    let protocol = |of: &Value| of["protocol"].as_str() == Some("UDP");
+    if protocol(port) != connection.udp || port["protocol"] == "SCTP" {
+        return false;
+    }
+    let number = u64::from(connection.port);
+    match &port["port"] {
+        Value::Null => true,
+        // A container of the receiving pod defines the port's name.
+        Value::String(name) => receiver.is_some_and(|pod| {
+            let containers = ["/spec/containers", "/spec/initContainers"].into_iter().flat_map(|list| pod.list(list));
+            let mut ports = containers.filter_map(|container| container["ports"].as_array()).flatten();
+            ports.any(|port| {
+                port["name"] == name.as_str() && port["containerPort"] == number && protocol(port) == connection.udp
+            })
+        }),
+        first => {
+            let first = first.as_u64().unwrap_or_default();
+            (first..=port["endPort"].as_u64().unwrap_or(first)).contains(&number)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use json::json;
+    use kube_runtime::client::testing::cache;
+
+    fn pod(namespace: &str, name: &str, ip: &str) -> Value {
+        json!({ "kind": "Pod", "metadata": { "name": name, "namespace": namespace, "labels": { "app": name } },
+            "spec": { "containers": [{ "ports": [{ "name": "web", "containerPort": 8080 }] }] },
+            "status": { "podIP": ip, "phase": "Running" } })
+    }
+
+    fn namespace(name: &str) -> Value {
+        json!({ "kind": "Namespace", "metadata": { "name": name, "labels": { "team": name } } })
+    }
+
+    /// Checks whether `source` can reach `app` in the namespace `shop` (10.244.1.1) at `port` under a policy for it.
+    #[track_caller]
+    fn check(spec: Value, source: &str, port: u16, expected: bool) {
+        let pods = cache([
+            pod("shop", "app", "10.244.1.1"),
+            pod("shop", "friend", "10.244.1.2"),
+            pod("bank", "friend", "10.244.2.1"),
+            pod("bank", "clerk", "10.244.2.2"),
+        ]);
+        let policy = json!({ "kind": "NetworkPolicy", "metadata": { "name": "p", "namespace": "shop" }, "spec": spec });
+        let connection = Connection { source, to: "10.244.1.1", port, udp: false };
+        let namespaces = cache([namespace("shop"), namespace("bank")]);
+        let is_open = allows(&cache([policy]), &pods, &namespaces, &connection, "Ingress");
+        assert_eq!(is_open, expected, "{source} to {port}: {spec}");
+    }
+
+    fn ingress(rules: Value) -> Value {
+        json!({ "podSelector": { "matchLabels": { "app": "app" } }, "policyTypes": ["Ingress"], "ingress": rules })
+    }
+
+    #[test]
+    fn network_policy_isolates_the_pods_that_it_selects() {
+        let all = ["10.244.1.2", "10.244.2.1", "172.18.0.1"];
+        for source in all {
+            check(ingress(json!([])), source, 80, false);
+            check(ingress(json!([{}])), source, 80, true);
+            check(json!({ "podSelector": {}, "policyTypes": ["Egress"] }), source, 80, true);
+            check(json!({ "podSelector": {}, "policyTypes": ["Ingress"] }), source, 80, false);
+            check(
+                json!({ "podSelector": { "matchLabels": { "app": "x" } }, "policyTypes": ["Ingress"] }),
+                source,
+                80,
+                true,
+            );
+        }
+    }
+
+    #[test]
+    fn network_policy_selects_peers_by_labels_namespaces_and_addresses() {
+        let friend = json!({ "matchLabels": { "app": "friend" } });
+        let bank = json!({ "matchLabels": { "team": "bank" } });
+        let from = |peers: Value| ingress(json!([{ "from": peers }]));
+        for (peers, friend_here, friend_there, clerk) in [
+            (json!([{ "podSelector": friend }]), true, false, false),
+            (json!([{ "namespaceSelector": bank }]), false, true, true),
+            (json!([{ "namespaceSelector": bank, "podSelector": friend }]), false, true, false),
+            (json!([{ "namespaceSelector": bank }, { "podSelector": friend }]), true, true, true),
+            (json!([{ "namespaceSelector": {}, "podSelector": friend }]), true, true, false),
+            (json!([{ "ipBlock": { "cidr": "10.244.0.0/16", "except": ["10.244.2.0/31"] } }]), true, false, true),
+        ] {
+            check(from(peers.clone()), "10.244.1.2", 80, friend_here);
+            check(from(peers.clone()), "10.244.2.1", 80, friend_there);
+            check(from(peers), "10.244.2.2", 80, clerk);
+        }
+    }
+
+    #[test]
+    fn network_policy_ports_are_numbers_names_or_ranges() {
+        let ports = |ports: Value| ingress(json!([{ "ports": ports }]));
+        for (list, port, expected) in [
+            (json!([{ "port": 80 }]), 80, true),
+            (json!([{ "port": 80 }]), 81, false),
+            (json!([{ "port": 80, "protocol": "UDP" }]), 80, false),
+            (json!([{ "port": "web" }]), 8080, true),
+            (json!([{ "port": "web" }]), 80, false),
+            (json!([{ "port": 8000, "endPort": 8100 }]), 8080, true),
+            (json!([{ "port": 8000, "endPort": 8100 }]), 8101, false),
+            (json!([{ "protocol": "TCP" }]), 9, true),
+        ] {
+            check(ports(list), "10.244.2.2", port, expected);
+        }
+    }
+}

@@ -1,0 +1,231 @@
+//! Programs in containers. They run on their own machines (`crates/machine/src/containers`). The node's runtime starts
+//! and ends them and forwards their output, like the shims of containerd.
+
+use super::traffic::Origin;
+use super::{Host, Running};
+use container_api::{Event, Packet, PacketAnswer, PacketRequest, Task};
+use kube_runtime::Msg;
+use kube_runtime::addresses::SHIMS;
+use kube_runtime::client::Out;
+use kube_runtime::host::{Container, Exec, HostMsg};
+use sim::{Micros, NodeId};
+use std::sync::Arc;
+
+/// The id of a container's first process.
+const FIRST: u64 = 0;
+
+/// A command that a client runs in a container.
+#[derive(Clone, Debug)]
+pub(super) struct Session {
+    container: String,
+    /// The client and the id of its request.
+    client: (NodeId, u64),
+}
+
+impl Host {
+    /// Sends a task to a container. If the container's machine does not exist yet, this creates it first.
+    pub(super) fn task(&mut self, id: &str, task: Task, out: &mut Out) {
+        let Some(container) = self.containers.get_mut(id) else { return };
+        if !container.is_created {
+            container.is_created = true;
+            let spec = self.config.with_disk(&container.spec.spec);
+            send(id, Task::Create(spec), out);
+        }
+        send(id, task, out);
+    }
+
+    /// Checks paths on the node's disk for a pod.
+    pub(super) fn check_paths(&self, uid: &str, paths: Vec<(String, String)>, out: &mut Out) {
+        send(uid, Task::CheckPaths { node: self.config.name.clone(), disk: self.config.disk_files(), paths }, out);
+    }
+
+    /// Creates the machine of a container whose first process runs a program.
+    pub(super) fn create_container(&mut self, id: &str, out: &mut Out) {
+        let Some(container) = self.containers.get_mut(id) else { return };
+        container.is_created = true;
+        send(id, Task::Create(self.config.with_disk(&container.spec.spec)), out);
+    }
+
+    /// Ends all programs of a stopped container.
+    pub(super) fn delete_container(&mut self, id: &str, out: &mut Out) {
+        if self.containers.get(id).is_some_and(|container| container.is_created) {
+            send(id, Task::Delete, out);
+        }
+        let of_it = |session: &Session| session.container == id;
+        let over: Vec<u64> =
+            self.sessions.iter().filter(|(_, session)| of_it(session)).map(|(number, _)| *number).collect();
+        for number in over {
+            if let Some(Session { client: (from, id), .. }) = self.sessions.remove(&number) {
+                out.send(from, Msg::from(HostMsg::Exited { id, result: Ok(137) }));
+            }
+        }
+    }
+
+    /// Runs a command in a container, or attaches to its first process.
+    pub(super) fn exec(&mut self, from: NodeId, id: u64, exec: &Exec, out: &mut Out) {
+        let refuse = |why: String, out: &mut Out| {
+            out.send(from, Msg::from(HostMsg::Exited { id, result: Err(why) }));
+        };
+        let Some(container) = self.containers.get_mut(&exec.target).filter(|container| container.is_running(self.now))
+        else {
+            let why = format!("container not running ({})", exec.target);
+            return refuse(why, out);
+        };
+        if let Some(port) = exec.port {
+            let (spec, request) = (Arc::clone(&container.spec), exec.command.first().map_or("", String::as_str));
+            return self.forward(from, id, (&spec, port), request, out);
+        }
+        if exec.command.is_empty() {
+            return container.attached.push((from, id));
+        }
+        let number = self.next_id();
+        self.sessions.insert(number, Session { container: exec.target.clone(), client: (from, id) });
+        let args = exec.command.clone();
+        let task = Task::Exec { id: number, args, terminal: exec.tty, stdin: exec.stdin };
+        self.task(&exec.target, task, out);
+    }
+
+    /// Forwards standard input or its end to a command.
+    pub(super) fn forward_input(&mut self, from: NodeId, id: u64, text: Option<String>, out: &mut Out) {
+        let session = self.sessions.iter().find(|(_, session)| session.client == (from, id));
+        let attached = || self.containers.iter().find(|(_, container)| container.attached.contains(&(from, id)));
+        let found = session
+            .map(|(number, session)| (*number, session.container.clone()))
+            .or_else(|| attached().map(|(container, _)| (FIRST, container.clone())));
+        if let Some((id, container)) = found {
+            self.task(&container, Task::Input { id, text }, out);
+        }
+    }
+
+    /// Kills a command whose client has disconnected. The real runtime lets it continue, but nobody would see the
+    /// effect.
+    pub(super) fn kill_session(&mut self, from: NodeId, id: u64, out: &mut Out) {
+        self.containers.values_mut().for_each(|container| container.attached.retain(|client| *client != (from, id)));
+        let found = self.sessions.iter().find(|(_, session)| session.client == (from, id)).map(|(number, _)| *number);
+        if let Some((number, session)) = found.and_then(|number| Some((number, self.sessions.remove(&number)?))) {
+            self.task(&session.container, Task::Kill { id: number, signal: "KILL".into() }, out);
+        }
+    }
+
+    /// Sends SIGTERM to the first process, and kills it after the grace period.
+    pub(super) fn stop(&mut self, id: &str, grace: Micros, out: &mut Out) {
+        let now = self.now;
+        let Some(container) = self.containers.get_mut(id).filter(|container| container.is_running(now)) else { return };
+        container.end = Some(now + grace);
+        if grace > Micros::ZERO {
+            self.task(id, Task::Kill { id: FIRST, signal: "TERM".into() }, out);
+        }
+    }
+
+    /// Handles an event of a program.
+    pub(super) fn handle_container_event(&mut self, bytes: &[u8], out: &mut Out) {
+        let Some((id, event)) = container_api::decode::<(String, Event)>(bytes) else { return };
+        if let Event::Checked(errors) = event {
+            return self.notify_kubelet(HostMsg::CheckedPaths { uid: id, errors }, out);
+        }
+        let Some(container) = self.containers.get_mut(&id) else { return };
+        match event {
+            Event::Wrote { id: FIRST, channel, text } => {
+                container.partial.push_str(&text);
+                let mut lines = Vec::new();
+                while let Some(end) = container.partial.find('\n') {
+                    let line: String = container.partial.drain(..=end).collect();
+                    lines.push(line.trim_end_matches(['\n', '\r']).to_owned());
+                }
+                for (from, id) in container.attached.clone() {
+                    out.send(from, Msg::from(HostMsg::Output { id, channel, text: text.clone() }));
+                }
+                for line in lines {
+                    self.notify_kubelet(HostMsg::Printed { id: id.clone(), at: self.now, line }, out);
+                }
+            }
+            Event::Wrote { id: number, channel, text } => {
+                if let Some(Session { client: (from, id), .. }) = self.sessions.get(&number) {
+                    out.send(*from, Msg::from(HostMsg::Output { id: *id, channel, text }));
+                }
+            }
+            Event::Exited { id: FIRST, result, message, out_of_memory } => {
+                let last = std::mem::take(&mut container.partial);
+                (container.end, container.is_reported) = (Some(self.now), true);
+                if out_of_memory {
+                    self.kernel_log.oom_kill(self.now, &container.spec);
+                }
+                if !last.is_empty() {
+                    self.notify_kubelet(HostMsg::Printed { id: id.clone(), at: self.now, line: last }, out);
+                }
+                let ended = match result {
+                    Ok(code) => HostMsg::Ended { id, code, message, is_started: true, out_of_memory },
+                    Err(why) => HostMsg::Ended { id, code: 128, message: why, is_started: false, out_of_memory },
+                };
+                self.notify_kubelet(ended, out);
+            }
+            Event::Exited { id: number, result, .. } => {
+                let Some(Session { client: (from, id), .. }) = self.sessions.remove(&number) else { return };
+                let oci = "OCI runtime exec failed: exec failed: unable to start container process";
+                let failed = "error executing command in container: failed to exec in container: failed to start exec";
+                let mut digits = || (0..4).map(|_| format!("{:016x}", out.random())).collect::<String>();
+                let result = result.map_err(|why| format!("{failed} \"{}\": {oci}: {why}", digits()));
+                out.send(from, Msg::from(HostMsg::Exited { id, result }));
+            }
+            Event::Sent { flow, to, port, udp, request, timeout } => {
+                let source = container.spec.spec.ip.clone();
+                let origin = Origin::Program { container: id, flow };
+                self.send_packet(origin, Micros(timeout), Packet { flow: 0, source, to, port, udp, request }, out);
+            }
+            Event::Served { flow, answer, line } => {
+                let container = id.clone();
+                if let Some(line) = line {
+                    self.notify_kubelet(HostMsg::Printed { id, at: self.now, line }, out);
+                }
+                let delay = self
+                    .containers
+                    .get_mut(&container)
+                    .map_or(Micros::ZERO, |container| container.count_response(self.now));
+                self.send_answer_after(delay, flow, answer);
+            }
+            Event::Passed { flow, hosts, port, request, headers } => {
+                self.forward_by_name(&id, flow, (hosts, port), (request, headers), out);
+            }
+            Event::Used { cpu, memory, disk, volumes } => {
+                let measured = &mut container.measured;
+                let grows = memory > measured.memory || disk > measured.disk || volumes != measured.volumes;
+                (measured.cpu, measured.memory, measured.disk, measured.volumes) = (cpu, memory, disk, volumes);
+                if grows {
+                    self.send_stats(out);
+                }
+            }
+            Event::Listens(ports) => container.listens = ports,
+            Event::Checked(_) => {}
+        }
+    }
+
+    /// Delivers the response to a program's packet, or a timeout.
+    pub(super) fn deliver_answer(&mut self, container: &str, flow: u64, answer: Option<PacketAnswer>, out: &mut Out) {
+        self.task(container, Task::Answer { flow, answer }, out);
+    }
+
+    /// Sends a forwarded request to a port of the pod.
+    fn forward(&mut self, from: NodeId, id: u64, (spec, port): (&Container, u16), request: &str, out: &mut Out) {
+        let now = self.now;
+        let hears = |container: &&Running| {
+            container.spec.uid == spec.uid && container.is_running(now) && container.listens_on(port)
+        };
+        let listener = self.containers.values().find(hears).map(|container| container.spec.id.clone());
+        let Some(listener) = listener else {
+            let why = format!(
+                "failed to execute portforward in network namespace: failed to connect to localhost:{port} inside namespace: dial tcp4 127.0.0.1:{port}: connect: connection refused"
+            );
+            return out.send(from, Msg::from(HostMsg::Exited { id, result: Err(why) }));
+        };
+        let request = PacketRequest::Http(container_api::wire::request(request).into());
+        let packet = Packet { flow: 0, source: "127.0.0.1".into(), to: String::new(), port, udp: false, request };
+        let flow = self.open_flow(Origin::Forward { node: from, id }, Micros::secs(60));
+        if let Some(answer) = self.serve(&listener, &Packet { flow, ..packet }, out) {
+            self.handle_answer(flow, answer, out);
+        }
+    }
+}
+
+fn send(id: &str, task: Task, out: &mut Out) {
+    out.send(SHIMS, Msg::Shim(container_api::encode(&(id, task)).into()));
+}

@@ -1,0 +1,562 @@
+//! Routes packets.
+
+use super::addon::Addon;
+use super::dns::Reply;
+use super::ingress::{Route, page};
+use super::outside::send_outside;
+use super::policy::Connection;
+use super::{FLOWS, Host};
+use container_api::{Answer, Channel, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Serves, Task};
+use etcd::rpc::{HttpRequest, HttpResponse, Request, Response};
+use etcd::server::Msg as EtcdMsg;
+use kube_runtime::Msg;
+use kube_runtime::client::Out;
+use kube_runtime::host::HostMsg;
+use kube_runtime::netfilter::{Header, RuleContext, Verdict};
+use sim::{Micros, NodeId, Time};
+use sorted::SortedMap;
+use std::sync::Arc;
+
+/// How long a host searches for an address in its own network before it reports that there is no route.
+const NO_ROUTE: Micros = Micros::millis(3_060);
+/// How long it remembers forwarded packets.
+pub(super) const FLOW_TIMEOUT: Micros = Micros::secs(140);
+/// The latency inside a node.
+const LOCAL_LATENCY: Micros = Micros(60);
+/// The interval after which an unanswered connection attempt is repeated (RFC 6298).
+const RETRANSMISSION: Micros = Micros::secs(1);
+const SECURE_PORT: u16 = 6443;
+/// The address of the cluster's name server.
+const NAME_SERVER: &str = "10.96.0.10";
+/// The timeout of a proxy for its upstream server (nginx: `proxy_connect_timeout`).
+const UPSTREAM_TIMEOUT: Micros = Micros::secs(5);
+const KUBELET_PORT: u16 = 10_250;
+/// The path of the kubelet's metrics for metrics-server.
+const METRICS_PATH: &str = "/metrics/resource";
+const SCRAPE_TIMEOUT: Micros = Micros::secs(10);
+
+type Headers = Vec<(String, String)>;
+
+/// The recipient of the response to a packet.
+#[derive(Clone, Debug)]
+pub(super) enum Origin {
+    /// A program in a container, with the id of its flow.
+    Program { container: String, flow: u64 },
+    /// The client of a port forwarding.
+    Forward { node: NodeId, id: u64 },
+    /// Another host.
+    Relay { host: NodeId, flow: u64 },
+    /// A server on this host, which answers this flow with the response of its upstream server, with additional
+    /// headers.
+    Server { flow: u64, access: Option<Box<AccessLog>>, headers: Headers },
+    /// A server on this host, which resolves the name of its upstream server.
+    Lookup(Box<PendingLookup>),
+    /// A metrics server, which has requested the metrics of this node's kubelet.
+    Scrape { container: String, node: String },
+    /// An HTTP client outside of the cluster.
+    Outside { node: NodeId, id: u64, connects: bool },
+}
+
+/// The access log of an ingress controller: the container, and the line as far as it is known before the response.
+#[derive(Clone, Debug)]
+pub(super) struct AccessLog {
+    container: String,
+    request: String,
+    upstream: String,
+}
+
+/// A request that is forwarded once the server's name is resolved.
+#[derive(Clone, Debug)]
+pub(super) struct PendingLookup {
+    container: String,
+    flow: u64,
+    /// Other names to try.
+    hosts: Vec<String>,
+    port: u16,
+    request: PacketRequest,
+    headers: Headers,
+}
+
+/// A packet that waits for its response.
+#[derive(Clone, Debug)]
+pub(super) struct Flow {
+    pub(super) origin: Origin,
+    pub(super) began: Time,
+    pub(super) deadline: Time,
+}
+
+/// The context for evaluating rules.
+struct HostContext<'a, 'b> {
+    now: Time,
+    recent: &'a mut SortedMap<(String, String), Time>,
+    out: &'b mut Out,
+}
+
+impl RuleContext for HostContext<'_, '_> {
+    fn chance(&mut self) -> u64 {
+        self.out.random()
+    }
+
+    fn was_recent(&self, list: &str, source: &str, seconds: i64) -> bool {
+        let at = self.recent.get(&(list.to_owned(), source.to_owned()));
+        at.is_some_and(|at| *at + Micros::secs(seconds.max(0).unsigned_abs()) >= self.now)
+    }
+
+    fn add_recent(&mut self, list: &str, source: &str) {
+        self.recent.insert((list.to_owned(), source.to_owned()), self.now);
+    }
+}
+
+impl Host {
+    /// Sends a packet, and returns the id of its flow.
+    pub(super) fn send_packet(&mut self, origin: Origin, timeout: Micros, mut packet: Packet, out: &mut Out) -> u64 {
+        let flow = self.open_flow(origin, timeout);
+        packet.flow = flow;
+        if let PacketRequest::Rules(table) = &packet.request {
+            let rules = self.rules.to_iptables_save(table.as_deref());
+            self.send_answer(flow, PacketAnswer::Rules(rules));
+        } else {
+            self.route(packet, out);
+        }
+        flow
+    }
+
+    pub(super) fn open_flow(&mut self, origin: Origin, timeout: Micros) -> u64 {
+        let flow = FLOWS + self.next_id();
+        self.flows.insert(flow, Flow { origin, began: self.now, deadline: self.now + timeout });
+        flow
+    }
+
+    /// Handles a packet from another host.
+    pub(super) fn handle_packet(&mut self, from: NodeId, packet: Packet, out: &mut Out) {
+        let origin = Origin::Relay { host: from, flow: packet.flow };
+        self.send_packet(origin, FLOW_TIMEOUT, packet, out);
+    }
+
+    /// Applies the rules to a packet, and forwards it to its destination.
+    fn route(&mut self, mut packet: Packet, out: &mut Out) {
+        // Rules apply to packets from a node to its own address, but not to those that stay in a pod.
+        let stays = packet.to.starts_with("127.") || packet.to == packet.source && packet.to != self.config.ip;
+        if stays {
+            let to = packet.source.clone();
+            return self.deliver(&to, packet, out);
+        }
+        let verdict = self.apply_rules(&packet, out);
+        if verdict.is_rejected {
+            return self.send_answer(packet.flow, PacketAnswer::Refused);
+        }
+        if verdict.is_dropped {
+            return;
+        }
+        if let Some((to, port)) = verdict.to {
+            (packet.to, packet.port) = (to, port);
+        }
+        if !self.is_allowed(&packet) {
+            // A policy drops packets, and the senders repeat them. By then, the plugin may know a new pod.
+            let is_first = self.flows.get(&packet.flow).is_some_and(|flow| flow.began == self.now);
+            if is_first {
+                self.repeated.insert((self.now + RETRANSMISSION, packet.flow), packet);
+            }
+            return;
+        }
+        if verdict.is_masqueraded {
+            packet.source.clone_from(&self.config.ip);
+        }
+        let mut servers = self.config.servers.iter().filter(|_| packet.port == SECURE_PORT);
+        if let Some(server) = servers.find(|(address, _)| *address == packet.to).map(|(_, server)| *server) {
+            return Self::send_to_api_server(server, packet, out);
+        }
+        let is_here = packet.to == self.config.ip || packet.to.starts_with(&self.config.network);
+        if is_here {
+            let to = packet.to.clone();
+            return self.deliver(&to, packet, out);
+        }
+        let route =
+            self.config.routes.iter().find(|route| route.ip == packet.to || packet.to.starts_with(&route.network));
+        if let Some(route) = route {
+            out.send(route.host, Msg::from(HostMsg::Packet(packet)));
+        }
+        // All other packets leave the cluster without a response.
+    }
+
+    /// Whether the NetworkPolicies on this node allow a packet. Packets from the node itself to its pods are always
+    /// allowed.
+    fn is_allowed(&self, packet: &Packet) -> bool {
+        let Some(plugin) = &self.plugin else { return true };
+        let Packet { source, to, port, udp, .. } = packet;
+        let connection = Connection { source, to, port: *port, udp: *udp };
+        let is_pod = |address: &str| address.starts_with(&self.config.network);
+        (!is_pod(source) || plugin.allows(&connection, "Egress"))
+            && (!is_pod(to) || *source == self.config.ip || plugin.allows(&connection, "Ingress"))
+    }
+
+    /// The pod with a `hostPort` (the CNI plugin `portmap`).
+    fn find_host_port(&self, port: u16) -> Option<(String, u16)> {
+        let running = self.containers.values().filter(|container| container.is_running(self.now));
+        let mut all =
+            running.flat_map(|container| container.spec.host_ports.iter().map(move |ports| (container, ports)));
+        let (container, (_, own)) = all.find(|(_, (host, _))| *host == port)?;
+        Some((container.spec.spec.ip.clone(), *own))
+    }
+
+    /// Evaluates the rules: first those that change the address; if they do not match, the filters.
+    fn apply_rules(&mut self, packet: &Packet, out: &mut Out) -> Verdict {
+        let header = Header {
+            source: &packet.source,
+            to: &packet.to,
+            port: packet.port,
+            udp: packet.udp,
+            from_local: packet.source == self.config.ip,
+            to_local: packet.to == self.config.ip,
+        };
+        if packet.to == self.config.ip
+            && let Some(to) = self.find_host_port(packet.port)
+        {
+            return Verdict { to: Some(to), ..Verdict::default() };
+        }
+        let rules = Arc::clone(&self.rules);
+        let mut context = HostContext { now: self.now, recent: &mut self.recent, out };
+        let mut verdict = rules.nat.evaluate("KUBE-SERVICES", &header, &mut context);
+        if verdict.to.is_none() {
+            for chain in ["KUBE-SERVICES", "KUBE-EXTERNAL-SERVICES"] {
+                let filtered = rules.filter.evaluate(chain, &header, &mut context);
+                verdict.is_rejected |= filtered.is_rejected;
+                verdict.is_dropped |= filtered.is_dropped;
+            }
+        }
+        verdict
+    }
+
+    /// Delivers a packet to the owner of an address on this node.
+    fn deliver(&mut self, address: &str, packet: Packet, out: &mut Out) {
+        let flow = packet.flow;
+        let on_node = address == self.config.ip;
+        let is_at = |container: &super::Running| {
+            if on_node { container.spec.spec.on_host_network } else { container.spec.spec.ip == address }
+        };
+        if !on_node && !self.containers.values().any(is_at) {
+            self.delayed.insert((self.now + NO_ROUTE, flow), PacketAnswer::Unreachable);
+            return;
+        }
+        if on_node && packet.port == KUBELET_PORT {
+            // The kubelet rejects clients without a certificate, except for a metrics server.
+            return match &packet.request {
+                PacketRequest::Http(request) if request.target == METRICS_PATH => {
+                    self.notify_kubelet(HostMsg::Scrape { flow }, out)
+                }
+                PacketRequest::Http(_) => {
+                    let response = HttpResponse::new(401, "text/plain; charset=utf-8", "Unauthorized");
+                    self.send_answer(flow, PacketAnswer::Http(response.into()));
+                }
+                _ => self.send_answer(flow, PacketAnswer::Connected),
+            };
+        }
+        let now = self.now;
+        let listens = |container: &&super::Running| {
+            is_at(container) && container.is_running(now) && container.listens_on(packet.port)
+        };
+        let Some(id) = self.containers.values().find(listens).map(|container| container.spec.id.clone()) else {
+            return self.send_answer(flow, PacketAnswer::Refused);
+        };
+        if let Some(answer) = self.serve(&id, &packet, out) {
+            self.send_answer(flow, answer);
+        }
+    }
+
+    /// Responds to a packet from this node after a short latency.
+    pub(super) fn send_answer(&mut self, flow: u64, answer: PacketAnswer) {
+        self.send_answer_after(Micros::ZERO, flow, answer);
+    }
+
+    /// Responds to a packet after a longer processing time.
+    pub(super) fn send_answer_after(&mut self, time: Micros, flow: u64, answer: PacketAnswer) {
+        self.delayed.insert((self.now + time + LOCAL_LATENCY, flow), answer);
+    }
+
+    /// Requests the metrics from all kubelets, for the metrics servers that run on this node.
+    pub(super) fn scrape(&mut self, out: &mut Out) {
+        let now = self.now;
+        let mut due = Vec::new();
+        for (id, container) in &mut self.containers {
+            let Some((nodes, lines)) = container.metrics.as_mut().map(|metrics| metrics.nodes_to_scrape(now)) else {
+                continue;
+            };
+            due.push((id.clone(), container.spec.spec.ip.clone(), nodes, lines));
+        }
+        for (container, source, nodes, lines) in due {
+            for line in lines {
+                self.notify_kubelet(HostMsg::Printed { id: container.clone(), at: now, line }, out);
+            }
+            for (node, to) in nodes {
+                let origin = Origin::Scrape { container: container.clone(), node };
+                let request =
+                    HttpRequest { method: "GET".into(), target: METRICS_PATH.into(), ..HttpRequest::default() };
+                let request = PacketRequest::Http(request.into());
+                let packet = Packet { flow: 0, source: source.clone(), to, port: KUBELET_PORT, udp: false, request };
+                self.send_packet(origin, SCRAPE_TIMEOUT, packet, out);
+            }
+        }
+    }
+
+    /// The immediate response of a container. Other responses come from its programs.
+    pub(super) fn serve(&mut self, id: &str, packet: &Packet, out: &mut Out) -> Option<PacketAnswer> {
+        let container = self.containers.get(id)?;
+        let serves = container_api::find(&container.spec.spec.image).serves;
+        let text =
+            |body: &str| Some(PacketAnswer::Http(HttpResponse::new(200, "text/plain; charset=utf-8", body).into()));
+        match &packet.request {
+            PacketRequest::Connect => Some(PacketAnswer::Connected),
+            PacketRequest::Query(query) => match &container.dns {
+                Some(dns) if packet.port == 53 => {
+                    let reply = dns.answer(query);
+                    let is_known = !matches!(reply, Reply::Now(Answer::NoSuchName));
+                    let line = dns.logs(query).then(|| dns.log(query, &packet.source, out.random(), is_known));
+                    self.print(id, line, out);
+                    match reply {
+                        Reply::Now(answer) => Some(PacketAnswer::Names(answer)),
+                        Reply::Forward(to, query) => {
+                            self.forward_upstream(
+                                id,
+                                packet.flow,
+                                (&to, 53),
+                                PacketRequest::Query(query),
+                                (None, Vec::new()),
+                                out,
+                            );
+                            None
+                        }
+                    }
+                }
+                _ => None,
+            },
+            PacketRequest::Http(request) if matches!(container.addon.as_deref(), Some(Addon::Ingress(_))) => {
+                let Some(Addon::Ingress(ingress)) = container.addon.as_deref() else { return None };
+                let headers: Headers = ingress.certificate_header(request).into_iter().collect();
+                match ingress.route(packet, request) {
+                    Route::Answer(mut response) => {
+                        response.headers.extend(headers);
+                        Some(PacketAnswer::Http((*response).into()))
+                    }
+                    Route::Pass { to, request: passed, upstream } => {
+                        // Each request is forwarded to a random server.
+                        let (address, port) = &to[(out.random() % to.len() as u64) as usize];
+                        let moment = calendar::Moment::of((self.config.epoch + self.now.0 / 1_000_000).cast_signed());
+                        let access = AccessLog {
+                            container: id.to_owned(),
+                            request: format!(
+                                "{} - - [{:02}/{}/{}:{} +0000] \"{} {} HTTP/1.1\"",
+                                packet.source,
+                                moment.day,
+                                moment.month_name(),
+                                moment.year,
+                                moment.time(),
+                                request.method,
+                                request.target
+                            ),
+                            upstream: format!(
+                                "\"-\" \"{}\" {} 0.001 [{upstream}] [] {address}:{port}",
+                                request.header("user-agent").unwrap_or("-"),
+                                60 + request.target.len()
+                            ),
+                        };
+                        let (to, request) = ((address.as_str(), *port), PacketRequest::Http((*passed).into()));
+                        self.forward_upstream(id, packet.flow, to, request, (Some(access.into()), headers), out);
+                        None
+                    }
+                }
+            }
+            PacketRequest::Http(_) if serves == Serves::Health => text("ok"),
+            PacketRequest::Http(request) if serves == Serves::Dns => match request.target.as_str() {
+                "/health" | "/ready" => text("OK"),
+                _ => Some(PacketAnswer::Connected),
+            },
+            PacketRequest::Http(request) if container.metrics.is_some() => {
+                Some(PacketAnswer::Http(container.metrics.as_ref()?.answer(request).into()))
+            }
+            PacketRequest::Command(_) if !matches!(serves, Serves::Redis | Serves::Sql) => {
+                Some(PacketAnswer::Connected)
+            }
+            request @ (PacketRequest::Http(_) | PacketRequest::Command(_) | PacketRequest::Text(_)) => {
+                let (source, request) = (packet.source.clone(), request.clone());
+                self.task(id, Task::Serve { flow: packet.flow, source, port: packet.port, request }, out);
+                None
+            }
+            PacketRequest::Rules(_) => None,
+        }
+    }
+
+    /// Forwards a request to a server with a name, which is resolved first.
+    pub(super) fn forward_by_name(
+        &mut self,
+        id: &str,
+        flow: u64,
+        (mut hosts, port): (Vec<String>, u16),
+        (request, headers): (PacketRequest, Headers),
+        out: &mut Out,
+    ) {
+        if hosts.is_empty() {
+            return self.handle_answer(flow, PacketAnswer::Http(page(502).into()), out);
+        }
+        let host = hosts.remove(0);
+        if host == "localhost" || kube_runtime::netfilter::number(&host).is_some() {
+            let host = if host == "localhost" { "127.0.0.1" } else { &host };
+            return self.forward_upstream(id, flow, (host, port), request, (None, headers), out);
+        }
+        let Some(source) = self.containers.get(id).map(|container| container.spec.spec.ip.clone()) else { return };
+        let query = PacketRequest::Query(Query { name: host, kind: QueryKind::A });
+        let packet = Packet { flow: 0, source, to: NAME_SERVER.into(), port: 53, udp: true, request: query };
+        let lookup = PendingLookup { container: id.to_owned(), flow, hosts, port, request, headers };
+        self.send_packet(Origin::Lookup(lookup.into()), UPSTREAM_TIMEOUT, packet, out);
+    }
+
+    /// Forwards a request from a container's server to its upstream server.
+    fn forward_upstream(
+        &mut self,
+        id: &str,
+        flow: u64,
+        (to, port): (&str, u16),
+        request: PacketRequest,
+        (access, headers): (Option<Box<AccessLog>>, Headers),
+        out: &mut Out,
+    ) {
+        let Some(source) = self.containers.get(id).map(|container| container.spec.spec.ip.clone()) else { return };
+        let udp = matches!(request, PacketRequest::Query(_));
+        let packet = Packet { flow: 0, source, to: to.to_owned(), port, udp, request };
+        self.send_packet(Origin::Server { flow, access, headers }, UPSTREAM_TIMEOUT, packet, out);
+    }
+
+    /// Handles the response to a packet.
+    pub(super) fn handle_answer(&mut self, flow: u64, answer: PacketAnswer, out: &mut Out) {
+        // If the sender has timed out, the response is ignored.
+        let Some(Flow { origin, .. }) = self.flows.remove(&flow) else { return };
+        match origin {
+            Origin::Program { container, flow } => self.deliver_answer(&container, flow, Some(answer), out),
+            Origin::Forward { node, id } => {
+                if let PacketAnswer::Http(response) = answer {
+                    let text = container_api::wire::response(&response);
+                    out.send(node, Msg::from(HostMsg::Output { id, channel: Channel::Out, text }));
+                }
+                out.send(node, Msg::from(HostMsg::Exited { id, result: Ok(0) }));
+            }
+            Origin::Server { flow, access, headers } => {
+                let mut answer = match answer {
+                    PacketAnswer::Refused | PacketAnswer::Unreachable | PacketAnswer::Connected => {
+                        PacketAnswer::Http(page(502).into())
+                    }
+                    answer => answer,
+                };
+                if let PacketAnswer::Http(response) = &mut answer {
+                    Arc::make_mut(response).headers.extend(headers);
+                }
+                if let (Some(access), PacketAnswer::Http(response)) = (access, &answer) {
+                    let AccessLog { container, request, upstream } = *access;
+                    let (status, length) = (response.status, response.body.len());
+                    let id = format!("{:016x}{:016x}", out.random(), out.random());
+                    let line = format!("{request} {status} {length} {upstream} {length} 0.001 {status} {id}");
+                    self.print(&container, [line], out);
+                }
+                self.handle_answer(flow, answer, out);
+            }
+            Origin::Lookup(lookup) => {
+                let PendingLookup { container, flow, mut hosts, port, request, headers } = *lookup;
+                if let PacketAnswer::Names(Answer::Addresses(found) | Answer::Alias(_, found)) = answer {
+                    hosts = found;
+                }
+                self.forward_by_name(&container, flow, (hosts, port), (request, headers), out);
+            }
+            Origin::Relay { host, flow } => out.send(host, Msg::from(HostMsg::Answer { flow, answer })),
+            Origin::Outside { node, id, connects } => {
+                let answer = if connects && answer == PacketAnswer::Connected {
+                    PacketAnswer::Text(String::new())
+                } else {
+                    answer
+                };
+                send_outside(node, id, &answer, out);
+            }
+            Origin::Scrape { container, node } => {
+                let metrics = self.containers.get_mut(&container).and_then(|container| container.metrics.as_mut());
+                if let (Some(metrics), PacketAnswer::Http(response)) = (metrics, answer) {
+                    metrics.store_sample(&node, &String::from_utf8_lossy(&response.body));
+                }
+            }
+        }
+    }
+
+    /// Handles the passing of time: sends delayed responses, and ends packets that have timed out.
+    pub(super) fn handle_deadlines(&mut self, out: &mut Out) {
+        while let Some(key) = self.delayed.first_key_value().map(|(key, _)| *key).filter(|(at, _)| *at <= self.now) {
+            if let Some(answer) = self.delayed.remove(&key) {
+                self.handle_answer(key.1, answer, out);
+            }
+        }
+        while let Some(key) = self.repeated.first_key_value().map(|(key, _)| *key).filter(|(at, _)| *at <= self.now) {
+            if let Some(packet) = self.repeated.remove(&key).filter(|_| self.flows.contains_key(&key.1)) {
+                self.route(packet, out);
+            }
+        }
+        let now = self.now;
+        let over: Vec<u64> =
+            self.flows.iter().filter(|(_, flow)| flow.deadline <= now).map(|(number, _)| *number).collect();
+        for number in over {
+            match self.flows.remove(&number).map(|flow| flow.origin) {
+                Some(Origin::Program { container, flow }) => self.deliver_answer(&container, flow, None, out),
+                Some(Origin::Lookup(lookup)) => {
+                    self.handle_answer(lookup.flow, PacketAnswer::Http(page(502).into()), out)
+                }
+                Some(Origin::Server { flow, .. }) => {
+                    self.handle_answer(flow, PacketAnswer::Http(page(504).into()), out)
+                }
+                _ => {}
+            }
+        }
+    }
+
+    // Sends a packet to the API server, which uses its own messages.
+
+    fn send_to_api_server(server: NodeId, packet: Packet, out: &mut Out) {
+        let id = packet.flow;
+        let msg = match packet.request {
+            PacketRequest::Http(request) => {
+                EtcdMsg::Call { id, token: None, request: Request::Http(Arc::unwrap_or_clone(request)) }
+            }
+            PacketRequest::Connect
+            | PacketRequest::Query(_)
+            | PacketRequest::Command(_)
+            | PacketRequest::Text(_)
+            | PacketRequest::Rules(_) => EtcdMsg::Dial { id },
+        };
+        out.send(server, Msg::Etcd(msg));
+    }
+
+    pub(super) fn handle_server_message(&mut self, from: NodeId, msg: EtcdMsg, out: &mut Out) {
+        match msg {
+            EtcdMsg::Reply { id, result: Ok(Response::Http(response)) } => {
+                self.handle_answer(id, PacketAnswer::Http(response.into()), out);
+            }
+            // A watch without events so far.
+            EtcdMsg::StreamItem { response: Response::Http(response), .. }
+                if response.more && response.body.is_empty() => {}
+            EtcdMsg::StreamEnd { id, .. } => {
+                self.handle_answer(id, PacketAnswer::Http(HttpResponse::json(200, "").into()), out)
+            }
+            EtcdMsg::StreamItem { id, response: Response::Http(mut response) } if self.flows.contains_key(&id) => {
+                // Only the first part of a streamed response is returned.
+                response.more = false;
+                self.handle_answer(id, PacketAnswer::Http(response.into()), out);
+                out.send(from, Msg::Etcd(EtcdMsg::Cancel { id }));
+            }
+            EtcdMsg::Accepted { id } => self.handle_answer(id, PacketAnswer::Connected, out),
+            EtcdMsg::Call { id, request: Request::Http(request), .. } => {
+                self.handle_outside_request(from, id, request, out)
+            }
+            EtcdMsg::Dial { id } => out.send(from, Msg::Etcd(EtcdMsg::Accepted { id })),
+            _ => {}
+        }
+    }
+
+    pub(super) fn handle_server_refusal(&mut self, msg: &EtcdMsg, out: &mut Out) {
+        if let EtcdMsg::Call { id, .. } | EtcdMsg::Dial { id } = msg {
+            self.handle_answer(*id, PacketAnswer::Refused, out);
+        }
+    }
+}

@@ -1,0 +1,315 @@
+//! The contents of ConfigMaps and Secrets in a pod, and the errors if they do not exist (`pkg/kubelet/kubelet_pods.go`,
+//! `makeEnvironmentVariables`; `pkg/volume/configmap`, `pkg/volume/secret`).
+
+use super::actor::{Call, Kubelet};
+use super::worker::{Lifecycle, PodWorker, Stage};
+use base64::Engine;
+use json::Value;
+use kube_api::{Object, Verb};
+use kube_runtime::client::volumes::claims;
+use kube_runtime::client::{EventSpec, Kind, Out, kinds};
+use sim::{Micros, Time};
+use sorted::SortedMap;
+
+/// The interval at which volumes are compared with their sources (`syncFrequency`).
+pub(super) const REFRESH: Micros = Micros::secs(60);
+
+/// The objects that were read, by kind and name; `None` if they do not exist.
+pub(super) type Read = SortedMap<(Source, String), Option<Object>>;
+
+/// The handlers of RuntimeClasses that containerd has.
+const HANDLERS: [&str; 2] = ["", "runc"];
+
+/// The sources of a pod's files and variables, and other objects that the kubelet needs for it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Source {
+    ConfigMap,
+    Secret,
+    /// A PersistentVolumeClaim, with its bound volume.
+    Claim,
+    Volume,
+    RuntimeClass,
+}
+
+impl Source {
+    pub(super) fn kind(self) -> Kind {
+        match self {
+            Self::ConfigMap => kinds::CONFIG_MAPS,
+            Self::Secret => kinds::SECRETS,
+            Self::Claim => kinds::CLAIMS,
+            Self::Volume => kinds::VOLUMES,
+            Self::RuntimeClass => kinds::RUNTIME_CLASSES,
+        }
+    }
+
+    fn word(self) -> &'static str {
+        match self {
+            Self::ConfigMap => "configmap",
+            Self::Secret => "secret",
+            Self::Claim => "persistentvolumeclaim",
+            Self::Volume => "persistentvolume",
+            Self::RuntimeClass => "runtimeclass",
+        }
+    }
+
+    fn title(self) -> &'static str {
+        match self {
+            Self::ConfigMap => "ConfigMap",
+            Self::Secret => "Secret",
+            Self::Claim => "PersistentVolumeClaim",
+            Self::Volume => "PersistentVolume",
+            Self::RuntimeClass => "RuntimeClass",
+        }
+    }
+}
+
+/// A reference: its target, the key if it refers to a single one, the keys that a volume selects, and whether it is
+/// optional.
+struct Reference<'a> {
+    sort: Source,
+    name: &'a str,
+    key: Option<&'a str>,
+    items: &'a Value,
+    optional: bool,
+}
+
+fn reference<'a>(sort: Source, source: &'a Value, name: &str, key: Option<&'a str>) -> Option<Reference<'a>> {
+    let name = source.get(name)?.as_str()?;
+    Some(Reference { sort, name, key, items: &source["items"], optional: source["optional"] == true })
+}
+
+/// The references in a container's variables.
+fn of_container(container: &Value) -> Vec<Reference<'_>> {
+    let mut found = Vec::new();
+    for source in container["envFrom"].as_array().into_iter().flatten() {
+        found.extend(reference(Source::ConfigMap, &source["configMapRef"], "name", None));
+        found.extend(reference(Source::Secret, &source["secretRef"], "name", None));
+    }
+    for source in container["env"].as_array().into_iter().flatten().map(|variable| &variable["valueFrom"]) {
+        for (sort, field) in [(Source::ConfigMap, "configMapKeyRef"), (Source::Secret, "secretKeyRef")] {
+            found.extend(reference(sort, &source[field], "name", source[field]["key"].as_str()));
+        }
+    }
+    found
+}
+
+/// The references in a pod's volumes, with the volumes' names.
+fn of_volumes(pod: &Object) -> Vec<(&str, Reference<'_>)> {
+    let mut found = Vec::new();
+    for volume in pod.list("/spec/volumes") {
+        let name = volume["name"].as_str().unwrap_or_default();
+        let own = reference(Source::ConfigMap, &volume["configMap"], "name", None)
+            .or_else(|| reference(Source::Secret, &volume["secret"], "secretName", None))
+            .or_else(|| reference(Source::Claim, &volume["persistentVolumeClaim"], "claimName", None));
+        found.extend(own.map(|reference| (name, reference)));
+        for source in volume["projected"]["sources"].as_array().into_iter().flatten() {
+            let of_map = reference(Source::ConfigMap, &source["configMap"], "name", None);
+            // The ConfigMap that every pod gets automatically is assumed to exist.
+            let of_map = of_map.filter(|reference| reference.name != "kube-root-ca.crt");
+            let all = of_map.into_iter().chain(reference(Source::Secret, &source["secret"], "name", None));
+            found.extend(all.map(|reference| (name, reference)));
+        }
+    }
+    found
+}
+
+/// The bytes of a value in a ConfigMap or Secret.
+pub(super) fn plain(sort: Source, value: &Value) -> Vec<u8> {
+    let text = value.as_str().unwrap_or_default();
+    match sort {
+        Source::Secret => base64::engine::general_purpose::STANDARD.decode(text).unwrap_or_default(),
+        _ => text.as_bytes().to_vec(),
+    }
+}
+
+/// The ConfigMaps and Secrets that are mounted in a pod, whose files are kept up to date.
+pub(super) fn mounted(pod: &Object) -> Vec<(Source, String)> {
+    let all = of_volumes(pod).into_iter().map(|(_, reference)| (reference.sort, reference.name.to_owned()));
+    all.filter(|(sort, _)| matches!(sort, Source::ConfigMap | Source::Secret)).collect()
+}
+
+/// Whether a pod has files that depend on other objects.
+pub(super) fn has_files(pod: &Object) -> bool {
+    let follows = |volume: &Value| {
+        let is_own = volume["name"].as_str().is_some_and(|name| name.starts_with("kube-api-access-"));
+        !is_own && ["configMap", "secret", "downwardAPI", "projected"].iter().any(|kind| volume[*kind].is_object())
+    };
+    pod.list("/spec/volumes").iter().any(follows)
+}
+
+/// All objects that have to be read before a pod can start.
+pub(super) fn required_objects(pod: &Object) -> Vec<(Source, String)> {
+    let containers = pod.list("/spec/initContainers").iter().chain(pod.list("/spec/containers"));
+    let of_containers = containers.flat_map(of_container);
+    let all = of_containers.chain(of_volumes(pod).into_iter().map(|(_, reference)| reference));
+    let mut wanted: Vec<(Source, String)> = all.map(|reference| (reference.sort, reference.name.to_owned())).collect();
+    wanted.extend(claims(pod).map(|claim| (Source::Claim, claim)));
+    let pull_secrets = pod.list("/spec/imagePullSecrets").iter().filter_map(|secret| secret["name"].as_str());
+    wanted.extend(pull_secrets.map(|name| (Source::Secret, name.to_owned())));
+    let class = Some(pod.text("/spec/runtimeClassName")).filter(|class| !class.is_empty());
+    wanted.extend(class.map(|class| (Source::RuntimeClass, class.to_owned())));
+    wanted.sort();
+    wanted.dedup();
+    wanted
+}
+
+fn missing(read: &Read, namespace: &str, reference: &Reference) -> Option<String> {
+    let found = read.get(&(reference.sort, reference.name.to_owned())).and_then(Option::as_ref);
+    match (found, reference.key) {
+        _ if reference.optional => None,
+        (None, _) => Some(format!("{} \"{}\" not found", reference.sort.word(), reference.name)),
+        (Some(object), Some(key)) => {
+            let place = format!("{} {namespace}/{}", reference.sort.title(), reference.name);
+            (!has_key(object, key)).then(|| format!("couldn't find key {key} in {place}"))
+        }
+        (Some(object), None) => {
+            let mut selected = reference.items.as_array().into_iter().flatten().filter_map(|item| item["key"].as_str());
+            let key = selected.find(|key| !has_key(object, key))?;
+            Some(match reference.sort {
+                Source::ConfigMap => format!("configmap references non-existent config key: {key}"),
+                _ => format!("references non-existent secret key: {key}"),
+            })
+        }
+    }
+}
+
+fn has_key(object: &Object, key: &str) -> bool {
+    ["/data", "/binaryData"].iter().any(|field| object.map(field).is_some_and(|data| data.contains_key(key)))
+}
+
+/// Why a container cannot be created, if it cannot.
+pub(super) fn container_error(read: &Read, pod: &Object, container: &Value) -> Option<String> {
+    of_container(container).iter().find_map(|reference| missing(read, pod.namespace(), reference))
+}
+
+/// Why volumes cannot be mounted, in the words of the events.
+pub(super) fn volume_errors(read: &Read, pod: &Object) -> Vec<String> {
+    let error = |(volume, reference): &(&str, Reference)| {
+        let why = missing(read, pod.namespace(), reference)?;
+        Some(format!("MountVolume.SetUp failed for volume \"{volume}\" : {why}"))
+    };
+    of_volumes(pod).iter().filter_map(error).collect()
+}
+
+/// Why a pod's sandbox cannot be created with its RuntimeClass, if it cannot.
+pub(super) fn runtime_error(read: &Read, pod: &Object) -> Option<String> {
+    let name = pod.text("/spec/runtimeClassName");
+    let why = match read.get(&(Source::RuntimeClass, name.to_owned()))? {
+        None => format!("runtimeclass.node.k8s.io {name:?} not found"),
+        Some(class) if HANDLERS.contains(&class.text("/handler")) => return None,
+        Some(class) => {
+            let why = format!("no runtime for {:?} is configured", class.text("/handler"));
+            format!("rpc error: code = Unknown desc = failed to get sandbox runtime: {why}")
+        }
+    };
+    Some(format!("Failed to create pod sandbox: {why}"))
+}
+
+impl Kubelet {
+    /// Reads the ConfigMaps and Secrets of a pod. Returns whether it has to wait for any.
+    pub(super) fn read_config(&mut self, now: Time, uid: &str, out: &mut Out) -> bool {
+        let Some(worker) = self.workers.get_mut(uid) else { return false };
+        let wanted = required_objects(&worker.pod);
+        if wanted.is_empty() {
+            return false;
+        }
+        worker.stage = Stage::Reading(wanted.len());
+        let namespace = worker.pod.namespace().to_owned();
+        for (sort, name) in wanted {
+            let kind = sort.kind();
+            let namespace = if kind.namespaced { namespace.as_str() } else { "" };
+            let id = self.client.call(now, kind.request(Verb::Get, namespace, &name), out);
+            self.calls.insert(id, Call::Read(uid.to_owned(), sort, name));
+        }
+        true
+    }
+
+    /// Reports the missing Secrets for registries. The kubelet then pulls without them.
+    pub(super) fn check_pull_secrets(&mut self, now: Time, uid: &str, out: &mut Out) {
+        let Some(worker) = self.workers.get(uid) else { return };
+        let names = worker.pod.list("/spec/imagePullSecrets").iter().filter_map(|secret| secret["name"].as_str());
+        let is_missing = |name: &&str| matches!(worker.read.get(&(Source::Secret, (*name).to_owned())), Some(None));
+        let missing: Vec<&str> = names.filter(is_missing).collect();
+        if !missing.is_empty() {
+            let message = format!(
+                "Unable to retrieve some image pull secrets ({}); attempting to pull the image may not succeed.",
+                missing.join(", ")
+            );
+            let event = EventSpec::warning(&worker.pod, "", "FailedToRetrieveImagePullSecret", message);
+            self.client.record_event(now, event, out);
+        }
+    }
+
+    pub(super) fn config_arrived(
+        &mut self,
+        now: Time,
+        uid: &str,
+        what: (Source, String),
+        found: Option<Object>,
+        out: &mut Out,
+    ) {
+        let Some(worker) = self.workers.get_mut(uid) else { return };
+        // A claim refers to a volume, which contains the location of the files.
+        let volume =
+            found.as_ref().filter(|_| what.0 == Source::Claim).map(|claim| claim.text("/spec/volumeName").to_owned());
+        worker.set_read(what, found);
+        if let Some(name) = volume.filter(|name| !name.is_empty()) {
+            let id = self.client.call(now, Source::Volume.kind().request(Verb::Get, "", &name), out);
+            self.calls.insert(id, Call::Read(uid.to_owned(), Source::Volume, name));
+            return;
+        }
+        if let Stage::Reading(open) = worker.stage {
+            worker.stage = if open > 1 { Stage::Reading(open - 1) } else { Stage::Idle };
+            if open <= 1 {
+                self.mount_volumes(now, uid, out);
+            }
+        }
+    }
+
+    /// Checks whether mounted ConfigMaps and Secrets have changed.
+    pub(super) fn refresh_volumes(&mut self, now: Time, out: &mut Out) {
+        let is_due = |worker: &PodWorker| worker.refresh_at.is_some_and(|at| at <= now);
+        let due: Vec<String> =
+            self.workers.iter().filter(|(_, worker)| is_due(worker)).map(|(uid, _)| uid.clone()).collect();
+        for uid in due {
+            let Some(worker) = self.workers.get_mut(&uid) else { continue };
+            worker.refresh_at = (worker.lifecycle == Lifecycle::Active).then_some(now + REFRESH);
+            let namespace = worker.pod.namespace().to_owned();
+            let mounted = mounted(&worker.pod);
+            for (sort, name) in mounted {
+                let id = self.client.call(now, sort.kind().request(Verb::Get, &namespace, &name), out);
+                self.calls.insert(id, Call::Refresh(uid.clone(), sort, name));
+            }
+            // The pod's own fields require no call.
+            self.refresh_files(&uid, out);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use json::json;
+
+    fn check(container: Value, expected: Option<&str>) {
+        let pod: Object = json!({ "metadata": { "namespace": "dev" }, "spec": { "containers": [container] } }).into();
+        let map: Object = json!({ "data": { "MODE": "prod" } }).into();
+        let mut read: Read = required_objects(&pod).into_iter().map(|key| (key, None)).collect();
+        if let Some(found) = read.get_mut(&(Source::ConfigMap, "app".to_owned())) {
+            *found = Some(map);
+        }
+        assert_eq!(container_error(&read, &pod, &pod["spec"]["containers"][0]).as_deref(), expected);
+    }
+
+    #[test]
+    fn missing_config_maps_secrets_and_keys_are_reported() {
+        let key = |field: &str, name: &str, key: &str| json!({ "env": [{ "name": "A", "valueFrom": { field: { "name": name, "key": key } } }] });
+        check(json!({}), None);
+        check(json!({ "envFrom": [{ "configMapRef": { "name": "app" } }] }), None);
+        check(json!({ "envFrom": [{ "configMapRef": { "name": "nope" } }] }), Some("configmap \"nope\" not found"));
+        check(json!({ "envFrom": [{ "secretRef": { "name": "nope", "optional": true } }] }), None);
+        check(key("configMapKeyRef", "app", "MODE"), None);
+        check(key("configMapKeyRef", "app", "NOPE"), Some("couldn't find key NOPE in ConfigMap dev/app"));
+        check(key("secretKeyRef", "cred", "X"), Some("secret \"cred\" not found"));
+    }
+}

@@ -1,0 +1,140 @@
+//! The panels of a kubelet and of its node's container runtime, and their responses to tools on the node.
+
+use super::BOOT_ID;
+use super::actor::Kubelet;
+use super::host::Tokens;
+use super::runtime::Container;
+use super::startup::Disk;
+use super::statics::{MANIFESTS, place};
+use super::worker::{Lifecycle, PodWorker, Stage};
+use kube_runtime::Log;
+use kube_runtime::Msg;
+use kube_runtime::process::number;
+use kube_runtime::{Daemon, Summary};
+use sim::{NodeId, Time};
+
+/// The maximum number of rows in a panel.
+const ROWS: usize = 30;
+
+impl Daemon for Kubelet {
+    fn summary(&self) -> Summary {
+        let runtime = if self.runtime.down.is_some() { "not reached" } else { "connected" };
+        let summary = Summary::of(&self.log)
+            .with("Node", &self.config.name)
+            .with("Address", &self.config.ip)
+            .with("Pod network", format!("{}0/24", self.config.network))
+            .with("Container runtime", runtime)
+            .with("Pods on this node", self.workers.len());
+        self.workers.values().take(ROWS).fold(summary, |summary, worker| summary.with(&place(&worker.pod), at(worker)))
+    }
+
+    fn log(&mut self) -> Option<&mut Log> {
+        Some(&mut self.log)
+    }
+
+    fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {
+        if folder == MANIFESTS {
+            self.config.manifests = files.iter().cloned().collect();
+        } else if folder == BOOT_ID {
+            self.config.boots += 1;
+            self.runtime.reboot();
+        } else {
+            // A node without its files has to be set up again.
+            self.config.is_set_up &= !files.is_empty();
+            // The runtime reloads the network configuration whenever the directory changes (`go-cni`,
+            // `pkg/cri/server/cni_conf_syncer.go`).
+            let is_gone = self.setup.put(Disk::new(files));
+            // A node that was reset gets its network back when it joins again.
+            self.config.has_network &= !is_gone || !self.config.is_set_up;
+        }
+    }
+
+    fn restart_plan(&self, process: NodeId, now: Time) -> Option<String> {
+        self.restart_time(process, now)
+    }
+
+    fn answer(&self, words: &[&str], now: Time) -> Option<String> {
+        match words {
+            ["journal", "kubelet.service"] => Some(self.log.lines().map(|line| format!("{line}\n")).collect()),
+            ["cri", question, id] => self.cri(question, id, now),
+            ["processes"] => Some(self.processes(now)),
+            _ => None,
+        }
+    }
+
+    fn control(&mut self, verb: &str, name: &str, now: Time) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
+        self.control_runtime(now, verb, name)
+    }
+
+    fn managed_summary(&self, process: NodeId, now: Time) -> Option<Summary> {
+        (self.config.containerd == Some(process)).then(|| self.runtime_look(now))
+    }
+}
+
+impl Kubelet {
+    /// The first processes of the running containers: process id and command line.
+    fn processes(&self, now: Time) -> String {
+        let mut lines = String::new();
+        for (uid, sandbox) in &self.runtime.sandboxes {
+            for one in sandbox.containers.iter().filter(|container| container.is_running(now)) {
+                let Some(container) = self.container_of(uid, &one.id, &Tokens::default()) else { continue };
+                let line = container.spec.args.join(" ");
+                let pid = one.process.map_or_else(|| container.spec.host_pid(), number);
+                lines.push_str(&format!("{pid} {line}\n"));
+            }
+        }
+        lines
+    }
+
+    fn runtime_look(&self, now: Time) -> Summary {
+        let all = || self.runtime.sandboxes.values().flat_map(|sandbox| &sandbox.containers);
+        let running = all().filter(|one| one.is_running(now)).count();
+        let summary = Summary::default()
+            .with("Pod sandboxes", self.runtime.sandboxes.values().filter(|sandbox| sandbox.is_ready).count())
+            .with("Containers", format!("{running} running, {} exited", all().count() - running))
+            .with("Images", self.runtime.images().count());
+        let summary = self.runtime.images().take(ROWS).fold(summary, |summary, image| summary.with("Image", image));
+        let mut containers: Vec<&Container> = all().collect();
+        containers.sort_by_key(|container| std::cmp::Reverse(container.started));
+        containers
+            .into_iter()
+            .take(ROWS)
+            .fold(summary, |summary, one| summary.with(&format!("{} {}", one.name, short(&one.id)), state(one, now)))
+    }
+}
+
+/// The state of a pod's worker.
+fn at(worker: &PodWorker) -> String {
+    let stage = match &worker.stage {
+        Stage::Reading(_) => "reads the objects for its volumes and variables",
+        Stage::CheckingPaths => "checks the paths of its volumes",
+        Stage::Volumes(_) => "waits for its volumes",
+        Stage::Pulling(name, _) => return format!("pulls the image of {name}"),
+        Stage::Stopping => "waits until its containers have ended",
+        Stage::Idle => match worker.lifecycle {
+            Lifecycle::Active => "is looked after",
+            Lifecycle::Terminating => "is about to end",
+            Lifecycle::Terminated | Lifecycle::Removed => "has ended",
+        },
+    };
+    match worker.reasons.iter().next() {
+        Some((name, (reason, _))) => format!("{stage}; {name}: {reason}"),
+        None => stage.to_owned(),
+    }
+}
+
+/// The first digits of an id, as in `crictl`.
+fn short(id: &str) -> &str {
+    id.get(..13).unwrap_or(id)
+}
+
+fn state(container: &Container, now: Time) -> String {
+    let attempt = match container.attempt {
+        0 => String::new(),
+        attempt => format!(", attempt {attempt}"),
+    };
+    match container.exit(now) {
+        None => format!("running{attempt}"),
+        Some((_, code)) => format!("exited with {code}{attempt}"),
+    }
+}

@@ -1,0 +1,47 @@
+//! The parameters of a container's program that is a separate process: arguments, version, and the files from the
+//! container's volumes.
+
+use super::actor::Kubelet;
+use super::volumes::keys;
+use container_api::File;
+use json::Value;
+use kube_api::User;
+use kube_runtime::Invocation;
+
+impl Kubelet {
+    /// The parameters for the program of a pod's container.
+    pub(super) fn invocation(&self, uid: &str, spec: &Value, argv: &[&str]) -> Invocation {
+        let (_, release) = spec["image"].as_str().and_then(|image| image.rsplit_once(':')).unwrap_or_default();
+        let mut invocation = Invocation {
+            arguments: argv.iter().map(|word| (*word).to_owned()).collect(),
+            release: release.to_owned(),
+            ..Invocation::default()
+        };
+        let Some(worker) = self.workers.get(uid) else { return invocation };
+        if !worker.is_static {
+            let (namespace, account) = (worker.pod.namespace(), worker.pod.text("/spec/serviceAccountName"));
+            let groups = ["system:serviceaccounts", &format!("system:serviceaccounts:{namespace}")].map(str::to_owned);
+            let name = format!("system:serviceaccount:{namespace}:{account}");
+            invocation.account = Some(User::new(name, groups.into()));
+        }
+        let mut files = (!self.setup.disk.is_empty()).then(Default::default);
+        for mount in spec["volumeMounts"].as_array().into_iter().flatten() {
+            let volume = worker.pod.list("/spec/volumes").iter().find(|volume| volume["name"] == mount["name"]);
+            let (Some(inside), Some(volume)) = (mount["mountPath"].as_str(), volume) else { continue };
+            let inside = inside.trim_end_matches('/');
+            if let Some(outside) = volume["hostPath"]["path"].as_str() {
+                let outside = outside.trim_end_matches('/');
+                if let Some(files) = &mut files {
+                    self.setup.disk.beneath(outside, inside, files);
+                }
+                invocation.mounts.push((inside.to_owned(), outside.to_owned()));
+            } else {
+                let content = keys(&worker.read, volume, 0o644).into_iter();
+                let path = |file: &File| format!("{inside}/{}", file.path);
+                files.get_or_insert_default().extend(content.map(|file| (path(&file), file.content)));
+            }
+        }
+        invocation.files = files;
+        invocation
+    }
+}

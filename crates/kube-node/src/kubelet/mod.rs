@@ -1,0 +1,38 @@
+//! The kubelet: registers its node, renews its lease, and runs the pods of the node in a container runtime.
+
+/// The file whose content changes when a machine reboots.
+pub const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
+
+mod actor;
+mod admission;
+mod backoff;
+mod config;
+mod cri;
+mod daemon;
+mod environment;
+mod eviction;
+mod hooks;
+mod host;
+mod invocation;
+mod local_probes;
+mod logs;
+mod mounting;
+mod node;
+mod probes;
+mod profiles;
+mod resize;
+mod runtime;
+mod security;
+mod server;
+mod serving;
+mod setup;
+mod startup;
+mod statics;
+mod status;
+mod sync;
+mod volumes;
+mod worker;
+
+pub use actor::{Config, Kubelet};
+pub use local_probes::is_local_probe;
+pub use statics::Program;

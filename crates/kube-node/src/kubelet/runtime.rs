@@ -1,0 +1,454 @@
+//! The container runtime as the kubelet uses it through the CRI: sandboxes, containers, images. The host runs the
+//! programs in the containers.
+
+use super::resize::Pending;
+use container_api::{Command, Rest};
+use json::Text;
+use kube_api::Object;
+use sim::{Micros, NodeId, Time};
+use sorted::SortedMap;
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+/// How long a process takes to end after SIGTERM.
+const STOPPING: Micros = Micros::millis(100);
+/// The duration of a successful and of a failed pull.
+const PULL: Micros = Micros::millis(600);
+const FAILED_PULL: Micros = Micros::millis(700);
+/// How long the runtime can be unavailable before the node is not ready.
+const PATIENCE: Micros = Micros::secs(30);
+/// The maximum number of stored lines of a process's output.
+const PRINTED: usize = 500;
+
+/// A container.
+#[derive(Clone, Debug)]
+pub(super) struct Container {
+    /// 64 hexadecimal digits.
+    pub(super) id: String,
+    pub(super) name: String,
+    pub(super) image: String,
+    /// The digest of the image.
+    pub(super) image_id: Text,
+    /// The number of the attempt, starting at 0.
+    pub(super) attempt: i64,
+    pub(super) started: Time,
+    /// Whether its first process only waits.
+    rest: Option<Rest>,
+    /// Whether it ends after SIGTERM. Most programs ignore it as process 1.
+    minds_term: bool,
+    end: Option<(Time, i64)>,
+    /// The reason for its end, if the exit code does not determine it, and its termination message.
+    pub(super) reason: Option<&'static str>,
+    pub(super) message: String,
+    /// The separate process of the simulation, if it has one.
+    pub(super) process: Option<NodeId>,
+    /// The last message to the host about it.
+    pub(super) sent: Option<Arc<kube_runtime::host::Container>>,
+    /// The output with its times.
+    printed: VecDeque<(Time, String)>,
+    /// Whether it has to be restarted to get its new resources.
+    pub(super) is_resized: bool,
+    /// When its process is killed, if it has not ended after SIGTERM.
+    kill_at: Option<Time>,
+}
+
+/// A process to stop, and whether to kill it.
+pub(super) type Signal = (NodeId, bool);
+
+/// A change in the runtime that the host has to know.
+#[derive(Clone, Debug)]
+pub(super) enum Notice {
+    Started { uid: String, id: String },
+    Ends { id: String, at: Time },
+    Stop { id: String, grace: Micros },
+    Down { uid: String },
+}
+
+impl Container {
+    /// The time and exit code of its end.
+    pub(super) fn exit(&self, now: Time) -> Option<(Time, i64)> {
+        self.end.filter(|(at, _)| *at <= now)
+    }
+
+    pub(super) fn is_running(&self, now: Time) -> bool {
+        self.exit(now).is_none()
+    }
+
+    /// When it will end, if known.
+    pub(super) fn end(&self) -> Option<Time> {
+        self.end.map(|(at, _)| at).or(self.kill_at)
+    }
+
+    /// Sends SIGTERM, and SIGKILL after `grace`. Returns a signal for a separate process.
+    fn stop(&mut self, now: Time, grace: Micros) -> Option<Signal> {
+        if let Some(process) = self.process {
+            if !self.is_running(now) {
+                return None;
+            }
+            let until = now + grace;
+            self.kill_at = Some(self.kill_at.map_or(until, |at| at.min(until)));
+            return Some((process, grace == Micros::ZERO));
+        }
+        if self.rest.is_none() {
+            let until = now + grace;
+            self.kill_at = Some(self.kill_at.map_or(until, |at| at.min(until)));
+            return None;
+        }
+        let (after, code) = match !self.minds_term || grace.0 == 0 {
+            true => (grace, 137),
+            false => (Micros(STOPPING.0.min(grace.0)), 0),
+        };
+        if self.is_running(now) && self.end.is_none_or(|(at, _)| at > now + after) {
+            self.end = Some((now + after, code));
+        }
+        None
+    }
+
+    /// Whether its first process only waits, so that it does not have to run.
+    pub(super) fn is_idle(&self) -> bool {
+        self.rest.is_some()
+    }
+
+    /// Its output: the time and the line.
+    pub(super) fn log(&self, now: Time) -> Vec<(Time, String)> {
+        self.printed.iter().filter(|(at, _)| *at <= now).cloned().collect()
+    }
+}
+
+/// The program in a container.
+#[derive(Clone, Copy)]
+pub(super) enum Program<'a> {
+    /// A command in its image, and whether it is restricted: see [`container_api::rest`].
+    Command(Command<'a>, bool),
+    /// A separate process.
+    Process(NodeId),
+}
+
+/// A pod's network, with its containers.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Sandbox {
+    /// Empty in the node's own network.
+    pub(super) ip: String,
+    pub(super) is_ready: bool,
+    pub(super) made: Time,
+    /// The namespace and name of the pod.
+    pub(super) pod: (String, String),
+    /// In the order of their start. For each name, the last two are kept.
+    pub(super) containers: Vec<Container>,
+    /// The [`specification`] of the pod with its allocated resources, and why it did not get the requested ones. The
+    /// kubelet stores them on disk (`allocated_pods_state`).
+    pub(super) allocated: Option<(Object, Option<Pending>)>,
+}
+
+impl Sandbox {
+    /// The last attempt of a container.
+    pub(super) fn last(&self, name: &str) -> Option<&Container> {
+        self.containers.iter().rfind(|container| container.name == name)
+    }
+
+    /// The previous attempt of a container.
+    pub(super) fn previous(&self, name: &str) -> Option<&Container> {
+        self.containers.iter().rev().filter(|container| container.name == name).nth(1)
+    }
+
+    pub(super) fn has_running(&self, now: Time) -> bool {
+        self.containers.iter().any(|container| container.is_running(now))
+    }
+}
+
+/// A pod without its metadata and status, whose old versions would take memory.
+pub(super) fn specification(pod: &Object) -> Object {
+    json::json!({ "spec": pod["spec"] }).into()
+}
+
+/// An image pull.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Pull {
+    pub(super) image: String,
+    pub(super) asked: Time,
+    pub(super) began: Time,
+    pub(super) until: Time,
+    pub(super) is_good: bool,
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Runtime {
+    /// By the pod's uid.
+    pub(super) sandboxes: SortedMap<String, Sandbox>,
+    /// The pulled images, with their digests.
+    images: SortedMap<String, Text>,
+    /// When the next pull can start, because images are pulled one at a time.
+    puller_free: Time,
+    /// `10.244.1.`
+    network: String,
+    last_ip: u64,
+    /// Changes that were not sent to the host yet.
+    pub(super) news: Vec<Notice>,
+    /// Set while containerd does not respond.
+    pub(super) down: Option<Down>,
+}
+
+/// The state of an unavailable containerd: since when, when to try again, and whether a request was just sent.
+#[derive(Clone, Debug)]
+pub(super) struct Down {
+    pub(super) since: Time,
+    pub(super) look_at: Time,
+    pub(super) is_asked: bool,
+}
+
+impl Runtime {
+    pub(super) fn new(network: String) -> Self {
+        let (sandboxes, images) = (SortedMap::new(), SortedMap::new());
+        Self { sandboxes, images, puller_free: Time::ZERO, network, last_ip: 1, news: Vec::new(), down: None }
+    }
+
+    /// Handles a reboot of the machine, after which only the images are left.
+    pub(super) fn reboot(&mut self) {
+        let images = std::mem::take(&mut self.images);
+        *self = Self { images, ..Self::new(self.network.clone()) };
+    }
+
+    /// Whether it has been unavailable for longer than the kubelet tolerates (`pkg/kubelet/runtime.go`).
+    pub(super) fn is_lost(&self, now: Time) -> bool {
+        self.down.as_ref().is_some_and(|down| down.since + PATIENCE <= now)
+    }
+
+    pub(super) fn sandbox(&self, uid: &str) -> Option<&Sandbox> {
+        self.sandboxes.get(uid)
+    }
+
+    /// The ids of a pod's containers at a time, and whether they had ended. An empty id stands for the sandbox.
+    pub(super) fn states(&self, uid: &str, at: Time) -> impl Iterator<Item = (&str, bool)> + Clone {
+        self.sandbox(uid).filter(|sandbox| sandbox.made <= at).into_iter().flat_map(move |sandbox| {
+            let there = sandbox.containers.iter().filter(move |one| one.started <= at);
+            there.map(move |one| (one.id.as_str(), !one.is_running(at))).chain([("", false)])
+        })
+    }
+
+    /// Creates the sandbox of a pod, with its own address unless it uses the node's network.
+    pub(super) fn run_sandbox(&mut self, now: Time, pod: &Object, on_host_network: bool) {
+        let ip = if on_host_network { String::new() } else { self.free_ip() };
+        let name = (pod.namespace().to_owned(), pod.name().to_owned());
+        // The containers in a sandbox that somebody has stopped count as earlier attempts.
+        let containers = self.sandboxes.remove(pod.uid()).map_or(Vec::new(), |old| old.containers);
+        let allocated = Some((specification(pod), None));
+        let sandbox = Sandbox { ip, is_ready: true, made: now, pod: name, containers, allocated };
+        self.sandboxes.insert(pod.uid().to_owned(), sandbox);
+    }
+
+    /// Addresses are assigned in turn, so that a released one is not reused immediately (`host-local`).
+    fn free_ip(&mut self) -> String {
+        for _ in 0..254 {
+            self.last_ip = self.last_ip % 254 + 1;
+            let ip = format!("{}{}", self.network, self.last_ip);
+            let is_taken = self.sandboxes.values().any(|sandbox| sandbox.is_ready && sandbox.ip == ip);
+            if self.last_ip > 1 && !is_taken {
+                return ip;
+            }
+        }
+        String::new()
+    }
+
+    pub(super) fn has_image(&self, image: &str) -> bool {
+        self.images.contains_key(image)
+    }
+
+    /// Adds an image, and returns its digest.
+    pub(super) fn add_image(&mut self, image: &str) -> Text {
+        self.images.entry(image.to_owned()).or_insert_with(|| super::status::image_id(image).into()).clone()
+    }
+
+    pub(super) fn remove_images(&mut self, is_it: impl Fn(&str) -> bool) {
+        self.images.retain(|image, _| !is_it(image));
+    }
+
+    pub(super) fn images(&self) -> impl Iterator<Item = &String> {
+        self.images.keys()
+    }
+
+    pub(super) fn pull(&mut self, now: Time, image: &str) -> Pull {
+        let is_good = container_api::look_up(image).is_ok();
+        let began = self.puller_free.max(now);
+        let until = began + if is_good { PULL } else { FAILED_PULL };
+        self.puller_free = until;
+        Pull { image: image.to_owned(), asked: now, began, until, is_good }
+    }
+
+    /// Creates a container and starts it.
+    pub(super) fn start(&mut self, now: Time, uid: &str, name: &str, image: &str, program: Program, chance: [u64; 4]) {
+        let image_id = self.add_image(image);
+        let Some(sandbox) = self.sandboxes.get_mut(uid) else { return };
+        let attempt = sandbox.last(name).map_or(0, |last| last.attempt + 1);
+        let id: String = chance.iter().map(|part| format!("{part:016x}")).collect();
+        let (rest, minds_term, process) = match program {
+            Program::Command(command, is_confined) => {
+                let words = command.words();
+                let first = words.first().map_or("", |word| container_api::base_name(word));
+                (container_api::rest(image, &words, is_confined), !matches!(first, "sleep" | "tail"), None)
+            }
+            Program::Process(process) => (Some(Rest::Forever), true, Some(process)),
+        };
+        let end = match rest {
+            Some(Rest::For(micros)) => Some((now + Micros(micros), 0)),
+            _ => None,
+        };
+        if let Some(oldest) = sandbox.previous(name).map(|container| container.id.clone()) {
+            sandbox.containers.retain(|container| container.id != oldest);
+        }
+        self.news.push(Notice::Started { uid: uid.to_owned(), id: id.clone() });
+        sandbox.containers.reserve_exact(1);
+        sandbox.containers.push(Container {
+            id,
+            name: name.to_owned(),
+            image: image.to_owned(),
+            image_id,
+            attempt,
+            started: now,
+            rest,
+            minds_term,
+            end,
+            reason: None,
+            message: String::new(),
+            process,
+            sent: None,
+            printed: VecDeque::new(),
+            is_resized: false,
+            kill_at: None,
+        });
+    }
+
+    /// Records a container whose first process could not be started.
+    pub(super) fn fail(&mut self, now: Time, uid: &str, name: &str, why: &str) {
+        let sandbox = self.sandboxes.get_mut(uid);
+        if let Some(container) =
+            sandbox.and_then(|sandbox| sandbox.containers.iter_mut().rfind(|container| container.name == name))
+        {
+            (container.end, container.reason, container.message) =
+                (Some((now, 128)), Some("StartError"), why.to_owned());
+            self.news.retain(|news| !matches!(news, Notice::Started { id, .. } if *id == container.id));
+        }
+    }
+
+    /// Stops one or all containers of a pod. Returns the separate processes to stop.
+    pub(super) fn stop(&mut self, now: Time, uid: &str, name: Option<&str>, grace: Micros) -> Vec<Signal> {
+        let containers = self.sandboxes.get_mut(uid).into_iter().flat_map(|sandbox| &mut sandbox.containers);
+        let mut signals = Vec::new();
+        for container in containers.filter(|container| name.is_none_or(|name| container.name == name)) {
+            let was_running = container.is_running(now);
+            signals.extend(container.stop(now, grace));
+            if container.is_idle() {
+                self.news.extend(container.end().map(|at| Notice::Ends { id: container.id.clone(), at }));
+            } else if was_running {
+                self.news.push(Notice::Stop { id: container.id.clone(), grace });
+            }
+        }
+        signals
+    }
+
+    /// The containers whose process is running, as far as known.
+    fn processes(&mut self, now: Time) -> impl Iterator<Item = &mut Container> {
+        let all = self.sandboxes.values_mut().flat_map(|sandbox| &mut sandbox.containers);
+        all.filter(move |container| container.process.is_some() && container.is_running(now))
+    }
+
+    /// The running separate processes, as far as known.
+    pub(super) fn running(&mut self, now: Time) -> Vec<NodeId> {
+        self.processes(now).filter_map(|container| container.process).collect()
+    }
+
+    /// The processes that have not ended within their grace period.
+    pub(super) fn overdue(&mut self, now: Time) -> Vec<NodeId> {
+        let late = |container: &&mut Container| container.kill_at.is_some_and(|at| at <= now);
+        self.processes(now).filter(late).filter_map(|container| container.process).collect()
+    }
+
+    /// Handles the end of a process.
+    pub(super) fn ended(&mut self, now: Time, process: NodeId, code: i64) {
+        let ended = self.processes(now).filter(|container| container.process == Some(process));
+        let ended = ended.map(|container| {
+            container.end = Some((now, code));
+            Notice::Ends { id: container.id.clone(), at: now }
+        });
+        let news: Vec<Notice> = ended.collect();
+        self.news.extend(news);
+    }
+
+    /// Stores the output of a process, which may have ended since.
+    pub(super) fn printed(&mut self, now: Time, process: NodeId, lines: &[String]) {
+        let all = self.sandboxes.values_mut().flat_map(|sandbox| &mut sandbox.containers);
+        let Some(container) =
+            all.filter(|container| container.process == Some(process)).max_by_key(|container| container.started)
+        else {
+            return;
+        };
+        for line in lines {
+            // All lines have different times, so that a follower can distinguish them.
+            let at = container.printed.back().map_or(now, |(last, _)| now.max(*last + Micros(1)));
+            container.printed.push_back((at, line.clone()));
+            if container.printed.len() > PRINTED {
+                container.printed.pop_front();
+            }
+        }
+    }
+
+    /// The containers as the host knows them.
+    pub(super) fn sent(&self) -> impl Iterator<Item = &kube_runtime::host::Container> {
+        self.sandboxes
+            .values()
+            .flat_map(|sandbox| &sandbox.containers)
+            .filter_map(|container| container.sent.as_deref())
+    }
+
+    pub(super) fn by_id(&mut self, id: &str) -> Option<&mut Container> {
+        self.sandboxes.values_mut().flat_map(|sandbox| &mut sandbox.containers).find(|container| container.id == id)
+    }
+
+    /// Stores a line from the host that a container has written.
+    pub(super) fn log_written(&mut self, id: &str, now: Time, line: &str) {
+        if let Some(container) = self.by_id(id) {
+            container.printed.push_back((now, line.to_owned()));
+            if container.printed.len() > PRINTED {
+                container.printed.pop_front();
+            }
+        }
+    }
+
+    /// Handles the end of a process on the host.
+    pub(super) fn container_exited(
+        &mut self,
+        id: &str,
+        now: Time,
+        code: i64,
+        message: &str,
+        reason: Option<&'static str>,
+    ) {
+        if let Some(container) = self.by_id(id).filter(|container| container.is_running(now)) {
+            (container.end, container.message) = (Some((now, code)), message.to_owned());
+            container.reason = reason;
+        }
+    }
+
+    /// Removes the earlier attempts of a pod's containers after its end (`pod_container_deletor.go`).
+    pub(super) fn remove_previous(&mut self, uid: &str) {
+        let Some(sandbox) = self.sandboxes.get_mut(uid) else { return };
+        let attempts: Vec<(String, i64)> =
+            sandbox.containers.iter().map(|container| (container.name.clone(), container.attempt)).collect();
+        let is_last =
+            |one: &Container| !attempts.iter().any(|(name, attempt)| *name == one.name && *attempt > one.attempt);
+        sandbox.containers.retain(is_last);
+    }
+
+    /// Removes the pod's network.
+    pub(super) fn stop_sandbox(&mut self, uid: &str) {
+        if let Some(sandbox) = self.sandboxes.get_mut(uid) {
+            sandbox.is_ready = false;
+            self.news.push(Notice::Down { uid: uid.to_owned() });
+        }
+    }
+
+    pub(super) fn remove(&mut self, uid: &str) {
+        if self.sandboxes.remove(uid).is_some_and(|sandbox| sandbox.is_ready) {
+            self.news.push(Notice::Down { uid: uid.to_owned() });
+        }
+    }
+}

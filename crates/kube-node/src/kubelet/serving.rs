@@ -1,0 +1,85 @@
+//! The serving certificate of a kubelet, for requests for logs and terminals, if its configuration requires one that is
+//! signed by the cluster's authority (`serverTLSBootstrap`; `pkg/kubelet/certificate/kubelet.go`). Until its request is
+//! approved, it has no certificate, and clients cannot connect.
+
+use super::actor::Kubelet;
+use super::setup::signing_request;
+use json::json;
+use kube_api::{Object, Status, Verb};
+use kube_runtime::client::{Out, kinds};
+use sim::{Micros, Time};
+
+/// The interval at which the state of the request is checked.
+const PERIOD: Micros = Micros::secs(5);
+/// After this time without a decision, it sends another request.
+const PATIENCE: Micros = Micros::secs(15 * 60);
+
+/// The state of the serving certificate.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Serving {
+    is_issued: bool,
+    /// The request's name, and when it was sent.
+    asked: Option<(String, Time)>,
+    call: Option<u64>,
+    pub(super) at: Option<Time>,
+}
+
+impl Serving {
+    /// The state after a restart. A certificate remains on the node's disk.
+    pub(super) fn restarted(&self) -> Self {
+        Self { is_issued: self.is_issued, ..Self::default() }
+    }
+}
+
+impl Kubelet {
+    /// Whether it waits for its serving certificate. Until then, clients cannot connect to it.
+    pub(super) fn has_no_certificate(&self) -> bool {
+        self.setup.settings.signs_serving && !self.serving.is_issued
+    }
+
+    /// Requests a certificate if one is required.
+    pub(super) fn begin_serving(&mut self, now: Time) {
+        self.serving.at = self.has_no_certificate().then_some(now + Micros::secs(1));
+    }
+
+    pub(super) fn request_serving_certificate(&mut self, now: Time, out: &mut Out) {
+        if self.serving.at.is_none_or(|at| at > now) {
+            return;
+        }
+        self.serving.at = None;
+        let asked = self.serving.asked.as_ref().filter(|(_, since)| now.since(*since) < PATIENCE);
+        let request = match asked {
+            Some((name, _)) => kinds::SIGNING_REQUESTS.request(Verb::Get, "", name),
+            None => {
+                let (name, ip) = (&self.config.name, &self.config.ip);
+                let node = format!("system:node:{name}");
+                let wanted = json!({ "subject": node, "groups": ["system:nodes"], "hosts": [name, ip] });
+                signing_request(&wanted, "kubelet-serving", "server auth")
+            }
+        };
+        self.serving.call = Some(self.client.call(now, request, out));
+    }
+
+    /// Handles a response. Returns whether it belongs to this request.
+    pub(super) fn serving_answered(&mut self, now: Time, id: u64, result: &Result<Object, Status>) -> bool {
+        if self.serving.call != Some(id) {
+            return false;
+        }
+        self.serving.call = None;
+        match result {
+            Ok(request) if !request.text("/status/certificate").is_empty() => {
+                self.serving.is_issued = true;
+                let text = format!("\"Certificate signing request is issued\" csr={:?}", request.name());
+                self.log.info(now, "csr.go:261", &text);
+                return true;
+            }
+            Ok(request) => {
+                let since = self.serving.asked.take().filter(|(name, _)| name == request.name());
+                self.serving.asked = Some((request.name().to_owned(), since.map_or(now, |(_, since)| since)));
+            }
+            Err(_) => self.serving.asked = None,
+        }
+        self.serving.at = Some(now + PERIOD);
+        true
+    }
+}

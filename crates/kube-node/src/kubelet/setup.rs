@@ -1,0 +1,168 @@
+//! The start of a kubelet on a node that is not set up. Without a configuration, it ends. With a bootstrap token, it
+//! requests a certificate first (`pkg/kubelet/certificate/bootstrap`).
+
+use super::actor::Kubelet;
+use super::runtime::Runtime;
+use super::startup::{Disk, Settings};
+use super::worker::PodWorker;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+use json::{Value, json};
+use kube_api::{Object, Request, Status, User, Verb};
+use kube_runtime::client::{Out, kinds};
+use sim::{Micros, Time};
+use std::sync::Arc;
+
+/// The interval at which it checks for an issued certificate, and repeats rejected requests.
+const PERIOD: Micros = Micros::secs(1);
+/// The folder for the configuration of network plugins.
+const NETWORKS: &str = "/etc/cni/net.d";
+/// The group of bootstrap tokens from kubeadm.
+const BOOTSTRAPPERS: &str = "system:bootstrappers:kubeadm:default-node-token";
+
+/// The files for the start of a kubelet, and the state of its certificate.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Setup {
+    /// Empty if nothing has changed since the node was set up.
+    pub(super) disk: Disk,
+    /// The kubelet's configuration at its start.
+    pub(super) settings: Settings,
+    /// Whether it has received a certificate, which is stored in `/var/lib/kubelet/pki`.
+    has_certificate: bool,
+    asking: Option<Asking>,
+}
+
+/// A certificate request in progress.
+#[derive(Clone, Debug)]
+struct Asking {
+    user: Arc<User>,
+    /// The request's name once it was created.
+    name: Option<String>,
+    call: Option<u64>,
+    at: Option<Time>,
+}
+
+impl Setup {
+    /// Stores the files for the next start of the kubelet. Returns whether the network configuration was removed.
+    pub(super) fn put(&mut self, disk: Disk) -> bool {
+        self.has_certificate &= !disk.is_empty();
+        let has_network = |disk: &Disk| disk.holds(NETWORKS, "conflist");
+        let is_cleared = |disk: &Disk| disk.has(container_api::NO_NETWORK);
+        let is_gone = is_cleared(&disk) && !is_cleared(&self.disk) || has_network(&self.disk) && !has_network(&disk);
+        self.disk = disk;
+        is_gone
+    }
+
+    pub(super) fn is_asking(&self) -> bool {
+        self.asking.is_some()
+    }
+
+    pub(super) fn next_wakeup(&self) -> Option<Time> {
+        self.asking.as_ref()?.at
+    }
+
+    /// Handles the end of the process.
+    pub(super) fn crash(&mut self) {
+        self.asking = None;
+    }
+}
+
+impl Kubelet {
+    /// Starts to request a certificate, if one is required. Returns whether it is.
+    pub(super) fn bootstrap(&mut self, now: Time) -> bool {
+        let Some(token) = self.setup.disk.token().filter(|_| !self.setup.has_certificate) else { return false };
+        let id = token.split('.').next().unwrap_or_default();
+        let groups = ["system:bootstrappers", BOOTSTRAPPERS, "system:authenticated"].map(str::to_owned).to_vec();
+        let user = Arc::new(User::new(format!("system:bootstrap:{id}"), groups));
+        self.setup.asking = Some(Asking { user, name: None, call: None, at: Some(now) });
+        self.log.info(
+            now,
+            "bootstrap.go:101",
+            "\"Use the bootstrap credentials to request a cert, and set kubeconfig to point to the certificate dir\"",
+        );
+        true
+    }
+
+    /// Continues to request the certificate.
+    pub(super) fn continue_bootstrap(&mut self, now: Time, out: &mut Out) {
+        let Some(asking) = self.setup.asking.as_mut().filter(|asking| asking.at.is_some_and(|at| at <= now)) else {
+            return;
+        };
+        asking.at = None;
+        let request = match &asking.name {
+            Some(name) => kinds::SIGNING_REQUESTS.request(Verb::Get, "", name),
+            None => {
+                let node = format!("system:node:{}", self.config.name);
+                let wanted = json!({ "subject": node, "groups": ["system:nodes"] });
+                signing_request(&wanted, "kube-apiserver-client-kubelet", "client auth")
+            }
+        };
+        asking.call = Some(self.client.call_as(now, Arc::clone(&asking.user), request, out));
+    }
+
+    /// Handles a response. Returns whether it belongs to this request, and the kubelet now has its certificate.
+    pub(super) fn bootstrap_answered(&mut self, now: Time, id: u64, result: &Result<Object, Status>) -> bool {
+        let Some(asking) = self.setup.asking.as_mut().filter(|asking| asking.call == Some(id)) else { return false };
+        asking.call = None;
+        match result {
+            Ok(request) if !request.text("/status/certificate").is_empty() => {
+                self.setup.asking = None;
+                self.setup.has_certificate = true;
+                self.log.info(
+                    now,
+                    "csr.go:261",
+                    &format!("\"Certificate signing request is issued\" csr={:?}", request.name()),
+                );
+                return true;
+            }
+            Ok(request) => asking.name = Some(request.name().to_owned()),
+            Err(status) => {
+                asking.name = None;
+                let text = format!(
+                    "\"Failed while requesting a signed certificate from the control plane\" err={:?}",
+                    status.message
+                );
+                self.log.error(now, "certificate_manager.go:596", &text);
+            }
+        }
+        asking.at = Some(now + PERIOD);
+        false
+    }
+
+    /// Checks whether a network plugin has written its configuration on the node, which is the case after a pod that
+    /// mounts the folder has started.
+    pub(super) fn check_network(&mut self, now: Time) {
+        if self.config.has_network {
+            return;
+        }
+        let brings = |(uid, worker): (&String, &PodWorker)| {
+            let mounts = worker.pod.list("/spec/volumes").iter().any(|volume| volume["hostPath"]["path"] == NETWORKS);
+            mounts && is_running(&self.runtime, uid, now)
+        };
+        // A network can also be configured by hand.
+        if self.setup.disk.holds(NETWORKS, "conflist") || self.workers.iter().any(brings) {
+            self.config.has_network = true;
+            self.node.sync_now(now);
+        }
+    }
+}
+
+/// Creates a CertificateSigningRequest for one of the cluster's signers.
+pub(super) fn signing_request(wanted: &Value, signer: &str, usage: &str) -> Request {
+    let mark = |which: &str| format!("-----{which} CERTIFICATE REQUEST-----\n");
+    let pem = format!("{}{}\n{}", mark("BEGIN"), STANDARD.encode(wanted.to_string()), mark("END"));
+    kinds::SIGNING_REQUESTS.create(json!({
+        "kind": "CertificateSigningRequest", "apiVersion": "certificates.k8s.io/v1",
+        "metadata": { "generateName": "csr-" },
+        "spec": {
+            "request": STANDARD.encode(pem),
+            "signerName": format!("kubernetes.io/{signer}"),
+            "usages": ["digital signature", usage],
+        },
+    }))
+}
+
+fn is_running(runtime: &Runtime, uid: &str, now: Time) -> bool {
+    let containers = runtime.sandbox(uid).map_or(&[][..], |sandbox| &sandbox.containers);
+    containers.iter().any(|container| container.started <= now && container.is_running(now))
+}

@@ -1,0 +1,73 @@
+//! The addresses at which a program of the control plane serves its health endpoints, from its command line
+//! (`staging/src/k8s.io/apiserver/pkg/server/options/serving.go`; etcd: `server/embed/config.go`).
+
+use kube_runtime::invocation::value_of;
+
+/// The programs with `--secure-port`, and its default.
+const SECURE_PORTS: [(&str, &str); 3] =
+    [("kube-apiserver", "6443"), ("kube-controller-manager", "10257"), ("kube-scheduler", "10259")];
+
+/// A socket of a program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Listener {
+    pub(crate) is_tls: bool,
+    /// Whether it is one of etcd's `--listen-metrics-urls`, which only serve health and metrics.
+    pub(crate) is_for_metrics: bool,
+}
+
+/// The socket on which the program with this command line listens at an address and port; `None` if a connection would
+/// be refused.
+pub(crate) fn listener(words: &[&str], host: &str, port: u16) -> Option<Listener> {
+    let program = words.first()?.rsplit('/').next()?;
+    if program == "etcd" {
+        let urls = |flag: &str| value_of(words, flag).unwrap_or_default();
+        let find = |flag: &str| urls(flag).split(',').find(|url| is_at(url, host, port));
+        let (metrics, client) = (find("listen-metrics-urls"), find("listen-client-urls"));
+        let is_for_metrics = metrics.is_some();
+        return metrics.or(client).map(|url| Listener { is_tls: url.starts_with("https://"), is_for_metrics });
+    }
+    let (_, usual) = SECURE_PORTS.iter().find(|(name, _)| *name == program)?;
+    let own = value_of(words, "secure-port").unwrap_or(usual);
+    let address = value_of(words, "bind-address").unwrap_or("0.0.0.0");
+    (own.parse() == Ok(port) && accepts(address, host)).then_some(Listener { is_tls: true, is_for_metrics: false })
+}
+
+/// Whether a URL listens at an address and port.
+fn is_at(url: &str, host: &str, port: u16) -> bool {
+    let place = url.split_once("://").map_or(url, |(_, place)| place).trim_end_matches('/');
+    let (address, own) = place.rsplit_once(':').unwrap_or((place, ""));
+    own.parse() == Ok(port) && accepts(address, host)
+}
+
+/// Whether a socket that is bound to an address accepts connections to a host.
+fn accepts(address: &str, host: &str) -> bool {
+    let plain = |host: &str| if host == "localhost" { "127.0.0.1".to_owned() } else { host.to_owned() };
+    matches!(address, "0.0.0.0" | "::" | "[::]") || plain(address) == plain(host)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[track_caller]
+    fn check(line: &str, host: &str, port: u16, expected: Option<(bool, bool)>) {
+        let words: Vec<&str> = line.split_whitespace().collect();
+        let found = listener(&words, host, port).map(|found| (found.is_tls, found.is_for_metrics));
+        assert_eq!(found, expected, "{line} at {host}:{port}");
+    }
+
+    #[test]
+    fn programs_listen_on_the_addresses_in_their_flags() {
+        check("kube-apiserver", "172.18.0.10", 6443, Some((true, false)));
+        check("kube-apiserver --secure-port=6444", "172.18.0.10", 6443, None);
+        check("/usr/local/bin/kube-scheduler --bind-address=127.0.0.1", "localhost", 10_259, Some((true, false)));
+        check("kube-scheduler --bind-address=127.0.0.1", "172.18.0.10", 10_259, None);
+        check("kube-controller-manager --bind-address 0.0.0.0", "127.0.0.1", 10_257, Some((true, false)));
+        let etcd = "etcd --listen-metrics-urls=http://127.0.0.1:2381 \
+            --listen-client-urls=https://127.0.0.1:2379,https://172.18.0.10:2379";
+        check(etcd, "127.0.0.1", 2381, Some((false, true)));
+        check(etcd, "172.18.0.10", 2379, Some((true, false)));
+        check(etcd, "172.18.0.10", 2381, None);
+        check("nginx", "127.0.0.1", 80, None);
+    }
+}

@@ -1,0 +1,125 @@
+//! The interface of all components in a world.
+
+use crate::Invocation;
+use crate::{Log, Msg, Note};
+use sim::{Actor, Input, NodeId, Out, Time};
+
+/// The contents of a component's panel: its state as pairs of name and value, and the end of its log.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Summary {
+    pub facts: Vec<(String, String)>,
+    pub log: Vec<String>,
+}
+
+impl Summary {
+    /// Creates a panel with the end of a log.
+    pub fn of(log: &Log) -> Self {
+        Self { facts: Vec::new(), log: log.lines().cloned().collect() }
+    }
+
+    /// Adds a line.
+    #[must_use]
+    pub fn with(mut self, name: &str, value: impl ToString) -> Self {
+        self.facts.push((name.into(), value.to_string()));
+        self
+    }
+}
+
+/// What nodes, tools and panels need from a component, in addition to its part in the simulation.
+pub trait Daemon {
+    /// The contents of its panel.
+    fn summary(&self) -> Summary;
+
+    /// Its log, if it has one.
+    fn log(&mut self) -> Option<&mut Log> {
+        None
+    }
+
+    /// Provides the files in a folder of the machine's disk, by name; for the folder `/`, all files for the next start,
+    /// by path. A running component only applies them when it is asked to.
+    fn on_disk(&mut self, _folder: &str, _files: &[(String, Vec<u8>)]) {}
+
+    /// Sets the flags and files for the next start.
+    ///
+    /// # Errors
+    /// Why it cannot start with them, in the words of the real program.
+    fn configure(&mut self, _invocation: &Invocation) -> Result<(), String> {
+        Ok(())
+    }
+
+    /// Describes what it will do about a stopped process; `None` if it does not supervise that process.
+    fn restart_plan(&self, _process: NodeId, _now: Time) -> Option<String> {
+        None
+    }
+
+    /// Its response to a tool on the same node, over a local socket; `None` if it does not listen there.
+    fn answer(&self, _words: &[&str], _now: Time) -> Option<String> {
+        None
+    }
+
+    /// Handles a tool's request to another process whose state it manages, while its own process is not running. Returns
+    /// messages to other components, and the processes to kill.
+    fn control(&mut self, _verb: &str, _name: &str, _now: Time) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
+        Default::default()
+    }
+
+    /// The panel of another process whose state it manages. For example, a kubelet's actor also manages the container
+    /// runtime of its node.
+    fn managed_summary(&self, _process: NodeId, _now: Time) -> Option<Summary> {
+        None
+    }
+}
+
+/// Any component of the cluster except for etcd members. Implemented for every [`Actor`] that is a [`Daemon`].
+pub trait Component: Daemon {
+    /// See [`Actor::handle`].
+    fn handle(&mut self, now: Time, input: Input<Msg>, out: &mut Out<Msg, Note>);
+
+    /// See [`Actor::next_wakeup`].
+    fn next_wakeup(&self) -> Option<Time>;
+
+    /// See [`Actor::crash`].
+    fn crash(&mut self, lose_unsynced: bool);
+
+    /// See [`Actor::wipe`].
+    fn wipe(&mut self);
+
+    /// Copies the component with its current state, for a fork of the world.
+    fn fork(&self) -> Box<dyn Component>;
+}
+
+impl<A: Actor<Msg = Msg, Note = Note> + Daemon + 'static> Component for A {
+    fn handle(&mut self, now: Time, input: Input<Msg>, out: &mut Out<Msg, Note>) {
+        Actor::handle(self, now, input, out);
+    }
+
+    fn next_wakeup(&self) -> Option<Time> {
+        Actor::next_wakeup(self)
+    }
+
+    fn crash(&mut self, lose_unsynced: bool) {
+        Actor::crash(self, lose_unsynced);
+    }
+
+    fn wipe(&mut self) {
+        Actor::wipe(self);
+    }
+
+    fn fork(&self) -> Box<dyn Component> {
+        Box::new(self.clone())
+    }
+}
+
+/// A component with its location in a world.
+pub struct Placed {
+    /// Its name on the diagram.
+    pub name: String,
+    pub node: NodeId,
+    pub component: Box<dyn Component>,
+    /// The addresses and ports on which it listens.
+    pub listens: Vec<(String, u16)>,
+    /// Whether it starts by itself. Otherwise, another component starts it.
+    pub starts: bool,
+    /// Files for it on the control plane's disk: path and content.
+    pub files: Vec<(String, String)>,
+}

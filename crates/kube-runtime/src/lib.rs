@@ -1,0 +1,29 @@
+//! What every Kubernetes component is built from: messages, the client with its informers and work queues, logs, and
+//! the process with its command line.
+//!
+//! Every component is an actor of the simulation ([`sim::Actor`]). Only the API server is a client of etcd.
+//! Controllers, scheduler and kubelets list and watch objects, and update them with the resource version they have
+//! read.
+
+#![forbid(unsafe_code)]
+
+pub mod addresses;
+pub mod client;
+pub mod clock;
+mod component;
+pub mod files;
+pub mod flags;
+pub mod health;
+pub mod host;
+pub mod invocation;
+mod log;
+mod msg;
+pub mod netfilter;
+pub mod process;
+pub mod store;
+
+pub use clock::Clock;
+pub use component::{Component, Daemon, Placed, Summary};
+pub use invocation::Invocation;
+pub use log::Log;
+pub use msg::{Msg, Note, UnitVerb};

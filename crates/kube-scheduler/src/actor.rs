@@ -1,0 +1,522 @@
+//! The process: watches pods and nodes, schedules one pod after another, and binds them.
+
+use crate::cycle::{Outcome, find};
+use crate::filters::{Hint, Plugin, UnboundClaim, Volumes};
+use crate::nodes::Nodes;
+use crate::preempt::{Preemption, preempt_pods};
+use crate::profiles::{Profile, Profiles};
+use crate::queue::{Queue, QueuedPodInfo};
+use json::{Value, json};
+use kube_api::kinds::NOTE_LIMIT;
+use kube_api::{Object, Patch, Status, User, Verb};
+use kube_runtime::Clock;
+use kube_runtime::Invocation;
+use kube_runtime::Log;
+use kube_runtime::client::volumes::{claims as claims_of, class, ephemeral_claim, fits, is_free, taken};
+use kube_runtime::client::{
+    Change, Client, Election, Elector, EventSpec, Key, Notification, Out, Rate, Settings, key, kinds,
+};
+use kube_runtime::{Daemon, Summary};
+use kube_runtime::{Msg, Note};
+use sim::{Actor, Input, NodeId, Time};
+use sorted::{SortedMap, SortedSet};
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+/// The configuration of the scheduler.
+#[derive(Clone, Debug)]
+pub struct Config {
+    pub server: NodeId,
+    /// The server's address, as in messages.
+    pub address: String,
+    /// The Unix time at which the simulation starts, in seconds.
+    pub epoch: u64,
+    /// The name of its machine.
+    pub host: String,
+    /// The rate limit; by default, 50 requests per second with bursts of 100.
+    pub rate: Option<Rate>,
+}
+
+impl Config {
+    /// Creates a configuration with the defaults of the real program.
+    pub fn new(server: NodeId, epoch: u64, host: impl Into<String>) -> Self {
+        let (address, rate) =
+            (kube_runtime::addresses::API_SERVER_ADDRESS.into(), Some(Rate { per_second: 50, burst: 100 }));
+        Self { server, address, epoch, host: host.into(), rate }
+    }
+}
+
+/// The purpose of a call.
+#[derive(Clone, Debug)]
+enum Call {
+    /// Binds a pod to a node.
+    Bind(Object, String),
+    /// Marks a victim of a preemption, which is deleted next.
+    Evict(Object),
+    Nothing,
+}
+
+/// kube-scheduler.
+#[derive(Clone, Debug)]
+pub struct Scheduler {
+    client: Client,
+    elector: Elector,
+    queue: Queue,
+    nodes: Nodes,
+    calls: SortedMap<u64, Call>,
+    /// The uids of the pods that are being bound.
+    assumed: SortedSet<String>,
+    /// The node at which the next search begins, if not all nodes are checked.
+    first: usize,
+    profiles: Arc<Profiles>,
+    /// The version of its image, and the address in its log on which it listens.
+    version: String,
+    serving: String,
+    log: Log,
+    /// The last decisions, newest last: the pod, and the result for each node.
+    decisions: VecDeque<(String, String)>,
+}
+
+/// The number of decisions shown in the panel.
+const DECISIONS: usize = 5;
+
+/// The port on which it serves (`--secure-port`).
+const PORT: u16 = 10_259;
+
+impl Scheduler {
+    pub fn new(config: Config) -> Self {
+        let user = User::new("system:kube-scheduler", Vec::new());
+        let client = Client::new(Settings {
+            server: config.server,
+            address: config.address.into(),
+            user: Arc::new(user),
+            agent: "kube-scheduler".into(),
+            host: config.host.into(),
+            clock: Clock { epoch: config.epoch },
+            rate: config.rate,
+        });
+        Self {
+            client,
+            elector: Elector::new("kube-scheduler", ("server.go:341", "\"Leaderelection lost\"")),
+            queue: Queue::default(),
+            nodes: Nodes::default(),
+            calls: SortedMap::new(),
+            assumed: SortedSet::new(),
+            first: 0,
+            profiles: Arc::default(),
+            version: kube_api::RELEASE.into(),
+            serving: Invocation::default().serving(PORT),
+            log: Log::new(Clock { epoch: config.epoch }),
+            decisions: VecDeque::new(),
+        }
+    }
+
+    /// Whether it is the leader.
+    pub fn is_leader(&self) -> bool {
+        self.elector.is_leader()
+    }
+
+    /// The profile for a pod, if this scheduler has one with that name.
+    fn profile(&self, pod: &Object) -> Option<&Profile> {
+        self.profiles.find(pod.text("/spec/schedulerName"))
+    }
+
+    fn start_informers(&mut self, now: Time, out: &mut Out) {
+        let storage = [kinds::CLAIMS, kinds::VOLUMES, kinds::STORAGE_CLASSES];
+        for kind in [kinds::NODES, kinds::PODS, kinds::NAMESPACES, kinds::DISRUPTION_BUDGETS].into_iter().chain(storage)
+        {
+            self.client.watch(now, kind, "", out);
+        }
+    }
+
+    /// Records an event about a pod, with the name of the pod's profile.
+    fn record_event(&mut self, now: Time, mut event: EventSpec, of: &Object, action: &'static str, out: &mut Out) {
+        event.component = of.text("/spec/schedulerName").to_owned().into();
+        event.action = action.into();
+        // The API server refuses longer ones (`truncateMessage`).
+        if event.message.len() > NOTE_LIMIT {
+            event.message.truncate(event.message.floor_char_boundary(NOTE_LIMIT - " ...".len()));
+            event.message.push_str(" ...");
+        }
+        self.client.record_event(now, event, out);
+    }
+
+    fn handle_notification(&mut self, now: Time, notification: Notification, out: &mut Out) {
+        match notification {
+            Notification::Changed(change) if *self.client.kind(change.kind) == kinds::PODS => {
+                self.pod_changed(now, &change, out)
+            }
+            Notification::Changed(change) if *self.client.kind(change.kind) == kinds::NODES => {
+                self.node_changed(now, &change)
+            }
+            Notification::Changed(change) if *self.client.kind(change.kind) == kinds::NAMESPACES => {
+                self.namespace_changed(change)
+            }
+            // Budgets are only read for a preemption.
+            Notification::Changed(change) if *self.client.kind(change.kind) == kinds::DISRUPTION_BUDGETS => {}
+            Notification::Changed(_) => self.queue.retry_pods(now, Hint::Claim),
+            Notification::Answer { id, result } => {
+                match self.elector.handle_response(now, id, &result, &mut self.client, &mut self.log, out) {
+                    Some(Election::Won) => self.start_informers(now, out),
+                    Some(Election::Same) => {}
+                    None => self.handle_response(now, id, result, out),
+                }
+            }
+        }
+    }
+
+    fn pod_changed(&mut self, now: Time, change: &Change, out: &mut Out) {
+        let Some(object) = change.object() else { return };
+        let place = key(object);
+        let is_done = |pod: &Object| matches!(pod.text("/status/phase"), "Succeeded" | "Failed");
+        let runs = |pod: &Option<Object>| {
+            pod.as_ref().is_some_and(|pod| !pod.text("/spec/nodeName").is_empty() && !is_done(pod))
+        };
+        match &change.new {
+            Some(pod) if runs(&change.new) => {
+                self.queue.remove(&place);
+                self.nodes.forget_nominated(&place);
+                self.nodes.place(pod, pod.text("/spec/nodeName"));
+                let has_new_labels = |old: &Object| old.map("/metadata/labels") != pod.map("/metadata/labels");
+                if !runs(&change.old) || change.old.as_ref().is_some_and(has_new_labels) {
+                    self.queue.retry_pods(now, Hint::PodPlaced);
+                }
+            }
+            Some(pod) if pod.text("/spec/nodeName").is_empty() && !is_done(pod) && !pod.is_terminating() => {
+                let is_ours = self.profile(pod).is_some() && pod.list("/spec/schedulingGates").is_empty();
+                let nominated = pod.text("/status/nominatedNodeName");
+                if is_ours && !nominated.is_empty() {
+                    self.nodes.nominate(pod, nominated);
+                }
+                if is_ours && !self.assumed.contains(pod.uid()) {
+                    self.queue.add(now, pod, out.cause());
+                }
+            }
+            _ => {
+                self.queue.remove(&place);
+                self.nodes.forget_nominated(&place);
+                self.nodes.remove(&place);
+                if runs(&change.old) {
+                    self.queue.retry_pods(now, Hint::PodGone);
+                }
+            }
+        }
+    }
+
+    fn namespace_changed(&mut self, change: Change) {
+        let known = &mut self.nodes.namespaces.0;
+        match (change.old, change.new) {
+            (_, Some(new)) => known.insert(new.name().to_owned(), new),
+            (old, None) => old.and_then(|old| known.remove(old.name())),
+        };
+    }
+
+    fn node_changed(&mut self, now: Time, change: &Change) {
+        let Some(node) = &change.new else {
+            if let Some(old) = &change.old {
+                self.nodes.remove_node(old.name());
+            }
+            return;
+        };
+        self.nodes.put_node(node);
+        let Some(old) = &change.old else { return self.queue.retry_pods(now, Hint::NodeAdded) };
+        let differs = |pointer: &str| old.pointer(pointer) != node.pointer(pointer);
+        if differs("/metadata/labels") {
+            self.queue.retry_pods(now, Hint::NodeLabels);
+        }
+        if differs("/spec/taints") || differs("/spec/unschedulable") {
+            self.queue.retry_pods(now, Hint::NodeTaints);
+        }
+        if differs("/status/allocatable") {
+            self.queue.retry_pods(now, Hint::NodeResources);
+        }
+    }
+
+    /// Schedules the pods that are due.
+    fn schedule(&mut self, now: Time, out: &mut Out) {
+        if !self.is_leader() || !self.client.synced() {
+            return;
+        }
+        while let Some(QueuedPodInfo { pod, cause, .. }) = self.queue.pop(now) {
+            out.with_cause(cause, |out| self.schedule_pod(now, &pod, out));
+        }
+    }
+
+    fn schedule_pod(&mut self, now: Time, pod: &Object, out: &mut Out) {
+        let volumes = match self.volumes(pod) {
+            Ok(volumes) => volumes,
+            Err(message) => {
+                return self.handle_failure(now, pod, message, SortedSet::from([Plugin::VolumeBinding]), None, out);
+            }
+        };
+        let profiles = Arc::clone(&self.profiles);
+        let Some(profile) = profiles.find(pod.text("/spec/schedulerName")) else { return };
+        let (outcome, why) = find(pod, &self.nodes, &volumes, profile, &mut self.first, out.random());
+        let name = format!("{}/{}", pod.namespace(), pod.name());
+        out.note(Note::Decision(format!("{name}: {why}")));
+        self.decisions.push_back((name, why));
+        if self.decisions.len() > DECISIONS {
+            self.decisions.pop_front();
+        }
+        match outcome {
+            Outcome::Fits { node } if !volumes.waiting.is_empty() => self.bind_volumes(now, pod, &node, &volumes, out),
+            Outcome::Fits { node } => self.bind(now, pod, node, out),
+            Outcome::Unschedulable { message, by, may_preempt } => {
+                if self.nodes.len() == 0 {
+                    return self.handle_failure(now, pod, message, by, None, out);
+                }
+                let budgets: Vec<&Object> = self.client.cache(&kinds::DISRUPTION_BUDGETS).all().collect();
+                match preempt_pods(pod, &self.nodes, &volumes, profile, &may_preempt, &budgets) {
+                    Preemption::Made { node, victims } => {
+                        self.evict(now, pod, &node, victims, out);
+                        self.nodes.nominate(pod, &node);
+                        self.handle_failure(now, pod, message, by, Some(node), out);
+                    }
+                    Preemption::None(why) => {
+                        let message = format!("{message} no new claims to deallocate, preemption: {why}");
+                        self.handle_failure(now, pod, message, by, None, out);
+                    }
+                }
+            }
+        }
+    }
+
+    /// The volumes of a pod's claims. A pod with a claim that does not exist cannot be scheduled.
+    fn volumes(&self, pod: &Object) -> Result<Volumes, String> {
+        let (claims, volumes) = (self.client.cache(&kinds::CLAIMS), self.client.cache(&kinds::VOLUMES));
+        let mut found = Volumes::default();
+        let count = self.nodes.len();
+        for name in claims_of(pod) {
+            let Some(claim) = claims.get(pod.namespace(), &name) else {
+                // The claim of an ephemeral volume does not exist before its pod.
+                let is_ephemeral =
+                    pod.list("/spec/volumes").iter().any(|volume| ephemeral_claim(pod, volume).as_ref() == Some(&name));
+                let why = match is_ephemeral {
+                    true => format!(
+                        "waiting for ephemeral volume controller to create the persistentvolumeclaim \"{name}\""
+                    ),
+                    false => format!("persistentvolumeclaim \"{name}\" not found"),
+                };
+                return Err(format!("0/{count} nodes are available: {why}. not found"));
+            };
+            let class = self.client.cache(&kinds::STORAGE_CLASSES).get("", class(claim));
+            if claim.text("/status/phase") == "Bound" {
+                found.bound.extend(volumes.get("", claim.text("/spec/volumeName")).cloned());
+            } else if let Some(class) = class.filter(|class| class.text("/volumeBindingMode") == "WaitForFirstConsumer")
+            {
+                let free = volumes.all().filter(|volume| is_free(volume) && fits(claim, volume));
+                let is_provisioned = class.text("/provisioner") != "kubernetes.io/no-provisioner";
+                found.waiting.push(UnboundClaim {
+                    claim: claim.clone(),
+                    volumes: free.cloned().collect(),
+                    is_provisioned,
+                });
+            } else {
+                let why = "pod has unbound immediate PersistentVolumeClaims. not found";
+                return Err(format!("0/{count} nodes are available: {why}"));
+            }
+        }
+        Ok(found)
+    }
+
+    /// First binds the claims to volumes on the node. The pod is scheduled again afterwards.
+    fn bind_volumes(&mut self, now: Time, pod: &Object, node: &str, volumes: &Volumes, out: &mut Out) {
+        let chosen = self.nodes.get(node).and_then(|node| volumes.choose(&node.object)).unwrap_or_default();
+        for (claim, volume) in chosen {
+            let request = match volume {
+                Some(volume) => kinds::VOLUMES.update(taken(volume, claim)),
+                None => {
+                    let patch =
+                        json!({ "metadata": { "annotations": { "volume.kubernetes.io/selected-node": node } } });
+                    kinds::CLAIMS.patch(Patch::Merge, claim.namespace(), claim.name(), patch)
+                }
+            };
+            let id = self.client.call(now, request, out);
+            self.calls.insert(id, Call::Nothing);
+        }
+        self.queue.add_unschedulable(now, key(pod), SortedSet::from([Plugin::VolumeBinding]));
+    }
+
+    fn bind(&mut self, now: Time, pod: &Object, node: String, out: &mut Out) {
+        let assumed = pod.edit(|pod| pod["spec"]["nodeName"] = node.as_str().into());
+        self.nodes.place(&assumed, &node);
+        self.queue.retry_pods(now, Hint::PodPlaced);
+        let mut request = kinds::PODS.request(Verb::Create, pod.namespace(), pod.name());
+        request.subresource = "binding".into();
+        request.body = Some(
+            json!({ "kind": "Binding", "apiVersion": "v1",
+                "metadata": { "name": pod.name(), "namespace": pod.namespace(), "uid": pod.uid() },
+                "target": { "kind": "Node", "name": node } })
+            .into(),
+        );
+        let id = self.client.call(now, request, out);
+        self.assumed.insert(pod.uid().to_owned());
+        self.calls.insert(id, Call::Bind(pod.clone(), node));
+    }
+
+    fn handle_failure(
+        &mut self,
+        now: Time,
+        pod: &Object,
+        message: String,
+        by: SortedSet<Plugin>,
+        nominated: Option<String>,
+        out: &mut Out,
+    ) {
+        self.queue.add_unschedulable(now, key(pod), by);
+        let event = EventSpec::warning(pod, "", "FailedScheduling", message.as_str());
+        self.record_event(now, event, pod, "Scheduling", out);
+        let text = format!("\"Unable to schedule pod; no fit; waiting\" pod=\"{}\" err={message:?}", key(pod));
+        self.log.info(now, "schedule_one.go:1117", &text);
+        let old = pod.list("/status/conditions").iter().find(|condition| condition["type"] == "PodScheduled");
+        let is_same = old.is_some_and(|old| old["status"] == "False" && old["message"] == message.as_str());
+        if is_same && nominated.is_none() {
+            return;
+        }
+        let since = old.filter(|old| old["status"] == "False").map(|old| old["lastTransitionTime"].clone());
+        let mut condition = json!({ "type": "PodScheduled" });
+        if let Some(generation) = pod.number("/metadata/generation") {
+            condition["observedGeneration"] = generation.into();
+        }
+        condition["status"] = "False".into();
+        condition["lastProbeTime"] = Value::Null;
+        condition["lastTransitionTime"] = since.unwrap_or_else(|| self.client.clock().stamp(now).into());
+        condition["reason"] = "Unschedulable".into();
+        condition["message"] = message.into();
+        let mut status = json!({ "conditions": [condition] });
+        if let Some(node) = nominated {
+            status["nominatedNodeName"] = node.into();
+        }
+        self.patch_status(now, pod, status, Call::Nothing, out);
+    }
+
+    fn patch_status(&mut self, now: Time, pod: &Object, status: Value, then: Call, out: &mut Out) {
+        let patch = json!({ "status": status });
+        let mut request = kinds::PODS.patch(Patch::Strategic, pod.namespace(), pod.name(), patch);
+        request.subresource = "status".into();
+        let id = self.client.call(now, request, out);
+        self.calls.insert(id, then);
+    }
+
+    /// Marks the victims of a preemption. Each is deleted after it was marked.
+    fn evict(&mut self, now: Time, pod: &Object, node: &str, victims: Vec<Object>, out: &mut Out) {
+        for victim in victims.into_iter().filter(|victim| !victim.is_terminating()) {
+            let event =
+                EventSpec::normal(&victim, "", "Preempted", format!("Preempted by pod {} on node {node}", pod.uid()));
+            self.record_event(now, event, pod, "Preempting", out);
+            let message =
+                format!("{}: preempting to accommodate a higher priority pod", pod.text("/spec/schedulerName"));
+            let condition = json!({ "type": "DisruptionTarget", "status": "True", "lastProbeTime": null,
+                "lastTransitionTime": self.client.clock().stamp(now), "reason": "PreemptionByScheduler", "message": message });
+            self.patch_status(now, &victim.clone(), json!({ "conditions": [condition] }), Call::Evict(victim), out);
+        }
+    }
+
+    fn handle_response(&mut self, now: Time, id: u64, result: Result<Object, Status>, out: &mut Out) {
+        let then = self.calls.remove(&id);
+        if let Some(Call::Bind(pod, _)) = &then {
+            self.assumed.remove(pod.uid());
+        }
+        match (then, result) {
+            (Some(Call::Bind(pod, node)), Ok(_)) => {
+                self.queue.remove(&key(&pod));
+                let message = format!("Successfully assigned {}/{} to {node}", pod.namespace(), pod.name());
+                let text = format!("\"Successfully bound pod to node\" pod=\"{}\" node={node:?}", key(&pod));
+                self.log.info(now, "schedule_one.go:346", &text);
+                self.record_event(now, EventSpec::normal(&pod, "", "Scheduled", message), &pod, "Binding", out);
+            }
+            (Some(Call::Bind(pod, _)), Err(status)) => {
+                let place: Key = key(&pod);
+                let is_known = self.client.cache(&kinds::PODS).by_key(&place).is_some_and(|one| one.uid() == pod.uid());
+                self.nodes.remove(&place);
+                if status.reason.code() == 404 || !is_known {
+                    return self.queue.remove(&place);
+                }
+                let text = format!("\"Failed to bind pod\" pod=\"{place}\" err={:?}", status.message);
+                self.log.error(now, "schedule_one.go:1002", &text);
+                let event = EventSpec::warning(&pod, "", "FailedScheduling", status.message.as_str());
+                self.record_event(now, event, &pod, "Binding", out);
+                self.queue.add_backoff(now, place);
+            }
+            (Some(Call::Evict(victim)), Ok(_)) => {
+                let id = self.client.call(now, kinds::PODS.delete(&victim), out);
+                self.calls.insert(id, Call::Nothing);
+            }
+            _ => {}
+        }
+    }
+}
+
+impl Actor for Scheduler {
+    type Msg = Msg;
+    type Note = Note;
+
+    fn handle(&mut self, now: Time, input: Input<Msg>, out: &mut Out) {
+        match &input {
+            Input::Start => {
+                self.log.info(
+                    now,
+                    "server.go:176",
+                    &format!("\"Starting Kubernetes Scheduler\" version={:?}", self.version),
+                );
+                self.log.info(now, "secure_serving.go:211", &self.serving);
+                if self.elector.start(now, &mut self.client, &mut self.log, out) == Election::Won {
+                    self.start_informers(now, out);
+                }
+            }
+            Input::Stop => out.exit(0),
+            _ => {}
+        }
+        for notification in self.client.handle(now, &input, out) {
+            self.handle_notification(now, notification, out);
+        }
+        self.elector.tick(now, &mut self.client, &mut self.log, out);
+        self.schedule(now, out);
+    }
+
+    fn next_wakeup(&self) -> Option<Time> {
+        let queue = self.queue.next_wakeup();
+        queue.into_iter().chain(self.client.next_wakeup()).chain(self.elector.next_wakeup()).min()
+    }
+
+    fn crash(&mut self, _lose_unsynced: bool) {
+        self.client = self.client.restarted();
+        self.elector = self.elector.restarted();
+        self.queue = Queue::default();
+        self.nodes = Nodes::default();
+        self.calls.clear();
+        self.assumed.clear();
+    }
+
+    fn wipe(&mut self) {}
+}
+
+impl Daemon for Scheduler {
+    fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {
+        self.profiles = Profiles::read(invocation)?.into();
+        if let Some(account) = invocation.account.clone().filter(|_| !self.profiles.is_somebody) {
+            self.client.act_as(account);
+        }
+        self.elector.configure(self.profiles.lease.clone(), self.profiles.elects);
+        self.version = invocation.release_or(&self.version);
+        self.serving = invocation.serving(PORT);
+        Ok(())
+    }
+
+    fn summary(&self) -> Summary {
+        let leadership = if self.is_leader() { "leader, active" } else { "standby" };
+        let [active, backoff, unschedulable] = self.queue.lengths();
+        let summary = Summary::of(&self.log)
+            .with("Election", leadership)
+            .with("Known nodes", self.nodes.len())
+            .with("Pods in the active queue", active)
+            .with("Pods in backoff", backoff)
+            .with("Unschedulable pods", unschedulable);
+        // The results of the last decisions for each node, or its scores by plugin, newest first.
+        self.decisions.iter().rev().fold(summary, |summary, (pod, why)| summary.with(pod, why))
+    }
+
+    fn log(&mut self) -> Option<&mut Log> {
+        Some(&mut self.log)
+    }
+}

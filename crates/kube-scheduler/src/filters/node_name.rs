@@ -1,0 +1,12 @@
+//! Pods that specify the name of their node (`nodename`).
+
+use super::{Plugin, Rejection};
+use crate::nodes::Node;
+use kube_api::Object;
+
+pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
+    if pod.text("/spec/nodeName") == node.name() {
+        return Ok(());
+    }
+    Err(Rejection::new(Plugin::NodeName, "node(s) didn't match the requested node name"))
+}

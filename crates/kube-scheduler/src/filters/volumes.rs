@@ -1,0 +1,61 @@
+//! The volumes of a pod's claims (`volumebinding`).
+
+use super::{Plugin, Rejection, term_matches};
+use crate::nodes::Node;
+use kube_api::Object;
+use kube_runtime::client::volumes::capacity;
+
+/// The volumes of a pod.
+#[derive(Clone, Debug, Default)]
+pub(in super::super) struct Volumes {
+    /// The volumes of bound claims.
+    pub(in super::super) bound: Vec<Object>,
+    pub(in super::super) waiting: Vec<UnboundClaim>,
+}
+
+/// A claim that is bound when its first pod is scheduled.
+#[derive(Clone, Debug)]
+pub(in super::super) struct UnboundClaim {
+    pub(in super::super) claim: Object,
+    /// The matching free volumes.
+    pub(in super::super) volumes: Vec<Object>,
+    /// Whether a provisioner can create a volume.
+    pub(in super::super) is_provisioned: bool,
+}
+
+/// Whether a volume is available on a node.
+fn is_available_on(node: &Object, volume: &Object) -> bool {
+    let terms = volume.list("/spec/nodeAffinity/required/nodeSelectorTerms");
+    terms.is_empty() || terms.iter().any(|term| term_matches(term, node))
+}
+
+impl Volumes {
+    pub(super) fn check(&self, node: &Node) -> Result<(), Rejection> {
+        if !self.bound.iter().all(|volume| is_available_on(&node.object, volume)) {
+            return Err(Rejection::new(Plugin::VolumeBinding, "node(s) didn't match PersistentVolume's node affinity"));
+        }
+        if !self.waiting.is_empty() && self.choose(&node.object).is_none() {
+            let why = "node(s) didn't find available persistent volumes to bind";
+            return Err(Rejection::new(Plugin::VolumeBinding, why));
+        }
+        Ok(())
+    }
+
+    /// The smallest matching volume for each waiting claim on a node, or none for a claim whose volume will be
+    /// provisioned. Returns `None` if there are not enough volumes.
+    pub(in super::super) fn choose(&self, node: &Object) -> Option<Vec<(&Object, Option<&Object>)>> {
+        let mut chosen: Vec<(&Object, Option<&Object>)> = Vec::new();
+        for UnboundClaim { claim, volumes, is_provisioned } in &self.waiting {
+            let is_left = |volume: &&Object| {
+                is_available_on(node, volume)
+                    && !chosen.iter().any(|(_, taken)| taken.is_some_and(|taken| taken.is(volume)))
+            };
+            let found = volumes.iter().filter(is_left).min_by_key(|volume| capacity(volume));
+            if found.is_none() && !is_provisioned {
+                return None;
+            }
+            chosen.push((claim, found));
+        }
+        Some(chosen)
+    }
+}
