@@ -20,8 +20,8 @@ const prefetch = async () => {
   if (navigator.connection?.saveData) return;
   globalThis.fetchRest?.().catch(() => {});
   const { prefetch } = await import('./kubarium-console_parts.js');
-  if (self.name) prefetch(['shell', 'kubectl'], ['etcdctl', 'admin', 'tools', 'screens', 'programs']);
-  else prefetch(['shell', 'etcdctl'], ['tools', 'screens', 'programs']);
+  if (self.name) prefetch(['interpreter', 'kubectl'], ['utilities', 'editors', 'etcd', 'linux']);
+  else prefetch(['interpreter', 'etcd'], ['utilities', 'editors', 'linux']);
 };
 
 load(`kubarium-worker${self.name}`)

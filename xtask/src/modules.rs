@@ -39,8 +39,8 @@ const MODULES: [Module; 4] = [
         package: "kubarium-wasm-machine",
         profile: "wasm",
         parts: Some(&[
-            ("kubectl", &["admin", "web"]),
-            ("shell", &["etcdctl", "tools", "screens", "programs", "containers", "system", "kubectl", "admin", "web"]),
+            ("kubectl", &["kubeadm", "web"]),
+            ("interpreter", &["utilities", "editors", "etcd", "linux", "containers", "kubectl", "kubeadm", "web"]),
         ]),
         has_rest: false,
     },

@@ -1,11 +1,11 @@
 //! The other nodes of a cluster. Each is a machine with its own files and programs, which you reach from the learner's
 //! machine with `ssh`. A machine is created on first use, so unused workers cost nothing.
 
-use crate::{Parts, hosting::Hosting, net::Net, node::Node, provision, ssh};
-use cli::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Transport};
-use cli::web::Web;
+use crate::{Code, hosting::Hosting, net::Net, node::Node, provision, ssh};
 use etcd::rpc::Response;
 use machine_api::{HOME, Setup};
+use program::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Transport};
+use program::web::Web;
 use protocol::Nodes;
 use shell::{Files, Os, Vfs};
 use std::cell::{Cell, OnceCell};
@@ -24,7 +24,7 @@ pub(crate) struct MachinesHandle(Weak<Cluster>);
 
 struct Cluster {
     setup: Setup,
-    parts: Parts,
+    code: Code,
     net: Net,
     /// The learner's machine, which is the first node.
     first: Os,
@@ -41,7 +41,7 @@ struct Guest {
 
 impl Guests {
     /// The nodes other than the learner's machine.
-    pub fn of(setup: &Setup, parts: Parts, net: &Net, hosting: &Hosting, first: &Os) -> Self {
+    pub fn of(setup: &Setup, code: Code, net: &Net, hosting: &Hosting, first: &Os) -> Self {
         let count = if setup.kubernetes { setup.nodes.count() } else { 1 };
         let guest = |number| {
             let name = setup.nodes.name(number);
@@ -50,27 +50,27 @@ impl Guests {
             let node = Node { name, address: Nodes::address(number), can_control, hosting };
             Guest { node, os: OnceCell::new(), has_disk: Cell::new(false) }
         };
-        Self::build(setup, parts, net, first, (1..count).map(guest).collect())
+        Self::build(setup, code, net, first, (1..count).map(guest).collect())
     }
 
-    fn build(setup: &Setup, parts: Parts, net: &Net, first: &Os, others: Vec<Guest>) -> Self {
+    fn build(setup: &Setup, code: Code, net: &Net, first: &Os, others: Vec<Guest>) -> Self {
         let (setup, net, first) = (setup.clone(), net.clone(), first.clone());
-        let guests = Self(Rc::new(Cluster { setup, parts, net, first, others }));
+        let guests = Self(Rc::new(Cluster { setup, code, net, first, others }));
         if guests.0.setup.kubernetes {
-            ssh::install(&guests.0.first, &guests.reach(), guests.0.parts.containers);
+            ssh::install(&guests.0.first, &guests.reach(), guests.0.code.containers);
         }
         guests
     }
 
     /// A copy in the current state for a fork of the learner's machine, without running programs.
     pub fn fork(&self, net: &Net, hosting: &Hosting, first: &Os) -> Self {
-        let Cluster { setup, parts, others, .. } = &*self.0;
+        let Cluster { setup, code, others, .. } = &*self.0;
         let guest = |guest: &Guest| {
             let node = Node { hosting: hosting.at(&guest.node.name), ..guest.node.clone() };
             let os = guest.os.get().map(Os::fork_idle).map_or_else(OnceCell::new, OnceCell::from);
             Guest { node, os, has_disk: guest.has_disk.clone() }
         };
-        let fork = Self::build(setup, *parts, net, first, others.iter().map(guest).collect());
+        let fork = Self::build(setup, *code, net, first, others.iter().map(guest).collect());
         for guest in &fork.0.others {
             guest.os.get().into_iter().for_each(|os| fork.install(guest, os));
         }
@@ -82,19 +82,19 @@ impl Guests {
     }
 
     fn install(&self, guest: &Guest, os: &Os) {
-        let Cluster { setup, parts, net, .. } = &*self.0;
+        let Cluster { setup, code, net, .. } = &*self.0;
         let transport = Rc::new(FromNode { net: net.clone(), address: guest.node.address.clone() });
-        provision::install_programs(os, *parts, transport, &guest.node, setup);
-        ssh::install(os, &self.reach(), self.0.parts.containers);
+        provision::install_programs(os, *code, transport, &guest.node, setup);
+        ssh::install(os, &self.reach(), self.0.code.containers);
     }
 
     /// The machine of a node, which is created on first use.
     fn machine<'a>(&self, guest: &'a Guest) -> &'a Os {
         guest.os.get_or_init(|| {
-            let Cluster { setup, parts, first, .. } = &*self.0;
+            let Cluster { setup, code, first, .. } = &*self.0;
             let (Node { name, address, .. }, seed) = (&guest.node, setup.seed);
             let number = setup.nodes.index(name).unwrap_or_default();
-            let os = Os::with_code(Vfs::new(DISK), seed.wrapping_add(u64::from(number)), parts.shell);
+            let os = Os::with_code(Vfs::new(DISK), seed.wrapping_add(u64::from(number)), code.shell);
             os.set_epoch(setup.epoch.cast_signed());
             let files = os.files();
             for directory in [HOME, "/mnt", "/opt", "/srv", "/tmp", "/etc/kubernetes/manifests", "/var/lib/kubelet"] {
@@ -143,7 +143,7 @@ impl MachinesHandle {
         let guest = cluster.others.iter().find(is_it)?;
         let os = guests.machine(guest).clone();
         if !guest.has_disk.replace(true) {
-            let asked = cli::host::Host::ask(&guest.node.hosting, &["disk"]);
+            let asked = program::host::Host::ask(&guest.node.hosting, &["disk"]);
             drop(guests);
             lay_out(&os.files(), &asked.await.unwrap_or_default());
         }

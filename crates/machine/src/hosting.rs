@@ -1,9 +1,9 @@
 //! The `etcd` processes on the machines, which receive events from their members in the world.
 
-use crate::tls;
-use cli::host::{Host, Launch, Listen, Member as Handle};
-use cli::transport::LocalBoxFuture;
 use machine_api::{Event, MachineRequest, Names, is_own};
+use program::host::{Host, Launch, Listen, Member as Handle};
+use program::tls;
+use program::transport::LocalBoxFuture;
 use sorted::SortedMap;
 use std::{
     cell::RefCell,

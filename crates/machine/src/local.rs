@@ -1,7 +1,7 @@
 //! The machine in this program: handles the world's requests with the shell's [`Os`].
 
 use crate::{
-    Parts,
+    Code,
     containers::{ContainerEnvironment, Runtime},
     guests::Guests,
     hosting::Hosting,
@@ -20,17 +20,17 @@ use std::rc::Rc;
 
 /// Creates machines in this program.
 pub fn maker() -> Maker {
-    maker_with(Parts::HERE)
+    maker_with(Code::LINKED)
 }
 
-/// Creates machines with code in these parts.
-pub fn maker_with(parts: Parts) -> Maker {
-    Rc::new(move |setup: &Setup| Box::new(Local::new(setup, parts)))
+/// Creates machines with this code.
+pub fn maker_with(code: Code) -> Maker {
+    Rc::new(move |setup: &Setup| Box::new(Local::new(setup, code)))
 }
 
 struct Local {
     setup: Setup,
-    parts: Parts,
+    code: Code,
     os: Os,
     net: Net,
     hosting: Hosting,
@@ -47,11 +47,11 @@ struct Local {
 }
 
 impl Local {
-    fn new(setup: &Setup, parts: Parts) -> Self {
-        let (net, hosting) = (Net::with_web(parts.web), Hosting::new(provision::NAME));
-        let os = provision::build(setup, parts, &net, &hosting);
-        let guests = Guests::of(setup, parts, &net, &hosting, &os);
-        let mut machine = Self::on(setup.clone(), parts, os, net, hosting, guests);
+    fn new(setup: &Setup, code: Code) -> Self {
+        let (net, hosting) = (Net::with_web(code.web), Hosting::new(provision::NAME));
+        let os = provision::build(setup, code, &net, &hosting);
+        let guests = Guests::of(setup, code, &net, &hosting, &os);
+        let mut machine = Self::on(setup.clone(), code, os, net, hosting, guests);
         if setup.kubelet {
             let session = machine.log_in();
             // It runs as long as the machine, so nothing waits for its end.
@@ -60,14 +60,14 @@ impl Local {
         machine
     }
 
-    fn on(setup: Setup, parts: Parts, os: Os, net: Net, hosting: Hosting, guests: Guests) -> Self {
+    fn on(setup: Setup, code: Code, os: Os, net: Net, hosting: Hosting, guests: Guests) -> Self {
         let (terminals, sessions, watched) = (SortedMap::new(), Vec::new(), SortedMap::new());
         let (containers, podman, pending_tasks) = (None, SharedPodman::default(), Vec::new());
         if setup.kubernetes {
             net.belong_to(os.files());
-            podman::install(&os, &podman, &setup, parts, &net);
+            podman::install(&os, &podman, &setup, code, &net);
         }
-        Self { setup, parts, os, net, hosting, terminals, sessions, watched, guests, containers, podman, pending_tasks }
+        Self { setup, code, os, net, hosting, terminals, sessions, watched, guests, containers, podman, pending_tasks }
     }
 
     /// The machines of all nodes that have been used.
@@ -80,20 +80,14 @@ impl Local {
         if self.pending_tasks.is_empty() {
             return true;
         }
-        if !(self.parts.containers.is_here)() {
-            return false;
-        }
-        let Self { setup, parts, net, os, guests, containers, podman, pending_tasks, .. } = self;
-        let environment =
-            || (parts.containers.make)(ContainerEnvironment(setup.clone(), *parts, net.clone(), podman.clone()));
-        if containers.is_none() {
-            *containers = environment();
-        }
+        let Some(loaded) = self.code.containers.get() else { return false };
+        let Self { setup, code, net, os, guests, containers, podman, pending_tasks, .. } = self;
+        let containers = containers.get_or_insert_with(|| {
+            (loaded.runtime)(ContainerEnvironment(setup.clone(), *code, net.clone(), podman.clone()))
+        });
         let machines = |name: &str| guests.os(name).unwrap_or_else(|| os.clone());
         let pending_tasks = std::mem::take(pending_tasks);
-        if let Some(containers) = containers {
-            pending_tasks.iter().for_each(|(node, request)| containers.perform(now, *node, request, &machines));
-        }
+        pending_tasks.iter().for_each(|(node, request)| containers.perform(now, *node, request, &machines));
         true
     }
 
@@ -239,7 +233,7 @@ impl Machine for Local {
     fn write(&mut self, path: &str, content: &[u8]) -> bool {
         let (files, path) = self.on_node(path);
         let is_written = files.mkdir_all(shell::path::parent(path)).and_then(|()| files.write(path, content)).is_ok();
-        cli::protect_data(&files, path);
+        cmd_etcd::protect_data(&files, path);
         // The world does not have to be informed about its own changes.
         self.changed_files();
         is_written
@@ -293,17 +287,16 @@ impl Machine for Local {
     fn fork(&self) -> Box<dyn Machine> {
         let (net, hosting) = (self.net.fork(), self.hosting.fork());
         let os = self.os.fork_idle();
-        provision::install_own_programs(&os, self.parts, &net, &hosting, &self.setup);
+        provision::install_own_programs(&os, self.code, &net, &hosting, &self.setup);
         let guests = self.guests.fork(&net, &hosting, &os);
-        let mut fork = Self::on(self.setup.clone(), self.parts, os, net, hosting, guests);
+        let mut fork = Self::on(self.setup.clone(), self.code, os, net, hosting, guests);
         fork.watched = self.watched.clone();
         fork.pending_tasks = self.pending_tasks.clone();
         let others =
             self.guests.nodes().filter_map(|(name, os)| Some((name.into(), os.clone(), fork.guests.os(name)?)));
         let nodes: Vec<_> =
             std::iter::once((provision::NAME.into(), self.os.clone(), fork.os.clone())).chain(others).collect();
-        let environment =
-            || ContainerEnvironment(fork.setup.clone(), fork.parts, fork.net.clone(), fork.podman.clone());
+        let environment = || ContainerEnvironment(fork.setup.clone(), fork.code, fork.net.clone(), fork.podman.clone());
         if let Some(podman) = self.podman.get() {
             let _ = fork.podman.set(podman.fork(environment(), (self.os.files(), fork.os.files())));
         }

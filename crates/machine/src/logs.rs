@@ -1,7 +1,7 @@
 //! The directories `/var/log/pods` and `/var/log/containers` of a node. The container runtime keeps the logs, and the
 //! files are written when a command names the directory.
 
-use cli::host::Host;
+use program::host::Host;
 use shell::{Files, Os, path};
 use std::rc::Rc;
 

@@ -3,14 +3,14 @@
 //! Programs run on the shell's executor and use [`cli::Transport`], while the members run in the simulation and use
 //! messages. This module translates between the two.
 
-use crate::tls;
-use cli::transport::{
-    Call as ClientCall, CallError, CallStream, Endpoint, Forward, LocalBoxFuture, Port, Tls, Transport,
-};
-use cli::web::Web;
 use container_api::DESTINATION;
 use etcd::rpc::{Code, HttpRequest, HttpResponse, Member, MemberListResponse, Request, Response};
 use machine_api::{Arrival, Certificate, Listener, Message, Names, Sending, ServerTls, is_own, resolves};
+use program::tls;
+use program::transport::{
+    Call as ClientCall, CallError, CallStream, Endpoint, Forward, LocalBoxFuture, Port, Tls, Transport,
+};
+use program::web::Web;
 use shell::Files;
 use sim::NodeId;
 use sorted::SortedMap;
@@ -109,7 +109,7 @@ impl State {
             return;
         };
         let Some(error) = tls::rejection(to.tls.as_ref(), self.tls.get(&node), error) else { return };
-        let address = format!("127.0.0.1:{}", cli::transport::local_port(id));
+        let address = format!("127.0.0.1:{}", program::transport::local_port(id));
         let error = error.to_owned();
         self.send(node, Message::Reject { address, error }, command);
     }
@@ -392,6 +392,12 @@ impl Drop for OpenCall {
         if open {
             state.send(self.to, Message::Cancel { id: self.id }, self.command);
         }
+    }
+}
+
+impl images::net::NodeNetwork for Net {
+    fn listens(&self, host: &str, port: u16) -> bool {
+        Net::listens(self, host, port)
     }
 }
 

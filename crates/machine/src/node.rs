@@ -13,7 +13,7 @@ pub(crate) struct Node {
     pub hosting: Hosting,
 }
 
-impl cli::kubeadm::Node for Node {
+impl program::Node for Node {
     fn name(&self) -> String {
         self.name.clone()
     }

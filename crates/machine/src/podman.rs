@@ -1,11 +1,11 @@
 //! `podman`, and `docker` from the package `podman-docker`: images and containers of the learner's machine, which are
 //! independent of the cluster. The implementation is in `containers/podman`.
 
-use crate::Parts;
+use crate::Code;
 use crate::containers::ContainerEnvironment;
 use crate::net::Net;
-use cli::transport::LocalBoxFuture;
 use machine_api::Setup;
+use program::transport::LocalBoxFuture;
 use shell::{Files, Os, Process, Program, Progress};
 use std::cell::OnceCell;
 use std::rc::Rc;
@@ -64,35 +64,30 @@ impl Published {
 struct Tool {
     podman: SharedPodman,
     setup: Setup,
-    parts: Parts,
+    code: Code,
     net: Net,
     files: Files,
 }
 
 impl Program for Tool {
     fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
-        let Self { podman, setup, parts, net, files } = self;
-        let (podman, code, files) = (podman.clone(), parts.containers, files.clone());
+        let Self { podman, setup, code, net, files } = self;
+        let (podman, runtime, files) = (podman.clone(), code.containers, files.clone());
         // Podman's own containers need no access to its images.
-        let environment = ContainerEnvironment(setup.clone(), *parts, net.clone(), SharedPodman::default());
+        let environment = ContainerEnvironment(setup.clone(), *code, net.clone(), SharedPodman::default());
         Box::pin(async move {
-            process.fetched(code.is_here).await;
-            if podman.get().is_none()
-                && let Some(made) = (code.podman)(environment, files)
-            {
-                let _ = podman.set(made);
-            }
-            let Some(podman) = podman.get().cloned() else { return 125 };
+            let runtime = process.load(runtime).await;
+            let podman = podman.get_or_init(|| (runtime.podman)(environment, files)).clone();
             podman.command(process).await
         })
     }
 }
 
 /// Installs `podman` and `docker` on the learner's machine.
-pub(crate) fn install(os: &Os, podman: &SharedPodman, setup: &Setup, parts: Parts, net: &Net) {
+pub(crate) fn install(os: &Os, podman: &SharedPodman, setup: &Setup, code: Code, net: &Net) {
     for name in ["podman", "docker"] {
         let (podman, setup, net, files) = (podman.clone(), setup.clone(), net.clone(), os.files());
         // A new machine has enough space for them, and a fork replaces the existing files.
-        let _ = os.install(name, Rc::new(Tool { podman, setup, parts, net, files }));
+        let _ = os.install(name, Rc::new(Tool { podman, setup, code, net, files }));
     }
 }

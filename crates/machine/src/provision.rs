@@ -1,8 +1,10 @@
 //! Sets up new machines: files, programs, and the logged-in user.
 
-use crate::{Parts, hosting::Hosting, net::Net, node::Node};
-use cli::{Environment, kubeadm::identity, transport::Transport};
+use crate::{Code, hosting::Hosting, net::Net, node::Node};
+use cmd_kubeadm::identity;
 use machine_api::{HOME, Setup};
+use program::transport::Transport;
+use program::{Environment, Machines};
 use protocol::Nodes;
 use shell::{Files, Os, Session, Vfs};
 use std::rc::Rc;
@@ -28,8 +30,8 @@ const MANIFESTS: &str = "/etc/kubernetes/manifests";
 const ETCD_MANIFEST: &str = include_str!("etcd.yaml");
 
 /// Creates a machine with the files for this setup, connected to `net`.
-pub(crate) fn build(setup: &Setup, parts: Parts, net: &Net, hosting: &Hosting) -> Os {
-    let os = Os::with_code(Vfs::new(DISK), setup.seed, parts.shell);
+pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> Os {
+    let os = Os::with_code(Vfs::new(DISK), setup.seed, code.shell);
     os.set_epoch(setup.epoch.cast_signed());
     let files = os.files();
     let administration = ["/usr/local/sbin", "/usr/sbin"];
@@ -66,9 +68,9 @@ pub(crate) fn build(setup: &Setup, parts: Parts, net: &Net, hosting: &Hosting) -
         for directory in [MANIFESTS, "/var/lib/kubelet"] {
             let _ = files.mkdir_all(directory);
         }
-        let _ = files.write(&format!("{HOME}/kube-flannel.yml"), cli::web::FLANNEL);
+        let _ = files.write(&format!("{HOME}/kube-flannel.yml"), internet::FLANNEL);
     }
-    install_own_programs(&os, parts, net, hosting, setup);
+    install_own_programs(&os, code, net, hosting, setup);
     os
 }
 
@@ -106,47 +108,39 @@ pub(crate) fn set_up(files: &Files, setup: &Setup, name: &str, address: &str) {
 }
 
 /// Installs the programs of the learner's machine. A fork has to install them again, for its own network.
-pub(crate) fn install_own_programs(os: &Os, parts: Parts, net: &Net, hosting: &Hosting, setup: &Setup) {
+pub(crate) fn install_own_programs(os: &Os, code: Code, net: &Net, hosting: &Hosting, setup: &Setup) {
     let node = Node { name: NAME.into(), address: ADDRESS.into(), can_control: true, hosting: hosting.clone() };
-    install_programs(os, parts, Rc::new(net.clone()), &node, setup);
-    let release = cli::Release::new(&setup.version);
-    let etcd = cli::etcd_program(&release, Rc::new(hosting.clone()), Rc::new(net.clone()), parts.programs);
+    install_programs(os, code, Rc::new(net.clone()), &node, setup);
+    // Otherwise, its file comes from an archive.
     if setup.etcd {
-        let _ = os.install("etcd", etcd);
-    } else {
-        // The binary is part of the archive.
-        os.register("etcd", etcd);
+        let _ = os.files().write_executable("/usr/bin/etcd", &Os::executable_image("etcd"));
     }
 }
 
-/// Installs the programs of all machines, which connect to the cluster through `transport`.
-pub(crate) fn install_programs(os: &Os, parts: Parts, transport: Rc<dyn Transport>, node: &Node, setup: &Setup) {
-    let host = setup.kubernetes.then(|| Rc::new(node.hosting.clone()) as Rc<dyn cli::host::Host>);
-    let environment = Rc::new(Environment {
+/// Installs the tools of a machine, which connect to the cluster through `transport`.
+pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>, node: &Node, setup: &Setup) {
+    let environment = Environment {
         transport,
-        release: cli::Release::new(&setup.version),
-        apart: parts.programs,
-        rare: parts.rare_commands,
-        node: setup.kubernetes.then(|| Rc::new(node.clone()) as Rc<dyn cli::kubeadm::Node>),
+        release: program::Release::new(&setup.version),
+        node: setup.kubernetes.then(|| Rc::new(node.clone()) as Rc<dyn program::Node>),
         host: Some(Rc::new(node.hosting.clone())),
-    });
-    let mut programs = cli::programs_among(&environment, parts.etcdctl);
-    let system = parts.system.program(&environment);
-    programs.extend(cli::system::NAMES.iter().map(|name| (*name, Rc::clone(&system))));
-    cli::system::COMPONENTS.iter().for_each(|name| os.register(name, Rc::clone(&system)));
-    let openssl = parts.openssl.program(&environment);
-    programs.extend(cli::openssl::NAMES.iter().map(|name| (*name, Rc::clone(&openssl))));
-    if setup.kubernetes {
-        programs.extend(
-            [("kubectl", parts.kubectl), ("kubeadm", parts.kubeadm), ("helm", parts.helm), ("kustomize", parts.helm)]
-                .map(|(name, program)| (name, program.program(&environment))),
-        );
+    };
+    for (name, listing, program) in code.programs(environment) {
+        let has_it = match listing.machines {
+            Machines::All => true,
+            Machines::Nodes => setup.kubernetes,
+            Machines::Learners => node.name == NAME,
+            Machines::None => false,
+        };
+        if !has_it {
+            continue;
+        }
+        os.register(name, program);
+        if let Some(directory) = listing.directory {
+            // The disk of a new machine has enough space for its programs, and a fork replaces the existing ones.
+            let _ = os.files().write_executable(&format!("{directory}/{name}"), &Os::executable_image(name));
+        }
     }
-    for (name, program) in programs {
-        // The disk of a new machine has enough space for its programs, and a fork replaces the existing ones.
-        let _ = os.install(name, program);
-    }
-    let _ = cli::service::install(os, parts.programs, host);
     if setup.kubernetes {
         crate::logs::follow(os, &node.hosting);
     }
@@ -169,6 +163,6 @@ pub(crate) fn login_session() -> Session {
 
 /// The files that kubeadm creates on a control plane node.
 fn pki(nodes: Nodes, name: &str, address: &str) -> Vec<(String, String)> {
-    let at = cli::kubeadm::pki::Place { name, address, endpoint: &format!("{}:6443", nodes.endpoint()) };
-    cli::kubeadm::pki::all(&at, &machine_api::Certificate::short)
+    let at = cmd_kubeadm::pki::Place { name, address, endpoint: &format!("{}:6443", nodes.endpoint()) };
+    cmd_kubeadm::pki::all(&at, &machine_api::Certificate::short)
 }

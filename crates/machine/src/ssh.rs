@@ -2,8 +2,8 @@
 //! caller, including a terminal. Every machine accepts root logins from the others.
 
 use crate::{containers::ContainerCode, guests::MachinesHandle};
-use cli::transport::LocalBoxFuture;
 use machine_api::HOME;
+use program::transport::LocalBoxFuture;
 use shell::{Child, Either, Files, Os, Process, Program, Reader, Session, Signal, SpawnError, Stdio, path, race};
 use std::rc::Rc;
 
@@ -12,7 +12,7 @@ const SSH_VALUES: &str = "BbcDEeFIiJLlmOoPpQRSWw";
 const SCP_VALUES: &str = "cDFiJloPSX";
 
 /// Installs both programs on a machine.
-pub(crate) fn install(os: &Os, reach: &MachinesHandle, code: ContainerCode) {
+pub(crate) fn install(os: &Os, reach: &MachinesHandle, code: shell::Lazy<&'static ContainerCode>) {
     // A new machine has enough space for them, and in a fork they replace the existing files.
     for (name, copies) in [("ssh", false), ("scp", true)] {
         let _ = os.install(name, Rc::new(Tool { reach: reach.clone(), copies, code }));
@@ -22,17 +22,13 @@ pub(crate) fn install(os: &Os, reach: &MachinesHandle, code: ContainerCode) {
 struct Tool {
     reach: MachinesHandle,
     copies: bool,
-    code: ContainerCode,
+    code: shell::Lazy<&'static ContainerCode>,
 }
 
 impl Program for Tool {
     fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
-        let (reach, copies, remote) = (self.reach.clone(), self.copies, self.code.remote);
-        let fetched = process.fetched(self.code.is_here);
-        Box::pin(async move {
-            fetched.await;
-            remote(RemoteCall { process, reach, copies }).await
-        })
+        let (reach, copies, loading) = (self.reach.clone(), self.copies, process.load(self.code));
+        Box::pin(async move { (loading.await.remote)(RemoteCall { process, reach, copies }).await })
     }
 }
 

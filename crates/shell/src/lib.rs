@@ -7,23 +7,23 @@
 //! next event.
 
 #![forbid(unsafe_code)]
-// Code that only optional tools use is unused without them.
-#![cfg_attr(not(all(feature = "awk", feature = "jq", feature = "extras")), allow(dead_code))]
 
-mod apart;
+mod code;
 mod grammar;
 mod interp;
 mod io;
+mod lazy;
 mod order;
 mod os;
 mod terminal;
 mod tools;
 mod vfs;
 
-pub use apart::{Code, Interpreter, Interpreting, Unfinished};
+pub use code::{Code, INTERPRETER, Interpreter, UTILITIES, Utilities};
 pub use grammar::is_complete;
 pub use interp::session::{Session, SessionHandle};
 pub use io::{Capture, IoError, Pty, Reader, Relay, Screen, Stream, Writer, pipe};
+pub use lazy::Lazy;
 pub use os::future::{Either, LocalBoxFuture, race};
 pub use os::job::JobHandle;
 pub use os::process::{Child, ExitStatus, Process, Signal, SpawnError, Stdio};
@@ -31,7 +31,6 @@ pub use os::usage::{Busy, Limits, Memory, Used};
 pub use os::{Candidate, Costs, Os, Program, Progress};
 pub use terminal::{Finished, Running, State, Terminal};
 pub use tools::owners::login;
-pub use tools::rare::{Groups, RareTools};
-pub use tools::screens::Screens;
 pub use tools::tar::{archive, gunzip, gzip};
+pub use tools::{EDITORS, Toolbox};
 pub use vfs::{Files, FsError, Guard, Kind, Metadata, User, Vfs, path};

@@ -10,7 +10,7 @@ use std::cell::RefCell;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 thread_local! {
-    static SERVER: RefCell<MachineServer> = RefCell::new(MachineServer::new(machine::maker_with(parts::PARTS)));
+    static SERVER: RefCell<MachineServer> = RefCell::new(MachineServer::new(machine::maker_with(parts::CODE)));
 }
 
 /// Answers a question of [`machine_api::MachineClient`].

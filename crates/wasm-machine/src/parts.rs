@@ -1,208 +1,86 @@
-//! The parts of this module that are in separate files and load on the first call.
+//! Which code of the machine is downloaded when. Each part is a file of its own, which loads on the first call.
 //!
 //! `#[wasm_split]` marks where a part begins; `cargo xtask` cuts the module there after it has been linked
 //! (xtask/src/split.rs). A part shares memory and function table with the module, so no code is duplicated.
-//!
-//! There is one such function for each part, and it returns everything in that part. With two functions, each would
-//! have to be awaited separately, even if the part is already loaded.
 
-use machine::Parts;
-use machine::parts::{
-    Apart, Candidate, Code, ContainerCode, Interpreter, LocalBoxFuture, Own, RareCommands, RareTools, Screens, Web,
-};
+use machine::{Code, ContainerCode};
+use program::web::Serve;
+use program::{Tool, package};
+use shell::{Interpreter, Lazy, LocalBoxFuture, Toolbox, Utilities};
 use std::cell::RefCell;
-use std::future::{Future, ready};
-use std::pin::pin;
 use std::task::{Context, Poll, Waker};
-use std::thread::LocalKey;
 use wasm_split_helpers::wasm_split;
 
-/// The entry points of the parts. None of them is called before its part has loaded.
-pub const PARTS: Parts = Parts {
-    shell: Code {
-        interpreter: Interpreter {
-            is_here: || SHELL.is_here(),
-            run: |what| SHELL.found().map_or_else(nobody, |here| (here.run)(what)),
-            complete: |unfinished| SHELL.found().and_then(|here| (here.complete)(unfinished)),
-        },
-        tools: RareTools {
-            is_here: || TOOLS.is_here(),
-            run: |name, process| TOOLS.found().map_or_else(nobody, |here| (here.run)(name, process)),
-            search: |pattern, text| TOOLS.found().map_or(Ok(None), |here| (here.search)(pattern, text)),
-        },
-        screens: Screens {
-            is_here: || SCREENS.is_here(),
-            run: |name, process| SCREENS.found().map_or_else(nobody, |here| (here.run)(name, process)),
-        },
+/// The machine's code, by the part that contains it.
+pub const CODE: Code = Code {
+    shell: shell::Code {
+        interpreter: Lazy::new(interpreter::get),
+        utilities: Lazy::new(utilities::get),
+        editors: Lazy::new(editors::get),
     },
-    etcdctl: Own {
-        is_here: || ETCDCTL.is_here(),
-        run: |process, found| ETCDCTL.found().map_or_else(nobody, |here| (here.run)(process, found)),
-        complete: |words, found| ETCDCTL.found().map_or_else(nothing, |here| (here.complete)(words, found)),
-    },
-    programs: Apart {
-        is_here: || PROGRAMS.is_here(),
-        run: |call| PROGRAMS.found().map_or_else(nobody, |here| (here.run)(call)),
-        complete: |program, words| PROGRAMS.found().map_or_else(nothing, |here| (here.complete)(program, words)),
-    },
-    kubectl: Own {
-        is_here: || KUBECTL.is_here(),
-        run: |process, found| KUBECTL.found().map_or_else(nobody, |here| (here.run)(process, found)),
-        complete: |words, found| KUBECTL.found().map_or_else(nothing, |here| (here.complete)(words, found)),
-    },
-    rare_commands: RareCommands {
-        is_here: || ADMIN.is_here(),
-        run: |call| ADMIN.found().map_or_else(nobody, |here| (here.0.run)(call)),
-        kustomize: |process, directory| {
-            ADMIN.found().map_or_else(|| Ok(Vec::new()), |here| (here.0.kustomize)(process, directory))
-        },
-        hashed_name: |object| ADMIN.found().map_or_else(String::new, |here| (here.0.hashed_name)(object)),
-    },
-    kubeadm: Own {
-        is_here: || ADMIN.is_here(),
-        run: |process, found| ADMIN.found().map_or_else(nobody, |here| (here.1.run)(process, found)),
-        complete: |words, found| ADMIN.found().map_or_else(nothing, |here| (here.1.complete)(words, found)),
-    },
-    containers: ContainerCode {
-        is_here: || CONTAINERS.is_here(),
-        make: |around| CONTAINERS.found().and_then(|here| (here.make)(around)),
-        remote: |call| CONTAINERS.found().map_or_else(nobody, |here| (here.remote)(call)),
-        podman: |around, files| CONTAINERS.found().and_then(|here| (here.podman)(around, files)),
-    },
-    openssl: Own {
-        is_here: || ADMIN.is_here(),
-        run: |process, found| ADMIN.found().map_or_else(nobody, |here| (here.2.run)(process, found)),
-        complete: |words, found| ADMIN.found().map_or_else(nothing, |here| (here.2.complete)(words, found)),
-    },
-    web: Web {
-        is_here: || WEB.is_here(),
-        answer: |host, path| WEB.found().and_then(|here| (here.0.answer)(host, path)),
-    },
-    helm: Own {
-        is_here: || WEB.is_here(),
-        run: |process, found| WEB.found().map_or_else(nobody, |here| (here.1.run)(process, found)),
-        complete: |words, found| WEB.found().map_or_else(nothing, |here| (here.1.complete)(words, found)),
-    },
-    system: Own {
-        is_here: || SYSTEM.is_here(),
-        run: |process, found| SYSTEM.found().map_or_else(nobody, |here| (here.run)(process, found)),
-        complete: |words, found| SYSTEM.found().map_or_else(nothing, |here| (here.complete)(words, found)),
-    },
+    packages: &[
+        package!(cmd_etcd::TOOLS, Lazy::new(etcd::get)),
+        package!(cmd_helm::TOOLS, Lazy::new(|| Some(web::get()?.0))),
+        package!(cmd_kubeadm::TOOLS, Lazy::new(|| Some(kubeadm::get()?.0))),
+        package!(cmd_kubectl::TOOLS, Lazy::new(kubectl::get)),
+        package!(cmd_linux::TOOLS, Lazy::new(linux::get)),
+        package!(cmd_openssl::TOOLS, Lazy::new(|| Some(kubeadm::get()?.1))),
+    ],
+    containers: Lazy::new(containers::get),
+    web: Lazy::new(|| Some(web::get()?.1)),
 };
 
-#[wasm_split(shell)]
-fn shell() -> Interpreter {
-    Interpreter::HERE
-}
+type Tools = &'static [Tool];
 
-#[wasm_split(tools)]
-fn tools() -> RareTools {
-    RareTools::HERE
-}
+/// Defines a part with its entry points, and a module of the same name whose `get` returns them once they are loaded.
+macro_rules! part {
+    ($name:ident: $type:ty = $code:expr) => {
+        #[wasm_split($name)]
+        fn $name() -> $type {
+            $code
+        }
 
-#[wasm_split(screens)]
-fn screens() -> Screens {
-    Screens::HERE
-}
+        mod $name {
+            use super::*;
 
-#[wasm_split(etcdctl)]
-fn etcdctl() -> Own {
-    Own::ETCDCTL
-}
-
-#[wasm_split(programs)]
-fn programs() -> Apart {
-    Apart::HERE
-}
-
-#[wasm_split(kubectl)]
-fn kubectl() -> Own {
-    Own::KUBECTL
-}
-
-#[wasm_split(admin)]
-fn admin() -> (RareCommands, Own, Own) {
-    (RareCommands::HERE, Own::KUBEADM, Own::OPENSSL)
-}
-
-#[wasm_split(system)]
-fn system() -> Own {
-    Own::SYSTEM
-}
-
-#[wasm_split(web)]
-fn web() -> (Web, Own) {
-    (Web::HERE, Own::HELM)
-}
-
-#[wasm_split(containers)]
-fn containers() -> ContainerCode {
-    ContainerCode::HERE
-}
-
-thread_local! {
-    static SYSTEM: RefCell<Part<Own>> = Part::new(|| Box::pin(system()));
-    static SHELL: RefCell<Part<Interpreter>> = Part::new(|| Box::pin(shell()));
-    static TOOLS: RefCell<Part<RareTools>> = Part::new(|| Box::pin(tools()));
-    static SCREENS: RefCell<Part<Screens>> = Part::new(|| Box::pin(screens()));
-    static ETCDCTL: RefCell<Part<Own>> = Part::new(|| Box::pin(etcdctl()));
-    static PROGRAMS: RefCell<Part<Apart>> = Part::new(|| Box::pin(programs()));
-    static KUBECTL: RefCell<Part<Own>> = Part::new(|| Box::pin(kubectl()));
-    static CONTAINERS: RefCell<Part<ContainerCode>> = Part::new(|| Box::pin(containers()));
-    static WEB: RefCell<Part<(Web, Own)>> = Part::new(|| Box::pin(web()));
-    static ADMIN: RefCell<Part<(RareCommands, Own, Own)>> = Part::new(|| Box::pin(admin()));
-}
-
-/// The exit code of a program whose code was never loaded.
-fn nobody() -> LocalBoxFuture<'static, i32> {
-    Box::pin(ready(127))
-}
-
-fn nothing() -> Vec<Candidate> {
-    Vec::new()
-}
-
-/// A part of the module with its loading state.
-struct Part<T: 'static> {
-    fetch: fn() -> LocalBoxFuture<'static, T>,
-    on_its_way: Option<LocalBoxFuture<'static, T>>,
-    found: Option<T>,
-}
-
-impl<T> Part<T> {
-    fn new(fetch: fn() -> LocalBoxFuture<'static, T>) -> RefCell<Self> {
-        RefCell::new(Self { fetch, on_its_way: None, found: None })
-    }
-}
-
-/// A static place for a part.
-trait Place<T> {
-    /// Whether the part is loaded. The first call starts loading it.
-    fn is_here(&'static self) -> bool;
-
-    /// The entry points in the part, if it is loaded.
-    fn found(&'static self) -> Option<T>;
-}
-
-impl<T: Copy> Place<T> for LocalKey<RefCell<Part<T>>> {
-    fn is_here(&'static self) -> bool {
-        self.with_borrow_mut(|Part { fetch, on_its_way, found }| {
-            if found.is_none() {
-                *found = at_once(on_its_way.get_or_insert_with(fetch).as_mut());
+            thread_local! {
+                static PART: RefCell<Part<$type>> = RefCell::new(Part::Loading(Box::pin($name())));
             }
-            found.is_some()
-        })
-    }
 
-    fn found(&'static self) -> Option<T> {
-        self.with_borrow(|part| part.found)
-    }
+            pub fn get() -> Option<$type> {
+                PART.with_borrow_mut(Part::get)
+            }
+        }
+    };
 }
 
-/// The result of a future, if it is ready. No waker is needed, because the caller polls again.
-fn at_once<T>(future: impl Future<Output = T>) -> Option<T> {
-    match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
-        Poll::Ready(value) => Some(value),
-        Poll::Pending => None,
+part!(interpreter: &'static Interpreter = &shell::INTERPRETER);
+part!(utilities: &'static Utilities = &shell::UTILITIES);
+part!(editors: Toolbox = shell::EDITORS);
+part!(etcd: Tools = cmd_etcd::TOOLS);
+part!(kubectl: Tools = cmd_kubectl::TOOLS);
+part!(kubeadm: (Tools, Tools) = (cmd_kubeadm::TOOLS, cmd_openssl::TOOLS));
+part!(linux: Tools = cmd_linux::TOOLS);
+part!(web: (Tools, Serve) = (cmd_helm::TOOLS, internet::answer));
+part!(containers: &'static ContainerCode = &machine::CONTAINERS);
+
+enum Part<T> {
+    Loading(LocalBoxFuture<'static, T>),
+    Loaded(T),
+}
+
+impl<T: Copy> Part<T> {
+    /// The entry points, if the part is loaded. No waker is needed, because the caller asks again.
+    fn get(&mut self) -> Option<T> {
+        match self {
+            Self::Loaded(code) => Some(*code),
+            Self::Loading(loading) => {
+                let Poll::Ready(code) = loading.as_mut().poll(&mut Context::from_waker(Waker::noop())) else {
+                    return None;
+                };
+                *self = Self::Loaded(code);
+                Some(code)
+            }
+        }
     }
 }

@@ -8,7 +8,7 @@ pub const PARTS: [(&str, &str); 7] = [
     ("controllers", "crates/kube-controllers/src/"),
     ("scheduler", "crates/kube-scheduler/src/"),
     ("shell", "crates/shell/src/"),
-    ("kubectl", "crates/cli/src/kubectl/"),
+    ("kubectl", "crates/cmd-kubectl/src/"),
 ];
 
 /// The part that a source file belongs to, by its path from the project's root.

@@ -2,96 +2,56 @@
 
 use super::manifests::{Package, workspace};
 
-/// The crates of this workspace on which a crate can depend.
+/// The crates on lower floors that a crate can use, by their folder's name. A name that ends with `-` is a family.
 enum May {
-    /// All crates on lower floors.
-    Below,
-    /// Only these crates.
+    /// All of them.
+    Any,
+    /// Only these.
     Only(&'static [&'static str]),
+    /// All but these.
+    Except(&'static [&'static str]),
 }
 
-/// Every crate of the workspace, with its floor and its allowed dependencies.
-const FLOORS: [(&str, u8, May); 33] = [
-    ("kubarium-sorted", 0, May::Below),
-    (JSON, 0, May::Below),
-    ("kubarium-calendar", 0, May::Below),
-    ("kubarium-certificate", 0, May::Below),
-    ("kubarium-wasm-alloc", 0, May::Below),
-    ("kubarium-yaml", 0, May::Below),
-    ("kubarium-tar", 0, May::Below),
-    ("kubarium-static-server", 0, May::Below),
-    ("kubarium-editor", 0, May::Below),
-    ("kubarium-sim", 0, May::Only(&["kubarium-sorted"])),
-    ("kubarium-raft", 0, May::Only(&["kubarium-sorted"])),
-    ("kubarium-protocol", 0, May::Below),
-    ("kubarium-lesson", 1, May::Below),
-    ("kubarium-etcd", 1, May::Below),
-    ("kubarium-kube-api", 1, May::Only(&["kubarium-calendar", "kubarium-sim"])),
-    ("kubarium-container-api", 2, May::Below),
-    ("kubarium-kube", 5, May::Only(&KUBE)),
-    ("kubarium-machine-api", 2, May::Below),
-    ("kubarium-shell", 2, May::Only(&["kubarium-calendar", "kubarium-editor", "kubarium-sorted", "kubarium-tar"])),
-    ("kubarium-programs", 3, May::Below),
-    ("kubarium-machine", 4, May::Below),
-    // The worker's first module only depends on the interface of the machine, which is in a separate module.
-    ("kubarium-world", 6, May::Only(&LAB)),
-    (
-        "kubarium-wasm-cluster",
-        7,
-        May::Only(&["kubarium-machine-api", "kubarium-wasm-alloc", "kubarium-world", "kubarium-protocol"]),
-    ),
-    ("kubarium-wasm-machine", 7, May::Only(&["kubarium-machine-api", "kubarium-machine", "kubarium-programs"])),
-    ("kubarium-conformance", 8, May::Below),
-    ("kubarium-cli", 7, May::Below),
-    ("kubarium-chaos", 7, May::Below),
-    ("kubarium-fuzz", 7, May::Below),
-    ("kubarium-storm", 7, May::Below),
-    ("kubarium-bench", 7, May::Below),
-    ("kubarium-mutants", 7, May::Only(&[])),
-    ("kubarium-site", 8, May::Only(&["kubarium-protocol", "kubarium-lesson"])),
-    ("xtask", 8, May::Only(&["kubarium-static-server", "kubarium-lesson", "kubarium-protocol", "kubarium-tar"])),
-];
+/// The crates in `lib/`, which know nothing of Kubarium.
+const LIBRARIES: May = May::Only(&["calendar", "editor", "json", "sorted", "tar"]);
+/// The cluster reaches the machines through `machine-api` and `container-api`, because they are in another wasm module.
+const CLUSTER: May = May::Except(&["cmd-", "images", "internet", "machine", "program", "shell"]);
+/// Programs are clients of the cluster.
+const PROGRAMS: May =
+    May::Except(&["kube-apiserver", "kube-controllers", "kube-node", "kube-runtime", "kube-scheduler"]);
 
-/// Like a library from outside, this crate is available on every floor.
-const JSON: &str = "kubarium-json";
-
-/// The tests also run the programs in containers.
-const KUBE: [&str; 10] = [
-    "kubarium-kube-api",
-    "kubarium-calendar",
-    "kubarium-certificate",
-    "kubarium-container-api",
-    "kubarium-etcd",
-    "kubarium-protocol",
-    "kubarium-sim",
-    "kubarium-sorted",
-    "kubarium-tar",
-    "kubarium-yaml",
-];
-
-const LAB: [&str; 8] = [
-    "kubarium-kube-api",
-    "kubarium-machine-api",
-    "kubarium-etcd",
-    "kubarium-kube",
-    "kubarium-protocol",
-    "kubarium-raft",
-    "kubarium-sim",
-    "kubarium-sorted",
+/// The floors from the bottom, each with its crates and what they can use.
+const FLOORS: &[&[(&[&str], May)]] = &[
+    &[(&["calendar", "editor", "json", "sorted", "static-server", "tar", "wasm-alloc"], LIBRARIES)],
+    &[(&["certificate", "go-compat", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
+    &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES)],
+    &[(&["container-api", "machine-api"], CLUSTER)],
+    &[(&["kube-runtime"], CLUSTER), (&["program"], PROGRAMS)],
+    &[
+        (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler"], CLUSTER),
+        (&["cmd-etcd", "cmd-kubectl", "cmd-linux", "cmd-openssl", "images"], PROGRAMS),
+    ],
+    &[(&["cmd-helm", "cmd-kubeadm"], PROGRAMS)],
+    &[(&["internet"], PROGRAMS)],
+    &[(&["machine"], PROGRAMS)],
+    &[(&["kube-cluster"], CLUSTER)],
+    &[(&["world"], CLUSTER)],
+    &[
+        (&["wasm-cluster"], May::Only(&["machine-api", "protocol", "wasm-alloc", "world"])),
+        (&["wasm-machine"], May::Only(&["cmd-", "internet", "machine", "machine-api", "program", "shell"])),
+        (&["bench", "chaos", "cli", "fuzz", "mutants", "storm"], May::Any),
+    ],
+    &[
+        (&["conformance"], May::Any),
+        (&["site"], May::Only(&["lesson", "protocol"])),
+        (&["xtask"], May::Only(&["lesson", "protocol", "static-server", "tar"])),
+    ],
 ];
 
 /// Crates that are only useful in a browser, and the crates that can depend on them. Tests and examples of any crate
 /// can use them.
-const BROWSER: [&str; 8] = [
-    "console_error_panic_hook",
-    "gloo-timers",
-    "js-sys",
-    "leptos",
-    "leptos_router",
-    "wasm-bindgen",
-    "wasm-bindgen-futures",
-    "web-sys",
-];
+const BROWSER: [&str; 7] =
+    ["console_error_panic_hook", "gloo-timers", "js-sys", "leptos", "wasm-bindgen", "wasm-bindgen-futures", "web-sys"];
 const IN_BROWSER: [&str; 4] = ["kubarium-site", "kubarium-wasm-cluster", "kubarium-wasm-machine", "kubarium-bench"];
 
 pub fn lower_floors_only() -> Result<Vec<String>, String> {
@@ -130,10 +90,17 @@ fn broken_floors(package: &Package) -> Vec<String> {
         return vec![format!("{name} has no floor: give it one in xtask/src/tidy/floors.rs and ARCHITECTURE.md")];
     };
     let is_below = |used: &str| super::floors::floor(used).is_some_and(|(lower, _)| lower < floor);
-    let shipped = package.ours.iter().filter(|used| *used != JSON).filter(|used| match may {
-        May::Below => !is_below(used),
-        May::Only(these) => !these.contains(&used.as_str()),
-    });
+    let is_allowed = |used: &str| {
+        let used = short(used);
+        let is_one_of =
+            |names: &[&str]| names.iter().any(|it| *it == used || it.ends_with('-') && used.starts_with(it));
+        match may {
+            May::Any => true,
+            May::Only(these) => is_one_of(these),
+            May::Except(these) => !is_one_of(these),
+        }
+    };
+    let shipped = package.ours.iter().filter(|used| !is_below(used) || !is_allowed(used));
     // Tests can use all crates on lower floors.
     let tested = package.tested_with.iter().filter(|used| !is_below(used));
     shipped.chain(tested).map(|used| format!("{name} (floor {floor}) must not use {used}")).collect()
@@ -147,8 +114,14 @@ fn browser_below(package: &Package) -> Vec<String> {
     used.map(|used| format!("{} must not use {used}: it has to run natively too", package.name)).collect()
 }
 
-fn floor(name: &str) -> Option<(u8, &'static May)> {
-    FLOORS.iter().find(|(known, _, _)| *known == name).map(|(_, floor, may)| (*floor, may))
+fn floor(package: &str) -> Option<(usize, &'static May)> {
+    let mut groups = FLOORS.iter().enumerate().flat_map(|(floor, groups)| groups.iter().map(move |it| (floor, it)));
+    groups.find(|(_, (names, _))| names.contains(&short(package))).map(|(floor, (_, may))| (floor, may))
+}
+
+/// The name of a package without the project's prefix.
+fn short(package: &str) -> &str {
+    package.strip_prefix("kubarium-").unwrap_or(package)
 }
 
 #[cfg(test)]
@@ -174,7 +147,7 @@ mod tests {
         };
         check("kubarium-storm", PLANTED, &["etcd/planted-bugs"], &[], 0);
         check("kubarium-storm", "default", &[PLANTED], &[], 1);
-        check("kubarium-wasm-cluster", "default", &["lab/planted-bugs"], &[], 1);
+        check("kubarium-wasm-cluster", "default", &["world/planted-bugs"], &[], 1);
         check("kubarium-world", PLANTED, &["etcd/planted-bugs"], &[], 1);
         check("kubarium-world", "default", &[], &["planted-bugs"], 1);
         check("kubarium-world", "default", &[], &["extras"], 0);
@@ -189,6 +162,8 @@ mod tests {
         check("kubarium-site", &["kubarium-protocol", "kubarium-world"], &["leptos"], 1);
         check("kubarium-world", &["kubarium-etcd"], &["web-sys"], 1);
         check("kubarium-world", &["kubarium-machine"], &[], 1);
+        check("kubarium-kube-cluster", &["kubarium-cmd-kubectl"], &[], 1);
+        check("kubarium-cmd-helm", &["kubarium-kube-api", "kubarium-kube-runtime"], &[], 1);
         check("kubarium-new", &[], &[], 1);
     }
 

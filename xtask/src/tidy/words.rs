@@ -4,18 +4,10 @@ use std::path::Path;
 
 use super::{read, short_path, sources};
 
-/// Crates whose runs must be exactly reproducible. `clippy.toml` bans the types as well; this rule also covers code
-/// that clippy does not check, such as macros and other targets. Benchmarks are excluded.
-const DETERMINISTIC: [&str; 8] = [
-    "lib/sim",
-    "lib/raft",
-    "crates/etcd",
-    "crates/kube",
-    "crates/shell",
-    "crates/cli",
-    "crates/world",
-    "crates/protocol",
-];
+/// The crates in `lib/` and `crates/` that run outside of a world. The runs of all others must be exactly reproducible.
+/// `clippy.toml` bans the types as well; this rule also covers code that clippy does not check, such as macros and other
+/// targets. Benchmarks are excluded.
+const OUTSIDE: [&str; 3] = ["lib/static-server/", "crates/kubarium-cli/", "crates/wasm-cluster/"];
 
 /// Sources of nondeterminism: clocks, threads, randomness, and unstable iteration order.
 const UNREPEATABLE: [&str; 9] =
@@ -30,9 +22,10 @@ pub fn nothing_left_open() -> Result<Vec<String>, String> {
 
 pub fn deterministic() -> Result<Vec<String>, String> {
     let mut all = Vec::new();
-    for name in DETERMINISTIC {
+    for name in ["lib", "crates"] {
         all.extend(offences(name, |line| UNREPEATABLE.into_iter().find(|word| has_word(code(line), word)))?);
     }
+    all.retain(|offence| !OUTSIDE.iter().any(|folder| offence.starts_with(folder)));
     Ok(all)
 }
 

@@ -2,8 +2,8 @@
 
 use super::files::install_own;
 use crate::ssh;
-use cli::transport::LocalBoxFuture;
 use container_api::{Spec, Volume};
+use program::transport::LocalBoxFuture;
 use shell::{Os, Process, Program, Session};
 use std::rc::Rc;
 

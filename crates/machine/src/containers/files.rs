@@ -1,24 +1,21 @@
 //! The files in a container: those of its image, and those from the runtime and the kubelet.
 
-use super::net::PodNet;
-use crate::Parts;
-use cli::{Environment, Release};
+use crate::Code;
 use container_api::{Base, Serves, Spec, Volume, find};
+use images::net::PodNet;
 use machine_api::Setup;
+use program::{Environment, Release};
 use shell::{Files, Os, Program, Vfs};
 use std::rc::Rc;
 
 /// The default `PATH` in a container.
 pub(super) const PATH: &str = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
-/// System tools that images contain, too.
-const SYSTEM: [&str; 15] =
-    ["apk", "apt", "apt-get", "df", "dpkg", "du", "free", "ip", "mount", "netstat", "nproc", "ping", "ps", "ss", "top"];
 /// The size of a container's writable disk, in bytes, without its volumes.
 const DISK: u64 = 64 << 20;
 
 /// Creates a machine with the tools and files of an image.
-pub(super) fn of_image(image: &str, setup: &Setup, parts: Parts) -> Os {
-    let os = Os::with_code(Vfs::new(DISK), setup.seed, parts.shell);
+pub(super) fn of_image(image: &str, setup: &Setup, code: Code) -> Os {
+    let os = Os::with_code(Vfs::new(DISK), setup.seed, code.shell);
     os.set_epoch(setup.epoch.cast_signed());
     let (files, known) = (os.files(), find(image));
     for (name, _) in files.list("/usr/bin").unwrap_or_default() {
@@ -197,22 +194,11 @@ pub(super) fn install_own(os: &Os, spec: &Spec, name: &str, program: Rc<dyn Prog
 }
 
 /// Installs the programs that use the network. Returns the names of those that only exist in images.
-pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, parts: Parts) -> Vec<&'static str> {
+pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, code: Code) -> Vec<&'static str> {
     let image = find(&spec.image);
-    let environment = Rc::new(Environment {
-        transport: Rc::new(net.clone()),
-        release: Release::new(&setup.version),
-        apart: parts.programs,
-        rare: parts.rare_commands,
-        node: None,
-        host: None,
-    });
-    let programs = cli::programs_among(&environment, parts.etcdctl);
-    let kubectl = ("kubectl", parts.kubectl.program(&environment));
-    let tools = cli::network_tools(&environment.transport, parts.programs);
-    let system = parts.system.program(&environment);
-    let others = SYSTEM.map(|name| (name, Rc::clone(&system)));
-    for (name, program) in others.into_iter().chain(programs).chain([kubectl]).chain(tools) {
+    let (transport, release) = (Rc::new(net.clone()), Release::new(&setup.version));
+    let programs = code.programs(Environment { transport, release, node: None, host: None });
+    for (name, _, program) in programs.into_iter().filter(|(_, listing, _)| listing.in_containers) {
         // BusyBox has its own `ps`.
         if name == "ps" && image.base == Base::Busybox {
             continue;
@@ -222,7 +208,7 @@ pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, parts: 
     let minor = spec.image.split_once("busybox:1.").and_then(|(_, rest)| rest.split(['.', '-', '@']).next());
     if minor.and_then(|minor| minor.parse::<u8>().ok()).is_some_and(|minor| minor < 29) {
         // The file is there already.
-        let _ = os.files().write_executable("/usr/bin/nslookup", &Os::executable_image(cli::network::OLD_NSLOOKUP));
+        let _ = os.files().write_executable("/usr/bin/nslookup", &Os::executable_image(cmd_linux::OLD_NSLOOKUP));
     }
     super::programs::install(os, spec, net)
 }

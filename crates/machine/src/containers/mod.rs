@@ -6,27 +6,21 @@
 
 mod chroot;
 mod files;
-mod gateway;
 mod guard;
-mod net;
-mod nginx;
 mod podman;
-mod programs;
-mod registry;
-mod serve;
 mod volumes;
-mod webhook;
 
-use crate::Parts;
+use crate::Code;
 use crate::podman::{Podman, SharedPodman};
 use crate::ssh::{self, RemoteCall};
 use container_api::{Channel, Event, Neighbour, PacketAnswer, PacketRequest, Serves, Spec, Task, Volume};
 use etcd::rpc::{HttpRequest, HttpResponse};
+use images::net::{Listening, PodNet};
+use images::nginx::Outcome;
+use images::programs::Store;
+use images::{gateway, nginx, programs, serve};
 use json::Value;
 use machine_api::Setup;
-use net::{Listening, PodNet};
-use nginx::Outcome;
-use programs::Store;
 use shell::{
     Child, ExitStatus, Files, Limits, LocalBoxFuture, Os, Progress, Pty, Session, Signal, Stdio, Stream, Used, Vfs,
 };
@@ -46,38 +40,25 @@ const FIRST: u64 = 0;
 /// Returns the machine of a node by its name.
 pub type Machines<'a> = &'a dyn Fn(&str) -> Os;
 
-/// The code of containers, which can be in a separate part.
-#[derive(Clone, Copy)]
+/// The entry points of the container runtime, of `podman`, and of `ssh` and `scp`, which are used in the same worlds.
 pub struct ContainerCode {
-    /// Whether the code is loaded. If it is not, the first call starts to fetch it.
-    pub is_here: fn() -> bool,
-    /// Creates a runtime without containers. Requires that the code is loaded.
-    pub make: fn(ContainerEnvironment) -> Option<Box<dyn Runtime>>,
-    /// Runs `ssh` and `scp`, which are used in the same worlds. Requires that the code is loaded.
-    pub remote: fn(RemoteCall) -> LocalBoxFuture<'static, i32>,
-    /// Creates podman without images for the machine with these files. Requires that the code is loaded.
-    pub podman: fn(ContainerEnvironment, Files) -> Option<Rc<dyn Podman>>,
+    /// Creates a runtime without containers.
+    pub(crate) runtime: fn(ContainerEnvironment) -> Box<dyn Runtime>,
+    /// Runs `ssh` and `scp`.
+    pub(crate) remote: fn(RemoteCall) -> LocalBoxFuture<'static, i32>,
+    /// Creates podman without images for the machine with these files.
+    pub(crate) podman: fn(ContainerEnvironment, Files) -> Rc<dyn Podman>,
 }
 
-impl ContainerCode {
-    /// The code is linked into the machine.
-    pub const HERE: Self = Self {
-        is_here: || true,
-        make: |ContainerEnvironment(setup, parts, net, podman)| {
-            Some(Box::new(Containers::new(setup, parts, net, podman)))
-        },
-        remote: ssh::run,
-        podman: |environment, files| Some(podman::make(environment, files)),
-    };
-}
+/// The code of containers.
+pub static CONTAINERS: ContainerCode = ContainerCode {
+    runtime: |ContainerEnvironment(setup, code, net, podman)| Box::new(Containers::new(setup, code, net, podman)),
+    remote: ssh::run,
+    podman: podman::make,
+};
 
 /// The environment of containers.
-pub struct ContainerEnvironment(
-    pub(crate) Setup,
-    pub(crate) Parts,
-    pub(crate) crate::net::Net,
-    pub(crate) SharedPodman,
-);
+pub struct ContainerEnvironment(pub(crate) Setup, pub(crate) Code, pub(crate) crate::net::Net, pub(crate) SharedPodman);
 
 /// The programs in the containers of a cluster's nodes.
 pub trait Runtime {
@@ -98,7 +79,7 @@ pub trait Runtime {
 /// All containers in which a program was started.
 struct Containers {
     setup: Setup,
-    parts: Parts,
+    code: Code,
     net: crate::net::Net,
     /// Provides the images that were pushed to public registries.
     podman: SharedPodman,
@@ -143,9 +124,9 @@ fn streams(terminal: bool, stdin: bool) -> (Pty, Stdio) {
 }
 
 impl Containers {
-    fn new(setup: Setup, parts: Parts, net: crate::net::Net, podman: SharedPodman) -> Self {
+    fn new(setup: Setup, code: Code, net: crate::net::Net, podman: SharedPodman) -> Self {
         let (all, images, volumes) = (SortedMap::new(), SortedMap::new(), SortedMap::new());
-        Self { setup, parts, net, podman, all, images, volumes, events: Vec::new() }
+        Self { setup, code, net, podman, all, images, volumes, events: Vec::new() }
     }
 
     fn create(&mut self, key: (NodeId, String), mut spec: Spec, machines: Machines) {
@@ -165,7 +146,7 @@ impl Containers {
             });
         }
         let neighbours: Vec<Files> = spec.neighbours.iter().map(|neighbour| self.files_of(&spec, neighbour)).collect();
-        let environment = (&self.setup, self.parts, &self.net);
+        let environment = (&self.setup, self.code, &self.net);
         let mut container = Container::new(os, spec, volumes, &neighbours, environment);
         chroot::install(&container.os, &container.spec, |name| Some(machines(name)));
         let mut events = container.start_first();
@@ -200,7 +181,7 @@ impl Containers {
     }
 
     fn copy_of_image(&mut self, image: &str) -> Os {
-        let make = || files::of_image(image, &self.setup, self.parts);
+        let make = || files::of_image(image, &self.setup, self.code);
         self.images.entry(image.to_owned()).or_insert_with(make).fork_idle()
     }
 }
@@ -256,14 +237,14 @@ impl Runtime for Containers {
 
     fn fork(
         &self,
-        ContainerEnvironment(setup, parts, net, podman): ContainerEnvironment,
+        ContainerEnvironment(setup, code, net, podman): ContainerEnvironment,
         nodes: &[(String, Os, Os)],
     ) -> Box<dyn Runtime> {
-        let mut fork = Self::new(setup, parts, net, podman);
+        let mut fork = Self::new(setup, code, net, podman);
         let mut copies = nodes.iter().map(|(_, original, copy)| (original.files(), copy.files())).collect();
         let machine = |name: &str| nodes.iter().find(|(known, ..)| known == name).map(|(.., copy)| copy.clone());
         for (key, container) in &self.all {
-            let copy = container.copy(&mut copies, &fork.setup, parts, &fork.net);
+            let copy = container.copy(&mut copies, &fork.setup, code, &fork.net);
             chroot::install(&copy.os, &copy.spec, machine);
             fork.all.insert(key.clone(), copy);
         }
@@ -282,7 +263,7 @@ impl Container {
         spec: Spec,
         volumes: Vec<Files>,
         neighbours: &[Files],
-        (setup, parts, net): (&Setup, Parts, &crate::net::Net),
+        (setup, code, net): (&Setup, Code, &crate::net::Net),
     ) -> Self {
         let files = os.files();
         files::provision(&files, &spec);
@@ -305,7 +286,7 @@ impl Container {
         os.set_limits(Limits { cpu: spec.cpu, memory: spec.memory });
         files::control_group(&os, &spec.image);
         let net = PodNet::new(&spec, &files, net);
-        let tools = files::install(&os, &spec, &net, setup, parts);
+        let tools = files::install(&os, &spec, &net, setup, code);
         if spec.read_only {
             files.with(Vfs::set_read_only);
         }
@@ -323,11 +304,11 @@ impl Container {
     }
 
     /// A copy of the container for a fork, in which its first process continues.
-    fn copy(&self, copies: &mut Vec<(Files, Files)>, setup: &Setup, parts: Parts, net: &crate::net::Net) -> Self {
+    fn copy(&self, copies: &mut Vec<(Files, Files)>, setup: &Setup, code: Code, net: &crate::net::Net) -> Self {
         let os = self.os.fork_idle();
         os.files().remount(copies);
         let net = self.net.copy(&self.spec, &os.files(), net);
-        files::install(&os, &self.spec, &net, setup, parts);
+        files::install(&os, &self.spec, &net, setup, code);
         programs::connect(&os, &self.tools, &net);
         let files = |(path, files): &(String, Files)| Some((path.clone(), files.copy_among(copies)?));
         let [volumes, own] = [&self.volumes, &self.own].map(|all| all.iter().filter_map(files).collect());
@@ -475,7 +456,7 @@ impl Container {
             }
             PacketRequest::Http(request) => {
                 let is_taken = self.net.deliver_request(flow, port, &request)
-                    || self.net.deliver_text(flow, port, &net::format_request(&request), true);
+                    || self.net.deliver_text(flow, port, &images::net::format_request(&request), true);
                 if is_taken {
                     return Vec::new();
                 }

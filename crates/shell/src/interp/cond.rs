@@ -63,8 +63,8 @@ impl Shell {
             "=" | "==" => Ok(self.matches(&pattern, &text, true)),
             "!=" => Ok(!self.matches(&pattern, &text, true)),
             "=~" => {
-                self.process.fetched(self.kernel().code.tools.is_here).await;
-                self.match_regex(&text, &pattern)
+                let utilities = self.process.load(self.kernel().code.utilities).await;
+                self.match_regex(utilities, &text, &pattern)
             }
             "<" => Ok(text < right),
             ">" => Ok(text > right),
@@ -100,8 +100,8 @@ impl Shell {
         Ok(out)
     }
 
-    fn match_regex(&self, text: &str, pattern: &str) -> Result<bool, String> {
-        let found = (self.kernel().code.tools.search)(pattern, text);
+    fn match_regex(&self, utilities: &crate::Utilities, text: &str, pattern: &str) -> Result<bool, String> {
+        let found = (utilities.search)(pattern, text);
         let groups = found.map_err(|error| format!("[[: {pattern}: {error}"))?;
         let items = groups.iter().flatten().map(|group| group.clone().unwrap_or_default());
         self.session.borrow_mut().set_array("BASH_REMATCH", items);

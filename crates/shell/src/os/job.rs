@@ -2,7 +2,7 @@
 
 use super::Os;
 use super::process::{Child, Signal, Spec, Stdio, start_with};
-use crate::apart::What;
+use crate::code::{Task, interpret};
 use crate::interp::session::SessionHandle;
 use crate::io::{Capture, Reader};
 
@@ -35,8 +35,7 @@ pub(super) fn start(os: &Os, script: &str, session: &SessionHandle, stdin: Reade
     };
     let (script, session) = (script.to_owned(), session.clone());
     let child = start_with(kernel, spec, move |process| {
-        let interpreter = process.kernel.code.interpreter;
-        Box::pin(interpreter.when_here(process, |process| What::Script(process, session, script)))
+        Box::pin(interpret(process, |process| Task::Script(process, session, script)))
     });
     JobHandle { stdout, stderr, child: child.ok(), os: os.clone() }
 }

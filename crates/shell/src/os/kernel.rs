@@ -7,7 +7,7 @@ use super::future::LocalBoxFuture;
 use super::process::{ExitStatus, Proc, Signal};
 use super::usage::Usage;
 use super::{Costs, Program};
-use crate::apart::Code;
+use crate::code::Code;
 use crate::interp::script::Script;
 use crate::vfs::{Files, User, Vfs};
 use sorted::SortedMap;
@@ -30,7 +30,7 @@ pub(crate) struct Kernel {
     pub spawned: RefCell<Vec<(u64, LocalBoxFuture<'static, ()>)>>,
     pub killed: RefCell<Vec<u64>>,
     /// Checks for the code that programs are waiting for. Each returns whether its code has been loaded.
-    pub fetched: RefCell<Vec<fn() -> bool>>,
+    pub loading: RefCell<Vec<Box<dyn Fn() -> bool>>>,
     pub processes: RefCell<SortedMap<u32, Rc<Proc>>>,
     /// In a copy of a machine, the original's processes with their scripts, which continue here.
     pub past: RefCell<SortedMap<u32, Option<Script>>>,
@@ -63,7 +63,7 @@ impl Kernel {
             sequence: Cell::new(0),
             spawned: RefCell::default(),
             killed: RefCell::default(),
-            fetched: RefCell::default(),
+            loading: RefCell::default(),
             processes: RefCell::default(),
             past: RefCell::default(),
             next_pid: Cell::new(100),
@@ -107,9 +107,9 @@ impl Kernel {
 
     /// Whether a program's code is being fetched.
     pub fn is_fetching(&self) -> bool {
-        let mut fetched = self.fetched.borrow_mut();
-        fetched.retain(|is_here| !is_here());
-        !fetched.is_empty()
+        let mut loading = self.loading.borrow_mut();
+        loading.retain(|is_loaded| !is_loaded());
+        !loading.is_empty()
     }
 
     /// The machine's files with the permissions of a process.

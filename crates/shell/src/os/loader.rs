@@ -4,7 +4,7 @@ use super::future::LocalBoxFuture;
 use super::kernel::Kernel;
 use super::process::{Process, SpawnError};
 use super::{Os, Program};
-use crate::apart::{Interpreting, What};
+use crate::code::run_basic_tool;
 use crate::vfs::{Files, FsError, Kind, path};
 use sorted::SortedMap;
 use std::rc::Rc;
@@ -27,7 +27,7 @@ pub(crate) fn image(name: &str) -> Vec<u8> {
 
 /// Installs the text tools.
 pub(crate) fn prepare(os: &Os) {
-    for (name, tool) in crate::tools::all(os.kernel().code) {
+    for (name, tool) in crate::tools::all() {
         // If the file system is full, the tool is simply not found later.
         let _ = os.install(name, tool);
     }
@@ -146,7 +146,6 @@ impl Program for Script {
             process.args.insert(1, options.clone());
         }
         "bash".clone_into(&mut process.args[0]);
-        let run = process.kernel.code.interpreter.run;
-        run(Interpreting(What::Tool("bash", process)))
+        run_basic_tool("bash", process)
     }
 }

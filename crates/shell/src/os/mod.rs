@@ -8,7 +8,7 @@ pub mod process;
 mod signal;
 pub mod usage;
 
-use crate::apart::Code;
+use crate::code::Code;
 use crate::interp::session::{Session, SessionHandle};
 use crate::io::{Reader, Writer};
 use crate::vfs::{Files, FsError, User, Vfs};
@@ -85,7 +85,7 @@ pub enum Progress {
     Idle,
     /// The budget was used up. Call again.
     MoreToDo,
-    /// Code is being fetched, see [`Process::fetched`]. Call again later. Until then, nothing runs and virtual time
+    /// Code is being fetched, see [`Process::load`]. Call again later. Until then, nothing runs and virtual time
     /// must not advance.
     Fetching,
 }
@@ -141,7 +141,7 @@ impl Os {
     /// Creates a machine with the given files and installs the text tools in `/usr/bin`. `seed` determines
     /// `/dev/urandom` and `$RANDOM`.
     pub fn new(files: Vfs, seed: u64) -> Self {
-        Self::with_code(files, seed, Code::HERE)
+        Self::with_code(files, seed, Code::LINKED)
     }
 
     /// Like [`Os::new`], with the location of the language and the tools.

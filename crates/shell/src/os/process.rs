@@ -7,6 +7,7 @@ use super::usage::{Busy, Memory};
 use super::{Program, loader};
 use crate::interp::script::Script;
 use crate::io::{Reader, Writer};
+use crate::lazy::Lazy;
 use crate::vfs::{Files, User, path};
 use sorted::SortedMap;
 use std::cell::{Cell, RefCell};
@@ -228,13 +229,18 @@ impl Process {
         self.kernel.sleep(micros)
     }
 
-    /// Waits until code is loaded, which the first call of `is_here` starts. The world stops in the meantime.
-    pub fn fetched(&self, is_here: fn() -> bool) -> impl Future<Output = ()> + 'static {
+    /// Waits until code is loaded, and returns it. The world stops in the meantime.
+    pub fn load<T: 'static>(&self, code: Lazy<T>) -> impl Future<Output = T> + 'static {
         let kernel = self.kernel.clone();
         async move {
-            kernel.fetched.borrow_mut().push(is_here);
-            // The executor checks this before it polls anything again.
-            super::future::yield_now().await;
+            loop {
+                kernel.loading.borrow_mut().push(Box::new(move || code.get().is_some()));
+                // Also for code that is loaded, so that the order of tasks does not depend on when it arrives.
+                super::future::yield_now().await;
+                if let Some(code) = code.get() {
+                    return code;
+                }
+            }
         }
     }
 

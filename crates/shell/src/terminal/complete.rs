@@ -1,6 +1,6 @@
 //! Tab completion of commands, variables, files, and the arguments of programs.
 
-use crate::apart::Unfinished;
+use crate::code::Unfinished;
 use crate::interp::builtins;
 use crate::interp::session::{Session, Value};
 use crate::os::Candidate;

@@ -5,7 +5,7 @@ mod events;
 pub(crate) mod prompt;
 pub(crate) mod session;
 
-use crate::apart::{Unfinished, What};
+use crate::code::{Task, Unfinished, interpret};
 use crate::interp::session::{Session, SessionHandle};
 use crate::io::{Reader, Sink, Source, Stream, Tty, Writer};
 use crate::os::process::{Child, Signal, Spec, Stdio, start_with};
@@ -224,8 +224,7 @@ impl Terminal {
     /// while the code for it is being fetched, which the first call starts.
     pub fn complete(&self, line: &str, cursor: usize) -> Option<(usize, Vec<Candidate>)> {
         let (kernel, session) = (self.os.kernel(), &*self.view.session.borrow());
-        let interpreter = kernel.code.interpreter;
-        (interpreter.is_here)().then(|| (interpreter.complete)(Unfinished { kernel, session, line, cursor }))?
+        (kernel.code.interpreter.get()?.complete)(Unfinished { kernel, session, line, cursor })
     }
 
     /// Prints a message of the owner.
@@ -250,11 +249,10 @@ fn start(os: &Os, tty: &Tty, view: &Rc<View>) -> Option<Child> {
         parent: 1,
     };
     let (tty, view) = (tty.clone(), view.clone());
-    let interpreter = os.kernel().code.interpreter;
     let shell = start_with(os.kernel(), spec, move |process| {
         Box::pin(async move {
             prompt::wait_for_work(&process, &tty, &view).await;
-            interpreter.when_here(process, |process| What::Terminal(process, tty, view)).await
+            interpret(process, |process| Task::Terminal(process, tty, view)).await
         })
     });
     shell.ok()

@@ -1,29 +1,23 @@
 //! The text tools, each in its own file, and their common code: options, input, regular expressions, escapes.
 
-#[cfg(feature = "awk")]
 mod awk;
 mod backtrack;
 mod base64;
 pub(crate) mod busybox;
 mod cat;
-#[cfg(feature = "extras")]
 mod cmp;
 mod column;
 mod copy;
 mod cut;
 pub(crate) mod date;
 mod dd;
-#[cfg(feature = "extras")]
 mod diff;
-#[cfg(feature = "extras")]
 mod digest;
-#[cfg(feature = "extras")]
 mod dump;
 mod echo;
+mod editors;
 pub(crate) mod escape;
-mod fetched;
 mod files;
-#[cfg(feature = "extras")]
 mod find;
 mod fold;
 mod grep;
@@ -31,7 +25,6 @@ mod gzip;
 mod head;
 mod input;
 mod join;
-#[cfg(feature = "jq")]
 mod jq;
 mod lines;
 mod ls;
@@ -41,14 +34,11 @@ pub(crate) mod options;
 pub(crate) mod owners;
 mod pipes;
 pub(crate) mod printf;
-pub(crate) mod rare;
 pub(crate) mod regex;
-pub(crate) mod screens;
 mod sed;
 mod seq;
 pub mod sh;
 mod shuf;
-#[cfg(feature = "extras")]
 mod sides;
 mod small;
 mod sort;
@@ -64,7 +54,7 @@ mod watch;
 mod wc;
 mod zone;
 
-use crate::apart::{Code, Interpreting, What};
+use crate::code::run_basic_tool;
 use crate::os::Program;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -74,29 +64,126 @@ pub(crate) use echo::of_dash as echo_of_dash;
 
 pub(crate) type Body = fn(Process) -> LocalBoxFuture<'static, i32>;
 
-/// The names of the most common tools; the others are in [`rare`] and [`screens`]. Their code is in the same part as
-/// the shell language, so this list must not refer to their functions.
-const NAMES: [&str; 17] = [
-    "[", "bash", "cat", "clear", "echo", "false", "head", "ls", "printf", "pwd", "seq", "sh", "sleep", "tail", "test",
-    "true", "wc",
+/// Tools by name.
+pub type Toolbox = &'static [(&'static str, Body)];
+
+/// The tools for text, files and processes. To add one, give it a file and a row here.
+pub(crate) static UTILITIES: Toolbox = &[
+    ("awk", awk::run),
+    ("base64", base64::run),
+    ("basename", lines::basename),
+    ("chgrp", owners::chown),
+    ("chmod", owners::chmod),
+    ("chown", owners::chown),
+    ("cmp", cmp::cmp),
+    ("column", column::run),
+    ("comm", lines::comm),
+    ("cp", copy::cp),
+    ("cut", cut::run),
+    ("date", date::run),
+    ("dd", dd::run),
+    ("diff", diff::run),
+    ("dirname", lines::dirname),
+    ("egrep", grep::run),
+    ("env", pipes::env),
+    ("expr", lines::expr),
+    ("fgrep", grep::run),
+    ("file", cmp::file),
+    ("find", find::run),
+    ("fold", fold::run),
+    ("gawk", awk::run),
+    ("grep", grep::run),
+    ("gunzip", gzip::run),
+    ("gzip", gzip::run),
+    ("hexdump", dump::hexdump),
+    ("hostname", machine::hostname),
+    ("id", owners::id),
+    ("join", join::run),
+    ("jq", jq::run),
+    ("kill", machine::kill),
+    ("ln", files::ln),
+    ("mawk", awk::run),
+    ("md5sum", digest::run),
+    ("mkdir", files::mkdir),
+    ("mktemp", machine::mktemp),
+    ("mv", copy::mv),
+    ("nice", pipes::nice),
+    ("nl", lines::nl),
+    ("nohup", machine::nohup),
+    ("od", dump::od),
+    ("paste", lines::paste),
+    ("pgrep", machine::pkill),
+    ("pidof", machine::pkill),
+    ("pkill", machine::pkill),
+    ("printenv", pipes::printenv),
+    ("ps", machine::ps),
+    ("readlink", machine::readlink),
+    ("realpath", machine::realpath),
+    ("rev", lines::rev),
+    ("rm", files::rm),
+    ("rmdir", files::rmdir),
+    ("sed", sed::run),
+    ("sha1sum", digest::run),
+    ("sha224sum", digest::run),
+    ("sha256sum", digest::run),
+    ("sha384sum", digest::run),
+    ("sha512sum", digest::run),
+    ("shuf", shuf::run),
+    ("sort", sort::run),
+    ("split", split::run),
+    ("stat", stat::run),
+    ("tac", lines::tac),
+    ("tar", tar::RUN),
+    ("tee", pipes::tee),
+    ("timeout", timeout::run),
+    ("touch", files::touch),
+    ("tr", tr::run),
+    ("truncate", files::truncate),
+    ("uname", machine::uname),
+    ("uniq", uniq::run),
+    ("which", machine::which),
+    ("whoami", owners::whoami),
+    ("xargs", pipes::xargs),
+    ("xxd", dump::xxd),
+    ("yes", seq::yes),
+    ("zcat", gzip::run),
 ];
 
-/// A tool by name. It is always started by a shell, so its code is loaded.
-struct Tool(&'static str);
+/// The full-screen programs.
+pub static EDITORS: Toolbox = &[
+    ("ex", |process| Box::pin(editors::vi(process))),
+    ("less", |process| Box::pin(editors::page(process))),
+    ("more", |process| Box::pin(editors::page(process))),
+    ("nano", |process| Box::pin(editors::nano(process))),
+    ("vi", |process| Box::pin(editors::vi(process))),
+    ("view", |process| Box::pin(editors::vi(process))),
+    ("vim", |process| Box::pin(editors::vi(process))),
+    ("watch", watch::run),
+];
 
-impl Program for Tool {
-    fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
-        let run = process.kernel.code.interpreter.run;
-        run(Interpreting(What::Tool(self.0, process)))
-    }
-
-    fn start_cost(&self) -> Option<u64> {
-        Some(1_000)
-    }
-}
+/// The tools that come with the interpreter, because nearly every script uses them.
+pub(crate) static BASICS: Toolbox = &[
+    ("[", test::run),
+    ("bash", sh::run),
+    ("cat", cat::run),
+    ("clear", machine::clear),
+    ("echo", echo::run),
+    ("false", small::false_),
+    ("head", head::run),
+    ("ls", ls::run),
+    ("printf", printf::run),
+    ("pwd", small::pwd),
+    ("seq", seq::run),
+    ("sh", sh::run),
+    ("sleep", small::sleep),
+    ("tail", tail::run),
+    ("test", test::run),
+    ("true", small::true_),
+    ("wc", wc::run),
+];
 
 /// The tools that bash runs without starting a process.
-const BUILTINS: &[(&str, Body)] = &[
+const BUILTINS: Toolbox = &[
     (":", small::true_),
     ("[", test::run),
     ("echo", echo::run),
@@ -106,20 +193,21 @@ const BUILTINS: &[(&str, Body)] = &[
     ("true", small::true_),
 ];
 
-/// The tools that are always separate processes.
-const TOOLS: &[(&str, Body)] = &[
-    ("bash", sh::run),
-    ("cat", cat::run),
-    ("clear", machine::clear),
-    ("head", head::run),
-    ("ls", ls::run),
-    ("pwd", small::pwd),
-    ("seq", seq::run),
-    ("sh", sh::run),
-    ("sleep", small::sleep),
-    ("tail", tail::run),
-    ("wc", wc::run),
-];
+/// Starts the tool with a name, after its code is loaded.
+type Start = fn(&'static str, Process) -> LocalBoxFuture<'static, i32>;
+
+/// An installed tool.
+struct Tool(&'static str, Start);
+
+impl Program for Tool {
+    fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
+        self.1(self.0, process)
+    }
+
+    fn start_cost(&self) -> Option<u64> {
+        Some(1_000)
+    }
+}
 
 /// Replaces the escapes of C strings.
 fn unescape(text: &str) -> String {
@@ -133,28 +221,37 @@ pub(crate) fn builtin(name: &str) -> Option<Body> {
 }
 
 /// Runs the tool with this name.
-pub(crate) fn run(name: &str, process: Process) -> LocalBoxFuture<'static, i32> {
-    match TOOLS.iter().chain(BUILTINS).find(|(own, _)| *own == name) {
+pub(crate) fn run(tools: Toolbox, name: &str, process: Process) -> LocalBoxFuture<'static, i32> {
+    match tools.iter().find(|(own, _)| *own == name) {
         Some((_, body)) => body(process),
         None => Box::pin(std::future::ready(127)),
     }
 }
 
 /// All tools by name.
-pub(crate) fn all(code: Code) -> Vec<(&'static str, Rc<dyn Program>)> {
-    let tools = NAMES.iter().map(|name| (*name, Rc::new(Tool(name)) as Rc<dyn Program>));
-    tools.chain(code.tools.programs()).chain(code.screens.programs()).collect()
+pub(crate) fn all() -> impl Iterator<Item = (&'static str, Rc<dyn Program>)> {
+    let groups: [(&[&str], Start); 3] = [
+        (&const { names::<{ BASICS.len() }>(BASICS) }, run_basic_tool),
+        (&const { names::<{ UTILITIES.len() }>(UTILITIES) }, |name, process| {
+            let loading = process.load(process.kernel.code.utilities);
+            Box::pin(async move { run(loading.await.tools, name, process).await })
+        }),
+        (&const { names::<{ EDITORS.len() }>(EDITORS) }, |name, process| {
+            let loading = process.load(process.kernel.code.editors);
+            Box::pin(async move { run(loading.await, name, process).await })
+        }),
+    ];
+    let program = |name, start| (name, Rc::new(Tool(name, start)) as Rc<dyn Program>);
+    groups.into_iter().flat_map(move |(names, start)| names.iter().map(move |name| program(*name, start)))
 }
 
-#[cfg(test)]
-mod tests {
-    use super::{BUILTINS, NAMES, TOOLS};
-
-    #[test]
-    fn every_name_leads_to_a_tool_and_every_tool_has_one() {
-        let bodies = TOOLS.iter().chain(BUILTINS).map(|(name, _)| *name);
-        let mut named: Vec<&str> = bodies.filter(|name| *name != ":").collect();
-        named.sort_unstable();
-        assert_eq!(named, NAMES);
+/// The names of tools. Computed by the compiler, they do not refer to the code of the tools.
+const fn names<const N: usize>(tools: Toolbox) -> [&'static str; N] {
+    let mut names = [""; N];
+    let mut at = 0;
+    while at < N {
+        names[at] = tools[at].0;
+        at += 1;
     }
+    names
 }

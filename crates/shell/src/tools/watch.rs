@@ -1,7 +1,7 @@
 //! `watch`: runs a command repeatedly on a cleared screen.
 
+use super::editors::Canvas;
 use super::options::{Accepts, read};
-use super::screens::Canvas;
 use super::small::duration;
 use crate::io::{Capture, Reader};
 use crate::os::future::{Either, LocalBoxFuture, race};

@@ -133,7 +133,8 @@ fn the_owner_can_see_when_there_is_work() {
 fn nothing_runs_while_code_is_fetched() {
     static IS_HERE: AtomicBool = AtomicBool::new(false);
     let os = machine();
-    let (child, _) = start(&os, async |p| p.fetched(|| IS_HERE.load(Ordering::Relaxed)).await);
+    let (child, _) =
+        start(&os, async |p| p.load(shell::Lazy::new(|| IS_HERE.load(Ordering::Relaxed).then_some(()))).await);
     assert_eq!((os.run(0, 9), code(&child)), (Progress::Fetching, None));
     IS_HERE.store(true, Ordering::Relaxed);
     assert_eq!((os.run(0, 9), code(&child)), (Progress::Idle, Some(0)));

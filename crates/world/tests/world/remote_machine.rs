@@ -2,6 +2,7 @@
 //! finishes loading.
 
 use machine_api::{Channel, MachineClient, MachineServer, Maker};
+use program::{Lazy, Package, package};
 use protocol::{
     ClockControl, Fault, FromWorld, Input, LabSetup, Logged, Preparation, Session, Setup, TerminalId, ToWorld,
 };
@@ -48,10 +49,14 @@ fn part_is_here() -> bool {
 /// A module in the same program whose less common programs load on demand.
 fn in_parts() -> Maker {
     PARTS.set((false, false));
-    let mut parts = machine::Parts::HERE;
-    (parts.shell.interpreter.is_here, parts.shell.tools.is_here) = (part_is_here, part_is_here);
-    (parts.etcdctl.is_here, parts.programs.is_here) = (part_is_here, part_is_here);
-    module(machine::maker_with(parts), &Rc::new(Cell::new(true)))
+    const PACKAGES: &[Package] = &[
+        package!(cmd_etcd::TOOLS, Lazy::new(|| part_is_here().then_some(cmd_etcd::TOOLS))),
+        package!(cmd_linux::TOOLS, Lazy::new(|| part_is_here().then_some(cmd_linux::TOOLS))),
+    ];
+    let mut code = machine::Code { packages: PACKAGES, ..machine::Code::LINKED };
+    code.shell.interpreter = Lazy::new(|| part_is_here().then_some(&shell::INTERPRETER));
+    code.shell.utilities = Lazy::new(|| part_is_here().then_some(&shell::UTILITIES));
+    module(machine::maker_with(code), &Rc::new(Cell::new(true)))
 }
 
 /// What a page has seen of a session: the output, the log, and the hash of the trace.

@@ -5,8 +5,8 @@ use super::image::{Config, Image, Layer, changes, digest, own_name};
 use super::{Failure, fail, operand};
 use crate::containers::files;
 use calendar::rfc3339;
-use cli::options::Options;
 use json::{Value, json};
+use program::options::Options;
 use shell::{Files, Os, Process, path};
 use tar::{EXECUTABLE, Entry, PLAIN};
 
@@ -15,7 +15,7 @@ const GONE: &str = ".wh.";
 
 impl Engine {
     pub(super) fn base(&self, name: &str) -> Os {
-        files::of_image(name, &self.setup, self.parts)
+        files::of_image(name, &self.setup, self.code)
     }
 
     /// Creates an archive in the format of `docker save`.

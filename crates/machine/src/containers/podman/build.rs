@@ -5,8 +5,8 @@ use super::engine::{ContainerOptions, Engine, Piece};
 use super::image::{self, Config, Image, Layer, digest};
 use super::{Failure, fail};
 use crate::containers::FIRST;
-use cli::options::Options;
 use container_api::Channel;
+use program::options::Options;
 use shell::{Files, Process, path};
 use sorted::SortedMap;
 

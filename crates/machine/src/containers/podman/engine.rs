@@ -2,11 +2,11 @@
 
 use super::image::Image;
 use crate::containers::{Container, FIRST};
-use crate::{Parts, net::Net};
-use cli::transport::{Call, CallError, Endpoint, LocalBoxFuture, Port, Transport};
+use crate::{Code, net::Net};
 use container_api::{Answer, Channel, Event, PacketAnswer, PacketRequest, Task};
 use etcd::rpc::{HttpResponse, Request, Response};
 use machine_api::Setup;
+use program::transport::{Call, CallError, Endpoint, LocalBoxFuture, Port, Transport};
 use shell::{Files, Os, Process, Progress};
 use sorted::SortedMap;
 use std::cell::{Cell, RefCell};
@@ -110,7 +110,7 @@ pub(super) struct State {
 
 pub(super) struct Engine {
     pub(super) setup: Setup,
-    pub(super) parts: Parts,
+    pub(super) code: Code,
     pub(super) net: Net,
     /// The files of the learner's machine.
     pub(super) files: Files,
@@ -120,9 +120,9 @@ pub(super) struct Engine {
 }
 
 impl Engine {
-    pub(super) fn new(setup: Setup, parts: Parts, net: Net, files: Files) -> Self {
+    pub(super) fn new(setup: Setup, code: Code, net: Net, files: Files) -> Self {
         let now = Cell::new(setup.epoch.cast_signed());
-        Self { setup, parts, net, files, state: RefCell::default(), now }
+        Self { setup, code, net, files, state: RefCell::default(), now }
     }
 
     pub(super) fn now(&self) -> i64 {
@@ -417,8 +417,8 @@ impl Engine {
     }
 
     /// A copy of the engine for a fork of the machine: see [`crate::podman::Podman::fork`].
-    pub(super) fn fork(&self, setup: Setup, parts: Parts, net: Net, disk: (Files, Files)) -> Self {
-        let fork = Self::new(setup, parts, net, disk.1.clone());
+    pub(super) fn fork(&self, setup: Setup, code: Code, net: Net, disk: (Files, Files)) -> Self {
+        let fork = Self::new(setup, code, net, disk.1.clone());
         fork.now.set(self.now());
         let state = self.state.borrow();
         let mut copies = vec![disk];
@@ -435,7 +435,7 @@ impl Engine {
                 ports: record.ports.clone(),
                 exposed: record.exposed.clone(),
                 network: record.network.clone(),
-                inner: record.inner.copy(copies, &fork.setup, parts, &fork.net),
+                inner: record.inner.copy(copies, &fork.setup, code, &fork.net),
                 log: record.log.clone(),
                 output: SortedMap::new(),
                 open: if record.is_running() { record.ports.iter().filter_map(open).collect() } else { Vec::new() },
@@ -509,7 +509,7 @@ impl Engine {
             // The disk of an image always has enough space.
             let _ = files.mkdir_all("/etc").and_then(|()| files.write(path, text));
         }
-        let inner = Container::new(os, spec, volumes, &[], (&self.setup, self.parts, &self.net));
+        let inner = Container::new(os, spec, volumes, &[], (&self.setup, self.code, &self.net));
         let ContainerOptions { name, ports, network, is_passing } = plan;
         self.add(Record {
             id,

@@ -5,8 +5,8 @@ use super::engine::{Engine, Phase};
 use super::image::{self, Image, Layer, digest, own_name, span};
 use super::{Failure, fail, formatted, operand, table};
 use calendar::rfc3339;
-use cli::options::Options;
 use json::{Value, json};
+use program::options::Options;
 use shell::Process;
 
 impl Engine {

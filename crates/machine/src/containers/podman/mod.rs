@@ -11,9 +11,9 @@ mod run;
 
 use super::ContainerEnvironment;
 use crate::podman::{Podman, Published};
-use cli::options::Options;
-use cli::transport::LocalBoxFuture;
 use engine::Engine;
+use program::options::Options;
+use program::transport::LocalBoxFuture;
 use shell::{Files, Process, Progress};
 use std::rc::Rc;
 

@@ -5,10 +5,10 @@ use super::image::{Image, own_name};
 use super::{Failure, fail, operand};
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
-use cli::options::Options;
-use cli::transport::{Call, CallError, Endpoint, Transport};
 use etcd::rpc::{HttpRequest, HttpResponse, Request, Response};
 use json::{Value, json};
+use program::options::Options;
+use program::transport::{Call, CallError, Endpoint, Transport};
 use shell::{Process, path};
 
 impl Engine {

@@ -4,9 +4,9 @@ use super::engine::{ContainerOptions, Engine, Phase, Piece};
 use super::image::{self, Image, span};
 use super::{Failure, fail, formatted, operand, table};
 use crate::containers::{FIRST, volumes};
-use cli::options::Options;
 use container_api::{Channel, Mount, Task, User, Volume};
 use json::{Value, json};
+use program::options::Options;
 use shell::{Either, Files, Process, path, race};
 
 /// The default capabilities of a container (`containers/common`, `DefaultCapabilities`).

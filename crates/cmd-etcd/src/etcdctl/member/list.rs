@@ -1,0 +1,30 @@
+//! `etcdctl member list`.
+
+use etcd::rpc::MemberListRequest;
+
+use crate::flags::{CommandSpec, FlagSpec};
+use crate::invocation::{Exit, Invocation, RunFuture};
+
+use super::super::get::is_serializable;
+use super::super::global::{command_context, connect, show};
+
+pub static LIST: CommandSpec =
+    CommandSpec::leaf("list", "Lists the members", &[CONSISTENCY], |invocation| -> RunFuture {
+        Box::pin(run(invocation))
+    })
+    .long(
+        "In the simple format each member is a line of values separated by commas:\n\
+     ID, Status, Name, Peer Addrs, Client Addrs, Is Learner.",
+    );
+
+const CONSISTENCY: FlagSpec =
+    FlagSpec::text("consistency", "l", "l asks the cluster (linearizable), s only the member (serializable)")
+        .since_3_6();
+
+async fn run(mut invocation: Invocation) -> Result<(), Exit> {
+    let linearizable = !invocation.release.is_3_6() || !is_serializable(&invocation.flags)?;
+    let context = command_context(&invocation);
+    let connected = connect(&mut invocation).await?;
+    let response = connected.client.member_list(&context, MemberListRequest { linearizable }).await?;
+    show(&invocation, connected.format, &response)
+}

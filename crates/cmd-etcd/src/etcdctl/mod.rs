@@ -1,0 +1,131 @@
+//! etcdctl with version 3 of the API. Each subcommand has its own file.
+
+mod alarm;
+mod argify;
+mod auth;
+mod check;
+mod compaction;
+mod defrag;
+mod del;
+mod downgrade;
+mod elect;
+mod endpoint;
+mod get;
+mod global;
+mod lease;
+mod lock;
+mod make_mirror;
+mod member;
+mod move_leader;
+mod put;
+mod role;
+mod snapshot;
+mod txn;
+mod txn_parse;
+mod user;
+mod version;
+mod watch;
+mod watch_args;
+mod watch_interactive;
+
+use std::rc::Rc;
+
+use shell::{Candidate, LocalBoxFuture, Process};
+
+use crate::completion::COMPLETION;
+use crate::flags::{self, CommandSpec, FlagSpec, Kind, Tool, UsageStyle};
+use crate::invocation::{code, run_tool};
+use program::Environment;
+use program::Release;
+use program::installed;
+
+/// Runs the program, which supports two versions of the API (etcd: etcdctl/main.go).
+pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
+    Box::pin(async move {
+        let stdout = process.stdout.clone();
+        let Environment { transport, release, .. } = &*environment;
+        let release = &installed::etcd(&process, release);
+        // Since 3.6, there is only one version of the API.
+        let api = process.var("ETCDCTL_API").filter(|_| !release.is_3_6());
+        let code = match api {
+            None | Some("" | "3") => run_tool(&etcdctl(release), process, transport.clone()).await,
+            Some("2") => crate::v2::run(process, transport.clone(), release.version()).await,
+            Some(other) => {
+                process.eprint(format!("unsupported API version: {other}\n"));
+                code::ERROR
+            }
+        };
+        stdout.flush().await;
+        code
+    })
+}
+
+/// Completes the words of a command line.
+pub fn complete(words: &[String], environment: &Environment) -> Vec<Candidate> {
+    flags::complete(&etcdctl(&environment.release), words)
+}
+
+/// The program of a release.
+pub fn etcdctl(release: &Release) -> Tool {
+    Tool { root: &ROOT, style: UsageStyle::Etcdctl, release: release.clone() }
+}
+
+static ROOT: CommandSpec = CommandSpec::group(
+    "etcdctl",
+    "Reads, writes and runs an etcd cluster from the command line.",
+    &[
+        &get::GET,
+        &put::PUT,
+        &del::DEL,
+        &txn::TXN,
+        &compaction::COMPACTION,
+        &alarm::ALARM,
+        &defrag::DEFRAG,
+        &endpoint::ENDPOINT,
+        &move_leader::MOVE_LEADER,
+        &watch::WATCH,
+        &version::VERSION_COMMAND,
+        &lease::LEASE,
+        &member::MEMBER,
+        &snapshot::SNAPSHOT,
+        &make_mirror::MAKE_MIRROR,
+        &lock::LOCK,
+        &elect::ELECT,
+        &auth::AUTH,
+        &user::USER,
+        &role::ROLE,
+        &check::CHECK,
+        &downgrade::DOWNGRADE,
+        &COMPLETION,
+    ],
+)
+.persistent(&GLOBAL_FLAGS);
+
+/// The flags of all subcommands (etcd: etcdctl/ctlv3/ctl.go).
+static GLOBAL_FLAGS: [FlagSpec; 20] = [
+    FlagSpec::new("endpoints", Kind::TextList, "[127.0.0.1:2379]", "where to reach the members, separated by commas"),
+    FlagSpec::switch("debug", "say what the client does on standard error"),
+    FlagSpec::text("write-out", "simple", "output format: fields, json, protobuf, simple or table").short('w'),
+    FlagSpec::switch("hex", "write keys and values as hexadecimal escapes"),
+    FlagSpec::new("dial-timeout", Kind::Duration, "2s", "how long logging in may take"),
+    FlagSpec::new("command-timeout", Kind::Duration, "5s", "how long a short command may take, once connected"),
+    FlagSpec::new("keepalive-time", Kind::Duration, "2s", "silence after which a connection is probed"),
+    FlagSpec::new(
+        "keepalive-timeout",
+        Kind::Duration,
+        "6s",
+        "how long a probe waits before the connection is given up",
+    ),
+    FlagSpec::new("max-request-bytes", Kind::Int, "0", "largest request that the client sends; 0 is 2 MiB").since_3_6(),
+    FlagSpec::new("max-recv-bytes", Kind::Int, "0", "largest answer that the client takes; 0 is no limit").since_3_6(),
+    FlagSpec::new("insecure-transport", Kind::Bool, "true", "allow connections without encryption"),
+    FlagSpec::new("insecure-discovery", Kind::Bool, "true", "take discovered endpoints without encryption too"),
+    FlagSpec::switch("insecure-skip-tls-verify", "do not check the server's certificate (for experiments only)"),
+    FlagSpec::text("cert", "", "certificate file that identifies this client"),
+    FlagSpec::text("key", "", "key file that belongs to --cert"),
+    FlagSpec::text("cacert", "", "file of authorities whose server certificates are trusted"),
+    FlagSpec::text("user", "", "user[:password] to log in as; asks for a password that is not given"),
+    FlagSpec::text("password", "", "password to log in with, when --user holds none"),
+    FlagSpec::text("discovery-srv", "", "domain whose SRV records name the endpoints").short('d'),
+    FlagSpec::text("discovery-srv-name", "", "service name to ask the SRV records for"),
+];

@@ -1,0 +1,34 @@
+//! `etcdutl check v2store`: checks whether there is data of API version 2.
+
+use crate::datadir;
+use crate::flags::{CommandSpec, FlagSpec};
+use crate::invocation::{Exit, Invocation, RunFuture};
+use crate::log::file_error;
+
+pub static CHECK: CommandSpec =
+    CommandSpec::group("check <subcommand>", "Checks a data directory", &[&V2STORE]).until_3_5();
+
+static V2STORE: CommandSpec = CommandSpec::leaf(
+    "v2store",
+    "Looks for keys of API version 2",
+    &[
+        FlagSpec::text("data-dir", "", "a data directory that no etcd is using"),
+        FlagSpec::text("wal-dir", "", "its write-ahead log, if elsewhere"),
+    ],
+    |invocation| -> RunFuture { Box::pin(run(invocation)) },
+)
+.required(&["data-dir"]);
+
+/// Data directories of this release contain no keys of version 2, so only the log's directory has to exist.
+async fn run(invocation: Invocation) -> Result<(), Exit> {
+    let wal = match invocation.flags.text("wal-dir") {
+        "" => datadir::wal_dir(invocation.flags.text("data-dir")),
+        dir => dir.to_owned(),
+    };
+    let files = invocation.process.fs();
+    if let Err(error) = files.list(&invocation.process.path(&wal)) {
+        return Err(Exit::error(file_error("open", &wal, error)));
+    }
+    invocation.println("No custom content found in v2store.");
+    Ok(())
+}

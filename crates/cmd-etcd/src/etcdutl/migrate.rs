@@ -1,0 +1,95 @@
+//! `etcdutl migrate`: converts a data directory for another release of etcd.
+
+use etcd::apply::Snapshot;
+
+use crate::datadir;
+use crate::flags::{CommandSpec, FlagSpec};
+
+use crate::invocation::{Exit, Invocation, RunFuture};
+use crate::log::{self, file_error};
+use crate::print::json_quote;
+
+/// The oldest release to which data can be migrated, and the newest one that this program supports.
+const OLDEST: (u32, u32) = (3, 5);
+const LATEST: (u32, u32) = (3, 6);
+
+pub static MIGRATE: CommandSpec = CommandSpec::leaf(
+    "migrate",
+    "Changes the files of a data directory so that another release can read them",
+    &[
+        FlagSpec::text("data-dir", "", "a data directory that no etcd is using"),
+        FlagSpec::text("target-version", "", "release that is to read it, as X.Y; 3.5 at least"),
+        FlagSpec::switch("force", "write the version even where the files do not fit it"),
+    ],
+    |invocation| -> RunFuture { Box::pin(run(invocation)) },
+)
+.required(&["data-dir", "target-version"])
+.since_3_6();
+
+async fn run(invocation: Invocation) -> Result<(), Exit> {
+    let (flags, process) = (&invocation.flags, &invocation.process);
+    let target = flags.text("target-version");
+    let quoted = go_compat::quote(target);
+    let numbers = |version: &str| {
+        let (major, minor) = version.split_once('.')?;
+        Some((major.parse::<u32>().ok()?, minor.parse::<u32>().ok()?))
+    };
+    let Some(wanted) = numbers(target) else {
+        return Err(Exit::bad_args(format!("wrong target version format, expected \"X.Y\", got {quoted}")));
+    };
+    if wanted < OLDEST {
+        return Err(Exit::bad_args(format!("target version {quoted} not supported. Minimal \"3.5\"")));
+    }
+    let dir = flags.text("data-dir").trim_end_matches('/');
+    let path = datadir::database(dir);
+    let waits = format!("waiting for etcd to close and release its lock on {}\n", go_compat::quote(&path));
+    let file = datadir::read_unlocked(process, &path, &waits).await;
+    let file = file.map_err(|error| Exit::error(file_error("open", &path, error)))?;
+    let mut snapshot = Snapshot::decode(&file).ok_or_else(|| Exit::error("invalid database"))?;
+    let say = |level: &str, caller: &str, text: &str, fields: &[(&str, String)]| {
+        log::console(process, level, caller, text, fields);
+    };
+    // Releases before 3.6 do not store the version.
+    let minor = |version: &str| version.rsplit_once('.').and_then(|(minor, _)| numbers(minor));
+    let current = minor(snapshot.storage_version()).unwrap_or(OLDEST);
+    if current == wanted {
+        let fields = [("storage-version", json_quote(target))];
+        say("info", "etcdutl/migrate_command.go:136", "storage version up-to-date", &fields);
+        return Ok(());
+    }
+    let log = datadir::read(&process.fs(), &process.path(dir)).ok().and_then(|data| data.log_version());
+    let is_newer = |version: &String| minor(version).is_some_and(|version| version > wanted);
+    let failure = if wanted.0 != current.0 {
+        Some("cannot create migration plan: changing major storage version is not supported".to_owned())
+    } else if wanted > LATEST {
+        Some(format!("cannot create migration plan: version \"{}.{}.0\" is not supported", LATEST.0, LATEST.1 + 1))
+    } else {
+        log.filter(|version| wanted < current && is_newer(version)).map(|version| {
+            format!(
+                "cannot downgrade storage, WAL contains newer entries, as the target version ({target}.0) is lower than the \
+                 version ({version}) detected from WAL logs"
+            )
+        })
+    };
+    match failure {
+        None => {
+            let fields = [("new-storage-version", json_quote(&format!("{target}.0")))];
+            say("info", "schema/migration.go:65", "updated storage version", &fields);
+        }
+        Some(why) if !flags.bool("force") => return Err(Exit::error(why)),
+        Some(why) => {
+            let text = "normal migrate failed, trying with force";
+            say("info", "etcdutl/migrate_command.go:150", text, &[("error", json_quote(&why))]);
+            match wanted == OLDEST {
+                true => say("warn", "etcdutl/migrate_command.go:163", "forcefully cleared storage version", &[]),
+                false => {
+                    let fields = [("storage-version", json_quote(target))];
+                    say("warn", "etcdutl/migrate_command.go:166", "forcefully set storage version", &fields);
+                }
+            }
+        }
+    }
+    snapshot.set_cluster_version(&format!("{target}.0"));
+    let written = process.fs().write(&process.path(&path), snapshot.encode());
+    written.map_err(|error| Exit::error(file_error("write", &path, error)))
+}

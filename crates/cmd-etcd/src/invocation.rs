@@ -1,0 +1,168 @@
+//! The context of subcommands: their process, their exit codes, and the program that runs them.
+
+use std::rc::Rc;
+
+use shell::Process;
+
+use crate::flags::{CommandSpec, FlagSet, Resolution, Tool, UsageError, UsageStyle};
+
+use program::Release;
+use program::transport::{LocalBoxFuture, Transport};
+
+/// A running subcommand.
+pub type RunFuture = LocalBoxFuture<'static, Result<(), Exit>>;
+
+/// The exit codes other than 0 (etcd: pkg/cobrautl/error.go).
+pub mod code {
+    /// The server returned an error, or the deadline has passed.
+    pub const ERROR: i32 = 1;
+    /// The connection failed; also used for some errors of leases.
+    pub const BAD_CONNECTION: i32 = 2;
+    /// Standard input contains an invalid transaction or watch request.
+    pub const INVALID_INPUT: i32 = 3;
+    /// A flag has an unknown value.
+    pub const BAD_FEATURE: i32 = 4;
+    /// The server has ended a watch or a snapshot.
+    pub const INTERRUPTED: i32 = 5;
+    /// The arguments are invalid.
+    pub const BAD_ARGS: i32 = 128;
+}
+
+/// The error of a subcommand.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Exit {
+    pub code: i32,
+    /// Printed after `Error: ` on standard error; `None` if everything was already printed.
+    pub message: Option<String>,
+}
+
+impl Exit {
+    pub fn new(code: i32, message: impl std::fmt::Display) -> Self {
+        Self { code, message: Some(message.to_string()) }
+    }
+
+    /// The arguments are invalid.
+    pub fn bad_args(message: impl std::fmt::Display) -> Self {
+        Self::new(code::BAD_ARGS, message)
+    }
+
+    /// The server returned an error, or the deadline has passed.
+    pub fn error(message: impl std::fmt::Display) -> Self {
+        Self::new(code::ERROR, message)
+    }
+
+    /// Exits with `code` without a message.
+    pub fn silent(code: i32) -> Self {
+        Self { code, message: None }
+    }
+}
+
+/// A subcommand with its arguments and context.
+pub struct Invocation {
+    pub process: Rc<Process>,
+    pub transport: Rc<dyn Transport>,
+    pub flags: FlagSet,
+    /// The release of the program.
+    pub release: Release,
+    /// The path of the command, beginning with the program.
+    pub chain: Vec<&'static CommandSpec>,
+}
+
+impl Invocation {
+    /// The arguments without flags.
+    pub fn args(&self) -> &[String] {
+        &self.flags.args
+    }
+
+    pub fn print(&self, text: impl AsRef<[u8]>) {
+        self.process.stdout.put(text);
+    }
+
+    pub fn eprint(&self, text: impl AsRef<[u8]>) {
+        self.process.stderr.put(text);
+    }
+
+    pub fn println(&self, text: impl std::fmt::Display) {
+        self.print(format!("{text}\n"));
+    }
+
+    pub fn eprintln(&self, text: impl std::fmt::Display) {
+        self.eprint(format!("{text}\n"));
+    }
+}
+
+/// Parses the command line of `process`, runs the command, and returns the exit code.
+pub async fn run_tool(tool: &Tool, process: Process, transport: Rc<dyn Transport>) -> i32 {
+    let process = Rc::new(process);
+    let words = process.args.get(1..).unwrap_or(&[]);
+    match tool.resolve(words) {
+        Resolution::Help { chain } => {
+            process.stdout.put(tool.usage(&chain));
+            0
+        }
+        Resolution::UnknownHelpTopic(words) => {
+            let topic = words.iter().map(|w| go_compat::raw_quote(w)).collect::<Vec<_>>().join(" ");
+            process.eprint(format!("Unknown help topic [{topic}]\n"));
+            let usage = tool.usage_of_root();
+            match tool.style {
+                UsageStyle::Etcdctl => process.print(usage).await,
+                UsageStyle::Cobra => process.eprint(usage),
+            }
+            0
+        }
+        Resolution::Error(error) => {
+            report_usage_error(tool, &process, error);
+            code::ERROR
+        }
+        Resolution::Run { chain, flags } => {
+            let release = tool.release.clone();
+            run_command(Invocation { process, transport, flags, release, chain }).await
+        }
+    }
+}
+
+async fn run_command(invocation: Invocation) -> i32 {
+    let Some((command, run)) = invocation.chain.last().and_then(|c| Some((*c, c.run?))) else { return code::ERROR };
+    let process = invocation.process.clone();
+    if let Some(instead) = command.deprecated {
+        let name = go_compat::quote(command.name());
+        process.eprint(format!("Command {name} is deprecated, {instead}\n"));
+    }
+    let result = run(invocation).await;
+    conclude(&process, result)
+}
+
+/// Prints the error of a subcommand and returns its exit code.
+fn conclude(process: &Process, result: Result<(), Exit>) -> i32 {
+    let Err(exit) = result else { return 0 };
+    if let Some(message) = exit.message {
+        process.eprint(format!("Error: {message}\n"));
+    }
+    exit.code
+}
+
+/// Both cobra and the tool itself print the error, so it appears twice. etcdctl no longer does this since 3.6.
+fn report_usage_error(tool: &Tool, process: &Process, error: UsageError) {
+    let says_twice = !(tool.release.is_3_6() && tool.style == UsageStyle::Etcdctl);
+    let again = |message: &str| {
+        if says_twice {
+            process.eprint(format!("Error: {message}\n"));
+        }
+    };
+    match error {
+        UsageError::UnknownCommand { message } => {
+            let name = tool.root.name();
+            process.eprint(format!("Error: {message}\nRun '{name} --help' for usage.\n"));
+            again(&message);
+        }
+        UsageError::Flags { message, usage } => {
+            process.eprint(format!("Error: {message}\n"));
+            match tool.style {
+                UsageStyle::Etcdctl => process.stdout.put(usage),
+                UsageStyle::Cobra => process.eprint(usage),
+            }
+            process.eprint("\n");
+            again(&message);
+        }
+    }
+}

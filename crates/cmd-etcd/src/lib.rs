@@ -1,0 +1,50 @@
+//! `etcdctl`, `etcdutl` and `etcd`. Each subcommand has its own file.
+
+#![forbid(unsafe_code)]
+
+mod client;
+mod completion;
+mod datadir;
+mod etcdctl;
+mod etcdutl;
+mod flags;
+mod invocation;
+mod log;
+mod password;
+mod print;
+mod server;
+mod together;
+mod urls;
+mod v2;
+
+use std::rc::Rc;
+
+use program::{Environment, Tool, installed};
+use shell::{LocalBoxFuture, Process};
+
+pub use datadir::protect as protect_data;
+
+/// The tools of this crate.
+pub static TOOLS: &[Tool] = &[
+    Tool::new(&["etcd"], run_etcd).completing(|words, _| server::complete(words)).on_learners_machine().not_installed(),
+    Tool::new(&["etcdctl"], etcdctl::run).completing(etcdctl::complete).also_in_containers(),
+    Tool::new(&["etcdutl"], run_etcdutl)
+        .completing(|words, environment| flags::complete(&etcdutl::etcdutl(environment.release.clone()), words))
+        .also_in_containers(),
+];
+
+fn run_etcd(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
+    let host = environment.host.clone().expect("the learner's machine has services");
+    let release = installed::etcd(&process, &environment.release);
+    Box::pin(server::run(process, host, environment.transport.clone(), release))
+}
+
+fn run_etcdutl(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
+    Box::pin(async move {
+        let stdout = process.stdout.clone();
+        let tool = etcdutl::etcdutl(installed::etcd(&process, &environment.release));
+        let code = invocation::run_tool(&tool, process, environment.transport.clone()).await;
+        stdout.flush().await;
+        code
+    })
+}

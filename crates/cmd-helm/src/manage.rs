@@ -1,0 +1,496 @@
+//! Commands for installed releases: `list`, `status`, `history`, `get`, `rollback`, `uninstall` and `test`.
+
+use calendar::rfc3339;
+use json::{Value, json};
+
+use crate::Table;
+use crate::chart::Chart;
+use crate::functions::{merged, to_yaml};
+use crate::install::{carry_out, hooks};
+use crate::objects::Owner;
+use crate::release::{Release, Store, files_of};
+use cmd_kubectl::cli::Cli;
+use cmd_kubectl::cmdline::{Command, Flag, Kind};
+use cmd_kubectl::failure::Failure;
+
+const OUTPUT: Flag = Flag::text("output", "table, json or yaml").default("table").short('o');
+const REVISION: Flag = Flag::int("revision", "0", "revision of the release; the last one unless you name one");
+const TIMEOUT: Flag = Flag::new("timeout", Kind::Duration, "5m0s", "how long to wait for any single operation");
+const HOOKS: Flag = Flag::switch("no-hooks", "do not run hooks");
+const WAIT: Flag = Flag::switch("wait", "wait until everything is done");
+const DRY_RUN: Flag = Flag::text("dry-run", "only show what would happen").bare("client").default("none");
+
+static LIST_FLAGS: [Flag; 18] = [
+    OUTPUT,
+    Flag::switch("all", "releases in any state").short('a'),
+    Flag::switch("all-namespaces", "in every namespace").short('A'),
+    Flag::switch("date", "sort by date").short('d'),
+    Flag::switch("deployed", "deployed releases"),
+    Flag::switch("failed", "failed releases"),
+    Flag::text("filter", "only names that match this expression").short('f'),
+    Flag::int("max", "256", "how many are shown").short('m'),
+    Flag::switch("no-headers", "no line of headings"),
+    Flag::int("offset", "0", "how many are left out"),
+    Flag::switch("pending", "pending releases"),
+    Flag::switch("reverse", "in reverse order").short('r'),
+    Flag::text("selector", "only releases with these labels").short('l'),
+    Flag::switch("short", "names only").short('q'),
+    Flag::switch("superseded", "superseded releases"),
+    Flag::text("time-format", "format of times"),
+    Flag::switch("uninstalled", "uninstalled releases whose history was kept"),
+    Flag::switch("uninstalling", "releases that are being uninstalled"),
+];
+static STATUS_FLAGS: [Flag; 4] = [
+    OUTPUT,
+    REVISION,
+    Flag::switch("show-desc", "show the description"),
+    Flag::switch("show-resources", "show the objects"),
+];
+static HISTORY_FLAGS: [Flag; 2] = [OUTPUT, Flag::int("max", "256", "how many revisions are shown")];
+static GET_FLAGS: [Flag; 3] = [OUTPUT, REVISION, Flag::switch("all", "show the chart's values too").short('a')];
+static ROLLBACK_FLAGS: [Flag; 9] = [
+    WAIT,
+    TIMEOUT,
+    HOOKS,
+    DRY_RUN,
+    Flag::switch("cleanup-on-fail", "delete new objects when it fails"),
+    Flag::switch("force", "replace objects that cannot be changed"),
+    Flag::switch("recreate-pods", "start pods again"),
+    Flag::switch("wait-for-jobs", "with --wait: wait for jobs too"),
+    Flag::int("history-max", "10", "how many revisions are kept; 0 is all"),
+];
+static UNINSTALL_FLAGS: [Flag; 8] = [
+    WAIT,
+    TIMEOUT,
+    HOOKS,
+    DRY_RUN,
+    Flag::text("cascade", "background, orphan or foreground").default("background"),
+    Flag::text("description", "description of the last revision"),
+    Flag::switch("ignore-not-found", "it is no error when there is none"),
+    Flag::switch("keep-history", "keep what is known of the release"),
+];
+static TEST_FLAGS: [Flag; 3] =
+    [TIMEOUT, Flag::array("filter", "only these tests"), Flag::switch("logs", "show what the tests wrote")];
+
+pub static LIST: Command =
+    Command::leaf("list", "", "list releases", &[&LIST_FLAGS], |cli| Box::pin(async move { list(&cli).await }))
+        .aliases(&["ls"]);
+pub static STATUS: Command =
+    Command::leaf("status", "RELEASE_NAME", "display the status of the named release", &[&STATUS_FLAGS], |cli| {
+        Box::pin(async move {
+            let release = named(&cli, "status").await?;
+            show(&cli, &release, false)
+        })
+    });
+pub static HISTORY: Command =
+    Command::leaf("history", "RELEASE_NAME", "fetch release history", &[&HISTORY_FLAGS], |cli| {
+        Box::pin(async move { history(&cli).await })
+    })
+    .aliases(&["hist"]);
+pub static ROLLBACK: Command = Command::leaf(
+    "rollback",
+    "<RELEASE> [REVISION]",
+    "roll back a release to a previous revision",
+    &[&ROLLBACK_FLAGS],
+    |cli| Box::pin(async move { rollback(&cli).await }),
+);
+pub static UNINSTALL: Command =
+    Command::leaf("uninstall", "RELEASE_NAME [...]", "uninstall a release", &[&UNINSTALL_FLAGS], |cli| {
+        Box::pin(async move { uninstall(&cli).await })
+    })
+    .aliases(&["del", "delete", "un"]);
+pub static TEST: Command = Command::leaf("test", "[RELEASE]", "run tests for a release", &[&TEST_FLAGS], |cli| {
+    Box::pin(async move { test(&cli).await })
+});
+pub static GET: Command = Command::group(
+    "get",
+    "",
+    "download extended information of a named release",
+    &[
+        &Command::leaf("all", "RELEASE_NAME", "download all information for a named release", &[&GET_FLAGS], |cli| {
+            Box::pin(async move { get(&cli, "all").await })
+        }),
+        &Command::leaf("hooks", "RELEASE_NAME", "download all hooks for a named release", &[&GET_FLAGS], |cli| {
+            Box::pin(async move { get(&cli, "hooks").await })
+        }),
+        &Command::leaf("manifest", "RELEASE_NAME", "download the manifest for a named release", &[&GET_FLAGS], |cli| {
+            Box::pin(async move { get(&cli, "manifest").await })
+        }),
+        &Command::leaf("metadata", "RELEASE_NAME", "fetch metadata for a given release", &[&GET_FLAGS], |cli| {
+            Box::pin(async move { get(&cli, "metadata").await })
+        }),
+        &Command::leaf("notes", "RELEASE_NAME", "download the notes for a named release", &[&GET_FLAGS], |cli| {
+            Box::pin(async move { get(&cli, "notes").await })
+        }),
+        &Command::leaf(
+            "values",
+            "RELEASE_NAME",
+            "download the values file for a named release",
+            &[&GET_FLAGS],
+            |cli| Box::pin(async move { get(&cli, "values").await }),
+        ),
+    ],
+);
+
+/// The release that the argument names.
+async fn named(cli: &Cli, command: &str) -> Result<Release, Failure> {
+    let [name] = cli.args() else {
+        let usage = format!("helm {command} {} [flags]", cli.command.usage);
+        return Err(super::arguments(&format!("helm {command}"), "1 argument", cli, &usage));
+    };
+    Store::open(cli).await?.get(&cli.namespace()?, name, cli.flags.int("revision")).await
+}
+
+/// Prints the status of a release, after an installation and for `status`.
+pub fn show(cli: &Cli, release: &Release, with_manifest: bool) -> Result<(), Failure> {
+    super::print(cli, &release.0, || {
+        let mut out = format!(
+            "NAME: {}\nLAST DEPLOYED: {}\nNAMESPACE: {}\nSTATUS: {}\nREVISION: {}\n",
+            release.name(),
+            release.updated(),
+            release.namespace(),
+            release.status(),
+            release.revision()
+        );
+        if cli.flags.bool("show-desc") || !cli.flags.text("description").is_empty() {
+            out.push_str(&format!("DESCRIPTION: {}\n", release.text("/info/description")));
+        }
+        let all = release.0["hooks"].as_array().into_iter().flatten();
+        let tests: Vec<&Value> = all.filter(|hook| is_test(hook)).collect();
+        if tests.is_empty() {
+            out.push_str("TEST SUITE: None\n");
+        }
+        for test in tests.iter().filter(|test| test["last_run"]["phase"].is_string()) {
+            let run = &test["last_run"];
+            let moment = |field: &str| {
+                let micros = rfc3339::parse_micros(run[field].as_str().unwrap_or_default()).unwrap_or_default();
+                ansi(micros)
+            };
+            out.push_str(&format!(
+                "TEST SUITE:     {}\nLast Started:   {}\nLast Completed: {}\nPhase:          {}\n",
+                test["name"].as_str().unwrap_or_default(),
+                moment("started_at"),
+                moment("completed_at"),
+                run["phase"].as_str().unwrap_or_default()
+            ));
+        }
+        if with_manifest {
+            let all = release.0["hooks"].as_array().into_iter().flatten();
+            let hooks = all.map(|hook| {
+                format!(
+                    "---\n# Source: {}\n{}\n",
+                    hook["path"].as_str().unwrap_or_default(),
+                    hook["manifest"].as_str().unwrap_or_default()
+                )
+            });
+            out.push_str(&format!("HOOKS:\n{}MANIFEST:\n{}\n", hooks.collect::<String>(), release.text("/manifest")));
+        }
+        let notes = release.text("/info/notes").trim();
+        if !notes.is_empty() {
+            out.push_str(&format!("NOTES:\n{notes}\n"));
+        }
+        out
+    })
+}
+
+fn is_test(hook: &Value) -> bool {
+    hook["events"].as_array().is_some_and(|all| all.iter().any(|one| one == "test" || one == "test-success"))
+}
+
+/// `Thu Jan  1 00:00:10 2026` (Go: `time.ANSIC`)
+pub fn ansi(micros: i64) -> String {
+    let moment = calendar::Moment::of(micros.div_euclid(1_000_000));
+    let (weekday, month, time) = (moment.weekday_name(), moment.month_name(), moment.time());
+    format!("{weekday} {month} {:>2} {time} {}", moment.day, moment.year)
+}
+
+async fn list(cli: &Cli) -> Result<(), Failure> {
+    let flags = &cli.flags;
+    let store = Store::open(cli).await?;
+    let namespace = if flags.bool("all-namespaces") { String::new() } else { cli.namespace()? };
+    let all = store.list(&namespace, flags.text("selector")).await?;
+    // Lists only the last revision of each release, unless older ones are requested.
+    let is_last = |at: usize| {
+        let key = |one: &Release| (one.name().to_owned(), one.namespace().to_owned());
+        all.get(at + 1).is_none_or(|next| key(next) != key(&all[at]))
+    };
+    let states = ["deployed", "failed", "pending", "superseded", "uninstalled", "uninstalling"];
+    let mut wanted: Vec<&str> = states.into_iter().filter(|state| flags.bool(state)).collect();
+    if wanted.is_empty() {
+        wanted = vec!["deployed", "failed"];
+    }
+    let filter = regex_lite::Regex::new(flags.text("filter"))
+        .map_err(|why| Failure::plain(format!("error parsing regexp: {why}")))?;
+    let fits = |one: &Release| {
+        let state = if one.status().starts_with("pending") { "pending" } else { one.status() };
+        (flags.bool("all") || wanted.contains(&state)) && filter.is_match(one.name())
+    };
+    let keeps = |at: usize, one: &Release| is_last(at) || flags.bool("superseded") && one.status() == "superseded";
+    let mut found: Vec<&Release> =
+        all.iter().enumerate().filter(|(at, one)| keeps(*at, one) && fits(one)).map(|(_, one)| one).collect();
+    if flags.bool("date") {
+        found.sort_by_key(|one| one.text("/info/last_deployed").to_owned());
+    }
+    if flags.bool("reverse") {
+        found.reverse();
+    }
+    let from = usize::try_from(flags.int("offset")).unwrap_or(0);
+    let found = found.into_iter().skip(from).take(usize::try_from(flags.int("max")).unwrap_or(256));
+    let rows: Vec<[String; 7]> = found
+        .map(|one| {
+            [
+                one.name().to_owned(),
+                one.namespace().to_owned(),
+                one.revision().to_string(),
+                one.updated_in_full(),
+                one.status().to_owned(),
+                one.chart(),
+                one.text("/chart/metadata/appVersion").to_owned(),
+            ]
+        })
+        .collect();
+    if flags.bool("short") {
+        rows.iter().for_each(|[name, ..]| cli.println(name));
+        return Ok(());
+    }
+    let fields = ["name", "namespace", "revision", "updated", "status", "chart", "app_version"];
+    let value: Value = rows
+        .iter()
+        .map(|row| {
+            Value::Object(
+                fields.iter().zip(row).map(|(field, text)| ((*field).to_owned(), text.as_str().into())).collect(),
+            )
+        })
+        .collect();
+    super::print(cli, &value, || {
+        let mut table = Table::new(&["NAME", "NAMESPACE", "REVISION", "UPDATED", "STATUS", "CHART", "APP VERSION"], 80);
+        rows.iter().for_each(|row| table.row(&row.each_ref().map(String::as_str)));
+        let text = table.text();
+        if flags.bool("no-headers") {
+            text.split_once('\n').map_or(String::new(), |(_, rest)| rest.to_owned())
+        } else {
+            text
+        }
+    })
+}
+
+async fn history(cli: &Cli) -> Result<(), Failure> {
+    let [name] = cli.args() else {
+        return Err(super::arguments("helm history", "1 argument", cli, "helm history RELEASE_NAME [flags]"));
+    };
+    let all = Store::open(cli).await?.history(&cli.namespace()?, name).await?;
+    let skipped = all.len().saturating_sub(usize::try_from(cli.flags.int("max")).unwrap_or(256));
+    let all = &all[skipped..];
+    let value: Value = all
+        .iter()
+        .map(|one| {
+            json!({
+                "revision": one.revision(), "updated": one.0["info"]["last_deployed"], "status": one.status(),
+                "chart": one.chart(), "app_version": one.0["chart"]["metadata"]["appVersion"],
+                "description": one.0["info"]["description"],
+            })
+        })
+        .collect();
+    super::print(cli, &value, || {
+        let mut table = Table::new(&["REVISION", "UPDATED", "STATUS", "CHART", "APP VERSION", "DESCRIPTION"], 80);
+        for one in all {
+            let revision = one.revision().to_string();
+            let (updated, chart) = (one.updated(), one.chart());
+            let (version, description) = (one.text("/chart/metadata/appVersion"), one.text("/info/description"));
+            table.row(&[&revision, &updated, one.status(), &chart, version, description]);
+        }
+        table.text()
+    })
+}
+
+async fn get(cli: &Cli, what: &str) -> Result<(), Failure> {
+    let release = named(cli, &format!("get {what}")).await?;
+    let hooks = || -> String {
+        let all = release.0["hooks"].as_array().into_iter().flatten();
+        let text = |hook: &Value, field: &str| hook[field].as_str().unwrap_or_default().to_owned();
+        all.map(|hook| format!("---\n# Source: {}\n{}\n", text(hook, "path"), text(hook, "manifest"))).collect()
+    };
+    let computed = || -> Result<Value, Failure> {
+        let chart = Chart::of(files_of(&release)).map_err(Failure::plain)?;
+        Ok(merged(&chart.values, &release.config()))
+    };
+    match what {
+        "hooks" => cli.print(hooks()),
+        "manifest" => cli.println(release.text("/manifest")),
+        "notes" => cli.println(format_args!("NOTES:\n{}", release.text("/info/notes").trim_end())),
+        "metadata" => {
+            let about = json!({
+                "name": release.name(), "chart": release.text("/chart/metadata/name"),
+                "version": release.text("/chart/metadata/version"), "appVersion": release.text("/chart/metadata/appVersion"),
+                "namespace": release.namespace(), "revision": release.revision(), "status": release.status(),
+                "deployedAt": release.text("/info/last_deployed"),
+            });
+            let names = ["NAME", "CHART", "VERSION", "APP_VERSION", "NAMESPACE", "REVISION", "STATUS", "DEPLOYED_AT"];
+            let lines = || {
+                names
+                    .iter()
+                    .zip(about.as_object().into_iter().flatten())
+                    .map(|(name, (_, value))| format!("{name}: {}\n", go_compat::template::shown(value)))
+                    .collect()
+            };
+            return super::print(cli, &about, lines);
+        }
+        "values" => {
+            let values = if cli.flags.bool("all") { computed()? } else { release.config() };
+            let is_empty = values == json!({});
+            let title = if cli.flags.bool("all") { "COMPUTED VALUES:" } else { "USER-SUPPLIED VALUES:" };
+            return super::print(cli, &values, || {
+                format!("{title}\n{}\n", if is_empty { "null".to_owned() } else { to_yaml(&values) })
+            });
+        }
+        _ => {
+            let values = release.config();
+            cli.print(format!(
+                "NAME: {}\nLAST DEPLOYED: {}\nNAMESPACE: {}\nSTATUS: {}\nREVISION: {}\nCHART: {}\nUSER-SUPPLIED VALUES:\n{}\n\nCOMPUTED VALUES:\n{}\n\nHOOKS:\n{}MANIFEST:\n{}\n\nNOTES:\n{}\n",
+                release.name(),
+                release.updated(),
+                release.namespace(),
+                release.status(),
+                release.revision(),
+                release.text("/chart/metadata/name"),
+                to_yaml(&values),
+                to_yaml(&computed()?),
+                hooks(),
+                release.text("/manifest"),
+                release.text("/info/notes").trim_end(),
+            ));
+        }
+    }
+    Ok(())
+}
+
+async fn rollback(cli: &Cli) -> Result<(), Failure> {
+    let (name, wanted) = match cli.args() {
+        [name] => (name, 0),
+        [name, revision] => {
+            let number = revision.parse::<u64>();
+            (
+                name,
+                number.map_err(|_| {
+                    Failure::plain(format!(
+                        "could not convert revision to a number: strconv.Atoi: parsing {}: invalid syntax",
+                        go_compat::quote(revision)
+                    ))
+                })?,
+            )
+        }
+        _ => {
+            return Err(super::arguments(
+                "helm rollback",
+                "at least 1 argument",
+                cli,
+                "helm rollback <RELEASE> [REVISION] [flags]",
+            ));
+        }
+    };
+    let (store, namespace) = (Store::open(cli).await?, cli.namespace()?);
+    let all = store.history(&namespace, name).await?;
+    let Some(last) = all.last() else { return Err(Failure::plain("release: not found")) };
+    let wanted = if wanted == 0 { last.revision() - 1 } else { wanted };
+    let Some(old) = all.iter().find(|one| one.revision() == wanted) else {
+        return Err(Failure::plain(if wanted == 0 {
+            "release has no 0 version".to_owned()
+        } else {
+            format!("release has no {wanted} version")
+        }));
+    };
+    if !matches!(cli.flags.text("dry-run"), "none" | "false") {
+        cli.println("Rollback was a success! Happy Helming!");
+        return Ok(());
+    }
+    let mut release = old.clone();
+    release.0["version"] = (last.revision() + 1).into();
+    release.0["info"]["last_deployed"] = rfc3339::micros(cli.process.wall_clock()).into();
+    release.set_status("pending-rollback", &format!("Rollback to {wanted}"));
+    store.create(&release).await?;
+    let current = all.iter().rev().find(|one| one.status() == "deployed").unwrap_or(last);
+    let owner = Owner { cli, name, namespace: &namespace };
+    if let Err(failure) = carry_out(cli, &owner, &release, &current.objects(), "rollback").await {
+        release.set_status("failed", &format!("Rollback {} failed: {}", go_compat::quote(name), failure.text()));
+        store.update(&release).await?;
+        return Err(failure);
+    }
+    for mut one in all.iter().filter(|one| one.status() == "deployed").cloned() {
+        one.set_status("superseded", "");
+        store.update(&one).await?;
+    }
+    release.set_status("deployed", "");
+    store.update(&release).await?;
+    cli.println("Rollback was a success! Happy Helming!");
+    Ok(())
+}
+
+async fn uninstall(cli: &Cli) -> Result<(), Failure> {
+    if cli.args().is_empty() {
+        return Err(super::arguments(
+            "helm uninstall",
+            "at least 1 argument",
+            cli,
+            "helm uninstall RELEASE_NAME [...] [flags]",
+        ));
+    }
+    let (store, namespace) = (Store::open(cli).await?, cli.namespace()?);
+    for name in cli.args() {
+        let all = match store.history(&namespace, name).await {
+            Err(_) if cli.flags.bool("ignore-not-found") => continue,
+            Err(failure) => return Err(failure.because(format!("uninstall: Release not loaded: {name}: "))),
+            Ok(all) => all,
+        };
+        let Some(mut last) = all.last().cloned() else { continue };
+        if matches!(cli.flags.text("dry-run"), "none" | "false") {
+            if last.status() == "uninstalled" {
+                return Err(Failure::plain(format!("the release named {} is already deleted", go_compat::quote(name))));
+            }
+            let deadline = cli.process.now() + (cli.flags.duration("timeout").max(0) / 1_000).cast_unsigned();
+            let owner = Owner { cli, name, namespace: &namespace };
+            let runs_hooks = !cli.flags.bool("no-hooks");
+            if runs_hooks {
+                hooks(&owner, &last, "pre-delete", deadline).await?;
+            }
+            let objects = last.objects();
+            let kept = owner.delete(&objects).await?;
+            if cli.flags.bool("wait") {
+                owner.wait(&objects, deadline, false, true).await?;
+            }
+            if runs_hooks {
+                hooks(&owner, &last, "post-delete", deadline).await?;
+            }
+            if !kept.is_empty() {
+                let list = kept.join("\n");
+                cli.println(format_args!("These resources were kept due to the resource policy:\n{list}\n"));
+            }
+            if cli.flags.bool("keep-history") {
+                last.set_status("uninstalled", "Uninstallation complete");
+                store.update(&last).await?;
+            } else {
+                for one in &all {
+                    store.delete(one).await?;
+                }
+            }
+        }
+        cli.println(format_args!("release {} uninstalled", go_compat::quote(name)));
+    }
+    Ok(())
+}
+
+async fn test(cli: &Cli) -> Result<(), Failure> {
+    let mut release = named(cli, "test").await?;
+    let (name, namespace) = (release.name().to_owned(), release.namespace().to_owned());
+    let owner = Owner { cli, name: &name, namespace: &namespace };
+    let deadline = cli.process.now() + (cli.flags.duration("timeout").max(0) / 1_000).cast_unsigned();
+    let began = rfc3339::micros(cli.process.wall_clock());
+    let ended = hooks(&owner, &release, "test", deadline).await;
+    let phase = if ended.is_ok() { "Succeeded" } else { "Failed" };
+    let run = json!({ "started_at": began, "completed_at": rfc3339::micros(cli.process.wall_clock()), "phase": phase });
+    for hook in release.0["hooks"].as_array_mut().into_iter().flatten().filter(|hook| is_test(hook)) {
+        hook["last_run"] = run.clone();
+    }
+    Store::open(cli).await?.update(&release).await?;
+    show(cli, &release, false)?;
+    ended
+}

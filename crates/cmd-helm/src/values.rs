@@ -1,0 +1,202 @@
+//! Values from files and flags (`pkg/cli/values`, `pkg/strvals`).
+
+use json::{Value, json};
+
+use crate::functions::merged;
+use cmd_kubectl::cli::Cli;
+use cmd_kubectl::cmdline::Flag;
+use cmd_kubectl::failure::Failure;
+
+pub static FLAGS: [Flag; 5] = [
+    Flag::list("values", "files with values; the last one wins").short('f'),
+    Flag::array("set", "values as KEY1=VALUE1,KEY2=VALUE2"),
+    Flag::array("set-file", "values from files, as KEY=FILE"),
+    Flag::array("set-json", "values as JSON, as KEY=JSON or as one object"),
+    Flag::array("set-string", "values that stay texts, as KEY1=VALUE1,KEY2=VALUE2"),
+];
+
+/// The maximum index in a list.
+const MAX_INDEX: usize = 65_536;
+
+/// The values of a command line.
+///
+/// # Errors
+/// A file does not exist, or a value is invalid.
+pub async fn given(cli: &Cli) -> Result<Value, Failure> {
+    let mut values = json!({});
+    for name in cli.flags.list("values") {
+        let text = if name == "-" {
+            cli.stdin().await
+        } else if name.contains("://") {
+            String::from_utf8_lossy(&super::repository::get(cli, &name).await?).into_owned()
+        } else {
+            let bytes = cli.read(&name).map_err(|why| Failure::plain(format!("open {name}: {why}")))?;
+            String::from_utf8_lossy(&bytes).into_owned()
+        };
+        let parsed = yaml::documents(&text)
+            .map_err(|why| Failure::plain(format!("failed to parse {name}: error converting YAML to JSON: {why}")))?;
+        for one in parsed {
+            if !one.is_object() {
+                return Err(Failure::plain(format!("failed to parse {name}: it is no map of values")));
+            }
+            values = merged(&values, &one);
+        }
+    }
+    for text in cli.flags.list("set-json") {
+        let wrong = |why: json::Error| Failure::plain(format!("failed parsing --set-json data {text}: {why}"));
+        match text.split_once('=').filter(|_| !text.trim_start().starts_with('{')) {
+            Some((key, value)) => {
+                let value: Value = json::from_str(value).map_err(wrong)?;
+                put(&mut values, &keys(key), value).map_err(Failure::plain)?;
+            }
+            None => values = merged(&values, &json::from_str(&text).map_err(wrong)?),
+        }
+    }
+    for (flag, is_text) in [("set", false), ("set-string", true)] {
+        for text in cli.flags.list(flag) {
+            set(&mut values, &text, is_text)
+                .map_err(|why| Failure::plain(format!("failed parsing --{flag} data: {why}")))?;
+        }
+    }
+    for text in cli.flags.list("set-file") {
+        let (key, name) = text.split_once('=').unwrap_or((&text, ""));
+        let bytes = cli
+            .read(name)
+            .map_err(|why| Failure::plain(format!("failed parsing --set-file data: open {name}: {why}")))?;
+        put(&mut values, &keys(key), String::from_utf8_lossy(&bytes).into_owned().into()).map_err(Failure::plain)?;
+    }
+    Ok(values)
+}
+
+/// Splits a text at separators that are neither escaped nor inside braces.
+fn parts(text: &str, separator: char) -> Vec<String> {
+    let (mut all, mut escaped, mut depth) = (vec![String::new()], false, 0);
+    for letter in text.chars() {
+        // The list is never empty.
+        let Some(last) = all.last_mut() else { break };
+        match letter {
+            _ if escaped => {
+                escaped = false;
+                last.extend(['\\', letter]);
+            }
+            '\\' => escaped = true,
+            letter if letter == separator && depth == 0 => all.push(String::new()),
+            letter => {
+                depth += i32::from(letter == '{') - i32::from(letter == '}');
+                last.push(letter);
+            }
+        }
+    }
+    all
+}
+
+fn plain(text: &str) -> String {
+    let mut escaped = false;
+    let is_kept = |letter: &char| {
+        let drops = *letter == '\\' && !escaped;
+        escaped = drops;
+        !drops
+    };
+    text.chars().filter(is_kept).collect()
+}
+
+fn set(values: &mut Value, text: &str, is_text: bool) -> Result<(), String> {
+    for one in parts(text, ',') {
+        let mut sides = parts(&one, '=');
+        if sides.len() < 2 {
+            return Err(format!("key {} has no value", go_compat::quote(&plain(&one))));
+        }
+        let key = sides.remove(0);
+        let value = sides.join("=");
+        let value = match value.strip_prefix('{').and_then(|rest| rest.strip_suffix('}')) {
+            Some("") => json!([]),
+            Some(list) => parts(list, ',').iter().map(|one| typed(&plain(one), is_text)).collect(),
+            None => typed(&plain(&value), is_text),
+        };
+        put(values, &keys(&key), value)?;
+    }
+    Ok(())
+}
+
+fn typed(text: &str, is_text: bool) -> Value {
+    match text {
+        _ if is_text => text.into(),
+        "true" => true.into(),
+        "false" => false.into(),
+        "null" => Value::Null,
+        // A number with a leading zero is a string, for example a postcode.
+        _ if text.len() > 1 && text.starts_with('0') => text.into(),
+        _ => text.parse::<i64>().map_or_else(|_| text.into(), Value::from),
+    }
+}
+
+enum Step {
+    Key(String),
+    Index(usize),
+}
+
+/// Parses a path such as `a.b[0].c`.
+fn keys(text: &str) -> Vec<Step> {
+    let mut steps = Vec::new();
+    for part in parts(text, '.') {
+        let (key, indexes) = part.split_once('[').map_or((part.as_str(), ""), |(key, rest)| (key, rest));
+        if !key.is_empty() {
+            steps.push(Step::Key(plain(key)));
+        }
+        steps.extend(
+            indexes.split('[').filter_map(|index| Some(Step::Index(index.trim_end_matches(']').parse().ok()?))),
+        );
+    }
+    steps
+}
+
+fn put(values: &mut Value, steps: &[Step], value: Value) -> Result<(), String> {
+    let mut here = values;
+    for step in steps {
+        here = match step {
+            Step::Key(key) => {
+                if !here.is_object() {
+                    *here = json!({});
+                }
+                &mut here[key.as_str()]
+            }
+            Step::Index(index) if *index > MAX_INDEX => {
+                return Err(format!("index of {index} is greater than maximum supported index of {MAX_INDEX}"));
+            }
+            Step::Index(index) => {
+                if !here.is_array() {
+                    *here = json!([]);
+                }
+                let Some(items) = here.as_array_mut() else { return Ok(()) };
+                if items.len() <= *index {
+                    items.resize(index + 1, Value::Null);
+                }
+                &mut items[*index]
+            }
+        };
+    }
+    *here = value;
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn set_flag_parses_paths_lists_and_types() {
+        for (text, expected) in [
+            ("a=1,b.c=x", json!({"a": 1, "b": {"c": "x"}})),
+            ("a[1].b=true", json!({"a": [null, {"b": true}]})),
+            ("a={x,2}", json!({"a": ["x", 2]})),
+            (r"a=x\,y,b\.c=z=z", json!({"a": "x,y", "b.c": "z=z"})),
+            ("zip=01234,none=null", json!({"zip": "01234", "none": null})),
+            ("a=", json!({"a": ""})),
+        ] {
+            let mut values = json!({});
+            assert_eq!(set(&mut values, text, false).map(|()| values), Ok(expected), "{text}");
+        }
+        assert!(set(&mut json!({}), "a", false).is_err());
+        assert!(set(&mut json!({}), "a[99999999]=1", false).is_err());
+    }
+}

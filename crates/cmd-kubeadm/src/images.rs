@@ -1,0 +1,41 @@
+//! The images of a control plane (`cmd/kubeadm/app/images`).
+
+/// The default registry.
+pub const REPOSITORY: &str = "registry.k8s.io";
+/// The versions for this release (`cmd/kubeadm/app/constants`).
+pub const COREDNS: &str = "v1.14.1";
+const PAUSE: &str = "3.10.1";
+pub const ETCD: &str = machine_api::release::KUBEADM_ETCD_TAG;
+
+/// All images in kubeadm's order.
+pub fn images(repository: &str, version: &str) -> Vec<String> {
+    let components = ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kube-proxy"];
+    let own = components.map(|name| format!("{repository}/{name}:{version}"));
+    // Only the default registry has a directory for CoreDNS.
+    let coredns = if repository == REPOSITORY { "coredns/coredns" } else { "coredns" };
+    let others = [
+        format!("{repository}/{coredns}:{COREDNS}"),
+        format!("{repository}/pause:{PAUSE}"),
+        format!("{repository}/etcd:{ETCD}"),
+    ];
+    own.into_iter().chain(others).collect()
+}
+
+/// The version for a flag such as `1.36.2`, `v1.36.2` or `stable-1`. The last one stands for `own`, the version of
+/// kubeadm.
+///
+/// # Errors
+/// The version is invalid.
+pub fn version(asked: &str, own: &str) -> Result<String, String> {
+    let bare = asked.trim_start_matches('v');
+    let is_number = bare.split('.').count() == 3 && bare.split('.').all(|part| part.parse::<u32>().is_ok());
+    match asked {
+        "" => Ok(own.to_owned()),
+        _ if is_number => Ok(format!("v{bare}")),
+        _ if asked.starts_with("stable") || asked.starts_with("latest") => Ok(own.to_owned()),
+        _ => Err(format!(
+            "version {} doesn't match patterns for neither semantic version nor labels (stable, latest, ...)",
+            go_compat::quote(asked)
+        )),
+    }
+}

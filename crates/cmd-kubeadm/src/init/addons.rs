@@ -1,0 +1,83 @@
+//! The phase `addon`: CoreDNS and kube-proxy (`cmd/kubeadm/app/phases/addons`).
+
+use json::Value;
+use kube_api::kubeadm::OBJECTS;
+
+use super::Init;
+use super::files::address;
+use crate::configuration::merge;
+use crate::connection::put;
+use cmd_kubectl::failure::Failure;
+
+/// The kinds of these objects, and the paths under which they are created.
+const KINDS: [(&str, &str, &str); 9] = [
+    ("ConfigMap", "/api/v1", "configmaps"),
+    ("ServiceAccount", "/api/v1", "serviceaccounts"),
+    ("Service", "/api/v1", "services"),
+    ("Deployment", "/apis/apps/v1", "deployments"),
+    ("DaemonSet", "/apis/apps/v1", "daemonsets"),
+    ("ClusterRole", "/apis/rbac.authorization.k8s.io/v1", "clusterroles"),
+    ("ClusterRoleBinding", "/apis/rbac.authorization.k8s.io/v1", "clusterrolebindings"),
+    ("Role", "/apis/rbac.authorization.k8s.io/v1", "roles"),
+    ("RoleBinding", "/apis/rbac.authorization.k8s.io/v1", "rolebindings"),
+];
+
+pub async fn install(init: &Init) -> Result<(), Failure> {
+    let skipped = init.cli.flags.list("skip-phases");
+    for (part, shown) in [("coredns", "CoreDNS"), ("kube-proxy", "kube-proxy")] {
+        if skipped.iter().any(|name| *name == format!("addon/{part}")) {
+            continue;
+        }
+        if !init.settings.dry_run {
+            apply(init, part).await?;
+        }
+        init.say(format_args!("[addons] Applied essential addon: {shown}"));
+    }
+    Ok(())
+}
+
+/// Whether an object belongs to an addon.
+fn is_of(object: &Value, part: &str) -> bool {
+    let name = object["metadata"]["name"].as_str().unwrap_or_default();
+    match part {
+        "coredns" => name.contains("coredns") || name == "kube-dns",
+        _ => name.contains("kube-proxy") || name == "kubeadm:node-proxier",
+    }
+}
+
+/// Adapts the configurations of CoreDNS and kube-proxy to this cluster.
+fn adapt(object: &mut Value, init: &Init) {
+    let Some(Value::Object(data)) = object.get_mut("data") else { return };
+    let file = &init.settings.file;
+    if let (Some(Value::String(text)), Some(domain)) =
+        (data.get_mut("Corefile"), file.cluster["networking"]["dnsDomain"].as_str())
+    {
+        *text = text.replace("cluster.local", domain).into();
+    }
+    if let Some(Value::String(text)) = data.get_mut("kubeconfig.conf") {
+        *text = text.replace("172.18.0.10:6443", &init.outside).into();
+    }
+    if let Some(Value::String(text)) = data.get_mut("config.conf") {
+        let mut config = yaml::documents(text).unwrap_or_default().into_iter().next().unwrap_or_default();
+        config["clusterCIDR"] = init.settings.pod_subnet.as_str().into();
+        merge(&mut config, &file.proxy);
+        *text = yaml::write(&config).trim_end().into();
+    }
+}
+
+async fn apply(init: &Init, part: &str) -> Result<(), Failure> {
+    let client = init.client()?;
+    let names = address(&init.settings.service_subnet, 10);
+    let objects = OBJECTS.replace("10.96.0.10", &names).replace("RELEASE", &init.settings.version);
+    let mut objects = json::from_str(&objects).unwrap_or_default().into_items();
+    objects.iter_mut().for_each(|object| adapt(object, init));
+    for object in objects.iter().filter(|object| is_of(object, part)) {
+        let Some((_, root, plural)) = KINDS.iter().find(|(kind, ..)| object["kind"] == *kind) else { continue };
+        let path = match object["metadata"]["namespace"].as_str() {
+            Some(namespace) => format!("{root}/namespaces/{namespace}/{plural}"),
+            None => format!("{root}/{plural}"),
+        };
+        put(&client, &path, object).await?;
+    }
+    Ok(())
+}

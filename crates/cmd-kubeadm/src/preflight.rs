@@ -1,0 +1,106 @@
+//! The preflight checks (`cmd/kubeadm/app/preflight/checks.go`).
+
+use cmd_kubectl::cli::Cli;
+use cmd_kubectl::cmdline::Flag;
+use cmd_kubectl::failure::Failure;
+use program::transport::{CallError, Endpoint, Tls};
+use shell::{Either, race};
+
+/// The checks whose errors are ignored.
+pub static IGNORE: [Flag; 1] = [Flag::list(
+    "ignore-preflight-errors",
+    "checks whose errors will be shown as warnings, such as 'IsPrivilegedUser,Swap'; 'all' ignores errors from all checks",
+)];
+
+/// How long a port can take to respond before it counts as used, in microseconds.
+const PORT_PATIENCE: u64 = 500_000;
+/// The duration of the checks in microseconds.
+const LOOK: u64 = 200_000;
+
+/// The name of a check, and its error.
+pub struct Check {
+    name: String,
+    error: Option<String>,
+}
+
+/// Checks that no process listens on a port.
+pub async fn port(cli: &Cli, port: u16) -> Check {
+    // A server with TLS rejects a plain connection, so this tries both.
+    let mut is_free = false;
+    for tls in [None, Some(Tls { skip_verify: true, ..Tls::default() })] {
+        let to = Endpoint { host: "127.0.0.1".into(), port, tls };
+        let dialled = cli.transport.connect(cli.process.command_id(), &to);
+        match race(dialled, cli.process.sleep(PORT_PATIENCE)).await {
+            Either::First(Err(CallError::Tls(_))) => {}
+            Either::First(answer) => {
+                is_free = matches!(answer, Err(CallError::Refused | CallError::NoSuchHost(_)));
+                break;
+            }
+            // A process has accepted the connection without a response.
+            Either::Second(()) => break,
+        }
+    }
+    Check { name: format!("Port-{port}"), error: (!is_free).then(|| format!("Port {port} is in use")) }
+}
+
+/// Checks that a file does not exist.
+pub fn file_available(cli: &Cli, path: &str) -> Check {
+    let error = cli.process.fs().exists(path).then(|| format!("{path} already exists"));
+    Check { name: format!("FileAvailable-{}", path.replace('/', "-")), error }
+}
+
+/// Checks that a directory does not exist or is empty.
+pub fn dir_available(cli: &Cli, path: &str) -> Check {
+    let is_empty = cli.process.fs().list(path).is_ok_and(|entries| entries.is_empty());
+    let error = (cli.process.fs().exists(path) && !is_empty).then(|| format!("{path} is not empty"));
+    Check { name: format!("DirAvailable-{}", path.replace('/', "-")), error }
+}
+
+/// Checks that this kubeadm supports a release.
+pub fn release(version: &str, kubeadm: &str) -> Check {
+    let minor = |text: &str| text.split('.').nth(1).and_then(|minor| minor.parse::<u32>().ok()).unwrap_or(0);
+    let (asked, own) = (minor(version), minor(kubeadm));
+    let error = (asked > own).then(|| {
+        let (asked, own) = (version.trim_start_matches('v'), kubeadm.trim_start_matches('v'));
+        format!("Kubernetes version is greater than kubeadm version. Please consider to upgrade kubeadm. Kubernetes version: {asked}. Kubeadm version: {own}")
+    });
+    Check { name: "KubernetesVersion".into(), error }
+}
+
+/// Checks that the images of a release are available.
+pub fn images(version: &str) -> Check {
+    let missing = |image: &String| format!("failed to pull image {image}: {image}: not found");
+    let mut numbers = version.trim_start_matches('v').split('.').skip(1).map(|part| part.parse::<u32>().ok());
+    let (minor, patch) = (numbers.next().flatten().unwrap_or(0), numbers.next().flatten());
+    let is_there = patch.is_some_and(|patch| program::installed::newest(minor).is_some_and(|newest| patch <= newest));
+    let wanted = super::images::images(super::images::REPOSITORY, version);
+    let error = (!is_there).then(|| wanted.first().map(missing).unwrap_or_default());
+    Check { name: "ImagePull".into(), error }
+}
+
+/// Prints the errors.
+///
+/// # Errors
+/// A check has failed that is not ignored.
+pub async fn conclude(cli: &Cli, checks: Vec<Check>) -> Result<(), Failure> {
+    cli.process.sleep(LOOK).await;
+    let ignored: Vec<String> =
+        cli.flags.list("ignore-preflight-errors").iter().map(|name| name.to_lowercase()).collect();
+    let mut fatal = String::new();
+    for Check { name, error } in checks {
+        let Some(error) = error else { continue };
+        if ignored.iter().any(|known| *known == "all" || *known == name.to_lowercase()) {
+            cli.eprintln(format_args!("\t[WARNING {name}]: {error}"));
+        } else {
+            fatal.push_str(&format!("\t[ERROR {name}]: {error}\n"));
+        }
+    }
+    if fatal.is_empty() {
+        return Ok(());
+    }
+    cli.eprint(format!(
+        "[preflight] Some fatal errors occurred:\n{fatal}[preflight] If you know what you are doing, you can make a \
+         check non-fatal with `--ignore-preflight-errors=...`\n"
+    ));
+    Err(Failure::plain("preflight checks failed"))
+}

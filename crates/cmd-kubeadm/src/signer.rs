@@ -1,0 +1,30 @@
+//! Signs certificates with the CAs on the node.
+
+use machine_api::Certificate;
+use shell::Process;
+
+use crate::pki::AUTHORITIES;
+
+/// Creates a certificate and its key in PEM format. `place` returns the actual path of a file, which differs in a dry
+/// run.
+pub fn issue(process: &Process, certificate: &Certificate, place: &dyn Fn(&str) -> String) -> (String, String) {
+    issue_for(process, certificate, place, cmd_openssl::lifetime(certificate))
+}
+
+/// Like [`issue`], for a certificate that is valid for this time in seconds.
+pub fn issue_for(
+    process: &Process,
+    certificate: &Certificate,
+    place: &dyn Fn(&str) -> String,
+    seconds: i64,
+) -> (String, String) {
+    let is_own = certificate.subject == certificate.issuer;
+    let signer = AUTHORITIES.iter().find(|authority| authority.subject == certificate.issuer && !is_own);
+    let read = |path: &str| process.fs().read(&place(path)).ok();
+    let files = signer.and_then(|signer| Some((read(&signer.path())?, read(&signer.path().replace(".crt", ".key"))?)));
+    let files = files.as_ref().map(|(authority, key)| (authority.as_slice(), key.as_slice()));
+    let now = process.wall_clock().div_euclid(1_000_000);
+    let issued = cmd_openssl::of_kubeadm(certificate, files, process.random(), (now, now + seconds));
+    // Without a valid CA key, this creates an unsigned certificate with the right content.
+    issued.unwrap_or_else(|| certificate.short())
+}

@@ -1,0 +1,200 @@
+//! `kubeadm upgrade apply`: upgrades the first control plane node and the settings that the cluster shares
+//! (`cmd/kubeadm/app/phases/upgrade/staticpods.go`).
+
+use std::rc::Rc;
+
+use json::Value;
+
+use super::policy::faults;
+use super::{CONFIGURATION, check_health, cluster_version, read_configuration};
+use crate::connection::client;
+use crate::images::{REPOSITORY, version};
+use crate::init::files::of_kubelet;
+use crate::init::{Init, Settings, manifests};
+use crate::preflight;
+use cmd_kubectl::cli::Cli;
+use cmd_kubectl::client::{Body, Client};
+use cmd_kubectl::failure::Failure;
+
+/// The timeout for the restart of a component and the polling interval, in microseconds.
+const PATIENCE: u64 = 300_000_000;
+const PERIOD: u64 = 1_000_000;
+const PROXY: &str = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy";
+
+pub(super) async fn apply(cli: &Rc<Cli>) -> Result<(), Failure> {
+    let own = crate::release(cli);
+    let client = client(cli)?;
+    let config = read_configuration(cli, &client, "upgrade").await?;
+    let text = config["data"]["ClusterConfiguration"].as_str().unwrap_or_default().to_owned();
+    let wanted = match cli.args().first() {
+        Some(wanted) => version(wanted, &own).map_err(Failure::plain)?,
+        None => return Err(Failure::plain("missing one or more required arguments. Required arguments: [version]")),
+    };
+    cli.println("[upgrade/preflight] Running preflight checks");
+    let members = check_health(cli, &client).await?;
+    cli.println(format_args!("[upgrade/preflight] You have chosen to upgrade the cluster version to {wanted:?}"));
+    let cluster = cluster_version(&client).await?;
+    cli.println(format_args!("[upgrade/versions] Cluster version: {cluster}"));
+    cli.println(format_args!("[upgrade/versions] kubeadm version: {own}"));
+    let kubelets: Vec<String> = members.into_iter().map(|member| member.kubelet).collect();
+    let faults = faults(&cluster, &own, &wanted, &kubelets);
+    if !faults.is_empty() && !cli.flags.bool("force") {
+        let list: Vec<String> = faults.iter().map(|fault| format!("\n\t- {fault}")).collect();
+        let why = "[upgrade/version] FATAL: the --version argument is invalid due to these errors:\n";
+        return Err(Failure::plain(format!(
+            "error execution phase preflight: {why}{}\n\nCan be bypassed if you pass the --force flag",
+            list.concat()
+        )));
+    }
+    if !cli.flags.bool("yes") && !cli.flags.bool("dry-run") {
+        cli.print("[upgrade] Are you sure you want to proceed? [y/N]: ");
+        let answer = cli.process.stdin.read_line(64).await.ok().flatten().unwrap_or_default();
+        if !String::from_utf8_lossy(&answer).trim().eq_ignore_ascii_case("y") {
+            return Err(Failure::plain(
+                "error execution phase preflight: won't proceed; the user didn't answer (Y|y) in order to continue",
+            ));
+        }
+    }
+    cli.println("[upgrade/preflight] Pulling images required for setting up a Kubernetes cluster");
+    cli.println(
+        "[upgrade/preflight] This might take a minute or two, depending on the speed of your internet connection",
+    );
+    cli.println("[upgrade/preflight] You can also perform this action beforehand using 'kubeadm config images pull'");
+    preflight::conclude(cli, vec![preflight::images(&wanted)]).await?;
+    if cli.flags.bool("dry-run") {
+        cli.println(format_args!("[dryrun] Would upgrade the control plane of this node to {wanted:?}"));
+        return Ok(());
+    }
+    cli.process.sleep(6_000_000).await;
+    upgrade_control_plane(cli, &client, &text, &wanted).await?;
+    cli.println("[upload-config] Storing the configuration used in ConfigMap \"kubeadm-config\" in the \"kube-system\" Namespace");
+    let text = with_version(&text, &wanted);
+    patch(&client, CONFIGURATION, &json::json!({ "data": { "ClusterConfiguration": text } })).await?;
+    cli.println("[kubelet] Creating a ConfigMap \"kubelet-config\" in namespace kube-system with the configuration for the kubelets in the cluster");
+    cli.println("[upgrade/kubeconfig] The kubeconfig files for this node were successfully upgraded!");
+    write_kubelet_config(cli, &client).await?;
+    cli.println("[upgrade/bootstrap-token] Configuring the bootstrap token and cluster-info RBAC rules");
+    cli.println("[addons] Applied essential addon: CoreDNS");
+    let mut proxy = client.get(PROXY).await?;
+    proxy["spec"]["template"]["spec"]["containers"][0]["image"] = format!("{REPOSITORY}/kube-proxy:{wanted}").into();
+    client.send("PUT", PROXY, Body::Json(&proxy)).await?;
+    cli.println("[addons] Applied essential addon: kube-proxy");
+    cli.println(format_args!(
+        "\n[upgrade] SUCCESS! A control plane node of your cluster was upgraded to {wanted:?}.\n"
+    ));
+    cli.println("[upgrade] Now please proceed with upgrading the rest of the nodes by following the right order.");
+    Ok(())
+}
+
+async fn patch(client: &Client, path: &str, patch: &Value) -> Result<(), Failure> {
+    client.send("PATCH", path, Body::Patch("application/merge-patch+json", patch.to_string())).await.map(|_| ())
+}
+
+fn with_version(text: &str, version: &str) -> String {
+    let line = |line: &str| match line.starts_with("kubernetesVersion:") {
+        true => format!("kubernetesVersion: {version}\n"),
+        false => format!("{line}\n"),
+    };
+    text.lines().map(line).collect()
+}
+
+/// Replaces the kubelet's configuration with the cluster's one, after a backup.
+pub(super) async fn write_kubelet_config(cli: &Cli, client: &Client) -> Result<(), Failure> {
+    let files = cli.process.fs();
+    let shared = client.get("/api/v1/namespaces/kube-system/configmaps/kubelet-config").await?;
+    let Some((_, path, content)) = of_kubelet().into_iter().next_back() else { return Ok(()) };
+    let backup = format!("/etc/kubernetes/tmp/kubeadm-kubelet-config{}/config.yaml", cli.now());
+    let old = files.read(path).map(|content| content.to_vec()).unwrap_or_default();
+    cli.println(format_args!("[upgrade/backup] Backing up kubelet config file to {backup}"));
+    let content = shared["data"]["kubelet"].as_str().unwrap_or(content).to_owned();
+    let written = files.mkdir_all(shell::path::parent(&backup)).and_then(|()| files.write(&backup, old));
+    written.and_then(|()| files.write(path, content)).map_err(|why| Failure::plain(format!("open {path}: {why}")))?;
+    cli.println(format_args!("[kubelet-start] Writing kubelet configuration to file \"{path}\""));
+    cli.println("[upgrade/kubelet-config] The kubelet configuration for this node was successfully upgraded!");
+    Ok(())
+}
+
+/// Replaces the manifests one after the other, and waits for each component.
+///
+/// # Errors
+/// A component does not start.
+pub(super) async fn upgrade_control_plane(
+    cli: &Rc<Cli>,
+    client: &Rc<Client>,
+    config: &str,
+    wanted: &str,
+) -> Result<(), Failure> {
+    let node = cli.node.clone().ok_or_else(|| Failure::plain("this machine is no node"))?;
+    let settings = Settings { version: wanted.to_owned(), ..Settings::of_cluster(config, &*node) };
+    let init = Init::of(cli, &node, settings, false);
+    let files = cli.process.fs();
+    let failed = |why: &dyn std::fmt::Display| Failure::plain(format!("error execution phase control-plane: {why}"));
+    cli.println(format_args!(
+        "[upgrade/control-plane] Upgrading your static Pod-hosted control plane to version {wanted:?} (timeout: 5m0s)..."
+    ));
+    let backups = format!("/etc/kubernetes/tmp/kubeadm-backup-manifests-{}", cli.now());
+    let fresh = format!("/etc/kubernetes/tmp/kubeadm-upgraded-manifests{}", cli.now());
+    cli.println(format_args!("[upgrade/staticpods] Writing new Static Pod manifests to {fresh:?}"));
+    for name in ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"] {
+        cli.println(format_args!("[upgrade/staticpods] Preparing for {name:?} upgrade"));
+        let path = manifests::path(name);
+        let old = files.read(&path).map(|old| String::from_utf8_lossy(&old).into_owned()).unwrap_or_default();
+        let known = yaml::documents(&old).unwrap_or_default().into_iter().next().unwrap_or_default();
+        let mut new = manifests::pod(&init, name);
+        if name == "etcd" {
+            // Only the image of etcd can change.
+            let image = new["spec"]["containers"][0]["image"].clone();
+            let tag = |image: &Value| image.as_str().and_then(|image| image.rsplit(':').next()).map(str::to_owned);
+            if tag(&image) == tag(&known["spec"]["containers"][0]["image"]) {
+                cli.println("[upgrade/staticpods] Current and new manifests of etcd are equal, skipping upgrade");
+                continue;
+            }
+            new = known.clone();
+            new["spec"]["containers"][0]["image"] = image;
+        }
+        if new == known {
+            cli.println(format_args!(
+                "[upgrade/staticpods] Current and new manifests of {name} are equal, skipping upgrade"
+            ));
+            continue;
+        }
+        let backup = format!("{backups}/{name}.yaml");
+        let kept = files.mkdir_all(&backups).and_then(|()| files.write(&backup, old.into_bytes()));
+        kept.and_then(|()| files.write(&path, yaml::write(&new))).map_err(|why| failed(&why))?;
+        cli.println(format_args!(
+            "[upgrade/staticpods] Moving new manifest to {path:?} and backing up old manifest to {backup:?}"
+        ));
+        cli.println("[upgrade/staticpods] Waiting for the kubelet to restart the component");
+        cli.println("[upgrade/staticpods] This can take up to 5m0s");
+        let image = new["spec"]["containers"][0]["image"].as_str().unwrap_or_default();
+        if !is_up(cli, client, &format!("{name}-{}", node.name()), image).await {
+            let why = format!(
+                "couldn't upgrade control plane. kubeadm has tried to recover everything into the earlier state. Errors faced: timed out waiting for {name}"
+            );
+            if let Ok(old) = files.read(&backup) {
+                files.write(&path, old.to_vec()).map_err(|why| failed(&why))?;
+            }
+            return Err(failed(&why));
+        }
+        cli.println(format_args!("[apiclient] Found 1 Pods for label selector component={name}"));
+        cli.println(format_args!("[upgrade/staticpods] Component {name:?} upgraded successfully!"));
+    }
+    cli.println("[upgrade/control-plane] The control plane instance for this node was successfully upgraded!");
+    Ok(())
+}
+
+/// Waits until a static pod runs with an image. The API server may be unavailable meanwhile.
+async fn is_up(cli: &Cli, client: &Rc<Client>, pod: &str, image: &str) -> bool {
+    let path = format!("/api/v1/namespaces/kube-system/pods/{pod}");
+    let began = cli.process.now();
+    while cli.process.now() - began < PATIENCE {
+        cli.process.sleep(PERIOD).await;
+        let Ok(found) = client.get(&path).await else { continue };
+        let mut conditions = found["status"]["conditions"].as_array().into_iter().flatten();
+        let is_ready = conditions.any(|one| one["type"] == "Ready" && one["status"] == "True");
+        if found["spec"]["containers"][0]["image"] == image && is_ready {
+            return true;
+        }
+    }
+    false
+}

@@ -1,0 +1,66 @@
+//! Completes the arguments of commands. The names of objects come from the cluster ([`machine_api::Named`]).
+
+use crate::GLOBAL_FLAGS;
+use crate::cmdline::Found;
+use machine_api::Named;
+use shell::Candidate;
+
+/// The output formats of `kubectl get`.
+const FORMATS: [&str; 9] = [
+    "wide",
+    "yaml",
+    "json",
+    "name",
+    "jsonpath=",
+    "custom-columns=",
+    "go-template=",
+    "jsonpath-file=",
+    "custom-columns-file=",
+];
+
+/// The completions of a word after the words before it.
+pub fn complete(found: &Found, before: &[String], word: &str) -> Vec<Candidate> {
+    let named = |kind: &str, namespace: &str, lead: &str, begin: &str| {
+        vec![Candidate { text: Named { kind, namespace, lead, begin }.text(), help: String::new(), complete: true }]
+    };
+    match before.last().map(String::as_str) {
+        Some("-n" | "--namespace") => return named("namespaces", "", "", word),
+        Some(flag @ ("-c" | "--container")) => {
+            let words: Vec<String> = found.rest.iter().filter(|word| *word != flag).cloned().collect();
+            let chain = found.chain.clone();
+            let Ok(flags) = (Found { chain, rest: words }).flags(&GLOBAL_FLAGS) else { return Vec::new() };
+            let pod = flags.args.first().map_or("", |pod| pod.trim_start_matches("pods/").trim_start_matches("pod/"));
+            return named(&format!("pods/{pod}"), flags.text("namespace"), "", word);
+        }
+        Some("-o" | "--output") => {
+            let fits = FORMATS.iter().filter(|format| format.starts_with(word));
+            let candidate = |format: &&str| Candidate {
+                text: (*format).to_owned(),
+                help: String::new(),
+                complete: !format.ends_with('='),
+            };
+            return fits.map(candidate).collect();
+        }
+        _ => {}
+    }
+    // Incomplete flags say nothing about names.
+    let Ok(flags) = found.flags(&GLOBAL_FLAGS) else { return Vec::new() };
+    if flags.dash.is_some() {
+        return Vec::new();
+    }
+    let (command, namespace) = (found.command(), flags.text("namespace"));
+    if let Some((kind, begin)) = word.split_once('/') {
+        let is_name = ["TYPE", "RESOURCE"].iter().any(|word| command.usage.contains(word));
+        return if is_name { named(kind, namespace, &format!("{kind}/"), begin) } else { Vec::new() };
+    }
+    let first = flags.args.first().map(String::as_str);
+    match (command.usage, first) {
+        ("NODE", _) => named("nodes", "", "", word),
+        (usage, None) if usage.contains("(POD") => named("pods", namespace, "", word),
+        (usage, _) if usage.contains("(POD") => Vec::new(),
+        (usage, first) if ["TYPE", "RESOURCE", "NODE NAME"].iter().any(|word| usage.contains(word)) => {
+            named(first.unwrap_or_default(), namespace, "", word)
+        }
+        _ => Vec::new(),
+    }
+}

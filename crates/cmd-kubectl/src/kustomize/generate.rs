@@ -1,0 +1,127 @@
+//! Generates ConfigMaps and Secrets from literals and files (`api/internal/generators`).
+
+use base64::Engine;
+use json::{Map, Value, json};
+
+use super::{Directory, Item, list, text};
+use crate::failure::Failure;
+
+/// Adds the generated objects of a kustomization.
+pub(super) fn all(at: &Directory, kustomization: &Value, items: &mut Vec<Item>) -> Result<(), Failure> {
+    let common = &kustomization["generatorOptions"];
+    for (field, kind) in [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")] {
+        for source in list(&kustomization[field]) {
+            let item = one(at, source, common, kind)?;
+            let there = items.iter().position(|one| one.kind() == kind && one.first_name == item.first_name);
+            match (text(source, "behavior"), there) {
+                ("merge" | "replace", None) => {
+                    let words = format!("id resid.ResId {} does not exist; cannot merge or replace", item.id());
+                    return Err(Failure::plain(words));
+                }
+                ("merge", Some(at)) => {
+                    let old = &mut items[at].object;
+                    for field in ["data", "binaryData"] {
+                        for (key, value) in item.object[field].as_object().into_iter().flatten() {
+                            old[field][key] = value.clone();
+                        }
+                    }
+                }
+                ("replace", Some(at)) => items[at] = item,
+                (_, Some(_)) => {
+                    let words = format!("may not add resource with an already registered id: {}", item.id());
+                    return Err(Failure::plain(words));
+                }
+                (_, None) => items.push(item),
+            }
+        }
+    }
+    Ok(())
+}
+
+/// Encodes data in base64, with line breaks if it is long.
+fn encoded(content: &[u8]) -> String {
+    const LINE: usize = 70;
+    let text = base64::engine::general_purpose::STANDARD.encode(content);
+    if text.len() < LINE {
+        return text;
+    }
+    let mut lines = String::new();
+    for (at, letter) in text.chars().enumerate() {
+        if at > 0 && at % LINE == 0 {
+            lines.push('\n');
+        }
+        lines.push(letter);
+    }
+    lines + "\n"
+}
+
+fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Item, Failure> {
+    let name = text(source, "name");
+    if name.is_empty() {
+        let words = format!("generator of a {kind} without a name");
+        return Err(Failure::plain(words));
+    }
+    let (mut data, mut binary): (Map, Map) = Default::default();
+    let mut put = |key: &str, value: &[u8]| {
+        if data.contains_key(key) || binary.contains_key(key) {
+            let words = format!("cannot add key {key}, another key by that name already exists: {name}");
+            return Err(Failure::plain(words));
+        }
+        match std::str::from_utf8(value) {
+            Ok(text) if kind == "ConfigMap" => data.insert(key, text.into()),
+            Err(_) if kind == "ConfigMap" => binary.insert(key, encoded(value).into()),
+            _ => data.insert(key, encoded(value).into()),
+        };
+        Ok(())
+    };
+    let missing = |what: &str, files: &[&str], why: String| {
+        Failure::plain(format!("loading KV pairs: {what}: [{}]: {why}", files.join(" ")))
+    };
+    let environments: Vec<&str> =
+        list(&source["envs"]).iter().chain([&source["env"]]).filter_map(Value::as_str).collect();
+    for file in &environments {
+        let content = at.read(file).map_err(|why| missing("env source files", &environments, why))?;
+        for line in content.lines().map(str::trim_start).filter(|line| !line.is_empty() && !line.starts_with('#')) {
+            let (key, value) = line.split_once('=').unwrap_or((line, ""));
+            put(key, value.as_bytes())?;
+        }
+    }
+    for pair in list(&source["literals"]).iter().filter_map(Value::as_str) {
+        let Some((key, value)) = pair.split_once('=') else {
+            let words = format!("loading KV pairs: literal sources: invalid literal source {pair}, expected key=value");
+            return Err(Failure::plain(words));
+        };
+        put(key, value.trim_matches(['"', '\'']).as_bytes())?;
+    }
+    let files: Vec<&str> = list(&source["files"]).iter().filter_map(Value::as_str).collect();
+    for file in &files {
+        let (key, path) = file.split_once('=').unwrap_or((file.rsplit('/').next().unwrap_or(file), file));
+        put(key, &at.bytes(path).map_err(|why| missing("file sources", &files, why))?)?;
+    }
+    let mut object = json!({"apiVersion": "v1", "kind": kind, "metadata": {"name": name}});
+    for (field, mut content) in [("data", data), ("binaryData", binary)] {
+        if !content.is_empty() {
+            content.sort_keys();
+            object[field] = content.into();
+        }
+    }
+    if kind == "Secret" {
+        object["type"] = if source["type"].is_string() { source["type"].clone() } else { "Opaque".into() };
+    }
+    if source["namespace"].is_string() {
+        object["metadata"]["namespace"] = source["namespace"].clone();
+    }
+    let own = &source["options"];
+    for (field, from) in [("labels", "labels"), ("annotations", "annotations")] {
+        for options in [common, own] {
+            for (key, value) in options[from].as_object().into_iter().flatten() {
+                object["metadata"][field][key] = value.clone();
+            }
+        }
+    }
+    if [common, own].iter().any(|options| options["immutable"] == true) {
+        object["immutable"] = true.into();
+    }
+    let plain = [common, own].iter().any(|options| options["disableNameSuffixHash"] == true);
+    Ok(Item { is_hashed: !plain, ..Item::new(object) })
+}

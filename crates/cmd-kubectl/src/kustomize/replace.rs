@@ -1,0 +1,285 @@
+//! Copies values between objects: `replacements`, and the older `vars` (`api/filters/replacement`,
+//! `api/filters/refvar`).
+
+use json::{Map, Value};
+
+use super::{Directory, Item, list, text};
+use crate::failure::Failure;
+
+/// Fields in which variables are replaced, including nested ones (`api/konfig/builtinpluginconsts/varreference.go`).
+const WITH_VARIABLES: [&str; 10] =
+    ["annotations", "args", "command", "host", "hosts", "labels", "mountPath", "port", "server", "value"];
+
+/// A step in the path to a field.
+enum Step {
+    /// A field, or an index in a list.
+    Name(String),
+    /// The items of a list that have a field with this value: `[name=web]`.
+    Where(String, String),
+    /// All items: `*`.
+    Every,
+}
+
+/// Parses a path such as `spec.containers.[name=web].image`. An escaped dot is part of a name.
+fn steps(path: &str) -> Vec<Step> {
+    let (mut parts, mut inside, mut escaped) = (vec![String::new()], false, false);
+    for c in path.chars() {
+        let part = parts.last_mut().expect("there is always a last part");
+        match c {
+            '\\' if !escaped => {
+                escaped = true;
+                continue;
+            }
+            '.' if !inside && !escaped => parts.push(String::new()),
+            _ => {
+                inside = c == '[' || inside && c != ']';
+                part.push(c);
+            }
+        }
+        escaped = false;
+    }
+    let step = |part: String| match part.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')) {
+        Some(inner) => match inner.split_once('=') {
+            Some((field, value)) => Step::Where(field.to_owned(), value.to_owned()),
+            None => Step::Name(inner.to_owned()),
+        },
+        None if part == "*" => Step::Every,
+        None => Step::Name(part),
+    };
+    parts.into_iter().filter(|part| !part.is_empty()).map(step).collect()
+}
+
+/// Changes all fields that match a path, and returns their number. With `create`, missing fields are created.
+fn each(value: &mut Value, path: &[Step], create: bool, change: &mut dyn FnMut(&mut Value)) -> usize {
+    let Some((step, rest)) = path.split_first() else {
+        change(value);
+        return 1;
+    };
+    if create && value.is_null() {
+        *value = Value::Object(Map::new());
+    }
+    match (step, value) {
+        (Step::Name(name), Value::Object(fields)) => {
+            if create && !fields.contains_key(name) {
+                fields.insert(name.clone(), Value::Null);
+            }
+            fields.get_mut(name).map_or(0, |inner| each(inner, rest, create, change))
+        }
+        (Step::Name(name), Value::Array(all)) => {
+            let inner = name.parse::<usize>().ok().and_then(|at| all.get_mut(at));
+            inner.map_or(0, |inner| each(inner, rest, create, change))
+        }
+        (Step::Where(field, wanted), Value::Array(all)) => {
+            let fits = |one: &&mut Value| scalar(&one[field.as_str()]).as_ref() == Some(wanted);
+            all.iter_mut().filter(fits).map(|inner| each(inner, rest, create, change)).sum()
+        }
+        (Step::Every, Value::Array(all)) => all.iter_mut().map(|inner| each(inner, rest, create, change)).sum(),
+        (Step::Every, Value::Object(fields)) => {
+            fields.values_mut().map(|inner| each(inner, rest, create, change)).sum()
+        }
+        _ => 0,
+    }
+}
+
+/// A scalar value as text.
+fn scalar(value: &Value) -> Option<String> {
+    match value {
+        Value::String(text) => Some(text.to_string()),
+        Value::Number(_) | Value::Bool(_) => Some(value.to_string()),
+        _ => None,
+    }
+}
+
+/// Whether a selector matches an object, by its current or original name.
+fn is_selected(item: &Item, selector: &Value) -> bool {
+    let (group, version) =
+        text(&item.object, "apiVersion").split_once('/').unwrap_or(("", text(&item.object, "apiVersion")));
+    let fits = |field: &str, own: &[&str]| match text(selector, field) {
+        "" => true,
+        wanted => own.contains(&wanted),
+    };
+    fits("group", &[group])
+        && fits("version", &[version])
+        && fits("kind", &[item.kind()])
+        && fits("name", &[item.name(), &item.first_name])
+        && fits("namespace", &[item.namespace()])
+}
+
+/// Formats a selector as `Deployment.v1.apps/web.dev`, with placeholders for missing parts.
+fn shown(selector: &Value) -> String {
+    let part = |field: &str, missing: &str| match text(selector, field) {
+        "" => missing.to_owned(),
+        value => value.to_owned(),
+    };
+    let (kind, version, group) = (part("kind", "[noKind]"), part("version", "[noVer]"), part("group", "[noGrp]"));
+    format!("{kind}.{version}.{group}/{}.{}", part("name", "[noName]"), part("namespace", "[noNs]"))
+}
+
+/// Applies the replacements of a kustomization.
+pub(super) fn all(directory: &Directory<'_>, kustomization: &Value, items: &mut [Item]) -> Result<(), Failure> {
+    for entry in list(&kustomization["replacements"]) {
+        let path = text(entry, "path");
+        if path.is_empty() {
+            one(entry, items)?;
+            continue;
+        }
+        let content = directory.read(path).map_err(Failure::plain)?;
+        for document in yaml::documents(&content).map_err(Failure::plain)? {
+            match &document {
+                Value::Array(entries) => entries.iter().try_for_each(|entry| one(entry, items))?,
+                entry => one(entry, items)?,
+            }
+        }
+    }
+    Ok(())
+}
+
+fn one(entry: &Value, items: &mut [Item]) -> Result<(), Failure> {
+    let value = match &entry["sourceValue"] {
+        Value::Null => source(&entry["source"], items)?,
+        value => value.clone(),
+    };
+    for target in list(&entry["targets"]) {
+        let options = &target["options"];
+        let create = options["create"] == true;
+        let is_rejected = |item: &Item| list(&target["reject"]).iter().any(|selector| is_selected(item, selector));
+        for item in items.iter_mut().filter(|item| is_selected(item, &target["select"]) && !is_rejected(item)) {
+            let paths = list(&target["fieldPaths"]).iter().filter_map(Value::as_str);
+            for path in paths.chain(target["fieldPaths"].is_null().then_some("metadata.name")) {
+                let found = each(&mut item.object, &steps(path), create, &mut |field| put(field, &value, options));
+                if found == 0 {
+                    let path = go_compat::quote(path);
+                    return Err(Failure::plain(format!("unable to find field {path} in replacement target")));
+                }
+            }
+        }
+    }
+    Ok(())
+}
+
+/// The value to copy.
+fn source(source: &Value, items: &mut [Item]) -> Result<Value, Failure> {
+    let path = if text(source, "fieldPath").is_empty() { "metadata.name" } else { text(source, "fieldPath") };
+    let mut found = items.iter_mut().filter(|item| is_selected(item, source));
+    let item = match (found.next(), found.next()) {
+        (None, _) => return Err(Failure::plain(format!("nothing selected by {}", shown(source)))),
+        (Some(_), Some(_)) => {
+            return Err(Failure::plain(format!("multiple matches for selector {}:{path}", shown(source))));
+        }
+        (Some(item), None) => item,
+    };
+    let mut value = None;
+    each(&mut item.object, &steps(path), false, &mut |field| value = Some(field.clone()));
+    let missing = || format!("fieldPath `{path}` is missing for replacement source {}", shown(source));
+    let value = value.ok_or_else(|| Failure::plain(missing()))?;
+    let delimiter = text(&source["options"], "delimiter");
+    if delimiter.is_empty() {
+        return Ok(value);
+    }
+    let (whole, index) = (scalar(&value).unwrap_or_default(), source["options"]["index"].as_u64().unwrap_or(0));
+    let part = whole.split(delimiter).nth(index as usize).map(Value::from);
+    part.ok_or_else(|| Failure::plain(format!("options.index {index} is out of bounds for value {whole}")))
+}
+
+/// Replaces the value of a field, or the part of its text that the options select. The type of the field is kept.
+fn put(field: &mut Value, value: &Value, options: &Value) {
+    let delimiter = text(options, "delimiter");
+    let (old, new) = (scalar(field), scalar(value));
+    *field = match (old, new) {
+        (Some(old), Some(new)) if !delimiter.is_empty() => {
+            let mut parts: Vec<&str> = old.split(delimiter).collect();
+            let index = options["index"].as_i64().unwrap_or(0);
+            match usize::try_from(index) {
+                Err(_) => parts.insert(0, &new),
+                Ok(index) if index >= parts.len() => parts.push(&new),
+                Ok(index) => parts[index] = &new,
+            }
+            parts.join(delimiter).into()
+        }
+        (Some(_), Some(new)) if field.is_string() => new.into(),
+        (Some(_), Some(new)) => json::from_str(&new).unwrap_or_else(|_| new.into()),
+        _ => value.clone(),
+    };
+}
+
+/// Replaces `$(NAME)` with the values of variables.
+pub(super) fn variables(variables: &[Value], items: &mut [Item]) -> Result<(), Failure> {
+    let mut values = Vec::new();
+    for variable in variables {
+        let (name, object) = (text(variable, "name"), &variable["objref"]);
+        let path = text(&variable["fieldref"], "fieldpath");
+        let path = if path.is_empty() { "metadata.name".to_owned() } else { path.replace('[', ".").replace(']', "") };
+        let fits = |item: &&mut Item| {
+            let version = text(object, "apiVersion");
+            is_selected(item, object) && (version.is_empty() || version == text(&item.object, "apiVersion"))
+        };
+        let mut value = None;
+        if let Some(item) = items.iter_mut().find(fits) {
+            each(&mut item.object, &steps(&path), false, &mut |field| value = scalar(field));
+        }
+        let Some(value) = value else {
+            let (group, version) =
+                text(object, "apiVersion").split_once('/').unwrap_or(("[noGrp]", text(object, "apiVersion")));
+            let words = "cannot be mapped to a field in the set of known resources";
+            let kind = text(object, "kind");
+            return Err(Failure::plain(format!("var '{{{name} {kind}.{version}.{group} {{{path}}}}}' {words}")));
+        };
+        values.push((format!("$({name})"), value));
+    }
+    if !values.is_empty() {
+        items.iter_mut().for_each(|item| fill_in(&mut item.object, false, &values));
+    }
+    Ok(())
+}
+
+fn fill_in(value: &mut Value, here: bool, values: &[(String, String)]) {
+    match value {
+        Value::String(text) if here && text.contains("$(") => {
+            for (name, value) in values {
+                *text = text.replace(name, value).into();
+            }
+        }
+        Value::Array(all) => all.iter_mut().for_each(|one| fill_in(one, here, values)),
+        Value::Object(fields) => {
+            for (name, inner) in fields.iter_mut() {
+                fill_in(inner, here || WITH_VARIABLES.contains(&name.as_str()), values);
+            }
+        }
+        _ => {}
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use json::json;
+
+    #[track_caller]
+    fn check(path: &str, create: bool, expected: (usize, Value)) {
+        let mut object = json!({"a": {"b.c": [{"name": "x", "v": 1}, {"name": "y", "v": "1"}]}});
+        let found = each(&mut object, &steps(path), create, &mut |field| put(field, &json!("7"), &json!({})));
+        assert_eq!((found, object["a"].clone()), expected, "{path}");
+    }
+
+    #[test]
+    fn replacement_path_selects_fields_and_list_items() {
+        let of = |x: Value, y: Value| json!({"b.c": [{"name": "x", "v": x}, {"name": "y", "v": y}]});
+        check("a.b\\.c.[name=y].v", false, (1, of(json!(1), json!("7"))));
+        check("a.b\\.c.0.v", false, (1, of(json!(7), json!("1"))));
+        check("a.b\\.c.*.v", false, (2, of(json!(7), json!("7"))));
+        check("a.d", false, (0, of(json!(1), json!("1"))));
+        let mut made = of(json!(1), json!("1"));
+        made["d"] = json!({"e": "7"});
+        check("a.d.e", true, (1, made));
+    }
+
+    #[test]
+    fn replacement_can_change_one_part_of_a_delimited_value() {
+        let changed = |index: i64| {
+            let mut field = json!("a/b/c");
+            put(&mut field, &json!("x"), &json!({"delimiter": "/", "index": index}));
+            field
+        };
+        assert_eq!([-1, 0, 1, 3].map(changed), [json!("x/a/b/c"), json!("x/b/c"), json!("a/x/c"), json!("a/b/c/x")]);
+    }
+}

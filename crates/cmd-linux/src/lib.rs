@@ -1,0 +1,91 @@
+//! The tools of a Linux machine that use its network, its packages or its services. Those that only need files and
+//! streams are in the crate `shell`.
+
+#![forbid(unsafe_code)]
+
+mod busybox;
+mod curl;
+mod service;
+mod system;
+
+use program::Tool;
+
+use service::{Node, crictl, ctr, dmesg, executor, journalctl, kubelet, systemctl};
+use system::{
+    accounts, apparmor, git, hosts, ip, kernel, lookup, packages, ping, processes, resources, sockets, wget, yq,
+};
+
+pub use busybox::OLD_NSLOOKUP;
+
+/// The tools of this crate. To add one, give it a file and a row here.
+pub static TOOLS: &[Tool] = &[
+    Tool::instant(&["aa-status"], apparmor::status),
+    Tool::instant(&["apk"], packages::apk).only_in_containers(),
+    Tool::new(&["apparmor_parser"], |process, _| Box::pin(async move { apparmor::parser(&process).await })),
+    Tool::instant(&["apt", "apt-get", "dpkg"], packages::run).also_in_containers(),
+    Tool::instant(&["apt-cache", "apt-mark"], packages::run),
+    Tool::new(&["arp", "ifconfig", "route"], |process, env| {
+        Box::pin(async move { ip::old::run(&process, &env).await })
+    }),
+    Tool::new(&["containerd"], |process, _| Box::pin(ctr::daemon(process))).on_nodes(),
+    Tool::new(&["cri-dockerd"], |process, _| Box::pin(system::cri_dockerd(process))).not_installed(),
+    Tool::new(&["crictl"], |process, env| Box::pin(crictl::run(process, Node::of(&env)))).on_nodes(),
+    Tool::new(&["ctr"], |process, env| Box::pin(ctr::run(process, Node::of(&env)))).on_nodes(),
+    Tool::new(&["curl"], |process, env| Box::pin(curl::run(process, env.transport.clone()))).also_in_containers(),
+    Tool::instant(&["df"], resources::df).also_in_containers(),
+    Tool::new(&["dig", "getent", "host", "nslookup"], |process, env| {
+        Box::pin(async move { lookup::run(&process, &env).await })
+    }),
+    Tool::new(&["dmesg"], |process, env| Box::pin(dmesg::run(process, Node::of(&env)))).on_nodes(),
+    Tool::instant(&["du"], resources::du).also_in_containers(),
+    Tool::instant(&["free"], resources::free).also_in_containers(),
+    Tool::new(&["git"], |process, _| Box::pin(async move { git::run(&process).await })),
+    Tool::new(&["gpg"], |process, _| Box::pin(async move { packages::gpg(&process).await })),
+    Tool::instant(&["groupadd", "groupdel", "passwd", "useradd", "userdel", "usermod"], accounts::change),
+    Tool::instant(&["hostnamectl"], hosts::hostnamectl),
+    Tool::instant(&["install"], accounts::install),
+    Tool::new(&["ip"], |process, env| Box::pin(async move { ip::run(&process, &env).await })).also_in_containers(),
+    Tool::new(&["iptables", "iptables-save"], |process, env| {
+        Box::pin(async move { ip::firewall::run(&process, &env).await })
+    }),
+    Tool::new(&["journalctl"], |process, env| Box::pin(journalctl::run(process, Node::of(&env)))),
+    Tool::instant(&["kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler"], system::component)
+        .not_installed(),
+    Tool::new(&["kubelet"], |process, _| Box::pin(kubelet::run(process))),
+    Tool::instant(&["lsb_release"], hosts::lsb_release),
+    Tool::instant(&["lsblk", "swapoff", "swapon"], resources::disks),
+    Tool::instant(&["lsmod", "modprobe"], kernel::modules),
+    Tool::instant(&["mount", "nproc"], resources::disks).also_in_containers(),
+    Tool::new(&["nc", "ncat", "telnet"], |process, env| Box::pin(async move { sockets::nc(&process, &env).await })),
+    Tool::new(&["netstat", "ss"], |process, env| Box::pin(async move { sockets::run(&process, &env).await }))
+        .also_in_containers(),
+    Tool::new(&["ping"], |process, env| Box::pin(async move { ping::run(&process, &env).await })).also_in_containers(),
+    Tool::new(&["ps"], |process, env| Box::pin(async move { processes::ps(&process, &env).await }))
+        .also_in_containers(),
+    Tool::new(&["reboot"], |process, env| Box::pin(systemctl::run_reboot(process, Node::of(&env))))
+        .on_nodes()
+        .in_directory("/usr/sbin"),
+    Tool::new(&["service"], |process, _| Box::pin(async move { processes::service(&process).await })),
+    Tool::new(&["su", "sudo"], |process, _| Box::pin(accounts::run_as(process))),
+    Tool::instant(&["sysctl"], kernel::sysctl),
+    Tool::new(&["systemctl"], |process, env| Box::pin(systemctl::run(process, Node::of(&env)))),
+    Tool::new(&["systemd-executor"], |process, _| Box::pin(executor::run(process))).in_directory("/lib/systemd"),
+    Tool::new(&["top"], |process, _| Box::pin(async move { resources::top(&process).await })).also_in_containers(),
+    Tool::instant(&["uptime", "w", "who"], resources::uptime),
+    Tool::new(&["wget"], |process, _| Box::pin(async move { wget::run(&process).await })),
+    Tool::new(&["yq"], |process, _| Box::pin(async move { yq::run(&process).await })),
+    // Images have other versions of these.
+    Tool::new(&["dig"], |process, env| Box::pin(busybox::names::dig(process, env.transport.clone())))
+        .only_in_containers(),
+    Tool::new(&["getent"], |process, env| Box::pin(busybox::names::getent(process, env.transport.clone())))
+        .only_in_containers(),
+    Tool::new(&["host"], |process, env| Box::pin(busybox::names::host(process, env.transport.clone())))
+        .only_in_containers(),
+    Tool::new(&["nc"], |process, env| Box::pin(busybox::nc::run(process, env.transport.clone()))).only_in_containers(),
+    Tool::new(&["nslookup"], |process, env| Box::pin(busybox::names::nslookup(process, env.transport.clone())))
+        .only_in_containers(),
+    Tool::new(&[OLD_NSLOOKUP], |process, env| Box::pin(busybox::names::old_nslookup(process, env.transport.clone())))
+        .only_in_containers(),
+    Tool::new(&["wget"], |process, env| Box::pin(busybox::wget::run(process, env.transport.clone())))
+        .only_in_containers(),
+];

@@ -1,0 +1,391 @@
+//! `systemctl`: starts, stops and shows services.
+
+use calendar::rfc3339;
+use machine_api::Unit;
+use shell::{Process, Signal};
+
+use super::executor::{self, PATH};
+use super::journalctl;
+use super::node::Node;
+use super::unit::{DIRECTORIES, State, full_name, load};
+
+/// The polling interval and the timeout of a change, in microseconds (systemd: `DefaultTimeoutStopSec`).
+const POLL: u64 = 50_000;
+const PATIENCE: u64 = 90_000_000;
+/// The number of journal lines in `status`.
+const TAIL: usize = 10;
+
+/// The exit codes of systemd, which follow the LSB.
+const NOT_RUNNING: i32 = 3;
+const NO_SUCH_UNIT: i32 = 4;
+const NOT_LOADED: i32 = 5;
+
+/// The parsed command line.
+#[derive(Default)]
+struct Line {
+    words: Vec<String>,
+    now: bool,
+    all: bool,
+    quiet: bool,
+    lines: Option<usize>,
+    state: String,
+    properties: Vec<String>,
+    value_only: bool,
+}
+
+impl Line {
+    fn read(args: &[String]) -> Self {
+        let mut line = Self::default();
+        let mut words = args.iter();
+        while let Some(word) = words.next() {
+            let (name, value) = word.split_once('=').map_or((word.as_str(), None), |(name, value)| (name, Some(value)));
+            let mut value = || value.map(str::to_owned).or_else(|| words.next().cloned()).unwrap_or_default();
+            match name {
+                "--now" => line.now = true,
+                "-a" | "--all" => line.all = true,
+                "-q" | "--quiet" => line.quiet = true,
+                "-n" | "--lines" => line.lines = value().parse().ok(),
+                "--state" => line.state = value(),
+                "--failed" => line.state = "failed".into(),
+                "-t" | "--type" | "-o" | "--output" => drop(value()),
+                "-p" | "--property" => line.properties.extend(value().split(',').map(str::to_owned)),
+                "--value" => line.value_only = true,
+                name if name.starts_with('-') => {}
+                _ => line.words.push(word.clone()),
+            }
+        }
+        line
+    }
+}
+
+/// `reboot`, which is another name for `systemctl reboot`.
+pub async fn run_reboot(mut process: Process, node: Node) -> i32 {
+    process.args = ["systemctl", "reboot"].map(str::to_owned).to_vec();
+    run(process, node).await
+}
+
+pub async fn run(process: Process, node: Node) -> i32 {
+    let line = Line::read(&process.args[1..]);
+    let (command, names) =
+        line.words.split_first().map_or(("list-units", &[][..]), |(first, rest)| (first.as_str(), rest));
+    match command {
+        "daemon-reload" | "daemon-reexec" | "reset-failed" => return 0,
+        "list-units" => return list(&process, &node, &line, false).await,
+        "list-unit-files" => return list(&process, &node, &line, true).await,
+        "reboot" | "poweroff" | "halt" => return reboot(&process, &node, command).await,
+        "status" if names.is_empty() => return list(&process, &node, &line, false).await,
+        _ if names.is_empty() => {
+            process.eprint("Too few arguments.\n");
+            return 1;
+        }
+        _ => {}
+    }
+    let mut code = 0;
+    for name in names {
+        let name = full_name(name);
+        let Some(unit) = load(&process, &name) else {
+            code = missing(&process, command, &name, line.quiet).await;
+            continue;
+        };
+        let Some(result) = carry_out(&process, &node, &line, command, &unit).await else {
+            process.eprint(format!("Unknown command verb '{command}'.\n"));
+            return 1;
+        };
+        code = code.max(result);
+    }
+    code
+}
+
+/// Runs a command for a unit; `None` if the command is unknown.
+async fn carry_out(process: &Process, node: &Node, line: &Line, command: &str, unit: &Unit) -> Option<i32> {
+    let is_up = |state: &State| i32::from(!state.is_up());
+    Some(match command {
+        "start" | "stop" | "restart" | "reload" | "reload-or-restart" | "try-restart" => {
+            let verb = if command.contains("re") { "restart" } else { command };
+            let is_down = command == "try-restart" && is_up(&state_of(process, unit, node).await) != 0;
+            if is_down { 0 } else { change(process, node, verb, unit).await }
+        }
+        "status" => status(process, unit, node, line).await,
+        "enable" => {
+            enable(process, unit);
+            if line.now { change(process, node, "start", unit).await } else { 0 }
+        }
+        "disable" => {
+            let link = wanted(unit);
+            if process.fs().remove_file(&link).is_ok() {
+                process.eprint(format!("Removed '{link}'.\n"));
+            }
+            if line.now { change(process, node, "stop", unit).await } else { 0 }
+        }
+        "is-active" | "is-failed" => {
+            let state = state_of(process, unit, node).await;
+            if !line.quiet {
+                process.print(format!("{}\n", state.active)).await;
+            }
+            match command {
+                "is-active" if state.active == "active" => 0,
+                "is-active" => NOT_RUNNING,
+                _ => i32::from(state.active != "failed"),
+            }
+        }
+        "is-enabled" => {
+            let enabled = process.fs().exists(&wanted(unit));
+            process.print(if enabled { "enabled\n" } else { "disabled\n" }).await;
+            i32::from(!enabled)
+        }
+        "cat" => {
+            for (number, path) in std::iter::once(&unit.path).chain(&unit.drop_ins).enumerate() {
+                let text = process.fs().read(path).unwrap_or_default();
+                let text = String::from_utf8_lossy(&text);
+                let blank = if number > 0 { "\n" } else { "" };
+                process.print(format!("{blank}# {path}\n{}\n", text.trim_end())).await;
+            }
+            0
+        }
+        "show" => {
+            show(process, unit, node, line).await;
+            0
+        }
+        _ => return None,
+    })
+}
+
+async fn change(process: &Process, node: &Node, verb: &str, unit: &Unit) -> i32 {
+    if node.has(&unit.name) {
+        node.ask(&["systemctl", verb, &unit.name]).await;
+        // Returns after the change has taken effect.
+        process.sleep(POLL).await;
+        return 0;
+    }
+    if verb != "start" {
+        stop(process, unit).await;
+    }
+    if verb == "stop" { 0 } else { start(process, unit).await }
+}
+
+async fn missing(process: &Process, command: &str, name: &str, is_quiet: bool) -> i32 {
+    if matches!(command, "is-active" | "is-failed") {
+        process.print(if is_quiet { "" } else { "inactive\n" }).await;
+        return NO_SUCH_UNIT;
+    }
+    if matches!(command, "status" | "cat" | "is-enabled") {
+        process.eprint(match command {
+            "cat" => format!("No files found for {name}.\n"),
+            "is-enabled" => format!("Failed to get unit file state for {name}: No such file or directory\n"),
+            _ => format!("Unit {name} could not be found.\n"),
+        });
+        return if command == "cat" || command == "is-enabled" { 1 } else { NO_SUCH_UNIT };
+    }
+    if matches!(command, "enable" | "disable") {
+        process.eprint(format!("Failed to {command} unit: Unit file {name} does not exist.\n"));
+        return 1;
+    }
+    process.eprint(format!("Failed to {command} {name}: Unit {name} not found.\n"));
+    NOT_LOADED
+}
+
+fn wanted(unit: &Unit) -> String {
+    format!("/etc/systemd/system/multi-user.target.wants/{}", unit.name)
+}
+
+fn enable(process: &Process, unit: &Unit) {
+    let link = wanted(unit);
+    if process.fs().exists(&link) {
+        return;
+    }
+    let files = process.fs();
+    if files.mkdir_all(shell::path::parent(&link)).and_then(|()| files.write(&link, unit.path.clone())).is_ok() {
+        process.eprint(format!("Created symlink '{link}' → '{}'.\n", unit.path));
+    }
+}
+
+async fn start(process: &Process, unit: &Unit) -> i32 {
+    if State::read(process, &unit.name).is_up() {
+        return 0;
+    }
+    if unit.command.is_empty() {
+        let name = &unit.name;
+        process.eprint(format!("Failed to start {name}: Unit {name} has a bad unit file setting.\nSee system logs and 'systemctl status {name}' for details.\n"));
+        return 1;
+    }
+    State { active: "activating".into(), since: process.now(), ..State::default() }.write(process, &unit.name);
+    let argv = vec![PATH.to_owned(), unit.name.clone()];
+    // A service does not inherit the environment of the shell that starts it.
+    let env = [("PATH".to_owned(), "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin".to_owned())].into();
+    if process.spawn_daemon(argv, env, shell::Writer::null(), shell::Writer::null()).is_err() {
+        return 1;
+    }
+    let began = process.now();
+    while State::read(process, &unit.name).active == "activating" && process.now() - began < PATIENCE {
+        process.sleep(POLL).await;
+    }
+    if State::read(process, &unit.name).active == "active" {
+        return 0;
+    }
+    let name = &unit.name;
+    process.eprint(format!("Job for {name} failed because the control process exited with error code.\nSee \"systemctl status {name}\" and \"journalctl -xeu {name}\" for details.\n"));
+    1
+}
+
+async fn stop(process: &Process, unit: &Unit) -> i32 {
+    let state = State::read(process, &unit.name);
+    if !state.is_up() {
+        return 0;
+    }
+    State { stopping: true, ..state.clone() }.write(process, &unit.name);
+    executor::write(process, &unit.name, "systemd[1]", &format!("Stopping {}...", unit.description));
+    process.kill(state.pid, Signal::Term);
+    let began = process.now();
+    while State::read(process, &unit.name).is_up() {
+        if process.now() - began > PATIENCE {
+            process.kill(state.pid, Signal::Kill);
+        }
+        process.sleep(POLL).await;
+    }
+    executor::write(process, &unit.name, "systemd[1]", &format!("Stopped {}.", unit.description));
+    0
+}
+
+/// Reboots the machine, which ends all login sessions on it.
+async fn reboot(process: &Process, node: &Node, command: &str) -> i32 {
+    if command != "reboot" || node.ask(&["systemctl", "reboot"]).await.is_none() {
+        process.eprint(format!(
+            "Failed to {command}: the machines of this world can only be rebooted, as nodes of a cluster\n"
+        ));
+        return 1;
+    }
+    0
+}
+
+async fn state_of(process: &Process, unit: &Unit, node: &Node) -> State {
+    if node.has(&unit.name) { node.state(&unit.name).await } else { State::read(process, &unit.name) }
+}
+
+/// `list-units` and `list-unit-files`.
+async fn list(process: &Process, node: &Node, line: &Line, files: bool) -> i32 {
+    let in_directory = |directory: &&str| process.fs().list(directory).unwrap_or_default();
+    let names = DIRECTORIES.iter().flat_map(in_directory).map(|(name, _)| name);
+    let mut names: Vec<String> = names.filter(|name| name.ends_with(".service")).collect();
+    names.sort();
+    names.dedup();
+    let patterns = line.words.get(1..).unwrap_or_default();
+    let fits = |name: &String| {
+        patterns.is_empty()
+            || patterns.iter().any(|one| name.starts_with(one.trim_end_matches(".service").trim_end_matches('*')))
+    };
+    let mut rows = Vec::new();
+    for unit in names.iter().filter(|name| fits(name)).filter_map(|name| load(process, name)) {
+        let enabled = if process.fs().exists(&wanted(&unit)) { "enabled" } else { "disabled" };
+        if files {
+            rows.push(format!("{:<40} {enabled:<15} enabled\n", unit.name));
+            continue;
+        }
+        let state = state_of(process, &unit, node).await;
+        let sub = match state.active.as_str() {
+            "active" => "running",
+            "activating" => "auto-restart",
+            "failed" => "failed",
+            _ => "dead",
+        };
+        let is_shown = match line.state.as_str() {
+            "" => line.all || sub != "dead",
+            wanted => wanted.split(',').any(|one| one == state.active || one == sub),
+        };
+        let Unit { name, description, .. } = &unit;
+        rows.extend(is_shown.then(|| format!("  {name:<28} loaded {:<10} {sub:<12} {description}\n", state.active)));
+    }
+    let head = match files {
+        true => format!("{:<40} {:<15} PRESET\n", "UNIT FILE", "STATE"),
+        false => format!("  {:<28} LOAD   {:<10} {:<12} DESCRIPTION\n", "UNIT", "ACTIVE", "SUB"),
+    };
+    let what = if files { "unit files" } else { "loaded units" };
+    process.print(format!("{head}{}\n{} {what} listed.\n", rows.concat(), rows.len())).await;
+    0
+}
+
+async fn show(process: &Process, unit: &Unit, node: &Node, line: &Line) {
+    let state = state_of(process, unit, node).await;
+    let sub = if state.active == "active" { "running" } else { "dead" };
+    let fields = [
+        ("Id", unit.name.clone()),
+        ("Description", unit.description.clone()),
+        ("LoadState", "loaded".into()),
+        ("ActiveState", state.active.clone()),
+        ("SubState", sub.into()),
+        ("FragmentPath", unit.path.clone()),
+        ("DropInPaths", unit.drop_ins.join(" ")),
+        ("MainPID", state.pid.to_string()),
+        ("ExecMainStatus", state.code.to_string()),
+        ("Restart", unit.restart.clone()),
+        ("ExecStart", unit.command.join(" ")),
+    ];
+    let is_shown = |name: &str| line.properties.is_empty() || line.properties.iter().any(|one| one == name);
+    let shown = fields.iter().filter(|(name, _)| is_shown(name));
+    let text = |(name, value): &(&str, String)| {
+        if line.value_only { format!("{value}\n") } else { format!("{name}={value}\n") }
+    };
+    process.print(shown.map(text).collect::<String>()).await;
+}
+
+async fn status(process: &Process, unit: &Unit, node: &Node, line: &Line) -> i32 {
+    let state = state_of(process, unit, node).await;
+    let enabled = if process.fs().exists(&wanted(unit)) { "enabled" } else { "disabled" };
+    let dot = match state.active.as_str() {
+        "active" | "activating" => "●",
+        "failed" => "×",
+        _ => "○",
+    };
+    let ago = process.now().saturating_sub(state.since) / 1_000_000;
+    let since = process.wall_clock().saturating_sub_unsigned(process.now()).saturating_add_unsigned(state.since);
+    let since = rfc3339::seconds(since.div_euclid(1_000_000)).replace('T', " ").replace('Z', " UTC");
+    // A shell reports a signal as 128 plus its number.
+    let (result, how) = match state.code {
+        0 => ("success", "code=exited, status=0/SUCCESS".to_owned()),
+        1 => ("exit-code", "code=exited, status=1/FAILURE".to_owned()),
+        203 => ("exit-code", "code=exited, status=203/EXEC".to_owned()),
+        137 => ("signal", "code=killed, status=9/KILL".to_owned()),
+        code => ("exit-code", format!("code=exited, status={code}")),
+    };
+    let active = match state.active.as_str() {
+        "active" => format!("active (running) since {since}; {ago}s ago"),
+        // systemd waits before it restarts a service.
+        "activating" if node.has(&unit.name) => {
+            format!("activating (auto-restart) (Result: {result}) since {since}; {ago}s ago")
+        }
+        "activating" => format!("activating (start) since {since}; {ago}s ago"),
+        "failed" => format!("failed (Result: exit-code) since {since}; {ago}s ago"),
+        _ if state.since == 0 => "inactive (dead)".to_owned(),
+        _ => format!("inactive (dead) since {since}; {ago}s ago"),
+    };
+    let described = if unit.description == unit.name { String::new() } else { format!(" - {}", unit.description) };
+    let mut text =
+        format!("{dot} {}{described}\n     Loaded: loaded ({}; {enabled}; preset: enabled)\n", unit.name, unit.path);
+    for (number, path) in unit.drop_ins.iter().enumerate() {
+        let folder = shell::path::parent(path);
+        let is_new = number == 0 || shell::path::parent(&unit.drop_ins[number - 1]) != folder;
+        let head = if number == 0 { "    Drop-In: " } else { "             " };
+        if is_new {
+            text.push_str(&format!("{head}{folder}\n"));
+        }
+        text.push_str(&format!("             └─{}\n", shell::path::file_name(path)));
+    }
+    text.push_str(&format!("     Active: {active}\n"));
+    let program = unit.command.first().map_or("", |path| shell::path::file_name(path));
+    match state.active.as_str() {
+        _ if state.pid > 0 => text.push_str(&format!("   Main PID: {} ({program})\n", state.pid)),
+        "failed" => text.push_str(&format!("    Process: (code=exited, status={})\n", state.code)),
+        "activating" if node.has(&unit.name) => {
+            text.push_str(&format!("    Process: ExecStart={} ({how})\n", unit.command.join(" ")));
+        }
+        _ => {}
+    }
+    let journal = journalctl::of_unit(process, node, &unit.name).await;
+    let lines: Vec<&str> = journal.lines().collect();
+    text.push('\n');
+    for line in &lines[lines.len().saturating_sub(line.lines.unwrap_or(TAIL))..] {
+        text.push_str(line);
+        text.push('\n');
+    }
+    process.print(text).await;
+    if state.active == "active" { 0 } else { NOT_RUNNING }
+}

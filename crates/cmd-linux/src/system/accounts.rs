@@ -1,0 +1,288 @@
+//! User accounts in `/etc/passwd` and `/etc/group`, and programs that run as another user.
+
+use shell::Process;
+use sorted::SortedMap;
+
+use super::{text, write};
+use program::options::Options;
+
+const USERS: &str = "/etc/passwd";
+const GROUPS: &str = "/etc/group";
+/// The first id that does not belong to the system.
+const FIRST: u32 = 1_000;
+
+/// The rows of a file, split into fields. They always include root.
+fn rows(process: &Process, path: &str) -> Vec<Vec<String>> {
+    let content = text(process, path);
+    let own = if path == USERS { "root:x:0:0:root:/root:/bin/bash" } else { "root:x:0:" };
+    let lines = content.lines().filter(|line| !line.is_empty());
+    let mut rows: Vec<Vec<String>> = lines.map(|line| line.split(':').map(str::to_owned).collect()).collect();
+    if !rows.iter().any(|row| row[0] == "root") {
+        rows.insert(0, own.split(':').map(str::to_owned).collect());
+    }
+    rows
+}
+
+fn save(process: &Process, path: &str, rows: &[Vec<String>]) -> i32 {
+    let lines: String = rows.iter().map(|row| row.join(":") + "\n").collect();
+    i32::from(!write(process, path, &lines))
+}
+
+fn free_number(rows: &[Vec<String>], is_system: bool) -> u32 {
+    let is_taken = |number: u32| rows.iter().any(|row| row.get(2) == Some(&number.to_string()));
+    if is_system {
+        (100..FIRST).rev().find(|number| !is_taken(*number))
+    } else {
+        (FIRST..).find(|number| !is_taken(*number))
+    }
+    .unwrap_or(FIRST)
+}
+
+fn add_group(process: &Process, name: &str, number: Option<&str>, is_system: bool) -> String {
+    let mut groups = rows(process, GROUPS);
+    if let Some(known) = groups.iter().find(|row| row[0] == name) {
+        return known.get(2).cloned().unwrap_or_default();
+    }
+    let number = number.map_or_else(|| free_number(&groups, is_system).to_string(), str::to_owned);
+    groups.push(vec![name.to_owned(), "x".into(), number.clone(), String::new()]);
+    save(process, GROUPS, &groups);
+    number
+}
+
+/// `useradd`, `usermod`, `userdel`, `groupadd`, `groupdel`, `passwd`
+pub fn change(process: &Process) -> i32 {
+    let tool = shell::path::file_name(&process.args[0]).to_owned();
+    let valued = "-s --shell -d --home -u --uid -g --gid -G --groups -c --comment -p --password";
+    let options = Options::read(&process.args[1..], valued, usize::MAX);
+    let Some(name) = options.operands.last() else {
+        process.eprint(format!("Usage: {tool} [options] NAME\n"));
+        return 2;
+    };
+    let is_system = options.has("-r --system");
+    let path = if tool.starts_with("group") { GROUPS } else { USERS };
+    let mut known = rows(process, path);
+    let at = known.iter().position(|row| row[0] == *name);
+    match (tool.as_str(), at) {
+        ("useradd" | "groupadd", Some(_)) => {
+            process
+                .eprint(format!("{tool}: {} '{name}' already exists\n", if path == USERS { "user" } else { "group" }));
+            9
+        }
+        ("groupadd", None) => {
+            add_group(process, name, options.value("-g --gid"), is_system);
+            0
+        }
+        ("useradd", None) => {
+            let number =
+                options.value("-u --uid").map_or_else(|| free_number(&known, is_system).to_string(), str::to_owned);
+            let group = match options.value("-g --gid") {
+                Some(group) if group.parse::<u32>().is_ok() => group.to_owned(),
+                group => add_group(process, group.unwrap_or(name), None, is_system),
+            };
+            let home = options.value("-d --home").map_or_else(|| format!("/home/{name}"), str::to_owned);
+            if options.has("-m --create-home") {
+                let owner = (number.parse().ok(), group.parse().ok());
+                let files = process.fs();
+                let _ = files.mkdir_all(&home).and_then(|()| {
+                    files.with(|files| files.chmod(&home, 0o700).and_then(|()| files.chown(&home, owner.0, owner.1)))
+                });
+            }
+            let shell = options.value("-s --shell").unwrap_or("/bin/sh").to_owned();
+            let comment = options.value("-c --comment").unwrap_or_default().to_owned();
+            known.push(vec![name.clone(), "x".into(), number, group, comment, home, shell]);
+            save(process, USERS, &known);
+            join(process, name, options.value("-G --groups"))
+        }
+        ("usermod", Some(at)) => {
+            for (names, field) in
+                [("-u --uid", 2), ("-g --gid", 3), ("-c --comment", 4), ("-d --home", 5), ("-s --shell", 6)]
+            {
+                if let (Some(value), Some(cell)) = (options.value(names), known[at].get_mut(field)) {
+                    value.clone_into(cell);
+                }
+            }
+            save(process, USERS, &known);
+            join(process, name, options.value("-G --groups"))
+        }
+        ("userdel" | "groupdel", Some(at)) => {
+            known.remove(at);
+            save(process, path, &known)
+        }
+        ("passwd", Some(_)) => {
+            process.stdout.put("passwd: password changed.\n");
+            0
+        }
+        (_, _) => {
+            process
+                .eprint(format!("{tool}: {} '{name}' does not exist\n", if path == USERS { "user" } else { "group" }));
+            6
+        }
+    }
+}
+
+/// Adds a user to groups.
+fn join(process: &Process, name: &str, groups: Option<&str>) -> i32 {
+    let mut known = rows(process, GROUPS);
+    for group in groups.into_iter().flat_map(|groups| groups.split(',')) {
+        let Some(row) = known.iter_mut().find(|row| row[0] == group) else {
+            process.eprint(format!("{}: group '{group}' does not exist\n", process.args[0]));
+            return 6;
+        };
+        if let Some(members) = row.get_mut(3).filter(|members| !members.split(',').any(|one| one == name)) {
+            *members = if members.is_empty() { name.to_owned() } else { format!("{members},{name}") };
+        }
+    }
+    if groups.is_some() { save(process, GROUPS, &known) } else { 0 }
+}
+
+/// `install`: copies files with their modes, or creates directories.
+pub fn install(process: &Process) -> i32 {
+    let options =
+        Options::read(&process.args[1..], "-m --mode -o --owner -g --group -t --target-directory", usize::MAX);
+    let mode = options.value("-m --mode").and_then(|mode| u32::from_str_radix(mode, 8).ok()).unwrap_or(0o755);
+    let files = process.fs();
+    let owner = |path: &str, names: &str| {
+        let name = options.value(names)?;
+        let known = rows(process, path).into_iter().find(|row| row[0] == name);
+        known.map_or_else(|| name.parse().ok(), |row| row.get(2)?.parse().ok())
+    };
+    let (uid, gid) = (owner(USERS, "-o --owner"), owner(GROUPS, "-g --group"));
+    let set = |path: &str| {
+        let _ = files.with(|files| files.chown(path, uid, gid).and_then(|()| files.chmod(path, mode)));
+    };
+    let failed = |path: &str, why: shell::FsError| {
+        process.eprint(format!("install: cannot create '{path}': {why}\n"));
+        1
+    };
+    if options.has("-d --directory") {
+        for name in &options.operands {
+            let path = process.path(name);
+            if let Err(why) = files.mkdir_all(&path) {
+                return failed(name, why);
+            }
+            set(&path);
+        }
+        return 0;
+    }
+    let target = options.value("-t --target-directory").map(str::to_owned);
+    let (target, sources) = match (target, options.operands.split_last()) {
+        (Some(target), _) => (target, &options.operands[..]),
+        (None, Some((target, sources))) if !sources.is_empty() => (target.clone(), sources),
+        _ => {
+            process.eprint("install: missing file operand\nTry 'install --help' for more information.\n");
+            return 1;
+        }
+    };
+    let target = process.path(&target);
+    for source in sources {
+        let path = process.path(source);
+        let to = if files.is_dir(&target) {
+            shell::path::join(&target, shell::path::file_name(&path))
+        } else {
+            target.clone()
+        };
+        if options.has("-D") {
+            let _ = files.mkdir_all(shell::path::parent(&to));
+        }
+        let content = match files.read(&path) {
+            Ok(content) => content.to_vec(),
+            Err(why) => {
+                process.eprint(format!("install: cannot stat '{source}': {why}\n"));
+                return 1;
+            }
+        };
+        if let Err(why) = files.write(&to, content) {
+            return failed(&to, why);
+        }
+        set(&to);
+    }
+    0
+}
+
+/// Whether a user can run programs as root with `sudo`.
+fn is_sudoer(process: &Process, name: &str) -> bool {
+    let is_member = |row: &Vec<String>| {
+        row[0] == "sudo" && row.get(3).is_some_and(|members| members.split(',').any(|member| member == name))
+    };
+    let files = process.fs().as_root();
+    let more =
+        files.list("/etc/sudoers.d").unwrap_or_default().into_iter().map(|(file, _)| format!("/etc/sudoers.d/{file}"));
+    let is_listed = |path: String| {
+        let text = files.read(&path).unwrap_or_default();
+        String::from_utf8_lossy(&text).lines().any(|line| line.split_whitespace().next() == Some(name))
+    };
+    rows(process, GROUPS).iter().any(is_member) || std::iter::once("/etc/sudoers".to_owned()).chain(more).any(is_listed)
+}
+
+/// `su` and `sudo`: run a program as another user with their environment.
+pub async fn run_as(mut process: Process) -> i32 {
+    let tool = shell::path::file_name(&process.args[0]).to_owned();
+    let is_sudo = tool == "sudo";
+    let valued = if is_sudo { "-u --user -g --group -h -p -C -T" } else { "-c --command -s --shell -g --group" };
+    let options = Options::read(&process.args[1..], valued, if is_sudo { 1 } else { usize::MAX });
+    let mut words = options.operands.clone();
+    let mut user = options.value("-u --user").unwrap_or("root").to_owned();
+    let mut is_login = options.has("-i -l --login");
+    if !is_sudo {
+        is_login |= words.iter().any(|word| word == "-");
+        words.retain(|word| word != "-");
+        user = words.first().cloned().unwrap_or(user);
+        words = options
+            .value("-c --command")
+            .map_or_else(Vec::new, |script| vec!["bash".into(), "-c".into(), script.into()]);
+    }
+    let users = rows(&process, USERS);
+    let Some(row) = users.iter().find(|row| row[0] == user) else {
+        let why = if is_sudo {
+            format!("unknown user {user}")
+        } else {
+            format!("user {user} does not exist or the user entry does not contain all the required fields")
+        };
+        process.eprint(format!("{tool}: {why}\n"));
+        return 1;
+    };
+    let asking = process.user();
+    if asking.uid != 0 {
+        let own = users.iter().find(|row| row.get(2) == Some(&asking.uid.to_string()));
+        let own = own.map_or_else(|| asking.uid.to_string(), |row| row[0].clone());
+        if !is_sudo {
+            // No user has a password here.
+            process.eprint("su: Authentication failure\n");
+            return 1;
+        }
+        if !is_sudoer(&process, &own) {
+            process.eprint(format!("{own} is not in the sudoers file.\n"));
+            return 1;
+        }
+    }
+    let Some(identity) = shell::login(&process, &user) else { return 1 };
+    let mut env: SortedMap<String, String> = process.env.clone();
+    let home = row.get(5).cloned().unwrap_or_else(|| "/".into());
+    env.insert("USER".into(), user.clone());
+    env.insert("LOGNAME".into(), user);
+    env.insert("HOME".into(), home.clone());
+    if is_login {
+        process.cwd = home;
+    }
+    // Variables can precede the command.
+    while let Some((name, value)) = words.first().and_then(|word| word.split_once('=')).filter(|_| is_sudo) {
+        env.insert(name.to_owned(), value.to_owned());
+        words.remove(0);
+    }
+    if words.is_empty() {
+        if is_sudo && !is_login && !options.has("-s --shell") {
+            process.eprint("usage: sudo [-u user] [-i | -s] [VAR=value] [command [arg ...]]\n");
+            return 1;
+        }
+        words.push("bash".into());
+    }
+    let program = words[0].clone();
+    process.set_user(identity);
+    match process.spawn(words, env, process.stdin.clone(), process.stdout.clone(), process.stderr.clone()) {
+        Ok(child) => child.wait().await.code,
+        Err(why) => {
+            process.eprint(format!("{tool}: {program}: {why}\n"));
+            why.code().min(1)
+        }
+    }
+}

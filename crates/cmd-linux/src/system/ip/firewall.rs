@@ -1,0 +1,150 @@
+//! `iptables` and `iptables-save`: the rules in this node's kernel, which kube-proxy writes, and the user's rules for
+//! address translation.
+
+use std::rc::Rc;
+
+use shell::Process;
+
+use super::links::{prefix, share};
+use super::{NET_ADMIN, refused};
+use crate::system::{text, write};
+use program::Environment;
+use program::options::Options;
+
+/// The user's rules in the table `nat`, in the format of `iptables-save`.
+const ADDED: &str = "/run/network/nat";
+const NO_RULE: &str = "iptables: Bad rule (does a matching rule exist in that chain?).";
+
+/// Whether packets from an address get the node's own address when they leave the node.
+pub fn masquerades(process: &Process, source: u32) -> bool {
+    text(process, ADDED).lines().any(|rule| {
+        let words: Vec<&str> = rule.split(' ').collect();
+        let after =
+            |names: [&str; 2]| words.iter().position(|word| names.contains(word)).and_then(|at| words.get(at + 1));
+        let of = after(["-s", "--source"]).and_then(|network| prefix(network));
+        rule.starts_with("-A POSTROUTING ")
+            && after(["-j", "--jump"]) == Some(&"MASQUERADE")
+            && of.is_none_or(|(network, length)| share(source, network, length))
+    })
+}
+
+/// Adds or removes a rule in the table `nat`.
+fn change(process: &Process, table: &str) -> i32 {
+    let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
+    let names = ["-A", "--append", "-I", "--insert", "-D", "--delete", "-C", "--check", "-F", "--flush"];
+    let Some(at) = words.iter().position(|word| names.contains(word)) else {
+        return refused(process, "iptables: this command is not supported here; rules can be listed with -L and -S");
+    };
+    if !process.user().can(NET_ADMIN) {
+        return refused(process, "iptables: Permission denied (you must be root)");
+    }
+    if table != "nat" {
+        let why =
+            "iptables: only rules of the table nat can be changed here; NetworkPolicies filter the traffic of pods";
+        return refused(process, why);
+    }
+    let chain = words.get(at + 1).copied().unwrap_or_default();
+    // `-I CHAIN 1 …` contains the position of the rule.
+    let has_place = words.get(at + 2).is_some_and(|word| word.parse::<u32>().is_ok());
+    let mut rest: Vec<&str> = words[..at].to_vec();
+    rest.extend(words.iter().skip(if has_place { at + 3 } else { at + 2 }));
+    if let Some(table) = rest.iter().position(|word| ["-t", "--table"].contains(word)) {
+        rest.drain(table..(table + 2).min(rest.len()));
+    }
+    rest.retain(|word| !["-w", "--wait"].contains(word));
+    let rule = format!("-A {chain} {}", rest.join(" "));
+    let mut rules: Vec<String> = text(process, ADDED).lines().map(str::to_owned).collect();
+    let found = rules.iter().position(|known| *known == rule);
+    match words[at].trim_start_matches('-').chars().next() {
+        Some('A' | 'a') => rules.push(rule),
+        Some('I' | 'i') => rules.insert(0, rule),
+        Some('F' | 'f') => rules.retain(|known| !chain.is_empty() && !known.starts_with(&format!("-A {chain} "))),
+        Some('C' | 'c') => return if found.is_some() { 0 } else { refused(process, NO_RULE) },
+        _ => match found {
+            Some(at) => drop(rules.remove(at)),
+            None => return refused(process, NO_RULE),
+        },
+    }
+    i32::from(!write(process, ADDED, &rules.iter().map(|rule| format!("{rule}\n")).collect::<String>()))
+}
+
+pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
+    // The chain after `-L` is optional: a word that starts with a dash is the next option.
+    let mut words = process.args[1..].to_vec();
+    let lists = |word: &String| word.starts_with('-') && (word.ends_with(['L', 'S']) || word.starts_with("--list"));
+    if let Some(at) = words.iter().position(lists)
+        && words.get(at + 1).is_none_or(|next| next.starts_with('-'))
+    {
+        words.insert(at + 1, String::new());
+    }
+    let options = Options::read(&words, "-t --table -L --list -S --list-rules -w --wait", usize::MAX);
+    let table = options.value("-t --table").unwrap_or(if process.args[0].ends_with("-save") { "" } else { "filter" });
+    let saved = match &found.host {
+        Some(host) => host.ask(&["rules", table]).await.unwrap_or_default(),
+        None => String::new(),
+    };
+    let added = text(process, ADDED);
+    // The user's rules are at the end of their table.
+    let saved = match saved.split_once("*nat\n").and_then(|(before, nat)| Some((before, nat.split_once("COMMIT\n")?))) {
+        Some((before, (nat, after))) => format!("{before}*nat\n{nat}{added}COMMIT\n{after}"),
+        None if table == "nat" => saved + &added,
+        None => saved,
+    };
+    if process.args[0].ends_with("-save") {
+        process.print(saved).await;
+        return 0;
+    }
+    let lists = options.has("-L --list");
+    if !lists && !options.has("-S --list-rules") {
+        return change(process, table);
+    }
+    let chain = options.value("-L --list -S --list-rules").filter(|chain| !chain.is_empty());
+    let rules: Vec<&str> = saved.lines().filter(|line| line.starts_with("-A ")).collect();
+    let chains = saved.lines().filter_map(|line| line.strip_prefix(':')?.split(' ').next());
+    let chains: Vec<&str> = chains.filter(|name| chain.is_none_or(|chain| chain == *name)).collect();
+    if chains.is_empty() && chain.is_some() {
+        process.eprint("iptables: No chain/target/match by that name.\n");
+        return 1;
+    }
+    let of_chain = |name: &str| {
+        let begin = format!("-A {name} ");
+        rules.iter().filter(move |rule| rule.starts_with(&begin)).copied().collect::<Vec<_>>()
+    };
+    let mut text = String::new();
+    for name in chains {
+        if !lists {
+            let declared = if name.chars().all(|c| c.is_ascii_uppercase()) {
+                format!("-P {name} ACCEPT\n")
+            } else {
+                format!("-N {name}\n")
+            };
+            text.push_str(&declared);
+            of_chain(name).iter().for_each(|rule| text.push_str(&format!("{rule}\n")));
+            continue;
+        }
+        text.push_str(&format!("Chain {name}\ntarget     prot opt source               destination\n"));
+        for rule in of_chain(name) {
+            let words: Vec<&str> = rule.split(' ').collect();
+            let value = |flag: &str, usual: &'static str| {
+                let at = words.iter().position(|word| *word == flag);
+                at.and_then(|at| words.get(at + 1)).copied().unwrap_or(usual).to_owned()
+            };
+            let (target, protocol) = (value("-j", ""), value("-p", "all"));
+            let (source, to) = (value("-s", "0.0.0.0/0"), value("-d", "0.0.0.0/0"));
+            // The last column shows the rule's comment, match and target options.
+            let comment = rule.split_once("--comment ").map_or("", |(_, rest)| rest);
+            let comment = comment
+                .strip_prefix('"')
+                .and_then(|rest| rest.split('"').next())
+                .unwrap_or_else(|| comment.split(' ').next().unwrap_or(""));
+            let (port, goal) = (value("--dport", ""), value("--to-destination", ""));
+            let mut more = if comment.is_empty() { String::new() } else { format!(" /* {comment} */") };
+            more.extend((!port.is_empty()).then(|| format!(" {protocol} dpt:{port}")));
+            more.extend((!goal.is_empty()).then(|| format!(" to:{goal}")));
+            text.push_str(&format!("{target:<10} {protocol:<4} --  {source:<20} {to:<20}{more}\n"));
+        }
+        text.push('\n');
+    }
+    process.print(text).await;
+    0
+}

@@ -1,0 +1,150 @@
+//! `ifconfig`, `route`, `arp` and `netstat -r`: the same information as in `ip`, in the format of `net-tools`.
+
+use std::net::Ipv4Addr;
+use std::rc::Rc;
+
+use shell::Process;
+
+use super::links::{Link, after, prefix};
+use super::{Network, change, change_route, mtu_of, refused};
+use crate::system::text;
+use program::Environment;
+use program::options::Options;
+
+fn mask(length: u32) -> u32 {
+    u32::MAX.checked_shl(32 - length.min(32)).unwrap_or(0)
+}
+
+/// Runs the program by its name.
+pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
+    let mut network = Network::of(process, found).await;
+    let space = process.network();
+    let options = Options::read(&process.args[1..], "-i -H -A", usize::MAX);
+    let words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
+    let code = match shell::path::file_name(&process.args[0]) {
+        "ifconfig" => ifconfig(process, &mut network, &space, &options, &words),
+        "route" => match words[..] {
+            [verb @ ("add" | "del"), ..] => {
+                let rest = words[1..].iter().filter(|word| !["-net", "-host"].contains(word)).copied();
+                let mut rest: Vec<&str> = rest.map(|word| if word == "gw" { "via" } else { word }).collect();
+                // Converts `10.0.0.0 netmask 255.0.0.0` to `10.0.0.0/8`.
+                let length = rest.iter().position(|word| *word == "netmask").map(|at| {
+                    let mask = rest.get(at + 1).and_then(|mask| prefix(mask)).map_or(0, |(mask, _)| mask);
+                    rest.drain(at..(at + 2).min(rest.len()));
+                    mask.leading_ones()
+                });
+                let to = rest.first().map(|to| length.map_or((*to).to_owned(), |length| format!("{to}/{length}")));
+                let to = to.unwrap_or_default();
+                let words: Vec<&str> = std::iter::once(to.as_str()).chain(rest.iter().skip(1).copied()).collect();
+                change_route(process, &mut network, &space, verb, &words)
+            }
+            _ => {
+                table(process, &network, &space, options.has("-n"), true);
+                0
+            }
+        },
+        _ => {
+            let all = network.neighbours(&space);
+            let all = all.iter().filter(|one| words.first().is_none_or(|wanted| *wanted == one.address));
+            if options.has("-a") {
+                all.for_each(|one| {
+                    process.stdout.put(format!("? ({}) at {} [ether] on {}\n", one.address, one.mac, one.device));
+                });
+            } else {
+                process
+                    .stdout
+                    .put("Address                  HWtype  HWaddress           Flags Mask            Iface\n");
+                all.for_each(|one| {
+                    let (address, mac, device) = (&one.address, &one.mac, &one.device);
+                    process.stdout.put(format!("{address:<24} ether   {mac}   C                     {device}\n"));
+                });
+            }
+            0
+        }
+    };
+    process.stdout.flush().await;
+    code
+}
+
+fn ifconfig(process: &Process, network: &mut Network, space: &str, options: &Options, words: &[&str]) -> i32 {
+    let named = words.first().copied();
+    if let Some(name) = named
+        && !network.links_of(space).any(|link| link.name == name)
+    {
+        return refused(process, &format!("{name}: error fetching interface information: Device not found"));
+    }
+    if let [name, rest @ ..] = words
+        && !rest.is_empty()
+    {
+        let mut code = 0;
+        if let Some((_, length)) = prefix(rest[0]) {
+            let given = rest.iter().skip_while(|word| **word != "netmask").nth(1).and_then(|mask| prefix(mask));
+            let length = given.map_or(if rest[0].contains('/') { length } else { 24 }, |(mask, _)| mask.leading_ones());
+            let address = format!("{}/{length}", rest[0].split('/').next().unwrap_or_default());
+            code = change(process, network, space, false, "replace", &[&address, "dev", name]);
+        }
+        let state = if rest.contains(&"down") { "down" } else { "up" };
+        return code.max(change(process, network, space, true, "set", &[name, state]));
+    }
+    let is_wanted = |link: &&Link| named.map_or(link.is_up || options.has("-a"), |name| name == link.name);
+    let mut links: Vec<&Link> = network.links_of(space).filter(is_wanted).collect();
+    links.sort_by(|one, other| one.name.cmp(&other.name));
+    for link in links {
+        let (kind, tail) = match link.is_loopback() {
+            true => ("loop", "(Local Loopback)"),
+            false => ("ether", "(Ethernet)"),
+        };
+        let is_running = matches!(network.state(link).1, "UP" | "UNKNOWN");
+        let flags = match (link.is_loopback(), link.is_up, is_running) {
+            (true, true, _) => "73<UP,LOOPBACK,RUNNING>",
+            (true, false, _) => "8<LOOPBACK>",
+            (_, true, true) => "4163<UP,BROADCAST,RUNNING,MULTICAST>",
+            (_, true, false) => "4099<UP,BROADCAST,MULTICAST>",
+            _ => "4098<BROADCAST,MULTICAST>",
+        };
+        let mtu = text(process, &mtu_of(&link.name));
+        let usual = if link.is_loopback() { "65536" } else { "1500" };
+        let mtu = if mtu.trim().is_empty() { usual } else { mtu.trim() };
+        let mut out = format!("{}: flags={flags}  mtu {mtu}\n", link.name);
+        if let Some((address, length)) = link.prefixes().next() {
+            let (own, mask) = (Ipv4Addr::from(address), mask(length));
+            let broadcast = match link.is_loopback() {
+                true => String::new(),
+                false => format!("  broadcast {}", Ipv4Addr::from(address | !mask)),
+            };
+            out.push_str(&format!("        inet {own}  netmask {}{broadcast}\n", Ipv4Addr::from(mask)));
+        }
+        let mac = if link.is_loopback() { String::new() } else { format!("{}  ", link.mac) };
+        out.push_str(&format!(
+            "        {kind} {mac}{}txqueuelen 1000  {tail}\n        RX packets 0  bytes 0 (0.0 B)\n        RX errors 0  dropped 0  overruns 0  frame 0\n        TX packets 0  bytes 0 (0.0 B)\n        TX errors 0  dropped 0 overruns 0  carrier 0  collisions 0\n\n",
+            if link.is_loopback() { " " } else { "" },
+        ));
+        process.stdout.put(out);
+    }
+    0
+}
+
+/// `netstat -r`
+pub async fn routes(process: &Process, found: &Rc<Environment>, is_numeric: bool) -> i32 {
+    let network = Network::of(process, found).await;
+    table(process, &network, &process.network(), is_numeric, false);
+    0
+}
+
+/// The routes in the columns of `route` or `netstat`.
+fn table(process: &Process, network: &Network, space: &str, is_numeric: bool, is_route: bool) {
+    let last = if is_route { "Flags Metric Ref    Use Iface" } else { "Flags   MSS Window  irtt Iface" };
+    process.stdout.put(format!("Kernel IP routing table\nDestination     Gateway         Genmask         {last}\n"));
+    for route in network.routes_of(space) {
+        let (to, length) = prefix(route.split(' ').next().unwrap_or_default()).unwrap_or((0, 0));
+        let to = if length == 0 && !is_numeric { "default".to_owned() } else { Ipv4Addr::from(to).to_string() };
+        let (mask, via) = (Ipv4Addr::from(mask(length)).to_string(), after(&route, "via").unwrap_or("0.0.0.0"));
+        let flags = if after(&route, "via").is_some() { "UG" } else { "U" };
+        let device = after(&route, "dev").unwrap_or_default();
+        let flags = match is_route {
+            true => format!("{flags:<5} 0      0        0"),
+            false => format!("{flags:<5}     0 0          0"),
+        };
+        process.stdout.put(format!("{to:<15} {via:<15} {mask:<15} {flags} {device}\n"));
+    }
+}

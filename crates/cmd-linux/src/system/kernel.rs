@@ -1,0 +1,164 @@
+//! Kernel settings and modules, which are stored in `/proc/sys` and `/proc/modules`.
+
+use shell::{Kind, Process};
+
+use super::{text, write};
+use program::options::Options;
+
+const SETTINGS: &str = "/proc/sys";
+const MODULES: &str = "/proc/modules";
+/// The available modules with their dependencies.
+const KNOWN: &[(&str, &str)] = &[
+    ("br_netfilter", "bridge"),
+    ("bridge", ""),
+    ("dummy", ""),
+    ("ip_tables", ""),
+    ("ip_vs", "nf_conntrack"),
+    ("ip_vs_rr", "ip_vs"),
+    ("ip_vs_sh", "ip_vs"),
+    ("ip_vs_wrr", "ip_vs"),
+    ("nbd", ""),
+    ("nf_conntrack", ""),
+    ("nf_nat", "nf_conntrack"),
+    ("overlay", ""),
+    ("rbd", ""),
+    ("vxlan", ""),
+    ("wireguard", ""),
+    ("xt_conntrack", "nf_conntrack"),
+];
+/// The settings that the module `br_netfilter` adds.
+const OF_BRIDGE: [&str; 3] = ["bridge-nf-call-arptables", "bridge-nf-call-ip6tables", "bridge-nf-call-iptables"];
+
+fn place(key: &str) -> String {
+    // A key can also use slashes, because names of interfaces can contain dots.
+    if key.contains('/') { format!("{SETTINGS}/{key}") } else { format!("{SETTINGS}/{}", key.replace('.', "/")) }
+}
+
+/// `sysctl`
+pub fn sysctl(process: &Process) -> i32 {
+    let options = Options::read(&process.args[1..], "", usize::MAX);
+    let mut code = 0;
+    let set = |key: &str, value: &str| {
+        let (key, value) = (key.trim().trim_start_matches('-'), value.trim());
+        if !process.fs().exists(&place(key)) {
+            process.eprint(format!("sysctl: cannot stat {}: No such file or directory\n", place(key)));
+            return false;
+        }
+        if !options.has("-q --quiet") {
+            process.stdout.put(format!("{key} = {value}\n"));
+        }
+        write(process, &place(key), &format!("{value}\n"))
+    };
+    let load = |path: &str| {
+        let content = text(process, path);
+        let lines = content.lines().map(str::trim).filter(|line| !line.starts_with(['#', ';']));
+        lines.filter_map(|line| line.split_once('=')).fold(true, |is_good, (key, value)| set(key, value) && is_good)
+    };
+    if options.has("--system") {
+        let mut files = vec!["/etc/sysctl.conf".to_owned()];
+        for folder in ["/usr/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d"] {
+            let inside = process.fs().list(folder).unwrap_or_default().into_iter();
+            files
+                .extend(inside.filter(|(name, _)| name.ends_with(".conf")).map(|(name, _)| format!("{folder}/{name}")));
+        }
+        for path in files.iter().filter(|path| process.fs().exists(path)) {
+            process.stdout.put(format!("* Applying {path} ...\n"));
+            load(path);
+        }
+        return 0;
+    }
+    if options.has("-p --load") {
+        let named = options.operands.first().map_or("/etc/sysctl.conf", String::as_str);
+        return i32::from(!load(&process.path(named))) * 255;
+    }
+    if options.has("-a --all") {
+        show_all(process, SETTINGS);
+        return 0;
+    }
+    for operand in &options.operands {
+        if let Some((key, value)) = operand.split_once('=') {
+            code = if set(key, value) { code } else { 255 };
+            continue;
+        }
+        let path = place(operand);
+        match process.fs().read(&path) {
+            Ok(value) => {
+                let value = String::from_utf8_lossy(&value).trim().to_owned();
+                let key = if options.has("-n --values") { String::new() } else { format!("{operand} = ") };
+                process.stdout.put(format!("{key}{value}\n"));
+            }
+            Err(why) => {
+                process.eprint(format!("sysctl: cannot stat {path}: {why}\n"));
+                code = 255;
+            }
+        }
+    }
+    code
+}
+
+fn show_all(process: &Process, folder: &str) {
+    for (name, about) in process.fs().list(folder).unwrap_or_default() {
+        let path = format!("{folder}/{name}");
+        if about.kind == Kind::Dir {
+            show_all(process, &path);
+        } else {
+            let key = path.trim_start_matches(SETTINGS).trim_start_matches('/').replace('/', ".");
+            process.stdout.put(format!("{key} = {}\n", text(process, &path).trim()));
+        }
+    }
+}
+
+/// `modprobe` and `lsmod`
+pub fn modules(process: &Process) -> i32 {
+    let loaded = text(process, MODULES);
+    if process.args[0].ends_with("lsmod") {
+        process.stdout.put(format!("{:<20} {:>7}  Used by\n", "Module", "Size"));
+        for line in loaded.lines() {
+            let words: Vec<&str> = line.split(' ').collect();
+            if let [name, size, count, users, ..] = words[..] {
+                let users = users.trim_matches(['-', ',']);
+                process.stdout.put(format!("{name:<20} {size:>7}  {count} {users}\n"));
+            }
+        }
+        return 0;
+    }
+    let options = Options::read(&process.args[1..], "", usize::MAX);
+    // With `-a`, all words are modules. Otherwise those after the first are its parameters.
+    let count = if options.has("-a --all") { usize::MAX } else { 1 };
+    for name in options.operands.iter().take(count).map(|name| name.replace('-', "_")) {
+        let Some((_, needs)) = KNOWN.iter().find(|(known, _)| *known == name) else {
+            let release = text(process, "/proc/sys/kernel/osrelease");
+            process.eprint(format!(
+                "modprobe: FATAL: Module {name} not found in directory /lib/modules/{}\n",
+                release.trim()
+            ));
+            return 1;
+        };
+        let removes = options.has("-r --remove");
+        let mut lines: Vec<String> = text(process, MODULES).lines().map(str::to_owned).collect();
+        let is_there = |lines: &[String], name: &str| lines.iter().any(|line| line.split(' ').next() == Some(name));
+        if removes {
+            lines.retain(|line| line.split(' ').next() != Some(name.as_str()));
+        } else {
+            for module in [needs, name.as_str()].into_iter().filter(|module| !module.is_empty()) {
+                if !is_there(&lines, module) {
+                    lines.insert(0, format!("{module} 36864 0 - Live 0x0000000000000000"));
+                }
+            }
+        }
+        if !write(process, MODULES, &lines.iter().map(|line| format!("{line}\n")).collect::<String>()) {
+            return 1;
+        }
+        if name == "br_netfilter" {
+            for setting in OF_BRIDGE {
+                let path = format!("{SETTINGS}/net/bridge/{setting}");
+                if removes {
+                    let _ = process.fs().remove_file(&path);
+                } else if !process.fs().exists(&path) {
+                    write(process, &path, "1\n");
+                }
+            }
+        }
+    }
+    0
+}

@@ -1,0 +1,65 @@
+//! Tools for administering machines and inspecting their networks. They read the machine's
+//! files and the node's services.
+
+pub(crate) mod accounts;
+pub(crate) mod apparmor;
+pub(crate) mod archive;
+pub(crate) mod git;
+pub(crate) mod hosts;
+pub(crate) mod ip;
+pub(crate) mod kernel;
+pub(crate) mod lookup;
+pub(crate) mod packages;
+pub(crate) mod ping;
+pub(crate) mod processes;
+pub(crate) mod resources;
+pub(crate) mod sockets;
+pub(crate) mod wget;
+pub(crate) mod yq;
+
+use shell::Process;
+
+/// `cri-dockerd`. The kubelets use containerd, so it never receives a request.
+pub(crate) async fn cri_dockerd(process: Process) -> i32 {
+    if process.args.iter().any(|word| word == "--version") {
+        return component(&process);
+    }
+    process.eprint("cri-dockerd: successfully notified init daemon\n");
+    process.sleep(u64::MAX / 2).await;
+    0
+}
+
+/// Prints the version of a downloaded control plane component, which otherwise only runs as a pod.
+pub(crate) fn component(process: &Process) -> i32 {
+    if process.args.iter().any(|word| word == "--version") {
+        process.stdout.put(format!("Kubernetes {}\n", kube_api::RELEASE));
+        return 0;
+    }
+    let name = shell::path::file_name(&process.args[0]);
+    process.eprint(format!("{name}: run it as a static pod: put its manifest into /etc/kubernetes/manifests\n"));
+    1
+}
+
+/// The content of a file; empty if it does not exist.
+fn text(process: &Process, path: &str) -> String {
+    process.fs().read(path).map_or_else(|_| String::new(), |content| String::from_utf8_lossy(&content).into_owned())
+}
+
+/// Writes a file, and creates its folders. Prints an error if that fails.
+fn write(process: &Process, path: &str, content: &str) -> bool {
+    let files = process.fs();
+    let written = files.mkdir_all(shell::path::parent(path)).and_then(|()| files.write(path, content));
+    if let Err(why) = &written {
+        process.eprint(format!("{}: {path}: {why}\n", process.args[0]));
+    }
+    written.is_ok()
+}
+
+/// The name of this machine.
+fn hostname(process: &Process) -> String {
+    let name = text(process, "/etc/hostname");
+    if name.trim().is_empty() { "localhost".to_owned() } else { name.trim().to_owned() }
+}
+
+#[cfg(test)]
+mod tests;

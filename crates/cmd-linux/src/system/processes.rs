@@ -1,0 +1,205 @@
+//! `ps`: the processes of this machine, including those that the node's services run. `service`: the predecessor of
+//! `systemctl`.
+
+use std::rc::Rc;
+
+use shell::Process;
+
+use super::text;
+use program::Environment;
+use program::options::Options;
+
+/// A process as `ps` displays it.
+struct Row {
+    pid: u32,
+    parent: u32,
+    user: String,
+    args: String,
+    /// Whether it was started in a terminal.
+    has_terminal: bool,
+}
+
+/// A column: its content, its heading, and its width. Negative widths align text on the left.
+type Column = (String, String, i32);
+
+/// The columns of the default format.
+const USUAL: &str = "pid,tty,time,comm=CMD";
+const FULL: &str = "user=UID,pid,ppid,c,stime,tty,time,args=CMD";
+const OF_BSD: &str = "user,pid,%cpu,%mem,vsz,rss,tty,stat,bsdstart=START,bsdtime=TIME,args=COMMAND";
+
+impl Row {
+    fn program(&self) -> &str {
+        shell::path::file_name(self.args.split(' ').next().unwrap_or_default())
+    }
+
+    fn show(&self, field: &str) -> Option<String> {
+        Some(match field {
+            "pid" => self.pid.to_string(),
+            "ppid" => self.parent.to_string(),
+            "user" | "uname" | "euser" | "ruser" => self.user.clone(),
+            "args" | "cmd" | "command" => self.args.clone(),
+            "comm" | "ucmd" | "ucomm" => self.program().to_owned(),
+            "tty" | "tt" | "tname" => if self.has_terminal { "pts/0" } else { "?" }.to_owned(),
+            "time" | "cputime" => "00:00:00".to_owned(),
+            "bsdtime" => "0:00".to_owned(),
+            "c" | "ni" | "nice" => "0".to_owned(),
+            "%cpu" | "pcpu" | "%mem" | "pmem" => "0.0".to_owned(),
+            "vsz" | "vsize" => "12288".to_owned(),
+            "rss" | "rssize" => "6144".to_owned(),
+            "stat" | "state" | "s" => if self.has_terminal { "S" } else { "Ssl" }.to_owned(),
+            "stime" | "start" | "bsdstart" => "00:00".to_owned(),
+            _ => return None,
+        })
+    }
+}
+
+/// Parses the columns of `-o`: `pid,user=WHO,args=`.
+fn columns(format: &str) -> Vec<Column> {
+    let column = |word: &str| {
+        let (field, heading) = word.split_once('=').map_or((word, None), |(field, heading)| (field, Some(heading)));
+        let width = match field {
+            "pid" | "ppid" => 7,
+            "vsz" | "vsize" | "bsdtime" => 6,
+            "rss" | "rssize" | "stime" | "bsdstart" => 5,
+            "stat" => -4,
+            "time" => 8,
+            "c" => 2,
+            "%cpu" | "%mem" | "pcpu" | "pmem" => 4,
+            "start" => 8,
+            "args" | "cmd" | "command" | "comm" => 0,
+            _ => -8,
+        };
+        let usual = match field {
+            "args" | "comm" => "COMMAND".to_owned(),
+            "start" => "STARTED".to_owned(),
+            field => field.to_uppercase(),
+        };
+        (field.to_owned(), heading.map_or(usual, str::to_owned), width)
+    };
+    format.split([',', ' ']).filter(|word| !word.is_empty()).map(column).collect()
+}
+
+fn line(columns: &[Column], cell: impl Fn(&Column) -> String) -> String {
+    let pad = |column: &Column| {
+        let (text, width) = (cell(column), column.2.unsigned_abs() as usize);
+        if column.2 > 0 { format!("{text:>width$}") } else { format!("{text:<width$}") }
+    };
+    let cells: Vec<String> = columns.iter().map(pad).collect();
+    format!("{}\n", cells.join(" ").trim_end())
+}
+
+pub async fn ps(process: &Process, found: &Rc<Environment>) -> i32 {
+    // `ps aux` has no dash, `ps -ef` has one. `-aux` would select the processes of a user `x`; because there is none,
+    // ps ignores the dash.
+    let first = process
+        .args
+        .get(1)
+        .map(|first| first.strip_prefix('-').filter(|rest| rest.starts_with("aux")).unwrap_or(first));
+    let (old, new): (Vec<String>, Vec<String>) = match first {
+        Some(first) if !first.starts_with('-') => (vec![first.to_owned()], process.args[2..].to_vec()),
+        _ => (Vec::new(), process.args[1..].to_vec()),
+    };
+    let old = old.concat();
+    let options = Options::read(&new, "-o --format -C -p --pid -u -U --user --sort", usize::MAX);
+    let given: Vec<String> =
+        options.values("-o --format").chain(options.operands.iter().map(String::as_str)).map(str::to_owned).collect();
+    let format = match given.join(",") {
+        format if !format.is_empty() => format,
+        _ if old.contains('u') => OF_BSD.to_owned(),
+        _ if options.has("-f") => FULL.to_owned(),
+        _ if !old.is_empty() => "pid,tty,stat,bsdtime=TIME,args=COMMAND".to_owned(),
+        _ => USUAL.to_owned(),
+    };
+    let columns = columns(&format);
+    let rows = rows(process, found).await;
+    if let Some((field, ..)) =
+        columns.iter().find(|(field, ..)| rows.first().is_some_and(|row| row.show(field).is_none()))
+    {
+        process.eprint(format!("error: unknown user-defined format specifier \"{field}\"\n"));
+        return 1;
+    }
+    let is_all = options.has("-e -A -a -x") || old.contains(['a', 'x']);
+    let lists = |names: &str, value: &str| {
+        let mut words = options.values(names).flat_map(|list| list.split([',', ' ']));
+        words.any(|word| word == value)
+    };
+    let chosen = ["-C", "-p --pid", "-u -U --user"];
+    let is_wanted = |row: &&Row| match chosen.iter().any(|names| options.has(names)) {
+        true => {
+            lists(chosen[0], row.program()) || lists(chosen[1], &row.pid.to_string()) || lists(chosen[2], &row.user)
+        }
+        false => is_all || row.has_terminal,
+    };
+    if columns.iter().any(|(_, heading, _)| !heading.is_empty()) {
+        process.stdout.put(line(&columns, |(_, heading, _)| heading.clone()));
+    }
+    let wanted: Vec<&Row> = rows.iter().filter(is_wanted).collect();
+    wanted.iter().for_each(|row| process.stdout.put(line(&columns, |(field, ..)| row.show(field).unwrap_or_default())));
+    process.stdout.flush().await;
+    i32::from(wanted.is_empty())
+}
+
+/// All processes, sorted by id.
+async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
+    let told = match &found.host {
+        Some(host) => host.ask(&["processes"]).await.unwrap_or_default(),
+        None => String::new(),
+    };
+    let of_node = |line: &str| {
+        let (pid, args) = line.split_once(' ')?;
+        let (parent, user) = (u32::from(pid != "1"), "root".to_owned());
+        Some(Row { pid: pid.parse().ok()?, parent, user, args: args.to_owned(), has_terminal: false })
+    };
+    let accounts = text(process, "/etc/passwd");
+    let name = |uid: u32| {
+        if uid == 0 {
+            return "root".to_owned();
+        }
+        let fields = accounts.lines().map(|line| line.split(':').collect::<Vec<_>>());
+        let mut known = fields.filter(|fields| fields.get(2) == Some(&uid.to_string().as_str()));
+        known.next().map_or_else(|| uid.to_string(), |fields| fields[0].to_owned())
+    };
+    let everyone = process.everyone();
+    // Processes started by a service manager have no terminal, because they have no shell as an ancestor.
+    let has_terminal = |pid: u32| {
+        let by_number = |pid: u32| everyone.iter().find(|(own, ..)| *own == pid);
+        let mut top = by_number(pid);
+        while let Some(parent) = top.and_then(|(_, parent, ..)| by_number(*parent)) {
+            top = Some(parent);
+        }
+        top.is_some_and(|(.., args)| args.starts_with("bash"))
+    };
+    let own = everyone.iter().map(|(pid, parent, uid, args)| Row {
+        pid: *pid,
+        parent: *parent,
+        user: name(*uid),
+        args: args.clone(),
+        has_terminal: has_terminal(*pid),
+    });
+    let mut rows: Vec<Row> = told.lines().filter_map(of_node).chain(own).collect();
+    rows.sort_by_key(|row| row.pid);
+    rows
+}
+
+/// `service NAME VERB`, which calls `systemctl VERB NAME`.
+pub async fn service(process: &Process) -> i32 {
+    let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
+    let line = match words[..] {
+        ["--status-all"] => vec!["list-units", "--type=service", "--all"],
+        [name, verb, ..] if !name.starts_with('-') => vec![verb, name],
+        _ => {
+            process
+                .eprint("Usage: service < option > | --status-all | [ service_name [ command | --full-restart ] ]\n");
+            return 1;
+        }
+    };
+    let line = std::iter::once("systemctl").chain(line).map(str::to_owned).collect();
+    let streams = (process.stdin.clone(), process.stdout.clone(), process.stderr.clone());
+    match process.spawn(line, process.env.clone(), streams.0, streams.1, streams.2) {
+        Ok(child) => child.wait().await.code,
+        Err(why) => {
+            process.eprint(format!("service: {why}\n"));
+            1
+        }
+    }
+}

@@ -1,0 +1,167 @@
+//! `ss`, `netstat` and `nc`: lists open ports, and checks those of other machines.
+
+use std::rc::Rc;
+
+use shell::{Process, race};
+
+use super::hosts::address_of;
+use super::ping::{Reached, connect};
+use crate::busybox::nc::converse;
+use program::Environment;
+use program::options::Options;
+use program::transport::Endpoint;
+
+/// The default timeout of `nc` for a connection, in microseconds.
+const PATIENCE: u64 = 127_000_000;
+
+/// A socket on this machine.
+struct Socket {
+    address: String,
+    port: String,
+    program: String,
+    pid: String,
+    /// The other end of a connection; `None` for a listening socket.
+    peer: Option<(String, String)>,
+}
+
+impl Socket {
+    /// Whether it matches a filter of `ss`: `sport = :2379`, `dport = 443`. Other conditions have no effect.
+    fn fits(&self, filter: &[&str]) -> bool {
+        filter.windows(3).all(|words| {
+            let own = match words[0] {
+                "sport" => Some(&self.port),
+                "dport" => self.peer.as_ref().map(|(_, port)| port),
+                _ => return true,
+            };
+            let is_it = own.is_some_and(|port| port == words[2].trim_start_matches(':'));
+            is_it != matches!(words[1], "!=" | "ne" | "neq")
+        })
+    }
+}
+
+/// The sockets of this machine, as reported by its services.
+async fn sockets(found: &Rc<Environment>) -> Vec<Socket> {
+    let Some(host) = &found.host else { return Vec::new() };
+    let told = host.ask(&["sockets"]).await.unwrap_or_default();
+    let socket = |line: &str| {
+        let mut words = line.split(' ').map(str::to_owned);
+        let (address, port, program, pid) = (words.next()?, words.next()?, words.next()?, words.next()?);
+        Some(Socket { address, port, program, pid, peer: words.next().zip(words.next()) })
+    };
+    told.lines().filter_map(socket).collect()
+}
+
+/// `ss` and `netstat`
+pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
+    let is_netstat = process.args[0].ends_with("netstat");
+    let options = Options::read(&process.args[1..], "-f --family", usize::MAX);
+    if is_netstat && options.has("-r --route") {
+        return super::ip::old::routes(process, found, options.has("-n --numeric")).await;
+    }
+    // `ss state established '( sport = :2379 )'`
+    let words = options.operands.join(" ").replace(['(', ')'], " ");
+    let words: Vec<&str> = words.split_whitespace().collect();
+    let state = words.iter().position(|word| *word == "state").and_then(|at| words.get(at + 1)).copied();
+    let wants = match state {
+        Some(state) => (state == "listening" || state == "all", matches!(state, "established" | "connected" | "all")),
+        None => (options.has("-l --listening -a --all"), !options.has("-l --listening")),
+    };
+    let is_tcp = options.has("-t --tcp") || !options.has("-u --udp -x --unix");
+    let mut sockets = if is_tcp { sockets(found).await } else { Vec::new() };
+    sockets.retain(|socket| (if socket.peer.is_none() { wants.0 } else { wants.1 }) && socket.fits(&words));
+    let with_program = options.has("-p --processes --program");
+    if is_netstat {
+        let which = if options.has("-a --all") { "servers and established" } else { "only servers" };
+        let last = if with_program { "       PID/Program name" } else { "" };
+        process.stdout.put(format!("Active Internet connections ({which})\nProto Recv-Q Send-Q Local Address           Foreign Address         State{last}\n"));
+    } else {
+        let last = if with_program { "Process" } else { "" };
+        let kind = if options.has("-t --tcp") { "" } else { "Netid " };
+        let column = if state.is_none() { "State  " } else { "" };
+        process.stdout.put(format!("{kind}{column}Recv-Q Send-Q Local Address:Port  Peer Address:Port{last}\n"));
+    }
+    for Socket { address, port, program, pid, peer } in sockets {
+        let line = if is_netstat {
+            let (kind, local, remote) = match &peer {
+                Some((host, other)) => ("tcp ", format!("{address}:{port}"), format!("{host}:{other}")),
+                None if address == "*" => ("tcp6", format!(":::{port}"), ":::*".to_owned()),
+                None => ("tcp ", format!("{address}:{port}"), "0.0.0.0:*".to_owned()),
+            };
+            let state = if peer.is_some() { "ESTABLISHED" } else { "LISTEN" };
+            let last = if with_program { format!("      {pid}/{program}") } else { String::new() };
+            format!("{kind}       0      0 {local:<23} {remote:<23} {state}{last}\n")
+        } else {
+            let last = if with_program { format!(" users:((\"{program}\",pid={pid},fd=3))") } else { String::new() };
+            let kind = if options.has("-t --tcp") { "" } else { "tcp   " };
+            let (queue, remote) = match &peer {
+                Some((host, other)) => (0, format!("{host}:{other}")),
+                None => (4096, if address == "*" { "*:*" } else { "0.0.0.0:*" }.to_owned()),
+            };
+            let column = match (state, &peer) {
+                (Some(_), _) => "",
+                (None, Some(_)) => "ESTAB  ",
+                (None, None) => "LISTEN ",
+            };
+            format!("{kind}{column}0      {queue:<6} {:<19} {remote:<16}{last}\n", format!("{address}:{port}"))
+        };
+        process.stdout.put(line);
+    }
+    process.stdout.flush().await;
+    0
+}
+
+/// `nc` and `telnet`: check whether a port is open. `nc` also sends its input, but not from a terminal: it would take
+/// the lines that follow in a stored session.
+pub async fn nc(process: &Process, found: &Rc<Environment>) -> i32 {
+    let tool = shell::path::file_name(&process.args[0]).to_owned();
+    let options = Options::read(&process.args[1..], "-i -w -p -s -q", usize::MAX);
+    if options.has("-l") {
+        process
+            .eprint(format!("{tool}: this machine's programs can only be asked by HTTP; listen with a pod instead\n"));
+        return 1;
+    }
+    let [host, port] = &options.operands[..] else {
+        process.eprint(format!("usage: {tool} [-zv] [-w seconds] host port\n"));
+        return 1;
+    };
+    let Some(address) = address_of(process, host) else {
+        process.eprint(format!("{tool}: getaddrinfo for host \"{host}\" port {port}: Name or service not known\n"));
+        return 1;
+    };
+    let patience = options.number("-w").map_or(PATIENCE, |seconds| seconds * 1_000_000);
+    let mut code = 0;
+    let (first, last) = port.split_once('-').unwrap_or((port, port));
+    let (Ok(first), Ok(last)) = (first.parse::<u16>(), last.parse::<u16>()) else {
+        process.eprint(format!("{tool}: port number invalid: {port}\n"));
+        return 1;
+    };
+    let is_verbose = options.has("-v") || tool == "telnet";
+    for port in first..=last {
+        let reached = connect(process, found, &address.to_string(), port, patience).await;
+        let words = match reached {
+            Reached::Open if tool == "telnet" => {
+                format!("Trying {address}...\nConnected to {host}.\nEscape character is '^]'.\n")
+            }
+            Reached::Open => format!("Connection to {host} ({address}) {port} port [tcp/*] succeeded!\n"),
+            Reached::Refused => {
+                format!("{tool}: connect to {host} ({address}) port {port} (tcp) failed: Connection refused\n")
+            }
+            Reached::Silence => format!(
+                "{tool}: connect to {host} ({address}) port {port} (tcp) timed out: Operation now in progress\n"
+            ),
+        };
+        if is_verbose {
+            process.eprint(words);
+        }
+        code |= i32::from(reached != Reached::Open);
+        let is_check = tool == "telnet" || options.has("-z") || process.stdin_is_terminal();
+        if reached == Reached::Open && !is_check {
+            let to = Endpoint { host: address.to_string(), port, tls: None };
+            let limit = if options.has("-w") { patience } else { u64::MAX / 2 };
+            let talk = Box::pin(converse(process, &*found.transport, &to, options.has("-i")));
+            // The server has already accepted the connection, so an error only ends it.
+            race(talk, process.sleep(limit)).await;
+        }
+    }
+    code
+}

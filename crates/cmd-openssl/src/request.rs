@@ -1,0 +1,263 @@
+//! `openssl req`, `openssl x509`, `openssl verify`.
+
+use x509_cert::ext::Extension;
+use x509_cert::spki::SubjectPublicKeyInfoOwned;
+
+use crate::Tool;
+use crate::certificate::{self, Signer, Wanted};
+use crate::{keys, show};
+use program::options::Options;
+
+const DAY: i64 = 86_400;
+
+/// The validity period of a new certificate in seconds since 1970.
+fn span(tool: &Tool, options: &Options) -> (i64, i64) {
+    let days = options.value("--days").and_then(|days| days.parse().ok()).unwrap_or(30);
+    (tool.now(), tool.now().saturating_add(DAY.saturating_mul(days)))
+}
+
+/// The lines in a section of a configuration file.
+fn section(text: &str, name: &str) -> Vec<String> {
+    let lines = text.lines().map(|line| line.split('#').next().unwrap_or_default().trim());
+    let mut inside = name.is_empty();
+    let mut found = Vec::new();
+    for line in lines.filter(|line| !line.is_empty()) {
+        match line.strip_prefix('[').and_then(|line| line.strip_suffix(']')) {
+            Some(title) => inside = title.trim() == name,
+            None if inside => found.push(line.to_owned()),
+            None => {}
+        }
+    }
+    found
+}
+
+/// The extensions in a section. The subject alternative names can be in a separate section (`@alt_names`).
+fn extensions(text: &str, name: &str) -> Vec<Extension> {
+    let lines = section(text, name);
+    let whole = |line: &String| match line.split_once('@') {
+        Some((kind, list)) => {
+            let entries = section(text, list.trim());
+            let entry = |line: &String| {
+                let (kind, value) = line.split_once('=')?;
+                Some(format!("{}:{}", kind.split('.').next()?.trim(), value.trim()))
+            };
+            format!("{kind}{}", entries.iter().filter_map(entry).collect::<Vec<_>>().join(","))
+        }
+        None => line.clone(),
+    };
+    lines.iter().filter_map(|line| certificate::configured(&whole(line))).collect()
+}
+
+/// `openssl req`
+pub(super) async fn run(tool: &Tool<'_>, options: &Options) -> Result<(), String> {
+    let config = match options.value("--config") {
+        Some(name) => String::from_utf8_lossy(&tool.file(name)?).into_owned(),
+        None => String::new(),
+    };
+    let is_new = options.has("--new --newkey --x509");
+    if !is_new {
+        let pem = tool.input(options.value("--in")).await?;
+        let request = certificate::read_request(&pem).ok_or("Unable to load X509 request")?;
+        if options.has("--verify") {
+            tool.process.eprint("Certificate request self-signature verify OK\n");
+        }
+        let mut text = if options.has("--text") { show::request(&request) } else { String::new() };
+        if options.has("--subject") {
+            text.push_str(&format!("subject={}\n", certificate::shown(&request.info.subject)));
+        }
+        if !options.has("--noout") {
+            text.push_str(&certificate::to_pem(&request));
+        }
+        return tool.output(options.value("--out"), text, false);
+    }
+    let key = match options.value("--key") {
+        Some(name) => keys::read(&tool.file(name)?).ok_or_else(|| format!("Could not find private key from {name}"))?,
+        None => {
+            let bits =
+                options.value("--newkey").and_then(|kind| kind.strip_prefix("rsa:")?.parse().ok()).unwrap_or(2_048);
+            let key = keys::generate(bits, tool.process.random()).ok_or("no key could be made")?;
+            tool.output(Some(options.value("--keyout").unwrap_or("privkey.pem")), keys::to_pem(&key, false), true)?;
+            key
+        }
+    };
+    // A configuration file can specify the subject and sections with extensions.
+    let of_config = |name: &str, key: &str| {
+        let lines = section(&config, name);
+        let found = lines.iter().filter_map(|line| line.split_once('=')).find(|(known, _)| known.trim() == key);
+        found.map(|(_, value)| value.trim().to_owned())
+    };
+    let subject = match (options.value("--subj"), of_config("req", "distinguished_name")) {
+        (Some(text), _) => text.to_owned(),
+        (None, Some(name)) => section(&config, &name)
+            .iter()
+            .filter_map(|line| line.split_once('='))
+            .map(|(kind, value)| format!("/{}={}", kind.trim(), value.trim()))
+            .collect(),
+        (None, None) => {
+            tool.process.stdout.put("Common Name (e.g. server FQDN or YOUR name) []:");
+            let line = tool.process.stdin.read_line(256).await.ok().flatten().unwrap_or_default();
+            format!("/CN={}", String::from_utf8_lossy(&line).trim())
+        }
+    };
+    let subject = certificate::name(&subject)?;
+    let is_certificate = options.has("--x509");
+    let named = if is_certificate { "--extensions" } else { "--reqexts" };
+    let named = options.value(named).map(str::to_owned);
+    let named = named.or_else(|| of_config("req", if is_certificate { "x509_extensions" } else { "req_extensions" }));
+    let mut wanted = named.map_or_else(Vec::new, |name| extensions(&config, &name));
+    for line in options.values("--addext") {
+        wanted.push(certificate::configured(line).ok_or_else(|| format!("Error adding request extensions: {line}"))?);
+    }
+    let text = if is_certificate {
+        if !wanted.iter().any(|one| certificate::kind_of(one) == "basicConstraints") {
+            wanted.extend(certificate::configured("basicConstraints=critical,CA:TRUE"));
+        }
+        let info = SubjectPublicKeyInfoOwned::from_key(&key.to_public_key()).map_err(|why| why.to_string())?;
+        let signer = Signer { name: subject.clone(), key };
+        let wanted = Wanted { subject, key: info, extensions: wanted };
+        let issued = certificate::issue(wanted, &signer, tool.process.random(), span(tool, options))
+            .ok_or("no certificate could be made")?;
+        certificate::to_pem(&issued)
+    } else {
+        certificate::to_pem(&certificate::request(subject, &key, wanted).ok_or("no request could be made")?)
+    };
+    tool.output(options.value("--out"), text, false)
+}
+
+/// `openssl x509`
+pub(super) async fn x509(tool: &Tool<'_>, options: &Options) -> Result<(), String> {
+    let input = options.value("--in");
+    let pem = tool.input(input).await?;
+    let found = if options.has("--req") {
+        sign(tool, options, &pem)?
+    } else {
+        let place = input.unwrap_or("<stdin>");
+        certificate::read(&pem, tool.written(input))
+            .ok_or_else(|| format!("Could not find certificate from {place}"))?
+    };
+    let tbs = found.tbs_certificate();
+    let mut text = String::new();
+    let validity = tbs.validity();
+    let serial: String = tbs.serial_number().as_bytes().iter().map(|byte| format!("{byte:02X}")).collect();
+    let wants = |name: &str| options.has(name);
+    if wants("--text") {
+        text.push_str(&show::certificate(&found));
+    }
+    let lines = [
+        ("--serial", "serial", serial),
+        ("--subject", "subject", certificate::shown(tbs.subject())),
+        ("--issuer", "issuer", certificate::shown(tbs.issuer())),
+        ("--startdate --dates", "notBefore", show::date(validity.not_before)),
+        ("--enddate --dates", "notAfter", show::date(validity.not_after)),
+        ("--fingerprint", "sha256 Fingerprint", show::fingerprint(&found)),
+    ];
+    text.extend(lines.iter().filter(|(option, ..)| wants(option)).map(|(_, name, value)| format!("{name}={value}\n")));
+    if let Some(names) = options.value("--ext") {
+        for one in tbs
+            .extensions()
+            .into_iter()
+            .flatten()
+            .filter(|one| names.split(',').any(|name| name == certificate::kind_of(one)))
+        {
+            show::extension(&mut text, 0, one);
+        }
+    }
+    if wants("--pubkey") {
+        text.push_str(
+            &certificate::key_of(tbs.subject_public_key_info()).map_or(String::new(), |key| keys::public_pem(&key)),
+        );
+    }
+    if wants("--modulus") {
+        use rsa::traits::PublicKeyParts;
+        let modulus =
+            certificate::key_of(tbs.subject_public_key_info()).map(|key| key.n().to_be_bytes()).unwrap_or_default();
+        text.push_str(&format!("Modulus={}\n", modulus.iter().map(|byte| format!("{byte:02X}")).collect::<String>()));
+    }
+    if let Some(seconds) = options.value("--checkend") {
+        let end = i64::try_from(validity.not_after.to_unix_duration().as_secs()).unwrap_or(i64::MAX);
+        let expires = end < tool.now() + seconds.parse::<i64>().unwrap_or(0);
+        tool.output(None, if expires { "Certificate will expire\n" } else { "Certificate will not expire\n" }, false)?;
+        return if expires { Err(String::new()) } else { Ok(()) };
+    }
+    if !wants("--noout") {
+        text.push_str(&certificate::to_pem(&found));
+    }
+    tool.output(options.value("--out"), text, false)
+}
+
+/// Signs a request with a CA or with its own key.
+fn sign(tool: &Tool, options: &Options, pem: &[u8]) -> Result<certificate::Certificate, String> {
+    let request = certificate::read_request(pem).ok_or("Unable to load X509 request")?;
+    let subject = request.info.subject.clone();
+    tool.process.eprint(format!("Certificate request self-signature ok\nsubject={}\n", certificate::shown(&subject)));
+    let signer = match options.value("--CA") {
+        Some(name) => {
+            let authority = certificate::read(&tool.file(name)?, tool.written(Some(name)));
+            let authority = authority.ok_or_else(|| format!("Could not find CA certificate from {name}"))?;
+            let of = options.value("--CAkey").unwrap_or(name);
+            let key = keys::read(&tool.file(of)?).ok_or_else(|| format!("Could not find CA private key from {of}"))?;
+            let own = certificate::key_of(authority.tbs_certificate().subject_public_key_info());
+            if own.as_ref() != Some(&key.to_public_key()) {
+                return Err("CA certificate and CA private key do not match".into());
+            }
+            Signer { name: authority.tbs_certificate().subject().clone(), key }
+        }
+        None => {
+            let name =
+                options.value("--signkey --key").ok_or("We need a private key to sign with, use -key or -CAkey")?;
+            let key = keys::read(&tool.file(name)?).ok_or_else(|| format!("Could not find private key from {name}"))?;
+            Signer { name: subject.clone(), key }
+        }
+    };
+    let mut wanted = match options.value("--extfile") {
+        Some(name) => {
+            extensions(&String::from_utf8_lossy(&tool.file(name)?), options.value("--extensions").unwrap_or_default())
+        }
+        None => Vec::new(),
+    };
+    if options.value("--copy_extensions").is_some() {
+        wanted.extend(certificate::requested(&request));
+    }
+    let serial =
+        options.value("--set_serial").and_then(|serial| serial.parse().ok()).unwrap_or_else(|| tool.process.random());
+    let wanted = Wanted { subject, key: request.info.public_key.clone(), extensions: wanted };
+    certificate::issue(wanted, &signer, serial, span(tool, options))
+        .ok_or_else(|| "no certificate could be made".into())
+}
+
+/// `openssl verify`
+pub(super) fn verify(tool: &Tool, options: &Options) -> Result<(), String> {
+    let authority = match options.value("--CAfile") {
+        Some(name) => Some((tool.file(name)?, name)),
+        None => None,
+    };
+    let mut is_good = true;
+    for name in &options.operands {
+        let pem = tool.file(name)?;
+        let found = certificate::read(&pem, tool.written(Some(name)))
+            .ok_or_else(|| format!("Could not find certificate from {name}"))?;
+        let tbs = found.tbs_certificate();
+        let is_trusted = authority.as_ref().is_some_and(|(authority, file)| {
+            let Some(signer) = certificate::read(authority, tool.written(Some(file))) else { return false };
+            // The initial certificates of a machine are in the short form without signatures.
+            let is_short = |pem: &[u8]| machine_api::Certificate::read_short(pem).is_some();
+            let key = certificate::key_of(signer.tbs_certificate().subject_public_key_info());
+            let signed = is_short(&pem) || key.is_some_and(|key| certificate::is_signed_by(&found, &key));
+            signer.tbs_certificate().subject() == tbs.issuer() && signed
+        });
+        let end = i64::try_from(tbs.validity().not_after.to_unix_duration().as_secs()).unwrap_or(i64::MAX);
+        let why = match (is_trusted, end < tool.now()) {
+            (true, false) => {
+                tool.process.stdout.put(format!("{name}: OK\n"));
+                continue;
+            }
+            (true, true) => "error 10 at 0 depth lookup: certificate has expired",
+            (false, _) if tbs.issuer() == tbs.subject() => "error 18 at 0 depth lookup: self-signed certificate",
+            (false, _) => "error 20 at 0 depth lookup: unable to get local issuer certificate",
+        };
+        tool.process
+            .eprint(format!("{}\n{why}\nerror {name}: verification failed\n", certificate::shown(tbs.subject())));
+        is_good = false;
+    }
+    if is_good { Ok(()) } else { Err(String::new()) }
+}

@@ -1,0 +1,44 @@
+//! The code that a machine needs only once you type a command or a container runs.
+
+use program::web::Web;
+use program::{Environment, Listing, Package, package};
+use shell::{Lazy, Program};
+use std::rc::Rc;
+
+use crate::containers::{CONTAINERS, ContainerCode};
+
+/// The code of a machine's programs.
+#[derive(Clone, Copy)]
+pub struct Code {
+    /// The shell's language and tools.
+    pub shell: shell::Code,
+    /// The tools of the `cmd-*` crates.
+    pub packages: &'static [Package],
+    /// The container runtime with the programs of images, `podman` and `ssh`.
+    pub containers: Lazy<&'static ContainerCode>,
+    /// The web servers outside of the cluster.
+    pub web: Web,
+}
+
+impl Code {
+    /// Code that is linked into the program.
+    pub const LINKED: Self = Self {
+        shell: shell::Code::LINKED,
+        packages: &[
+            package!(cmd_etcd::TOOLS),
+            package!(cmd_helm::TOOLS),
+            package!(cmd_kubeadm::TOOLS),
+            package!(cmd_kubectl::TOOLS),
+            package!(cmd_linux::TOOLS),
+            package!(cmd_openssl::TOOLS),
+        ],
+        containers: Lazy::new(|| Some(&CONTAINERS)),
+        web: Lazy::new(|| Some(internet::answer)),
+    };
+
+    /// Each name of each tool, with its listing and the program for this environment.
+    pub(crate) fn programs(self, environment: Environment) -> Vec<(&'static str, Listing, Rc<dyn Program>)> {
+        let environment = Rc::new(environment);
+        self.packages.iter().flat_map(|package| package.programs(&environment)).collect()
+    }
+}

@@ -1,0 +1,40 @@
+//! The versions of installed programs. A package writes the version into the program's file, after the name.
+
+use shell::{Files, Os, Process};
+
+use crate::Release;
+
+/// The newest available patch release of a Kubernetes minor release; `None` if there is none.
+pub fn newest(minor: u32) -> Option<u32> {
+    match minor {
+        37 => Some(1),
+        36 => Some(4),
+        30..=35 => Some(8),
+        _ => None,
+    }
+}
+
+/// The content of a program's file with this version.
+pub fn program(name: &str, version: &str) -> Vec<u8> {
+    [Os::executable_image(name), format!("{version}\n").into_bytes()].concat()
+}
+
+/// The release of `etcd`, `etcdctl` or `etcdutl`. A program from an archive names it in its file; otherwise it is that
+/// of the machine.
+pub fn etcd(process: &Process, machine: &Release) -> Release {
+    let content = process.executable().and_then(|path| process.fs().read(&path).ok());
+    let named = content.and_then(|content| {
+        let images = ["etcd", "etcdctl", "etcdutl"].map(Os::executable_image);
+        let version = images.iter().find_map(|image| content.strip_prefix(image.as_slice()))?;
+        Some(String::from_utf8_lossy(version).trim().to_owned()).filter(|version| !version.is_empty())
+    });
+    named.map_or_else(|| machine.clone(), |version| Release::new(&version))
+}
+
+/// The version of a program in `/usr/bin`, such as `v1.36.3`, if a package has installed it.
+pub fn version(files: &Files, name: &str) -> Option<String> {
+    let content = files.read(&format!("/usr/bin/{name}")).ok()?;
+    let version = content.strip_prefix(Os::executable_image(name).as_slice())?;
+    let version = String::from_utf8_lossy(version).trim().to_owned();
+    (!version.is_empty()).then_some(version)
+}

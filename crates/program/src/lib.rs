@@ -1,0 +1,26 @@
+//! What every program of the console gets, and how a program becomes a [`Tool`] that you can type.
+//!
+//! A program has access to the same things as a real one: its arguments, environment, streams and files through
+//! [`shell::Process`], and the cluster through a [`transport::Transport`], which represents a client's connection. It
+//! does not depend on the simulation.
+
+#![forbid(unsafe_code)]
+
+pub mod host;
+pub mod http;
+pub mod installed;
+mod node;
+pub mod options;
+mod release;
+pub mod resolver;
+pub mod testing;
+pub mod tls;
+mod tool;
+pub mod transport;
+pub mod versions;
+pub mod web;
+
+pub use node::Node;
+pub use release::Release;
+pub use shell::Lazy;
+pub use tool::{Environment, Listing, Machines, Package, Tool, listings};

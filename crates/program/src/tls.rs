@@ -1,0 +1,129 @@
+//! The visible aspects of TLS: who trusts whom, and the errors of a mismatch. The result of a handshake depends on the
+//! contents of certificates ([`machine_api::Certificate`]); nothing is encrypted.
+
+use crate::host::ServerFiles;
+use crate::transport::Tls;
+use etcd::rpc::HttpResponse;
+use machine_api::{Certificate, ServerTls, key_of};
+
+use container_api::{CERTIFICATE, SECURED, TLS_ALERT, TLS_VERSIONS};
+
+/// Parses a certificate and its key (Go: crypto/tls/tls.go, `X509KeyPair`).
+///
+/// # Errors
+/// With the messages of Go's TLS library if one of the files is invalid, or they do not match.
+pub fn key_pair(certificate: &[u8], key: &[u8]) -> Result<Certificate, String> {
+    let is_key = |pem: &[u8]| String::from_utf8_lossy(pem).contains("PRIVATE KEY-----");
+    let certificate = Certificate::read(certificate).ok_or(if is_key(certificate) {
+        "tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may \
+         have been switched"
+    } else {
+        "tls: failed to find any PEM data in certificate input"
+    })?;
+    match key_of(key) {
+        // For some keys, the matching certificate is unknown.
+        Some(of) if of.is_empty() || certificate.key.is_empty() || of == certificate.key => Ok(certificate),
+        Some(_) => Err("tls: private key does not match public key".into()),
+        None if Certificate::read(key).is_some() => {
+            Err("tls: found a certificate rather than a key in the PEM for the private key".into())
+        }
+        None => Err("tls: failed to find any PEM data in key input".into()),
+    }
+}
+
+/// Checks whether client and server can establish a connection.
+///
+/// # Errors
+/// With the messages of Go's TLS library.
+pub fn handshake(client: Option<&Tls>, server: Option<&ServerTls>, host: &str) -> Result<(), String> {
+    let (client, server) = match (client, server) {
+        (None, None) => return Ok(()),
+        (None, Some(_)) => return Err("error reading server preface: EOF".into()),
+        (Some(_), None) => return Err("tls: first record does not look like a TLS handshake".into()),
+        (Some(client), Some(server)) => (client, server),
+    };
+    if !client.skip_verify {
+        // A trusted certificate requires no authority.
+        let trusted = client.ca.as_deref().and_then(Certificate::read);
+        let shown = &server.certificate;
+        if trusted.is_none_or(|trusted| trusted.subject != shown.issuer && trusted != *shown) {
+            return Err("tls: failed to verify certificate: x509: certificate signed by unknown authority".into());
+        }
+        let name = client.server_name.as_deref().unwrap_or(host);
+        let good = server.certificate.check_host(name);
+        good.map_err(|why| format!("tls: failed to verify certificate: {why}"))?;
+    }
+    let Some(authority) = &server.client_authority else { return Ok(()) };
+    let Some((certificate, key)) = &client.identity else {
+        return Err("remote error: tls: certificate required".into());
+    };
+    let certificate = key_pair(certificate, key)?;
+    if certificate.issuer != *authority {
+        return Err("remote error: tls: unknown certificate authority".into());
+    }
+    Ok(())
+}
+
+/// The server's own error for a handshake that failed with `error` for the client (Go: crypto/tls); `None` if the
+/// server has no TLS.
+pub fn rejection(client: Option<&Tls>, server: Option<&ServerTls>, error: &str) -> Option<&'static str> {
+    server?;
+    Some(match (client, error) {
+        (None, _) => "tls: first record does not look like a TLS handshake",
+        (_, "remote error: tls: certificate required") => "tls: client didn't provide a certificate",
+        (_, "remote error: tls: unknown certificate authority") => {
+            "tls: failed to verify certificate: x509: certificate signed by unknown authority"
+        }
+        _ => "remote error: tls: bad certificate",
+    })
+}
+
+/// Checks whether a client trusts a server in a pod, and removes the server's certificate from the response.
+///
+/// # Errors
+/// With the messages of Go's TLS library.
+pub fn shown(client: &Tls, host: &str, response: &mut HttpResponse) -> Result<(), String> {
+    if response.header(TLS_ALERT).is_some() {
+        return Err("remote error: tls: protocol version not supported".into());
+    }
+    let Some(at) = response.headers.iter().position(|(name, _)| name == CERTIFICATE) else {
+        // The API server is trusted at every address.
+        let is_known = response.header("audit-id").is_some();
+        return if is_known { Ok(()) } else { handshake(Some(client), None, host) };
+    };
+    let (_, pem) = response.headers.remove(at);
+    let certificate = Certificate::read(pem.as_bytes()).ok_or("remote error: tls: internal error")?;
+    handshake(Some(client), Some(&ServerTls { certificate, client_authority: None }), host)
+}
+
+/// The headers that represent the client's TLS handshake for a server in a pod.
+pub fn hello(client: &Tls, host: &str) -> Vec<(String, String)> {
+    let name = client.server_name.clone().unwrap_or_else(|| host.to_owned());
+    let versions = client.versions.map(|(oldest, newest)| (TLS_VERSIONS.to_owned(), format!("{oldest} {newest}")));
+    std::iter::once((SECURED.to_owned(), name)).chain(versions).collect()
+}
+
+/// The header with the client's certificate, for servers that use HTTP.
+pub const CLIENT: &str = "x-client-certificate";
+
+/// Creates that header for a client with a certificate and its key.
+pub fn client(tls: &Tls) -> Option<(String, String)> {
+    let (certificate, key) = tls.identity.as_ref()?;
+    let certificate = key_pair(certificate, key).ok()?;
+    let groups: String = certificate.groups.iter().map(|group| format!(",O={group}")).collect();
+    Some((CLIENT.into(), format!("CN={}{groups},issuer={}", certificate.subject, certificate.issuer)))
+}
+
+/// Creates the TLS configuration of a member's port from these files.
+///
+/// # Errors
+/// With the messages of Go's TLS library if they are invalid, or do not match.
+pub fn of_server(files: &ServerFiles) -> Result<ServerTls, String> {
+    let wrong = || "tls: failed to find any PEM data in certificate input".to_owned();
+    let certificate = key_pair(&files.identity.0, &files.identity.1)?;
+    let client_authority = match &files.client_authority {
+        Some(authority) => Some(Certificate::read(authority).ok_or_else(wrong)?.subject),
+        None => None,
+    };
+    Ok(ServerTls { certificate, client_authority })
+}

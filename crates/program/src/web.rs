@@ -1,0 +1,67 @@
+//! How programs reach the web servers outside of the cluster, which the crate `internet` implements.
+
+use etcd::rpc::HttpResponse;
+use shell::{Lazy, Process};
+
+use crate::transport::Transport;
+
+/// The response of a host to a path; `None` if the name cannot be resolved.
+pub type Serve = fn(&str, &str) -> Option<HttpResponse>;
+
+/// The web servers.
+pub type Web = Lazy<Serve>;
+
+/// The host to which GitHub redirects downloads of releases.
+pub const ASSETS: &str = "release-assets.githubusercontent.com";
+
+/// The names that can be resolved.
+pub const HOSTS: [&str; 27] = [
+    "argoproj.github.io",
+    "charts.bitnami.com",
+    "charts.jetstack.io",
+    "dl.k8s.io",
+    "docker.io",
+    "docs.projectcalico.org",
+    "download.docker.com",
+    "get.helm.sh",
+    "ghcr.io",
+    "github.com",
+    "info.cern.ch",
+    "k8s.io",
+    "kind.sigs.k8s.io",
+    "kubernetes-sigs.github.io",
+    "kubernetes.github.io",
+    "kubernetes.io",
+    "metallb.github.io",
+    "pkgs.k8s.io",
+    "projectcalico.docs.tigera.io",
+    "prometheus-community.github.io",
+    "quay.io",
+    "raw.githubusercontent.com",
+    "registry-1.docker.io",
+    ASSETS,
+    "stefanprodan.github.io",
+    "storage.googleapis.com",
+    "www.k8s.io",
+];
+
+/// The hint after a manifest could not be downloaded.
+pub const HINT: &str = "This cluster has no Internet connection. These files are available without one: the examples \
+     of the documentation (https://k8s.io/examples/...), and the manifests of metrics-server, flannel, calico \
+     with or without its operator, weave, ingress-nginx, local-path-provisioner, MetalLB, cert-manager, Argo CD, the Gateway API, \
+     NGINX Gateway Fabric and Envoy Gateway at their usual addresses.";
+
+/// The hint after a repository could not be reached.
+pub const CHARTS: &str = "This machine has no Internet connection. The repositories of podinfo, bitnami, \
+     prometheus-community, metrics-server, ingress-nginx, metallb, jetstack and argo are available without one, at their usual addresses.";
+
+/// The repositories that `git clone` finds.
+pub const REPOSITORIES: [&str; 2] =
+    ["github.com/kubernetes-sigs/metrics-server", "github.com/kodekloudhub/kubernetes-metrics-server"];
+
+/// Requests a page from one of these servers; `None` if it is another host.
+pub async fn ask(process: &Process, transport: &dyn Transport, host: &str, path: &str) -> Option<HttpResponse> {
+    let web = transport.web().filter(|_| HOSTS.contains(&host))?;
+    let serve = process.load(web).await;
+    serve(host, path)
+}
