@@ -7,7 +7,7 @@ use crate::{Table, chart, version};
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::cmdline::{Command, Flag};
 use cmd_kubectl::failure::Failure;
-use etcd::rpc::HttpRequest;
+use net::HttpRequest;
 use program::http::{HttpError, Url, visit};
 use sha2::{Digest, Sha256};
 

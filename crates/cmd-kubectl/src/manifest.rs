@@ -2,8 +2,8 @@
 
 use std::rc::Rc;
 
-use etcd::rpc::HttpRequest;
 use json::Value;
+use net::HttpRequest;
 
 use crate::builder::Info;
 use crate::cli::Cli;

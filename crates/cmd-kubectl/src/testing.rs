@@ -4,8 +4,9 @@ use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use etcd::rpc::{HttpRequest, HttpResponse, Request, Response};
 use json::{Value, json};
+use net::{HttpRequest, HttpResponse};
+use program::transport::{Request, Response};
 use shell::{Os, Vfs};
 
 use crate::merge;

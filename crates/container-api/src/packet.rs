@@ -1,6 +1,6 @@
 //! Messages on the pod network. A connection and its only request are one packet.
 
-use etcd::rpc::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse};
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 

@@ -1,6 +1,6 @@
 //! HTTP in its wire format (RFC 9112), for programs that pass on the bytes of a connection.
 
-use etcd::rpc::{HttpRequest, HttpResponse, status_text};
+use net::{HttpRequest, HttpResponse, status_text};
 
 /// Parses a request; missing parts are empty. Like most servers, it also accepts lines that end without a carriage
 /// return, as people type them.

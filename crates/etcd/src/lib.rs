@@ -4,7 +4,6 @@
 
 pub mod apply;
 pub mod auth;
-mod bytes;
 pub mod invariants;
 pub mod lease;
 pub mod rpc;
@@ -12,4 +11,4 @@ pub mod server;
 pub mod store;
 pub mod v2;
 
-pub use bytes::Bytes;
+pub use shared_bytes::Bytes;

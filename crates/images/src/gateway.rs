@@ -3,8 +3,8 @@
 
 use crate::nginx::{Outcome, page};
 use container_api::{CERTIFICATE, SECURED};
-use etcd::rpc::HttpRequest;
 use json::Value;
+use net::HttpRequest;
 use regex_lite::Regex;
 
 /// The port and path to which the controller sends the configuration.

@@ -2,9 +2,10 @@
 //! of the node.
 
 use container_api::{Answer, CERTIFICATE, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec};
-use etcd::rpc::{HttpRequest, HttpResponse, Request, Response};
+use net::{HttpRequest, HttpResponse};
 use program::resolver::{Found, resolve};
 use program::transport::{Call, CallError, CallStream, Endpoint, Heard, LocalBoxFuture, Transport};
+use program::transport::{Request, Response};
 use program::web::Web;
 use shell::Files;
 use sorted::SortedMap;
@@ -218,16 +219,24 @@ impl PodNet {
         self.address_of(&to.host).await.ok_or_else(|| CallError::NoSuchHost(to.host.clone()))
     }
 
-    pub async fn request(self, call: Call) -> Result<HttpResponse, CallError> {
-        let address = self.address(&call.to).await?;
-        let Request::Http(mut request) = call.request else { return Err(CallError::Disconnected) };
-        request.headers.extend(call.to.tls.iter().flat_map(|client| program::tls::hello(client, &call.to.host)));
-        match self.send(&address, call.to.port, false, PacketRequest::Http(request.into()), CONNECTING).await {
+    /// Makes a call. Only HTTP reaches other pods.
+    async fn request(self, call: Call) -> Result<HttpResponse, CallError> {
+        match call.request {
+            Request::Http(request) => self.http(call.to, request).await,
+            _ => self.address(&call.to).await.and(Err(CallError::Disconnected)),
+        }
+    }
+
+    /// Sends an HTTP request through the rules of the node.
+    pub async fn http(self, to: Endpoint, mut request: HttpRequest) -> Result<HttpResponse, CallError> {
+        let address = self.address(&to).await?;
+        request.headers.extend(to.tls.iter().flat_map(|client| program::tls::hello(client, &to.host)));
+        match self.send(&address, to.port, false, PacketRequest::Http(request.into()), CONNECTING).await {
             Some(PacketAnswer::Http(response)) => {
                 let mut response = (*response).clone();
                 // Servers that return no certificate are those of the cluster itself, which every pod trusts.
-                if let Some(tls) = call.to.tls.as_ref().filter(|_| response.header(CERTIFICATE).is_some()) {
-                    program::tls::shown(tls, &call.to.host, &mut response).map_err(CallError::Tls)?;
+                if let Some(tls) = to.tls.as_ref().filter(|_| response.header(CERTIFICATE).is_some()) {
+                    program::tls::shown(tls, &to.host, &mut response).map_err(CallError::Tls)?;
                 }
                 Ok(response)
             }

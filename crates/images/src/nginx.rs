@@ -3,7 +3,7 @@
 use calendar::Moment;
 use container_api::nginx::{Directive, Files, parse, servers};
 use container_api::{CERTIFICATE, SECURED, Spec, TLS_ALERT, TLS_VERSIONS};
-use etcd::rpc::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse};
 use regex_lite::{Regex, RegexBuilder};
 use shell::{Os, path};
 

@@ -1,7 +1,7 @@
 //! A private registry (`github.com/distribution/distribution`). Podman sends it an image in one request.
 
-use etcd::rpc::{HttpRequest, HttpResponse};
 use json::{Value, json};
+use net::{HttpRequest, HttpResponse};
 use shell::{Files, path};
 
 /// The directory for images.

@@ -3,7 +3,7 @@
 use crate::nginx::kind_of;
 use calendar::Moment;
 use container_api::{PacketAnswer, Serves, Spec, find, flag};
-use etcd::rpc::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse};
 use shell::{Kind, Os};
 
 /// The response of a container's server, and the line for its log.

@@ -3,8 +3,8 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use container_api::{CERTIFICATE, SECURED};
-use etcd::rpc::{HttpRequest, HttpResponse};
 use json::{Value, json};
+use net::{HttpRequest, HttpResponse};
 
 /// The label, key and part of a name that mark objects to reject.
 const MARK: &str = "webhook-e2e-test";

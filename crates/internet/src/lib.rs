@@ -8,7 +8,7 @@ mod examples;
 mod manifests;
 mod releases;
 
-use etcd::rpc::HttpResponse;
+use net::HttpResponse;
 use sha2::{Digest, Sha256};
 use shell::Os;
 

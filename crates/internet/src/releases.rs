@@ -1,7 +1,7 @@
 //! The published files of projects: archives of programs, packages, and Helm's installation script. This also includes
 //! repositories that can be cloned.
 
-use etcd::rpc::HttpResponse;
+use net::HttpResponse;
 use tar::{EXECUTABLE, Entry, PLAIN};
 
 use crate::{manifests, page};

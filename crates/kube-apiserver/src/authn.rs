@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use etcd::rpc::HttpRequest;
+use net::HttpRequest;
 
 use crate::server::Server;
 use crate::tokens;

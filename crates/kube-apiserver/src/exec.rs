@@ -7,9 +7,10 @@
 
 use std::sync::Arc;
 
-use etcd::rpc::{HttpRequest, HttpResponse, Response};
+use etcd::rpc::Response;
 use etcd::server::Msg as EtcdMsg;
 use json::{Value, json};
+use net::{HttpRequest, HttpResponse};
 use sim::NodeId;
 
 use crate::http;

@@ -5,9 +5,10 @@
 
 use std::sync::Arc;
 
-use etcd::rpc::{HttpResponse, Response};
+use etcd::rpc::Response;
 use etcd::server::Msg as EtcdMsg;
 use json::{Value, json};
+use net::HttpResponse;
 
 use crate::cache::Cache;
 use crate::read;

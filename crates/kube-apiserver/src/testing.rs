@@ -3,9 +3,10 @@
 use std::cell::RefCell;
 use std::fmt;
 
-use etcd::rpc::{HttpRequest, HttpResponse, Response};
+use etcd::rpc::Response;
 use etcd::server::{Config as EtcdConfig, Msg as EtcdMsg, Server as EtcdServer};
 use json::Value;
+use net::{HttpRequest, HttpResponse};
 use sim::{Actor, Cause, EventId, Fault, Input, Micros, NodeId, Out, Sim, Time};
 
 use crate::{ApiServer, Config};

@@ -3,12 +3,13 @@
 //! healthy server, and forwards the data. Health checks request `/readyz`. If no server is healthy, it uses all that
 //! listen, like load balancers of cloud providers, so that clients receive the servers' own errors.
 
-use etcd::rpc::{Code, HttpRequest, Request, Response, Status};
+use etcd::rpc::{Code, Request, Response, Status};
 use etcd::server::Msg as EtcdMsg;
 use kube_runtime::Clock;
 use kube_runtime::Log;
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
+use net::HttpRequest;
 use sim::{Actor, Input, Micros, NodeId, Out, Time};
 use sorted::SortedMap;
 
@@ -230,7 +231,7 @@ impl Balancer {
                 method: "GET".into(),
                 target: "/readyz".into(),
                 headers: Vec::new(),
-                body: etcd::Bytes::default(),
+                body: net::Bytes::default(),
                 ..HttpRequest::default()
             };
             let message = EtcdMsg::Call { id: self.last, token: None, request: Request::Http(request) };

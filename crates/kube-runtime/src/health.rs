@@ -1,8 +1,9 @@
 //! The health endpoints that every component serves on its own port (`component-base`, `healthz`).
 
 use crate::{Msg, Note};
-use etcd::rpc::{HttpResponse, Request, Response};
+use etcd::rpc::{Request, Response};
 use etcd::server::Msg as EtcdMsg;
+use net::HttpResponse;
 use sim::{Input, Out};
 
 /// Answers health requests and returns whether the input was one. kube-proxy also returns its mode.

@@ -4,8 +4,9 @@
 //! messages. This module translates between the two.
 
 use container_api::DESTINATION;
-use etcd::rpc::{Code, HttpRequest, HttpResponse, Member, MemberListResponse, Request, Response};
+use etcd::rpc::{Code, Member, MemberListResponse, Request, Response};
 use machine_api::{Arrival, Certificate, Listener, Message, Names, Sending, ServerTls, is_own, resolves};
+use net::{HttpRequest, HttpResponse};
 use program::tls;
 use program::transport::{
     Call as ClientCall, CallError, CallStream, Endpoint, Forward, LocalBoxFuture, Port, Tls, Transport,

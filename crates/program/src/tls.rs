@@ -3,8 +3,8 @@
 
 use crate::host::ServerFiles;
 use crate::transport::Tls;
-use etcd::rpc::HttpResponse;
 use machine_api::{Certificate, ServerTls, key_of};
+use net::HttpResponse;
 
 use container_api::{CERTIFICATE, SECURED, TLS_ALERT, TLS_VERSIONS};
 

@@ -5,7 +5,9 @@ use std::any::Any;
 use std::pin::Pin;
 
 use container_api::{Answer, QueryKind};
-use etcd::rpc::{HttpRequest, HttpResponse, Member, Request, Response, Status};
+use etcd::rpc::{Member, Status};
+pub use etcd::rpc::{Request, Response};
+use net::{HttpRequest, HttpResponse};
 
 use crate::web::Web;
 

@@ -1,6 +1,6 @@
 //! How programs reach the web servers outside of the cluster, which the crate `internet` implements.
 
-use etcd::rpc::HttpResponse;
+use net::HttpResponse;
 use shell::{Lazy, Process};
 
 use crate::transport::Transport;

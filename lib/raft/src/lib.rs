@@ -9,7 +9,6 @@
 //! of the form "etcd: raft/log.go" name the place a rule comes from.
 #![forbid(unsafe_code)]
 
-mod bytes;
 mod conf_change;
 mod config;
 mod describe;
@@ -31,7 +30,6 @@ mod storage;
 mod tracker;
 mod unstable;
 
-pub use bytes::Bytes;
 pub use conf_change::{
     AnyConfChange, Changer, ConfChange, ConfChangeSingle, ConfChangeTransition, ConfChangeType, ConfChangeV2,
 };
@@ -44,6 +42,7 @@ pub use message::{LOCAL_APPEND_THREAD, LOCAL_APPLY_THREAD, Message, MessageKind,
 pub use planted::PlantedBug;
 pub use raw_node::{RawNode, SnapshotStatus};
 pub use ready::{ReadState, Ready};
+pub use shared_bytes::Buffer as Bytes;
 pub use sink::{Event, LogLevel, LogLine};
 pub use state::{ConfState, HardState, Role, Snapshot, SnapshotMetadata, SoftState};
 pub use status::{BasicStatus, Status};

@@ -13,7 +13,7 @@ enum May {
 }
 
 /// The crates in `lib/`, which know nothing of Kubarium.
-const LIBRARIES: May = May::Only(&["calendar", "editor", "json", "sorted", "tar"]);
+const LIBRARIES: May = May::Only(&["calendar", "editor", "json", "shared-bytes", "sorted", "tar"]);
 /// The cluster reaches the machines through `machine-api` and `container-api`, because they are in another wasm module.
 const CLUSTER: May = May::Except(&["cmd-", "images", "internet", "machine", "program", "shell"]);
 /// Programs are clients of the cluster.
@@ -22,8 +22,8 @@ const PROGRAMS: May =
 
 /// The floors from the bottom, each with its crates and what they can use.
 const FLOORS: &[&[(&[&str], May)]] = &[
-    &[(&["calendar", "editor", "json", "sorted", "static-server", "tar", "wasm-alloc"], LIBRARIES)],
-    &[(&["certificate", "go-compat", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
+    &[(&["calendar", "editor", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"], LIBRARIES)],
+    &[(&["certificate", "go-compat", "net", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
     &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES)],
     &[(&["container-api", "machine-api"], CLUSTER)],
     &[(&["kube-runtime"], CLUSTER), (&["program"], PROGRAMS)],

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use etcd::rpc::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse};
 use shell::{Either, Process, race};
 
 use crate::log::file_error;
@@ -243,7 +243,7 @@ impl Client {
                     Failure::Endpoint { words, connection: false }
                 }
                 Ok((status, ..)) if status / 100 == 5 => {
-                    let text = etcd::rpc::status_text(status);
+                    let text = net::status_text(status);
                     let words = format!("client: etcd member {endpoint} returns server error [{text}]");
                     Failure::Endpoint { words, connection: false }
                 }

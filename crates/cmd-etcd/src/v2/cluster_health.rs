@@ -1,7 +1,7 @@
 //! `etcdctl cluster-health`.
 
-use etcd::rpc::HttpRequest;
 use json::Value;
+use net::HttpRequest;
 use shell::{Either, race};
 
 use program::http::{Url, exchange};

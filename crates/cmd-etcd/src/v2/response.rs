@@ -1,7 +1,7 @@
 //! Parses and prints the responses of API version 2 (etcd: client/keys.go, etcdctl/ctlv2/command/format.go).
 
-use etcd::rpc::HttpResponse;
 use json::Value;
+use net::HttpResponse;
 
 use crate::print::{Object, array, json_quote};
 

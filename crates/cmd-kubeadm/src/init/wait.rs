@@ -2,9 +2,9 @@
 
 use super::Init;
 use cmd_kubectl::failure::Failure;
-use etcd::Bytes;
-use etcd::rpc::HttpRequest;
 use go_compat::format_duration;
+use net::Bytes;
+use net::HttpRequest;
 use program::http::{Url, exchange};
 use program::transport::Tls;
 use shell::{Either, race};

@@ -3,9 +3,9 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use etcd::Bytes;
-use etcd::rpc::{HttpRequest, HttpResponse};
 use json::{Value, json};
+use net::Bytes;
+use net::{HttpRequest, HttpResponse};
 use shell::{Either, Process, race};
 
 use super::log::Log;

@@ -1,6 +1,6 @@
 //! The log of requests with `-v=6` and higher (`k8s.io/client-go/transport/round_trippers.go`, `rest/request.go`).
 
-use etcd::rpc::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse};
 use shell::Process;
 
 use crate::cli::klog;

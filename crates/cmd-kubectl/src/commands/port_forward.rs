@@ -3,8 +3,8 @@
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
-use etcd::rpc::{HttpRequest, HttpResponse};
 use json::Value;
+use net::{HttpRequest, HttpResponse};
 use shell::{Either, race};
 
 use crate::builder::Info;

@@ -1,7 +1,7 @@
 //! `kubectl proxy`: a local port that forwards requests to the API server with the user's credentials
 //! (`k8s.io/kubectl/pkg/cmd/proxy`, `pkg/proxy/proxy_server.go`).
 
-use etcd::rpc::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse};
 use regex_lite::Regex;
 
 use crate::cli::Cli;

@@ -2,13 +2,13 @@
 
 use std::rc::Rc;
 
-use etcd::rpc::{HttpRequest, Request, Response};
+use net::HttpRequest;
 use shell::{Either, Process, race};
 
 use super::seconds;
 use program::http::Url;
 use program::resolver::{Found, resolve};
-use program::transport::{Call, CallError, Endpoint, Tls, Transport};
+use program::transport::{CallError, Endpoint, Tls, Transport};
 
 /// The options of the command line.
 #[derive(Default)]
@@ -116,16 +116,16 @@ async fn get(process: &Process, transport: &dyn Transport, options: &Options, ur
             };
             let tls = (url.scheme == "https").then(|| Tls { skip_verify: true, ..Tls::default() });
             let to = Endpoint { host: address.clone(), port: url.port, tls };
-            let call = Call { command: process.command_id(), to, token: None, request: Request::Http(request) };
+            let answer = program::http::send(transport, process.command_id(), to, request);
             let answer = match options.limit {
-                Some(limit) => match race(transport.call(call), process.sleep(limit)).await {
+                Some(limit) => match race(answer, process.sleep(limit)).await {
                     Either::First(answer) => answer,
                     Either::Second(()) => return Err("download timed out".into()),
                 },
-                None => transport.call(call).await,
+                None => answer.await,
             };
             match answer {
-                Ok(Response::Http(response)) => response,
+                Ok(response) => response,
                 Err(CallError::Refused) => {
                     return Err(format!("can't connect to remote host ({address}): Connection refused"));
                 }

@@ -1,6 +1,6 @@
 //! The output of `curl` besides the body: response headers and `--write-out`.
 
-use etcd::rpc::{HttpResponse, status_text};
+use net::{HttpResponse, status_text};
 
 /// Information about a finished transfer.
 #[derive(Clone, Debug, Default)]

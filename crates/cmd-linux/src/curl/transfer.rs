@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use etcd::rpc::HttpRequest;
+use net::HttpRequest;
 use shell::{Either, Process, race};
 
 use program::http::{Exchange, HttpError, Url, visit};

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use container_api::{QueryKind, Record};
-use etcd::rpc::HttpRequest;
 use json::Value;
+use net::HttpRequest;
 use shell::{Either, Process, race};
 
 use super::hosts::listed;

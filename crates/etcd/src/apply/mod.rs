@@ -156,7 +156,7 @@ impl StateMachine {
             }
         };
         applied.result = Some(result.map(|mut response| {
-            let header = response.header_mut();
+            let Some(header) = response.header_mut() else { return response };
             header.raft_term = term;
             if header.revision == 0 {
                 header.revision = self.store.revision();

@@ -8,7 +8,6 @@
 mod auth;
 mod cluster;
 pub mod errors;
-mod http;
 mod kv;
 mod lease;
 mod maintenance;
@@ -17,13 +16,13 @@ mod watch;
 
 pub use auth::*;
 pub use cluster::*;
-pub use http::*;
 pub use kv::*;
 pub use lease::*;
 pub use maintenance::*;
 pub use status::{Code, Status};
 pub use watch::*;
 
+use net::{HttpRequest, HttpResponse};
 use serde::{Deserialize, Serialize};
 
 /// The metadata in every response: which member answered, and at which revision.
@@ -43,33 +42,42 @@ macro_rules! methods {
     ($($(#[$doc:meta])* $name:ident($request:ident, $response:ident),)*) => {
         /// A request of a client, with a variant for each method of etcd's gRPC services.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-        pub enum Request { $($(#[$doc])* $name($request),)* }
+        pub enum Request {
+            $($(#[$doc])* $name($request),)*
+            /// Plain HTTP, which shares the connections of gRPC. A stream if it waits for changes.
+            Http(HttpRequest),
+        }
 
         /// The response to a [`Request`], in the variant with the same name.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-        pub enum Response { $($(#[$doc])* $name($response),)* }
+        pub enum Response {
+            $($(#[$doc])* $name($response),)*
+            /// Plain HTTP, which has no [`ResponseHeader`].
+            Http(HttpResponse),
+        }
 
         impl Request {
             /// The method's name, as shown in the trace.
             pub fn name(&self) -> &'static str {
-                match self { $(Request::$name(_) => stringify!($name),)* }
+                match self { $(Request::$name(_) => stringify!($name),)* Request::Http(_) => "Http" }
             }
         }
 
         impl Response {
             /// The method's name, as shown in the trace.
             pub fn name(&self) -> &'static str {
-                match self { $(Response::$name(_) => stringify!($name),)* }
+                match self { $(Response::$name(_) => stringify!($name),)* Response::Http(_) => "Http" }
             }
 
-            /// The response header.
+            /// The response header; all zeros for plain HTTP.
             pub fn header(&self) -> &ResponseHeader {
-                match self { $(Response::$name(r) => &r.header,)* }
+                const NONE: ResponseHeader = ResponseHeader { cluster_id: 0, member_id: 0, revision: 0, raft_term: 0 };
+                match self { $(Response::$name(r) => &r.header,)* Response::Http(_) => &NONE }
             }
 
-            /// The response header, for the server to fill in.
-            pub fn header_mut(&mut self) -> &mut ResponseHeader {
-                match self { $(Response::$name(r) => &mut r.header,)* }
+            /// The response header, for the server to fill in; `None` for plain HTTP.
+            pub fn header_mut(&mut self) -> Option<&mut ResponseHeader> {
+                match self { $(Response::$name(r) => Some(&mut r.header),)* Response::Http(_) => None }
             }
         }
 
@@ -167,8 +175,18 @@ methods! {
     RoleGrantPermission(AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse),
     /// Auth: revoke a permission from a role.
     RoleRevokePermission(AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse),
-    /// A plain HTTP request: version 2, health, metrics. A stream if it waits for changes.
-    Http(HttpRequest, HttpResponse),
+}
+
+impl From<HttpRequest> for Request {
+    fn from(request: HttpRequest) -> Self {
+        Request::Http(request)
+    }
+}
+
+impl From<HttpResponse> for Response {
+    fn from(response: HttpResponse) -> Self {
+        Response::Http(response)
+    }
 }
 
 /// The gRPC service of a method.

@@ -207,7 +207,7 @@ impl Process {
             _ => self.machine.store.revision(),
         };
         let raft_term = self.term();
-        let header = response.header_mut();
+        let Some(header) = response.header_mut() else { return };
         header.cluster_id = self.identity.cluster;
         header.member_id = self.identity.member;
         header.raft_term = raft_term;

@@ -213,7 +213,9 @@ impl Process {
     fn settle_forward(&mut self, purpose: Purpose, result: Result<Response, Status>, out: &mut Effects) {
         // The response header names the member that the client asked, not the leader.
         let result = result.map(|mut response| {
-            *response.header_mut() = ResponseHeader::default();
+            if let Some(header) = response.header_mut() {
+                *header = ResponseHeader::default();
+            }
             response
         });
         match purpose {

@@ -7,7 +7,7 @@ use super::error::Error;
 use super::event::Event;
 use super::json::to_json_text;
 use super::request::KeyRequest;
-use crate::rpc::HttpResponse;
+use net::HttpResponse;
 
 /// The header with the id of the cluster. The member that responds fills in its value.
 pub(crate) const CLUSTER_ID: &str = "X-Etcd-Cluster-Id";

@@ -1,9 +1,9 @@
 //! The connection of a controller in a container to the API server, with the service account of its pod.
 
 use crate::net::PodNet;
-use etcd::rpc::{HttpRequest, HttpResponse, Request};
 use json::Value;
-use program::transport::{Call, Endpoint, LocalBoxFuture, Tls};
+use net::{HttpRequest, HttpResponse};
+use program::transport::{CallError, Endpoint, LocalBoxFuture, Tls};
 use shell::Process;
 use std::future::poll_fn;
 use std::task::Poll;
@@ -23,30 +23,33 @@ pub(super) struct Api<'a> {
 }
 
 impl Api<'_> {
-    fn call(&self, method: &str, target: &str, body: Option<&Value>) -> Call {
+    fn call(
+        &self,
+        method: &str,
+        target: &str,
+        body: Option<&Value>,
+    ) -> impl Future<Output = Result<HttpResponse, CallError>> + use<> {
         let token = self.process.fs().read(TOKEN).unwrap_or_default();
         let token = String::from_utf8_lossy(&token).trim().to_owned();
         let kind = if method == "PATCH" { "application/merge-patch+json" } else { "application/json" };
         let headers = [("authorization", format!("Bearer {token}")), ("content-type", kind.to_owned())];
         let host = self.process.env.get("KUBERNETES_SERVICE_HOST").map_or("10.96.0.1", String::as_str);
         let tls = Tls { skip_verify: true, ..Tls::default() };
-        Call {
-            command: 0,
-            to: Endpoint { host: host.to_owned(), port: 443, tls: Some(tls) },
-            token: None,
-            request: Request::Http(HttpRequest {
+        self.net.clone().http(
+            Endpoint { host: host.to_owned(), port: 443, tls: Some(tls) },
+            HttpRequest {
                 method: method.to_owned(),
                 target: target.to_owned(),
                 headers: headers.map(|(name, value)| (name.to_owned(), value)).into(),
                 body: body.map(Value::to_string).unwrap_or_default().as_str().into(),
                 ..HttpRequest::default()
-            }),
-        }
+            },
+        )
     }
 
     /// The response to a request; `None` after an error.
     pub async fn send(&self, method: &str, target: &str, body: Option<&Value>) -> Option<HttpResponse> {
-        let answer = self.net.clone().request(self.call(method, target, body)).await.ok();
+        let answer = self.call(method, target, body).await.ok();
         answer.filter(|answer| answer.status < 300)
     }
 
@@ -56,7 +59,7 @@ impl Api<'_> {
         let mut list: Value = json::from_slice(&answer.body).ok()?;
         let version = list["metadata"]["resourceVersion"].as_str().unwrap_or_default();
         let target = format!("{kind}?watch=true&resourceVersion={version}&timeoutSeconds={WATCH}");
-        let watch = self.net.clone().request(self.call("GET", &target, None));
+        let watch = self.call("GET", &target, None);
         let watch_end: Watch = Box::pin(async move { drop(watch.await) });
         let items = list["items"].as_array_mut().map(std::mem::take);
         Some((items.unwrap_or_default(), watch_end))

@@ -6,9 +6,9 @@ mod plan;
 use super::api::{Api, Watched};
 use crate::gateway::CONFIGURE;
 use crate::net::PodNet;
-use etcd::rpc::{HttpRequest, Request};
+use net::HttpRequest;
 use plan::{Controller, Plan};
-use program::transport::{Call, Endpoint};
+use program::transport::Endpoint;
 use shell::Process;
 
 /// The watched kinds, in the order of [`plan::State`].
@@ -38,9 +38,8 @@ impl Api<'_> {
             let target = CONFIGURE.1.to_owned();
             let body = config.to_string().as_str().into();
             let request = HttpRequest { method: "POST".into(), target, body, ..HttpRequest::default() };
-            let call = Call { command: 0, to, token: None, request: Request::Http(request) };
             // An nginx that is not ready yet triggers another update with its EndpointSlice.
-            let _ = self.net.clone().request(call).await;
+            let _ = self.net.clone().http(to, request).await;
         }
     }
 }

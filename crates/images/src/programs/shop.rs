@@ -2,7 +2,7 @@
 
 use crate::net::PodNet;
 use container_api::{PacketAnswer, PacketRequest, Reply};
-use etcd::rpc::HttpResponse;
+use net::HttpResponse;
 use shell::{Process, Signal, race};
 
 /// An application: the environment variables for host, user, password and database with their defaults, the port, and

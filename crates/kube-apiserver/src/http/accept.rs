@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use etcd::rpc::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse};
 
 use kube_api::{Reason, Status};
 

@@ -2,8 +2,8 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use etcd::rpc::HttpResponse;
 use json::{Map, Value, json};
+use net::HttpResponse;
 use sha2::{Digest, Sha256};
 
 use crate::server::Server;

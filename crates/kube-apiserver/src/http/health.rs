@@ -1,7 +1,7 @@
 //! Version, health and the list of paths (`staging/src/k8s.io/apiserver/pkg/server/healthz`, `routes`).
 
-use etcd::rpc::HttpResponse;
 use json::{Value, json};
+use net::HttpResponse;
 
 use super::query::Query;
 use crate::server::Server;

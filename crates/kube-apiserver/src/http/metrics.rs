@@ -3,7 +3,7 @@
 
 use std::fmt::Write;
 
-use etcd::rpc::HttpResponse;
+use net::HttpResponse;
 
 use crate::server::Server;
 use kube_api::{Object, Patch, Request, Status, Verb, Words};

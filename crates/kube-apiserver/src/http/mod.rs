@@ -10,9 +10,10 @@ mod route;
 #[cfg(test)]
 mod tests;
 
-use etcd::rpc::{Code, HttpRequest, HttpResponse, Response, Status as RpcStatus};
+use etcd::rpc::{Code, Response, Status as RpcStatus};
 use etcd::server::Msg as EtcdMsg;
 use json::{Value, json};
+use net::{HttpRequest, HttpResponse};
 use sim::NodeId;
 
 use crate::authz::{self, Attributes};

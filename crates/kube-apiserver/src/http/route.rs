@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use etcd::rpc::HttpRequest;
 use json::Value;
+use net::HttpRequest;
 
 use super::accept;
 use super::query::{Query, decode};

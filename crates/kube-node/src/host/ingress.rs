@@ -4,13 +4,13 @@
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use container_api::{CERTIFICATE, Packet, SECURED};
-use etcd::rpc::{HttpRequest, HttpResponse};
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::Msg;
 use kube_runtime::client::{Client, EventSpec, Kind, Notification, Out, kinds};
 use kube_runtime::files::authority;
 use kube_runtime::host::Container;
+use net::{HttpRequest, HttpResponse};
 use regex_lite::RegexBuilder;
 use sim::{Input, Time};
 

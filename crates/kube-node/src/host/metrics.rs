@@ -3,11 +3,11 @@
 
 use super::process::StartOptions;
 use container_api::flag;
-use etcd::rpc::{HttpRequest, HttpResponse};
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::Clock;
 use kube_runtime::client::{Client, Out, kinds};
+use net::{HttpRequest, HttpResponse};
 use sim::{Input, Micros, Time};
 use sorted::SortedMap;
 

@@ -3,11 +3,12 @@
 use super::Host;
 use super::traffic::{FLOW_TIMEOUT, Origin};
 use container_api::{Answer, DESTINATION, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Record};
-use etcd::rpc::{HttpRequest, HttpResponse, Response};
+use etcd::rpc::Response;
 use etcd::server::Msg as EtcdMsg;
 use json::json;
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
+use net::{HttpRequest, HttpResponse};
 use sim::NodeId;
 
 impl Host {

@@ -4,11 +4,12 @@
 use super::actor::Kubelet;
 use super::probes::port;
 use crate::listeners::{Listener, listener};
-use etcd::rpc::{HttpRequest, Request, Response};
+use etcd::rpc::{Request, Response};
 use etcd::server::Msg as EtcdMsg;
 use json::Value;
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
+use net::HttpRequest;
 use sim::{Input, Micros, NodeId, Time};
 
 /// The ids of these requests begin here, so that they differ from those of the client for the API server.

@@ -14,13 +14,13 @@ use crate::Code;
 use crate::podman::{Podman, SharedPodman};
 use crate::ssh::{self, RemoteCall};
 use container_api::{Channel, Event, Neighbour, PacketAnswer, PacketRequest, Serves, Spec, Task, Volume};
-use etcd::rpc::{HttpRequest, HttpResponse};
 use images::net::{Listening, PodNet};
 use images::nginx::Outcome;
 use images::programs::Store;
 use images::{gateway, nginx, programs, serve};
 use json::Value;
 use machine_api::Setup;
+use net::{HttpRequest, HttpResponse};
 use shell::{
     Child, ExitStatus, Files, Limits, LocalBoxFuture, Os, Progress, Pty, Session, Signal, Stdio, Stream, Used, Vfs,
 };

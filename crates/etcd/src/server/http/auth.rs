@@ -10,11 +10,11 @@ use super::pending::Pending;
 use super::{Asked, check_method};
 use crate::apply::Op;
 use crate::auth::{AuthInfo, hash_password};
-use crate::rpc::HttpResponse;
 use crate::server::Effects;
 use crate::server::process::Process;
 use crate::server::proposals::Caller;
 use crate::v2::{AuthChange, CLUSTER_ID, KeyRequest, Method, Permissions, Wanted, auth_answer};
+use net::HttpResponse;
 
 /// The name and password in a request's `Authorization` header; empty ones if the header is invalid.
 fn login(asked: &Asked<'_>) -> Option<(String, String)> {

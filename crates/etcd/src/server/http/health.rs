@@ -11,6 +11,7 @@ use crate::server::Effects;
 use crate::server::process::Process;
 use crate::server::proposals::Caller;
 use crate::v2::{Form, KeyRequest, Method, to_json_text};
+use net::HttpResponse;
 
 /// How long release 3.4 waits for its health check (etcd 3.4: etcdhttp/metrics.go, `checkHealth`).
 const PATIENCE: Micros = Micros::secs(1);

@@ -4,13 +4,14 @@ use super::pending::Pending;
 use super::{Asked, SYNC_INTERVAL, allowing_all_origins, check_method};
 use crate::apply::Op;
 use crate::auth::AuthInfo;
-use crate::rpc::{HttpResponse, Response};
+use crate::rpc::Response;
 use crate::server::Effects;
 use crate::server::process::Process;
 use crate::server::proposals::Caller;
 use crate::v2::{
     Code, Error, Event, Form, KeyRequest, Method, Notice, answer, indexed, percent_decode, refusal, to_json_text,
 };
+use net::HttpResponse;
 
 impl Process {
     pub(super) fn http_keys(

@@ -9,6 +9,7 @@ use crate::server::Effects;
 use crate::server::process::Process;
 use crate::server::proposals::Caller;
 use crate::v2::{CLUSTER_ID, to_json_text};
+use net::{HttpRequest, HttpResponse};
 
 /// A requested membership change.
 #[derive(Clone, Copy, Debug)]

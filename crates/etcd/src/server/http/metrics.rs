@@ -6,9 +6,10 @@ use std::fmt::Write;
 use sim::Micros;
 
 use super::Counts;
-use crate::rpc::{HttpResponse, service_of};
+use crate::rpc::service_of;
 use crate::server::process::Process;
 use crate::server::say::minor;
+use net::HttpResponse;
 
 /// Name, kind, help, value.
 type Metric = (&'static str, &'static str, &'static str, u64);

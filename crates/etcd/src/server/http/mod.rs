@@ -24,6 +24,7 @@ use super::requests::Call;
 use crate::rpc::*;
 use crate::store::{ChangeId, Store};
 use crate::v2::{CLUSTER_ID, WatchHub, WatchId, clean};
+use net::{HttpRequest, HttpResponse, status_text};
 
 use metrics::Histogram;
 use pending::Pending;

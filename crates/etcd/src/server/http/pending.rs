@@ -4,8 +4,9 @@ use json::{Map, Value};
 
 use super::health::{Probe, health_answer};
 use super::{gateway, members};
-use crate::rpc::{HttpResponse, Response, Status};
+use crate::rpc::{Response, Status};
 use crate::v2::{Code, Error, refusal};
+use net::HttpResponse;
 
 /// The kind of response that an HTTP client is waiting for.
 #[derive(Clone, Debug)]

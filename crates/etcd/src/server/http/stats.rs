@@ -7,9 +7,9 @@ use sim::Time;
 use super::members::{line, message};
 use super::pending::object;
 use super::{Asked, check_method};
-use crate::rpc::HttpResponse;
 use crate::server::process::Process;
 use crate::v2::to_json_text;
+use net::HttpResponse;
 
 impl Process {
     pub(super) fn http_stats_self(&self, asked: &Asked<'_>) -> HttpResponse {

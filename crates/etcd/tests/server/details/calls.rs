@@ -4,6 +4,7 @@ use etcd::apply::{Command, Op};
 use etcd::auth::AuthInfo;
 use etcd::rpc::*;
 use etcd::server::{Config, Msg};
+use net::HttpRequest;
 use sim::{Actor, Cause, Fault, Input, Kind, Micros, NodeId, Out};
 
 use super::{IDS, configured, pause, put, slow_disk};

@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use etcd::rpc::*;
 use etcd::server::{Msg, Note, PeerMessage};
+use net::status_text;
 use raft::{Entry, Message, MessageKind};
 use sim::{Digest, Payload};
 

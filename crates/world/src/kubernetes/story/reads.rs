@@ -5,12 +5,11 @@ use crate::{
     cluster::{Cluster, LEARNER_NAME},
     story::{Step, is_learner, program, sentence},
 };
-use etcd::{
-    rpc::{HttpRequest, Request, Response},
-    server::Msg as EtcdMsg,
-};
+use etcd::rpc::{Request, Response};
+use etcd::server::Msg as EtcdMsg;
 use kube_api::{Verb, built_in, find};
 use kube_runtime::Msg;
+use net::HttpRequest;
 use protocol::{CommandView, STEPS_MAX};
 use sim::{EventId, Kind};
 

@@ -17,6 +17,7 @@ use crate::server::process::Process;
 use crate::server::proposals::Caller;
 use crate::server::{Effects, Msg};
 use crate::v2::to_json_text;
+use net::{HttpResponse, status_text};
 
 impl Process {
     pub(super) fn http_gateway(

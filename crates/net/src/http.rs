@@ -1,10 +1,8 @@
-//! Plain HTTP requests and responses, for a member's client port (API version 2, health, metrics, and version 3 as
-//! JSON) and its peer port.
+//! HTTP requests and responses.
 
 use serde::{Deserialize, Serialize};
 
-use super::ResponseHeader;
-use crate::Bytes;
+use shared_bytes::Bytes;
 
 /// A request of an HTTP client.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,7 +15,7 @@ pub struct HttpRequest {
     pub headers: Vec<(String, String)>,
     /// The body.
     pub body: Bytes,
-    /// Whether it arrived at a peer port instead of a client port.
+    /// Whether it arrived at an etcd member's peer port instead of a client port.
     pub at_peer_port: bool,
     /// Whether it arrived at one of the `--listen-metrics-urls`.
     pub at_metrics_port: bool,
@@ -26,8 +24,6 @@ pub struct HttpRequest {
 /// A response, or the first part of one. A long poll gets its headers at once, and its body when there is a change.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HttpResponse {
-    /// The response header of the API, which HTTP clients do not see.
-    pub header: ResponseHeader,
     /// The status code; 0 in later parts of a body.
     pub status: u16,
     /// The headers: names and values.

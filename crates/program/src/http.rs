@@ -1,18 +1,17 @@
 //! HTTP for programs: URLs, requests and responses, and error messages.
 
-mod url;
-
 use std::rc::Rc;
 
-use etcd::Bytes;
-use etcd::rpc::{HttpRequest, HttpResponse, Request, Response};
+use etcd::rpc::{Request, Response};
+use net::Bytes;
+use net::{HttpRequest, HttpResponse};
 use shell::Process;
 
 use crate::resolver::listed;
 use crate::transport::dialled;
-use crate::transport::{Call, CallError, CallStream, Endpoint, Tls, Transport};
+use crate::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Tls, Transport};
 
-pub use url::{Url, escape_path, escape_query};
+pub use net::{Url, escape_path, escape_query};
 
 /// The reason why there was no response.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,6 +68,22 @@ pub struct Exchange {
     stream: Option<Box<dyn CallStream>>,
     /// The status, the headers, and the first part of the body.
     pub head: HttpResponse,
+}
+
+/// Sends a request whose response comes in one piece, on behalf of the learner's `command`, without a timeout.
+pub fn send(
+    transport: &dyn Transport,
+    command: u64,
+    to: Endpoint,
+    request: HttpRequest,
+) -> LocalBoxFuture<'static, Result<HttpResponse, CallError>> {
+    let response = transport.call(Call { command, to, token: None, request: Request::Http(request) });
+    Box::pin(async move {
+        match response.await? {
+            Response::Http(response) => Ok(response),
+            _ => Err(CallError::Disconnected),
+        }
+    })
 }
 
 /// Requests a page from any server, including those outside of the cluster.

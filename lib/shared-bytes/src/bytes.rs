@@ -12,11 +12,13 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de};
 
-/// A `bytes` field of etcd's messages. Clones share the allocation; equality, order and hash depend on the content. In
+use crate::Buffer;
+
+/// A view of a [`Buffer`], such as a key, a value or an HTTP body. Clones share the allocation; equality, order and hash depend on the content. In
 /// human-readable formats it is base64, as in etcd's JSON.
 #[derive(Clone, Default)]
 pub struct Bytes {
-    buffer: raft::Bytes,
+    buffer: Buffer,
     start: usize,
     end: usize,
 }
@@ -27,7 +29,7 @@ const MIN_SHARED: usize = 128;
 
 thread_local! {
     /// The source that [`Bytes::sharing`] is decoding.
-    static SOURCE: RefCell<raft::Bytes> = const { RefCell::new(raft::Bytes::EMPTY) };
+    static SOURCE: RefCell<Buffer> = const { RefCell::new(Buffer::EMPTY) };
 }
 
 impl Bytes {
@@ -48,18 +50,18 @@ impl Bytes {
     }
 
     /// Returns bytes suitable for long-term storage: a small part of a larger allocation is copied.
-    pub(crate) fn kept(&self) -> Bytes {
+    pub fn kept(&self) -> Bytes {
         if self.len() < MIN_SHARED && self.len() < self.buffer.len() { self.as_slice().into() } else { self.clone() }
     }
 
     /// Whether both are parts of the same allocation, so that keeping one keeps the other in memory.
-    pub(crate) fn is_beside(&self, other: &Bytes) -> bool {
+    pub fn is_beside(&self, other: &Bytes) -> bool {
         !self.buffer.is_empty() && core::ptr::eq(&*self.buffer, &*other.buffer)
     }
 
     /// Decodes a value from `source`. `Bytes` in it become views of `source` instead of copies. Every member decodes
     /// the log entries itself, yet a large value is only in memory once; for small ones see [`Bytes::kept`].
-    pub(crate) fn sharing<T>(source: &raft::Bytes, decode: impl FnOnce(&[u8]) -> T) -> T {
+    pub fn sharing<T>(source: &Buffer, decode: impl FnOnce(&[u8]) -> T) -> T {
         let outer = SOURCE.replace(source.clone());
         let decoded = decode(source);
         SOURCE.set(outer);
@@ -78,8 +80,8 @@ impl Bytes {
     }
 }
 
-impl From<raft::Bytes> for Bytes {
-    fn from(buffer: raft::Bytes) -> Self {
+impl From<Buffer> for Bytes {
+    fn from(buffer: Buffer) -> Self {
         Bytes { start: 0, end: buffer.len(), buffer }
     }
 }
@@ -136,31 +138,31 @@ impl AsRef<[u8]> for Bytes {
 
 impl From<&[u8]> for Bytes {
     fn from(v: &[u8]) -> Self {
-        raft::Bytes::from(v).into()
+        Buffer::from(v).into()
     }
 }
 
 impl<const N: usize> From<&[u8; N]> for Bytes {
     fn from(v: &[u8; N]) -> Self {
-        raft::Bytes::from(v.as_slice()).into()
+        Buffer::from(v.as_slice()).into()
     }
 }
 
 impl From<Vec<u8>> for Bytes {
     fn from(v: Vec<u8>) -> Self {
-        raft::Bytes::from(v).into()
+        Buffer::from(v).into()
     }
 }
 
 impl From<&str> for Bytes {
     fn from(v: &str) -> Self {
-        raft::Bytes::from(v.as_bytes()).into()
+        Buffer::from(v.as_bytes()).into()
     }
 }
 
 impl From<String> for Bytes {
     fn from(v: String) -> Self {
-        raft::Bytes::from(v.into_bytes()).into()
+        Buffer::from(v.into_bytes()).into()
     }
 }
 
