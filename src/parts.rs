@@ -37,7 +37,7 @@ pub enum View {
     /// The latest messages on the diagram.
     Messages(RwSignal<Vec<WireMessage>>),
     /// The controls of a lab.
-    Driver,
+    LabControls,
     /// The mock exam and the filters above the list of labs.
     Labs,
     /// The learner's progress as a file, below the list.
@@ -72,7 +72,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Trace(waterfall) => view! { <waterfall::Tree waterfall=waterfall /> }.into_any(),
         View::Messages(shown) => view! { <diagram::MessageList shown=shown /> }.into_any(),
         View::Replay(story) => view! { <story::Replay story=story /> }.into_any(),
-        View::Driver => view! { <practice::Driver /> }.into_any(),
+        View::LabControls => view! { <practice::LabControls /> }.into_any(),
         View::Labs => view! { <practice::Offer /><practice::Filters /> }.into_any(),
         View::Progress => view! { <practice::Taken /> }.into_any(),
         View::Dialog(Dialog::Search) => view! { <search::Search /> }.into_any(),

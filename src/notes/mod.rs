@@ -16,7 +16,7 @@ use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{
     component::named,
     embed::{self, Event},
-    practice::{DESK, PageWithDriver},
+    practice::{CONTROLS, PageWithControls},
     route::Route,
     router::{Router, TEXT},
     workbench::{FillButton, Layout, Pane, Stage, piece},
@@ -84,7 +84,7 @@ pub fn NotesPane() -> impl IntoView {
 fn draw(page: Page, catalog: Catalog) -> AnyView {
     match page {
         Page::Loading => view! { <Body html=LOADING.to_owned() class="note note-loading" /> }.into_any(),
-        Page::Opened(html) if html.contains(DESK) => view! { <PageWithDriver html=html /> }.into_any(),
+        Page::Opened(html) if html.contains(CONTROLS) => view! { <PageWithControls html=html /> }.into_any(),
         Page::Opened(html) => view! { <Body html=html class="note" /> }.into_any(),
         Page::Missing => view! { <Body html=MISSING.to_owned() class="note" /> }.into_any(),
         Page::Failed(reason) => view! {

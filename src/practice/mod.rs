@@ -31,18 +31,18 @@ use protocol::LabSetup;
 use std::cell::Cell;
 
 /// The placeholder in a lab's page for the parts that need the script.
-pub const DESK: &str = "<!--desk-->";
+pub const CONTROLS: &str = "<!--controls-->";
 
 /// A lab or the list of labs, with the interactive parts inserted into the text.
 #[component]
-pub fn PageWithDriver(html: String) -> impl IntoView {
-    let (before, after) = html.split_once(DESK).unwrap_or((&html, ""));
+pub fn PageWithControls(html: String) -> impl IntoView {
+    let (before, after) = html.split_once(CONTROLS).unwrap_or((&html, ""));
     let is_list = after.contains("class=\"filters\"");
     let (before, after) = (before.to_owned(), after.to_owned());
     view! {
         <div class="note lab-page">
             {piece(move || view! { <Body html=before.clone() class="lab-part" /> }.into_any())}
-            {once_built(move || late(if is_list { View::Labs } else { View::Driver }))}
+            {once_built(move || late(if is_list { View::Labs } else { View::LabControls }))}
             {piece(move || view! { <Body html=after.clone() class="lab-part" /> }.into_any())}
             {is_list.then(|| late(View::Progress))}
         </div>
@@ -105,7 +105,7 @@ fn after_lab(slug: &str, router: Router, catalog: Catalog, progress: Progress) -
 }
 
 #[component]
-pub fn Driver() -> impl IntoView {
+pub fn LabControls() -> impl IntoView {
     let world: WorldLink = expect_context();
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
@@ -195,8 +195,8 @@ pub fn Driver() -> impl IntoView {
     });
     view! {
         {sitting.map(|sitting| view! { <Bar sitting=sitting /> })}
-        <section class="desk" aria-label="Your work">
-            <p class="desk-state">{live_text(state)}</p>
+        <section class="lab-controls" aria-label="Your work">
+            <p class="lab-controls-state">{live_text(state)}</p>
             <div role="alert">{live_view(question)}</div>
             <div class="actions">
                 {with_active("Check", |world| world.check(attribute("data-check"), true))}

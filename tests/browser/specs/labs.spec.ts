@@ -4,8 +4,8 @@ import { button, excess, expect, test, violations, type Site } from '../support/
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 
-const desk = (page: Page) => page.getByRole('region', { name: 'Your work' });
-const verdict = (page: Page) => desk(page).getByRole('status');
+const controls = (page: Page) => page.getByRole('region', { name: 'Your work' });
+const verdict = (page: Page) => controls(page).getByRole('status');
 
 /** Starts the lab whose page is open, and waits until its world is prepared. */
 async function start(page: Page) {

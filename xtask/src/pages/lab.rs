@@ -1,4 +1,4 @@
-//! Renders a lab as HTML: text, hints and solution. The page replaces [`DESK`] with the controls (start, check, undo),
+//! Renders a lab as HTML: text, hints and solution. The page replaces [`CONTROLS`] with the controls (start, check, undo),
 //! and reads the world and the check from the goal's attributes.
 
 use std::fmt::Write as _;
@@ -9,7 +9,7 @@ use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, href};
 use lesson::{Index, IndexEntry, Lab, Move, Note, Target};
 
-use super::{DESK, head, lists, neighbours};
+use super::{CONTROLS, head, lists, neighbours};
 
 /// Writes `SLUG.html` for each lab to `folder`.
 pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &Path) -> Result<(), String> {
@@ -33,7 +33,7 @@ fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) ->
     let _ = write!(
         page,
         "<section class=\"goal\" aria-labelledby=\"goal\" data-world=\"{world}\" data-check=\"{}\"><h2 \
-         id=\"goal\">Goal</h2><div class=\"prose\">{}</div></section>{DESK}",
+         id=\"goal\">Goal</h2><div class=\"prose\">{}</div></section>{CONTROLS}",
         escape(&lab.check),
         blocks(context, &lab.goal)
     );
@@ -98,7 +98,7 @@ mod tests {
         let page = page(&context, &lab, None, &Index::new(&[], &labs)).unwrap();
         for part in [
             "data-check=\"test &quot;a&quot; &amp;&amp; b\"",
-            "</section><!--desk--><section class=\"hints\"",
+            "</section><!--controls--><section class=\"hints\"",
             "<code>ls</code>",
             "<strong>Cut off etcd-1</strong>",
         ] {

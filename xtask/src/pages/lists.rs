@@ -8,7 +8,7 @@ use lesson::folder::Content;
 use lesson::html::escape;
 use lesson::{Index, IndexEntry, IndexSection, Lab};
 
-use super::DESK;
+use super::CONTROLS;
 
 /// The introduction to the list of notes, which is also its description.
 pub const NOTES: &str = "How a Kubernetes cluster works, one component at a time.";
@@ -30,7 +30,7 @@ pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Res
         let words = if facts.is_empty() { facts } else { format!("<p class=\"lab-facts\">{facts}</p>") };
         link(&format!("{base}labs/{}", entry.slug), entry, &lab.map(marks).unwrap_or_default(), &words)
     };
-    let before = format!("{DESK}{}", filters(&content.labs));
+    let before = format!("{CONTROLS}{}", filters(&content.labs));
     let labs = list("Labs", LABS, "all-notes all-labs", &before, index.lab_sections(), lab);
     std::fs::write(folder.join("labs.html"), labs).map_err(say)
 }
