@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use crate::args::Args;
 use crate::modules::{self, FAST, TARGET};
-use crate::{glue, intrinsics, processor, setup, sh};
+use crate::{glue, processor, setup, sh};
 use static_server::Server;
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
@@ -121,7 +121,7 @@ fn sizes(native: &[Size], wasm: &[Size]) -> String {
     out
 }
 
-/// Builds the module in the same way as the cluster's: with its profile, standard library, intrinsics and wasm-opt.
+/// Builds the module in the same way as the cluster's: with its profile, standard library and wasm-opt.
 /// Returns its folder.
 fn build_for_browser(profile: &str) -> Result<PathBuf, String> {
     let mut cargo = sh::cargo();
@@ -130,7 +130,6 @@ fn build_for_browser(profile: &str) -> Result<PathBuf, String> {
     let module = sh::target_dir().join(TARGET).join(profile).join("kubarium_bench.wasm");
     let web = sh::target_dir().join("bench-web");
     modules::bindgen("kubarium_bench", &module, &web, modules::For::Browser)?;
-    intrinsics::replace(&web.join("kubarium_bench_bg.wasm"))?;
     glue::shrink(&web, "kubarium_bench", modules::For::Browser)?;
     for file in ["index.html", "page.js", "worker.js"] {
         let from = sh::root().join("tests/bench/web").join(file);

@@ -18,7 +18,6 @@ mod fuzz;
 mod gather;
 mod glue;
 mod install;
-mod intrinsics;
 mod labs;
 mod modules;
 mod mutants;

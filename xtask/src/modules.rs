@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use wasm_bindgen_cli_support::Bindgen;
 
 use crate::split::{self, Hosts};
-use crate::{glue, intrinsics, postbuild, rest, setup, sh, site, trial, worker};
+use crate::{glue, postbuild, rest, setup, sh, site, trial, worker};
 
 pub const TARGET: &str = "wasm32-unknown-unknown";
 /// The profile in Cargo.toml for the local site: quick to compile.
@@ -123,9 +123,6 @@ impl Module {
         bindgen(self.name, &main, files, runs)?;
         if quick {
             return Ok(());
-        }
-        if self.profile == FAST {
-            intrinsics::replace(&files.join(&worker::pair(self.name)[1]))?;
         }
         glue::shrink(files, self.name, runs)?;
         if self.has_rest {
