@@ -19,24 +19,15 @@ const file = (name, options) => {
   return fetched[name];
 };
 
-// Fetches a part and calls back. Every command needs a part, and most also need the rest of the cluster's code, so a part
-// is only used when that has been fetched (fetch-rest.js). If that fails, the page reports it itself. From a worker, it
-// only receives errors outside of promises, as in start-worker.js.
+// Fetches a part and calls back. If the rest of the cluster's code is on its way, the program probably needs it, and waits
+// for it here, where the worker stays responsive (start-worker.js). From a worker, the page only receives errors outside
+// of promises.
 const loader = (part) => (callback, data) => {
   const tell = (came) => start().then((module) => shared(module).__indirect_function_table.get(callback)(data, came));
-  Promise.all([globalThis.fetchRest?.(), ...parts[part].map((name) => file(name))])
+  Promise.all([globalThis.comingRest, ...parts[part].map((name) => file(name))])
     .then(() => tell(1))
     .catch((error) => (globalThis.document ? tell(0) : setTimeout(() => { throw error; })));
 };
 
-// The pause before parts are fetched that the first command does not need. Preparing them would slow it down.
-const PAUSE_MILLIS = 2000;
-
-// Fetches parts before they are needed: first those for the first commands, then the others. Failures are ignored,
-// because a part is fetched again when it is needed.
-export const prefetch = async (first, then) => {
-  const files = (names, options) => Promise.allSettled(names.flatMap((name) => parts[name]).map((name) => file(name, options)));
-  await files(first);
-  await new Promise((done) => setTimeout(done, PAUSE_MILLIS));
-  for (const name of then) await files([name], { priority: 'low' });
-};
+// Fetches parts before they are needed. Failures are ignored, because a part is fetched again when it is needed.
+export const prefetch = (names, options) => Promise.allSettled(names.flatMap((name) => parts[name]).map((name) => file(name, options)));

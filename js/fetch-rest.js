@@ -1,4 +1,4 @@
-// Fetches the code that a new world does not call. The build moves it to another file (`rest`) and adds this text to
+// Fetches the code that a new world does not call for its first commands. The build moves it to another file (`rest`) and adds this text to
 // the script of its module, after a line with `rest` (xtask/src/rest).
 const place = new URL(rest.file, import.meta.url);
 
@@ -13,9 +13,13 @@ const link = (code) => {
   isHere = true;
 };
 
+const background = new AbortController();
+
 // The module calls this when it needs the code before it has been fetched. The call returns when the code is there, so
 // no time passes in the world.
 const fetchNow = () => {
+  // Two downloads of the file would share the line.
+  background.abort();
   const request = new XMLHttpRequest();
   // Browsers delay a request for an address until earlier ones have ended, which they cannot while this script waits.
   request.open('GET', `${place}?now`, false);
@@ -25,13 +29,7 @@ const fetchNow = () => {
   link(new WebAssembly.Module(request.response));
 };
 
-// Fetches the code without blocking, unless `fetchNow` already has. After a failure, the next call fetches it again.
-let coming;
+// Fetches the code without blocking, unless `fetchNow` already has.
 export const fetchRest = async () => {
-  if (isHere) return;
-  coming ??= WebAssembly.compileStreaming(fetch(place)).then(link).catch((error) => {
-    coming = undefined;
-    throw new Error(`${place} could not be fetched (${error.message})`);
-  });
-  await coming;
+  if (!isHere) link(await WebAssembly.compileStreaming(fetch(place, { signal: background.signal })));
 };

@@ -1,7 +1,13 @@
-// Starts the wasm modules of the Web Worker: first the world's, then the one with the learner's machine. The worker's
-// name selects the world: for etcd alone, or for Kubernetes (`-kubernetes`). The page receives errors from a worker, but
-// not rejected promises, so errors while loading are thrown again outside of the promise.
+// Starts the wasm modules of the Web Worker: first the cluster's, then the one with the learner's machine. The worker's
+// name selects the cluster: `etcd` or `kubernetes`. The page receives errors from a worker, but not rejected promises, so
+// errors while loading are thrown again outside of the promise.
 const failed = (error) => setTimeout(() => { throw error; });
+
+// The parts of the machine that the first commands need, and those that are fetched later, one after another
+// (crates/wasm-machine/src/parts.rs). A part that is needed earlier is fetched at once.
+const [FIRST, LATER] = self.name === 'kubernetes'
+  ? [['interpreter', 'kubectl'], ['utilities', 'editors', 'etcd', 'linux']]
+  : [['interpreter', 'etcd'], ['utilities', 'editors', 'linux']];
 
 // Fetches the script and the module with this name at the same time.
 const load = async (name) => {
@@ -10,25 +16,24 @@ const load = async (name) => {
   return script;
 };
 
-// The world's calls to the machine. They return nothing until the machine is loaded (crates/wasm-cluster, `ask_console`).
+// The world's calls to the machine. They return nothing until the machine is loaded (crates/wasm-cluster, `ask_machine`).
 let machine;
-globalThis.askConsole = (question) => machine?.answer(question);
+globalThis.askMachine = (question) => machine?.answer(question);
 
-// Fetches the code for the first command, then the less frequently used parts, one after another (xtask/src/split.rs).
-// A part that is needed earlier is fetched immediately. Builds for development have no `fetchRest` (fetch-rest.js).
-const prefetch = async () => {
+// The page says when the remaining code may use the network (src/world_link/worker.rs).
+const mayPrefetch = new Promise((done) => addEventListener('message', ({ data }) => data === 'prefetch' && done()));
+
+const start = async () => {
+  // Builds for development have no `fetchRest` (fetch-rest.js). After a failure, the code is fetched when it is needed.
+  const { fetchRest } = await load(`kubarium-cluster-${self.name}`);
+  const rest = mayPrefetch.then(() => (globalThis.comingRest = fetchRest?.().catch(() => {})));
+  machine = await load('kubarium-machine');
+  const { prefetch } = await import('./kubarium-machine_parts.js');
+  await prefetch(FIRST);
+  postMessage('can answer');
+  await rest;
   if (navigator.connection?.saveData) return;
-  globalThis.fetchRest?.().catch(() => {});
-  const { prefetch } = await import('./kubarium-console_parts.js');
-  if (self.name) prefetch(['interpreter', 'kubectl'], ['utilities', 'editors', 'etcd', 'linux']);
-  else prefetch(['interpreter', 'etcd'], ['utilities', 'editors', 'linux']);
+  for (const name of LATER) await prefetch([name], { priority: 'low' });
 };
 
-load(`kubarium-worker${self.name}`)
-  .then(({ fetchRest }) => {
-    globalThis.fetchRest = fetchRest;
-    return load('kubarium-console');
-  })
-  .then((script) => { machine = script; })
-  .then(prefetch)
-  .catch(failed);
+start().catch(failed);

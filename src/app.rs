@@ -26,6 +26,8 @@ use web_sys::{Element, MouseEvent};
 
 /// The delay before the worker loads, so that its code does not slow down the first paint.
 const WORKER_DELAY_MS: i32 = 50;
+/// The pause before everything else is downloaded, so that it does not slow down a command that was typed ahead.
+const PREFETCH_DELAY_MS: i32 = 1_000;
 
 #[component]
 pub fn App(prerendered: Prerendered) -> impl IntoView {
@@ -54,6 +56,18 @@ fn Site() -> impl IntoView {
     piece(|| view! { <Page /> }.into_any())
 }
 
+/// Downloads what the first answer does not need.
+fn prefetch(router: Router, world: WorldLink, parts: Parts) {
+    world.prefetch();
+    parts.fetch(Part::Views);
+    // start.js lets the browser cache the site. Visitors of another site did not ask for that.
+    if !router.embedded
+        && let (Some(window), Ok(event)) = (dom::window(), web_sys::Event::new("kubarium-stands"))
+    {
+        let _ = window.dispatch_event(&event);
+    }
+}
+
 #[component]
 fn Page() -> impl IntoView {
     let router: Router = expect_context();
@@ -63,18 +77,15 @@ fn Page() -> impl IntoView {
     provide_context(Progress::restore());
     let parts = Parts::new();
     provide_context(parts);
-    // Everything else has loaded by then, and start.js can let the browser cache the site.
     Effect::new(move |_| {
         if world.phase.get() == Phase::Ready {
             parts.fetch(Part::Picture);
-            parts.fetch(Part::Views);
             embed::tell(router, Event::Ready);
-            // Visitors of another site did not ask for this one to be cached.
-            if !router.embedded
-                && let (Some(window), Ok(event)) = (dom::window(), web_sys::Event::new("kubarium-stands"))
-            {
-                let _ = window.dispatch_event(&event);
-            }
+        }
+    });
+    Effect::new(move |_| {
+        if world.phase.get() == Phase::Ready && world.can_answer.get() {
+            dom::after(PREFETCH_DELAY_MS, move || prefetch(router, world, parts));
         }
     });
     // A link can lead to a step of a replay, and can contain a session.

@@ -3,7 +3,7 @@
 //!
 //! `#[wasm_split]` marks where a part begins, and `cargo xtask` cuts the site's module there after it has been linked
 //! (`xtask/src/split.rs`). The views may only be referenced here: any other reference would add their code to the first
-//! load. The second part is preloaded once cluster and console are ready, so users rarely have to wait for it.
+//! load. The second part is preloaded once the console can answer, so users rarely have to wait for it.
 
 use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{

@@ -1,13 +1,16 @@
-// Runs a new world without a page, and prints which functions of its module it calls. Usage: node trial.mjs MODULE CONSOLE MESSAGE…
+// Runs a new world without a page, and prints which functions of its module it calls. Usage: node trial.mjs MODULE MACHINE ANSWER MESSAGE…
 //
-// MODULE and CONSOLE are paths without extensions. MODULE.wasm counts its calls (xtask/src/trial.rs). The messages are
-// those of the page, in hexadecimal: the first starts the world, and the others follow when it is ready.
+// MODULE and MACHINE are paths without extensions. MODULE.wasm counts its calls (xtask/src/trial.rs). The messages are
+// those of the page, in hexadecimal: the first starts the world, and the others follow when it is ready. ANSWER is
+// a text that the world has to print.
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 
-const [module, consoles, first, ...others] = process.argv.slice(2);
+const [module, machines, answer, first, ...others] = process.argv.slice(2);
 /** How long the world runs at a time, in milliseconds of its clock. */
 const WHILE = 10_000;
+/** How long it runs after each message, in milliseconds of its clock. */
+const COMMAND = 1_000;
 /** How long a world may take to become ready, in milliseconds of its clock. */
 const LIMIT = 600_000;
 /** The first byte of the message that says that the world is ready. */
@@ -18,42 +21,53 @@ let now = 0;
 const due = [];
 Object.defineProperty(globalThis, "performance", { value: { now: () => (now += 5) } });
 globalThis.setTimeout = (call, pause) => due.push({ call, at: now + pause });
-const pass = (time) => {
+const pass = async (time) => {
   for (const end = now + time; now < end; now += 16) {
     for (const { call } of due.splice(0)) call();
+    // Lets the parts of the machine load.
+    await new Promise(setImmediate);
   }
 };
 
 globalThis.self = globalThis;
 globalThis.DedicatedWorkerGlobalScope = { [Symbol.hasInstance]: (scope) => scope === globalThis };
 let isReady = false;
-globalThis.postMessage = ([kind]) => (isReady ||= kind === READY);
+let hasAnswered = false;
+globalThis.postMessage = (message) => {
+  isReady ||= message[0] === READY;
+  hasAnswered ||= Buffer.from(message).includes(answer);
+};
 const say = (hex) => globalThis.onmessage({ data: Uint8Array.from(Buffer.from(hex, "hex")) });
 let machine;
 let isHere = false;
-globalThis.askConsole = (question) => (isHere ? machine.answer(question) : undefined);
-// The console's parts do not arrive.
-globalThis.fetch = () => new Promise(() => {});
+globalThis.askMachine = (question) => (isHere ? machine.answer(question) : undefined);
+// The machine's parts arrive at once, so that each trial takes the same course.
+globalThis.fetch = (url) => readFileSync(url);
+WebAssembly.instantiateStreaming = async (bytes, imports) => new WebAssembly.Instance(new WebAssembly.Module(bytes), imports);
 const load = async (path, wasm) => {
   const script = await import(pathToFileURL(`${path}.js`));
   return [script, await script.default({ module_or_path: readFileSync(wasm) })];
 };
 
 const [, counts] = await load(module, `${module}.wasm`);
-[machine] = await load(consoles, `${consoles}_bg.wasm`);
-// The console arrives when the world has been ready for a while, and in a second world while that is being prepared.
+[machine] = await load(machines, `${machines}_bg.wasm`);
+// The machine arrives when the world has been ready for a while, and in a second world while that is being prepared.
 for (const early of [false, true]) {
-  [isHere, isReady] = [false, false];
+  [isHere, isReady, hasAnswered] = [false, false, false];
   say(first);
-  pass(200);
+  await pass(200);
   isHere = early;
-  for (const end = now + LIMIT; !isReady; pass(100)) {
+  for (const end = now + LIMIT; !isReady; await pass(100)) {
     if (now > end) throw new Error("the world does not become ready; does READY still match the message of the worker?");
   }
-  pass(WHILE);
+  await pass(WHILE);
   isHere = true;
-  others.forEach(say);
-  pass(WHILE);
+  for (const message of others) {
+    say(message);
+    await pass(COMMAND);
+  }
+  await pass(WHILE);
+  if (!hasAnswered) throw new Error(`the world does not print "${answer}"`);
 }
 const called = Object.entries(counts).filter(([name, count]) => name.startsWith("calls ") && count.value);
 process.stdout.write(called.map(([name]) => name.slice(6)).join(" "));

@@ -57,6 +57,10 @@ impl WorldLink {
         // Earlier inputs went to the previous world, or to none.
         self.inner.update_value(|inner| inner.sent.clear());
         let session = self.inner.with_value(|inner| inner.keeper.session());
+        // Only a new world runs without the rest of the code.
+        if session.lab.is_some() || !session.log.is_empty() {
+            self.prefetch();
+        }
         self.send(&ToWorld::Start(session));
         self.send(&ToWorld::Inspect(self.selected.get_untracked()));
         self.send(&ToWorld::Subscribe(self.inside.subscription.get_untracked()));

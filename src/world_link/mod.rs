@@ -155,6 +155,8 @@ pub struct WorldLink {
     pub last_verdict: RwSignal<Option<Verdict>>,
     /// Whether the world waits for the code of a program to load.
     pub fetching: RwSignal<bool>,
+    /// Whether the worker has the code for the first commands.
+    pub can_answer: RwSignal<bool>,
     /// Text to insert into the console's input line.
     pub draft: RwSignal<Option<String>>,
     inner: StoredValue<Inner, LocalStorage>,
@@ -187,6 +189,7 @@ impl WorldLink {
             verdict: RwSignal::new(CheckState::Nothing),
             last_verdict: RwSignal::default(),
             fetching: RwSignal::new(false),
+            can_answer: RwSignal::new(false),
             draft: RwSignal::new(None),
             inner: StoredValue::new_local(Inner {
                 worker: None,
@@ -231,6 +234,7 @@ impl WorldLink {
     /// Starts the worker with the current session.
     pub fn load(self) {
         self.forget_world();
+        self.can_answer.set(false);
         let script = self.router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
         let spawned = WorldWorker::spawn(&script, self.modules(), move |report| self.handle_report(report));
         match spawned {
@@ -273,9 +277,9 @@ impl WorldLink {
         self.forget_queued();
     }
 
-    /// The suffix of the modules that the session's world needs.
+    /// The cluster module that the session's world needs.
     fn modules(self) -> &'static str {
-        if self.has_kubernetes() { "-kubernetes" } else { "" }
+        if self.has_kubernetes() { "kubernetes" } else { "etcd" }
     }
 
     /// Continues with the current session, in the existing worker if possible.
@@ -375,6 +379,11 @@ impl WorldLink {
         }
     }
 
+    /// Lets the worker fetch the code that the first commands do not need.
+    pub fn prefetch(self) {
+        self.inner.with_value(|inner| inner.worker.iter().for_each(WorldWorker::prefetch));
+    }
+
     /// The terminal that receives input.
     fn terminal(self) -> TerminalId {
         self.terminals.active.get_untracked()
@@ -445,6 +454,7 @@ impl WorldLink {
     fn handle_report(self, report: Report) {
         match report {
             Report::Message(message) => self.handle_message(*message),
+            Report::CanAnswer => self.can_answer.set(true),
             Report::Died(reason) if is_panic(&reason) && self.recover() => {}
             Report::Died(reason) => self.fail(reason),
         }

@@ -7,9 +7,15 @@ use std::rc::Rc;
 use wasm_bindgen::{JsCast, prelude::Closure};
 use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType};
 
+/// The words that the page and the worker's script exchange about downloads (`js/start-worker.js`).
+const CAN_ANSWER: &str = "can answer";
+const PREFETCH: &str = "prefetch";
+
 /// A report from the worker.
 pub enum Report {
     Message(Box<FromWorld>),
+    /// The code for the first commands has loaded.
+    CanAnswer,
     /// The worker has ended; contains the reason for the learner.
     Died(String),
 }
@@ -17,7 +23,7 @@ pub enum Report {
 /// A running worker. Dropping it ends it.
 pub struct WorldWorker {
     worker: Worker,
-    /// The suffix of its modules' names.
+    /// Its cluster module: `etcd` or `kubernetes`.
     pub modules: &'static str,
     /// Whether it is still in use. A replaced worker may still have messages in the queue.
     alive: Rc<Cell<bool>>,
@@ -26,7 +32,7 @@ pub struct WorldWorker {
 }
 
 impl WorldWorker {
-    /// Starts the script, an ES module that loads the wasm modules with this suffix, and passes its messages to
+    /// Starts the script, an ES module that loads the wasm modules for this cluster, and passes its messages to
     /// `report`.
     ///
     /// # Errors
@@ -44,6 +50,9 @@ impl WorldWorker {
             Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
                 if !alive.get() {
                     return;
+                }
+                if event.data() == CAN_ANSWER {
+                    return report(Report::CanAnswer);
                 }
                 let Some(bytes) = event.data().dyn_ref::<Uint8Array>().map(Uint8Array::to_vec) else { return };
                 report(match protocol::decode::<FromWorld>(&bytes) {
@@ -76,6 +85,12 @@ impl WorldWorker {
     pub fn send(&self, message: &ToWorld) -> Result<(), String> {
         let bytes = Uint8Array::from(protocol::encode(message)?.as_slice());
         self.worker.post_message(&bytes).map_err(|_| "the simulation has ended".to_owned())
+    }
+
+    /// Lets it fetch the code that the first commands do not need.
+    pub fn prefetch(&self) {
+        // If the worker is gone, it needs no code.
+        let _ = self.worker.post_message(&PREFETCH.into());
     }
 }
 

@@ -7,13 +7,13 @@ import { CHROMIUM } from './support/chromium.mjs';
 
 /** Runs in the page. Sends the page's messages of a session, and returns the first difference in the answers, if any. */
 async function difference({ script, world, lines }) {
-  // The first bytes of `FromLab::Replaying` and `FromLab::Fetching`, which depend on the speed of the machine.
+  // The first bytes of `FromWorld::Replaying` and `FromWorld::Fetching`, which depend on the speed of the machine.
   const PROGRESS = [1, 12];
   const PATIENCE_MILLIS = 300_000;
-  const worker = new Worker(script, { type: 'module', name: world === 'etcd' ? '' : `-${world}` });
+  const worker = new Worker(script, { type: 'module', name: world });
   const answers = new ReadableStream({
     start(queue) {
-      worker.onmessage = ({ data }) => PROGRESS.includes(data[0]) || queue.enqueue(data);
+      worker.onmessage = ({ data }) => typeof data === 'string' || PROGRESS.includes(data[0]) || queue.enqueue(data);
       worker.onerror = ({ message }) => queue.error(new Error(message));
       setTimeout(() => queue.error(new Error('the worker sends fewer messages than the native world')), PATIENCE_MILLIS);
     },

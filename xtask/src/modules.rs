@@ -33,19 +33,20 @@ struct Module {
 
 const MODULES: [Module; 4] = [
     Module { name: site::MODULE, package: site::MODULE, profile: "wasm", parts: Some(&[]), has_rest: false },
-    // Shells call the code in all other parts, and only programs such as `kubectl` call the code that those share.
+    // Code that the first commands do not use stays out of the interpreter's part, which every command needs.
     Module {
-        name: worker::CONSOLE,
+        name: worker::MACHINE,
         package: "kubarium-wasm-machine",
         profile: "wasm",
         parts: Some(&[
             ("kubectl", &["kubeadm", "web"]),
+            ("utilities", &["editors", "linux", "containers", "kubeadm", "web"]),
             ("interpreter", &["utilities", "editors", "etcd", "linux", "containers", "kubectl", "kubeadm", "web"]),
         ]),
         has_rest: false,
     },
-    // Their trial runs need the console.
-    Module { name: worker::CLUSTER, package: "kubarium-wasm-cluster", profile: FAST, parts: None, has_rest: true },
+    // Their trial runs need the machine's module.
+    Module { name: worker::ETCD, package: "kubarium-wasm-cluster", profile: FAST, parts: None, has_rest: true },
     Module { name: worker::KUBERNETES, package: "kubarium-wasm-cluster", profile: FAST, parts: None, has_rest: true },
 ];
 
@@ -126,8 +127,8 @@ impl Module {
         }
         glue::shrink(files, self.name, runs)?;
         if self.has_rest {
-            let console = sh::target_dir().join("modules/wasm").join(worker::CONSOLE).join(FILES);
-            rest::split(files, self.name, linked, &trial::run(files, self.name, &console)?)?;
+            let machine = sh::target_dir().join("modules/wasm").join(worker::MACHINE).join(FILES);
+            rest::split(files, self.name, linked, &trial::run(files, self.name, &machine)?)?;
         }
         postbuild::compress(files)
     }

@@ -23,7 +23,7 @@ pub fn write_script(out: &Path) -> Result<(), String> {
 
 /// Whether to cache a file for every visitor. The pages of routes are cached when they are visited: the front page can
 /// show any route, and their text is in `content`.
-fn is_kept(file: &Path) -> bool {
+pub fn is_kept(file: &Path) -> bool {
     let shown = ["index.html", "favicon.svg", "manifest.webmanifest"].iter().any(|name| file == Path::new(name));
     let hashed = ["site-", "style-", "start-"].iter().any(|begin| file.to_string_lossy().starts_with(begin));
     shown || hashed || file.starts_with("content") || worker::owns(file)
@@ -57,10 +57,10 @@ mod tests {
             "start-1.js",
             "content/index.json",
             "content/pages/quorum.html",
-            "worker-1/kubarium-worker_bg.wasm",
-            "worker-1/kubarium-console_tools.wasm",
-            "worker-1/kubarium-worker-kubernetes_bg.wasm",
-            "worker-1/kubarium-worker-kubernetes_rest.wasm",
+            "worker-1/kubarium-cluster-etcd_bg.wasm",
+            "worker-1/kubarium-machine_utilities.wasm",
+            "worker-1/kubarium-cluster-kubernetes_bg.wasm",
+            "worker-1/kubarium-cluster-kubernetes_rest.wasm",
         ] {
             check(file, true);
         }

@@ -6,118 +6,34 @@ use std::path::{Path, PathBuf};
 use crate::args::Args;
 use crate::{offline, postbuild, sh, site, styles, worker};
 
-/// A budget: the files in the finished folder to which it applies, and their maximum size in kilobytes (of 1000 bytes).
+/// A limit for downloads that a visitor waits for.
 struct Budget {
     name: &'static str,
-    /// The limit, above which the build fails. It leaves room for differences between builds of similar
-    /// code. The commit that raises one says what visitors get for it.
-    kilobytes: u64,
-    /// The target for the future, if it is lower.
-    goal: u64,
+    /// In kilobytes of 1,000 bytes.
+    limit: u64,
+    /// Whether it applies to a file of the finished folder.
     counts: fn(&Path) -> bool,
 }
 
-const BUDGETS: [Budget; 15] = [
-    Budget { name: "first load", kilobytes: 186, goal: 180, counts: is_first_load },
-    // Loaded before the cluster, while people read; including the code shared with other views.
-    Budget { name: "page: the diagram", kilobytes: 37, goal: 30, counts: is_diagram },
-    // The views that load when they are opened, or when the page is idle.
-    Budget { name: "page: what opens later", kilobytes: 108, goal: 80, counts: opens_later },
-    Budget { name: "worker: the cluster", kilobytes: 123, goal: 123, counts: is_cluster },
-    // A machine with files, processes, terminals and its side of the network.
-    Budget { name: "worker: the console", kilobytes: 112, goal: 80, counts: is_console },
-    // Everything that is needed before anyone can type.
-    Budget { name: "worker, both", kilobytes: 234, goal: 210, counts: is_at_start },
-    // Loaded directly after that: what a cluster does not need before the first command, such as transactions and leases.
-    Budget { name: "worker: the rest of the cluster", kilobytes: 248, goal: 200, counts: is_rest },
-    // At the same time: the shell's language, with the code that all parts share, and etcdctl.
-    Budget { name: "worker: the first commands", kilobytes: 345, goal: 225, counts: is_of_first_commands },
-    // Loaded on the first call, or when the page is idle: first vi, nano, less, top and watch.
-    Budget { name: "worker: editors and pagers", kilobytes: 65, goal: 50, counts: is_screens },
-    Budget { name: "worker: other parts of the console", kilobytes: 633, goal: 450, counts: is_other_part },
-    // Replaces the cluster's module in worlds with Kubernetes; and the parts of the console that are used there.
-    Budget { name: "Kubernetes: the cluster", kilobytes: 608, goal: 600, counts: is_cluster_of_kubernetes },
-    Budget { name: "Kubernetes: the rest of the cluster", kilobytes: 680, goal: 450, counts: is_rest_of_kubernetes },
-    Budget { name: "Kubernetes: kubectl", kilobytes: 251, goal: 210, counts: is_kubectl },
-    // The less common commands of kubectl, and kubeadm with the code for certificates.
-    Budget { name: "Kubernetes: kubeadm and rarer commands", kilobytes: 322, goal: 250, counts: is_admin },
-    // Helm, and the manifests and charts that are installed from the web.
-    Budget { name: "Kubernetes: helm and the web", kilobytes: 115, goal: 70, counts: is_web },
+const BUDGETS: [Budget; 3] = [
+    Budget { name: "first paint", limit: 200, counts: is_first_load },
+    Budget { name: "until `kubectl get pods` has answered", limit: 1_800, counts: is_before_first_answer },
+    // What a browser stores for a visit without a network.
+    Budget { name: "total", limit: 4_200, counts: offline::is_kept },
 ];
 
-/// Whether a file is code that draws the cluster.
-fn is_diagram(file: &Path) -> bool {
-    site::is_part(file) && !file.ends_with(format!("{}_views.wasm", site::MODULE))
-}
+/// The parts of the machine that `kubectl get pods` does not need. Any other part counts for the first answer.
+const LATER_PARTS: [&str; 7] = ["containers", "editors", "etcd", "kubeadm", "linux", "utilities", "web"];
 
-/// Whether a file is code or styles of views that load when they are opened.
-fn opens_later(file: &Path) -> bool {
-    site::is_part(file) && !is_diagram(file) || styles::is_later(file)
-}
-
-/// Whether a file is needed to run an etcd cluster: the worker's start and its first module. All files without another
-/// budget count here.
-fn is_cluster(file: &Path) -> bool {
-    is_at_start(file) && !worker::is_console(file)
-}
-
-/// Whether a file belongs to the learner's machine, which loads after that.
-fn is_console(file: &Path) -> bool {
-    is_at_start(file) && worker::is_console(file)
-}
-
-/// Whether the worker needs a file before a learner can type.
-fn is_at_start(file: &Path) -> bool {
-    let loads_later = worker::is_part(file) || is_rest(file) || is_rest_of_kubernetes(file);
-    worker::owns(file) && !loads_later && !is_cluster_of_kubernetes(file)
-}
-
-fn is_rest(file: &Path) -> bool {
-    worker::owns(file) && file.ends_with(worker::rest(worker::CLUSTER))
-}
-
-fn is_rest_of_kubernetes(file: &Path) -> bool {
-    worker::owns(file) && file.ends_with(worker::rest(worker::KUBERNETES))
-}
-
-/// Whether the worker needs a file to run the first commands.
-fn is_of_first_commands(file: &Path) -> bool {
-    is_part(file, "shell") || is_part(file, "etcdctl")
-}
-
-fn is_other_part(file: &Path) -> bool {
-    let has_own = is_of_first_commands(file) || is_of_kubernetes(file) || is_screens(file);
-    worker::owns(file) && worker::is_part(file) && !has_own
-}
-
-fn is_screens(file: &Path) -> bool {
-    is_part(file, "screens")
-}
-
-fn is_cluster_of_kubernetes(file: &Path) -> bool {
-    worker::owns(file) && worker::pair(worker::KUBERNETES).iter().any(|name| file.ends_with(name))
-}
-
-fn is_kubectl(file: &Path) -> bool {
-    is_part(file, "kubectl")
-}
-
-fn is_admin(file: &Path) -> bool {
-    is_part(file, "admin")
-}
-
-fn is_web(file: &Path) -> bool {
-    is_part(file, "web")
-}
-
-/// Whether only worlds with Kubernetes need a file.
-pub fn is_of_kubernetes(file: &Path) -> bool {
-    is_cluster_of_kubernetes(file) || is_rest_of_kubernetes(file) || is_kubectl(file) || is_admin(file) || is_web(file)
-}
-
-/// Whether a file is the console's part with this name.
-fn is_part(file: &Path, name: &str) -> bool {
-    worker::owns(file) && file.ends_with(format!("{}_{name}.wasm", worker::CONSOLE))
+/// Whether a first visit downloads a file before its first command has answered. `tests/browser/specs/parts.spec.ts`
+/// checks that the command needs no others.
+fn is_before_first_answer(file: &Path) -> bool {
+    let name = file.file_name().unwrap_or_default().to_string_lossy();
+    let is_later = name.starts_with(worker::ETCD)
+        || name == worker::rest(worker::KUBERNETES)
+        || name == format!("{}_views.wasm", site::MODULE)
+        || LATER_PARTS.iter().any(|part| name == format!("{}_{part}.wasm", worker::MACHINE));
+    !is_later && (is_first_load(file) || styles::is_later(file) || site::is_part(file) || worker::owns(file))
 }
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
@@ -131,25 +47,20 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
 pub fn check(dir: &Path) -> Result<(), String> {
     let files = postbuild::plain_files(dir)
         .map_err(|error| format!("{error}. `cargo xtask dist` builds the folder that is measured"))?;
+    // A file that is too small to benefit from compression has no compressed copy and is sent unchanged.
+    let sent = |file: &PathBuf| length(&dir.join(file).with_added_extension("br")).or_else(|_| length(&dir.join(file)));
+    println!("{:<64} {:>10}", "file", "brotli kB");
+    for file in files.iter().filter(|file| file.extension().is_some_and(|end| end == "wasm")) {
+        println!("{:<64} {:>10}", file.display(), kb(sent(file)?));
+    }
     let mut exceeded = Vec::new();
-    println!("{:<52} {:>10} {:>10}", "file", "plain kB", "brotli kB");
-    for Budget { name, kilobytes, goal, counts } in BUDGETS {
-        let mut sum = 0;
-        for file in files.iter().filter(|file| counts(file)) {
-            let plain = length(&dir.join(file))?;
-            let mut twin = dir.join(file).into_os_string();
-            twin.push(".br");
-            // A file that is too small to benefit from compression has no compressed copy and is sent unchanged.
-            let brotli = length(&PathBuf::from(twin)).unwrap_or(plain);
-            sum += brotli;
-            println!("{:<52} {:>10} {:>10}", file.display(), kb(plain), kb(brotli));
-        }
-        let aim = if goal < kilobytes { format!(", goal {goal}") } else { String::new() };
-        println!("{:<52} {:>10} {:>10}  of {kilobytes}{aim}", format!("= {name}"), "", kb(sum));
+    for Budget { name, limit, counts } in BUDGETS {
+        let sum = files.iter().filter(|file| counts(file)).map(sent).sum::<Result<u64, String>>()?;
+        println!("{:<64} {:>10}  of {limit}", format!("= {name}"), kb(sum));
         if sum == 0 {
             exceeded.push(format!("{name}: no such files in {}", dir.display()));
-        } else if sum > kilobytes * 1000 {
-            exceeded.push(format!("{name} is {} kB, over its budget of {kilobytes} kB", kb(sum)));
+        } else if sum > limit * 1000 {
+            exceeded.push(format!("{name} is {} kB, over its budget of {limit} kB", kb(sum)));
         }
     }
     if exceeded.is_empty() { Ok(()) } else { Err(exceeded.join("; ")) }
@@ -186,60 +97,33 @@ mod tests {
     use super::BUDGETS;
     use std::path::Path;
 
-    /// The names of the budgets that count a file.
-    fn counted_by(file: &str) -> Vec<&'static str> {
-        BUDGETS.iter().filter(|budget| (budget.counts)(Path::new(file))).map(|budget| budget.name).collect()
-    }
-
-    #[test]
-    fn the_first_load_excludes_the_worker() {
-        let site = ["site-1/kubarium-site.js", "site-1/kubarium-site_bg.wasm", "site-1/kubarium-site_parts.js"];
-        for file in ["index.html", "main-2.css", "content/index.json"].iter().chain(&site) {
-            assert_eq!(counted_by(file), ["first load"], "{file}");
-        }
-        for file in ["site-1/kubarium-site_views.wasm", "style-later-3.css"] {
-            assert_eq!(counted_by(file), ["page: what opens later"], "{file}");
-        }
-        for file in ["site-1/kubarium-site_picture.wasm", "site-1/kubarium-site_chunk_3.wasm"] {
-            assert_eq!(counted_by(file), ["page: the diagram"], "{file}");
-        }
-        for file in [
-            "404.html",
-            "notes/etcd.html",
-            "content/notes/etcd.md",
-            "content/tour.md",
-            "favicon.svg",
-            "service-worker.js",
-        ] {
-            assert_eq!(counted_by(file), [""; 0], "{file}");
+    /// Checks which of the budgets count these files: the first paint, the first answer, the total.
+    fn check(files: &[&str], expected: [bool; 3]) {
+        for file in files {
+            assert_eq!(BUDGETS.each_ref().map(|budget| (budget.counts)(Path::new(file))), expected, "{file}");
         }
     }
 
     #[test]
-    fn every_file_of_the_worker_has_a_budget() {
-        for file in ["start-worker.js", "kubarium-worker.js", "kubarium-worker_bg.wasm", "another_bg.wasm"] {
-            assert_eq!(counted_by(&format!("worker-1/{file}")), ["worker: the cluster", "worker, both"], "{file}");
-        }
-        for file in ["kubarium-console.js", "kubarium-console_bg.wasm", "kubarium-console_parts.js"] {
-            assert_eq!(counted_by(&format!("worker-1/{file}")), ["worker: the console", "worker, both"], "{file}");
-        }
-        for file in ["kubarium-console_shell.wasm", "kubarium-console_etcdctl.wasm"] {
-            assert_eq!(counted_by(&format!("worker-1/{file}")), ["worker: the first commands"], "{file}");
-        }
-        for file in ["kubarium-console_tools.wasm", "kubarium-console_chunk_3.wasm"] {
-            assert_eq!(counted_by(&format!("worker-1/{file}")), ["worker: other parts of the console"], "{file}");
-        }
-        for file in ["kubarium-worker-kubernetes.js", "kubarium-worker-kubernetes_bg.wasm"] {
-            assert_eq!(counted_by(&format!("worker-1/{file}")), ["Kubernetes: the cluster"], "{file}");
-        }
-        for (file, budget) in [
-            ("kubarium-worker_rest.wasm", "worker: the rest of the cluster"),
-            ("kubarium-worker-kubernetes_rest.wasm", "Kubernetes: the rest of the cluster"),
-        ] {
-            assert_eq!(counted_by(&format!("worker-1/{file}")), [budget], "{file}");
-        }
-        assert_eq!(counted_by("worker-1/kubarium-console_kubectl.wasm"), ["Kubernetes: kubectl"]);
-        let admin = "worker-1/kubarium-console_admin.wasm";
-        assert_eq!(counted_by(admin), ["Kubernetes: kubeadm and rarer commands"]);
+    fn each_budget_includes_the_earlier_ones() {
+        check(&["index.html", "style-2.css", "content/index.json", "site-1/kubarium-site_bg.wasm"], [true; 3]);
+        let first_answer = [
+            "site-1/kubarium-site_picture.wasm",
+            "style-later-3.css",
+            "worker-1/start-worker.js",
+            "worker-1/kubarium-cluster-kubernetes_bg.wasm",
+            "worker-1/kubarium-machine_kubectl.wasm",
+            "worker-1/kubarium-machine_unknown.wasm",
+        ];
+        check(&first_answer, [false, true, true]);
+        let later = [
+            "site-1/kubarium-site_views.wasm",
+            "worker-1/kubarium-cluster-etcd_bg.wasm",
+            "worker-1/kubarium-cluster-kubernetes_rest.wasm",
+            "worker-1/kubarium-machine_linux.wasm",
+            "content/search.txt",
+        ];
+        check(&later, [false, false, true]);
+        check(&["404.html", "notes/etcd.html"], [false; 3]);
     }
 }

@@ -1,4 +1,4 @@
-//! Finds the functions of a module that a new world calls, by running it in Node.
+//! Finds the functions of a module that a new world calls for its first commands, by running it in Node.
 
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -20,8 +20,8 @@ pub fn prepare() -> Result<(), String> {
 }
 
 /// Runs the world of a first visit, in the module `name` of the folder, and returns the indexes of the functions that it
-/// calls before the learner types.
-pub fn run(folder: &Path, name: &str, console: &Path) -> Result<BTreeSet<u32>, String> {
+/// calls until it has answered the first commands.
+pub fn run(folder: &Path, name: &str, machine: &Path) -> Result<BTreeSet<u32>, String> {
     let [script, module] = worker::pair(name).map(|file| folder.join(file));
     let trial = folder.with_file_name("trial");
     let read = |path: &Path| std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()));
@@ -31,8 +31,10 @@ pub fn run(folder: &Path, name: &str, console: &Path) -> Result<BTreeSet<u32>, S
         std::fs::write(&path, content).map_err(|error| format!("{}: {error}", path.display()))?;
     }
     let mut node = sh::command("node");
-    node.arg(sh::root().join("xtask/trial.mjs")).arg(&trial).arg(console.join(worker::CONSOLE));
-    for message in messages(name == worker::KUBERNETES) {
+    node.arg(sh::root().join("xtask/trial.mjs")).arg(&trial).arg(machine.join(worker::MACHINE));
+    let visit = if name == worker::KUBERNETES { Visit::kubernetes() } else { Visit::etcd() };
+    node.arg(visit.answer);
+    for message in visit.messages() {
         let bytes = protocol::encode(&message)?;
         node.arg(bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>());
     }
@@ -40,19 +42,36 @@ pub fn run(folder: &Path, name: &str, console: &Path) -> Result<BTreeSet<u32>, S
     called.split(' ').map(|index| index.parse().map_err(|error| format!("{called:?}: {error}"))).collect()
 }
 
-/// What the page sends on its own, and the first command, whose code is not there yet.
-fn messages(kubernetes: bool) -> Vec<ToWorld> {
-    let (setup, text) = match kubernetes {
-        true => (Setup::AtWork(Nodes::FEW), "kubectl get pods"),
-        false => (Setup::default(), "etcdctl put key value"),
-    };
-    vec![
-        ToWorld::Start(Session::fresh(1, setup)),
-        ToWorld::Inspect(None),
-        ToWorld::Subscribe(Subscription::Nothing),
-        ToWorld::Input(Input::Resize { terminal: TerminalId(0), rows: 24, columns: 80 }),
-        ToWorld::Input(Input::Submit { terminal: TerminalId(0), text: text.into() }),
-    ]
+/// The beginning of a first visit.
+struct Visit {
+    setup: Setup,
+    commands: &'static [&'static str],
+    /// A text in the output of the last command.
+    answer: &'static str,
+}
+
+impl Visit {
+    fn kubernetes() -> Self {
+        let commands = &["kubectl get nodes", "kubectl get pods -o wide", "kubectl get pods"];
+        Self { setup: Setup::AtWork(Nodes::FEW), commands, answer: "RESTARTS   AGE\n" }
+    }
+
+    fn etcd() -> Self {
+        Self { setup: Setup::default(), commands: &["etcdctl put key value", "etcdctl get key"], answer: "key\nvalue" }
+    }
+
+    /// What the page sends.
+    fn messages(&self) -> impl Iterator<Item = ToWorld> {
+        let terminal = TerminalId(0);
+        let own = [
+            ToWorld::Start(Session::fresh(1, self.setup)),
+            ToWorld::Inspect(None),
+            ToWorld::Subscribe(Subscription::Nothing),
+            ToWorld::Input(Input::Resize { terminal, rows: 24, columns: 80 }),
+        ];
+        let submit = move |text: &&str| ToWorld::Input(Input::Submit { terminal, text: (*text).into() });
+        own.into_iter().chain(self.commands.iter().map(submit))
+    }
 }
 
 /// Returns the module with a global for each function, which the function sets when it is called. They are exported as

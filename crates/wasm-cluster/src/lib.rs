@@ -16,7 +16,7 @@ use world::{Driver, Kubernetes};
 
 /// How long one pump may block the worker, in milliseconds. Messages from the page are handled between pumps.
 const PUMP_MILLIS: f64 = 10.0;
-/// The same while a world is being prepared and the console module is loaded. There are no messages to handle then, and
+/// The same while a world is being prepared and the machine's module is loaded. There are no messages to handle then, and
 /// browsers pause for some milliseconds between two pumps. The code for the first commands loads at the same time and
 /// needs turns, too.
 const PREPARING_MILLIS: f64 = 25.0;
@@ -27,16 +27,16 @@ const FRAME_MILLIS: u32 = 16;
 extern "C" {
     /// Sends a question to the module with the learner's machine. There is no answer until that module has loaded. See
     /// `start-worker.js`.
-    #[wasm_bindgen(js_name = askConsole)]
-    fn ask_console(question: &[u8]) -> Option<Vec<u8>>;
+    #[wasm_bindgen(js_name = askMachine)]
+    fn ask_machine(question: &[u8]) -> Option<Vec<u8>>;
 }
 
 /// The channel to the other module of this worker.
-struct Console;
+struct OtherModule;
 
-impl Channel for Console {
+impl Channel for OtherModule {
     fn ask(&self, question: &[u8]) -> Option<Vec<u8>> {
-        ask_console(question)
+        ask_machine(question)
     }
 }
 
@@ -112,15 +112,16 @@ pub fn start(kubernetes: Option<Kubernetes>) {
     let worker = Rc::new(RefCell::new(Worker {
         scope: scope.clone(),
         driver: None,
-        machines: MachineClient::maker(Box::new(Console)),
+        machines: MachineClient::maker(Box::new(OtherModule)),
         kubernetes,
         pumped_at: 0.0,
         headroom: Headroom::default(),
     }));
     let receiver = worker.clone();
     let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        let bytes = Uint8Array::new(&event.data()).to_vec();
-        if let Ok(message) = protocol::decode::<ToWorld>(&bytes) {
+        // Other messages are for the script that has started this module.
+        let Ok(bytes) = event.data().dyn_into::<Uint8Array>() else { return };
+        if let Ok(message) = protocol::decode::<ToWorld>(&bytes.to_vec()) {
             receiver.borrow_mut().receive(message);
         }
     });

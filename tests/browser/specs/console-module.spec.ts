@@ -1,7 +1,7 @@
 // The console's module loads after the cluster's: what a learner can do in the meantime, and what happens if it fails.
 import { expect, hold, test } from '../support/site';
 
-const MODULE = '**/kubarium-console_bg.wasm';
+const MODULE = '**/kubarium-machine_bg.wasm';
 
 test('the members elect a leader before the console is there, and what was entered is done when it comes', async ({ site, page }) => {
   const come = await hold(page, MODULE);

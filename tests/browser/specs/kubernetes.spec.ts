@@ -72,7 +72,7 @@ test('its modules are fetched for it alone, what was done is there after a reloa
   await site.ready();
   expect(modules()).toEqual([]);
   await begin(site, page);
-  expect(modules().some((url) => url.endsWith('kubarium-worker-kubernetes_bg.wasm'))).toBe(true);
+  expect(modules().some((url) => url.endsWith('kubarium-cluster-kubernetes_bg.wasm'))).toBe(true);
   await site.answers();
   await site.outputOf('kubectl run lone --image=nginx');
   await expect(pods(page, 'lone', 'Running')).toHaveCount(1, { timeout: 60_000 });

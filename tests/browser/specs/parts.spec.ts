@@ -1,11 +1,11 @@
-// The console's module has several parts. A part is fetched when it is first needed, and the world waits for it.
+// The machine's module has several parts. A part is fetched when it is first needed, and the world waits for it.
 import { expect, hold, test } from '../support/site';
 
-const PART = '**/kubarium-console_tools.wasm';
+const PART = '**/kubarium-machine_utilities.wasm';
 /** The parts that the first commands need. */
-const FIRST = /kubarium-console_(shell|etcdctl)\.wasm$/;
-/** The code of the cluster that a new world does not call. */
-const REST = /kubarium-worker(-kubernetes)?_rest\.wasm$/;
+const FIRST = /kubarium-machine_(interpreter|etcd)\.wasm$/;
+/** The code of the cluster that the first commands do not need. */
+const REST = /kubarium-cluster-(etcd|kubernetes)_rest\.wasm$/;
 
 test('a program whose part is still on its way is waited for, and so is the world', async ({ site, page }) => {
   const come = await hold(page, PART);
@@ -51,10 +51,10 @@ test('the first line waits for its code, and so does a session that is taken up 
 test('the parts come by themselves when the console is there, and nothing is fetched twice', async ({ site, page }) => {
   const fetched: string[] = [];
   page.on('response', (response) => {
-    if (response.url().includes('kubarium-console_')) fetched.push(new URL(response.url()).pathname);
+    if (response.url().includes('kubarium-machine_')) fetched.push(new URL(response.url()).pathname);
   });
   await site.ready();
-  await expect.poll(() => fetched.filter((path) => /_(shell|etcdctl|tools|programs)\.wasm$/.test(path)).length).toBe(4);
+  await expect.poll(() => fetched.filter((path) => /_(interpreter|etcd|utilities|linux)\.wasm$/.test(path)).length).toBe(4);
   expect(await site.outputOf('printf "b\\na\\n" | sort | tr a-z A-Z')).toEqual(['A', 'B']);
   expect(await site.outputOf('etcdutl version | head -1')).toEqual([expect.stringMatching(/^etcdutl version: 3/)]);
   // This function is in a part that has already been fetched for its programs.
@@ -62,17 +62,32 @@ test('the parts come by themselves when the console is there, and nothing is fet
   expect(fetched).toEqual([...new Set(fetched)]);
 });
 
-test('a learner types before the rest of the cluster\'s code is here, and the first command waits for it', async ({ site, page }) => {
+for (const [path, command, answer, part] of [
+  ['/', 'kubectl get pods', 'RESTARTS', 'kubectl'],
+  [undefined, 'etcdctl put early bird', 'OK', 'etcd'],
+] as const) {
+  test(`a first visit answers ${command} with only the code that the size budget counts`, async ({ site, page }) => {
+    // Nothing else arrives, not even by a request that stops the worker.
+    const needed = `site_(bg|picture|chunk_\\d+)|cluster-\\w+_bg|machine_(bg|interpreter|${part})`;
+    await hold(page, new RegExp(`kubarium-(?!(${needed})\\.wasm)[\\w-]+\\.wasm`));
+    await site.open(path);
+    await expect(page.getByText(/^root@\S+:~#/).first()).toBeVisible({ timeout: 60_000 });
+    await site.run(command);
+    await expect(site.log).toContainText(answer, { timeout: 30_000 });
+  });
+}
+
+test('a session that is taken up again waits for the rest of the code without stopping the worker', async ({ site, page }) => {
+  await site.ready();
+  await site.outputOf('etcdctl lease grant 600');
   const asked: string[] = [];
   page.on('request', (request) => asked.push(request.url()));
   const come = await hold(page, REST);
-  await site.open();
-  await site.leader();
-  await expect(page.getByText(/^root@\S+:~#/).first()).toBeVisible();
-  await site.run('etcdctl put early bird');
-  await expect(page.getByRole('status').filter({ hasText: 'Loading this program' })).toBeVisible();
+  await page.reload();
+  await expect.poll(() => asked.some((url) => REST.test(url))).toBe(true);
   come();
-  await expect(site.log).toContainText('OK', { timeout: 30_000 });
+  await site.answers();
+  expect(await site.outputOf('etcdctl lease list | head -1')).toEqual(['found 1 leases']);
   // A request that stops the worker has this address.
   expect(asked.filter((url) => url.endsWith('?now'))).toEqual([]);
 });
@@ -81,7 +96,7 @@ test('what needs the rest of the cluster\'s code before it is here fetches it at
   const come = await hold(page, REST);
   await site.open();
   await site.leader();
-  const request = page.waitForRequest(/kubarium-worker_rest\.wasm\?now$/);
+  const request = page.waitForRequest(/kubarium-cluster-etcd_rest\.wasm\?now$/);
   await site.act('etcd-2', 'Kill');
   await request;
   await expect.poll(() => site.saysOf('etcd-2')).toMatch(/stopped/);

@@ -83,9 +83,9 @@ test.describe('when the worker does not come', () => {
   test('the page says so, and the notes can be read', async ({ site, page }) => {
     for (const [what, file, body] of [
       ['its script is missing', 'start-worker.js'],
-      ['the script of its module is missing', 'kubarium-worker.js'],
-      ['its module is missing', 'kubarium-worker_bg.wasm'],
-      ['its module is damaged', 'kubarium-worker_bg.wasm', 'no module'],
+      ['the script of its module is missing', 'kubarium-cluster-etcd.js'],
+      ['its module is missing', 'kubarium-cluster-etcd_bg.wasm'],
+      ['its module is damaged', 'kubarium-cluster-etcd_bg.wasm', 'no module'],
     ]) {
       await test.step(`because ${what}`, async () => {
         await page.route(`**/worker-*/${file}`, (route) =>

@@ -1,5 +1,5 @@
-//! Moves the code that a new world does not call (`trial.rs`) from the cluster's module to a file of its own, which the
-//! worker fetches after the console.
+//! Moves the code that the first commands do not need (`trial.rs`) from the cluster's module to a file of its own, which the
+//! worker fetches after those can be answered.
 //!
 //! The file shares memory, table and globals with the module. The module calls the moved functions through its table. If
 //! the file has not been fetched yet, the first call waits for it (`fetch-rest.js`). No source code is involved, so any
