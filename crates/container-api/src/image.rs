@@ -1,4 +1,6 @@
-//! Container images as data. To add one, add a line to [`IMAGES`].
+//! What a node knows about an image: its command, its ports, and whether its process has to run.
+
+use crate::table::IMAGES;
 
 /// The base of an image, which determines its tools and their variants.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -35,196 +37,162 @@ fn is_in(list: &str, name: &str) -> bool {
     list.split_ascii_whitespace().any(|known| known == name)
 }
 
-/// The responses of an image's server.
+/// What an image's own program is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Serves {
-    Nothing,
-    Nginx,
-    Httpd,
-    /// The responses of agnhost's `netexec`, `serve-hostname`, `webhook` and `crd-conversion-webhook`.
-    Agnhost,
-    /// Returns the request.
-    Echo,
-    Whoami,
-    HelloApp,
-    Bootcamp,
-    /// Returns the text from its arguments.
-    HttpEcho,
-    /// The same text for every request, where `{host}` is the container's name and `{tag}` the image's tag.
-    Text(&'static str),
-    /// A page in the configured color.
-    Color,
-    /// Returns `ok` at its health endpoint.
-    Health,
-    Dns,
-    /// podinfo's description of itself.
-    Podinfo,
-    /// The node metrics for Prometheus.
-    NodeExporter,
-    /// Redis' own protocol.
-    Redis,
-    /// The MySQL protocol, also for MariaDB.
-    Sql,
-    /// A container registry for podman and docker.
-    Registry,
-    /// A page that takes processor time for every request.
-    Computed,
-    /// The responses of a gateway's controller.
-    Gateway,
-    /// The metrics API, served behind the API server.
-    Metrics,
-    /// Not HTTP: connections of HTTP clients are closed.
-    Other,
+pub(crate) enum Role {
+    /// Not a server, or one whose probes always succeed.
+    Tool,
+    /// A server that only waits for requests, so its process does not have to run.
+    IdleServer,
+    /// A server that also works without requests.
+    Server,
 }
 
-/// An image, identified by the last part of its name, or the last two.
+/// A server that the node's host implements itself, so that it needs no machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum BuiltIn {
+    /// Answers every HTTP request with `ok`.
+    Health,
+    /// CoreDNS.
+    Dns,
+    /// metrics-server.
+    Metrics,
+}
+
+/// The setting that changes the port of a server.
+#[derive(Clone, Copy)]
+pub(crate) enum Port {
+    Flag(&'static str),
+    Variable(&'static str),
+    /// The first argument selects a server: its name, the flag for its port, and the default port.
+    Modes(&'static [(&'static str, Option<&'static str>, u16)]),
+}
+
+/// The arguments before which an image's start script puts the image's program.
+#[derive(Clone, Copy)]
+pub(crate) enum Script {
+    BeforeFlags,
+    /// Before everything that is not a program.
+    BeforeWords,
+}
+
+/// What a node knows about an image. The methods that return `Self` build the rows of the table.
 #[derive(Clone, Copy)]
 pub struct Image {
-    name: &'static str,
+    /// The last part of its name, or the last two; empty for an unknown image.
+    pub name: &'static str,
+    /// Its index in the table; `None` for an unknown image.
+    pub row: Option<usize>,
     pub base: Base,
     /// Its entry point, which gets a container's arguments. If it is empty, the arguments are the command.
     pub entry: &'static str,
     /// The default arguments.
     pub args: &'static [&'static str],
-    pub serves: Serves,
-    ports: &'static [u16],
-    /// Programs in addition to those of the base.
-    pub tools: &'static str,
+    pub built_in: Option<BuiltIn>,
+    /// The default user and group of its processes.
+    pub user: (u32, u32),
+    /// The resource usage of its idle server: thousandths of a processor, and memory in KiB.
+    pub idle: (u64, u64),
+    /// The processor time for one response, in microseconds.
+    pub cost: u64,
+    pub(crate) role: Role,
+    pub(crate) ports: &'static [u16],
+    pub(crate) port: Option<Port>,
+    pub(crate) tools: &'static str,
+    pub(crate) script: Option<Script>,
+    pub(crate) paths: (&'static str, &'static str),
+    pub(crate) log: &'static [&'static str],
 }
 
-const fn image(
-    name: &'static str,
-    base: Base,
-    (entry, args): (&'static str, &'static [&'static str]),
-    serves: Serves,
-    ports: &'static [u16],
-    tools: &'static str,
-) -> Image {
-    Image { name, base, entry, args, serves, ports, tools }
+/// An image without a program of its own.
+pub(crate) const fn image(name: &'static str, base: Base) -> Image {
+    Image {
+        name,
+        row: None,
+        base,
+        entry: "",
+        args: &[],
+        built_in: None,
+        user: (0, 0),
+        idle: (0, 900),
+        cost: 300,
+        role: Role::Tool,
+        ports: &[],
+        port: None,
+        tools: "",
+        script: None,
+        paths: ("", ""),
+        log: &[],
+    }
 }
 
-/// The default for unknown images: a server on Debian that listens on no port.
-static UNKNOWN: Image = image("", Base::Debian, ("", &[]), Serves::Nothing, &[], "");
+impl Image {
+    pub(crate) const fn named(self, name: &'static str) -> Self {
+        Self { name, ..self }
+    }
 
-/// The page of the documentation's guestbook example.
-const GUESTBOOK: &str = "<html ng-app=\"redis\">\n  <head>\n    <title>Guestbook</title>\n  </head>\n  <body>\n    <h2>Guestbook</h2>\n  </body>\n</html>\n";
-/// The page of a shop with one image per department.
-const SHOP: &str = "<!doctype html>\n<title>Hello from Flask</title>\n<h1>{tag}</h1>\n";
+    pub(crate) const fn entry(self, entry: &'static str) -> Self {
+        Self { entry, ..self }
+    }
 
-static IMAGES: &[Image] = {
-    use Base::{Bare, Busybox, Debian};
-    use Serves::{
-        Agnhost, Bootcamp, Color, Computed, Dns, Echo, Gateway, Health, HelloApp, HttpEcho, Httpd, Metrics, Nginx,
-        NodeExporter, Nothing, Other, Podinfo, Redis, Registry, Sql, Text, Whoami,
-    };
-    &[
-        image("nginx-gateway-fabric", Bare, ("gateway", &[]), Health, &[8081, 8443, 9113], "gateway"),
-        image("nginx-gateway-fabric/nginx", Busybox, ("", &["nginx-agent"]), Gateway, &[8443], "curl nginx-agent"),
-        image("calico/node", Debian, ("", &[]), Nothing, &[], ""),
-        image("envoyproxy/gateway", Bare, ("envoy-gateway", &["server"]), Health, &[8081, 18000], "envoy-gateway"),
-        image("envoyproxy/envoy", Bare, ("envoy", &[]), Gateway, &[8443], "envoy"),
-        image("nginx", Debian, ("", &["nginx", "-g", "daemon off;"]), Nginx, &[80], "curl nginx"),
-        image("nginx-slim", Debian, ("", &["nginx", "-g", "daemon off;"]), Nginx, &[80], "curl nginx"),
-        image("nginx-unprivileged", Debian, ("", &["nginx", "-g", "daemon off;"]), Nginx, &[8080], "curl nginx"),
-        image("nginxhttps", Debian, ("", &["nginx", "-g", "daemon off;"]), Nginx, &[80], "curl nginx"),
-        image("hello-frontend", Debian, ("", &["nginx", "-g", "daemon off;"]), Nginx, &[80], "curl nginx"),
-        image("httpd", Debian, ("", &["httpd-foreground"]), Httpd, &[80], "httpd httpd-foreground"),
-        image("apache", Debian, ("", &["httpd-foreground"]), Httpd, &[8080], "httpd httpd-foreground"),
-        image("busybox", Busybox, ("", &["sh"]), Nothing, &[], ""),
-        image("busyboxplus", Busybox, ("", &["/bin/sh"]), Nothing, &[], "curl"),
-        image("alpine", Busybox, ("", &["/bin/sh"]), Nothing, &[], ""),
-        image("bash", Busybox, ("", &["bash"]), Nothing, &[], "bash"),
-        image("curl", Busybox, ("", &["curl"]), Nothing, &[], "curl"),
-        image("netshoot", Busybox, ("", &["zsh"]), Nothing, &[], "bash curl dig host jq zsh"),
-        image(
-            "network-multitool",
-            Busybox,
-            ("", &["nginx", "-g", "daemon off;"]),
-            Nginx,
-            &[80],
-            "bash curl dig host jq nginx",
-        ),
-        image("dnsutils", Busybox, ("", &["sleep", "infinity"]), Nothing, &[], "bash dig host"),
-        image("jessie-dnsutils", Debian, ("", &["sleep", "infinity"]), Nothing, &[], "dig host nslookup wget"),
-        image("agnhost", Busybox, ("agnhost", &["pause"]), Agnhost, &[], "agnhost bash curl dig host"),
-        image("echoserver", Debian, ("echoserver", &[]), Echo, &[8080], "curl echoserver"),
-        image("echo-server", Bare, ("echo-server", &[]), Echo, &[80], "echo-server"),
-        image("whoami", Bare, ("whoami", &[]), Whoami, &[80], "whoami"),
-        image("hello-app", Busybox, ("", &["/hello-app"]), HelloApp, &[8080], "hello-app"),
-        image("hello-go-gke", Bare, ("", &["hello"]), Text("{\"message\":\"Hello\"}\n"), &[80], "hello"),
-        image("gb-frontend", Debian, ("", &["apache2-foreground"]), Text(GUESTBOOK), &[80], "apache2-foreground curl"),
-        image(
-            "dgkanatsios/simpleapp",
-            Debian,
-            ("", &["node", "app.js"]),
-            Text("Hello world from {host}\n"),
-            &[8080],
-            "curl node",
-        ),
-        image("kubernetes-bootcamp", Debian, ("", &["node", "server.js"]), Bootcamp, &[8080], "curl node"),
-        image("nodejs-hello-world", Debian, ("", &["node", "index.js"]), Text("Hello World\n"), &[3000], "curl node"),
-        image("flask-demo-app", Debian, ("", &["python", "app.py"]), Text("Hello World\n"), &[5000], "curl python"),
-        image("ecommerce", Busybox, ("", &["python", "app.py"]), Text(SHOP), &[8080], "python"),
-        image("event-simulator", Busybox, ("", &["event-simulator"]), Nothing, &[], "event-simulator"),
-        image("webapp-color", Busybox, ("python", &["app.py"]), Color, &[8080], "python"),
-        image("serve_hostname", Bare, ("", &["serve_hostname"]), Text("{host}\n"), &[9376], "serve_hostname"),
-        image("http-echo", Bare, ("http-echo", &[]), HttpEcho, &[5678], "http-echo"),
-        image("redis", Debian, ("", &["redis-server"]), Redis, &[6379], "redis-cli redis-server"),
-        image("valkey", Debian, ("", &["valkey-server"]), Redis, &[6379], "redis-cli valkey-cli valkey-server"),
-        image("gb-redis-follower", Debian, ("", &["redis-server"]), Redis, &[6379], "redis-cli redis-server"),
-        image("vish/stress", Bare, ("stress", &[]), Nothing, &[], "stress"),
-        image("stress", Debian, ("", &["stress"]), Nothing, &[], "stress"),
-        image("stress-ng", Busybox, ("stress-ng", &[]), Nothing, &[], "stress-ng"),
-        image("hpa-example", Debian, ("", &["apache2-foreground"]), Computed, &[80], "apache2-foreground curl"),
-        image("metrics-server", Bare, ("/metrics-server", &[]), Metrics, &[443], "metrics-server"),
-        image("kubectl", Debian, ("kubectl", &[]), Nothing, &[], "kubectl"),
-        image(
-            "registry",
-            Busybox,
-            ("", &["registry", "serve", "/etc/distribution/config.yml"]),
-            Registry,
-            &[5000],
-            "registry",
-        ),
-        image("memcached", Debian, ("", &["memcached"]), Other, &[11211], "memcached"),
-        image("postgres", Debian, ("", &["postgres"]), Other, &[5432], "postgres"),
-        image("mysql", Debian, ("", &["mysqld"]), Sql, &[3306], "curl mysql mysqladmin mysqld"),
-        image("mariadb", Debian, ("", &["mariadbd"]), Sql, &[3306], "mariadb mariadb-admin mariadbd mysql"),
-        image("bmuschko/web-app", Debian, ("", &["web-app"]), Nothing, &[3000], "curl web-app"),
-        image("wordpress", Debian, ("", &["wordpress"]), Nothing, &[80], "curl wordpress"),
-        image("mongo", Debian, ("", &["mongod"]), Other, &[27017], "mongod"),
-        image("rabbitmq", Debian, ("", &["rabbitmq-server"]), Other, &[5672], "rabbitmq-server"),
-        image("debian", Debian, ("", &["bash"]), Nothing, &[], ""),
-        image("ubuntu", Debian, ("", &["/bin/bash"]), Nothing, &[], "free pgrep pkill ps top watch"),
-        image("fedora", Debian, ("", &["/bin/bash"]), Nothing, &[], "curl"),
-        image("centos", Debian, ("", &["/bin/bash"]), Nothing, &[], "curl"),
-        image("rockylinux", Debian, ("", &["/bin/bash"]), Nothing, &[], "curl"),
-        image("amazonlinux", Debian, ("", &["/bin/bash"]), Nothing, &[], "curl"),
-        image("perl", Debian, ("", &["perl"]), Nothing, &[], "perl"),
-        image("python", Debian, ("", &["python3"]), Nothing, &[], "python python3"),
-        image("node", Debian, ("", &["node"]), Nothing, &[], "node"),
-        image("coredns", Bare, ("coredns", &[]), Dns, &[53, 8080, 8181, 9153], "coredns"),
-        image("kube-proxy", Bare, ("", &[]), Health, &[10249, 10256], "iptables iptables-save kube-proxy"),
-        image("tigera/operator", Bare, ("operator", &[]), Nothing, &[], "operator"),
-        image("etcd", Bare, ("", &["etcd"]), Other, &[2379, 2380], "etcd etcdctl etcdutl"),
-        image("kube-apiserver", Bare, ("", &[]), Other, &[], "kube-apiserver"),
-        image("kube-controller-manager", Bare, ("", &[]), Health, &[10257], "kube-controller-manager"),
-        image("kube-scheduler", Bare, ("", &[]), Health, &[10259], "kube-scheduler"),
-        image("pause", Bare, ("/pause", &[]), Nothing, &[], "pause"),
-        image(
-            "ingress-nginx/controller",
-            Debian,
-            ("", &["nginx-ingress-controller"]),
-            Other,
-            &[80, 443, 10254],
-            "curl nginx-ingress-controller",
-        ),
-        image("podinfo", Busybox, ("", &["podinfo"]), Podinfo, &[9898, 9999], "curl podinfo"),
-        image("node-exporter", Busybox, ("node_exporter", &[]), NodeExporter, &[9100], "node_exporter"),
-        image("kube-state-metrics", Bare, ("kube-state-metrics", &[]), Health, &[8080, 8081], "kube-state-metrics"),
-        image("tomcat", Debian, ("", &["catalina.sh", "run"]), Httpd, &[8080], "catalina.sh curl"),
-    ]
-};
+    pub(crate) const fn args(self, args: &'static [&'static str]) -> Self {
+        Self { args, ..self }
+    }
+
+    /// Its program only waits for requests to these ports: see [`rest`].
+    pub(crate) const fn rests(self, ports: &'static [u16]) -> Self {
+        Self { role: Role::IdleServer, ports, ..self }
+    }
+
+    /// Its program runs, and listens on these ports.
+    pub(crate) const fn serves(self, ports: &'static [u16]) -> Self {
+        Self { role: Role::Server, ports, ..self }
+    }
+
+    /// Like [`Self::serves`], but the kubelet's probes always succeed.
+    pub(crate) const fn ports(self, ports: &'static [u16]) -> Self {
+        Self { ports, ..self }
+    }
+
+    pub(crate) const fn port(self, port: Port) -> Self {
+        Self { port: Some(port), ..self }
+    }
+
+    pub(crate) const fn built_in(self, server: BuiltIn) -> Self {
+        Self { built_in: Some(server), ..self }
+    }
+
+    /// Its programs, apart from those of the base and the one that it starts, separated by spaces.
+    pub(crate) const fn tools(self, tools: &'static str) -> Self {
+        Self { tools, ..self }
+    }
+
+    pub(crate) const fn script(self, script: Script) -> Self {
+        Self { script: Some(script), ..self }
+    }
+
+    pub(crate) const fn user(self, uid: u32, gid: u32) -> Self {
+        Self { user: (uid, gid), ..self }
+    }
+
+    pub(crate) const fn idle(self, cpu: u64, memory: u64) -> Self {
+        Self { idle: (cpu, memory), ..self }
+    }
+
+    pub(crate) const fn cost(self, cost: u64) -> Self {
+        Self { cost, ..self }
+    }
+
+    /// Its directories and its files on which people mount volumes, separated by spaces.
+    pub(crate) const fn paths(self, directories: &'static str, files: &'static str) -> Self {
+        Self { paths: (directories, files), ..self }
+    }
+
+    /// The lines that its idle server has logged, with the placeholders of [`first_lines`](crate::first_lines).
+    pub(crate) const fn log(self, log: &'static [&'static str]) -> Self {
+        Self { log, ..self }
+    }
+}
 
 /// The last part of an image's name, without tag and digest.
 pub fn short(image: &str) -> &str {
@@ -237,29 +205,46 @@ pub fn base_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }
 
-/// Finds an image.
-pub fn find(image: &str) -> Image {
-    let name = short(image);
+/// All known images.
+pub fn images() -> impl Iterator<Item = Image> {
+    IMAGES.iter().enumerate().map(|(row, image)| Image { row: Some(row), ..*image })
+}
+
+/// Finds an image. An unknown one is Debian with a program that listens on no port.
+pub fn find(reference: &str) -> Image {
+    let name = short(reference);
     // Some images have the same last part of the name and are identified by the last two.
-    let is_it = |known: &&Image| {
+    let is_it = |known: &Image| {
         known
             .name
             .strip_suffix(name)
-            .is_some_and(|folder| folder.is_empty() || folder.ends_with('/') && image.contains(known.name))
+            .is_some_and(|folder| folder.is_empty() || folder.ends_with('/') && reference.contains(known.name))
     };
-    let known = *IMAGES.iter().find(is_it).unwrap_or(&UNKNOWN);
-    if image.contains("/distroless/") {
+    let row = IMAGES.iter().position(is_it);
+    let known = row.map_or(image("", Base::Debian), |at| Image { row, ..IMAGES[at] });
+    if reference.contains("/distroless/") {
         return Image { base: Base::Bare, ..known };
     }
     // Many images also have a variant based on Alpine.
-    let is_small = known.base == Base::Debian && image.rsplit(':').next().is_some_and(|tag| tag.contains("alpine"));
+    let is_small = known.base == Base::Debian && reference.rsplit(':').next().is_some_and(|tag| tag.contains("alpine"));
     if is_small { Image { base: Base::Busybox, ..known } } else { known }
 }
 
 impl Image {
     /// Whether the content of the image is unknown.
     pub fn is_unknown(&self) -> bool {
-        self.name.is_empty()
+        self.row.is_none()
+    }
+
+    /// Whether its program is a server whose ports and responses are simulated.
+    pub fn is_server(&self) -> bool {
+        self.role != Role::Tool
+    }
+
+    /// The names of its programs, apart from those of the base.
+    pub fn programs(&self) -> impl Iterator<Item = &'static str> + use<> {
+        let own = Some(self.entry).filter(|entry| !entry.is_empty()).or(self.args.first().copied()).map(base_name);
+        own.filter(|own| !self.base.has(own)).into_iter().chain(self.tools.split_ascii_whitespace())
     }
 
     /// Whether it has a program, given by name or by path in a program directory.
@@ -269,20 +254,14 @@ impl Image {
         let fits = matches!(place, "" | "/" | "/bin/" | "/usr/bin/" | "/usr/local/bin/" | "/sbin/" | "/usr/sbin/");
         // Alpine's package manager.
         let is_apk = name == "apk" && self.base == Base::Busybox && !self.name.starts_with("busybox");
-        fits && (self.base.has(name) || is_in(self.tools, name) || is_apk)
+        fits && (self.base.has(name) || self.programs().any(|own| own == name) || is_apk)
     }
 
     /// Whether a path in the image is a directory; `None` if the image does not have the path. Only knows the paths on
     /// which people mount volumes.
     pub fn is_directory(&self, path: &str) -> Option<bool> {
         const DIRECTORIES: &str = "/ /bin /etc /home /media /mnt /opt /root /run /srv /tmp /usr /var /var/log";
-        let (directories, files) = match self.serves {
-            Serves::Nginx => (
-                "/etc/nginx /etc/nginx/conf.d /usr/share/nginx/html",
-                "/etc/nginx/conf.d/default.conf /etc/nginx/nginx.conf /usr/share/nginx/html/index.html",
-            ),
-            _ => ("", ""),
-        };
+        let (directories, files) = self.paths;
         match self.base != Base::Bare {
             true if is_in(directories, path) || is_in(DIRECTORIES, path) => Some(true),
             true if is_in(files, path) || is_in("/etc/group /etc/os-release /etc/passwd", path) => Some(false),
@@ -290,57 +269,23 @@ impl Image {
         }
     }
 
-    /// The resource usage of its idle server: thousandths of a processor, and memory in KiB.
-    pub fn idle(&self) -> (u64, u64) {
-        match self.name {
-            "kube-apiserver" => (42, 262_144),
-            "etcd" => (21, 53_248),
-            "kube-controller-manager" => (14, 49_152),
-            "kube-scheduler" => (4, 24_576),
-            "kube-proxy" => (1, 17_408),
-            "coredns" => (2, 15_360),
-            "metrics-server" => (4, 18_432),
-            "mysql" | "mariadb" => (6, 390_000),
-            "mongo" => (5, 120_000),
-            "rabbitmq" => (4, 110_000),
-            "postgres" => (1, 26_000),
-            "redis" | "valkey" | "gb-redis-follower" => (2, 4_300),
-            "tomcat" => (2, 105_000),
-            "node" | "kubernetes-bootcamp" | "nodejs-hello-world" | "dgkanatsios/simpleapp" => (1, 31_000),
-            "hpa-example" => (1, 9_000),
-            "httpd" => (1, 6_200),
-            "nginx" | "nginx-unprivileged" => (0, 3_400),
-            _ => (0, 900),
-        }
-    }
-
-    /// The processor time for one response, in microseconds.
-    pub fn cost(&self) -> u64 {
-        if self.serves == Serves::Computed { 100_000 } else { 300 }
-    }
-
-    /// The default user and group of its processes.
-    pub fn user(&self) -> (u32, u32) {
-        match self.name {
-            "nginx-unprivileged" => (101, 101),
-            "curl" => (100, 101),
-            "coredns" | "http-echo" => (65_532, 65_532),
-            "metrics-server" => (1_000, 1_000),
-            _ => (0, 0),
-        }
-    }
-
-    /// Whether the image's start script puts its program before arguments that begin with this word. It does so before
-    /// a flag, and in two images before everything that is no program.
+    /// Whether the image's start script puts its program before arguments that begin with this word.
     fn completes(&self, word: &str) -> bool {
-        let has_script = "curl mariadb memcached mongo mysql node postgres rabbitmq redis valkey";
-        is_in(has_script, self.name)
-            && (word.starts_with('-') || matches!(self.name, "curl" | "node") && !self.has(word))
+        match self.script {
+            None => false,
+            Some(Script::BeforeFlags) => word.starts_with('-'),
+            Some(Script::BeforeWords) => word.starts_with('-') || !self.has(word),
+        }
     }
 
-    /// The program that listens on its ports.
-    fn server(&self) -> &'static str {
-        if self.entry.is_empty() { self.args.first().copied().unwrap_or(self.name) } else { self.entry }
+    /// The name of the program that listens on its ports.
+    pub(crate) fn server(&self) -> &'static str {
+        base_name(if self.entry.is_empty() { self.args.first().copied().unwrap_or(self.name) } else { self.entry })
+    }
+
+    /// Whether a program is its server, possibly under a longer name such as `python3` or `nginx-debug`.
+    fn is_served_by(&self, program: &str) -> bool {
+        program == self.server() || program.starts_with(self.server()) && !is_in(self.tools, program)
     }
 }
 
@@ -380,32 +325,29 @@ impl Command<'_> {
         let number = |text: Option<&str>, otherwise: u16| {
             text.and_then(|text| text.trim_start_matches(':').parse().ok()).unwrap_or(otherwise)
         };
-        // Programs that are started explicitly, with any image.
-        match program {
-            "python" | "python3" if arguments.iter().any(|word| word == "http.server") => {
-                return vec![number(arguments.last().map(String::as_str), 8000)];
-            }
-            "agnhost" => {
-                return match arguments.first().map(String::as_str) {
-                    Some("netexec") => vec![number(flag(arguments, "http-port"), 8080)],
-                    Some("serve-hostname") => vec![number(flag(arguments, "port"), 9376)],
-                    Some("liveness") => vec![8080],
-                    Some("grpc-health-checking") => vec![number(flag(arguments, "port"), 5000)],
-                    Some("webhook" | "crd-conversion-webhook") => vec![number(flag(arguments, "port"), 443)],
-                    _ => Vec::new(),
-                };
-            }
-            "http-echo" => return vec![number(flag(arguments, "listen"), 5678)],
-            "whoami" if image.serves == Serves::Whoami => return vec![number(flag(arguments, "port"), 80)],
-            "metrics-server" => return vec![number(flag(arguments, "secure-port"), 443)],
-            "hello-app" => {
-                let port = self.env.iter().find(|(name, _)| name == "PORT").map(|(_, port)| port.as_str());
-                return vec![number(port, 8080)];
-            }
-            _ => {}
+        if matches!(program, "python" | "python3") && arguments.iter().any(|word| word == "http.server") {
+            return vec![number(arguments.last().map(String::as_str), 8000)];
         }
+        // An unknown image may be a copy of a known one.
+        let is_copy = image.is_unknown() && !image.has(program);
+        let original = || images().find(|known| known.port.is_some() && known.server() == program);
+        let image = is_copy.then(original).flatten().unwrap_or(image);
         // A command other than the image's own: its ports are unknown.
-        if program.starts_with(image.server()) { image.ports.to_vec() } else { Vec::new() }
+        if !image.is_served_by(program) {
+            return Vec::new();
+        }
+        let setting = match image.port {
+            None => None,
+            Some(Port::Flag(name)) => flag(arguments, name),
+            Some(Port::Variable(name)) => self.env.iter().find(|(known, _)| known == name).map(|(_, port)| &**port),
+            Some(Port::Modes(modes)) => {
+                let mode = modes.iter().filter(|(mode, ..)| arguments.first().is_some_and(|word| word == mode));
+                return mode
+                    .map(|(_, name, port)| number(name.and_then(|name| flag(arguments, name)), *port))
+                    .collect();
+            }
+        };
+        image.ports.iter().map(|port| number(setting, *port)).collect()
     }
 }
 
@@ -432,10 +374,6 @@ pub enum Rest {
     For(u64),
 }
 
-/// Programs in server images that exit when they are done, or that do work without requests.
-const CLIENTS: &str = "curl envoy-gateway etcdctl etcdutl gateway iptables iptables-save jq kubectl mariadbd mysqld redis-cli \
-    valkey-cli";
-
 /// Whether a container's first process only waits, judging by its command line. `is_confined` means that it runs as a
 /// different user than the image expects, or cannot write files, in which case a server may not even start.
 pub fn rest(image: &str, words: &[String], is_confined: bool) -> Option<Rest> {
@@ -454,9 +392,7 @@ pub fn rest(image: &str, words: &[String], is_confined: bool) -> Option<Rest> {
         _ if known.base.has(name) => None,
         ("nginx", _) if is_confined => None,
         ("nginx", [flag]) if flag != "-g" => None,
-        _ if is_in(CLIENTS, name) => None,
-        // Other programs of a server's image do work.
-        _ if known.serves != Serves::Nothing && name.starts_with(base_name(known.server())) => Some(Rest::Forever),
+        _ if known.role == Role::IdleServer && known.is_served_by(name) => Some(Rest::Forever),
         ("pause", _) => Some(Rest::Forever),
         // The programs of unknown images are only known to the machine with their files.
         _ => None,
@@ -496,6 +432,13 @@ mod tests {
     }
 
     #[test]
+    fn no_row_is_hidden_by_an_earlier_one() {
+        for image in images() {
+            assert_eq!(find(&format!("registry.example/{}:1", image.name)).row, image.row, "{}", image.name);
+        }
+    }
+
+    #[test]
     fn the_ports_of_a_container_depend_on_its_command() {
         check("nginx", &[], &[], &[80]);
         check("docker.io/library/nginx:1.29@sha256:ab", &[], &[], &[80]);
@@ -510,6 +453,8 @@ mod tests {
         check("mongo", &[], &["--bind_ip", "::,0.0.0.0"], &[27017]);
         check("redis", &[], &["--appendonly", "yes"], &[6379]);
         check("example.org/mine", &[], &[], &[]);
+        check("example.org/mine", &["/agnhost", "netexec"], &[], &[8080]);
+        check("traefik/whoami", &[], &["--port", "2001"], &[2001]);
     }
 
     #[test]

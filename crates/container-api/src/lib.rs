@@ -1,4 +1,4 @@
-//! Containers: the content of their images, and the messages between a node's runtime and the programs in its
+//! Containers: what a node knows about their images, and the messages between a node's runtime and the programs in its
 //! containers.
 //!
 //! The runtime is part of the simulation, the programs run on the shell's operating system. They only share this crate.
@@ -11,11 +11,12 @@ mod log;
 pub mod nginx;
 mod packet;
 mod registry;
+mod table;
 mod task;
 pub mod wire;
 
 pub use health::Health;
-pub use image::{Base, Command, Image, Rest, Serves, base_name, find, flag, rest, short};
+pub use image::{Base, BuiltIn, Command, Image, Rest, base_name, find, flag, images, rest, short};
 pub use log::first_lines;
 pub use packet::{
     Answer, CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Record, Reply, SECURED,

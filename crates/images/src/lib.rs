@@ -1,11 +1,16 @@
-//! What runs in a pod: the programs and servers of images.
+//! What runs in a pod: the files, programs and servers of images.
+//!
+//! Each image with behaviour has a file in `catalog`, which its row in `container-api/src/table.rs` names.
 
 #![forbid(unsafe_code)]
 
-pub mod gateway;
+mod addon;
+mod behaviour;
+mod catalog;
 pub mod net;
-pub mod nginx;
-pub mod programs;
-pub mod registry;
-pub mod serve;
-pub mod webhook;
+mod pages;
+mod server;
+
+pub use behaviour::{Behaviour, Login};
+pub use catalog::behaviour;
+pub use server::{Context, Outcome, Server, serve};

@@ -21,7 +21,7 @@ mod traffic;
 mod usage;
 
 use addon::Addon;
-use container_api::{Packet, PacketAnswer, Serves, short};
+use container_api::{BuiltIn, Packet, PacketAnswer, short};
 use dns::Dns;
 use kernel_log::KernelLog;
 use kube_runtime::addresses::SHIMS;
@@ -267,7 +267,7 @@ impl Host {
             return;
         }
         let number = self.next_id();
-        let is_dns = container_api::find(&spec.spec.image).serves == Serves::Dns;
+        let is_dns = container_api::find(&spec.spec.image).built_in == Some(BuiltIn::Dns);
         let Config { server, epoch, .. } = self.config;
         let options = StartOptions { now: self.now, server, epoch, host: &spec.pod, first: number << 20 };
         // The plugin starts with the node's first pod, or is such a pod.
@@ -277,7 +277,7 @@ impl Host {
             let options = StartOptions { host: &self.config.name, first: (number << 20) + (1 << 19), ..options };
             self.plugin = Some(Plugin::start(&options, out));
         }
-        let is_metrics = container_api::find(&spec.spec.image).serves == Serves::Metrics && spec.spec.rests;
+        let is_metrics = container_api::find(&spec.spec.image).built_in == Some(BuiltIn::Metrics) && spec.spec.rests;
         let metrics = is_metrics.then(|| Metrics::start(&options, &spec.spec.args, out));
         let id = spec.id.clone();
         let (mut dns, mut error) = (None, None);
@@ -302,7 +302,7 @@ impl Host {
         }
         let addon = Addon::start(&options, &spec, out);
         let rests = spec.spec.rests;
-        let is_large = !spec.spec.on_host_network && container_api::find(&spec.spec.image).idle().1 >= LARGE;
+        let is_large = !spec.spec.on_host_network && container_api::find(&spec.spec.image).idle.1 >= LARGE;
         let is_reported = rests;
         self.containers.insert(
             id.clone(),

@@ -6,7 +6,7 @@ use super::ingress::{Route, page};
 use super::outside::send_outside;
 use super::policy::Connection;
 use super::{FLOWS, Host};
-use container_api::{Answer, Channel, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Serves, Task};
+use container_api::{Answer, BuiltIn, Channel, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Task};
 use etcd::rpc::{Request, Response};
 use etcd::server::Msg as EtcdMsg;
 use kube_runtime::Msg;
@@ -302,7 +302,7 @@ impl Host {
     /// The immediate response of a container. Other responses come from its programs.
     pub(super) fn serve(&mut self, id: &str, packet: &Packet, out: &mut Out) -> Option<PacketAnswer> {
         let container = self.containers.get(id)?;
-        let serves = container_api::find(&container.spec.spec.image).serves;
+        let built_in = container_api::find(&container.spec.spec.image).built_in;
         let text =
             |body: &str| Some(PacketAnswer::Http(HttpResponse::new(200, "text/plain; charset=utf-8", body).into()));
         match &packet.request {
@@ -366,16 +366,13 @@ impl Host {
                     }
                 }
             }
-            PacketRequest::Http(_) if serves == Serves::Health => text("ok"),
-            PacketRequest::Http(request) if serves == Serves::Dns => match request.target.as_str() {
+            PacketRequest::Http(_) if built_in == Some(BuiltIn::Health) => text("ok"),
+            PacketRequest::Http(request) if built_in == Some(BuiltIn::Dns) => match request.target.as_str() {
                 "/health" | "/ready" => text("OK"),
                 _ => Some(PacketAnswer::Connected),
             },
             PacketRequest::Http(request) if container.metrics.is_some() => {
                 Some(PacketAnswer::Http(container.metrics.as_ref()?.answer(request).into()))
-            }
-            PacketRequest::Command(_) if !matches!(serves, Serves::Redis | Serves::Sql) => {
-                Some(PacketAnswer::Connected)
             }
             request @ (PacketRequest::Http(_) | PacketRequest::Command(_) | PacketRequest::Text(_)) => {
                 let (source, request) = (packet.source.clone(), request.clone());

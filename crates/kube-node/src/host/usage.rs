@@ -35,7 +35,7 @@ pub(super) struct Measured {
 impl Running {
     /// The CPU time so far in microseconds, and the memory in bytes.
     fn used(&self, now: Time) -> (u64, u64) {
-        let (cpu, memory) = find(&self.spec.spec.image).idle();
+        let (cpu, memory) = find(&self.spec.spec.image).idle;
         // Adds a small difference between containers.
         let own = u64::from(self.spec.id.bytes().take(4).fold(0_u8, u8::wrapping_add) % 16);
         let ran = now.since(Time(self.spec.spec.started)).0;
@@ -45,7 +45,7 @@ impl Running {
 
     /// Counts the CPU time for a response, and returns how long the response takes.
     pub(super) fn count_response(&mut self, now: Time) -> Micros {
-        let cost = find(&self.spec.spec.image).cost();
+        let cost = find(&self.spec.spec.image).cost;
         self.measured.served += cost;
         if cost <= QUICK {
             return Micros::ZERO;

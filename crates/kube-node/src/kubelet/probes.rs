@@ -288,7 +288,7 @@ pub(super) fn user_agent() -> String {
 /// Whether the simulation knows on which ports a container listens.
 fn is_simulated(spec: &Value) -> bool {
     let image = spec["image"].as_str().unwrap_or_default();
-    container_api::find(image).serves != container_api::Serves::Nothing || runs_tool(spec)
+    container_api::find(image).is_server() || runs_tool(spec)
 }
 
 /// Whether a container runs a shell or another tool of its image, not a server.

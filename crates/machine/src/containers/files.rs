@@ -1,7 +1,8 @@
 //! The files in a container: those of its image, and those from the runtime and the kubelet.
 
 use crate::Code;
-use container_api::{Base, Serves, Spec, Volume, find};
+use container_api::{Base, Spec, Volume, find};
+use images::Login;
 use images::net::PodNet;
 use machine_api::Setup;
 use program::{Environment, Release};
@@ -17,7 +18,7 @@ const DISK: u64 = 64 << 20;
 pub(super) fn of_image(image: &str, setup: &Setup, code: Code) -> Os {
     let os = Os::with_code(Vfs::new(DISK), setup.seed, code.shell);
     os.set_epoch(setup.epoch.cast_signed());
-    let (files, known) = (os.files(), find(image));
+    let (files, known, behaviour) = (os.files(), find(image), images::behaviour(image));
     for (name, _) in files.list("/usr/bin").unwrap_or_default() {
         if !known.has(&name) {
             let _ = files.remove_file(&format!("/usr/bin/{name}"));
@@ -49,39 +50,21 @@ pub(super) fn of_image(image: &str, setup: &Setup, code: Code) -> Os {
         let shell = if known.base == Base::Busybox { "/bin/sh" } else { "/bin/bash" };
         let mut users = format!("root:x:0:0:root:/root:{shell}\n");
         let mut groups = String::from("root:x:0:\n");
-        if let Some((name, uid, gid, home)) = login(image) {
+        if let Some(Login { name, uid, gid, home }) = behaviour.login {
             users.push_str(&format!("{name}:x:{uid}:{gid}::{home}:/bin/false\n"));
             groups.push_str(&format!("{name}:x:{gid}:\n"));
         }
         put("/etc/passwd", &format!("{users}nobody:x:65534:65534:nobody:/nonexistent:/bin/false\n"));
         put("/etc/group", &format!("{groups}nogroup:x:65534:\n"));
     }
-    match known.serves {
-        Serves::Nginx => {
-            put("/usr/share/nginx/html/index.html", NGINX_PAGE);
-            put("/etc/nginx/nginx.conf", NGINX_CONF);
-            let site = if container_api::short(image) == "hello-frontend" { FRONTEND_SITE } else { NGINX_SITE };
-            put("/etc/nginx/conf.d/default.conf", site);
-            put("/var/log/nginx/access.log", "");
-            let _ = files.mkdir_all("/var/cache/nginx");
-            if container_api::short(image) == "nginx-unprivileged" {
-                for path in ["/var/cache/nginx", "/run"] {
-                    let _ = files.with(|vfs| vfs.chown(path, Some(101), Some(101)));
-                }
-            }
-        }
-        Serves::Httpd => {
-            put("/usr/local/apache2/htdocs/index.html", "<html><body><h1>It works!</h1></body></html>\n");
-        }
-        _ => {}
-    }
+    (behaviour.files)(image, &files);
     os
 }
 
 /// Writes the files of a container's control group (`Documentation/admin-guide/cgroup-v2.rst`).
 pub(super) fn control_group(os: &Os, image: &str) {
     let (limits, used) = (os.limits(), os.used());
-    let idle = find(image).idle().1 << 10;
+    let idle = find(image).idle.1 << 10;
     let quota = limits.cpu.map_or("max".to_owned(), |cpu| (cpu * 100).to_string());
     let killed = u8::from(os.is_out_of_memory());
     for (name, text) in [
@@ -94,21 +77,6 @@ pub(super) fn control_group(os: &Os, image: &str) {
         let path = format!("/sys/fs/cgroup/{name}");
         let _ = os.files().with(|files| files.refresh(&path, text));
     }
-}
-
-/// The user defined by an image: name, ids, home directory.
-fn login(image: &str) -> Option<(&'static str, u32, u32, &'static str)> {
-    Some(match container_api::short(image) {
-        "nginx" | "nginx-slim" | "nginx-unprivileged" => ("nginx", 101, 101, "/nonexistent"),
-        "curl" => ("curl_user", 100, 101, "/home/curl_user"),
-        "redis" | "valkey" | "gb-redis-follower" => ("redis", 999, 999, "/home/redis"),
-        "mysql" | "mariadb" => ("mysql", 999, 999, "/var/lib/mysql"),
-        "postgres" => ("postgres", 999, 999, "/var/lib/postgresql"),
-        "httpd" => ("www-data", 33, 33, "/var/www"),
-        "node" => ("node", 1000, 1000, "/home/node"),
-        "ubuntu" => ("ubuntu", 1000, 1000, "/home/ubuntu"),
-        _ => return None,
-    })
 }
 
 /// The home directory of a user, from `/etc/passwd`.
@@ -174,15 +142,6 @@ pub(super) fn provision(files: &Files, spec: &Spec) {
     let _ = files.mount("/dev/shm", &super::volumes::empty(), "/", false);
 }
 
-/// The command lines of a neighbor's processes. nginx changes its own.
-pub(super) fn titles(args: &[String]) -> Vec<Vec<String>> {
-    if args.first().is_some_and(|word| container_api::base_name(word) == "nginx") {
-        let master = format!("nginx: master process {}", args.join(" "));
-        return vec![vec![master], vec!["nginx: worker process".to_owned()]];
-    }
-    vec![args.to_vec()]
-}
-
 /// Installs a program if the image contains it. Otherwise, a package can install its file later.
 pub(super) fn install_own(os: &Os, spec: &Spec, name: &str, program: Rc<dyn Program>) {
     if find(&spec.image).has(name) {
@@ -210,7 +169,7 @@ pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, code: C
         // The file is there already.
         let _ = os.files().write_executable("/usr/bin/nslookup", &Os::executable_image(cmd_linux::OLD_NSLOOKUP));
     }
-    super::programs::install(os, spec, net)
+    images::behaviour(&spec.image).install(&spec.image, os, net)
 }
 
 const ALPINE: &str = "NAME=\"Alpine Linux\"\nID=alpine\nVERSION_ID=3.22.1\nPRETTY_NAME=\"Alpine Linux v3.22\"\n";
@@ -218,7 +177,3 @@ const DEBIAN: &str =
     "PRETTY_NAME=\"Debian GNU/Linux 13 (trixie)\"\nNAME=\"Debian GNU/Linux\"\nVERSION_ID=\"13\"\nID=debian\n";
 const PACKAGES: &str =
     "Package: base-files\nStatus: install ok installed\nArchitecture: amd64\nVersion: 13.8+deb13u1\n\n";
-const NGINX_PAGE: &str = "<!DOCTYPE html>\n<html>\n<head>\n<title>Welcome to nginx!</title>\n</head>\n<body>\n<h1>Welcome to nginx!</h1>\n<p>This page comes from a container: the server runs, and no site was put in it yet.</p>\n</body>\n</html>\n";
-const NGINX_CONF: &str = "user  nginx;\nworker_processes  auto;\n\nerror_log  /var/log/nginx/error.log notice;\npid        /run/nginx.pid;\n\nevents {\n    worker_connections  1024;\n}\n\nhttp {\n    include       /etc/nginx/mime.types;\n    access_log  /var/log/nginx/access.log  main;\n    sendfile        on;\n    keepalive_timeout  65;\n    include /etc/nginx/conf.d/*.conf;\n}\n";
-const NGINX_SITE: &str = "server {\n    listen       80;\n    server_name  localhost;\n\n    location / {\n        root   /usr/share/nginx/html;\n        index  index.html index.htm;\n    }\n}\n";
-const FRONTEND_SITE: &str = "upstream Backend {\n    server hello;\n}\n\nserver {\n    listen 80;\n\n    location / {\n        proxy_pass http://Backend;\n    }\n}\n";

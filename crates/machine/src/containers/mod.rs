@@ -13,12 +13,9 @@ mod volumes;
 use crate::Code;
 use crate::podman::{Podman, SharedPodman};
 use crate::ssh::{self, RemoteCall};
-use container_api::{Channel, Event, Neighbour, PacketAnswer, PacketRequest, Serves, Spec, Task, Volume};
-use images::net::{Listening, PodNet};
-use images::nginx::Outcome;
-use images::programs::Store;
-use images::{gateway, nginx, programs, serve};
-use json::Value;
+use container_api::{Channel, Event, Neighbour, Spec, Task, Volume};
+use images::net::PodNet;
+use images::{Context, Server};
 use machine_api::Setup;
 use net::{HttpRequest, HttpResponse};
 use shell::{
@@ -97,12 +94,9 @@ struct Container {
     programs: SortedMap<u64, Running>,
     /// The programs that only its image contains.
     tools: Vec<&'static str>,
-    /// The memory of its server.
-    store: Store,
+    server: Box<dyn Server>,
     /// The volumes that the kubelet can update, by mount path.
     volumes: Vec<(String, Files)>,
-    /// The configuration and the open ports, if it is the data plane of a gateway.
-    gateway: Option<(Value, Listening)>,
     /// The volumes with the lifetime of the pod, and the disk space used by the image.
     own: Vec<(String, Files)>,
     base: u64,
@@ -291,7 +285,7 @@ impl Container {
             files.with(Vfs::set_read_only);
         }
         for (one, root) in spec.neighbours.iter().zip(neighbours) {
-            for title in files::titles(&one.args) {
+            for title in (images::behaviour(&one.image).titles)(&one.args) {
                 if let Ok(child) = os.start_resting(title, &[]) {
                     let _ = files.mount(&format!("/proc/{}/root", child.pid()), root, "/", false);
                 }
@@ -299,8 +293,8 @@ impl Container {
         }
         // The runtime itself also writes a little.
         let (base, reported) = (files.with(|files| files.used()) + 200, Default::default());
-        let (programs, store) = (SortedMap::new(), Store::default());
-        Self { spec, os, net, programs, tools, store, volumes: filled, gateway: None, own, base, reported }
+        let (programs, server) = (SortedMap::new(), (images::behaviour(&spec.image).server)());
+        Self { spec, os, net, programs, tools, server, volumes: filled, own, base, reported }
     }
 
     /// A copy of the container for a fork, in which its first process continues.
@@ -309,15 +303,13 @@ impl Container {
         os.files().remount(copies);
         let net = self.net.copy(&self.spec, &os.files(), net);
         files::install(&os, &self.spec, &net, setup, code);
-        programs::connect(&os, &self.tools, &net);
+        images::behaviour(&self.spec.image).connect(&self.tools, &os, &net);
         let files = |(path, files): &(String, Files)| Some((path.clone(), files.copy_among(copies)?));
         let [volumes, own] = [&self.volumes, &self.own].map(|all| all.iter().filter_map(files).collect());
-        let (spec, store) = (self.spec.clone(), self.store.clone());
+        let (spec, server) = (self.spec.clone(), self.server.fork(&net));
         let (programs, base, reported) = (SortedMap::new(), self.base, self.reported.clone());
         let tools = self.tools.clone();
-        let mut copy = Self { spec, os, net, programs, tools, store, volumes, gateway: None, own, base, reported };
-        copy.gateway =
-            self.gateway.as_ref().map(|(config, _)| (config.clone(), copy.net.listen(gateway::ports(config))));
+        let mut copy = Self { spec, os, net, programs, tools, server, volumes, own, base, reported };
         copy.resume(self);
         copy
     }
@@ -415,7 +407,12 @@ impl Container {
                 }
                 return self.take_events();
             }
-            Task::Serve { flow, source, port, request } => return self.serve(flow, &source, port, request),
+            Task::Serve { flow, source, port, request } => {
+                let context = Context { spec: &self.spec, os: &self.os, net: &self.net, flow, from: &source, port };
+                let served = images::serve(&mut *self.server, &context, request);
+                // The server may have opened ports.
+                return self.net.take_sent().into_iter().chain(served).collect();
+            }
             Task::Answer { flow, answer } => self.net.deliver_answer(flow, answer),
             Task::Put { path, content } => {
                 // This is allowed even if the container's mount is read-only.
@@ -435,97 +432,6 @@ impl Container {
             Task::Create(_) | Task::Delete | Task::Forget { .. } | Task::CheckPaths { .. } => {}
         }
         Vec::new()
-    }
-
-    /// Handles a request to a port of the container, either with a program that listens on it or with the server of its
-    /// image.
-    fn serve(&mut self, flow: u64, source: &str, port: u16, request: PacketRequest) -> Vec<Event> {
-        let serves = container_api::find(&self.spec.image).serves;
-        let (answer, line) = match request {
-            PacketRequest::Http(request) if serves == Serves::Nginx => {
-                match nginx::answer(&self.spec, &self.os, &request, source, port) {
-                    Outcome::Answer(response, line) => (PacketAnswer::Http(response.into()), Some(line)),
-                    Outcome::Pass { hosts, port, request, headers } => {
-                        let request = PacketRequest::Http(request.into());
-                        return vec![Event::Passed { flow, hosts, port, request, headers }];
-                    }
-                }
-            }
-            PacketRequest::Http(request) if serves == Serves::Gateway => {
-                return self.gateway(flow, &request, (source, port));
-            }
-            PacketRequest::Http(request) => {
-                let is_taken = self.net.deliver_request(flow, port, &request)
-                    || self.net.deliver_text(flow, port, &images::net::format_request(&request), true);
-                if is_taken {
-                    return Vec::new();
-                }
-                serve::answer(&self.spec, &self.os, &request, source)
-            }
-            PacketRequest::Text(text) if self.net.deliver_text(flow, port, &text, false) => return Vec::new(),
-            PacketRequest::Text(text) => (PacketAnswer::Text(self.answer_text(&text, source, port)), None),
-            PacketRequest::Command(words) => {
-                let files = self.os.files();
-                let reply = if serves == Serves::Sql {
-                    programs::perform_sql(&words, &self.spec, &files, source, self.os.wall_clock())
-                } else {
-                    self.store.perform(&words, &self.spec, &files, self.os.now())
-                };
-                (PacketAnswer::Reply(reply), None)
-            }
-            _ => (PacketAnswer::Connected, None),
-        };
-        vec![Event::Served { flow, answer, line }]
-    }
-
-    /// Handles a request to the data plane of a gateway. The request can contain a new configuration.
-    fn gateway(&mut self, flow: u64, request: &HttpRequest, (source, port): (&str, u16)) -> Vec<Event> {
-        if (port, request.target.as_str()) == gateway::CONFIGURE {
-            let config: Value = json::from_slice(&request.body).unwrap_or_default();
-            // The old ports are closed before the new ones are opened. Otherwise, ports that are in both sets would be
-            // closed, too.
-            self.gateway = None;
-            let listening = self.net.listen(gateway::ports(&config));
-            self.gateway = Some((config, listening));
-            let answer = PacketAnswer::Http(HttpResponse::new(200, "text/plain", "").into());
-            let served = Event::Served { flow, answer, line: None };
-            return self.net.take_sent().into_iter().chain([served]).collect();
-        }
-        let config = self.gateway.as_ref().map_or(&Value::Null, |(config, _)| config);
-        // A pseudorandom number from the flow's id; consecutive ids give unrelated numbers.
-        let chance = (flow.wrapping_mul(0x9e37_79b9_7f4a_7c15) >> 20) & 0xffff_ffff;
-        vec![match gateway::answer(config, request, (source, port), chance) {
-            Outcome::Answer(response, _) => {
-                Event::Served { flow, answer: PacketAnswer::Http(response.into()), line: None }
-            }
-            Outcome::Pass { hosts, port, request, headers } => {
-                Event::Passed { flow, hosts, port, request: PacketRequest::Http(request.into()), headers }
-            }
-        }]
-    }
-
-    /// The response of a server to text typed into a connection.
-    fn answer_text(&mut self, text: &str, from: &str, port: u16) -> String {
-        if container_api::find(&self.spec.image).serves == Serves::Redis {
-            let (files, now) = (self.os.files(), self.os.now());
-            let words = |line: &str| line.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
-            let lines = text.lines().map(words).filter(|words| !words.is_empty());
-            return lines
-                .map(|words| programs::encode_reply(&self.store.perform(&words, &self.spec, &files, now)))
-                .collect();
-        }
-        if text.is_empty() {
-            return String::new();
-        }
-        let request = container_api::wire::request(text);
-        let answer = match container_api::find(&self.spec.image).serves {
-            Serves::Nginx => match nginx::answer(&self.spec, &self.os, &request, from, port) {
-                Outcome::Answer(response, _) => PacketAnswer::Http(response.into()),
-                Outcome::Pass { .. } => PacketAnswer::Connected,
-            },
-            _ => serve::answer(&self.spec, &self.os, &request, from).0,
-        };
-        if let PacketAnswer::Http(response) = answer { container_api::wire::response(&response) } else { String::new() }
     }
 
     fn measure(&mut self) -> Event {

@@ -76,8 +76,7 @@ impl Record {
     fn listens_on(&self, port: u16) -> bool {
         let spec = &self.inner.spec;
         let command = container_api::Command { image: &spec.image, command: &spec.args, args: &[], env: &spec.env };
-        let is_own =
-            container_api::find(&spec.image).serves == container_api::Serves::Nothing && self.exposed.contains(&port);
+        let is_own = !container_api::find(&spec.image).is_server() && self.exposed.contains(&port);
         self.is_running() && (is_own || self.listens.contains(&port) || spec.rests && command.ports().contains(&port))
     }
 }

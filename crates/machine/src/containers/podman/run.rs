@@ -149,7 +149,7 @@ fn parse_options(
     let cpu = options.value("--cpus").and_then(|text| text.parse::<f64>().ok()).map(|cpus| (cpus * 1_000.0) as u64);
     let user = options.value("-u --user").unwrap_or(&config.user);
     let user = if user.is_empty() { None } else { Some(user_of(&image.os.files(), user)) };
-    let base = container_api::find(&image.base).user();
+    let base = container_api::find(&image.base).user;
     let own = User { uid: base.0, gid: base.1, capabilities: CAPABILITIES, ..User::default() };
     let spec = container_api::Spec {
         args,

@@ -1,0 +1,89 @@
+//! What an image contains and does in a container.
+
+use crate::net::PodNet;
+use crate::server::Server;
+use program::transport::LocalBoxFuture;
+use shell::{Files, Os, Process, Program, Signal};
+use std::rc::Rc;
+
+/// A program of an image. It returns its exit code.
+pub(crate) type Run = fn(Process, PodNet) -> LocalBoxFuture<'static, i32>;
+
+/// The signals that end a server normally.
+pub(crate) const TERMINATION: &[Signal] = &[Signal::Term, Signal::Quit, Signal::Int];
+
+/// A user in an image's `/etc/passwd`, with a group of the same name.
+#[derive(Clone, Copy)]
+pub struct Login {
+    pub name: &'static str,
+    pub uid: u32,
+    pub gid: u32,
+    pub home: &'static str,
+}
+
+/// The behaviour of an image.
+pub struct Behaviour {
+    /// Its programs by name. The other programs in its row listen on its ports until a signal ends them.
+    pub(crate) programs: &'static [(&'static str, Run)],
+    /// Adds its own files to those of its base. Gets the image's reference.
+    pub files: fn(&str, &Files),
+    pub login: Option<Login>,
+    /// The command lines that other containers see for a first process with this one.
+    pub titles: fn(&[String]) -> Vec<Vec<String>>,
+    /// Creates the server of a new container, which answers the requests that no program takes.
+    pub server: fn() -> Box<dyn Server>,
+}
+
+impl Behaviour {
+    /// Installs those programs of an image that the machine does not have yet. Returns their names.
+    pub fn install(&self, image: &str, os: &Os, net: &PodNet) -> Vec<&'static str> {
+        let files = os.files();
+        let all = container_api::find(image).programs();
+        let names: Vec<&str> = all.filter(|name| !files.exists(&format!("/usr/bin/{name}"))).collect();
+        for name in &names {
+            // The disk of a new container has enough space for a few programs.
+            let _ = os.install(name, self.program(name, net));
+        }
+        names
+    }
+
+    /// Connects installed programs to the network of a container's copy.
+    pub fn connect(&self, names: &[&'static str], os: &Os, net: &PodNet) {
+        names.iter().for_each(|name| os.register(name, self.program(name, net)));
+    }
+
+    fn program(&self, name: &str, net: &PodNet) -> Rc<Connected> {
+        let known = self.programs.iter().find(|(known, _)| *known == name);
+        let run = known.map_or((|process, net| Box::pin(listen(process, net))) as Run, |(_, run)| *run);
+        Rc::new(Connected { run, net: net.clone() })
+    }
+}
+
+/// A program with the network of its container.
+struct Connected {
+    run: Run,
+    net: PodNet,
+}
+
+impl Program for Connected {
+    fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
+        (self.run)(process, self.net.clone())
+    }
+}
+
+/// Runs a server in the foreground on the ports of its image.
+pub(crate) async fn listen(process: Process, net: PodNet) -> i32 {
+    let words = process.args.clone();
+    let image = net.image().to_owned();
+    let env: Vec<(String, String)> = process.env.iter().map(|(name, value)| (name.clone(), value.clone())).collect();
+    let ports = container_api::Command { image: &image, command: &words, args: &[], env: &env }.ports();
+    let _listening = net.listen(ports);
+    process.catch(TERMINATION).await;
+    0
+}
+
+/// Writes a file of an image.
+pub(crate) fn put(files: &Files, path: &str, text: &str) {
+    // A new file system has enough space for a few files.
+    let _ = files.mkdir_all(shell::path::parent(path)).and_then(|()| files.write(path, text));
+}

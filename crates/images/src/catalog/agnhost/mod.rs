@@ -1,0 +1,34 @@
+//! The test server of Kubernetes. Its first argument selects what it does.
+
+mod webhook;
+
+use super::plain::BEHAVIOUR as PLAIN;
+use crate::behaviour::Behaviour;
+use crate::server::{Context, Outcome, path, stateless, text};
+use container_api::flag;
+use net::HttpRequest;
+
+pub(super) const BEHAVIOUR: Behaviour = Behaviour { server: || stateless(answer), ..PLAIN };
+
+fn answer(context: &Context, request: &HttpRequest) -> Outcome {
+    let host = context.spec.hostname.as_str();
+    let started = context.spec.started;
+    let response = match (context.arguments().first().map(String::as_str), path(request)) {
+        (Some("serve-hostname"), _) => text(200, host),
+        (Some(command @ ("webhook" | "crd-conversion-webhook")), path) => {
+            let certificate = flag(context.arguments(), "tls-cert-file").and_then(|path| context.read(path));
+            webhook::answer(request, command, path, certificate)
+        }
+        // The server is healthy for the first ten seconds.
+        (Some("liveness"), _) => match context.os.now().saturating_sub(started) {
+            ..11_000_000 => text(200, "ok"),
+            age => text(500, format!("error: {}.{:09}", age / 1_000_000, age % 1_000_000 * 1_000)),
+        },
+        (_, "/hostname" | "/hostName") => text(200, host),
+        (_, "/clientip") => text(200, format!("{}:{}", context.from, 32_768 + started % 28_000)),
+        (_, "/healthz") => text(200, ""),
+        (_, "/") => text(200, format!("NOW: {}", context.clock())),
+        _ => text(404, "404 page not found\n"),
+    };
+    response.into()
+}

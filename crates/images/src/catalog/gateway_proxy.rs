@@ -1,0 +1,323 @@
+//! The data plane of a gateway, which answers requests by the configuration from its controller.
+
+use super::plain::BEHAVIOUR as PLAIN;
+use crate::behaviour::Behaviour;
+use crate::net::{Listening, PodNet};
+use crate::pages::page;
+use crate::server::{Context, Outcome, Server};
+use container_api::{CERTIFICATE, SECURED};
+use json::Value;
+use net::{HttpRequest, HttpResponse};
+use regex_lite::Regex;
+
+pub(super) const BEHAVIOUR: Behaviour = Behaviour { server: || Box::<Proxy>::default(), ..PLAIN };
+
+/// The port and path to which the controller sends the configuration.
+pub(super) const CONFIGURE: (u16, &str) = (8_443, "/configuration");
+
+#[derive(Default)]
+struct Proxy {
+    config: Value,
+    listening: Option<Listening>,
+}
+
+impl Server for Proxy {
+    fn http(&mut self, context: &Context, request: &HttpRequest) -> Outcome {
+        if (context.port, request.target.as_str()) != CONFIGURE {
+            return answer(&self.config, request, (context.from, context.port), context.chance());
+        }
+        self.config = json::from_slice(&request.body).unwrap_or_default();
+        // The old ports are closed before the new ones are opened. Otherwise, ports that are in both sets would be
+        // closed, too.
+        self.listening = None;
+        self.listening = Some(context.net.listen(ports(&self.config)));
+        HttpResponse::new(200, "text/plain", "").into()
+    }
+
+    fn fork(&self, net: &PodNet) -> Box<dyn Server> {
+        let listening = self.listening.as_ref().map(|_| net.listen(ports(&self.config)));
+        Box::new(Self { config: self.config.clone(), listening })
+    }
+}
+
+fn list<'a>(value: &'a Value, field: &str) -> impl Iterator<Item = &'a Value> {
+    value[field].as_array().into_iter().flatten()
+}
+
+fn text<'a>(value: &'a Value, field: &str) -> &'a str {
+    value[field].as_str().unwrap_or_default()
+}
+
+/// The ports of the listeners.
+fn ports(config: &Value) -> Vec<u16> {
+    let mut ports: Vec<u16> =
+        list(config, "listeners").filter_map(|listener| u16::try_from(listener["port"].as_u64()?).ok()).collect();
+    ports.sort_unstable();
+    ports.dedup();
+    ports
+}
+
+/// Returns how specifically a hostname matches a host: `None` if it does not match, and more for a longer name. An
+/// empty name matches every host.
+pub(super) fn fits_host(name: &str, host: &str) -> Option<usize> {
+    match name.strip_prefix('*') {
+        _ if name.is_empty() => Some(0),
+        Some(end) => (host.len() > end.len() && host.ends_with(end)).then_some(end.len()),
+        None => name.eq_ignore_ascii_case(host).then_some(1_000 + name.len()),
+    }
+}
+
+/// A rule that matches a request.
+struct Hit<'a> {
+    rule: &'a Value,
+    /// The path prefix of the match; empty for other types of path matches.
+    prefix: String,
+}
+
+/// Ranks a match for a request, in the order of precedence of the Gateway API (`HTTPRouteRule.matches`).
+fn rank(found: &Value, request: &HttpRequest) -> Option<[usize; 5]> {
+    let (path, query) = request.target.split_once('?').unwrap_or((&request.target, ""));
+    let kind = text(&found["path"], "type");
+    let wanted = found["path"]["value"].as_str().unwrap_or("/");
+    let regex =
+        |pattern: &str, text: &str| Regex::new(&format!("^(?:{pattern})$")).is_ok_and(|regex| regex.is_match(text));
+    let fits = match kind {
+        "Exact" => path == wanted,
+        "RegularExpression" => regex(wanted, path),
+        _ => {
+            let base = wanted.trim_end_matches('/');
+            path.strip_prefix(base).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        }
+    };
+    let method = found["method"].as_str();
+    let is_value = |wanted: &Value, value: Option<&str>| {
+        value.is_some_and(|value| match text(wanted, "type") {
+            "RegularExpression" => regex(text(wanted, "value"), value),
+            _ => value == text(wanted, "value"),
+        })
+    };
+    let parameter = |name: &str| {
+        let mut pairs = query.split('&').map(|pair| pair.split_once('=').unwrap_or((pair, "")));
+        pairs.find(|(key, _)| *key == name).map(|(_, value)| value)
+    };
+    let all = fits
+        && method.is_none_or(|method| method == request.method)
+        && list(found, "headers").all(|header| is_value(header, request.header(text(header, "name"))))
+        && list(found, "queryParams").all(|query_param| is_value(query_param, parameter(text(query_param, "name"))));
+    let counts = [list(found, "headers").count(), list(found, "queryParams").count()];
+    all.then(|| [usize::from(kind == "Exact"), wanted.len(), method.iter().count(), counts[0], counts[1]])
+}
+
+/// The rule with the best match in a listener's routes. Among equal matches, the first one wins.
+fn best<'a>(listener: &'a Value, host: &str, request: &HttpRequest) -> Option<Hit<'a>> {
+    let mut found: Option<((usize, [usize; 5]), Hit)> = None;
+    for route in list(listener, "routes") {
+        let mut names = list(route, "hostnames").filter_map(Value::as_str).peekable();
+        let named = if names.peek().is_none() { Some(0) } else { names.filter_map(|name| fits_host(name, host)).max() };
+        let Some(named) = named else { continue };
+        for rule in list(route, "rules") {
+            let matches = rule["matches"].as_array().filter(|all| !all.is_empty());
+            // A rule without matches applies to every request.
+            for one in matches.map_or(&[Value::Null][..], Vec::as_slice) {
+                let Some(rank) = rank(one, request).map(|rank| (named, rank)) else { continue };
+                if found.as_ref().is_none_or(|(best, _)| rank > *best) {
+                    let is_prefix = matches!(text(&one["path"], "type"), "" | "PathPrefix");
+                    let prefix = if is_prefix { one["path"]["value"].as_str().unwrap_or("/") } else { "" };
+                    found = Some((rank, Hit { rule, prefix: prefix.to_owned() }));
+                }
+            }
+        }
+    }
+    found.map(|(_, hit)| hit)
+}
+
+/// Answers a request or selects its backend. `chance` is the random number that selects the backend and its pod.
+fn answer(config: &Value, request: &HttpRequest, (from, port): (&str, u16), mut chance: u64) -> Outcome {
+    let authority = request.header("host").unwrap_or_default();
+    let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host).to_ascii_lowercase();
+    let is_secured = request.header(SECURED).is_some();
+    let here = list(config, "listeners").filter(|listener| listener["port"] == port);
+    let listener = here
+        .filter_map(|listener| Some((fits_host(text(listener, "hostname"), &host)?, listener)))
+        .max_by_key(|listener| listener.0);
+    let Some((_, listener)) = listener else { return respond(404, Vec::new()) };
+    let certificate = listener["certificate"].as_str();
+    if certificate.is_some() != is_secured {
+        return respond(400, Vec::new());
+    }
+    let mut headers: Vec<(String, String)> = Vec::new();
+    headers.extend(certificate.map(|pem| (CERTIFICATE.to_owned(), pem.replace('\n', " "))));
+    let Some(hit) = best(listener, &host, request) else { return respond(404, headers) };
+    let rule = hit.rule;
+    if let Some(filter) = list(rule, "filters").find(|filter| filter["type"] == "RequestRedirect") {
+        let (status, to) = hit.redirect(&filter["requestRedirect"], request, &host, port);
+        headers.push(("Location".to_owned(), to));
+        return respond(status, headers);
+    }
+    // The maximum weight is a million.
+    let weight = |backend: &Value| backend["weight"].as_u64().unwrap_or(0).min(1_000_000);
+    let weights: u64 = list(rule, "backends").map(weight).sum();
+    if weights == 0 {
+        return respond(500, headers);
+    }
+    let mut drawn = chance % weights;
+    let backend = list(rule, "backends").find(|backend| {
+        let is_it = drawn < weight(backend);
+        drawn = drawn.saturating_sub(weight(backend));
+        is_it
+    });
+    let Some(addresses) = backend.and_then(|backend| backend["addresses"].as_array()) else {
+        return respond(500, headers);
+    };
+    if addresses.is_empty() {
+        return respond(503, headers);
+    }
+    chance /= weights;
+    let address = addresses[(chance % addresses.len() as u64) as usize].as_str().unwrap_or_default();
+    let (to, to_port) = address.rsplit_once(':').unwrap_or((address, "80"));
+    let request = hit.changed(request, &host, (from, port), &mut headers);
+    headers.push(("Server".to_owned(), "nginx".to_owned()));
+    Outcome::Pass { hosts: vec![to.to_owned()], port: to_port.parse().unwrap_or(80), request, headers }
+}
+
+fn respond(status: u16, headers: Vec<(String, String)>) -> Outcome {
+    let response = headers.iter().fold(page(status), |response, (name, value)| response.with(name, value));
+    Outcome::Answer(response.with("Server", "nginx"), None)
+}
+
+impl Hit<'_> {
+    /// The status and location of a redirect.
+    fn redirect(&self, to: &Value, request: &HttpRequest, host: &str, port: u16) -> (u16, String) {
+        let own = if request.header(SECURED).is_some() { "https" } else { "http" };
+        let scheme = to["scheme"].as_str().unwrap_or(own);
+        let usual = if scheme == "https" { 443 } else { 80 };
+        // A redirect to another scheme uses that scheme's default port.
+        let port = to["port"].as_u64().unwrap_or(if to["scheme"].is_string() { usual } else { port.into() });
+        let port = if port == usual { String::new() } else { format!(":{port}") };
+        let host = to["hostname"].as_str().unwrap_or(host);
+        let status = to["statusCode"].as_u64().and_then(|code| u16::try_from(code).ok()).unwrap_or(302);
+        (status, format!("{scheme}://{host}{port}{}", self.path(&to["path"], &request.target)))
+    }
+
+    /// The request target with the path replaced.
+    fn path(&self, new: &Value, target: &str) -> String {
+        let (path, query) = target.split_once('?').map_or((target, None), |(path, query)| (path, Some(query)));
+        let changed = match text(new, "type") {
+            "ReplaceFullPath" => text(new, "replaceFullPath").to_owned(),
+            "ReplacePrefixMatch" => {
+                let rest = path.strip_prefix(self.prefix.trim_end_matches('/')).unwrap_or(path);
+                let start = text(new, "replacePrefixMatch").trim_end_matches('/');
+                if start.is_empty() && !rest.starts_with('/') { format!("/{rest}") } else { format!("{start}{rest}") }
+            }
+            _ => path.to_owned(),
+        };
+        query.map_or_else(|| changed.clone(), |query| format!("{changed}?{query}"))
+    }
+
+    /// The request for the backend, after the filters. Changes to response headers are added to `headers`.
+    fn changed(
+        &self,
+        request: &HttpRequest,
+        host: &str,
+        (from, port): (&str, u16),
+        headers: &mut Vec<(String, String)>,
+    ) -> HttpRequest {
+        let mut request = request.clone();
+        let scheme = if request.header(SECURED).is_some() { "https" } else { "http" };
+        let mut set = |name: &str, value: Option<&str>| {
+            request.headers.retain(|(known, _)| !known.eq_ignore_ascii_case(name));
+            request.headers.extend(value.map(|value| (name.to_owned(), value.to_owned())));
+        };
+        set(SECURED, None);
+        set("X-Forwarded-For", Some(from));
+        set("X-Real-IP", Some(from));
+        set("X-Forwarded-Proto", Some(scheme));
+        set("X-Forwarded-Host", Some(host));
+        set("X-Forwarded-Port", Some(&port.to_string()));
+        let mut target = None;
+        for filter in list(self.rule, "filters") {
+            let rewrite = &filter["urlRewrite"];
+            if rewrite.is_object() {
+                if let Some(host) = rewrite["hostname"].as_str() {
+                    set("host", Some(host));
+                }
+                target = Some(&rewrite["path"]);
+            }
+            let changes = &filter["requestHeaderModifier"];
+            for header in list(changes, "set").chain(list(changes, "add")) {
+                set(text(header, "name"), header["value"].as_str());
+            }
+            list(changes, "remove").filter_map(Value::as_str).for_each(|name| set(name, None));
+            let changes = &filter["responseHeaderModifier"];
+            let added = list(changes, "set").chain(list(changes, "add"));
+            headers.extend(added.map(|header| (text(header, "name").to_owned(), text(header, "value").to_owned())));
+        }
+        if let Some(new) = target {
+            request.target = self.path(new, &request.target);
+        }
+        request
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use json::json;
+
+    /// The result of a request: the backend's address with the path, or the status with the location of a redirect.
+    fn ask(routes: &Value, host: &str, target: &str, header: Option<(&str, &str)>) -> String {
+        let config = json!({ "listeners": [{ "port": 80, "routes": routes }] });
+        let mut headers = vec![("host".to_owned(), host.to_owned())];
+        headers.extend(header.map(|(name, value)| (name.to_owned(), value.to_owned())));
+        let request = HttpRequest { method: "GET".into(), target: target.into(), headers, ..HttpRequest::default() };
+        match answer(&config, &request, ("10.0.0.1", 80), 0) {
+            Outcome::Answer(response, _) => {
+                format!("{} {}", response.status, response.header("location").unwrap_or_default())
+            }
+            Outcome::Pass { hosts, request, .. } => format!("{} {}", hosts[0], request.target),
+            Outcome::Close => "closed".to_owned(),
+        }
+    }
+
+    #[test]
+    fn most_specific_match_of_an_http_route_applies() {
+        let to = |name: &str| json!([{ "weight": 1, "addresses": [format!("{name}:80")] }]);
+        let path = |kind: &str, value: &str| json!([{ "path": { "type": kind, "value": value } }]);
+        let routes = json!([
+            { "hostnames": ["*.shop.example"], "rules": [{ "backends": to("any") }] },
+            { "hostnames": ["www.shop.example"], "rules": [
+                { "matches": path("PathPrefix", "/"), "backends": to("root") },
+                { "matches": path("PathPrefix", "/tea"), "backends": to("tea") },
+                { "matches": path("Exact", "/tea"), "backends": to("exact") },
+                { "matches": [{ "headers": [{ "name": "version", "value": "two" }] }], "backends": to("two") },
+            ] },
+        ]);
+        for (host, target, header, expected) in [
+            ("www.shop.example", "/tea/green?a=b", None, "tea /tea/green?a=b"),
+            ("www.shop.example", "/tea", None, "exact /tea"),
+            ("www.shop.example", "/teapot", None, "root /teapot"),
+            ("www.shop.example:30080", "/", Some(("Version", "two")), "two /"),
+            ("blog.shop.example", "/tea", None, "any /tea"),
+            ("shop.example", "/", None, "404 "),
+        ] {
+            assert_eq!(ask(&routes, host, target, header), expected, "{host}{target}");
+        }
+    }
+
+    #[test]
+    fn filters_of_an_http_route_rewrite_paths_and_redirect() {
+        let rule = |filter: Value| {
+            json!([{ "rules": [{ "matches": [{ "path": { "type": "PathPrefix", "value": "/old" } }], "filters": [filter],
+                "backends": [{ "weight": 1, "addresses": ["web:80"] }] }] }])
+        };
+        let rewrite = |path: Value| rule(json!({ "type": "URLRewrite", "urlRewrite": { "path": path } }));
+        let prefix = rewrite(json!({ "type": "ReplacePrefixMatch", "replacePrefixMatch": "/" }));
+        assert_eq!(ask(&prefix, "a", "/old/x", None), "web /x");
+        assert_eq!(ask(&prefix, "a", "/old", None), "web /");
+        let full = rewrite(json!({ "type": "ReplaceFullPath", "replaceFullPath": "/new" }));
+        assert_eq!(ask(&full, "a", "/old/x?q=1", None), "web /new?q=1");
+        let redirect =
+            json!({ "type": "RequestRedirect", "requestRedirect": { "scheme": "https", "statusCode": 301 } });
+        assert_eq!(ask(&rule(redirect), "a.example", "/old", None), "301 https://a.example/old");
+    }
+}

@@ -1,0 +1,70 @@
+//! The images with behaviour, one in each module. The table in `container-api/src/table.rs` names the modules.
+
+mod agnhost;
+mod bootcamp;
+mod control_plane;
+mod curl;
+mod echoserver;
+mod ecommerce;
+mod event_simulator;
+mod gateway;
+mod gateway_proxy;
+mod guestbook;
+mod hello_app;
+mod hello_go;
+mod hello_world;
+mod hpa_example;
+mod http_echo;
+mod httpd;
+mod kube_proxy;
+mod mysql;
+mod nginx;
+mod node;
+mod node_exporter;
+mod perl;
+mod plain;
+mod podinfo;
+mod postgres;
+mod redis;
+mod registry;
+mod serve_hostname;
+mod simpleapp;
+mod stress;
+mod tigera_operator;
+mod ubuntu;
+mod web_app;
+mod webapp_color;
+mod whoami;
+mod wordpress;
+
+use crate::behaviour::Behaviour;
+
+/// The behaviour for each row of the table.
+static BEHAVIOURS: &[&Behaviour] = &container_api::behaviours!();
+
+/// The behaviour of the image with this reference.
+pub fn behaviour(image: &str) -> &'static Behaviour {
+    container_api::find(image).row.map_or(&plain::BEHAVIOUR, |row| BEHAVIOURS[row])
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_image_gets_the_behaviour_that_its_row_names() {
+        let user = |image| behaviour(image).login.map(|login| login.name);
+        let images =
+            ["nginx:1.29", "valkey/valkey", "ubuntu", "ghcr.io/nginx/nginx-gateway-fabric/nginx", "example/mine"];
+        assert_eq!(images.map(user), [Some("nginx"), Some("redis"), Some("ubuntu"), None, None]);
+    }
+
+    #[test]
+    fn every_program_is_installed_by_a_row() {
+        let of = |image: &container_api::Image| behaviour(image.name).programs.iter().map(|(name, _)| *name);
+        for name in container_api::images().flat_map(|image| of(&image)) {
+            let installs = |image: container_api::Image| image.has(name) && of(&image).any(|own| own == name);
+            assert!(container_api::images().any(installs), "no row has the program {name}");
+        }
+    }
+}

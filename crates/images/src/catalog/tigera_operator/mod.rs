@@ -1,0 +1,132 @@
+//! The operator of Calico: installs it according to the Installation, and reports the progress in TigeraStatus objects
+//! (`github.com/tigera/operator`, pkg/controller).
+
+use super::plain::BEHAVIOUR as PLAIN;
+use crate::addon::{Api, Watched};
+use crate::behaviour::Behaviour;
+use crate::net::PodNet;
+use json::{Value, json};
+use shell::Process;
+
+pub(super) const BEHAVIOUR: Behaviour =
+    Behaviour { programs: &[("operator", |process, net| Box::pin(run(process, net)))], ..PLAIN };
+
+const GROUP: &str = "/apis/operator.tigera.io/v1";
+/// The watched kinds: the requested configuration, the running workloads, and the reported statuses.
+const WATCHED: [&str; 7] = [
+    "/apis/operator.tigera.io/v1/installations",
+    "/apis/operator.tigera.io/v1/apiservers",
+    "/apis/operator.tigera.io/v1/goldmanes",
+    "/apis/operator.tigera.io/v1/whiskers",
+    "/apis/apps/v1/namespaces/calico-system/daemonsets",
+    "/apis/apps/v1/namespaces/calico-system/deployments",
+    "/apis/operator.tigera.io/v1/tigerastatuses",
+];
+/// The objects for an Installation, with the placeholders `VERSION` and `CIDR`.
+const OBJECTS: &str = include_str!("calico.json");
+/// The default IP pool.
+const POOL: &str = "192.168.0.0/16";
+/// The default release of Calico, if the operator's environment contains none.
+const RELEASE: &str = "v3.31.2";
+
+/// The path for creating an object.
+fn place(object: &Value) -> String {
+    let (version, kind) =
+        (object["apiVersion"].as_str().unwrap_or_default(), object["kind"].as_str().unwrap_or_default());
+    let base = if version.contains('/') { "apis" } else { "api" };
+    let namespace = object["metadata"]["namespace"].as_str();
+    let namespace = namespace.map_or(String::new(), |namespace| format!("namespaces/{namespace}/"));
+    format!("/{base}/{version}/{namespace}{}s", kind.to_lowercase())
+}
+
+async fn run(process: Process, net: PodNet) -> i32 {
+    let api = Api { process: &process, net };
+    let mut watched = Watched::new(WATCHED);
+    loop {
+        watched.next(&api).await;
+        let [installations, apiservers, goldmanes, whiskers, daemons, deployments, statuses] = &watched.objects;
+        let Some(installation) = named(installations, "default") else { continue };
+        let node = named(daemons, "calico-node");
+        if node.is_none() {
+            install(&api, installation).await;
+        }
+        let count = |object: Option<&Value>, field: &str| object.and_then(|object| object["status"][field].as_u64());
+        let is_ready = count(node, "desiredNumberScheduled")
+            .is_some_and(|wanted| wanted > 0 && count(node, "numberReady") == Some(wanted));
+        report_availability(&api, statuses, "calico", is_ready).await;
+        report_availability(&api, statuses, "ippools", true).await;
+        // Each of the other parts has an object that requests it, and a single workload.
+        let parts = [("apiserver", apiservers), ("goldmane", goldmanes), ("whisker", whiskers)];
+        for (name, _) in parts.into_iter().filter(|(_, objects)| !objects.is_empty()) {
+            let program = if name == "apiserver" { "calico-apiserver" } else { name };
+            let deployment = named(deployments, program);
+            if deployment.is_none() {
+                let deployment = deployment_of(program, &format!("quay.io/calico/{name}:{}", release(&api)));
+                api.send("POST", &place(&deployment), Some(&deployment)).await;
+            }
+            report_availability(&api, statuses, name, count(deployment, "readyReplicas").is_some()).await;
+        }
+    }
+}
+
+fn named<'a>(objects: &'a [Value], name: &str) -> Option<&'a Value> {
+    objects.iter().find(|object| object["metadata"]["name"] == name)
+}
+
+fn release<'a>(api: &'a Api<'_>) -> &'a str {
+    api.process.var("CALICO_VERSION").unwrap_or(RELEASE)
+}
+
+fn deployment_of(name: &str, image: &str) -> Value {
+    let labels = json!({ "k8s-app": name });
+    json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": name, "namespace": "calico-system" },
+        "spec": { "replicas": 1, "selector": { "matchLabels": labels }, "template": { "metadata": { "labels": labels },
+            "spec": { "containers": [{ "name": name, "image": image }] } } } })
+}
+
+async fn install(api: &Api<'_>, installation: &Value) {
+    let pool =
+        installation.pointer("/spec/calicoNetwork/ipPools/0").cloned().unwrap_or_else(|| json!({ "cidr": POOL }));
+    let cidr = pool["cidr"].as_str().unwrap_or(POOL);
+    let objects = OBJECTS.replace("VERSION", release(api)).replace("CIDR", cidr);
+    let objects = json::from_str(&objects).unwrap_or_default().into_items();
+    // Existing objects are not changed.
+    for object in &objects {
+        api.send("POST", &place(object), Some(object)).await;
+    }
+    let pool = json!({ "apiVersion": "crd.projectcalico.org/v1", "kind": "IPPool",
+        "metadata": { "name": pool["name"].as_str().unwrap_or("default-ipv4-ippool") },
+        "spec": { "cidr": cidr, "blockSize": pool["blockSize"].as_u64().unwrap_or(26), "natOutgoing": true,
+            "nodeSelector": "all()", "vxlanMode": "CrossSubnet", "ipipMode": "Never" } });
+    api.send("POST", &place(&pool), Some(&pool)).await;
+}
+
+/// Reports whether a part of Calico is available.
+async fn report_availability(api: &Api<'_>, statuses: &[Value], name: &str, is_available: bool) {
+    let known = named(statuses, name);
+    let value = |is_true: bool| if is_true { "True" } else { "False" };
+    let has = |status: &Value, kind: &str, wanted: &str| {
+        let all = status["status"]["conditions"].as_array();
+        all.is_some_and(|all| all.iter().any(|condition| condition["type"] == kind && condition["status"] == wanted))
+    };
+    if known.is_some_and(|known| has(known, "Available", value(is_available))) {
+        return;
+    }
+    let now = calendar::rfc3339::seconds(api.process.wall_clock() / 1_000_000);
+    let condition = |kind: &str, is_true: bool| {
+        let reason = if is_available { "AllObjectsAvailable" } else { "ResourceNotReady" };
+        let message = if is_available { "All objects available" } else { "Waiting for pods to become ready" };
+        json!({ "type": kind, "status": value(is_true), "lastTransitionTime": now, "reason": reason, "message": message })
+    };
+    let metadata = json!({ "name": name });
+    let mut status =
+        json!({ "apiVersion": "operator.tigera.io/v1", "kind": "TigeraStatus", "metadata": metadata, "spec": {} });
+    let all = format!("{GROUP}/tigerastatuses");
+    if known.is_none() {
+        api.send("POST", &all, Some(&status)).await;
+    }
+    let conditions =
+        [condition("Available", is_available), condition("Progressing", !is_available), condition("Degraded", false)];
+    status["status"] = json!({ "conditions": conditions });
+    api.send("PATCH", &format!("{all}/{name}/status"), Some(&status)).await;
+}
