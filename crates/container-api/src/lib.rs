@@ -17,13 +17,13 @@ pub mod wire;
 
 pub use health::Health;
 pub use image::{Base, BuiltIn, Command, Image, Rest, base_name, find, flag, images, rest, short};
-pub use log::first_lines;
+pub use log::{error_line, first_lines, watch_failure};
 pub use packet::{
     Answer, CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Record, Reply, SECURED,
     ServiceRecord, TLS_ALERT, TLS_VERSIONS,
 };
 pub use registry::{Missing, look_up, name_error, reference};
-pub use task::{Channel, Event, File, Mount, Neighbour, Profiles, Spec, Task, User, Volume};
+pub use task::{AccessLog, Channel, Event, File, Mount, Neighbour, Profiles, Spec, Task, User, Volume};
 
 /// The file through which a node's machine reports the disk usage to the kubelet, in percent.
 pub const DISK_USAGE: &str = "/dev/vda1";

@@ -1,4 +1,4 @@
-//! The log output of servers when they start.
+//! Log lines that both a node and the programs in its containers write.
 
 use crate::image::{base_name, find};
 
@@ -24,4 +24,19 @@ pub fn first_lines(image: &str, words: &[String], host: &str, date: &str) -> Vec
     ];
     let fill = |line: &&str| values.iter().fold((*line).to_owned(), |line, (name, value)| line.replace(name, value));
     known.log.iter().map(fill).collect()
+}
+
+/// An error in klog's format. `time` is in RFC 3339 with microseconds, and `place` is the location in the real source.
+pub fn error_line(time: &str, place: &str, text: &str) -> String {
+    let part = |from: usize, to: usize| time.get(from..to).unwrap_or_default();
+    format!("E{}{} {}       1 {place}] {text}", part(5, 7), part(8, 10), part(11, 26))
+}
+
+/// The line of an informer that cannot list or watch a kind (client-go: `tools/cache/reflector.go`,
+/// `DefaultWatchErrorHandler`).
+pub fn watch_failure(time: &str, (api_version, kind): (&str, &str), is_list: bool, why: &str) -> String {
+    let go_type = format!("*{}.{kind}", base_name(api_version));
+    let why = if is_list { format!("failed to list {go_type}: {why}") } else { why.to_owned() };
+    let text = format!("\"Failed to watch\" err={why:?} logger=\"UnhandledError\" type={go_type:?}");
+    error_line(time, "reflector.go:205", &text)
 }

@@ -2,6 +2,7 @@
 //! mistakes, and the server's responses.
 
 use crate::{File, Spec, Volume};
+use net::HttpResponse;
 
 /// The main configuration file.
 pub const CONFIG: &str = "/etc/nginx/nginx.conf";
@@ -20,6 +21,32 @@ const RELEASES: [&str; 14] = [
     "1.27.5", "1.28.0", "1.29.3",
 ];
 const LATEST: &str = "1.31.0";
+
+/// The page of nginx for a status.
+pub fn page(status: u16) -> HttpResponse {
+    let title = format!("{status} {}", reason(status));
+    let body = format!(
+        "<html>\r\n<head><title>{title}</title></head>\r\n<body>\r\n<center><h1>{title}</h1></center>\r\n<hr><center>nginx</center>\r\n</body>\r\n</html>\r\n"
+    );
+    HttpResponse::new(status, "text/html", body)
+}
+
+fn reason(status: u16) -> &'static str {
+    match status {
+        301 => "Moved Permanently",
+        302 => "Found",
+        308 => "Permanent Redirect",
+        400 => "Bad Request",
+        401 => "Authorization Required",
+        403 => "Forbidden",
+        404 => "Not Found",
+        500 => "Internal Server Error",
+        502 => "Bad Gateway",
+        503 => "Service Temporarily Unavailable",
+        504 => "Gateway Time-out",
+        _ => "",
+    }
+}
 
 /// The release for an image's tag.
 pub fn version(image: &str) -> String {

@@ -28,8 +28,10 @@ table! {
     gateway: image("envoyproxy/gateway", Bare).entry("envoy-gateway").args(&["server"]).serves(&[8081, 18000])
         .built_in(Health),
     gateway_proxy: image("envoyproxy/envoy", Bare).entry("envoy").rests(&[8443]),
-    plain: image("ingress-nginx/controller", Debian).args(&["nginx-ingress-controller"]).rests(&[80, 443, 10254])
-        .tools("curl"),
+    ingress_nginx: image("ingress-nginx/controller", Debian).args(&["nginx-ingress-controller"])
+        .serves(&[80, 443, 10246, 10254]).tools("curl"),
+    metallb: image("metallb/controller", Bare).entry("/controller").ports(&[7472]),
+    local_path: image("local-path-provisioner", Busybox).args(&["local-path-provisioner"]),
     tigera_operator: image("tigera/operator", Bare).entry("operator"),
     plain: image("calico/node", Debian),
     plain: image("metrics-server", Bare).entry("/metrics-server").rests(&[443]).port(Flag("secure-port"))

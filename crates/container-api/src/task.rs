@@ -166,6 +166,15 @@ pub enum Task {
     CheckPaths { node: String, disk: Vec<(String, String)>, paths: Vec<(String, String)> },
 }
 
+/// The parts of a line in the access log of ingress-nginx that are known before the upstream server responds.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct AccessLog {
+    /// Everything before the status.
+    pub request: String,
+    /// Everything from the referrer to the address of the upstream server.
+    pub upstream: String,
+}
+
 /// An event of a program for others.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Event {
@@ -204,6 +213,7 @@ pub enum Event {
         request: PacketRequest,
         /// Headers that it adds to the response.
         headers: Vec<(String, String)>,
+        log: Option<AccessLog>,
     },
     /// The resource usage of its programs, in addition to that of the image's server: microseconds of processor time
     /// since the start, and the current bytes of memory, of its own disk, and of each volume with the lifetime of the

@@ -2,7 +2,7 @@
 
 use crate::net::{PodNet, format_request};
 use calendar::Moment;
-use container_api::{Event, PacketAnswer, PacketRequest, Reply, Spec, wire};
+use container_api::{AccessLog, Event, PacketAnswer, PacketRequest, Reply, Spec, wire};
 use net::{HttpRequest, HttpResponse};
 use shell::Os;
 
@@ -56,7 +56,7 @@ pub enum Outcome {
     /// The response, and the line for the log.
     Answer(HttpResponse, Option<String>),
     /// Forwards the request to the first of these hosts that exists. The headers are added to its response.
-    Pass { hosts: Vec<String>, port: u16, request: HttpRequest, headers: Vec<(String, String)> },
+    Pass { hosts: Vec<String>, port: u16, request: HttpRequest, headers: Vec<(String, String)>, log: Option<AccessLog> },
     /// Closes the connection, because the server does not speak HTTP.
     Close,
 }
@@ -123,9 +123,9 @@ pub fn serve(server: &mut dyn Server, context: &Context, request: PacketRequest)
             }
             match server.http(context, &request) {
                 Outcome::Answer(response, line) => (PacketAnswer::Http(response.into()), line),
-                Outcome::Pass { hosts, port, request, headers } => {
+                Outcome::Pass { hosts, port, request, headers, log } => {
                     let request = PacketRequest::Http(request.into());
-                    return Some(Event::Passed { flow, hosts, port, request, headers });
+                    return Some(Event::Passed { flow, hosts, port, request, headers, log });
                 }
                 Outcome::Close => (PacketAnswer::Connected, None),
             }

@@ -21,8 +21,6 @@ pub struct Container {
     pub spec: container_api::Spec,
     /// The ports on which its first process listens.
     pub ports: Vec<u16>,
-    /// The address of its node.
-    pub node_ip: String,
     /// Pairs of node ports and pod ports (`hostPort`).
     pub host_ports: Vec<(u16, u16)>,
     /// The time when the first process ends, if it is known.

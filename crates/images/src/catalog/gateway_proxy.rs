@@ -3,8 +3,8 @@
 use super::plain::BEHAVIOUR as PLAIN;
 use crate::behaviour::Behaviour;
 use crate::net::{Listening, PodNet};
-use crate::pages::page;
 use crate::server::{Context, Outcome, Server};
+use container_api::nginx::page;
 use container_api::{CERTIFICATE, SECURED};
 use json::Value;
 use net::{HttpRequest, HttpResponse};
@@ -177,7 +177,7 @@ fn answer(config: &Value, request: &HttpRequest, (from, port): (&str, u16), mut 
     let (to, to_port) = address.rsplit_once(':').unwrap_or((address, "80"));
     let request = hit.changed(request, &host, (from, port), &mut headers);
     headers.push(("Server".to_owned(), "nginx".to_owned()));
-    Outcome::Pass { hosts: vec![to.to_owned()], port: to_port.parse().unwrap_or(80), request, headers }
+    Outcome::Pass { hosts: vec![to.to_owned()], port: to_port.parse().unwrap_or(80), request, headers, log: None }
 }
 
 fn respond(status: u16, headers: Vec<(String, String)>) -> Outcome {

@@ -22,6 +22,11 @@ fn an_ingress_controller_routes_by_host_and_path() {
     cluster.world.create("services", "default", service("web"));
     cluster.world.create("deployments", "default", deployment("web", 2));
     pod(&mut cluster, "tmp", "curlimages/curl", &["sleep", "36000"]);
+    let role = json!({ "apiGroup": "rbac.authorization.k8s.io", "kind": "ClusterRole", "name": "cluster-admin" });
+    let binding = json!({ "apiVersion": "rbac.authorization.k8s.io/v1", "kind": "ClusterRoleBinding",
+        "metadata": { "name": "door" }, "roleRef": role,
+        "subjects": [{ "kind": "ServiceAccount", "namespace": "default", "name": "default" }] });
+    cluster.world.create("clusterrolebindings", "", binding);
     pod(&mut cluster, "door", "registry.k8s.io/ingress-nginx/controller:v1.14.0", &["/nginx-ingress-controller"]);
     let networking = |kind: &str, name: &str, spec: Value| json!({ "apiVersion": "networking.k8s.io/v1", "kind": kind, "metadata": { "name": name }, "spec": spec });
     let class = networking("IngressClass", "nginx", json!({ "controller": "k8s.io/ingress-nginx" }));

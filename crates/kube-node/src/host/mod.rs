@@ -5,22 +5,17 @@
 //! the address, and there to the container whose process listens on the port. If nothing responds, the sender times
 //! out. The programs themselves run on other machines: see [`tasks`].
 
-mod addon;
-mod balancer;
 mod corefile;
 mod dns;
-mod ingress;
 mod kernel_log;
 mod metrics;
 mod outside;
 mod policy;
 mod process;
-mod provisioner;
 mod tasks;
 mod traffic;
 mod usage;
 
-use addon::Addon;
 use container_api::{BuiltIn, Packet, PacketAnswer, short};
 use dns::Dns;
 use kernel_log::KernelLog;
@@ -105,10 +100,8 @@ impl Config {
 struct Running {
     spec: Arc<Container>,
     end: Option<Time>,
-    /// Its process, if it is a name server. This and the next two are boxed, because most containers have none.
+    /// Its process, if it is a name server. This and the next one are boxed, because most containers have none.
     dns: Option<Box<Dns>>,
-    /// Its process, if it is another client of the API server.
-    addon: Option<Box<Addon>>,
     /// Its process, if it is a metrics server.
     metrics: Option<Box<Metrics>>,
     measured: Measured,
@@ -300,7 +293,6 @@ impl Host {
             self.print(&id, [format!("nginx: [emerg] {why}")], out);
             error = Some(why);
         }
-        let addon = Addon::start(&options, &spec, out);
         let rests = spec.spec.rests;
         let is_large = !spec.spec.on_host_network && container_api::find(&spec.spec.image).idle.1 >= LARGE;
         let is_reported = rests;
@@ -310,7 +302,6 @@ impl Host {
                 end: spec.end,
                 spec,
                 dns: dns.map(Box::new),
-                addon: addon.map(Box::new),
                 metrics: metrics.map(Box::new),
                 measured: Measured::default(),
                 is_created: false,
@@ -374,9 +365,6 @@ impl Host {
             if let Some(dns) = container.dns.take() {
                 dns.end(out);
             }
-            if let Some(addon) = container.addon.take() {
-                addon.end(out);
-            }
             if let Some(metrics) = container.metrics.take() {
                 metrics.end(out);
             }
@@ -414,9 +402,6 @@ impl Actor for Host {
                     printed.push((container.spec.id.clone(), lines));
                 }
             }
-            if let Some(addon) = &mut container.addon {
-                addon.input(now, &input, out);
-            }
             if let Some(metrics) = &mut container.metrics {
                 metrics.input(now, &input, out);
             }
@@ -436,6 +421,7 @@ impl Actor for Host {
             {
                 self.backlog.push_back(msg.message().clone());
             }
+            Input::Disconnected { peer } => self.handle_server_loss(peer, out),
             Input::Refused { msg: Msg::Etcd(msg), .. } => self.handle_server_refusal(&msg, out),
             Input::Refused { msg: Msg::Host(msg), .. } => {
                 if let HostMsg::Scrape { flow } = msg.message() {
@@ -453,12 +439,11 @@ impl Actor for Host {
         let ends =
             self.containers.values().filter(|container| !container.has_ended).filter_map(|container| container.end);
         let names = self.containers.values().filter_map(|container| container.dns.as_ref()?.next_wakeup());
-        let addons = self.containers.values().filter_map(|container| container.addon.as_ref()?.next_wakeup());
         let metrics = self.containers.values().filter_map(|container| container.metrics.as_ref()?.next_wakeup());
         let flows = self.flows.values().map(|flow| flow.deadline);
         let delayed = self.delayed.keys().chain(self.repeated.keys()).map(|(at, _)| *at);
         let plugin = self.plugin.as_ref().and_then(Plugin::next_wakeup);
-        ends.chain(names).chain(addons).chain(metrics).chain(flows).chain(delayed).chain(plugin).min()
+        ends.chain(names).chain(metrics).chain(flows).chain(delayed).chain(plugin).min()
     }
 
     fn crash(&mut self, _lose_unsynced: bool) {

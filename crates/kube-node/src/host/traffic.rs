@@ -1,12 +1,11 @@
 //! Routes packets.
 
-use super::addon::Addon;
 use super::dns::Reply;
-use super::ingress::{Route, page};
 use super::outside::send_outside;
 use super::policy::Connection;
 use super::{FLOWS, Host};
-use container_api::{Answer, BuiltIn, Channel, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Task};
+use container_api::nginx::page;
+use container_api::{AccessLog, Answer, BuiltIn, Channel, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Task};
 use etcd::rpc::{Request, Response};
 use etcd::server::Msg as EtcdMsg;
 use kube_runtime::Msg;
@@ -36,8 +35,6 @@ const KUBELET_PORT: u16 = 10_250;
 const METRICS_PATH: &str = "/metrics/resource";
 const SCRAPE_TIMEOUT: Micros = Micros::secs(10);
 
-type Headers = Vec<(String, String)>;
-
 /// The recipient of the response to a packet.
 #[derive(Clone, Debug)]
 pub(super) enum Origin {
@@ -47,9 +44,8 @@ pub(super) enum Origin {
     Forward { node: NodeId, id: u64 },
     /// Another host.
     Relay { host: NodeId, flow: u64 },
-    /// A server on this host, which answers this flow with the response of its upstream server, with additional
-    /// headers.
-    Server { flow: u64, access: Option<Box<AccessLog>>, headers: Headers },
+    /// A server on this host, which answers this flow with the response of its upstream server.
+    Server { container: String, flow: u64, proxying: Box<Proxying> },
     /// A server on this host, which resolves the name of its upstream server.
     Lookup(Box<PendingLookup>),
     /// A metrics server, which has requested the metrics of this node's kubelet.
@@ -58,12 +54,12 @@ pub(super) enum Origin {
     Outside { node: NodeId, id: u64, connects: bool },
 }
 
-/// The access log of an ingress controller: the container, and the line as far as it is known before the response.
-#[derive(Clone, Debug)]
-pub(super) struct AccessLog {
-    container: String,
-    request: String,
-    upstream: String,
+/// What a container's server adds to the response of its upstream server.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Proxying {
+    pub(super) headers: Vec<(String, String)>,
+    /// The line for the container's log.
+    pub(super) log: Option<AccessLog>,
 }
 
 /// A request that is forwarded once the server's name is resolved.
@@ -75,7 +71,7 @@ pub(super) struct PendingLookup {
     hosts: Vec<String>,
     port: u16,
     request: PacketRequest,
-    headers: Headers,
+    proxying: Proxying,
 }
 
 /// A packet that waits for its response.
@@ -84,6 +80,8 @@ pub(super) struct Flow {
     pub(super) origin: Origin,
     pub(super) began: Time,
     pub(super) deadline: Time,
+    /// The API server that has the request.
+    server: Option<NodeId>,
 }
 
 /// The context for evaluating rules.
@@ -124,7 +122,7 @@ impl Host {
 
     pub(super) fn open_flow(&mut self, origin: Origin, timeout: Micros) -> u64 {
         let flow = FLOWS + self.next_id();
-        self.flows.insert(flow, Flow { origin, began: self.now, deadline: self.now + timeout });
+        self.flows.insert(flow, Flow { origin, began: self.now, deadline: self.now + timeout, server: None });
         flow
     }
 
@@ -165,6 +163,9 @@ impl Host {
         }
         let mut servers = self.config.servers.iter().filter(|_| packet.port == SECURE_PORT);
         if let Some(server) = servers.find(|(address, _)| *address == packet.to).map(|(_, server)| *server) {
+            if let Some(flow) = self.flows.get_mut(&packet.flow) {
+                flow.server = Some(server);
+            }
             return Self::send_to_api_server(server, packet, out);
         }
         let is_here = packet.to == self.config.ip || packet.to.starts_with(&self.config.network);
@@ -321,7 +322,7 @@ impl Host {
                                 packet.flow,
                                 (&to, 53),
                                 PacketRequest::Query(query),
-                                (None, Vec::new()),
+                                Proxying::default(),
                                 out,
                             );
                             None
@@ -330,42 +331,6 @@ impl Host {
                 }
                 _ => None,
             },
-            PacketRequest::Http(request) if matches!(container.addon.as_deref(), Some(Addon::Ingress(_))) => {
-                let Some(Addon::Ingress(ingress)) = container.addon.as_deref() else { return None };
-                let headers: Headers = ingress.certificate_header(request).into_iter().collect();
-                match ingress.route(packet, request) {
-                    Route::Answer(mut response) => {
-                        response.headers.extend(headers);
-                        Some(PacketAnswer::Http((*response).into()))
-                    }
-                    Route::Pass { to, request: passed, upstream } => {
-                        // Each request is forwarded to a random server.
-                        let (address, port) = &to[(out.random() % to.len() as u64) as usize];
-                        let moment = calendar::Moment::of((self.config.epoch + self.now.0 / 1_000_000).cast_signed());
-                        let access = AccessLog {
-                            container: id.to_owned(),
-                            request: format!(
-                                "{} - - [{:02}/{}/{}:{} +0000] \"{} {} HTTP/1.1\"",
-                                packet.source,
-                                moment.day,
-                                moment.month_name(),
-                                moment.year,
-                                moment.time(),
-                                request.method,
-                                request.target
-                            ),
-                            upstream: format!(
-                                "\"-\" \"{}\" {} 0.001 [{upstream}] [] {address}:{port}",
-                                request.header("user-agent").unwrap_or("-"),
-                                60 + request.target.len()
-                            ),
-                        };
-                        let (to, request) = ((address.as_str(), *port), PacketRequest::Http((*passed).into()));
-                        self.forward_upstream(id, packet.flow, to, request, (Some(access.into()), headers), out);
-                        None
-                    }
-                }
-            }
             PacketRequest::Http(_) if built_in == Some(BuiltIn::Health) => text("ok"),
             PacketRequest::Http(request) if built_in == Some(BuiltIn::Dns) => match request.target.as_str() {
                 "/health" | "/ready" => text("OK"),
@@ -389,7 +354,7 @@ impl Host {
         id: &str,
         flow: u64,
         (mut hosts, port): (Vec<String>, u16),
-        (request, headers): (PacketRequest, Headers),
+        (request, proxying): (PacketRequest, Proxying),
         out: &mut Out,
     ) {
         if hosts.is_empty() {
@@ -398,12 +363,12 @@ impl Host {
         let host = hosts.remove(0);
         if host == "localhost" || kube_runtime::netfilter::number(&host).is_some() {
             let host = if host == "localhost" { "127.0.0.1" } else { &host };
-            return self.forward_upstream(id, flow, (host, port), request, (None, headers), out);
+            return self.forward_upstream(id, flow, (host, port), request, proxying, out);
         }
         let Some(source) = self.containers.get(id).map(|container| container.spec.spec.ip.clone()) else { return };
         let query = PacketRequest::Query(Query { name: host, kind: QueryKind::A });
         let packet = Packet { flow: 0, source, to: NAME_SERVER.into(), port: 53, udp: true, request: query };
-        let lookup = PendingLookup { container: id.to_owned(), flow, hosts, port, request, headers };
+        let lookup = PendingLookup { container: id.to_owned(), flow, hosts, port, request, proxying };
         self.send_packet(Origin::Lookup(lookup.into()), UPSTREAM_TIMEOUT, packet, out);
     }
 
@@ -414,13 +379,14 @@ impl Host {
         flow: u64,
         (to, port): (&str, u16),
         request: PacketRequest,
-        (access, headers): (Option<Box<AccessLog>>, Headers),
+        proxying: Proxying,
         out: &mut Out,
     ) {
         let Some(source) = self.containers.get(id).map(|container| container.spec.spec.ip.clone()) else { return };
         let udp = matches!(request, PacketRequest::Query(_));
         let packet = Packet { flow: 0, source, to: to.to_owned(), port, udp, request };
-        self.send_packet(Origin::Server { flow, access, headers }, UPSTREAM_TIMEOUT, packet, out);
+        let origin = Origin::Server { container: id.to_owned(), flow, proxying: proxying.into() };
+        self.send_packet(origin, UPSTREAM_TIMEOUT, packet, out);
     }
 
     /// Handles the response to a packet.
@@ -436,7 +402,8 @@ impl Host {
                 }
                 out.send(node, Msg::from(HostMsg::Exited { id, result: Ok(0) }));
             }
-            Origin::Server { flow, access, headers } => {
+            Origin::Server { container, flow, proxying } => {
+                let Proxying { headers, log } = *proxying;
                 let mut answer = match answer {
                     PacketAnswer::Refused | PacketAnswer::Unreachable | PacketAnswer::Connected => {
                         PacketAnswer::Http(page(502).into())
@@ -446,8 +413,7 @@ impl Host {
                 if let PacketAnswer::Http(response) = &mut answer {
                     Arc::make_mut(response).headers.extend(headers);
                 }
-                if let (Some(access), PacketAnswer::Http(response)) = (access, &answer) {
-                    let AccessLog { container, request, upstream } = *access;
+                if let (Some(AccessLog { request, upstream }), PacketAnswer::Http(response)) = (log, &answer) {
                     let (status, length) = (response.status, response.body.len());
                     let id = format!("{:016x}{:016x}", out.random(), out.random());
                     let line = format!("{request} {status} {length} {upstream} {length} 0.001 {status} {id}");
@@ -456,11 +422,11 @@ impl Host {
                 self.handle_answer(flow, answer, out);
             }
             Origin::Lookup(lookup) => {
-                let PendingLookup { container, flow, mut hosts, port, request, headers } = *lookup;
+                let PendingLookup { container, flow, mut hosts, port, request, proxying } = *lookup;
                 if let PacketAnswer::Names(Answer::Addresses(found) | Answer::Alias(_, found)) = answer {
                     hosts = found;
                 }
-                self.forward_by_name(&container, flow, (hosts, port), (request, headers), out);
+                self.forward_by_name(&container, flow, (hosts, port), (request, proxying), out);
             }
             Origin::Relay { host, flow } => out.send(host, Msg::from(HostMsg::Answer { flow, answer })),
             Origin::Outside { node, id, connects } => {
@@ -549,6 +515,14 @@ impl Host {
             }
             EtcdMsg::Dial { id } => out.send(from, Msg::Etcd(EtcdMsg::Accepted { id })),
             _ => {}
+        }
+    }
+
+    /// Breaks the connections to an API server that has stopped, so that watches do not wait for their timeout.
+    pub(super) fn handle_server_loss(&mut self, server: NodeId, out: &mut Out) {
+        let broken = self.flows.iter().filter(|(_, flow)| flow.server == Some(server));
+        for flow in broken.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.handle_answer(flow, PacketAnswer::Refused, out);
         }
     }
 

@@ -280,7 +280,6 @@ impl Kubelet {
             name: made.name.clone(),
             uid: uid.to_owned(),
             ports,
-            node_ip: self.config.ip.clone(),
             host_ports: if on_host_network { Vec::new() } else { host_ports(spec) },
             end: made.end().filter(|_| made.is_idle()),
             spec: inner,

@@ -1,10 +1,10 @@
 //! The files on the disks of nodes.
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
 use kube_api::kubeadm::MANIFESTS;
 use kube_api::{RELEASE, minor_release};
 use protocol::Nodes;
+
+pub use kube_api::kubeadm::authority;
 
 /// The manifests of a node's static pods by file name.
 pub fn manifests(nodes: Nodes, node: u32) -> [(&'static str, String); 4] {
@@ -26,14 +26,6 @@ fn initial_cluster(nodes: Nodes, node: u32) -> String {
     let members: Vec<String> = (0..=node).map(member).collect();
     let joins = if node > 0 { "\n    - --initial-cluster-state=existing" } else { "" };
     format!("--initial-cluster={}{joins}", members.join(","))
-}
-
-/// A CA certificate as PEM in the short form that new worlds use (`Certificate::short`).
-pub fn authority(name: &str) -> String {
-    let certificate = format!(r#"{{"subject":"{name}","issuer":"{name}","hosts":[],"key":"{name}-ca","groups":[]}}"#);
-    let text = STANDARD.encode(certificate);
-    let lines = text.as_bytes().chunks(64).map(|line| format!("{}\n", String::from_utf8_lossy(line)));
-    format!("-----BEGIN CERTIFICATE-----\n{}-----END CERTIFICATE-----\n", lines.collect::<String>())
 }
 
 /// The name of the cluster's CA in kubeadm.

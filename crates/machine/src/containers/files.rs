@@ -169,7 +169,12 @@ pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, code: C
         // The file is there already.
         let _ = os.files().write_executable("/usr/bin/nslookup", &Os::executable_image(cmd_linux::OLD_NSLOOKUP));
     }
-    images::behaviour(&spec.image).install(&spec.image, os, net)
+    let names = images::behaviour(&spec.image).install(&spec.image, os, net);
+    // Many images keep their program in the root directory.
+    if let Some(name) = spec.args.first().and_then(|path| path.strip_prefix('/')).filter(|name| names.contains(name)) {
+        let _ = os.files().write_executable(&format!("/{name}"), &Os::executable_image(name));
+    }
+    names
 }
 
 const ALPINE: &str = "NAME=\"Alpine Linux\"\nID=alpine\nVERSION_ID=3.22.1\nPRETTY_NAME=\"Alpine Linux v3.22\"\n";

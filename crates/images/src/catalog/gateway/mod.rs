@@ -5,9 +5,10 @@ mod plan;
 
 use super::gateway_proxy::CONFIGURE;
 use super::plain::BEHAVIOUR as PLAIN;
-use crate::addon::{Api, Watched};
+use crate::addon::{Api, Kind};
 use crate::behaviour::Behaviour;
 use crate::net::PodNet;
+use json::Value;
 use net::HttpRequest;
 use plan::{Controller, Plan};
 use program::transport::Endpoint;
@@ -21,27 +22,16 @@ pub(super) const BEHAVIOUR: Behaviour = Behaviour {
     ..PLAIN
 };
 
-/// The watched kinds, in the order of [`plan::State`].
-const WATCHED: [&str; 9] = [
-    "/apis/gateway.networking.k8s.io/v1/gatewayclasses",
-    "/apis/gateway.networking.k8s.io/v1/gateways",
-    "/apis/gateway.networking.k8s.io/v1/httproutes",
-    "/apis/gateway.networking.k8s.io/v1beta1/referencegrants",
-    SETTINGS,
-    "/api/v1/services",
-    "/apis/discovery.k8s.io/v1/endpointslices",
-    "/api/v1/namespaces",
-    "/api/v1/secrets",
-];
-/// The resources with the settings of NGINX Gateway Fabric and Envoy Gateway.
-const SETTINGS: &str = "/apis/gateway.nginx.org/v1alpha2/nginxproxies";
-const OF_ENVOY: &str = "/apis/gateway.envoyproxy.io/v1alpha1/envoyproxies";
+const GROUP: &str = "gateway.networking.k8s.io/v1";
+/// The kinds with the settings of NGINX Gateway Fabric and Envoy Gateway.
+const NGINX_PROXIES: Kind = Kind::new("gateway.nginx.org/v1alpha2", "nginxproxies", "NginxProxy");
+const ENVOY_PROXIES: Kind = Kind::new("gateway.envoyproxy.io/v1alpha1", "envoyproxies", "EnvoyProxy");
 
 impl Api<'_> {
     /// Applies a plan.
     async fn apply_plan(&self, plan: Plan) {
         for (method, target, body) in plan.requests {
-            self.send(method, &target, Some(&body)).await;
+            self.send(method, &target, &body).await;
         }
         for (address, config) in plan.configurations {
             let to = Endpoint { host: address, port: CONFIGURE.0, tls: None };
@@ -62,12 +52,22 @@ async fn run(process: Process, net: PodNet) -> i32 {
         "server" => Controller::envoy(),
         _ => return 0,
     };
-    let kinds = WATCHED.map(|kind| if kind == SETTINGS && controller.is_envoy() { OF_ENVOY } else { kind });
-    let api = Api { process: &process, net };
-    let mut watched = Watched::new(kinds);
-    loop {
-        watched.next(&api).await;
-        let now = calendar::rfc3339::seconds(process.wall_clock() / 1_000_000);
-        api.apply_plan(plan::plan(&controller, &watched.objects, &now)).await;
-    }
+    // In the order of `plan::State`.
+    let kinds = [
+        Kind::new(GROUP, "gatewayclasses", "GatewayClass"),
+        Kind::new(GROUP, "gateways", "Gateway"),
+        Kind::new(GROUP, "httproutes", "HTTPRoute"),
+        Kind::new("gateway.networking.k8s.io/v1beta1", "referencegrants", "ReferenceGrant"),
+        if controller.is_envoy() { ENVOY_PROXIES } else { NGINX_PROXIES },
+        Kind::SERVICES,
+        Kind::ENDPOINT_SLICES,
+        Kind::new("v1", "namespaces", "Namespace"),
+        Kind::SECRETS,
+    ];
+    let api = Api::new(&process, net);
+    api.run(kinds, async |objects| {
+        let state = objects.each_ref().map(|all| all.iter().map(|object| Value::clone(object)).collect());
+        api.apply_plan(plan::plan(&controller, &state, &api.now())).await;
+    })
+    .await
 }

@@ -1,9 +1,9 @@
 //! The responses of nginx, according to the configuration and the files of its container (`src/http`).
 
-use crate::pages::{kind_of, page};
+use crate::pages::kind_of;
 use crate::server::{Context, Outcome};
 use calendar::Moment;
-use container_api::nginx::{Directive, Files, parse, servers};
+use container_api::nginx::{Directive, Files, page, parse, servers};
 use container_api::{CERTIFICATE, SECURED, Spec, TLS_ALERT, TLS_VERSIONS};
 use net::{HttpRequest, HttpResponse};
 use regex_lite::{Regex, RegexBuilder};
@@ -96,7 +96,7 @@ impl Exchange<'_> {
                 Step::Response(response) => response,
                 Step::Pass { hosts, port, request } => {
                     let headers = self.certificate().map(|pem| (CERTIFICATE.to_owned(), pem)).into_iter().collect();
-                    return Outcome::Pass { hosts, port, request, headers };
+                    return Outcome::Pass { hosts, port, request, headers, log: None };
                 }
                 Step::Again => page(500),
             },

@@ -2,25 +2,27 @@
 //! (`github.com/tigera/operator`, pkg/controller).
 
 use super::plain::BEHAVIOUR as PLAIN;
-use crate::addon::{Api, Watched};
+use crate::addon::{Api, Kind};
 use crate::behaviour::Behaviour;
 use crate::net::PodNet;
 use json::{Value, json};
+use kube_api::Object;
 use shell::Process;
 
 pub(super) const BEHAVIOUR: Behaviour =
     Behaviour { programs: &[("operator", |process, net| Box::pin(run(process, net)))], ..PLAIN };
 
-const GROUP: &str = "/apis/operator.tigera.io/v1";
+const GROUP: &str = "operator.tigera.io/v1";
+const STATUSES: Kind = Kind::new(GROUP, "tigerastatuses", "TigeraStatus");
 /// The watched kinds: the requested configuration, the running workloads, and the reported statuses.
-const WATCHED: [&str; 7] = [
-    "/apis/operator.tigera.io/v1/installations",
-    "/apis/operator.tigera.io/v1/apiservers",
-    "/apis/operator.tigera.io/v1/goldmanes",
-    "/apis/operator.tigera.io/v1/whiskers",
-    "/apis/apps/v1/namespaces/calico-system/daemonsets",
-    "/apis/apps/v1/namespaces/calico-system/deployments",
-    "/apis/operator.tigera.io/v1/tigerastatuses",
+const WATCHED: [Kind; 7] = [
+    Kind::new(GROUP, "installations", "Installation"),
+    Kind::new(GROUP, "apiservers", "APIServer"),
+    Kind::new(GROUP, "goldmanes", "Goldmane"),
+    Kind::new(GROUP, "whiskers", "Whisker"),
+    Kind::new("apps/v1", "daemonsets", "DaemonSet").within("calico-system"),
+    Kind::new("apps/v1", "deployments", "Deployment").within("calico-system"),
+    STATUSES,
 ];
 /// The objects for an Installation, with the placeholders `VERSION` and `CIDR`.
 const OBJECTS: &str = include_str!("calico.json");
@@ -40,15 +42,14 @@ fn place(object: &Value) -> String {
 }
 
 async fn run(process: Process, net: PodNet) -> i32 {
-    let api = Api { process: &process, net };
-    let mut watched = Watched::new(WATCHED);
-    loop {
-        watched.next(&api).await;
-        let [installations, apiservers, goldmanes, whiskers, daemons, deployments, statuses] = &watched.objects;
-        let Some(installation) = named(installations, "default") else { continue };
+    let api = Api::new(&process, net);
+    let mut is_incomplete = false;
+    api.run(WATCHED, async |[installations, apiservers, goldmanes, whiskers, daemons, deployments, statuses]| {
+        let Some(installation) = named(installations, "default") else { return };
         let node = named(daemons, "calico-node");
-        if node.is_none() {
+        if node.is_none() || is_incomplete {
             install(&api, installation).await;
+            is_incomplete = api.has_failed();
         }
         let count = |object: Option<&Value>, field: &str| object.and_then(|object| object["status"][field].as_u64());
         let is_ready = count(node, "desiredNumberScheduled")
@@ -62,15 +63,16 @@ async fn run(process: Process, net: PodNet) -> i32 {
             let deployment = named(deployments, program);
             if deployment.is_none() {
                 let deployment = deployment_of(program, &format!("quay.io/calico/{name}:{}", release(&api)));
-                api.send("POST", &place(&deployment), Some(&deployment)).await;
+                api.send("POST", &place(&deployment), &deployment).await;
             }
             report_availability(&api, statuses, name, count(deployment, "readyReplicas").is_some()).await;
         }
-    }
+    })
+    .await
 }
 
-fn named<'a>(objects: &'a [Value], name: &str) -> Option<&'a Value> {
-    objects.iter().find(|object| object["metadata"]["name"] == name)
+fn named<'a>(objects: &'a [Object], name: &str) -> Option<&'a Value> {
+    objects.iter().find(|object| object.name() == name).map(|object| &**object)
 }
 
 fn release<'a>(api: &'a Api<'_>) -> &'a str {
@@ -92,17 +94,17 @@ async fn install(api: &Api<'_>, installation: &Value) {
     let objects = json::from_str(&objects).unwrap_or_default().into_items();
     // Existing objects are not changed.
     for object in &objects {
-        api.send("POST", &place(object), Some(object)).await;
+        api.send("POST", &place(object), object).await;
     }
     let pool = json!({ "apiVersion": "crd.projectcalico.org/v1", "kind": "IPPool",
         "metadata": { "name": pool["name"].as_str().unwrap_or("default-ipv4-ippool") },
         "spec": { "cidr": cidr, "blockSize": pool["blockSize"].as_u64().unwrap_or(26), "natOutgoing": true,
             "nodeSelector": "all()", "vxlanMode": "CrossSubnet", "ipipMode": "Never" } });
-    api.send("POST", &place(&pool), Some(&pool)).await;
+    api.send("POST", &place(&pool), &pool).await;
 }
 
 /// Reports whether a part of Calico is available.
-async fn report_availability(api: &Api<'_>, statuses: &[Value], name: &str, is_available: bool) {
+async fn report_availability(api: &Api<'_>, statuses: &[Object], name: &str, is_available: bool) {
     let known = named(statuses, name);
     let value = |is_true: bool| if is_true { "True" } else { "False" };
     let has = |status: &Value, kind: &str, wanted: &str| {
@@ -112,7 +114,7 @@ async fn report_availability(api: &Api<'_>, statuses: &[Value], name: &str, is_a
     if known.is_some_and(|known| has(known, "Available", value(is_available))) {
         return;
     }
-    let now = calendar::rfc3339::seconds(api.process.wall_clock() / 1_000_000);
+    let now = api.now();
     let condition = |kind: &str, is_true: bool| {
         let reason = if is_available { "AllObjectsAvailable" } else { "ResourceNotReady" };
         let message = if is_available { "All objects available" } else { "Waiting for pods to become ready" };
@@ -121,12 +123,12 @@ async fn report_availability(api: &Api<'_>, statuses: &[Value], name: &str, is_a
     let metadata = json!({ "name": name });
     let mut status =
         json!({ "apiVersion": "operator.tigera.io/v1", "kind": "TigeraStatus", "metadata": metadata, "spec": {} });
-    let all = format!("{GROUP}/tigerastatuses");
+    let all = STATUSES.path();
     if known.is_none() {
-        api.send("POST", &all, Some(&status)).await;
+        api.send("POST", &all, &status).await;
     }
     let conditions =
         [condition("Available", is_available), condition("Progressing", !is_available), condition("Degraded", false)];
     status["status"] = json!({ "conditions": conditions });
-    api.send("PATCH", &format!("{all}/{name}/status"), Some(&status)).await;
+    api.send("PATCH", &format!("{all}/{name}/status"), &status).await;
 }

@@ -1,38 +1,72 @@
-//! ingress-nginx: the controller that watches Ingresses, and its nginx (`internal/ingress/controller`,
-//! `rootfs/etc/nginx/template/nginx.tmpl`).
+//! The nginx of ingress-nginx, which routes requests by the configuration from its controller
+//! (`rootfs/etc/nginx/template/nginx.tmpl`).
 
+use crate::net::PodNet;
+use crate::server::{Context, Outcome, Server, agent, text};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use container_api::{CERTIFICATE, Packet, SECURED};
+use container_api::nginx::page;
+use container_api::{AccessLog, CERTIFICATE, SECURED};
 use json::{Value, json};
 use kube_api::Object;
-use kube_runtime::Msg;
-use kube_runtime::client::{Client, EventSpec, Kind, Notification, Out, kinds};
-use kube_runtime::files::authority;
-use kube_runtime::host::Container;
+use kube_api::kubeadm::authority;
 use net::{HttpRequest, HttpResponse};
 use regex_lite::RegexBuilder;
-use sim::{Input, Time};
 
-const CONTROLLER: &str = "k8s.io/ingress-nginx";
-const VOICE: &str = "nginx-ingress-controller";
+/// The port and path to which the controller sends the configuration.
+pub(super) const CONFIGURE: (u16, &str) = (10_246, "/configuration");
+const HEALTH: (u16, &str) = (10_254, "/healthz");
 /// The subject of the default certificate.
 const FAKE: &str = "Kubernetes Ingress Controller Fake Certificate";
 const NOTE: &str = "nginx.ingress.kubernetes.io";
 
-#[derive(Clone, Debug)]
-pub(super) struct Ingress {
-    pub(super) client: Client,
-    namespace: String,
-    node_ip: String,
-    /// Whether it handles Ingresses without a class (`--watch-ingress-without-class`).
-    takes_unclassed: bool,
+#[derive(Clone, Default)]
+pub(super) struct Proxy {
+    is_configured: bool,
+    ingresses: Vec<Object>,
+    services: Vec<Object>,
+    slices: Vec<Object>,
+    secrets: Vec<Object>,
     /// The namespace and name of the Service for requests that match no rule (`--default-backend-service`).
     default: Option<(String, String)>,
 }
 
-fn classes() -> Kind {
-    Kind::named(["networking.k8s.io".into(), "v1".into(), "ingressclasses".into(), "IngressClass".into()], false)
+impl Server for Proxy {
+    fn http(&mut self, context: &Context, request: &HttpRequest) -> Outcome {
+        match (context.port, request.target.as_str()) {
+            CONFIGURE if context.from == context.spec.ip => {
+                *self = Self::of(&json::from_slice(&request.body).unwrap_or_default());
+                return text(200, "").into();
+            }
+            HEALTH if self.is_configured => return text(200, "ok").into(),
+            HEALTH => return text(500, "healthz check failed\n").into(),
+            _ => {}
+        }
+        let headers: Vec<_> = self.certificate_header(request).into_iter().collect();
+        match self.route(context, request) {
+            Route::Answer(mut response) => {
+                response.headers.extend(headers);
+                (*response).into()
+            }
+            Route::Pass { mut to, request: passed, upstream } => {
+                let (address, port) = to.swap_remove((context.chance() % to.len() as u64) as usize);
+                let (agent, length) = (agent(request), 60 + request.target.len());
+                let log = Some(AccessLog {
+                    request: context.log_line(&request.method, &request.target),
+                    upstream: format!("\"-\" \"{agent}\" {length} 0.001 [{upstream}] [] {address}:{port}"),
+                });
+                Outcome::Pass { hosts: vec![address], port, request: *passed, headers, log }
+            }
+        }
+    }
+
+    fn fork(&self, _net: &PodNet) -> Box<dyn Server> {
+        Box::new(self.clone())
+    }
+}
+
+fn find<'a>(objects: &'a [Object], namespace: &str, name: &str) -> Option<&'a Object> {
+    objects.iter().find(|object| object.namespace() == namespace && object.name() == name)
 }
 
 /// Whether a name in a certificate matches a host.
@@ -44,7 +78,7 @@ fn fits(name: &Value, host: &str) -> bool {
 
 /// The action for a request.
 #[derive(Clone, Debug)]
-pub(super) enum Route {
+enum Route {
     /// nginx responds itself.
     Answer(Box<HttpResponse>),
     /// nginx forwards the request to one of these addresses. `upstream` is the name of the upstream.
@@ -59,112 +93,20 @@ struct Location<'a> {
     backend: &'a Value,
 }
 
-/// A standard page of nginx.
-pub(super) fn page(status: u16) -> HttpResponse {
-    let title = match status {
-        301 => "301 Moved Permanently",
-        308 => "308 Permanent Redirect",
-        404 => "404 Not Found",
-        502 => "502 Bad Gateway",
-        503 => "503 Service Temporarily Unavailable",
-        _ => "504 Gateway Time-out",
-    };
-    let body = format!(
-        "<html>\r\n<head><title>{title}</title></head>\r\n<body>\r\n<center><h1>{title}</h1></center>\r\n<hr><center>nginx</center>\r\n</body>\r\n</html>\r\n"
-    );
-    HttpResponse::new(status, "text/html", body)
-}
-
-impl Ingress {
-    pub(super) fn start(now: Time, mut client: Client, container: &Container, out: &mut Out) -> Self {
-        for kind in [kinds::INGRESSES, classes(), kinds::SERVICES, kinds::ENDPOINT_SLICES, kinds::SECRETS] {
-            client.watch(now, kind, "", out);
-        }
-        let variable = |name: &str| {
-            let found = container.spec.env.iter().find(|(known, _)| known == name);
-            found.map(|(_, value)| value.clone()).unwrap_or_default()
-        };
-        let flag = |name: &str| container_api::flag(&container.spec.args, name);
-        let default = flag("default-backend-service").and_then(|service| service.split_once('/'));
-        Self {
-            client,
-            namespace: variable("POD_NAMESPACE"),
-            node_ip: container.node_ip.clone(),
-            takes_unclassed: flag("watch-ingress-without-class") == Some("true"),
-            default: default.map(|(namespace, name)| (namespace.to_owned(), name.to_owned())),
-        }
-    }
-
-    pub(super) fn input(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) {
-        let notifications = self.client.handle(now, input, out);
-        let changes: Vec<_> = notifications
-            .into_iter()
-            .filter_map(|notification| match notification {
-                Notification::Changed(change) => Some(change),
-                Notification::Answer { .. } => None,
-            })
-            .collect();
-        if changes.is_empty() || !self.client.synced() {
-            return;
-        }
-        // The published address is that of the controller's load balancer, if there is one, or that of the node.
-        let mut services = self.client.cache(&kinds::SERVICES).in_namespace(&self.namespace);
-        let balancer = services.find(|service| service.text("/spec/type") == "LoadBalancer").cloned();
-        drop(services);
-        let status: Vec<Value> = match balancer {
-            Some(service) => service
-                .list("/status/loadBalancer/ingress")
-                .iter()
-                .map(|candidate| json!({ "ip": candidate["ip"] }))
-                .collect(),
-            None => vec![json!({ "ip": self.node_ip })],
-        };
-        let ours: Vec<Object> =
-            self.client.cache(&kinds::INGRESSES).all().filter(|ingress| self.is_ours(ingress)).cloned().collect();
-        for ingress in ours {
-            let is_new = changes.iter().any(|change| {
-                let spec = |object: &Option<Object>| object.as_ref().map(|object| object.pointer("/spec").cloned());
-                change.new.as_ref().is_some_and(|new| new.uid() == ingress.uid())
-                    && spec(&change.old) != spec(&change.new)
-            });
-            if is_new {
-                self.client.record_event(now, EventSpec::normal(&ingress, VOICE, "Sync", "Scheduled for sync"), out);
-            }
-            if ingress.list("/status/loadBalancer/ingress") != status {
-                let updated = ingress.edit(|ingress| {
-                    ingress["status"]["loadBalancer"] =
-                        if status.is_empty() { json!({}) } else { json!({ "ingress": status }) }
-                });
-                self.client.call(now, kinds::INGRESSES.update_status(updated), out);
-            }
-        }
-    }
-
-    /// Whether the class of an Ingress belongs to this controller.
-    fn is_ours(&self, ingress: &Object) -> bool {
-        if ingress.is_terminating() {
-            return false;
-        }
-        let class = ingress.text("/spec/ingressClassName");
-        match self.client.cache(&classes()).get("", class) {
-            Some(class) => class.text("/spec/controller") == CONTROLLER,
-            None => {
-                class.is_empty()
-                    && match ingress.annotation("kubernetes.io/ingress.class") {
-                        Some(class) => class == "nginx",
-                        None => self.takes_unclassed,
-                    }
-            }
-        }
+impl Proxy {
+    fn of(config: &Value) -> Self {
+        let objects = |field: &str| config[field].as_array().into_iter().flatten().cloned().map(Object::from).collect();
+        let [ingresses, services, slices, secrets] = ["ingresses", "services", "slices", "secrets"].map(objects);
+        let default = config["default"].as_str().and_then(|service| service.split_once('/'));
+        let default = default.map(|(namespace, name)| (namespace.to_owned(), name.to_owned()));
+        Self { is_configured: true, ingresses, services, slices, secrets, default }
     }
 
     /// The locations of a host, including the default backend.
     fn locations(&self, host: &str) -> Vec<Location<'_>> {
-        let all: Vec<&Object> =
-            self.client.cache(&kinds::INGRESSES).all().filter(|ingress| self.is_ours(ingress)).collect();
         let rules = |wanted: &str| {
             let mut found = Vec::new();
-            for ingress in &all {
+            for ingress in &self.ingresses {
                 for rule in ingress
                     .list("/spec/rules")
                     .iter()
@@ -201,28 +143,24 @@ impl Ingress {
 
     /// The header with the certificate for a TLS request; `None` without TLS. Hosts without a certificate get an
     /// untrusted default one.
-    pub(super) fn certificate_header(&self, request: &HttpRequest) -> Option<(String, String)> {
+    fn certificate_header(&self, request: &HttpRequest) -> Option<(String, String)> {
         let host = request.header(SECURED)?;
         let is_for = |entry: &&Value| entry["hosts"].as_array().into_iter().flatten().any(|name| fits(name, host));
-        let found =
-            self.client.cache(&kinds::INGRESSES).all().filter(|ingress| self.is_ours(ingress)).find_map(|ingress| {
-                let name = ingress.list("/spec/tls").iter().find(is_for)?["secretName"].as_str()?;
-                let secret = self.client.cache(&kinds::SECRETS).get(ingress.namespace(), name)?;
-                STANDARD.decode(secret.map("/data")?.get("tls.crt")?.as_str()?).ok()
-            });
+        let found = self.ingresses.iter().find_map(|ingress| {
+            let name = ingress.list("/spec/tls").iter().find(is_for)?["secretName"].as_str()?;
+            let secret = find(&self.secrets, ingress.namespace(), name)?;
+            STANDARD.decode(secret.map("/data")?.get("tls.crt")?.as_str()?).ok()
+        });
         let pem = found.map_or_else(|| authority(FAKE), |pem| String::from_utf8_lossy(&pem).into_owned());
         Some((CERTIFICATE.to_owned(), pem.replace('\n', " ")))
     }
 
     /// Routes a request.
-    pub(super) fn route(&self, packet: &Packet, request: &HttpRequest) -> Route {
+    fn route(&self, context: &Context, request: &HttpRequest) -> Route {
         let authority = request.header("host").unwrap_or_default();
         let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host).to_ascii_lowercase();
         let (path, query) =
             request.target.split_once('?').map_or((request.target.as_str(), None), |(path, query)| (path, Some(query)));
-        if path == "/healthz" && packet.port == 10254 {
-            return Route::Answer(HttpResponse::new(200, "text/plain; charset=utf-8", "ok").into());
-        }
         let mut found: Vec<(usize, Location, Option<String>)> = Vec::new();
         for location in self.locations(&host) {
             let note = |name: &str| location.ingress.annotation(&format!("{NOTE}/{name}")).map(str::to_owned);
@@ -240,7 +178,7 @@ impl Ingress {
             location.ingress.list("/spec/tls").iter().flat_map(|entry| entry["hosts"].as_array().into_iter().flatten());
         let is_secured = tls.into_iter().any(|known| known == host.as_str());
         let redirects = location.ingress.annotation(&format!("{NOTE}/ssl-redirect")) != Some("false");
-        if is_secured && redirects && packet.port == 80 {
+        if is_secured && redirects && context.port == 80 {
             let to = format!("https://{host}{}", request.target);
             return Route::Answer(page(308).with("Location", to).into());
         }
@@ -258,8 +196,8 @@ impl Ingress {
         let own = ["x-real-ip", "x-forwarded-for", "x-forwarded-host", "x-forwarded-port", "x-forwarded-proto"];
         // TLS ends at the controller.
         request.headers.retain(|(name, _)| name != SECURED && !own.contains(&name.to_ascii_lowercase().as_str()));
-        let scheme = if packet.port == 443 { "https" } else { "http" };
-        let values = [&packet.source, &packet.source, authority, &packet.port.to_string(), scheme].map(str::to_owned);
+        let scheme = if context.port == 443 { "https" } else { "http" };
+        let values = [context.from, context.from, authority, &context.port.to_string(), scheme].map(str::to_owned);
         request.headers.extend(own.map(str::to_owned).into_iter().zip(values));
         let port = service["port"]["number"]
             .as_u64()
@@ -270,7 +208,7 @@ impl Ingress {
     /// Routes a request that matches no rule.
     fn default_route(&self, request: &HttpRequest) -> Route {
         let to = self.default.as_ref().map_or_else(Vec::new, |(namespace, name)| {
-            let service = self.client.cache(&kinds::SERVICES).get(namespace, name);
+            let service = find(&self.services, namespace, name);
             let port = service.and_then(|service| service.list("/spec/ports").first()).map(|port| &port["port"]);
             port.map_or_else(Vec::new, |port| self.endpoints(namespace, name, &json!({ "number": port })))
         });
@@ -282,14 +220,14 @@ impl Ingress {
 
     /// The ready endpoints of a Service port.
     fn endpoints(&self, namespace: &str, name: &str, port: &Value) -> Vec<(String, u16)> {
-        let Some(service) = self.client.cache(&kinds::SERVICES).get(namespace, name) else { return Vec::new() };
+        let Some(service) = find(&self.services, namespace, name) else { return Vec::new() };
         let is_it = |candidate: &&Value| match &port["number"] {
             Value::Null => candidate["name"] == port["name"],
             number => candidate["port"] == *number,
         };
         let Some(wanted) = service.list("/spec/ports").iter().find(is_it) else { return Vec::new() };
         let wanted = wanted["name"].as_str().unwrap_or_default();
-        let slices = self.client.cache(&kinds::ENDPOINT_SLICES).in_namespace(namespace);
+        let slices = self.slices.iter().filter(|slice| slice.namespace() == namespace);
         let slices = slices.filter(|slice| slice.label("kubernetes.io/service-name") == Some(name));
         let mut all = Vec::new();
         for slice in slices {
