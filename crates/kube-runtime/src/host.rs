@@ -17,6 +17,8 @@ pub struct Container {
     pub pod: String,
     pub name: String,
     pub uid: String,
+    /// The name of the pod's ServiceAccount.
+    pub account: String,
     /// The specification for its programs.
     pub spec: container_api::Spec,
     /// The ports on which its first process listens.

@@ -179,6 +179,10 @@ impl Corefile {
         &self.text
     }
 
+    pub(super) fn has_kubernetes(&self) -> bool {
+        self.servers.iter().any(|server| !server.kubernetes.is_empty())
+    }
+
     pub(super) fn has_reload(&self) -> bool {
         self.servers.iter().any(|server| server.has_reload)
     }

@@ -2,7 +2,7 @@
 //! its cache (`plugin/kubernetes` of CoreDNS), or forwards them according to its configuration.
 
 use super::corefile::{Corefile, Step};
-use super::process::StartOptions;
+use super::process::{StartOptions, account, rejection};
 use container_api::{Answer, Query, QueryKind, ServiceRecord, Volume};
 use json::Value;
 use kube_api::Object;
@@ -57,19 +57,30 @@ impl Dns {
         let missing = || format!("loading Caddyfile via flag: open {path}: no such file or directory");
         let text = files.get(&path).ok_or_else(missing)?;
         let config = Corefile::parse(&path, text, &|name| files.get(name).cloned())?;
-        let mut client = options.client_of_account("coredns");
-        for kind in [kinds::SERVICES, kinds::ENDPOINT_SLICES, kinds::NAMESPACES] {
-            client.watch(options.now, kind, "", out);
-        }
+        let client = options.client("coredns", account(container));
         let mut lines: Vec<String> = config.zones().collect();
         lines.extend(config.has_reload().then(|| config_message(&config)));
         let version = container.spec.image.rsplit_once(":v").map_or("1.14.1", |(_, version)| version);
         lines.extend([format!("CoreDNS-{version}"), "linux/amd64, go1.25.5, 1db4568".to_owned()]);
-        Ok((Self { client, config, path, files, reload_at: None }, lines))
+        let mut dns = Self { client, config, path, files, reload_at: None };
+        dns.watch(options.now, out);
+        Ok((dns, lines))
     }
 
-    pub(super) fn input(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) {
+    /// Handles an input. Returns a line for the log.
+    pub(super) fn input(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) -> Option<String> {
+        let line = rejection(&self.client, now, input);
         self.client.handle(now, input, out);
+        line
+    }
+
+    /// Starts the watches once the configuration needs them.
+    fn watch(&mut self, now: Time, out: &mut Out) {
+        if self.config.has_kubernetes() && !self.client.watches(&kinds::SERVICES) {
+            for kind in [kinds::SERVICES, kinds::ENDPOINT_SLICES, kinds::NAMESPACES] {
+                self.client.watch(now, kind, "", out);
+            }
+        }
     }
 
     /// Handles an update of a file by the kubelet.
@@ -81,7 +92,7 @@ impl Dns {
     }
 
     /// Reloads the configuration when it is time. Returns the log messages.
-    pub(super) fn reload(&mut self, now: Time) -> Vec<String> {
+    pub(super) fn reload(&mut self, now: Time, out: &mut Out) -> Vec<String> {
         if self.reload_at.is_none_or(|at| at > now) {
             return Vec::new();
         }
@@ -94,6 +105,7 @@ impl Dns {
         match Corefile::parse(&self.path, &text, &|name| self.files.get(name).cloned()) {
             Ok(config) => {
                 self.config = config;
+                self.watch(now, out);
                 vec![start, config_message(&self.config), "[INFO] Reloading complete".to_owned()]
             }
             Err(why) => vec![

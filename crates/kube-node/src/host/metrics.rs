@@ -1,12 +1,13 @@
 //! metrics-server: a process that collects the resource usage from all kubelets every fifteen seconds and serves the
 //! metrics API behind the API server (`kubernetes-sigs/metrics-server`).
 
-use super::process::StartOptions;
-use container_api::flag;
+use super::process::{StartOptions, account, rejection};
+use container_api::{error_line, flag};
 use json::{Value, json};
 use kube_api::Object;
-use kube_runtime::Clock;
 use kube_runtime::client::{Client, Out, kinds};
+use kube_runtime::host::Container;
+use kube_runtime::{Clock, Msg};
 use net::{HttpRequest, HttpResponse};
 use sim::{Input, Micros, Time};
 use sorted::SortedMap;
@@ -40,10 +41,11 @@ pub(super) struct Metrics {
 }
 
 impl Metrics {
-    /// Starts the process with these arguments.
-    pub(super) fn start(options: &StartOptions, args: &[String], out: &mut Out) -> Self {
+    /// Starts the process of a container.
+    pub(super) fn start(options: &StartOptions, container: &Container, out: &mut Out) -> Self {
+        let args = &container.spec.args;
         let (now, clock) = (options.now, Clock { epoch: options.epoch });
-        let mut client = options.client_of_account("metrics-server");
+        let mut client = options.client("metrics-server", account(container));
         for kind in [kinds::NODES, kinds::PODS] {
             client.watch(now, kind, "", out);
         }
@@ -52,8 +54,11 @@ impl Metrics {
         Self { client, clock, skips_verification, scrape_at: now + Micros::secs(1), samples: SortedMap::new() }
     }
 
-    pub(super) fn input(&mut self, now: Time, input: &Input<kube_runtime::Msg>, out: &mut Out) {
+    /// Handles an input. Returns a line for the log.
+    pub(super) fn input(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) -> Option<String> {
+        let line = rejection(&self.client, now, input);
         self.client.handle(now, input, out);
+        line
     }
 
     pub(super) fn next_wakeup(&self) -> Option<Time> {
@@ -80,12 +85,10 @@ impl Metrics {
             return (nodes, Vec::new());
         }
         let stamp = self.clock.micros(now);
-        let (day, time) = stamp.trim_end_matches('Z').split_once('T').unwrap_or_default();
-        let stamp = format!("{} {time}", day.get(5..).unwrap_or_default().replace('-', ""));
         let line = |(node, ip): &(String, String)| {
             let why = format!("x509: cannot validate certificate for {ip} because it doesn't contain any IP SANs");
             let why = format!("Get \"https://{ip}:10250/metrics/resource\": tls: failed to verify certificate: {why}");
-            format!("E{stamp}       1 scraper.go:149] \"Failed to scrape node\" err={why:?} node={node:?}")
+            error_line(&stamp, "scraper.go:149", &format!("\"Failed to scrape node\" err={why:?} node={node:?}"))
         };
         (Vec::new(), nodes.iter().map(line).collect())
     }

@@ -268,10 +268,12 @@ impl Host {
         let is_plugin = ENFORCERS.iter().any(|name| image.contains(name));
         if self.plugin.is_none() && (is_plugin || self.config.has_plugin && short(image) == "kube-proxy") {
             let options = StartOptions { host: &self.config.name, first: (number << 20) + (1 << 19), ..options };
-            self.plugin = Some(Plugin::start(&options, out));
+            self.plugin = Some(Plugin::start(&options, is_plugin.then_some(&*spec), out));
+        } else if let Some(plugin) = self.plugin.as_mut().filter(|_| is_plugin) {
+            plugin.move_to(&spec);
         }
         let is_metrics = container_api::find(&spec.spec.image).built_in == Some(BuiltIn::Metrics) && spec.spec.rests;
-        let metrics = is_metrics.then(|| Metrics::start(&options, &spec.spec.args, out));
+        let metrics = is_metrics.then(|| Metrics::start(&options, &spec, out));
         let id = spec.id.clone();
         let (mut dns, mut error) = (None, None);
         if is_dns {
@@ -395,20 +397,21 @@ impl Actor for Host {
         self.now = now;
         let mut printed = Vec::new();
         for container in self.containers.values_mut() {
+            let mut lines = Vec::new();
             if let Some(dns) = &mut container.dns {
-                dns.input(now, &input, out);
-                let lines = dns.reload(now);
-                if !lines.is_empty() {
-                    printed.push((container.spec.id.clone(), lines));
-                }
+                lines.extend(dns.input(now, &input, out));
+                lines.extend(dns.reload(now, out));
             }
             if let Some(metrics) = &mut container.metrics {
-                metrics.input(now, &input, out);
+                lines.extend(metrics.input(now, &input, out));
+            }
+            if !lines.is_empty() {
+                printed.push((container.spec.id.clone(), lines));
             }
         }
         printed.into_iter().for_each(|(id, lines)| self.print(&id, lines, out));
-        if let Some(plugin) = &mut self.plugin {
-            plugin.input(now, &input, out);
+        if let Some((id, line)) = self.plugin.as_mut().and_then(|plugin| plugin.input(now, &input, out)) {
+            self.print(&id, [line], out);
         }
         match input {
             Input::Message { from, msg: Msg::Host(msg) } => self.handle_message(from, msg.message().clone(), out),

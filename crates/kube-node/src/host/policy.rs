@@ -1,11 +1,12 @@
 //! The network plugin's enforcement of NetworkPolicies
 //! (<https://kubernetes.io/docs/concepts/services-networking/network-policies/>).
 
-use super::process::StartOptions;
+use super::process::{StartOptions, account, rejection};
 use json::Value;
-use kube_api::Object;
+use kube_api::{Object, User};
 use kube_runtime::Msg;
 use kube_runtime::client::{Cache, Client, Notification, Out, kinds, selects};
+use kube_runtime::host::Container;
 use kube_runtime::netfilter::is_in;
 use sim::{Input, Time};
 
@@ -22,24 +23,37 @@ pub(super) struct Connection<'a> {
 #[derive(Clone, Debug)]
 pub(super) struct Plugin {
     client: Client,
+    /// The id of its container; `None` for the plugin of a ready cluster, which has no pod.
+    container: Option<String>,
 }
 
 impl Plugin {
-    /// Starts the process.
-    pub(super) fn start(options: &StartOptions, out: &mut Out) -> Self {
-        let now = options.now;
-        let mut client = options.client("network-plugin", "system:network-plugin", &["system:masters"]);
-        client.watch(now, kinds::NETWORK_POLICIES, "", out);
-        Self { client }
+    /// Starts the process, in a container or as a part of the node.
+    pub(super) fn start(options: &StartOptions, container: Option<&Container>, out: &mut Out) -> Self {
+        let of_node = || User::new("system:network-plugin", vec!["system:masters".into()]);
+        let mut client = options.client("network-plugin", container.map_or_else(of_node, account));
+        client.watch(options.now, kinds::NETWORK_POLICIES, "", out);
+        Self { client, container: container.map(|container| container.id.clone()) }
     }
 
-    pub(super) fn input(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) {
+    /// Continues in a new container, with the policies that are in effect.
+    pub(super) fn move_to(&mut self, container: &Container) {
+        if let Some(id) = &mut self.container {
+            id.clone_from(&container.id);
+            self.client.act_as(account(container));
+        }
+    }
+
+    /// Handles an input. Returns the id of its container with a line for the log.
+    pub(super) fn input(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) -> Option<(String, String)> {
+        let line = rejection(&self.client, now, input);
         let notifications = self.client.handle(now, input, out);
         let is_changed = notifications.iter().any(|notification| matches!(notification, Notification::Changed(_)));
         if is_changed && !self.client.watches(&kinds::PODS) && !self.client.cache(&kinds::NETWORK_POLICIES).is_empty() {
             self.client.watch(now, kinds::PODS, "", out);
             self.client.watch(now, kinds::NAMESPACES, "", out);
         }
+        line.and_then(|line| Some((self.container.clone()?, line)))
     }
 
     pub(super) fn next_wakeup(&self) -> Option<Time> {

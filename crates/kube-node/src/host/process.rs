@@ -1,9 +1,10 @@
-//! Starts processes in containers that are clients of the API server.
+//! The clients of the API server that the host implements itself: CoreDNS, metrics-server and the network plugin.
 
-use kube_api::User;
-use kube_runtime::Clock;
+use kube_api::{Reason, User};
 use kube_runtime::client::{Client, Settings};
-use sim::{NodeId, Time};
+use kube_runtime::host::Container;
+use kube_runtime::{Clock, Msg};
+use sim::{Input, NodeId, Time};
 use std::sync::Arc;
 
 /// The parameters for such a process.
@@ -20,12 +21,11 @@ pub(super) struct StartOptions<'a> {
 
 impl StartOptions<'_> {
     /// Creates its client of the API server.
-    pub(super) fn client(&self, agent: &'static str, name: &str, groups: &[&str]) -> Client {
-        let groups = groups.iter().map(|group| (*group).into()).collect();
+    pub(super) fn client(&self, agent: &'static str, user: User) -> Client {
         let client = Client::new(Settings {
             server: self.server,
             address: "10.96.0.1:443".into(),
-            user: Arc::new(User::new(name, groups)),
+            user: Arc::new(user),
             agent: agent.into(),
             host: self.host.to_owned().into(),
             clock: Clock { epoch: self.epoch },
@@ -33,10 +33,19 @@ impl StartOptions<'_> {
         });
         client.numbered_from(self.first)
     }
+}
 
-    /// Creates a client with a service account of `kube-system`.
-    pub(super) fn client_of_account(&self, account: &'static str) -> Client {
-        let groups = ["system:serviceaccounts", "system:serviceaccounts:kube-system", "system:authenticated"];
-        self.client(account, &format!("system:serviceaccount:kube-system:{account}"), &groups)
-    }
+/// The user of a container's ServiceAccount.
+pub(super) fn account(container: &Container) -> User {
+    let Container { namespace, account, .. } = container;
+    let groups = ["system:serviceaccounts", &format!("system:serviceaccounts:{namespace}"), "system:authenticated"];
+    User::new(format!("system:serviceaccount:{namespace}:{account}"), groups.map(str::to_owned).into())
+}
+
+/// The line for a container's log if this input forbids one of the client's watches. The client tries again by itself.
+pub(super) fn rejection(client: &Client, now: Time, input: &Input<Msg>) -> Option<String> {
+    let Input::Message { msg: Msg::Answer { id, result: Err(status) }, .. } = input else { return None };
+    let kind = client.watched_by(*id).filter(|_| status.reason == Reason::Forbidden)?;
+    let time = client.clock().micros(now);
+    Some(container_api::watch_failure(&time, (&kind.api_version(), &kind.kind), false, &status.message))
 }

@@ -279,6 +279,7 @@ impl Kubelet {
             pod: pod.name().to_owned(),
             name: made.name.clone(),
             uid: uid.to_owned(),
+            account: pod.text("/spec/serviceAccountName").to_owned(),
             ports,
             host_ports: if on_host_network { Vec::new() } else { host_ports(spec) },
             end: made.end().filter(|_| made.is_idle()),

@@ -183,6 +183,11 @@ impl Client {
         &self.informers[index].kind
     }
 
+    /// The kind that the call with this id watches.
+    pub fn watched_by(&self, id: u64) -> Option<&Kind> {
+        self.informer_of(id).map(|index| self.kind(index))
+    }
+
     /// The watched kinds.
     pub fn kinds(&self) -> impl Iterator<Item = (&Kind, &Cache)> {
         self.informers.iter().map(|informer| (&informer.kind, &informer.cache))
