@@ -84,9 +84,9 @@ table! {
         .log(&["Kubernetes Bootcamp App Started At: {day}T{time}Z | Running On:  {host} "]),
 
     // Applications that courses use.
-    simpleapp: NODE_APP.named("dgkanatsios/simpleapp").log(&["Magic happens on port 3000"]),
+    simpleapp: NODE_APP.named("dgkanatsios/simpleapp").log(&["Listening on port 8080"]),
     hello_world: NODE_APP.named("nodejs-hello-world").args(&["node", "index.js"]).rests(&[3000])
-        .log(&["Magic happens on port 3000"]),
+        .log(&["Listening on port 3000"]),
     hello_world: image("flask-demo-app", Debian).args(&["python", "app.py"]).rests(&[5000]).tools("curl"),
     ecommerce: image("ecommerce", Busybox).args(&["python", "app.py"]).rests(&[8080]),
     event_simulator: image("event-simulator", Busybox).args(&["event-simulator"]),

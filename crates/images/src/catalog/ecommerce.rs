@@ -8,5 +8,5 @@ use net::HttpRequest;
 pub(super) const BEHAVIOUR: Behaviour = Behaviour { server: || stateless(answer), ..PLAIN };
 
 fn answer(context: &Context, _: &HttpRequest) -> Outcome {
-    text(200, format!("<!doctype html>\n<title>Hello from Flask</title>\n<h1>{}</h1>\n", context.tag())).into()
+    text(200, format!("<!doctype html>\n<title>Shop</title>\n<h1>{}</h1>\n", context.tag())).into()
 }

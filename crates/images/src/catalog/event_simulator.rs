@@ -12,8 +12,8 @@ const FILE: &str = "/log/app.log";
 const SECOND: u64 = 1_000_000;
 /// Repeated warnings: the interval in seconds, the user, and the message.
 const WARNINGS: [(u64, &str); 2] = [
-    (5, "USER5 Failed to Login as the account is locked due to MANY FAILED ATTEMPTS."),
-    (8, "USER7 Order failed as the item is OUT OF STOCK."),
+    (5, "USER5 cannot sign in: too many wrong passwords have locked the account"),
+    (8, "USER7 cannot place an order: the item is sold out"),
 ];
 
 async fn run(process: Process) -> i32 {
@@ -29,9 +29,9 @@ async fn run(process: Process) -> i32 {
         let chance = process.random();
         let user = 1 + chance % 4;
         let event = match chance / 4 % 5 {
-            0 => "logged in".to_owned(),
-            1 => "logged out".to_owned(),
-            page => format!("is viewing page{}", page - 1),
+            0 => "signed in".to_owned(),
+            1 => "signed out".to_owned(),
+            page => format!("opened page {}", page - 1),
         };
         let mut lines = format!("{head} INFO in event-simulator: USER{user} {event}\n");
         for (_, words) in WARNINGS.iter().filter(|(every, _)| second % every == 0) {

@@ -29,7 +29,7 @@ fn page(container: &Spec, path: &str) -> String {
     let any = container.hostname.bytes().map(usize::from).sum::<usize>() % COLORS.len();
     let (_, code) = COLORS.iter().find(|(name, _)| Some(*name) == chosen).unwrap_or(&COLORS[any]);
     format!(
-        "<!doctype html>\n<title>Hello from Flask</title>\n<body style=\"background: {code};\"></body>\n<h1>Hello from {}!</h1>\n",
+        "<!doctype html>\n<title>Color</title>\n<body style=\"background: {code};\"></body>\n<h1>This page comes from {}</h1>\n",
         container.hostname
     )
 }
