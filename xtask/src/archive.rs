@@ -54,8 +54,8 @@ pub fn program(profile: &str, target: &str) -> Result<PathBuf, String> {
     program.ok_or_else(|| "cargo built no program".to_string())
 }
 
-/// Writes the archive: the program in `bin`, and the site in `share`, where `kubarium serve` expects it. The same files
-/// give the same bytes.
+/// Writes the archive: the program in `bin`, the site in `share`, where `kubarium serve` expects it, and the licence
+/// with its notices. The same files give the same bytes.
 pub fn write(out: &Path, name: &str, program: &Path, site: &Path) -> Result<(), String> {
     let read = |path: &Path| std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()));
     let mut files = Vec::new();
@@ -69,6 +69,9 @@ pub fn write(out: &Path, name: &str, program: &Path, site: &Path) -> Result<(), 
     let mut entries = vec![Entry::new(format!("{name}/bin/{binary}"), EXECUTABLE, read(program)?)];
     let entry = |(file, content)| Entry::new(format!("{name}/share/kubarium/site/{file}"), PLAIN, content);
     entries.extend(files.into_iter().map(entry));
+    for file in ["LICENSE", "NOTICE"] {
+        entries.push(Entry::new(format!("{name}/{file}"), PLAIN, read(&sh::root().join(file))?));
+    }
     let say = |error: std::io::Error| format!("{}: {error}", out.display());
     if let Some(folder) = out.parent() {
         std::fs::create_dir_all(folder).map_err(say)?;
@@ -106,7 +109,8 @@ mod tests {
         let told: Vec<_> = entries.iter().map(|entry| (entry.name.as_str(), entry.mode == 0o755)).collect();
         let site = |file: &str| format!("kubarium-1/share/kubarium/site/{file}");
         let (index, note, list) = (site("index.html"), site("notes/a.html"), site("_files"));
-        assert_eq!(told, [("kubarium-1/bin/kubarium", true), (&index, false), (&note, false), (&list, false)]);
+        assert_eq!(told[..4], [("kubarium-1/bin/kubarium", true), (&index, false), (&note, false), (&list, false)]);
+        assert_eq!(told[4..], [("kubarium-1/LICENSE", false), ("kubarium-1/NOTICE", false)]);
         assert_eq!(entries[3].content, b"3 index.html\n1 notes/a.html\n");
     }
 }

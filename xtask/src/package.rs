@@ -11,13 +11,14 @@ use crate::site::{self, Build};
 use crate::{setup, sh};
 
 /// The files in the package besides the site, by their paths in the project.
-const SOURCES: [(&str, &str); 6] = [
+const SOURCES: [(&str, &str); 7] = [
     ("npm/bin/kubarium.js", "bin/kubarium.js"),
     ("npm/lib/copy.js", "lib/copy.js"),
     ("npm/lib/main.js", "lib/main.js"),
     ("npm/lib/server.js", "lib/server.js"),
     ("docs/embed.md", "README.md"),
     ("LICENSE", "LICENSE"),
+    ("NOTICE", "NOTICE"),
 ];
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
@@ -111,8 +112,12 @@ mod tests {
         assert_eq!(manifest["version"], env!("CARGO_PKG_VERSION"));
         let command = manifest["bin"]["kubarium"].as_str();
         assert!(SOURCES.iter().any(|(_, to)| Some(*to) == command), "{command:?}");
-        for (from, _) in SOURCES {
+        // npm packs the listed files, and the README and the licence by itself.
+        let listed = manifest["files"].as_array().unwrap();
+        for (from, to) in SOURCES {
             assert!(sh::root().join(from).is_file(), "{from}");
+            let top = to.split('/').next().unwrap();
+            assert!(["README.md", "LICENSE"].contains(&top) || listed.contains(&json!(top)), "{to}");
         }
     }
 }

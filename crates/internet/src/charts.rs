@@ -1,4 +1,4 @@
-//! Chart repositories, with charts of this project that install the same programs as the published ones.
+//! Chart repositories, with short charts that follow the published ones in their names, values and programs.
 
 use json::{Value, json};
 

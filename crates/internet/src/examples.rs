@@ -1,5 +1,5 @@
-//! The example files of the Kubernetes documentation, by their paths below `https://k8s.io/examples/`. Names, images
-//! and ports are those of the documentation (The Kubernetes Authors, CC BY 4.0); the files are rewritten and shorter.
+//! The example files of the Kubernetes documentation, by their paths below `https://k8s.io/examples/`. They are
+//! shortened adaptations of the originals (The Kubernetes Authors, CC BY 4.0; see `NOTICE`).
 //!
 //! A file begins with `==> PATH`. If it is similar to another one, it is written as `==> PATH = OTHER`, followed by
 //! replacements in the form `old -> new`.

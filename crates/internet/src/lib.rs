@@ -1,5 +1,6 @@
-//! External web servers. They serve files of this project, which have the same function as the published ones that
-//! people install and download. All other names cannot be resolved, as on a machine without a network.
+//! External web servers. They serve shortened adaptations of the examples, manifests and charts that people install
+//! and download; the project's `NOTICE` credits the originals. All other names cannot be resolved, as on a machine
+//! without a network.
 
 #![forbid(unsafe_code)]
 

@@ -1,4 +1,5 @@
-//! Manifests that are commonly installed by `kubectl apply -f URL`.
+//! Manifests that are commonly installed by `kubectl apply -f URL`. Each one is a shortened adaptation of the manifest
+//! that its project publishes (see `NOTICE`).
 
 /// A network plugin that does not enforce NetworkPolicies.
 pub const FLANNEL: &str = include_str!("manifests/flannel.yaml");

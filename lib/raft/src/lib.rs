@@ -1,12 +1,13 @@
-//! Raft consensus, compatible with etcd's raft library, without a clock and without I/O.
+//! Raft consensus without a clock and without I/O: a port of etcd's Raft library from Go.
 //!
 //! A [`RawNode`] is one member of a group. Its inputs are time ([`tick`](RawNode::tick)), messages
 //! ([`step`](RawNode::step)) and requests of its application ([`propose`](RawNode::propose) and similar methods); its
 //! output is a [`Ready`] that lists what to store, send and apply. It does nothing by itself, so the same calls always
 //! have the same effects.
 //!
-//! The rules, the names and the log lines are those of etcd's raft library (<https://github.com/etcd-io/raft>). Comments
-//! of the form "etcd: raft/log.go" name the place a rule comes from.
+//! The code follows the original function by function, with its rules, names and log lines
+//! (<https://github.com/etcd-io/raft>, Copyright The etcd Authors, Apache-2.0; see the project's `NOTICE`). Comments of
+//! the form "etcd: raft/log.go" name the place a rule comes from.
 #![forbid(unsafe_code)]
 
 mod conf_change;
