@@ -1,5 +1,7 @@
-//! Compares help texts by content: headings, usage lines, commands, and flags with their types and defaults, in order.
-//! The sentences are the project's own.
+//! Compares help texts by content: headings, usage lines, commands, flags and errors, in order.
+//!
+//! Descriptions are not compared, because the simulation's are the project's own. So a recording gives the same result
+//! whether it is complete or reduced to the compared lines, like those in `tests/conformance/recordings`.
 
 /// A line of a help text that is compared.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -8,6 +10,8 @@ enum Offer<'a> {
     Usage(&'a str),
     Command(&'a str),
     Flag(&'a str),
+    /// The mistake that made the program print its help.
+    Error(&'a str),
 }
 
 /// The headings of help texts. A filter such as `head` can leave only one of them.
@@ -49,6 +53,10 @@ fn offers(text: &str) -> Vec<Offer<'_>> {
             offers.push(Offer::Heading(line));
             continue;
         }
+        if line.starts_with("Error: ") {
+            offers.push(Offer::Error(line));
+            continue;
+        }
         let (body, indented) = (line.trim(), line.starts_with([' ', '\t']));
         if body.is_empty() || (whole && !indented) {
             continue;
@@ -56,7 +64,7 @@ fn offers(text: &str) -> Vec<Offer<'_>> {
         let first = first_column(body);
         if first.starts_with("--") || (first.starts_with('-') && first.contains(", --")) {
             offers.push(Offer::Flag(first));
-        } else if section.to_uppercase().ends_with("COMMANDS:") || !whole {
+        } else if section.to_uppercase().contains("COMMANDS") || !whole {
             offers.push(Offer::Command(first));
         } else if matches!(section, "USAGE:" | "Usage:" | "VERSION:" | "API VERSION:") {
             offers.push(Offer::Usage(body));
@@ -69,7 +77,7 @@ fn offers(text: &str) -> Vec<Offer<'_>> {
 fn is_heading(line: &str) -> bool {
     line.strip_suffix(':').is_some_and(|words| {
         words.starts_with(|c: char| c.is_ascii_uppercase())
-            && words.chars().all(|c| c.is_ascii_alphabetic() || c == ' ')
+            && words.chars().all(|c| c.is_ascii_alphabetic() || " ()".contains(c))
     })
 }
 
@@ -107,6 +115,21 @@ mod tests {
                 "missing: Heading(\"NAME:\"), Heading(\"USAGE:\"), Usage(\"etcdctl get [flags]\"), Heading(\"OPTIONS:\"), Flag(\"--limit=0\"), Flag(\"-w, --write-out=\\\"simple\\\"\"); extra: ",
             ),
         );
+    }
+
+    #[test]
+    fn a_reduced_recording_offers_the_same_as_a_complete_one() {
+        let reduced = "NAME:\n\tget\n\nUSAGE:\n\tetcdctl get [flags]\n\nOPTIONS:\n      --limit=0\n  -w, --write-out=\"simple\"\n";
+        assert_eq!(offers(reduced), offers(RECORDED));
+        assert!(compare(reduced, &RECORDED.replace("--limit", "--most")).is_err());
+    }
+
+    #[test]
+    fn grouped_commands_and_errors_are_compared() {
+        let reduced = "Error: no name\nBasic Commands (Beginner):\n  run\n\nUsage:\n  kubectl\n";
+        assert_eq!(compare(reduced, &reduced.replace("run", "run   Starts a pod")), Ok(()));
+        assert!(compare(reduced, &reduced.replace("run", "start")).is_err());
+        assert!(compare(reduced, &reduced.replace("no name", "no image")).is_err());
     }
 
     #[test]
