@@ -1,6 +1,6 @@
 //! `cargo xtask`: setup, serving, testing and building, with one file per subcommand.
 //!
-//! The two commands a newcomer needs are `cargo xtask serve` and `cargo xtask test`; both do all the required setup.
+//! A newcomer needs three commands: `serve`, `check` and `test`. Each one does the setup that it requires.
 
 #![forbid(unsafe_code)]
 
@@ -28,8 +28,12 @@ mod pages;
 mod postbuild;
 mod prerender;
 mod processor;
+mod raft_scenarios;
+mod real_etcd;
 mod rest;
 mod schedule;
+mod screenshot;
+mod scripts;
 mod serve;
 mod setup;
 mod sh;
@@ -51,10 +55,12 @@ usage: cargo xtask COMMAND
   serve [--port N] [--release] [--base /x/]
                                          set up, build the site, serve it on http://127.0.0.1:8080; with --release
                                          as it is shipped: smaller and faster, and much longer to build
-  test                                   set up and run every check there is
+  check                                  the quick check: format, Clippy, tidy and the native tests; needs only Rust
+  test [STEP...]                         the whole check, with the site in a browser; `test help` lists its steps
   dist [--base /x/] [--out DIR]          build the folder to put on any static host; under any path with --base ./
   archive [--out FILE] [--target TRIPLE] build an archive with the program and the site: unpack, start bin/kubarium
   package [--dev] [--out DIR]            build the npm package; with --dev quickly, for trying it
+  screenshot                             take docs/screenshot.png from dist/, which is built if it is missing
   size                                   compare the built folder with the size budgets
   tidy                                   the rules of the house: floors, file sizes, banned words, licences
   codegen --release 1.36 --openapi PATH [--only PLURAL]
@@ -68,6 +74,7 @@ usage: cargo xtask COMMAND
                                          three nodes, an hour of them, 1,000 pods on 100 nodes, and as many as asked
   labs [NAME...]                         prove the labs: unsolved at first, solved by their own solutions
   conformance DIR [--answers OUT]        replay a folder of recorded cases
+  raft-scenarios DIR                     run the scenarios in a clone of etcd's Raft library against lib/raft
   fuzz [--runs N] [--from SEED] [TARGET...]
                                          damaged inputs for everything that reads what comes from outside
   mutants [--sample N] [--seed N] [--since COMMIT] [--skip TEST] [PATH...]
@@ -81,10 +88,12 @@ fn main() -> ExitCode {
     let rest: Vec<String> = words.collect();
     let result = match command.as_str() {
         "serve" => serve::main(rest),
+        "check" => test::quick(rest),
         "test" => test::main(rest),
         "dist" => dist::main(rest),
         "archive" => archive::main(rest),
         "package" => package::main(rest),
+        "screenshot" => screenshot::main(rest),
         "size" => size::main(rest),
         "tidy" => tidy::main(rest),
         "codegen" => codegen::main(rest),
@@ -93,6 +102,7 @@ fn main() -> ExitCode {
         "bench" => bench::main(rest),
         "labs" => labs::main(rest),
         "conformance" => conformance::main(rest),
+        "raft-scenarios" => raft_scenarios::main(rest),
         "chaos" => chaos::main(rest),
         "fuzz" => fuzz::main(rest),
         "mutants" => mutants::main(rest),

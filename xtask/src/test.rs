@@ -1,4 +1,5 @@
-//! `cargo xtask test`: runs the setup and all checks, and prints a table of the steps and a summary.
+//! `cargo xtask test`: runs the setup and all checks, and prints a table of the steps and a summary. `cargo xtask check`
+//! runs the steps that need only Rust.
 //!
 //! A failing step does not stop the following ones, unless they need its output, so one run shows everything that has
 //! to be fixed.
@@ -9,18 +10,21 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::args::Args;
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::site::{self, Build};
-use crate::{install, mutants, package, postbuild, setup, sh, size, storm, tidy, worker};
+use crate::{install, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 19] = [
+static STEPS: [Step; 20] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),
+    step(Lane::Code, "scripts", &[], scripts::step, "types and lints of JavaScript and TypeScript"),
     step(Lane::Code, "clippy", &[], clippy, "no warning from the compiler or Clippy"),
     step(Lane::Code, "tests", &[], tests, "the tests of all crates"),
+    step(Lane::Code, "real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
     step(Lane::Code, "labs", &[], labs, "each lab is solved by its solution, and only by it"),
     step(Lane::Code, "storms", &[], storms, "random faults against etcd find planted bugs, and no others"),
     step(Lane::Code, "tidy", &[], house_rules, "the rules of this repository"),
@@ -40,12 +44,14 @@ static STEPS: [Step; 19] = [
     step(Lane::Site, "package", &["build", "chromium"], npm_package, "the npm package in a project of its own"),
     step(Lane::Last, "stutter", &["build", "chromium"], stutter, "browser tests that measure time"),
     step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores for the site"),
-    step(Lane::Last, "mutants", &[], changed_lines, "the tests notice mistakes in the lines that you changed"),
 ];
+
+/// The steps of `cargo xtask check`. None of them needs Node, a browser or a system package.
+const QUICK: [&str; 4] = ["format", "clippy", "tests", "tidy"];
 
 /// All packages except xtask. Cargo unifies the features of the packages in one build, so with xtask, the libraries
 /// that it uses would be compiled again.
-const WORKSPACE: [&str; 4] = ["--workspace", "--exclude", "xtask", "--locked"];
+pub const WORKSPACE: [&str; 4] = ["--workspace", "--exclude", "xtask", "--locked"];
 
 /// Runs all steps, or only the given ones; `help` lists them.
 pub fn main(words: Vec<String>) -> Result<(), String> {
@@ -57,8 +63,15 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
     schedule::main(&STEPS, &words)
 }
 
+/// `cargo xtask check`
+pub fn quick(words: Vec<String>) -> Result<(), String> {
+    Args::new(words).finish()?;
+    setup::for_code()?;
+    schedule::main(&STEPS, &QUICK.map(str::to_owned))
+}
+
 /// The outcome of a step that is a single command.
-fn one(result: Result<(), String>) -> Result<Outcome, String> {
+pub fn one(result: Result<(), String>) -> Result<Outcome, String> {
     result.map(|()| Outcome::Done(Tally { passed: 1, ..Tally::default() }))
 }
 
@@ -83,8 +96,7 @@ fn clippy() -> Result<Outcome, String> {
 fn tests() -> Result<Outcome, String> {
     let mut tally = Tally::default();
     let mut broken = None;
-    // The ignored tests of xtask need Node.
-    for packages in [&WORKSPACE[..], &["--package", "xtask", "--locked", "--", "--include-ignored"]] {
+    for packages in [&WORKSPACE[..], &["--package", "xtask", "--locked"]] {
         let before = tally.failures.len();
         let result = sh::run_lines(sh::cargo().args(["test", "--no-fail-fast"]).args(packages), |line| {
             add_test(&mut tally, line)
@@ -130,10 +142,6 @@ fn built(folder: &str) -> PathBuf {
 
 fn storms() -> Result<Outcome, String> {
     one(storm::test())
-}
-
-fn changed_lines() -> Result<Outcome, String> {
-    mutants::test()?.map_or_else(|| one(Ok(())), |reason| Ok(Outcome::Skipped(reason.to_string())))
 }
 
 /// Replays sessions natively and with the shipped worker in Chromium. Both must send the same bytes to the page.
@@ -289,7 +297,7 @@ fn lighthouse() -> Result<Outcome, String> {
 }
 
 /// A script in `tests/browser` that opens the built site in Chromium.
-fn browser_script(name: &str) -> Result<Command, String> {
+pub fn browser_script(name: &str) -> Result<Command, String> {
     let mut node = sh::command("node");
     node.arg(name).current_dir(sh::root().join("tests/browser"));
     node.env("KUBARIUM_URL", served(&site::dist_dir(), "/")?).env("CHROMIUM", chromium()?);
@@ -298,7 +306,7 @@ fn browser_script(name: &str) -> Result<Command, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Lane, STEPS, Tally, add_test, playwright_tally};
+    use super::{Lane, QUICK, STEPS, Tally, add_test, playwright_tally};
 
     #[test]
     fn steps_only_need_earlier_steps() {
@@ -309,6 +317,14 @@ mod tests {
                 let is_later = step.lane == Lane::First || needed.lane == Lane::Last;
                 assert!(step.lane == needed.lane || !is_later, "{} runs before {name}", step.name);
             }
+        }
+    }
+
+    #[test]
+    fn the_quick_check_needs_no_setup_and_no_site() {
+        for name in QUICK {
+            let step = STEPS.iter().find(|step| step.name == name).unwrap_or_else(|| panic!("no step {name}"));
+            assert!(step.lane == Lane::Code && step.needs.is_empty(), "{name}");
         }
     }
 

@@ -81,9 +81,14 @@ pub fn for_code() -> Result<(), String> {
     part("rustfmt, clippy", components::ensure)
 }
 
+/// Installs the npm packages that check and run the scripts.
+pub fn for_scripts() -> Result<(), String> {
+    part("npm packages", node::for_tests)
+}
+
 /// Installs what the browser tests need in addition.
 pub fn for_browsers() -> Result<(), String> {
-    part("browser tests", node::for_tests)?;
+    for_scripts()?;
     part("chromium", chromium::ensure)
 }
 

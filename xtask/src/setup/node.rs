@@ -1,5 +1,5 @@
 //! Node, and the packages from its registry in the versions of the lock files: wasm-opt in `xtask`, for the shipped
-//! site; Playwright, axe and Lighthouse in `tests/browser`, for the tests.
+//! site; Playwright, axe, Lighthouse, TypeScript and oxlint in `tests/browser`, for the tests.
 
 use std::path::Path;
 

@@ -1,5 +1,5 @@
-//! The same requests must give the same answers with Debian's real etcd and with the simulated one. If `etcd-server`
-//! and `etcd-client` are not installed, the tests print a note and compare nothing.
+//! The same requests must give the same answers with Debian's real etcd and with the simulated one. These tests need
+//! the packages `etcd-server` and `etcd-client`, so they only run by name: `cargo xtask test real-etcd`.
 
 #![forbid(unsafe_code)]
 
@@ -12,13 +12,9 @@ use arms::{Arm, Ours, Real};
 /// The scripts: `== NAME`, with `, 3 members` for a cluster of three, followed by the lines to type.
 const SCRIPTS: &str = include_str!("scripts.txt");
 
-/// The installed release; `None`, with a note on standard output, if there is none.
-fn release_or_skip() -> Option<String> {
-    let release = arms::release();
-    if release.is_none() {
-        println!("skipped: no real etcd on this machine (`apt-get install etcd-server etcd-client` brings it)");
-    }
-    release
+/// The installed release.
+fn release() -> String {
+    arms::release().expect("etcd and etcdctl on PATH (`apt-get install etcd-server etcd-client`)")
 }
 
 /// Runs the lines of a script on both clusters, and returns the differences in readable form.
@@ -37,7 +33,7 @@ fn differences(lines: &[&str], real: &mut dyn Arm, ours: &mut dyn Arm) -> Vec<St
 
 #[test]
 fn scripts_print_the_same_as_with_a_real_etcd() {
-    let Some(release) = release_or_skip() else { return };
+    let release = release();
     let mut found = Vec::new();
     for script in SCRIPTS.split("== ").skip(1) {
         let mut lines = script.lines();
@@ -53,7 +49,7 @@ fn scripts_print_the_same_as_with_a_real_etcd() {
 /// `KUBARIUM_PARITY_REQUESTS` sets the number of requests, `KUBARIUM_PARITY_SEED` the seed.
 #[test]
 fn random_requests_get_the_same_responses_as_from_a_real_etcd() {
-    let Some(release) = release_or_skip() else { return };
+    let release = release();
     let number =
         |name: &str, default: u64| std::env::var(name).ok().and_then(|text| text.parse().ok()).unwrap_or(default);
     let (seed, count) = (number("KUBARIUM_PARITY_SEED", 1), number("KUBARIUM_PARITY_REQUESTS", 400));

@@ -1,0 +1,26 @@
+//! The step `scripts`: checks the types of every JavaScript and TypeScript file in the repository, and lints them.
+//!
+//! `tsconfig.json` and `oxlint.json` in `tests/browser` list the exceptions by name, so a new file is always checked.
+
+use crate::schedule::{Outcome, Tally};
+use crate::{setup, sh};
+
+/// Each tool with its arguments.
+const TOOLS: [(&str, &[&str]); 2] = [
+    ("tsc", &["--noEmit", "--project", "tests/browser"]),
+    ("oxlint", &["--deny-warnings", "--config", "tests/browser/oxlint.json"]),
+];
+
+pub fn step() -> Result<Outcome, String> {
+    setup::for_scripts()?;
+    let mut tally = Tally::default();
+    for (tool, words) in TOOLS {
+        // With its full path, because another version may come first in PATH.
+        let pinned = sh::root().join("tests/browser/node_modules/.bin").join(tool);
+        match sh::run(sh::command(pinned).args(words)) {
+            Ok(()) => tally.passed += 1,
+            Err(error) => tally.failures.push(error),
+        }
+    }
+    Ok(Outcome::Done(tally))
+}
