@@ -15,7 +15,7 @@ enum May {
 /// The crates in `lib/`, which know nothing of Kubarium.
 const LIBRARIES: May = May::Only(&["calendar", "editor", "json", "shared-bytes", "sorted", "tar"]);
 /// The cluster reaches the machines through `machine-api` and `container-api`, because they are in another wasm module.
-const ETCD: May = May::Except(&["cmd-", "images", "internet", "machine", "program", "shell"]);
+const CLUSTER: May = May::Except(&["cmd-", "images", "internet", "machine", "program", "shell"]);
 /// Programs are clients of the cluster.
 const PROGRAMS: May =
     May::Except(&["kube-apiserver", "kube-controllers", "kube-node", "kube-runtime", "kube-scheduler"]);
@@ -25,17 +25,17 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["calendar", "editor", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"], LIBRARIES)],
     &[(&["certificate", "go-compat", "net", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
     &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES)],
-    &[(&["container-api", "machine-api"], ETCD)],
-    &[(&["kube-runtime"], ETCD), (&["program"], PROGRAMS)],
+    &[(&["container-api", "machine-api"], CLUSTER)],
+    &[(&["kube-runtime"], CLUSTER), (&["program"], PROGRAMS)],
     &[
-        (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler"], ETCD),
+        (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler"], CLUSTER),
         (&["cmd-etcd", "cmd-kubectl", "cmd-linux", "cmd-openssl", "images"], PROGRAMS),
     ],
     &[(&["cmd-helm", "cmd-kubeadm"], PROGRAMS)],
     &[(&["internet"], PROGRAMS)],
     &[(&["machine"], PROGRAMS)],
-    &[(&["kube-cluster"], ETCD)],
-    &[(&["world"], ETCD)],
+    &[(&["kube-cluster"], CLUSTER)],
+    &[(&["world"], CLUSTER)],
     &[
         (&["wasm-cluster"], May::Only(&["machine-api", "protocol", "wasm-alloc", "world"])),
         (&["wasm-machine"], May::Only(&["cmd-", "internet", "machine", "machine-api", "program", "shell"])),
