@@ -1,17 +1,18 @@
 //! `etcdctl completion` and `etcdutl completion`: scripts with which shells complete the names of subcommands. The
 //! console has its own completion, so sourcing a script there has no effect.
 
-use crate::flags::{CommandSpec, children};
+use crate::flags::{Command, version};
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 
-pub static COMPLETION: CommandSpec = CommandSpec::leaf(
-    "completion [bash|zsh|fish|powershell]",
+pub static COMPLETION: Command = Command::leaf(
+    "completion",
+    "[bash|zsh|fish|powershell]",
     "Writes a script by which a shell completes command lines",
     &[],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
-.since_3_6();
+.since(3, 6);
 
 /// The scripts by shell. `%name%` is the program, `%words%` its subcommands.
 const SCRIPTS: [(&str, &str); 4] = [
@@ -57,11 +58,11 @@ async fn run(invocation: Invocation) -> Result<(), Exit> {
     };
     let Some(root) = invocation.chain.first().copied() else { return Ok(()) };
     let Some((_, script)) = SCRIPTS.iter().find(|(known, _)| known == shell) else {
-        let why = format!("invalid argument {} for \"{} completion\"", go_compat::quote(shell), root.name());
+        let why = format!("invalid argument {} for \"{} completion\"", go_compat::quote(shell), root.name);
         return Err(Exit::error(why));
     };
-    let below = children(root, true, &invocation.release).filter(|command| command.deprecated.is_none());
-    let words: Vec<&str> = below.map(CommandSpec::name).collect();
-    invocation.println(script.replace("%name%", root.name()).replace("%words%", &words.join(" ")));
+    let below = root.children_in(version(&invocation.release)).filter(|command| command.deprecated.is_empty());
+    let words: Vec<&str> = below.map(|command| command.name).collect();
+    invocation.println(script.replace("%name%", root.name).replace("%words%", &words.join(" ")));
     Ok(())
 }

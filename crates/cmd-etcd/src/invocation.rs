@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use shell::Process;
 
-use crate::flags::{CommandSpec, FlagSet, Resolution, Tool, UsageError, UsageStyle};
+use crate::flags::{Command, Flags, Resolution, Tool, UsageError, UsageStyle};
 
 use program::Release;
 use program::transport::{LocalBoxFuture, Transport};
@@ -61,11 +61,11 @@ impl Exit {
 pub struct Invocation {
     pub process: Rc<Process>,
     pub transport: Rc<dyn Transport>,
-    pub flags: FlagSet,
+    pub flags: Flags,
     /// The release of the program.
     pub release: Release,
     /// The path of the command, beginning with the program.
-    pub chain: Vec<&'static CommandSpec>,
+    pub chain: Vec<&'static Command>,
 }
 
 impl Invocation {
@@ -124,8 +124,8 @@ pub async fn run_tool(tool: &Tool, process: Process, transport: Rc<dyn Transport
 async fn run_command(invocation: Invocation) -> i32 {
     let Some((command, run)) = invocation.chain.last().and_then(|c| Some((*c, c.run?))) else { return code::ERROR };
     let process = invocation.process.clone();
-    if let Some(instead) = command.deprecated {
-        let name = go_compat::quote(command.name());
+    if !command.deprecated.is_empty() {
+        let (name, instead) = (go_compat::quote(command.name), command.deprecated);
         process.eprint(format!("Command {name} is deprecated, {instead}\n"));
     }
     let result = run(invocation).await;
@@ -141,7 +141,7 @@ fn conclude(process: &Process, result: Result<(), Exit>) -> i32 {
     exit.code
 }
 
-/// Both cobra and the tool itself print the error, so it appears twice. etcdctl no longer does this since 3.6.
+/// Both cobra and the tool itself print the error, so it appears twice. etcdctl 3.6 prints it once.
 fn report_usage_error(tool: &Tool, process: &Process, error: UsageError) {
     let says_twice = !(tool.release.is_3_6() && tool.style == UsageStyle::Etcdctl);
     let again = |message: &str| {
@@ -151,7 +151,7 @@ fn report_usage_error(tool: &Tool, process: &Process, error: UsageError) {
     };
     match error {
         UsageError::UnknownCommand { message } => {
-            let name = tool.root.name();
+            let name = tool.root.name;
             process.eprint(format!("Error: {message}\nRun '{name} --help' for usage.\n"));
             again(&message);
         }

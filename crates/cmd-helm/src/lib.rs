@@ -25,7 +25,7 @@ use shell::{Candidate, LocalBoxFuture, Process};
 
 use cmd_kubectl::GLOBAL_FLAGS;
 use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Found, find, suggestions};
+use cmd_kubectl::cmdline::{Command, Found, find};
 use cmd_kubectl::failure::Failure;
 use program::Environment;
 use program::Tool;
@@ -63,7 +63,8 @@ static ROOT: Command = Command::group(
         &install::UPGRADE,
         &show::VERSION_COMMAND,
     ],
-);
+)
+.persistent(&GLOBAL_FLAGS);
 
 const INTRODUCTION: &str = "The Kubernetes package manager
 
@@ -93,7 +94,7 @@ pub static TOOLS: &[Tool] = &[
 
 /// Completes a command line.
 fn complete(words: &[String]) -> Vec<Candidate> {
-    cmd_kubectl::complete_of(&ROOT, &GLOBAL_FLAGS, words)
+    cmd_kubectl::complete_of(&ROOT, words)
 }
 
 async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
@@ -104,14 +105,14 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     };
     let words: Vec<String> = process.args.iter().skip(1).filter(|word| *word != "--debug").map(own).collect();
     let wants_help = words.first().is_some_and(|word| word == "help");
-    let found = find(&ROOT, &GLOBAL_FLAGS, &words[usize::from(wants_help)..]);
+    let found = find(&ROOT, &words[usize::from(wants_help)..]);
     let command = found.command();
-    let flags = match found.flags(&GLOBAL_FLAGS) {
+    let flags = match found.flags() {
         Ok(flags) => flags,
         Err(why) => return conclude(&process, Err(Failure::plain(why))),
     };
-    let Some(run) = command.run.filter(|_| !flags.wants_help && !wants_help) else {
-        return match found.word(&GLOBAL_FLAGS).filter(|_| !flags.wants_help && !wants_help) {
+    let Some(run) = command.run.filter(|_| !flags.wants_help() && !wants_help) else {
+        return match found.word().filter(|_| !flags.wants_help() && !wants_help) {
             Some(word) => unknown(&process, &found, word),
             None => {
                 process.stdout.put(help(&found));
@@ -125,15 +126,8 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
 }
 
 fn unknown(process: &Process, found: &Found, word: &str) -> i32 {
-    let path = found.path();
-    let close = suggestions(found.command(), word);
-    let close =
-        if close.is_empty() { String::new() } else { format!("\nDid you mean this?\n\t{}\n", close.join("\n\t")) };
-    let word = go_compat::quote(word);
-    process.eprint(format!(
-        "Error: unknown command {word} for {}\n{close}Run '{path} --help' for usage.\n",
-        go_compat::quote(&path)
-    ));
+    let (message, path) = (found.unknown_command(word), found.path());
+    process.eprint(format!("Error: {}\nRun '{path} --help' for usage.\n", message.trim_end()));
     1
 }
 

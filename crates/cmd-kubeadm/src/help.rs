@@ -62,13 +62,7 @@ fn flags(mut known: Vec<&Flag>, with_help: bool) -> String {
     known.sort_by_key(|flag| flag.name);
     let left = |flag: &Flag| {
         let short = flag.short.map_or("    ".to_owned(), |short| format!("-{short}, "));
-        let kind = match flag.kind {
-            Kind::Bool => "",
-            Kind::Int => " int",
-            Kind::Text => " string",
-            Kind::List | Kind::Array => " strings",
-            Kind::Duration => " duration",
-        };
+        let kind = flag.kind.placeholder().map(|word| format!(" {word}")).unwrap_or_default();
         format!("{short}--{}{kind}", flag.name)
     };
     let width = known.iter().map(|flag| left(flag).len()).max().unwrap_or(0);

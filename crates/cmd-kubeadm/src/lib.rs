@@ -66,8 +66,8 @@ static ROOT: Command = Command::group(
         &version::VERSION_COMMAND,
     ],
 )
-.long(help::BANNER)
-.help_on_stdout();
+.persistent(&GLOBAL_FLAGS)
+.long(help::BANNER);
 
 /// The tools of this crate.
 pub static TOOLS: &[Tool] = &[Tool::new(&["kubeadm"], run).completing(|words, _| complete(words)).on_nodes()];
@@ -86,13 +86,13 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     let words = process.args.get(1..).unwrap_or_default();
     let words = if words.first().is_some_and(|word| word == "help") { &words[1..] } else { words };
     let asks_for_help = words.len() + 1 < process.args.len();
-    let found = find(&ROOT, &GLOBAL_FLAGS, words);
+    let found = find(&ROOT, words);
     let command = found.command();
-    let flags = match found.flags(&GLOBAL_FLAGS) {
+    let flags = match found.flags() {
         Ok(flags) => flags,
         Err(why) => return conclude(&process, Err(Failure::plain(why))),
     };
-    if flags.wants_help || asks_for_help {
+    if flags.wants_help() || asks_for_help {
         process.stdout.put(help::help(&found));
         return 0;
     }
@@ -106,7 +106,7 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
 
 /// Handles a group of commands without a subcommand or with an unknown one (`cmdutil.SubCmdRun`).
 fn unrunnable(process: &Process, found: &Found) -> i32 {
-    let (word, name) = (found.word(&GLOBAL_FLAGS), found.command().name);
+    let (word, name) = (found.word(), found.command().name);
     let is_root = found.chain.len() == 1;
     let words = match word {
         None if is_root => {
@@ -143,5 +143,5 @@ fn invalid(cli: &Cli, words: impl std::fmt::Display) -> Failure {
 
 /// Completes a command line.
 fn complete(words: &[String]) -> Vec<Candidate> {
-    cmd_kubectl::complete_of(&ROOT, &GLOBAL_FLAGS, words)
+    cmd_kubectl::complete_of(&ROOT, words)
 }

@@ -1,6 +1,5 @@
 //! Completes the arguments of commands. The names of objects come from the cluster ([`machine_api::Named`]).
 
-use crate::GLOBAL_FLAGS;
 use crate::cmdline::Found;
 use machine_api::Named;
 use shell::Candidate;
@@ -26,9 +25,9 @@ pub fn complete(found: &Found, before: &[String], word: &str) -> Vec<Candidate> 
     match before.last().map(String::as_str) {
         Some("-n" | "--namespace") => return named("namespaces", "", "", word),
         Some(flag @ ("-c" | "--container")) => {
-            let words: Vec<String> = found.rest.iter().filter(|word| *word != flag).cloned().collect();
-            let chain = found.chain.clone();
-            let Ok(flags) = (Found { chain, rest: words }).flags(&GLOBAL_FLAGS) else { return Vec::new() };
+            let mut found = found.clone();
+            found.rest.retain(|word| word != flag);
+            let Ok(flags) = found.flags() else { return Vec::new() };
             let pod = flags.args.first().map_or("", |pod| pod.trim_start_matches("pods/").trim_start_matches("pod/"));
             return named(&format!("pods/{pod}"), flags.text("namespace"), "", word);
         }
@@ -44,7 +43,7 @@ pub fn complete(found: &Found, before: &[String], word: &str) -> Vec<Candidate> 
         _ => {}
     }
     // Incomplete flags say nothing about names.
-    let Ok(flags) = found.flags(&GLOBAL_FLAGS) else { return Vec::new() };
+    let Ok(flags) = found.flags() else { return Vec::new() };
     if flags.dash.is_some() {
         return Vec::new();
     }

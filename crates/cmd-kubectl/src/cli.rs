@@ -115,7 +115,7 @@ impl Cli {
             return Err(Failure::Words(LOCAL.to_owned()));
         }
         let rehearses = self.command.name == "diff" || DryRun::of(self)? != DryRun::No;
-        let flags = self.flags.global(&GLOBAL_FLAGS);
+        let flags = self.flags.only(&GLOBAL_FLAGS);
         let config = KubeConfig::of_client(&self.process, &flags)?;
         self.log(&config, &flags);
         let session = Session::new(&config, &flags, &self.process)?.authenticated(&self.process).await?;
@@ -167,7 +167,7 @@ impl Cli {
     /// # Errors
     /// If the configuration is invalid.
     pub fn namespace(&self) -> Result<String, Failure> {
-        let flags = self.flags.global(&GLOBAL_FLAGS);
+        let flags = self.flags.only(&GLOBAL_FLAGS);
         KubeConfig::of_client(&self.process, &flags)?.namespace(&flags)
     }
 

@@ -3,10 +3,10 @@
 use json::Value;
 use shell::Process;
 
+use crate::ROOT;
 use crate::cli::klog;
 use crate::cmdline::find;
 use crate::failure::Failure;
-use crate::{GLOBAL_FLAGS, ROOT};
 
 /// The command line after the preferences are applied.
 ///
@@ -16,7 +16,7 @@ pub fn applied(process: &Process) -> Result<Vec<String>, Failure> {
     let mut words = process.args.get(1..).unwrap_or_default().to_vec();
     let Some(preferences) = preferences(process, &words)? else { return Ok(words) };
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
-    let found = find(&ROOT, &GLOBAL_FLAGS, &words);
+    let found = find(&ROOT, &words);
     if found.chain.len() > 1 {
         // Upstream compares only names. The path identifies a single command.
         let path = found.path();
@@ -26,7 +26,7 @@ pub fn applied(process: &Process) -> Result<Vec<String>, Failure> {
         }
         return Ok(words);
     }
-    let Some(name) = found.word(&GLOBAL_FLAGS) else { return Ok(words) };
+    let Some(name) = found.word() else { return Ok(words) };
     let aliases = list(&preferences["aliases"]);
     let Some(alias) = aliases.iter().find(|alias| alias["name"] == name) else { return Ok(words) };
     let texts = |field: &str| -> Vec<String> {
@@ -43,7 +43,7 @@ pub fn applied(process: &Process) -> Result<Vec<String>, Failure> {
 
 /// Prepends flags that the command line does not contain.
 fn set(words: &mut Vec<String>, options: &[Value]) {
-    let given = find(&ROOT, &GLOBAL_FLAGS, words).flags(&GLOBAL_FLAGS);
+    let given = find(&ROOT, words).flags();
     let text = |option: &Value, field: &str| option[field].as_str().unwrap_or_default().to_owned();
     let missing = |option: &&Value| !given.as_ref().is_ok_and(|flags| flags.changed(&text(option, "name")));
     let flags = options.iter().filter(missing).map(|o| format!("--{}={}", text(o, "name"), text(o, "default")));
@@ -102,7 +102,7 @@ fn is_known(one: &&Value) -> bool {
 fn preferences(process: &Process, words: &[String]) -> Result<Option<Value>, Failure> {
     let Some((file, all)) = read(process, words)? else { return Ok(None) };
     if all.iter().all(Value::is_null) {
-        let verbosity = find(&ROOT, &GLOBAL_FLAGS, words).flags(&GLOBAL_FLAGS).map_or(0, |flags| flags.int("v"));
+        let verbosity = find(&ROOT, words).flags().map_or(0, |flags| flags.int("v"));
         if verbosity >= 5 {
             process.eprint(format!("{} marshal.go:99] kuberc: no preferences found in {file}\n", klog(process, 'I')));
         }

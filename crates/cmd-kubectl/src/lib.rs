@@ -29,7 +29,7 @@ use kube_api::quantity;
 use shell::{Candidate, LocalBoxFuture, Process};
 
 use cli::Cli;
-use cmdline::{Command, Flag, Kind, find, suggestions};
+use cmdline::{Command, Flag, Kind, find};
 use failure::Failure;
 use program::Tool;
 use program::transport::Transport;
@@ -97,33 +97,19 @@ fn run(process: Process, transport: Rc<dyn Transport>) -> LocalBoxFuture<'static
 
 /// Completes the words of a command line.
 fn complete(words: &[String]) -> Vec<Candidate> {
-    complete_of(&ROOT, &GLOBAL_FLAGS, words)
+    complete_of(&ROOT, words)
 }
 
-/// Completes the words of a command line for a program with these commands and flags.
-pub fn complete_of(root: &'static Command, global: &'static [Flag], words: &[String]) -> Vec<Candidate> {
+/// Completes the words of a command line for a program with these commands.
+pub fn complete_of(root: &'static Command, words: &[String]) -> Vec<Candidate> {
     let Some((last, before)) = words.split_last() else { return Vec::new() };
-    let found = find(root, global, before.get(1..).unwrap_or_default());
-    let command = found.command();
-    if last.starts_with('-') {
-        let known = command.flags.iter().copied().flatten().chain(global);
-        let flags = known.filter(|flag| flag.deprecated.is_empty()).map(|flag| {
-            let (text, complete) = match flag.bare {
-                Some(_) => (format!("--{}", flag.name), true),
-                None => (format!("--{}=", flag.name), false),
-            };
-            Candidate { text, help: flag.usage.to_owned(), complete }
-        });
-        return flags.filter(|candidate| candidate.text.starts_with(last)).collect();
+    let found = find(root, before.get(1..).unwrap_or_default());
+    let is_flag = last.starts_with('-');
+    let names = if is_flag { found.complete_flag(last) } else { found.complete_command(last) };
+    if names.is_empty() && !is_flag {
+        return arguments::complete(&found, before, last);
     }
-    let fits = |child: &&&'static Command| child.name.starts_with(last.as_str()) && !child.is_hidden();
-    let candidate = |child: &&'static Command| Candidate {
-        text: child.name.to_owned(),
-        help: child.short.to_owned(),
-        complete: true,
-    };
-    let children: Vec<Candidate> = command.children.iter().filter(fits).map(candidate).collect();
-    if children.is_empty() { arguments::complete(&found, before, last) } else { children }
+    names.into_iter().map(|it| Candidate { text: it.text, help: it.help.to_owned(), complete: it.complete }).collect()
 }
 
 async fn run_command(process: Rc<Process>, transport: Rc<dyn Transport>) -> i32 {
@@ -131,23 +117,23 @@ async fn run_command(process: Rc<Process>, transport: Rc<dyn Transport>) -> i32 
         Ok(words) => words,
         Err(failure) => return conclude(&process, Err(failure)),
     };
-    let found = find(&ROOT, &GLOBAL_FLAGS, &words);
+    let found = find(&ROOT, &words);
     if let Some(code) = plugin(&process, &found).await {
         return code;
     }
     let command = found.command();
     let path = found.path();
-    let flags = match found.flags(&GLOBAL_FLAGS) {
+    let flags = match found.flags() {
         Ok(flags) => flags,
         // The name of the command is checked first.
-        Err(_) if found.chain.len() == 1 && found.word(&GLOBAL_FLAGS).is_some() => return unrunnable(&process, &found),
+        Err(_) if found.chain.len() == 1 && found.word().is_some() => return unrunnable(&process, &found),
         Err(why) => {
             process.eprint(format!("error: {why}\nSee '{path} --help' for usage.\n"));
             return 1;
         }
     };
     // The root command takes subcommands but no arguments, with any flags (cobra: `legacyArgs`).
-    if flags.wants_help && (found.chain.len() > 1 || found.word(&GLOBAL_FLAGS).is_none()) {
+    if flags.wants_help() && (found.chain.len() > 1 || found.word().is_none()) {
         process.stdout.put(commands::help_text(&process, &found));
         return 0;
     }
@@ -175,7 +161,7 @@ async fn plugin(process: &Process, found: &cmdline::Found) -> Option<i32> {
     };
     if own == "kubectl"
         && let Some(flag) = found.rest.first().filter(|word| word.starts_with('-'))
-        && found.word(&GLOBAL_FLAGS).is_some()
+        && found.word().is_some()
     {
         process.eprint(format!("Error: flags cannot be placed before plugin name: {flag}\n"));
         return Some(1);
@@ -206,32 +192,28 @@ fn conclude(process: &Process, result: Result<(), Failure>) -> i32 {
     }
 }
 
+/// The groups that print their help to standard output if the subcommand is missing. The others use standard error.
+const HELP_ON_STDOUT: [&str; 2] = ["kubectl certificate", "kubectl rollout"];
+
 /// Handles a group of commands without a subcommand, or with an unknown one.
 fn unrunnable(process: &Process, found: &cmdline::Found) -> i32 {
     let path = found.path();
-    match found.word(&GLOBAL_FLAGS) {
+    match found.word() {
         None if found.chain.len() == 1 => {
             process.stdout.put(commands::help_text(process, found));
             0
         }
         None => {
             let text = commands::help_text(process, found);
-            if found.command().help_is_error {
-                process.eprint(text)
-            } else {
+            if HELP_ON_STDOUT.contains(&path.as_str()) {
                 process.stdout.put(text)
+            } else {
+                process.eprint(text)
             }
             1
         }
         Some(word) if found.chain.len() == 1 => {
-            let mut words =
-                format!("error: unknown command {} for {}\n", go_compat::quote(word), go_compat::quote(&path));
-            let close = suggestions(found.command(), word);
-            if !close.is_empty() {
-                words.push_str("\nDid you mean this?\n");
-                close.iter().for_each(|name| words.push_str(&format!("\t{name}\n")));
-            }
-            process.eprint(words);
+            process.eprint(format!("error: {}\n", found.unknown_command(word).trim_end()));
             1
         }
         Some(word) => {

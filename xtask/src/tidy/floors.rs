@@ -24,7 +24,7 @@ const PROGRAMS: May =
 const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["calendar", "editor", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"], LIBRARIES)],
     &[(&["certificate", "go-compat", "net", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
-    &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES)],
+    &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES), (&["cobra"], May::Only(&["go-compat"]))],
     &[(&["container-api", "machine-api"], CLUSTER)],
     &[(&["kube-runtime"], CLUSTER), (&["program"], PROGRAMS)],
     &[

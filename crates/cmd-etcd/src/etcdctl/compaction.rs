@@ -2,16 +2,17 @@
 
 use etcd::rpc::CompactionRequest;
 
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 
 use super::global::{command_context, connect};
 
-pub static COMPACTION: CommandSpec = CommandSpec::leaf(
-    "compaction [options] <revision>",
+pub static COMPACTION: Command = Command::leaf(
+    "compaction",
+    "[options] <revision>",
     "Forgets the history of keys up to a revision",
-    &[FlagSpec::switch("physical", "wait until the old revisions are gone from the database")],
+    &[&[Flag::switch("physical", "wait until the old revisions are gone from the database")]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );
 

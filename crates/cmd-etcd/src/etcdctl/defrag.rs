@@ -2,7 +2,7 @@
 
 use etcd::rpc::DefragmentRequest;
 
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 
 use crate::etcdutl;
 use crate::invocation::{Exit, Invocation, RunFuture, code};
@@ -10,13 +10,14 @@ use crate::invocation::{Exit, Invocation, RunFuture, code};
 use super::endpoint::endpoints_of_cluster;
 use super::global::{command_context, connect};
 
-pub static DEFRAG: CommandSpec = CommandSpec::leaf(
+pub static DEFRAG: Command = Command::leaf(
     "defrag",
+    "",
     "Gives freed space of the members' databases back",
-    &[FlagSpec::text("data-dir", "", "a data directory that no etcd is using, instead of running members").until_3_5()],
+    &[&[Flag::text("data-dir", "a data directory that no etcd is using, instead of running members").until(3, 5)]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
-.persistent(&[FlagSpec::switch("cluster", "every endpoint in the member list")]);
+.persistent(&[Flag::switch("cluster", "every endpoint in the member list")]);
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     if !invocation.flags.text("data-dir").is_empty() {

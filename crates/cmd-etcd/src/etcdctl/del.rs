@@ -3,22 +3,23 @@
 use etcd::rpc::DeleteRangeRequest;
 
 use crate::client::{from_key, prefix_end};
-use crate::flags::{CommandSpec, FlagSet, FlagSpec};
+use crate::flags::{Command, Flag, Flags};
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 use program::Release;
 
 use super::global::{command_context, connect, show};
 
-pub static DEL: CommandSpec = CommandSpec::leaf(
-    "del [options] <key> [range_end]",
+pub static DEL: Command = Command::leaf(
+    "del",
+    "[options] <key> [range_end]",
     "Deletes a key, or the keys of a range [key, range_end)",
-    &[
-        FlagSpec::switch("prefix", "every key that begins with the given one"),
-        FlagSpec::switch("prev-kv", "show what was deleted"),
-        FlagSpec::switch("from-key", "every key from the given one on, in byte order"),
-        FlagSpec::switch("range", "confirms that a range is meant").since_3_5(),
-    ],
+    &[&[
+        Flag::switch("prefix", "every key that begins with the given one"),
+        Flag::switch("prev-kv", "show what was deleted"),
+        Flag::switch("from-key", "every key from the given one on, in byte order"),
+        Flag::switch("range", "confirms that a range is meant").since(3, 5),
+    ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );
 
@@ -40,7 +41,7 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
 }
 
 /// The warning of a release about a range without `--range`.
-pub fn range_warning(flags: &FlagSet, release: &Release) -> Option<String> {
+pub fn range_warning(flags: &Flags, release: &Release) -> Option<String> {
     let [from, to, ..] = &flags.args[..] else { return None };
     if flags.bool("range") || release.is_3_4() {
         return None;
@@ -56,7 +57,7 @@ pub fn range_warning(flags: &FlagSet, release: &Release) -> Option<String> {
 }
 
 /// Builds the request from flags and arguments. `txn` uses it, too.
-pub fn delete_request(flags: &FlagSet) -> Result<DeleteRangeRequest, Exit> {
+pub fn delete_request(flags: &Flags) -> Result<DeleteRangeRequest, Exit> {
     let (key, end) = match &flags.args[..] {
         [key] => (key, None),
         [key, end] => (key, Some(end)),

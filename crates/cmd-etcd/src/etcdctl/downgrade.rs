@@ -2,33 +2,34 @@
 
 use etcd::rpc::{DowngradeAction, DowngradeRequest};
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::global::{Settings, client, command_context, settings, show};
 
-pub static DOWNGRADE: CommandSpec = CommandSpec::group(
-    "downgrade <TARGET_VERSION>",
+pub static DOWNGRADE: Command = Command::group(
+    "downgrade",
+    "<TARGET_VERSION>",
     "Prepares the cluster for an older release",
     &[&VALIDATE, &ENABLE, &CANCEL],
 )
-.since_3_6();
+.since(3, 6);
 
-static VALIDATE: CommandSpec = CommandSpec::leaf(
-    "validate <TARGET_VERSION>",
+static VALIDATE: Command = Command::leaf(
+    "validate",
+    "<TARGET_VERSION>",
     "Tells whether the cluster can go back to a release",
     &[],
     |invocation| Box::pin(run(invocation, DowngradeAction::Validate)),
 );
-static ENABLE: CommandSpec =
-    CommandSpec::leaf("enable <TARGET_VERSION>", "Lets members of an older release join", &[], |invocation| {
+static ENABLE: Command =
+    Command::leaf("enable", "<TARGET_VERSION>", "Lets members of an older release join", &[], |invocation| {
         Box::pin(run(invocation, DowngradeAction::Enable))
     });
-static CANCEL: CommandSpec =
-    CommandSpec::leaf("cancel", "Goes back to the release of the members", &[], |invocation| {
-        Box::pin(run(invocation, DowngradeAction::Cancel))
-    });
+static CANCEL: Command = Command::leaf("cancel", "", "Goes back to the release of the members", &[], |invocation| {
+    Box::pin(run(invocation, DowngradeAction::Cancel))
+});
 
 async fn run(mut invocation: Invocation, action: DowngradeAction) -> Result<(), Exit> {
     let version = match invocation.args() {

@@ -4,7 +4,7 @@ use etcd::rpc::{RangeRequest, RangeResponse};
 use shell::{Either, Signal, race};
 
 use crate::client::{ClientError, Context, Election, Session};
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation};
 
 use super::global::{Connected, connect, show};
@@ -12,10 +12,11 @@ use super::global::{Connected, connect, show};
 /// The time to live of a candidate's session, in seconds.
 const SESSION_TTL: i64 = 60;
 
-pub static ELECT: CommandSpec = CommandSpec::leaf(
-    "elect <election-name> [proposal]",
+pub static ELECT: Command = Command::leaf(
+    "elect",
+    "<election-name> [proposal]",
     "Stands for election, or looks on",
-    &[FlagSpec::switch("listen", "only look on").short('l')],
+    &[&[Flag::switch("listen", "only look on").short('l')]],
     |invocation| Box::pin(run(invocation)),
 );
 

@@ -3,31 +3,32 @@
 use etcd::rpc::{RangeRequest, SortOrder, SortTarget};
 
 use crate::client::{from_key, prefix_end};
-use crate::flags::{CommandSpec, FlagSet, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Flags, Kind};
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::print::{Format, Style};
 
 use super::global::{command_context, connect, show};
 
-pub static GET: CommandSpec = CommandSpec::leaf(
-    "get [options] <key> [range_end]",
+pub static GET: Command = Command::leaf(
+    "get",
+    "[options] <key> [range_end]",
     "Reads a key, or the keys of a range",
-    &[
-        FlagSpec::text("consistency", "l", "l asks the cluster (linearizable), s only the member (serializable)"),
-        FlagSpec::text("order", "", "direction of the sort: ASCEND or DESCEND"),
-        FlagSpec::text("sort-by", "", "what to sort by: CREATE, KEY, MODIFY, VALUE or VERSION"),
-        FlagSpec::new("limit", Kind::Int, "0", "at most so many keys; 0 is no limit"),
-        FlagSpec::switch("prefix", "every key that begins with the given one"),
-        FlagSpec::switch("from-key", "every key from the given one on, in byte order"),
-        FlagSpec::new("rev", Kind::Int, "0", "read as of this revision; 0 is now"),
-        FlagSpec::switch("keys-only", "leave the values out"),
-        FlagSpec::switch("count-only", "say how many there are, and nothing else").since_3_5(),
-        FlagSpec::switch("print-value-only", "leave the keys out (simple format only)"),
-        FlagSpec::new("min-create-rev", Kind::Int, "0", "only keys created at this revision or later").since_3_6(),
-        FlagSpec::new("max-create-rev", Kind::Int, "0", "only keys created at this revision or earlier").since_3_6(),
-        FlagSpec::new("min-mod-rev", Kind::Int, "0", "only keys changed last at this revision or later").since_3_6(),
-        FlagSpec::new("max-mod-rev", Kind::Int, "0", "only keys changed last at this revision or earlier").since_3_6(),
-    ],
+    &[&[
+        Flag::text("consistency", "l asks the cluster (linearizable), s only the member (serializable)").default("l"),
+        Flag::text("order", "direction of the sort: ASCEND or DESCEND"),
+        Flag::text("sort-by", "what to sort by: CREATE, KEY, MODIFY, VALUE or VERSION"),
+        Flag::new("limit", Kind::Int, "0", "at most so many keys; 0 is no limit"),
+        Flag::switch("prefix", "every key that begins with the given one"),
+        Flag::switch("from-key", "every key from the given one on, in byte order"),
+        Flag::new("rev", Kind::Int, "0", "read as of this revision; 0 is now"),
+        Flag::switch("keys-only", "leave the values out"),
+        Flag::switch("count-only", "say how many there are, and nothing else").since(3, 5),
+        Flag::switch("print-value-only", "leave the keys out (simple format only)"),
+        Flag::new("min-create-rev", Kind::Int, "0", "only keys created at this revision or later").since(3, 6),
+        Flag::new("max-create-rev", Kind::Int, "0", "only keys created at this revision or earlier").since(3, 6),
+        Flag::new("min-mod-rev", Kind::Int, "0", "only keys changed last at this revision or later").since(3, 6),
+        Flag::new("max-mod-rev", Kind::Int, "0", "only keys changed last at this revision or earlier").since(3, 6),
+    ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );
 
@@ -49,7 +50,7 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
 }
 
 /// Creates the request from flags and arguments. `txn` uses it, too.
-pub fn range_request(flags: &FlagSet) -> Result<RangeRequest, Exit> {
+pub fn range_request(flags: &Flags) -> Result<RangeRequest, Exit> {
     let Some((key, rest)) = flags.args.split_first() else {
         return Err(Exit::bad_args("get command needs one argument as key and an optional argument as range_end"));
     };
@@ -95,7 +96,7 @@ pub fn range_request(flags: &FlagSet) -> Result<RangeRequest, Exit> {
 }
 
 /// Whether `--consistency` requests a serializable read.
-pub fn is_serializable(flags: &FlagSet) -> Result<bool, Exit> {
+pub fn is_serializable(flags: &Flags) -> Result<bool, Exit> {
     match flags.text("consistency") {
         "s" => Ok(true),
         "l" => Ok(false),
@@ -104,7 +105,7 @@ pub fn is_serializable(flags: &FlagSet) -> Result<bool, Exit> {
 }
 
 /// Both ends of a range of revisions; 0 means no limit.
-fn revisions(flags: &FlagSet, names: [&str; 2], what: &str) -> Result<[i64; 2], Exit> {
+fn revisions(flags: &Flags, names: [&str; 2], what: &str) -> Result<[i64; 2], Exit> {
     let [min, max] = names.map(|name| flags.int(name).max(0));
     if max > 0 && min > max {
         return Err(Exit::new(code::BAD_FEATURE, format!("getMin{what}(={min}) > getMax{what}(={max})")));
@@ -112,7 +113,7 @@ fn revisions(flags: &FlagSet, names: [&str; 2], what: &str) -> Result<[i64; 2], 
     Ok([min, max])
 }
 
-fn sort(flags: &FlagSet) -> Result<(SortOrder, SortTarget), Exit> {
+fn sort(flags: &Flags) -> Result<(SortOrder, SortTarget), Exit> {
     let order = match flags.text("order").to_uppercase().as_str() {
         "ASCEND" => SortOrder::Ascend,
         "DESCEND" => SortOrder::Descend,

@@ -4,7 +4,7 @@
 use etcd::server::Fields;
 
 use crate::client::{Client, ClientConfig, ClientError, Context, Logger};
-use crate::flags::apply_environment;
+use crate::flags::{apply_environment, variable, version};
 use crate::invocation::{Exit, Invocation, code};
 use crate::log::{self, file_error};
 use crate::password::ask;
@@ -35,12 +35,10 @@ pub fn command_context(invocation: &Invocation) -> Context {
 pub async fn settings(invocation: &mut Invocation) -> Result<Settings, Exit> {
     environment(invocation)?;
     if invocation.flags.bool("debug") {
-        let values: Vec<_> = invocation
-            .flags
-            .inherited_values(&invocation.release)
-            .map(|(name, value)| format!("{PREFIX}_{}={value}\n", name.to_uppercase().replace('-', "_")))
-            .collect();
-        invocation.eprint(values.concat());
+        let flags = &invocation.flags;
+        for flag in flags.inherited().into_iter().filter(|flag| flag.versions.contain(version(&invocation.release))) {
+            invocation.eprintln(format_args!("{}={}", variable(PREFIX, flag.name), flags.formatted(flag)));
+        }
     }
     let endpoints = endpoints(invocation)?;
     let (username, password) = credentials(invocation).await?;
@@ -62,7 +60,7 @@ pub async fn login_settings(invocation: &Invocation) -> Result<ClientConfig, Exi
 /// Flags from `ETCDCTL_*` variables.
 pub fn environment(invocation: &mut Invocation) -> Result<(), Exit> {
     // `watch` reads these variables itself.
-    let is_watch = invocation.chain.last().is_some_and(|c| c.name() == "watch");
+    let is_watch = invocation.chain.last().is_some_and(|c| c.name == "watch");
     let known: &[&str] = if is_watch { &["watch-key", "watch-range-end"] } else { &[] };
     let mut env = invocation.process.env.clone();
     // Since 3.6, etcdctl does not use this variable any more.

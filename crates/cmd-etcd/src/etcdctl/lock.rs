@@ -6,7 +6,7 @@ use etcd::rpc::RangeRequest;
 use shell::{Either, Signal, race};
 
 use crate::client::{ClientError, Context, Mutex, Session};
-use crate::flags::{CommandSpec, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Kind};
 use crate::invocation::{Exit, Invocation, code};
 
 use super::global::{Connected, connect, show};
@@ -15,10 +15,11 @@ use super::watch::run_command;
 /// The default time to live of the session in seconds.
 const DEFAULT_SESSION_TTL: i64 = 60;
 
-pub static LOCK: CommandSpec = CommandSpec::leaf(
-    "lock <lockname> [exec-command arg1 arg2 ...]",
+pub static LOCK: Command = Command::leaf(
+    "lock",
+    "<lockname> [exec-command arg1 arg2 ...]",
     "Takes a lock by name and holds it",
-    &[FlagSpec::new("ttl", Kind::Int, "10", "seconds after which the lock of a vanished holder is free")],
+    &[&[Flag::new("ttl", Kind::Int, "10", "seconds after which the lock of a vanished holder is free")]],
     |invocation| Box::pin(run(invocation)),
 );
 

@@ -10,7 +10,7 @@ use etcd::rpc::{
 use shell::race;
 
 use crate::client::{Client, ClientConfig, ClientError, Context, Logger, WatchStream, Watched, from_key, prefix_end};
-use crate::flags::{CommandSpec, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Kind};
 use crate::invocation::{Exit, Invocation};
 
 use super::global::{TlsFlags, client, connect, login};
@@ -21,21 +21,22 @@ const BATCH: i64 = 1000;
 /// The interval in microseconds at which the number of copied keys is printed.
 const REPORT_EVERY: u64 = 30_000_000;
 
-pub static MAKE_MIRROR: CommandSpec = CommandSpec::leaf(
-    "make-mirror [options] <destination>",
+pub static MAKE_MIRROR: Command = Command::leaf(
+    "make-mirror",
+    "[options] <destination>",
     "Copies keys to another cluster and keeps the copy current",
-    &[
-        FlagSpec::text("prefix", "", "only keys that begin so"),
-        FlagSpec::text("dest-prefix", "", "what the copies begin with instead"),
-        FlagSpec::switch("no-dest-prefix", "leave the prefix off"),
-        FlagSpec::text("dest-cert", "", "certificate file for the destination"),
-        FlagSpec::text("dest-key", "", "key file for the destination"),
-        FlagSpec::text("dest-cacert", "", "file of authorities trusted for the destination"),
-        FlagSpec::new("dest-insecure-transport", Kind::Bool, "true", "allow connections without encryption"),
-        FlagSpec::text("dest-user", "", "user[:password] at the destination; asks for a password that is not given")
-            .since_3_5(),
-        FlagSpec::text("dest-password", "", "password at the destination, when --dest-user holds none").since_3_5(),
-    ],
+    &[&[
+        Flag::text("prefix", "only keys that begin so"),
+        Flag::text("dest-prefix", "what the copies begin with instead"),
+        Flag::switch("no-dest-prefix", "leave the prefix off"),
+        Flag::text("dest-cert", "certificate file for the destination"),
+        Flag::text("dest-key", "key file for the destination"),
+        Flag::text("dest-cacert", "file of authorities trusted for the destination"),
+        Flag::new("dest-insecure-transport", Kind::Bool, "true", "allow connections without encryption"),
+        Flag::text("dest-user", "user[:password] at the destination; asks for a password that is not given")
+            .since(3, 5),
+        Flag::text("dest-password", "password at the destination, when --dest-user holds none").since(3, 5),
+    ]],
     |invocation| Box::pin(run(invocation)),
 );
 

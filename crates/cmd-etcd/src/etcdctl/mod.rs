@@ -33,7 +33,7 @@ use std::rc::Rc;
 use shell::{Candidate, LocalBoxFuture, Process};
 
 use crate::completion::COMPLETION;
-use crate::flags::{self, CommandSpec, FlagSpec, Kind, Tool, UsageStyle};
+use crate::flags::{self, Command, Flag, Kind, Tool, UsageStyle};
 use crate::invocation::{code, run_tool};
 use program::Environment;
 use program::Release;
@@ -70,8 +70,9 @@ pub fn etcdctl(release: &Release) -> Tool {
     Tool { root: &ROOT, style: UsageStyle::Etcdctl, release: release.clone() }
 }
 
-static ROOT: CommandSpec = CommandSpec::group(
+static ROOT: Command = Command::group(
     "etcdctl",
+    "",
     "Reads, writes and runs an etcd cluster from the command line.",
     &[
         &get::GET,
@@ -97,35 +98,31 @@ static ROOT: CommandSpec = CommandSpec::group(
         &check::CHECK,
         &downgrade::DOWNGRADE,
         &COMPLETION,
+        &flags::HELP,
     ],
 )
 .persistent(&GLOBAL_FLAGS);
 
 /// The flags of all subcommands (etcd: etcdctl/ctlv3/ctl.go).
-static GLOBAL_FLAGS: [FlagSpec; 20] = [
-    FlagSpec::new("endpoints", Kind::TextList, "[127.0.0.1:2379]", "where to reach the members, separated by commas"),
-    FlagSpec::switch("debug", "say what the client does on standard error"),
-    FlagSpec::text("write-out", "simple", "output format: fields, json, protobuf, simple or table").short('w'),
-    FlagSpec::switch("hex", "write keys and values as hexadecimal escapes"),
-    FlagSpec::new("dial-timeout", Kind::Duration, "2s", "how long logging in may take"),
-    FlagSpec::new("command-timeout", Kind::Duration, "5s", "how long a short command may take, once connected"),
-    FlagSpec::new("keepalive-time", Kind::Duration, "2s", "silence after which a connection is probed"),
-    FlagSpec::new(
-        "keepalive-timeout",
-        Kind::Duration,
-        "6s",
-        "how long a probe waits before the connection is given up",
-    ),
-    FlagSpec::new("max-request-bytes", Kind::Int, "0", "largest request that the client sends; 0 is 2 MiB").since_3_6(),
-    FlagSpec::new("max-recv-bytes", Kind::Int, "0", "largest answer that the client takes; 0 is no limit").since_3_6(),
-    FlagSpec::new("insecure-transport", Kind::Bool, "true", "allow connections without encryption"),
-    FlagSpec::new("insecure-discovery", Kind::Bool, "true", "take discovered endpoints without encryption too"),
-    FlagSpec::switch("insecure-skip-tls-verify", "do not check the server's certificate (for experiments only)"),
-    FlagSpec::text("cert", "", "certificate file that identifies this client"),
-    FlagSpec::text("key", "", "key file that belongs to --cert"),
-    FlagSpec::text("cacert", "", "file of authorities whose server certificates are trusted"),
-    FlagSpec::text("user", "", "user[:password] to log in as; asks for a password that is not given"),
-    FlagSpec::text("password", "", "password to log in with, when --user holds none"),
-    FlagSpec::text("discovery-srv", "", "domain whose SRV records name the endpoints").short('d'),
-    FlagSpec::text("discovery-srv-name", "", "service name to ask the SRV records for"),
+static GLOBAL_FLAGS: [Flag; 20] = [
+    Flag::list("endpoints", "where to reach the members, separated by commas").default("127.0.0.1:2379"),
+    Flag::switch("debug", "say what the client does on standard error"),
+    Flag::text("write-out", "output format: fields, json, protobuf, simple or table").default("simple").short('w'),
+    Flag::switch("hex", "write keys and values as hexadecimal escapes"),
+    Flag::new("dial-timeout", Kind::Duration, "2s", "how long logging in may take"),
+    Flag::new("command-timeout", Kind::Duration, "5s", "how long a short command may take, once connected"),
+    Flag::new("keepalive-time", Kind::Duration, "2s", "silence after which a connection is probed"),
+    Flag::new("keepalive-timeout", Kind::Duration, "6s", "how long a probe waits before the connection is given up"),
+    Flag::new("max-request-bytes", Kind::Int, "0", "largest request that the client sends; 0 is 2 MiB").since(3, 6),
+    Flag::new("max-recv-bytes", Kind::Int, "0", "largest answer that the client takes; 0 is no limit").since(3, 6),
+    Flag::new("insecure-transport", Kind::Bool, "true", "allow connections without encryption"),
+    Flag::new("insecure-discovery", Kind::Bool, "true", "take discovered endpoints without encryption too"),
+    Flag::switch("insecure-skip-tls-verify", "do not check the server's certificate (for experiments only)"),
+    Flag::text("cert", "certificate file that identifies this client"),
+    Flag::text("key", "key file that belongs to --cert"),
+    Flag::text("cacert", "file of authorities whose server certificates are trusted"),
+    Flag::text("user", "user[:password] to log in as; asks for a password that is not given"),
+    Flag::text("password", "password to log in with, when --user holds none"),
+    Flag::text("discovery-srv", "domain whose SRV records name the endpoints").short('d'),
+    Flag::text("discovery-srv-name", "service name to ask the SRV records for"),
 ];

@@ -3,15 +3,15 @@
 use etcd::rpc::{MoveLeaderRequest, StatusRequest};
 
 use crate::client::ClientConfig;
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::global::{Settings, client, command_context, settings, show};
 
-pub static MOVE_LEADER: CommandSpec =
-    CommandSpec::leaf("move-leader <transferee-member-id>", "Hands leadership to another member", &[], |invocation| {
+pub static MOVE_LEADER: Command =
+    Command::leaf("move-leader", "<transferee-member-id>", "Hands leadership to another member", &[], |invocation| {
         Box::pin(run(invocation))
     });
 

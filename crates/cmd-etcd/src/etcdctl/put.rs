@@ -3,7 +3,7 @@
 use etcd::Bytes;
 use etcd::rpc::PutRequest;
 
-use crate::flags::{CommandSpec, FlagSet, FlagSpec};
+use crate::flags::{Command, Flag, Flags};
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 
@@ -12,15 +12,16 @@ use super::global::{command_context, connect, show};
 /// The maximum size of a value on standard input. The server accepts at most 1.5 MiB.
 const MAX_INPUT: usize = 16 << 20;
 
-pub static PUT: CommandSpec = CommandSpec::leaf(
-    "put [options] <key> <value> (<value> can also be given from stdin)",
+pub static PUT: Command = Command::leaf(
+    "put",
+    "[options] <key> <value> (<value> can also be given from stdin)",
     "Writes a value to a key",
-    &[
-        FlagSpec::text("lease", "0", "id of the lease to attach the key to, in hexadecimal"),
-        FlagSpec::switch("prev-kv", "show what was there before"),
-        FlagSpec::switch("ignore-value", "keep the present value (for a new lease)"),
-        FlagSpec::switch("ignore-lease", "keep the present lease (for a new value)"),
-    ],
+    &[&[
+        Flag::text("lease", "id of the lease to attach the key to, in hexadecimal").default("0"),
+        Flag::switch("prev-kv", "show what was there before"),
+        Flag::switch("ignore-value", "keep the present value (for a new lease)"),
+        Flag::switch("ignore-lease", "keep the present lease (for a new value)"),
+    ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
 .long(
@@ -58,7 +59,7 @@ fn needs_value() -> Exit {
     Exit::bad_args("put command needs 1 argument and input from stdin or 2 arguments")
 }
 
-fn check_arguments(flags: &FlagSet) -> Result<(), Exit> {
+fn check_arguments(flags: &Flags) -> Result<(), Exit> {
     if flags.args.is_empty() {
         return Err(needs_value());
     }
@@ -68,7 +69,7 @@ fn check_arguments(flags: &FlagSet) -> Result<(), Exit> {
     Ok(())
 }
 
-fn put_request(flags: &FlagSet, value: Bytes) -> Result<PutRequest, Exit> {
+fn put_request(flags: &Flags, value: Bytes) -> Result<PutRequest, Exit> {
     let lease = go_compat::parse_int(flags.text("lease"), 16)
         .map_err(|e| Exit::bad_args(format!("bad lease ID ({e}), expecting ID in Hex")))?;
     Ok(PutRequest {
@@ -82,7 +83,7 @@ fn put_request(flags: &FlagSet, value: Bytes) -> Result<PutRequest, Exit> {
 }
 
 /// A put in a transaction. Its value must be an argument, because standard input contains the transaction.
-pub fn put_operation(flags: &FlagSet) -> Result<PutRequest, Exit> {
+pub fn put_operation(flags: &Flags) -> Result<PutRequest, Exit> {
     check_arguments(flags)?;
     match flags.args.get(1) {
         Some(value) => put_request(flags, value.as_str().into()),

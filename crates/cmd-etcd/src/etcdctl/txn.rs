@@ -3,7 +3,7 @@
 use etcd::rpc::{Compare, RequestOp, TxnRequest};
 
 use crate::client::Context;
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 
 use super::global::{connect, show};
@@ -12,10 +12,11 @@ use super::txn_parse::{parse_compare, parse_operation};
 /// The maximum length of a line. The server accepts at most 1.5 MiB.
 const MAX_LINE: usize = 16 << 20;
 
-pub static TXN: CommandSpec = CommandSpec::leaf(
-    "txn [options]",
+pub static TXN: Command = Command::leaf(
+    "txn",
+    "[options]",
     "Does several things in one transaction",
-    &[FlagSpec::switch("interactive", "say what is expected next").short('i')],
+    &[&[Flag::switch("interactive", "say what is expected next").short('i')]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );
 

@@ -2,7 +2,7 @@
 
 use etcd::rpc::{Compare, CompareResult, CompareTarget, RequestOp};
 
-use crate::flags::{CommandSpec, Resolution, Tool, UsageError, UsageStyle};
+use crate::flags::{Command, HELP, Resolution, Tool, UsageError, UsageStyle};
 use crate::invocation::{Exit, Invocation, code};
 use go_compat::Scanned;
 use program::Release;
@@ -12,7 +12,7 @@ use super::{del, get, put};
 
 /// The commands in a transaction.
 static OPERATIONS: Tool = Tool {
-    root: &CommandSpec::group("", "Operations of a transaction", &[&put::PUT, &get::GET, &del::DEL]),
+    root: &Command::group("", "", "Operations of a transaction", &[&put::PUT, &get::GET, &del::DEL, &HELP]),
     style: UsageStyle::Cobra,
     release: Release::DEFAULT,
 };
@@ -82,7 +82,7 @@ pub fn parse_operation(invocation: &Invocation, line: &str) -> Result<RequestOp,
         }
         _ => return Err(invalid(format!("invalid txn request: {line}"))),
     };
-    match chain.last().map(|c| c.name()) {
+    match chain.last().map(|c| c.name) {
         Some("put") => put::put_operation(&flags).map(RequestOp::Put),
         Some("get") => get::range_request(&flags).map(RequestOp::Range),
         _ => {

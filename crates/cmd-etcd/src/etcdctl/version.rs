@@ -1,10 +1,10 @@
 //! `etcdctl version`.
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation, RunFuture};
 
-pub static VERSION_COMMAND: CommandSpec =
-    CommandSpec::leaf("version", "Tells the version of etcdctl", &[], |invocation| -> RunFuture {
+pub static VERSION_COMMAND: Command =
+    Command::leaf("version", "", "Tells the version of etcdctl", &[], |invocation| -> RunFuture {
         Box::pin(run(invocation))
     });
 

@@ -6,7 +6,7 @@ use etcd::rpc::{EventType, WatchCreateRequest, WatchResponse};
 use shell::{ExitStatus, Reader};
 
 use crate::client::{WatchStream, Watched, from_key, prefix_end};
-use crate::flags::{CommandSpec, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Kind};
 
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::print::{Format, WatchShown};
@@ -15,16 +15,17 @@ use super::global::{connect, show};
 use super::watch_args::{EnvKeys, WatchArgs, parse_watch};
 use super::watch_interactive;
 
-pub static WATCH: CommandSpec = CommandSpec::leaf(
-    "watch [options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]",
+pub static WATCH: Command = Command::leaf(
+    "watch",
+    "[options] [key or prefix] [range_end] [--] [exec-command arg1 arg2 ...]",
     "Shows what happens to keys, as it happens",
-    &[
-        FlagSpec::switch("interactive", "read what to watch from standard input").short('i'),
-        FlagSpec::switch("prefix", "every key that begins with the given one"),
-        FlagSpec::new("rev", Kind::Int, "0", "begin at this revision; 0 is now"),
-        FlagSpec::switch("prev-kv", "show what was there before"),
-        FlagSpec::switch("progress-notify", "have the server say now and then how far it is").since_3_5(),
-    ],
+    &[&[
+        Flag::switch("interactive", "read what to watch from standard input").short('i'),
+        Flag::switch("prefix", "every key that begins with the given one"),
+        Flag::new("rev", Kind::Int, "0", "begin at this revision; 0 is now"),
+        Flag::switch("prev-kv", "show what was there before"),
+        Flag::switch("progress-notify", "have the server say now and then how far it is").since(3, 5),
+    ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );
 

@@ -3,7 +3,7 @@
 
 use sorted::SortedMap;
 
-use crate::flags::FlagSet;
+use crate::flags::Flags;
 
 use crate::invocation::Exit;
 
@@ -81,8 +81,8 @@ pub fn parse_watch_line(words: &[String], env: &EnvKeys) -> Result<(WatchArgs, W
     if separator.is_some_and(|at| at + 1 == words.len()) {
         return Err(Exit::bad_args(NO_COMMAND));
     }
-    let mut flags = FlagSet::own(&WATCH);
-    flags.parse(words).map_err(|error| Exit::bad_args(error.text()))?;
+    let mut flags = Flags::of(WATCH.local_flags().collect());
+    flags.parse(words).map_err(Exit::bad_args)?;
     if separator.is_none() {
         if env.is_empty() && flags.args.is_empty() {
             return Err(Exit::bad_args(BAD_NUMBER));

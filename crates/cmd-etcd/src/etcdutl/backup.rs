@@ -4,26 +4,27 @@ use etcd::server::{DataDir, RestoreOptions};
 use shell::Process;
 
 use crate::datadir::{self, ReadError};
-use crate::flags::{CommandSpec, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Kind};
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::log::{self, file_error};
 use crate::print::json_quote;
 
-pub static BACKUP: CommandSpec = CommandSpec::leaf(
+pub static BACKUP: Command = Command::leaf(
     "backup",
+    "",
     "Copies the data directory of a stopped member (legacy)",
-    &[
-        FlagSpec::text("data-dir", "", "the member's data directory"),
-        FlagSpec::text("wal-dir", "", "its write-ahead log, if elsewhere"),
-        FlagSpec::text("backup-dir", "", "directory to make"),
-        FlagSpec::text("backup-wal-dir", "", "directory for the write-ahead log, if elsewhere"),
-        FlagSpec::new("with-v3", Kind::Bool, "true", "copy the data of API version 3 too"),
-    ],
+    &[&[
+        Flag::text("data-dir", "the member's data directory"),
+        Flag::text("wal-dir", "its write-ahead log, if elsewhere"),
+        Flag::text("backup-dir", "directory to make"),
+        Flag::text("backup-wal-dir", "directory for the write-ahead log, if elsewhere"),
+        Flag::new("with-v3", Kind::Bool, "true", "copy the data of API version 3 too"),
+    ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
 .long("Better: etcdctl snapshot save.")
 .required(&["data-dir", "backup-dir"])
-.until_3_5();
+.until(3, 5);
 
 /// The name of the copied member, which must be started with `--force-new-cluster` (etcd:
 /// etcdutl/etcdutl/backup_command.go).

@@ -1,20 +1,20 @@
 //! `etcdutl check v2store`: checks whether there is data of API version 2.
 
 use crate::datadir;
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::log::file_error;
 
-pub static CHECK: CommandSpec =
-    CommandSpec::group("check <subcommand>", "Checks a data directory", &[&V2STORE]).until_3_5();
+pub static CHECK: Command = Command::group("check", "<subcommand>", "Checks a data directory", &[&V2STORE]).until(3, 5);
 
-static V2STORE: CommandSpec = CommandSpec::leaf(
+static V2STORE: Command = Command::leaf(
     "v2store",
+    "",
     "Looks for keys of API version 2",
-    &[
-        FlagSpec::text("data-dir", "", "a data directory that no etcd is using"),
-        FlagSpec::text("wal-dir", "", "its write-ahead log, if elsewhere"),
-    ],
+    &[&[
+        Flag::text("data-dir", "a data directory that no etcd is using"),
+        Flag::text("wal-dir", "its write-ahead log, if elsewhere"),
+    ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
 .required(&["data-dir"]);

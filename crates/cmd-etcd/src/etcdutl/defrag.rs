@@ -4,16 +4,17 @@ use etcd::apply::Snapshot;
 use shell::FsError;
 
 use crate::datadir;
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::log::{self, file_error};
 use crate::print::json_quote;
 
-pub static DEFRAG: CommandSpec = CommandSpec::leaf(
+pub static DEFRAG: Command = Command::leaf(
     "defrag",
+    "",
     "Gives freed space of a database back",
-    &[FlagSpec::text("data-dir", "", "a data directory that no etcd is using")],
+    &[&[Flag::text("data-dir", "a data directory that no etcd is using")]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
 .required(&["data-dir"]);

@@ -2,19 +2,20 @@
 
 use etcd::store::KvHash;
 
-use crate::flags::{CommandSpec, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Kind};
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::print::{Object, Printable, Style, Table, render};
 
 use super::snapshot_status::{format, read};
 
-pub static HASHKV: CommandSpec = CommandSpec::leaf(
-    "hashkv <filename>",
+pub static HASHKV: Command = Command::leaf(
+    "hashkv",
+    "<filename>",
     "Shows a hash of the keys in a file and their history",
-    &[FlagSpec::new("rev", Kind::Int, "0", "hash up to this revision; 0 is the latest")],
+    &[&[Flag::new("rev", Kind::Int, "0", "hash up to this revision; 0 is the latest")]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
-.since_3_6();
+.since(3, 6);
 
 async fn run(invocation: Invocation) -> Result<(), Exit> {
     let [name] = invocation.args() else {

@@ -3,7 +3,7 @@
 use etcd::apply::Snapshot;
 
 use crate::datadir;
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::log::{self, file_error};
@@ -13,18 +13,19 @@ use crate::print::json_quote;
 const OLDEST: (u32, u32) = (3, 5);
 const LATEST: (u32, u32) = (3, 6);
 
-pub static MIGRATE: CommandSpec = CommandSpec::leaf(
+pub static MIGRATE: Command = Command::leaf(
     "migrate",
+    "",
     "Changes the files of a data directory so that another release can read them",
-    &[
-        FlagSpec::text("data-dir", "", "a data directory that no etcd is using"),
-        FlagSpec::text("target-version", "", "release that is to read it, as X.Y; 3.5 at least"),
-        FlagSpec::switch("force", "write the version even where the files do not fit it"),
-    ],
+    &[&[
+        Flag::text("data-dir", "a data directory that no etcd is using"),
+        Flag::text("target-version", "release that is to read it, as X.Y; 3.5 at least"),
+        Flag::switch("force", "write the version even where the files do not fit it"),
+    ]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
 .required(&["data-dir", "target-version"])
-.since_3_6();
+.since(3, 6);
 
 async fn run(invocation: Invocation) -> Result<(), Exit> {
     let (flags, process) = (&invocation.flags, &invocation.process);

@@ -11,7 +11,7 @@ mod snapshot_status;
 mod version;
 
 use crate::completion::COMPLETION;
-use crate::flags::{CommandSpec, FlagSpec, Tool, UsageStyle};
+use crate::flags::{Command, Flag, HELP, Tool, UsageStyle};
 use crate::invocation::{Exit, Invocation, RunFuture};
 use program::Release;
 
@@ -26,8 +26,9 @@ pub fn etcdutl(release: Release) -> Tool {
     Tool { root: &ROOT, style: UsageStyle::Cobra, release }
 }
 
-static ROOT: CommandSpec = CommandSpec::group(
+static ROOT: Command = Command::group(
     "etcdutl",
+    "",
     "Works on the files of an etcd member that is not running.",
     &[
         &backup::BACKUP,
@@ -38,26 +39,27 @@ static ROOT: CommandSpec = CommandSpec::group(
         &COMPLETION,
         &version::VERSION_COMMAND,
         &check::CHECK,
+        &HELP,
     ],
 )
-.persistent(&[
-    FlagSpec::text("write-out", "simple", "output format: fields, json, protobuf, simple or table").short('w')
-]);
+.persistent(&[Flag::text("write-out", "output format: fields, json, protobuf, simple or table")
+    .default("simple")
+    .short('w')]);
 
-static SNAPSHOT: CommandSpec = CommandSpec::group(
-    "snapshot <subcommand>",
+static SNAPSHOT: Command = Command::group(
+    "snapshot",
+    "<subcommand>",
     "Works with snapshot files",
     &[&SAVE, &snapshot_restore::RESTORE, &snapshot_status::STATUS],
 );
 
 /// Only etcdctl can save a snapshot, because that requires a running member.
-static SAVE: CommandSpec = CommandSpec {
-    deprecated: Some("Use `etcdctl snapshot save` to download snapshot"),
-    ..CommandSpec::leaf("save <filename>", "Stores a snapshot of a member in a file", &[], |_| -> RunFuture {
+static SAVE: Command =
+    Command::leaf("save", "<filename>", "Stores a snapshot of a member in a file", &[], |_| -> RunFuture {
         Box::pin(async { Err(Exit::bad_args("In order to download snapshot use: `etcdctl snapshot save ...`")) })
     })
-    .until_3_5()
-};
+    .deprecated("Use `etcdctl snapshot save` to download snapshot")
+    .until(3, 5);
 
 /// Returns the only argument, or the error if there is not exactly one.
 fn one_file(invocation: &Invocation, command: &str) -> Result<String, Exit> {

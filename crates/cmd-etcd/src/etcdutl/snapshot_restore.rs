@@ -4,7 +4,7 @@ use etcd::apply::Snapshot;
 use etcd::server::{DataDir, Members, RestoreOptions};
 
 use crate::datadir;
-use crate::flags::{CommandSpec, FlagSet, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Flags, Kind};
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::log::{self, file_error};
@@ -14,34 +14,33 @@ use program::Release;
 
 use super::snapshot_file::{HASH_SIZE, database, has_checksum, hash};
 
-pub static RESTORE: CommandSpec = CommandSpec::leaf(
-    "restore <filename> --data-dir {output dir} [options]",
+pub static RESTORE: Command = Command::leaf(
+    "restore",
+    "<filename> --data-dir {output dir} [options]",
     "Makes the data directory of a new member from a snapshot file",
-    &FLAGS,
+    &[&FLAGS],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 )
 .required(&["data-dir"]);
 
-static FLAGS: [FlagSpec; 10] = flags("10737418240");
+static FLAGS: [Flag; 10] = flags("10737418240");
 
 /// The flags, which etcdctl also has. Only the default of `--initial-memory-map-size` differs.
-pub const fn flags(memory_map_size: &'static str) -> [FlagSpec; 10] {
+pub const fn flags(memory_map_size: &'static str) -> [Flag; 10] {
     [
-        FlagSpec::text("data-dir", "", "directory to make"),
-        FlagSpec::text("wal-dir", "", "directory for the write-ahead log, if not in --data-dir"),
-        FlagSpec::text("initial-cluster", "default=http://localhost:2380", "names and peer URLs of the new cluster"),
-        FlagSpec::text("initial-cluster-token", "etcd-cluster", "token that tells the new cluster from others"),
-        FlagSpec::text(
-            "initial-advertise-peer-urls",
-            "http://localhost:2380",
-            "where the others will reach this member",
-        ),
-        FlagSpec::text("name", "default", "name of this member"),
-        FlagSpec::switch("skip-hash-check", "take a file without hash (copied from a data directory)"),
-        FlagSpec::new("initial-memory-map-size", Kind::Uint, memory_map_size, "bytes of the database mapped at first")
-            .since_3_5(),
-        FlagSpec::new("bump-revision", Kind::Uint, "0", "by how much the revision grows").since_3_5(),
-        FlagSpec::switch("mark-compacted", "count everything before the grown revision as compacted").since_3_5(),
+        Flag::text("data-dir", "directory to make"),
+        Flag::text("wal-dir", "directory for the write-ahead log, if not in --data-dir"),
+        Flag::text("initial-cluster", "names and peer URLs of the new cluster")
+            .default("default=http://localhost:2380"),
+        Flag::text("initial-cluster-token", "token that tells the new cluster from others").default("etcd-cluster"),
+        Flag::text("initial-advertise-peer-urls", "where the others will reach this member")
+            .default("http://localhost:2380"),
+        Flag::text("name", "name of this member").default("default"),
+        Flag::switch("skip-hash-check", "take a file without hash (copied from a data directory)"),
+        Flag::new("initial-memory-map-size", Kind::Uint, memory_map_size, "bytes of the database mapped at first")
+            .since(3, 5),
+        Flag::new("bump-revision", Kind::Uint, "0", "by how much the revision grows").since(3, 5),
+        Flag::switch("mark-compacted", "count everything before the grown revision as compacted").since(3, 5),
     ]
 }
 
@@ -60,7 +59,7 @@ pub struct Restore {
 }
 
 impl Restore {
-    fn from_flags(file: String, flags: &FlagSet) -> Result<Self, Exit> {
+    fn from_flags(file: String, flags: &Flags) -> Result<Self, Exit> {
         let bump = flags.uint("bump-revision");
         if (bump > 0) != flags.bool("mark-compacted") {
             return Err(Exit::bad_args("--mark-compacted required if --revision-bump > 0"));

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use shell::FsError;
 
 use crate::datadir;
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::log::file_error;
@@ -15,8 +15,8 @@ use crate::print::{Format, Object, Printable, Style, Table, json_quote, render};
 
 use super::snapshot_file::database;
 
-pub static STATUS: CommandSpec =
-    CommandSpec::leaf("status <filename>", "Tells what a snapshot file holds", &[], |invocation| -> RunFuture {
+pub static STATUS: Command =
+    Command::leaf("status", "<filename>", "Tells what a snapshot file holds", &[], |invocation| -> RunFuture {
         Box::pin(run(invocation))
     })
     .long("In the simple format: hash, revision, total keys, total size.");

@@ -2,42 +2,33 @@
 
 use shell::Candidate;
 
-use super::command::{Tool, children};
-use super::spec::{CommandSpec, FlagSpec};
+use super::{Flag, Tool, version};
 use crate::print::FORMATS;
 
 /// The completions of the last word. The first word is the program name.
 pub fn complete(tool: &Tool, words: &[String]) -> Vec<Candidate> {
     let Some((word, before)) = words.get(1..).and_then(<[String]>::split_last) else { return Vec::new() };
-    let (chain, rest) = tool.reached(before);
-    let flags: Vec<_> = flags_of(&chain).into_iter().filter(|flag| flag.is_in(&tool.release)).collect();
-    let waiting = rest.last().and_then(|w| flags.iter().find(|f| names(f, w) && !f.value_is_optional()));
-    let mut found = if let Some(flag) = waiting {
-        values(flag).iter().map(|v| Candidate::word(*v)).collect()
+    let found = tool.find(before);
+    let flags = found.unparsed();
+    let named = |word: &str| flags.spelled(word).filter(|flag| flag.versions.contain(version(&tool.release)));
+    let waiting = found.rest.last().and_then(|word| named(word)).filter(|flag| flag.bare.is_none());
+    let mut candidates: Vec<Candidate> = if let Some(flag) = waiting {
+        values(flag).iter().map(|value| Candidate::word(*value)).collect()
     } else if let Some((flag, _)) = word.split_once('=') {
-        let known = flags.iter().find(|f| names(f, flag)).map_or(&[][..], |f| values(f));
-        known.iter().map(|v| Candidate::word(format!("{flag}={v}"))).collect()
-    } else if word.starts_with('-') {
-        flags.iter().map(|f| flag_candidate(f)).collect()
+        named(flag).into_iter().flat_map(values).map(|value| Candidate::word(format!("{flag}={value}"))).collect()
     } else {
-        commands(tool, &chain)
+        let names = if word.starts_with('-') { found.complete_flag(word) } else { found.complete_command(word) };
+        names
+            .into_iter()
+            .map(|it| Candidate { text: it.text, help: it.help.to_owned(), complete: it.complete })
+            .collect()
     };
-    found.retain(|c: &Candidate| c.text.starts_with(word.as_str()));
-    found.sort();
-    found
+    candidates.retain(|candidate| candidate.text.starts_with(word.as_str()));
+    candidates.sort();
+    candidates
 }
 
-fn flags_of(chain: &[&'static CommandSpec]) -> Vec<&'static FlagSpec> {
-    let own = chain.last().into_iter().flat_map(|c| c.flags);
-    own.chain(chain.iter().flat_map(|c| c.persistent)).collect()
-}
-
-fn names(flag: &FlagSpec, word: &str) -> bool {
-    word.strip_prefix("--") == Some(flag.name)
-        || word.strip_prefix('-').is_some_and(|short| flag.short.is_some_and(|c| short == c.encode_utf8(&mut [0; 4])))
-}
-
-fn values(flag: &FlagSpec) -> &'static [&'static str] {
+fn values(flag: &Flag) -> &'static [&'static str] {
     match flag.name {
         "write-out" => &FORMATS,
         "order" => &["ASCEND", "DESCEND"],
@@ -46,16 +37,4 @@ fn values(flag: &FlagSpec) -> &'static [&'static str] {
         "load" => &["s", "m", "l", "xl"],
         _ => &[],
     }
-}
-
-fn flag_candidate(flag: &FlagSpec) -> Candidate {
-    let complete = flag.value_is_optional();
-    let text = if complete { format!("--{}", flag.name) } else { format!("--{}=", flag.name) };
-    Candidate { text, help: flag.usage.to_owned(), complete }
-}
-
-fn commands(tool: &Tool, chain: &[&'static CommandSpec]) -> Vec<Candidate> {
-    let Some(command) = chain.last() else { return Vec::new() };
-    let below = children(command, chain.len() == 1, &tool.release).filter(|c| c.deprecated.is_none());
-    below.map(|c| Candidate { help: c.short.to_owned(), ..Candidate::word(c.name()) }).collect()
 }

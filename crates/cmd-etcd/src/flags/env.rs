@@ -3,7 +3,7 @@
 
 use sorted::{SortedMap, SortedSet};
 
-use super::set::FlagSet;
+use super::Flags;
 
 /// Problems with environment variables.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -17,20 +17,19 @@ pub struct EnvReport {
 /// Sets inherited flags that are not on the command line from their variables. `known` are variables without a flag.
 /// Invalid values are ignored, as upstream does.
 pub fn apply_environment(
-    flags: &mut FlagSet,
+    flags: &mut Flags,
     prefix: &str,
     known: &[&str],
     env: &SortedMap<String, String>,
 ) -> EnvReport {
     let mut used = SortedSet::new();
     let mut shadowed = SortedSet::new();
-    let inherited: Vec<_> = flags.inherited().collect();
-    for (name, changed) in inherited {
+    for name in flags.inherited().into_iter().map(|flag| flag.name) {
         let key = variable(prefix, name);
-        if changed {
+        if flags.changed(name) {
             shadowed.insert(key);
         } else if let Some(value) = env.get(&key).filter(|v| !v.is_empty()) {
-            flags.set_quietly(name, value);
+            let _ = flags.set(name, value);
             used.insert(key);
         }
     }

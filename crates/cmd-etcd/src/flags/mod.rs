@@ -1,18 +1,29 @@
-//! Command lines in the style of cobra and pflag: a tree of commands, flags in any position, the error messages, and
-//! two layouts of help texts (etcdctl's own, and cobra's for etcdutl).
+//! What etcdctl and etcdutl add to [`cobra`]: flags from the environment, the values of flags for completion, and two
+//! layouts of help texts (etcdctl's own, and cobra's for etcdutl).
 
 mod command;
 mod complete;
 mod env;
-mod set;
-mod spec;
 #[cfg(test)]
 mod tests;
 mod usage;
 mod usage_cobra;
 
-pub use command::{Resolution, Tool, UsageError, UsageStyle, children};
+use program::Release;
+
+use crate::invocation::{Invocation, RunFuture};
+
+pub use cobra::{Flag, Flags, Kind};
+pub use command::{HELP, Resolution, Tool, UsageError, UsageStyle};
 pub use complete::complete;
-pub use env::apply_environment;
-pub use set::FlagSet;
-pub use spec::{CommandSpec, FlagSpec, Kind};
+pub use env::{apply_environment, variable};
+
+/// The function that runs a command.
+type Run = fn(Invocation) -> RunFuture;
+/// A command with its flags and subcommands.
+pub type Command = cobra::Command<Run>;
+
+/// The version that decides which commands and flags a release has.
+pub fn version(release: &Release) -> cobra::Version {
+    cobra::Version(3, release.minor())
+}

@@ -13,10 +13,10 @@ fn words(line: &str) -> Vec<String> {
 fn read(tool: &Tool, line: &str) -> String {
     match tool.resolve(&words(line)) {
         Resolution::Run { chain, flags } => {
-            let path = chain.iter().skip(1).map(|c| c.name()).collect::<Vec<_>>().join(" ");
+            let path = chain.iter().skip(1).map(|c| c.name).collect::<Vec<_>>().join(" ");
             format!("run {path} {:?}", flags.args)
         }
-        Resolution::Help { chain } => format!("help {}", chain.last().map_or("", |c| c.name())),
+        Resolution::Help { chain } => format!("help {}", chain.last().map_or("", |c| c.name)),
         Resolution::UnknownHelpTopic(topic) => format!("no topic {topic:?}"),
         Resolution::Error(UsageError::UnknownCommand { message } | UsageError::Flags { message, .. }) => message,
     }

@@ -1,7 +1,6 @@
 //! Help texts in kubectl's layout (`k8s.io/kubectl/pkg/util/templates/templates.go`).
 
-use super::flags::{Flag, Kind};
-use super::{Command, Found};
+use super::{Command, Flag, Found, Kind};
 
 /// Groups of the root's subcommands: the first command of each group, and the title.
 const GROUPS: [(&str, &str); 8] = [
@@ -77,7 +76,7 @@ fn commands(command: &'static Command, is_root: bool, plugins: &[String], out: &
 fn describe(flag: &Flag) -> String {
     let default = match flag.kind {
         Kind::Text => format!("'{}'", flag.default),
-        Kind::List | Kind::Array => "[]".to_owned(),
+        Kind::List | Kind::Array | Kind::Pairs => "[]".to_owned(),
         _ => flag.default.to_owned(),
     };
     let short = flag.short.map_or("    ".to_owned(), |short| format!("-{short}, "));

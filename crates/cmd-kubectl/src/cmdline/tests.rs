@@ -1,11 +1,11 @@
 use super::*;
-use crate::{GLOBAL_FLAGS, ROOT};
+use crate::ROOT;
 
 #[track_caller]
 fn check(line: &str, path: &str, args: &[&str]) {
     let words: Vec<String> = line.split(' ').map(str::to_owned).collect();
-    let found = find(&ROOT, &GLOBAL_FLAGS, &words);
-    let flags = found.flags(&GLOBAL_FLAGS).expect("the flags are known");
+    let found = find(&ROOT, &words);
+    let flags = found.flags().expect("the flags are known");
     assert_eq!((found.path().as_str(), flags.args), (path, args.iter().map(|a| (*a).to_owned()).collect()), "{line}");
 }
 
@@ -20,7 +20,7 @@ fn commands_are_found_between_flags() {
 
 #[test]
 fn similar_commands_are_suggested_for_an_unknown_one() {
-    assert_eq!(suggestions(&ROOT, "gett"), ["set", "get"]);
-    assert_eq!(suggestions(&ROOT, "foo"), ["top"]);
-    assert!(suggestions(&ROOT, "kubectl").is_empty());
+    assert_eq!(find(&ROOT, &[]).suggestions("gett"), ["set", "get"]);
+    assert_eq!(find(&ROOT, &[]).suggestions("foo"), ["top"]);
+    assert!(find(&ROOT, &[]).suggestions("kubectl").is_empty());
 }

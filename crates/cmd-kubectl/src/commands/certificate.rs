@@ -13,8 +13,7 @@ use crate::print::report;
 static FLAGS: [Flag; 1] = [Flag::switch("force", "update requests that were already approved or denied")];
 
 pub static CERTIFICATE: Command =
-    Command::group("certificate", "SUBCOMMAND", "Approve or deny certificate signing requests", &[&APPROVE, &DENY])
-        .help_on_stdout();
+    Command::group("certificate", "SUBCOMMAND", "Approve or deny certificate signing requests", &[&APPROVE, &DENY]);
 
 static APPROVE: Command = Command::leaf(
     "approve",

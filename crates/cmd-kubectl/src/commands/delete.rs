@@ -37,6 +37,7 @@ pub static DELETE: Command = Command::leaf(
     &[&FLAGS, &FILES, &DRY_RUN],
     |cli| Box::pin(async move { delete(&cli).await }),
 )
+.suggest_for(&["rm", "remove"])
 .long(
     "Delete objects by file, name or label.\n\n Objects may take a while to end; the command waits for them. With \
      --force and --grace-period=0 the server forgets a pod although its containers may still run.",

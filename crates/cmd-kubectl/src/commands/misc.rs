@@ -46,7 +46,7 @@ fn plugins(cli: &Cli) -> Result<(), Failure> {
             let path = format!("{}/{name}", directory.trim_end_matches('/'));
             cli.println(if cli.flags.bool("name-only") { &name } else { &path });
             let words: Vec<String> = name.split('-').skip(1).map(str::to_owned).collect();
-            let command = find(&ROOT, &GLOBAL_FLAGS, &words);
+            let command = find(&ROOT, &words);
             let warning = match seen.iter().find(|(known, _)| *known == name) {
                 _ if command.chain.len() > 1 => {
                     Some(format!("{name} overwrites existing command: {}", go_compat::quote(&command.path())))
@@ -97,7 +97,7 @@ fn plugin_commands(process: &Process) -> Vec<String> {
 }
 
 fn explain(cli: &Cli) -> Result<(), Failure> {
-    let found = find(&ROOT, &GLOBAL_FLAGS, cli.args());
+    let found = find(&ROOT, cli.args());
     if let (1, Some(word)) = (found.chain.len(), cli.args().first()) {
         cli.eprintln(format_args!("Unknown help topic [`{word}`]"));
         cli.eprint(help_text(&cli.process, &found));

@@ -23,7 +23,8 @@ static OF_PODS: [Flag; 4] = [
     Flag::switch("sum", "show the sum of all"),
 ];
 
-pub static TOP: Command = Command::group("top", "[flags]", "Show CPU and memory usage", &[&NODE, &POD]);
+pub static TOP: Command =
+    Command::group("top", "[flags]", "Show CPU and memory usage", &[&NODE, &POD]).suggest_for(&["stats"]);
 
 static NODE: Command =
     Command::leaf("node", "[NAME | -l label]", "Show CPU and memory usage of nodes", &[&COMMON, &OF_PODS], |cli| {

@@ -26,7 +26,7 @@ pub static WAIT: Command = Command::leaf(
     "Wait for a condition on objects",
     &[&FLAGS, &FILES, &PRINT],
     |cli| Box::pin(async move { wait(&cli).await }),
-)
+).suggest_for(&["list", "ps"])
 .examples(&[
     ("Wait until a pod is ready", "kubectl wait --for=condition=Ready pod/web --timeout=60s"),
     ("Wait until a pod is deleted", "kubectl wait --for=delete pod/web"),

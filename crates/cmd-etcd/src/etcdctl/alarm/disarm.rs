@@ -2,13 +2,13 @@
 
 use etcd::rpc::{AlarmAction, AlarmRequest, AlarmResponse};
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 
 use super::super::global::{command_context, connect, show};
 
-pub static DISARM: CommandSpec =
-    CommandSpec::leaf("disarm", "Disarms every alarm", &[], |invocation| Box::pin(run(invocation)));
+pub static DISARM: Command =
+    Command::leaf("disarm", "", "Disarms every alarm", &[], |invocation| Box::pin(run(invocation)));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     if !invocation.args().is_empty() {

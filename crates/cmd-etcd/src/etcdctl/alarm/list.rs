@@ -2,13 +2,13 @@
 
 use etcd::rpc::AlarmRequest;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 
 use super::super::global::{command_context, connect, show};
 
-pub static LIST: CommandSpec =
-    CommandSpec::leaf("list", "Lists the alarms that are raised", &[], |invocation| Box::pin(run(invocation)));
+pub static LIST: Command =
+    Command::leaf("list", "", "Lists the alarms that are raised", &[], |invocation| Box::pin(run(invocation)));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     if !invocation.args().is_empty() {

@@ -3,7 +3,7 @@
 mod disarm;
 mod list;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
-pub static ALARM: CommandSpec =
-    CommandSpec::group("alarm <subcommand>", "Works with alarms", &[&disarm::DISARM, &list::LIST]);
+pub static ALARM: Command =
+    Command::group("alarm", "<subcommand>", "Works with alarms", &[&disarm::DISARM, &list::LIST]);

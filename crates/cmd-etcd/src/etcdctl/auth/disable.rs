@@ -2,13 +2,13 @@
 
 use etcd::rpc::AuthDisableRequest;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 
 use super::super::global::{command_context, connect};
 
-pub static DISABLE: CommandSpec =
-    CommandSpec::leaf("disable", "Switches authentication off", &[], |invocation| Box::pin(run(invocation)));
+pub static DISABLE: Command =
+    Command::leaf("disable", "", "Switches authentication off", &[], |invocation| Box::pin(run(invocation)));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     if !invocation.args().is_empty() {

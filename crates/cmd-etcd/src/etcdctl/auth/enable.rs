@@ -3,13 +3,13 @@
 use etcd::rpc::{AuthEnableRequest, AuthRoleAddRequest, AuthUserGrantRoleRequest, errors};
 
 use crate::client::{Client, ClientError, Context};
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 
 use super::super::global::{command_context, connect};
 
-pub static ENABLE: CommandSpec =
-    CommandSpec::leaf("enable", "Switches authentication on", &[], |invocation| Box::pin(run(invocation)));
+pub static ENABLE: Command =
+    Command::leaf("enable", "", "Switches authentication on", &[], |invocation| Box::pin(run(invocation)));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     if !invocation.args().is_empty() {

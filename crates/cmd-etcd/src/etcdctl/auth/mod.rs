@@ -4,10 +4,11 @@ mod disable;
 mod enable;
 mod status;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
-pub static AUTH: CommandSpec = CommandSpec::group(
-    "auth <enable or disable>",
+pub static AUTH: Command = Command::group(
+    "auth",
+    "<enable or disable>",
     "Switches authentication on and off",
     &[&enable::ENABLE, &disable::DISABLE, &status::STATUS],
 );

@@ -2,14 +2,14 @@
 
 use etcd::rpc::AuthStatusRequest;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 
 use super::super::global::{command_context, connect, show};
 
-pub static STATUS: CommandSpec =
-    CommandSpec::leaf("status", "Tells whether authentication is on", &[], |invocation| Box::pin(run(invocation)))
-        .since_3_5();
+pub static STATUS: Command =
+    Command::leaf("status", "", "Tells whether authentication is on", &[], |invocation| Box::pin(run(invocation)))
+        .since(3, 5);
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     if !invocation.args().is_empty() {

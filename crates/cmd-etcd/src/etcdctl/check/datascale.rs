@@ -5,7 +5,7 @@ use std::cell::Cell;
 use etcd::rpc::StatusRequest;
 
 use crate::client::{ClientConfig, Context};
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation, code};
 
 use super::super::global::client;
@@ -22,12 +22,13 @@ const LOADS: [Load; 4] = [
 const KEY_SIZE: usize = 512;
 const VALUE_SIZE: usize = 512;
 
-static FLAGS: [FlagSpec; 4] = load::flags("/etcdctl-check-datascale/");
+static FLAGS: [Flag; 4] = load::flags("/etcdctl-check-datascale/");
 
-pub static DATASCALE: CommandSpec = CommandSpec::leaf(
-    "datascale [options]",
+pub static DATASCALE: Command = Command::leaf(
+    "datascale",
+    "[options]",
     "Writes many keys and tells what holding them costs a member",
-    &FLAGS,
+    &[&FLAGS],
     |invocation| Box::pin(run(invocation)),
 )
 .long("Asks the first of the endpoints.");

@@ -6,7 +6,7 @@ use std::cell::{Cell, RefCell};
 use etcd::rpc::{CompactionRequest, DefragmentRequest, DeleteRangeRequest, PutRequest, RangeRequest};
 
 use crate::client::{Client, ClientConfig, Context, prefix_end};
-use crate::flags::FlagSpec;
+use crate::flags::Flag;
 
 use crate::invocation::{Exit, Invocation, code};
 use crate::together::all;
@@ -29,12 +29,12 @@ pub struct Load {
 }
 
 /// The flags of a check. `prefix` is the default prefix of its keys.
-pub const fn flags(prefix: &'static str) -> [FlagSpec; 4] {
+pub const fn flags(prefix: &'static str) -> [Flag; 4] {
     [
-        FlagSpec::text("load", "s", "how much: s(mall), m(edium), l(arge), xl"),
-        FlagSpec::text("prefix", prefix, "what the written keys begin with"),
-        FlagSpec::switch("auto-compact", "compact when done"),
-        FlagSpec::switch("auto-defrag", "defragment when done"),
+        Flag::text("load", "how much: s(mall), m(edium), l(arge), xl").default("s"),
+        Flag::text("prefix", "what the written keys begin with").default(prefix),
+        Flag::switch("auto-compact", "compact when done"),
+        Flag::switch("auto-defrag", "defragment when done"),
     ]
 }
 

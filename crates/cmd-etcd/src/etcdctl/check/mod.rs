@@ -4,7 +4,7 @@ mod datascale;
 mod load;
 mod perf;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
-pub static CHECK: CommandSpec =
-    CommandSpec::group("check <subcommand>", "Measures the cluster", &[&perf::PERF, &datascale::DATASCALE]);
+pub static CHECK: Command =
+    Command::group("check", "<subcommand>", "Measures the cluster", &[&perf::PERF, &datascale::DATASCALE]);

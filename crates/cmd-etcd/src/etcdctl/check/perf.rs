@@ -2,7 +2,7 @@
 
 use shell::{Either, race};
 
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation, code};
 
 use super::load::{self, Check, Load};
@@ -21,10 +21,10 @@ const LOADS: [Load; 4] = [
 const KEY_SIZE: usize = 256;
 const VALUE_SIZE: usize = 1024;
 
-static FLAGS: [FlagSpec; 4] = load::flags("/etcdctl-check-perf/");
+static FLAGS: [Flag; 4] = load::flags("/etcdctl-check-perf/");
 
-pub static PERF: CommandSpec =
-    CommandSpec::leaf("perf [options]", "Writes for a minute and judges speed", &FLAGS, |invocation| {
+pub static PERF: Command =
+    Command::leaf("perf", "[options]", "Writes for a minute and judges speed", &[&FLAGS], |invocation| {
         Box::pin(run(invocation))
     });
 

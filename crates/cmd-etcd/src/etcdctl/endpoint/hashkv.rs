@@ -2,18 +2,18 @@
 
 use etcd::rpc::HashKvRequest;
 
-use crate::flags::{CommandSpec, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Kind};
 use crate::invocation::{Exit, Invocation};
 use crate::print::{EndpointHash, Endpoints};
 
 use super::super::global::{command_context, connect, show};
 use super::endpoints_of_cluster;
 
-pub static HASHKV: CommandSpec =
-    CommandSpec::leaf("hashkv", "Tells a hash of each endpoint's keys and their history", &[], |invocation| {
+pub static HASHKV: Command =
+    Command::leaf("hashkv", "", "Tells a hash of each endpoint's keys and their history", &[], |invocation| {
         Box::pin(run(invocation))
     })
-    .persistent(&[FlagSpec::new("rev", Kind::Int, "0", "hash up to this revision; 0 is all")]);
+    .persistent(&[Flag::new("rev", Kind::Int, "0", "hash up to this revision; 0 is all")]);
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let connected = connect(&mut invocation).await?;

@@ -3,7 +3,7 @@
 use etcd::rpc::{AlarmRequest, RangeRequest, errors};
 
 use crate::client::{Client, ClientConfig, Logger};
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::print::{EndpointHealth, render};
@@ -13,8 +13,9 @@ use program::transport::LocalBoxFuture;
 use super::super::global::{command_context, environment, format, login_settings, show};
 use super::endpoints_of_cluster;
 
-pub static HEALTH: CommandSpec = CommandSpec::leaf(
+pub static HEALTH: Command = Command::leaf(
     "health",
+    "",
     "Checks whether each endpoint can read through the cluster",
     &[],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },

@@ -7,22 +7,23 @@ mod status;
 use etcd::rpc::MemberListRequest;
 
 use crate::client::{Client, ClientConfig, ClientError};
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation};
 
 use super::global::{command_context, endpoints, login_settings};
 
-pub static ENDPOINT: CommandSpec = CommandSpec::group(
-    "endpoint <subcommand>",
+pub static ENDPOINT: Command = Command::group(
+    "endpoint",
+    "<subcommand>",
     "Asks endpoints about themselves",
     &[&health::HEALTH, &status::STATUS, &hashkv::HASHKV],
 )
-.persistent(&[FlagSpec::switch("cluster", "every endpoint in the member list")]);
+.persistent(&[Flag::switch("cluster", "every endpoint in the member list")]);
 
 /// The endpoints of the flags, or with `--cluster` those of all members.
 pub async fn endpoints_of_cluster(invocation: &Invocation) -> Result<Vec<String>, Exit> {
     if !invocation.flags.bool("cluster") {
-        return Ok(invocation.flags.list("endpoints").to_vec());
+        return Ok(invocation.flags.list("endpoints"));
     }
     let config = ClientConfig { endpoints: endpoints(invocation)?, ..login_settings(invocation).await? };
     let client = Client::new(&invocation.process, &invocation.transport, config).await?;

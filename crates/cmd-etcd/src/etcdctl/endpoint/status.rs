@@ -2,15 +2,16 @@
 
 use etcd::rpc::StatusRequest;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::print::{EndpointStatus, Endpoints};
 
 use super::super::global::{command_context, connect, show};
 use super::endpoints_of_cluster;
 
-pub static STATUS: CommandSpec = CommandSpec::leaf(
+pub static STATUS: Command = Command::leaf(
     "status",
+    "",
     "Tells each endpoint's version, size, role and Raft position",
     &[],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },

@@ -2,15 +2,15 @@
 
 use etcd::rpc::LeaseGrantRequest;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::print::Granted;
 
 use super::super::global::{command_context, connect, show};
 
-pub static GRANT: CommandSpec =
-    CommandSpec::leaf("grant <ttl>", "Makes a lease of so many seconds", &[], |invocation| -> RunFuture {
+pub static GRANT: Command =
+    Command::leaf("grant", "<ttl>", "Makes a lease of so many seconds", &[], |invocation| -> RunFuture {
         Box::pin(run(invocation))
     });
 

@@ -1,17 +1,18 @@
 //! `etcdctl lease keep-alive`.
 
 use crate::client::KeepAlive;
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::print::{KeptAlive, lease_id as shown_id};
 
 use super::super::global::{connect, show};
 use super::lease_id;
 
-pub static KEEP_ALIVE: CommandSpec = CommandSpec::leaf(
-    "keep-alive [options] <leaseID>",
+pub static KEEP_ALIVE: Command = Command::leaf(
+    "keep-alive",
+    "[options] <leaseID>",
     "Renews a lease again and again",
-    &[FlagSpec::switch("once", "renew it once and end")],
+    &[&[Flag::switch("once", "renew it once and end")]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );
 

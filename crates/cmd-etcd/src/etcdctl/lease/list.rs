@@ -3,14 +3,14 @@
 use etcd::rpc::LeaseLeasesRequest;
 
 use crate::client::Context;
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::print::LeaseList;
 
 use super::super::global::{connect, show};
 
-pub static LIST: CommandSpec =
-    CommandSpec::leaf("list", "Lists the leases that are alive", &[], |invocation| -> RunFuture {
+pub static LIST: Command =
+    Command::leaf("list", "", "Lists the leases that are alive", &[], |invocation| -> RunFuture {
         Box::pin(run(invocation))
     });
 

@@ -6,12 +6,13 @@ mod list;
 mod revoke;
 mod timetolive;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
 use crate::invocation::Exit;
 
-pub static LEASE: CommandSpec = CommandSpec::group(
-    "lease <subcommand>",
+pub static LEASE: Command = Command::group(
+    "lease",
+    "<subcommand>",
     "Works with leases",
     &[&grant::GRANT, &revoke::REVOKE, &timetolive::TIMETOLIVE, &list::LIST, &keep_alive::KEEP_ALIVE],
 );

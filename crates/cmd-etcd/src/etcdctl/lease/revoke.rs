@@ -2,15 +2,15 @@
 
 use etcd::rpc::LeaseRevokeRequest;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation, RunFuture};
 use crate::print::LeaseRevoked;
 
 use super::super::global::{command_context, connect, show};
 use super::lease_id;
 
-pub static REVOKE: CommandSpec =
-    CommandSpec::leaf("revoke <leaseID>", "Ends a lease and deletes its keys", &[], |invocation| -> RunFuture {
+pub static REVOKE: Command =
+    Command::leaf("revoke", "<leaseID>", "Ends a lease and deletes its keys", &[], |invocation| -> RunFuture {
         Box::pin(run(invocation))
     });
 

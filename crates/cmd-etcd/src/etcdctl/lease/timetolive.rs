@@ -3,17 +3,18 @@
 use etcd::rpc::LeaseTimeToLiveRequest;
 
 use crate::client::Context;
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation, RunFuture, code};
 use crate::print::TimeToLive;
 
 use super::super::global::{connect, show};
 use super::lease_id;
 
-pub static TIMETOLIVE: CommandSpec = CommandSpec::leaf(
-    "timetolive <leaseID> [options]",
+pub static TIMETOLIVE: Command = Command::leaf(
+    "timetolive",
+    "<leaseID> [options]",
     "Tells what is left of a lease",
-    &[FlagSpec::switch("keys", "list the keys attached to the lease")],
+    &[&[Flag::switch("keys", "list the keys attached to the lease")]],
     |invocation| -> RunFuture { Box::pin(run(invocation)) },
 );
 

@@ -2,7 +2,7 @@
 
 use etcd::rpc::{MemberAddRequest, MemberAddResponse};
 
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 
 use crate::invocation::{Exit, Invocation};
 use crate::urls;
@@ -10,13 +10,14 @@ use crate::urls;
 use super::super::global::{command_context, connect, show};
 use super::peer_urls;
 
-pub static ADD: CommandSpec = CommandSpec::leaf(
-    "add <memberName> [options]",
+pub static ADD: Command = Command::leaf(
+    "add",
+    "<memberName> [options]",
     "Adds a member",
-    &[
-        FlagSpec::text("peer-urls", "", "where the others will reach it, separated by commas"),
-        FlagSpec::switch("learner", "add it without a vote"),
-    ],
+    &[&[
+        Flag::text("peer-urls", "where the others will reach it, separated by commas"),
+        Flag::switch("learner", "add it without a vote"),
+    ]],
     |invocation| Box::pin(run(invocation)),
 );
 

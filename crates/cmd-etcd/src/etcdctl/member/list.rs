@@ -2,14 +2,14 @@
 
 use etcd::rpc::MemberListRequest;
 
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation, RunFuture};
 
 use super::super::get::is_serializable;
 use super::super::global::{command_context, connect, show};
 
-pub static LIST: CommandSpec =
-    CommandSpec::leaf("list", "Lists the members", &[CONSISTENCY], |invocation| -> RunFuture {
+pub static LIST: Command =
+    Command::leaf("list", "", "Lists the members", &[&[CONSISTENCY]], |invocation| -> RunFuture {
         Box::pin(run(invocation))
     })
     .long(
@@ -17,9 +17,10 @@ pub static LIST: CommandSpec =
      ID, Status, Name, Peer Addrs, Client Addrs, Is Learner.",
     );
 
-const CONSISTENCY: FlagSpec =
-    FlagSpec::text("consistency", "l", "l asks the cluster (linearizable), s only the member (serializable)")
-        .since_3_6();
+const CONSISTENCY: Flag =
+    Flag::text("consistency", "l asks the cluster (linearizable), s only the member (serializable)")
+        .default("l")
+        .since(3, 6);
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let linearizable = !invocation.release.is_3_6() || !is_serializable(&invocation.flags)?;

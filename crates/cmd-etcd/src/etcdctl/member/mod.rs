@@ -6,12 +6,13 @@ mod promote;
 mod remove;
 mod update;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
 use crate::invocation::{Exit, Invocation};
 
-pub static MEMBER: CommandSpec = CommandSpec::group(
-    "member <subcommand>",
+pub static MEMBER: Command = Command::group(
+    "member",
+    "<subcommand>",
     "Works with the members of the cluster",
     &[&add::ADD, &remove::REMOVE, &update::UPDATE, &list::LIST, &promote::PROMOTE],
 );

@@ -2,15 +2,15 @@
 
 use etcd::rpc::MemberPromoteRequest;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{command_context, connect, show};
 use super::one_member_id;
 
-pub static PROMOTE: CommandSpec =
-    CommandSpec::leaf("promote <memberID>", "Gives a learner a vote", &[], |invocation| Box::pin(run(invocation)))
+pub static PROMOTE: Command =
+    Command::leaf("promote", "<memberID>", "Gives a learner a vote", &[], |invocation| Box::pin(run(invocation)))
         .long("A learner follows without a vote until it is promoted.");
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {

@@ -2,15 +2,15 @@
 
 use etcd::rpc::MemberRemoveRequest;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{command_context, connect, show};
 use super::one_member_id;
 
-pub static REMOVE: CommandSpec =
-    CommandSpec::leaf("remove <memberID>", "Removes a member", &[], |invocation| Box::pin(run(invocation)));
+pub static REMOVE: Command =
+    Command::leaf("remove", "<memberID>", "Removes a member", &[], |invocation| Box::pin(run(invocation)));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let id = one_member_id(&invocation)?;

@@ -2,7 +2,7 @@
 
 use etcd::rpc::MemberUpdateRequest;
 
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 use crate::urls;
@@ -10,10 +10,11 @@ use crate::urls;
 use super::super::global::{command_context, connect, show};
 use super::{one_member_id, peer_urls};
 
-pub static UPDATE: CommandSpec = CommandSpec::leaf(
-    "update <memberID> [options]",
+pub static UPDATE: Command = Command::leaf(
+    "update",
+    "<memberID> [options]",
     "Changes where the others reach a member",
-    &[FlagSpec::text("peer-urls", "", "the new peer URLs, separated by commas")],
+    &[&[Flag::text("peer-urls", "the new peer URLs, separated by commas")]],
     |invocation| Box::pin(run(invocation)),
 );
 

@@ -3,14 +3,14 @@
 use etcd::rpc::AuthRoleAddRequest;
 
 use crate::client::Context;
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{connect, show};
 
-pub static ADD: CommandSpec =
-    CommandSpec::leaf("add <role name>", "Adds a role", &[], |invocation| Box::pin(run(invocation)));
+pub static ADD: Command =
+    Command::leaf("add", "<role name>", "Adds a role", &[], |invocation| Box::pin(run(invocation)));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let [name] = invocation.args() else {

@@ -3,14 +3,14 @@
 use etcd::rpc::AuthRoleDeleteRequest;
 
 use crate::client::Context;
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{connect, show};
 
-pub static DELETE: CommandSpec =
-    CommandSpec::leaf("delete <role name>", "Deletes a role", &[], |invocation| Box::pin(run(invocation)));
+pub static DELETE: Command =
+    Command::leaf("delete", "<role name>", "Deletes a role", &[], |invocation| Box::pin(run(invocation)));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let [name] = invocation.args() else {

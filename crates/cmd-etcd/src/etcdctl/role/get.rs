@@ -3,16 +3,14 @@
 use etcd::rpc::AuthRoleGetRequest;
 
 use crate::client::Context;
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 use crate::print::RoleShown;
 
 use super::super::global::{connect, show};
 
-pub static GET: CommandSpec =
-    CommandSpec::leaf("get <role name>", "Shows the permissions of a role", &[], |invocation| {
-        Box::pin(run(invocation))
-    });
+pub static GET: Command =
+    Command::leaf("get", "<role name>", "Shows the permissions of a role", &[], |invocation| Box::pin(run(invocation)));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let [name] = invocation.args() else {

@@ -3,20 +3,21 @@
 use etcd::rpc::{AuthRoleGrantPermissionRequest, Permission, PermissionType};
 
 use crate::client::Context;
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{connect, show};
 use super::permission_range;
 
-pub static GRANT_PERMISSION: CommandSpec = CommandSpec::leaf(
-    "grant-permission [options] <role name> <permission type> <key> [endkey]",
+pub static GRANT_PERMISSION: Command = Command::leaf(
+    "grant-permission",
+    "[options] <role name> <permission type> <key> [endkey]",
     "Lets a role read or write a key or a range of keys",
-    &[
-        FlagSpec::switch("prefix", "every key that begins with the given one"),
-        FlagSpec::switch("from-key", "every key from the given one on, in byte order"),
-    ],
+    &[&[
+        Flag::switch("prefix", "every key that begins with the given one"),
+        Flag::switch("from-key", "every key from the given one on, in byte order"),
+    ]],
     |invocation| Box::pin(run(invocation)),
 );
 

@@ -10,11 +10,12 @@ mod revoke_permission;
 use etcd::Bytes;
 
 use crate::client::{from_key, prefix_end};
-use crate::flags::{CommandSpec, FlagSet};
+use crate::flags::{Command, Flags};
 use crate::invocation::Exit;
 
-pub static ROLE: CommandSpec = CommandSpec::group(
-    "role <subcommand>",
+pub static ROLE: Command = Command::group(
+    "role",
+    "<subcommand>",
     "Works with roles",
     &[
         &add::ADD,
@@ -28,7 +29,7 @@ pub static ROLE: CommandSpec = CommandSpec::group(
 
 /// The range of `key [endkey]`, `--prefix` and `--from-key` (etcd: role_command.go, `permRange`). An empty end stands
 /// for the key alone.
-fn permission_range(flags: &FlagSet, keys: &[String]) -> Result<(Bytes, Bytes), Exit> {
+fn permission_range(flags: &Flags, keys: &[String]) -> Result<(Bytes, Bytes), Exit> {
     let (prefix, from) = (flags.bool("prefix"), flags.bool("from-key"));
     let exclusive = || Exit::bad_args("--from-key and --prefix flags are mutually exclusive");
     let key = keys.first().map_or("", String::as_str);

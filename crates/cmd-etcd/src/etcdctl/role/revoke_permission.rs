@@ -3,20 +3,21 @@
 use etcd::rpc::AuthRoleRevokePermissionRequest;
 
 use crate::client::{Context, from_key};
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{connect, show};
 use super::permission_range;
 
-pub static REVOKE_PERMISSION: CommandSpec = CommandSpec::leaf(
-    "revoke-permission <role name> <key> [endkey]",
+pub static REVOKE_PERMISSION: Command = Command::leaf(
+    "revoke-permission",
+    "<role name> <key> [endkey]",
     "Takes a permission from a role",
-    &[
-        FlagSpec::switch("prefix", "every key that begins with the given one"),
-        FlagSpec::switch("from-key", "every key from the given one on, in byte order"),
-    ],
+    &[&[
+        Flag::switch("prefix", "every key that begins with the given one"),
+        Flag::switch("from-key", "every key from the given one on, in byte order"),
+    ]],
     |invocation| Box::pin(run(invocation)),
 );
 

@@ -1,19 +1,20 @@
 //! `etcdctl snapshot restore`, which is part of etcdutl in newer releases.
 
 use crate::etcdutl;
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation};
 
-pub static RESTORE: CommandSpec = CommandSpec::leaf(
-    "restore <filename> [options]",
+pub static RESTORE: Command = Command::leaf(
+    "restore",
+    "<filename> [options]",
     "Makes the data directory of a new member from a snapshot file",
-    &FLAGS,
+    &[&FLAGS],
     |invocation| Box::pin(run(invocation)),
 )
 .long("Moved to etcdutl snapshot restore.")
-.until_3_5();
+.until(3, 5);
 
-static FLAGS: [FlagSpec; 10] = etcdutl::restore_flags("0");
+static FLAGS: [Flag; 10] = etcdutl::restore_flags("0");
 
 async fn run(invocation: Invocation) -> Result<(), Exit> {
     if !invocation.release.is_3_4() {

@@ -4,7 +4,7 @@ use etcd::server::Fields;
 use shell::FsError;
 
 use crate::client::{Client, ClientError, Context, Logger};
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
 use crate::etcdutl;
 use crate::invocation::{Exit, Invocation, code};
@@ -15,8 +15,8 @@ use super::super::global::{Settings, command_context, settings};
 /// The logger of the client that downloads the snapshot.
 const LOGGER: &str = "client";
 
-pub static SAVE: CommandSpec =
-    CommandSpec::leaf("save <filename>", "Stores all of a member's data in a file", &[], |invocation| {
+pub static SAVE: Command =
+    Command::leaf("save", "<filename>", "Stores all of a member's data in a file", &[], |invocation| {
         Box::pin(run(invocation))
     });
 

@@ -3,26 +3,27 @@
 use etcd::rpc::{AuthUserAddRequest, UserAddOptions};
 
 use crate::client::Context;
-use crate::flags::{CommandSpec, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Kind};
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{connect, show};
 use crate::password::{ask_new, read_word};
 
-pub static ADD: CommandSpec = CommandSpec::leaf(
-    "add <user name or user:password> [options]",
+pub static ADD: Command = Command::leaf(
+    "add",
+    "<user name or user:password> [options]",
     "Adds a user",
-    &[
-        FlagSpec::new(
+    &[&[
+        Flag::new(
             "interactive",
             Kind::Bool,
             "true",
             "ask twice for the password; false takes a line of standard input",
         ),
-        FlagSpec::text("new-user-password", "", "the password"),
-        FlagSpec::switch("no-password", "a user without password, who logs in by certificate"),
-    ],
+        Flag::text("new-user-password", "the password"),
+        Flag::switch("no-password", "a user without password, who logs in by certificate"),
+    ]],
     |invocation| Box::pin(run(invocation)),
 );
 

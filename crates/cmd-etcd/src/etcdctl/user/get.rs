@@ -3,16 +3,17 @@
 use etcd::rpc::{AuthRoleGetRequest, AuthUserGetRequest};
 
 use crate::client::Context;
-use crate::flags::{CommandSpec, FlagSpec};
+use crate::flags::{Command, Flag};
 use crate::invocation::{Exit, Invocation};
 use crate::print::{RoleShown, UserShown};
 
 use super::super::global::{connect, show};
 
-pub static GET: CommandSpec = CommandSpec::leaf(
-    "get <user name> [options]",
+pub static GET: Command = Command::leaf(
+    "get",
+    "<user name> [options]",
     "Shows the roles of a user",
-    &[FlagSpec::switch("detail", "show what each of the roles may do")],
+    &[&[Flag::switch("detail", "show what each of the roles may do")]],
     |invocation| Box::pin(run(invocation)),
 );
 

@@ -3,14 +3,14 @@
 use etcd::rpc::AuthUserGrantRoleRequest;
 
 use crate::client::Context;
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{connect, show};
 
-pub static GRANT_ROLE: CommandSpec =
-    CommandSpec::leaf("grant-role <user name> <role name>", "Gives a user a role", &[], |invocation| {
+pub static GRANT_ROLE: Command =
+    Command::leaf("grant-role", "<user name> <role name>", "Gives a user a role", &[], |invocation| {
         Box::pin(run(invocation))
     });
 

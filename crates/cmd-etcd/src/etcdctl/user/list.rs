@@ -3,13 +3,12 @@
 use etcd::rpc::AuthUserListRequest;
 
 use crate::client::Context;
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 
 use super::super::global::{connect, show};
 
-pub static LIST: CommandSpec =
-    CommandSpec::leaf("list", "Lists the users", &[], |invocation| Box::pin(run(invocation)));
+pub static LIST: Command = Command::leaf("list", "", "Lists the users", &[], |invocation| Box::pin(run(invocation)));
 
 async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     if !invocation.args().is_empty() {

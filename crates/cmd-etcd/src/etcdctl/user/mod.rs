@@ -8,10 +8,11 @@ mod list;
 mod passwd;
 mod revoke_role;
 
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 
-pub static USER: CommandSpec = CommandSpec::group(
-    "user <subcommand>",
+pub static USER: Command = Command::group(
+    "user",
+    "<subcommand>",
     "Works with users",
     &[
         &add::ADD,

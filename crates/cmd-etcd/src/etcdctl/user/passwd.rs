@@ -3,17 +3,18 @@
 use etcd::rpc::AuthUserChangePasswordRequest;
 
 use crate::client::Context;
-use crate::flags::{CommandSpec, FlagSpec, Kind};
+use crate::flags::{Command, Flag, Kind};
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{connect, show};
 use crate::password::{ask_new, read_word};
 
-pub static PASSWD: CommandSpec = CommandSpec::leaf(
-    "passwd <user name> [options]",
+pub static PASSWD: Command = Command::leaf(
+    "passwd",
+    "<user name> [options]",
     "Changes the password of a user",
-    &[FlagSpec::new("interactive", Kind::Bool, "true", "ask twice; false takes a line of standard input")],
+    &[&[Flag::new("interactive", Kind::Bool, "true", "ask twice; false takes a line of standard input")]],
     |invocation| Box::pin(run(invocation)),
 );
 

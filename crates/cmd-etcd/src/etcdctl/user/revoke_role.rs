@@ -3,14 +3,14 @@
 use etcd::rpc::AuthUserRevokeRoleRequest;
 
 use crate::client::Context;
-use crate::flags::CommandSpec;
+use crate::flags::Command;
 use crate::invocation::{Exit, Invocation};
 use crate::print::Done;
 
 use super::super::global::{connect, show};
 
-pub static REVOKE_ROLE: CommandSpec =
-    CommandSpec::leaf("revoke-role <user name> <role name>", "Takes a role from a user", &[], |invocation| {
+pub static REVOKE_ROLE: Command =
+    Command::leaf("revoke-role", "<user name> <role name>", "Takes a role from a user", &[], |invocation| {
         Box::pin(run(invocation))
     });
 

@@ -6,7 +6,6 @@ pub mod view;
 
 use json::{Value, json};
 
-use crate::GLOBAL_FLAGS;
 use crate::cli::Cli;
 use crate::cmdline::{Command, find};
 use crate::commands::{ROOT, help_text};
@@ -148,7 +147,7 @@ fn one_name(cli: &Cli) -> Result<String, Failure> {
 /// Shows the help, and returns the error for a wrong number of arguments.
 fn unexpected(cli: &Cli) -> Failure {
     let words: Vec<String> = cli.path.split(' ').skip(1).map(str::to_owned).collect();
-    cli.print(help_text(&cli.process, &find(&ROOT, &GLOBAL_FLAGS, &words)));
+    cli.print(help_text(&cli.process, &find(&ROOT, &words)));
     match cli.command.name.starts_with("delete-") {
         true => Failure::Silent(0),
         false => Failure::plain(format!("Unexpected args: [{}]", cli.args().join(" "))),

@@ -19,7 +19,7 @@ static USER_FLAGS: [Flag; 9] = [
     Flag::text("exec-api-version", "version of the API that the command speaks"),
     Flag::list("exec-arg", "argument of the command"),
     Flag::text("exec-command", "command that gets the user's credentials"),
-    Flag::list("exec-env", "variable for the command as KEY=value"),
+    Flag::array("exec-env", "variable for the command as KEY=value"),
     Flag::text("exec-interactive-mode", "whether the command can use standard input: Never, IfAvailable or Always"),
     Flag::switch("exec-provide-cluster-info", "give the command information about the cluster"),
     Flag::text("password", "password of a user who has one"),

@@ -42,7 +42,7 @@ pub static DESCRIBE: Command = Command::leaf(
     "Show details of objects, with their events",
     &[&FLAGS, &FILES],
     |cli| Box::pin(async move { describe(&cli).await }),
-)
+).suggest_for(&["inspect"])
 .long(
     "Show details of objects, with their events.\n\n If no object has the given name, the command shows all objects whose \
      names begin with it.",

@@ -53,7 +53,7 @@ pub static GET: Command = Command::leaf(
     "Show one or more objects",
     &[&FLAGS, &WATCH_FLAGS],
     run,
-)
+).suggest_for(&["list", "ps"])
 .long(
     "Show one or more objects.\n\n Prints a table with the most important fields. Use selectors to filter the objects and -o for other formats. \
      Without a flag, the command uses the current namespace.\n\n \

@@ -24,8 +24,7 @@ pub static ROLLOUT: Command = Command::group(
     ("Go back to the previous revision", "kubectl rollout undo deployment/web"),
     ("Wait until a rollout is complete", "kubectl rollout status deployment/web"),
     ("Restart a Deployment", "kubectl rollout restart deployment/web"),
-])
-.help_on_stdout();
+]);
 
 static SELECTOR: [Flag; 2] = [
     Flag::text("selector", "label selector").short('l'),
