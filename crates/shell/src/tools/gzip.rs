@@ -1,8 +1,11 @@
-//! `gzip`, `gunzip` and `zcat`, for the files that this machine's `tar` reads.
+//! `gzip`, `gunzip` and `zcat`. They print nothing of a damaged file, while the real ones print the part before the
+//! damage.
 
+use std::cell::Cell;
+
+use super::gzip_format::{DEFAULT_LEVEL, compress, decompress};
 use super::input::WHOLE_LIMIT;
 use super::options::{Accepts, name, read};
-use super::tar::{gunzip, gzip};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 use crate::vfs::Kind;
@@ -31,25 +34,47 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         let called = name(&process).to_owned();
         let unpacks = options.has('d') || options.has('t') || called != "gzip";
         let prints = options.has('c') || called == "zcat";
-        let convert = |data: &[u8]| if unpacks { gunzip(data) } else { Some(gzip(data)) };
-        if options.operands.iter().all(|operand| operand == "-") {
-            let data = process.stdin.read_to_end(WHOLE_LIMIT).await.unwrap_or_default();
-            return match convert(&data) {
-                Some(out) => {
-                    process.print(out).await;
-                    0
+        let level = (1..=9).rfind(|level| options.has(char::from(b'0' + level))).unwrap_or(DEFAULT_LEVEL);
+        // The result, unless there is an error, and the exit code.
+        let convert = |data: &[u8], shown: &str| {
+            if !unpacks {
+                return (Some(compress(data, level)), 0);
+            }
+            match decompress(data) {
+                Ok(content) if content.trailing_garbage => {
+                    process.eprint(format!("\ngzip: {shown}: decompression OK, trailing garbage ignored\n"));
+                    (Some(content.data), 2)
                 }
-                None => {
-                    process.eprint("\ngzip: stdin: not in gzip format\n");
-                    1
+                Ok(content) => (Some(content.data), 0),
+                Err(why) => {
+                    process.eprint(why.report(shown));
+                    (None, 1)
+                }
+            }
+        };
+        if options.operands.iter().all(|operand| operand == "-") {
+            let (out, code) = match process.stdin.read_to_end(WHOLE_LIMIT).await {
+                Ok(data) => convert(&data, "stdin"),
+                Err(error) => {
+                    process.eprint(format!("gzip: stdin: {error}\n"));
+                    return 1;
                 }
             };
+            if let Some(out) = out.filter(|_| !options.has('t')) {
+                process.print(out).await;
+            }
+            return code;
         }
-        let mut code = 0;
-        let mut complain = |text: String, severity: i32| {
+        let code = Cell::new(0);
+        // An error outweighs a warning, which has the higher exit code.
+        let record = |severity: i32| {
+            if code.get() != 1 && severity != 0 {
+                code.set(severity);
+            }
+        };
+        let complain = |text: String, severity: i32| {
             process.eprint(format!("gzip: {text}\n"));
-            // An error outweighs a warning, which has the higher exit code.
-            code = if code == 1 || severity == 0 { code } else { severity };
+            record(severity);
         };
         for operand in &options.operands {
             let files = process.fs();
@@ -86,14 +111,9 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 }
                 _ => format!("{source}.gz"),
             };
-            let Some(out) = convert(&data) else {
-                process.eprint("\n");
-                complain(format!("{source}: not in gzip format"), 1);
-                continue;
-            };
-            if options.has('t') {
-                continue;
-            }
+            let (out, severity) = convert(&data, &source);
+            record(severity);
+            let Some(out) = out.filter(|_| !options.has('t')) else { continue };
             if prints {
                 process.print(out).await;
                 continue;
@@ -110,6 +130,6 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 let _ = files.remove_file(&full);
             }
         }
-        code
+        code.get()
     })
 }

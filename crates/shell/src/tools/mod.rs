@@ -22,6 +22,7 @@ mod find;
 mod fold;
 mod grep;
 mod gzip;
+pub(crate) mod gzip_format;
 mod head;
 mod input;
 mod join;
@@ -103,7 +104,7 @@ pub(crate) static UTILITIES: Toolbox = &[
     ("kill", machine::kill),
     ("ln", files::ln),
     ("mawk", awk::run),
-    ("md5sum", digest::run),
+    ("md5sum", digest::MD5),
     ("mkdir", files::mkdir),
     ("mktemp", machine::mktemp),
     ("mv", copy::mv),
@@ -123,11 +124,11 @@ pub(crate) static UTILITIES: Toolbox = &[
     ("rm", files::rm),
     ("rmdir", files::rmdir),
     ("sed", sed::run),
-    ("sha1sum", digest::run),
-    ("sha224sum", digest::run),
-    ("sha256sum", digest::run),
-    ("sha384sum", digest::run),
-    ("sha512sum", digest::run),
+    ("sha1sum", digest::SHA1),
+    ("sha224sum", digest::SHA224),
+    ("sha256sum", digest::SHA256),
+    ("sha384sum", digest::SHA384),
+    ("sha512sum", digest::SHA512),
     ("shuf", shuf::run),
     ("sort", sort::run),
     ("split", split::run),

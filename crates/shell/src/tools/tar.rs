@@ -1,7 +1,7 @@
-//! `tar`: archives in the ustar format, plain or in a gzip file with uncompressed blocks. This machine's `tar` and
-//! downloads use this format; archives that were compressed elsewhere are rejected.
+//! `tar`: archives in the ustar format, plain or compressed with gzip.
 
 use super::Body;
+use super::gzip_format::{MAGIC, decompress, gzip};
 use crate::interp::pattern::Pattern;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -11,8 +11,6 @@ use tar::{Entry, pack, unpack};
 
 pub const RUN: Body = run;
 
-/// The maximum size of a stored block in the deflate format.
-const STORED: usize = 65_535;
 /// The time to process a megabyte, in microseconds.
 const MEGABYTE: u64 = 10_000;
 
@@ -178,8 +176,8 @@ async fn create(process: &Process, request: &Request) -> i32 {
         entries.splice(0..0, old);
     }
     let bytes = pack(&entries);
-    let bytes = if request.gzip { gzip(&bytes) } else { bytes };
     process.sleep(bytes.len() as u64 * MEGABYTE / 1_000_000).await;
+    let bytes = if request.gzip { gzip(&bytes) } else { bytes };
     match &request.file {
         Some(file) if file != "-" => {
             if process.fs().write(&process.path(file), bytes).is_err() {
@@ -241,17 +239,19 @@ async fn read(process: &Process, request: &Request) -> i32 {
         },
         _ => process.stdin.read_to_end(64 << 20).await.unwrap_or_default(),
     };
-    process.sleep(bytes.len() as u64 * MEGABYTE / 1_000_000).await;
-    let plain = match (bytes.starts_with(&[0x1f, 0x8b]), request.gzip) {
-        (true, _) => gunzip(&bytes),
-        (false, false) => Some(bytes),
-        (false, true) => {
-            process.eprint("\ngzip: stdin: not in gzip format\n");
-            let code = fail(process, "Child returned status 1", false).await;
-            return code;
+    let plain = if request.gzip || bytes.starts_with(&MAGIC) {
+        match decompress(&bytes) {
+            Ok(content) => content.data,
+            Err(why) => {
+                process.eprint(why.report("stdin"));
+                return fail(process, "Child returned status 1", false).await;
+            }
         }
+    } else {
+        bytes
     };
-    let Some(entries) = plain.and_then(|plain| unpack(&plain)) else {
+    process.sleep(plain.len() as u64 * MEGABYTE / 1_000_000).await;
+    let Some(entries) = unpack(&plain) else {
         process.eprint("tar: This does not look like a tar archive\n");
         process.eprint("tar: Exiting with failure status due to previous errors\n");
         return 2;
@@ -329,74 +329,4 @@ fn extract(process: &Process, base: &str, strip: usize, entry: &Entry) -> bool {
         }
     });
     extracted.is_ok()
-}
-
-/// Creates a gzip file with stored blocks (RFC 1951, 3.2.4; RFC 1952).
-pub fn gzip(plain: &[u8]) -> Vec<u8> {
-    let mut out = vec![0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 3];
-    let blocks = plain.chunks(STORED).count();
-    for (number, block) in plain.chunks(STORED).enumerate() {
-        out.push(u8::from(number + 1 == blocks));
-        // A chunk is never longer than the field allows.
-        let length = block.len() as u16;
-        out.extend_from_slice(&length.to_le_bytes());
-        out.extend_from_slice(&(!length).to_le_bytes());
-        out.extend_from_slice(block);
-    }
-    if blocks == 0 {
-        // Even an empty file needs a last block.
-        out.extend_from_slice(&[1, 0, 0, 0xff, 0xff]);
-    }
-    out.extend_from_slice(&crc32(plain).to_le_bytes());
-    out.extend_from_slice(&(plain.len() as u32).to_le_bytes());
-    out
-}
-
-/// The content of such a gzip file. Returns `None` if it is damaged or compressed.
-pub fn gunzip(bytes: &[u8]) -> Option<Vec<u8>> {
-    let mut rest = bytes.get(10..)?;
-    let mut plain = Vec::new();
-    loop {
-        let [kind, low, high, _, _, after @ ..] = rest else { return None };
-        let length = usize::from(u16::from_le_bytes([*low, *high]));
-        let (block, after) = after.split_at_checked(length)?;
-        plain.extend_from_slice(block);
-        rest = after;
-        match kind {
-            0 => {}
-            1 => break,
-            _ => return None,
-        }
-    }
-    (rest.get(..4)? == crc32(&plain).to_le_bytes()).then_some(plain)
-}
-
-/// The CRC-32 of gzip.
-fn crc32(bytes: &[u8]) -> u32 {
-    !bytes.iter().fold(!0, |crc, byte| {
-        (0..8).fold(crc ^ u32::from(*byte), |crc, _| if crc & 1 == 1 { crc >> 1 ^ 0xedb8_8320 } else { crc >> 1 })
-    })
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn what_was_packed_is_unpacked_and_a_damaged_archive_is_refused() {
-        let entries = [Entry::new("d/", 0o755, Vec::new()), Entry::new("d/f", 0o644, vec![7; 70_000])];
-        let archive = archive(&entries);
-        let plain = gunzip(&archive).expect("our own envelope");
-        let back = unpack(&plain).expect("our own archive");
-        assert_eq!((back[0].name.as_str(), back[1].name.as_str()), ("d/", "d/f"));
-        assert_eq!(back[1].content, entries[1].content);
-        for cut in [0, 5, 11, 600, archive.len() - 9] {
-            assert!(gunzip(&archive[..cut]).is_none(), "cut at {cut}");
-        }
-        let mut damaged = archive.clone();
-        damaged[1000] ^= 1;
-        assert!(gunzip(&damaged).is_none());
-        // The check value of the algorithm.
-        assert_eq!(crc32(b"123456789"), 0xcbf4_3926);
-    }
 }

@@ -1,6 +1,6 @@
 //! What the tools do that cannot be recorded from real ones: virtual time, the clock, and the limits of the machine.
 
-use shell::{Os, Progress, Reader, Session, User, Vfs, gzip};
+use shell::{Os, Progress, Reader, Session, User, Vfs, gunzip, gzip};
 
 const SECOND: u64 = 1_000_000;
 /// The capacity of the file system in bytes.
@@ -111,11 +111,32 @@ fn expr_refuses_very_deep_nesting() {
 }
 
 #[test]
-fn gzip_writes_a_stored_block_that_other_programs_can_read() {
-    let header: &[u8] = &[0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 3];
-    // The last block, its length, and the complement of the length (RFC 1951, 3.2.4).
-    let block: &[u8] = &[1, 9, 0, 0xf6, 0xff];
-    // The CRC-32 and the length of the content (RFC 1952).
-    let trailer: &[u8] = &[0x26, 0x39, 0xf4, 0xcb, 9, 0, 0, 0];
-    assert_eq!(gzip(b"123456789"), [header, block, b"123456789", trailer].concat());
+fn gzip_writes_the_same_bytes_as_the_real_one_for_a_short_text() {
+    // `printf 123456789 | gzip -n`, with gzip 1.12.
+    let real = b"\x1f\x8b\x08\x00\x00\x00\x00\x00\x00\x03\x33\x34\x32\x36\x31\x35\x33\xb7\xb0\x04\x00\x26\x39\xf4\xcb\x09\x00\x00\x00";
+    assert_eq!(gzip(b"123456789"), real);
+}
+
+#[test]
+fn a_truncated_or_damaged_gzip_file_never_yields_other_content() {
+    let plain: Vec<u8> = (0..300).flat_map(|number| format!("{number}\n").into_bytes()).collect();
+    let packed = gzip(&plain);
+    assert_eq!(gunzip(&packed).as_ref(), Some(&plain));
+    for at in 0..packed.len() {
+        assert_eq!(gunzip(&packed[..at]), None, "cut at {at}");
+        let mut damaged = packed.clone();
+        damaged[at] ^= 0x14;
+        assert!(gunzip(&damaged).is_none_or(|content| content == plain), "damaged at {at}");
+    }
+}
+
+#[test]
+fn gzip_limits_the_decompressed_size_of_all_members_together() {
+    let os = machine();
+    let full = gzip(&vec![0; 1 << 20]).repeat(64);
+    os.files().write("/tmp/full.gz", full.clone()).expect("there is space");
+    os.files().write("/tmp/over.gz", [full, gzip(b"x")].concat()).expect("there is space");
+    let outcome = run(&os, "gzip -t /tmp/full.gz; echo $?; zcat < /tmp/over.gz; echo $?");
+    assert_eq!(outcome.stdout, "0\n1\n");
+    assert_eq!(outcome.stderr, "\ngzip: stdin: decompressed data exceeds the simulator's limit of 64 MiB\n");
 }
