@@ -72,10 +72,35 @@ fn fields(name: &[u8]) -> (&[u8], &[u8]) {
     }
 }
 
-/// Extracts an archive; `None` if it is invalid.
+/// The names that do not fit into the header of the next entry.
+#[derive(Default)]
+struct LongNames {
+    name: Option<String>,
+    link: Option<String>,
+}
+
+impl LongNames {
+    /// Reads the records of a pax extended header, each `LENGTH KEY=VALUE\n`; `None` if one is invalid.
+    fn read_pax(&mut self, mut records: &[u8]) -> Option<()> {
+        while !records.is_empty() {
+            let space = records.iter().position(|byte| *byte == b' ')?;
+            let length = str::from_utf8(&records[..space]).ok()?.parse().ok()?;
+            let record = records.split_off(..length)?.get(space + 1..)?.strip_suffix(b"\n")?;
+            match String::from_utf8_lossy(record).split_once('=')? {
+                ("path", name) => self.name = Some(name.to_owned()),
+                ("linkpath", link) => self.link = Some(link.to_owned()),
+                _ => {}
+            }
+        }
+        Some(())
+    }
+}
+
+/// Extracts an archive; `None` if it is invalid. Of the extensions of GNU tar and pax, only long names have an effect.
 pub fn unpack(bytes: &[u8]) -> Option<Vec<Entry>> {
     let mut entries = Vec::new();
     let mut rest = bytes;
+    let mut long = LongNames::default();
     loop {
         let (header, after) = rest.split_at_checked(BLOCK)?;
         if header.iter().all(|byte| *byte == 0) {
@@ -93,10 +118,21 @@ pub fn unpack(bytes: &[u8]) -> Option<Vec<Entry>> {
         let size = octal(124, 136)?;
         let content = after.get(..size)?.to_vec();
         let mode = (octal(100, 108)? & 0o7777) as u32;
-        let link = (header[156] == b'2').then(|| text(157, 157 + NAME));
-        let (prefix, name) = (text(345, 345 + PREFIX), text(0, NAME));
-        let name = if prefix.is_empty() { name } else { format!("{prefix}/{name}") };
-        entries.push(Entry { name, mode, content, link });
+        let gnu_name = || Some(String::from_utf8_lossy(&content).trim_end_matches('\0').to_owned());
+        match header[156] {
+            b'L' => long.name = gnu_name(),
+            b'K' => long.link = gnu_name(),
+            b'x' => long.read_pax(&content)?,
+            // The global header of pax.
+            b'g' => {}
+            kind => {
+                let long = std::mem::take(&mut long);
+                let link = (kind == b'2').then(|| long.link.unwrap_or_else(|| text(157, 157 + NAME)));
+                let (prefix, name) = (text(345, 345 + PREFIX), text(0, NAME));
+                let name = if prefix.is_empty() { name } else { format!("{prefix}/{name}") };
+                entries.push(Entry { name: long.name.unwrap_or(name), mode, content, link });
+            }
+        }
         rest = after.get(size.next_multiple_of(BLOCK)..)?;
     }
 }
