@@ -8,9 +8,9 @@ mod curl;
 mod service;
 mod system;
 
-use program::Tool;
+use program::{Services, Tool};
 
-use service::{Node, crictl, ctr, dmesg, executor, journalctl, kubelet, systemctl};
+use service::{crictl, ctr, dmesg, executor, journalctl, kubelet, systemctl};
 use system::{
     accounts, apparmor, git, hosts, ip, kernel, lookup, packages, ping, processes, resources, sockets, wget, yq,
 };
@@ -29,14 +29,14 @@ pub static TOOLS: &[Tool] = &[
     }),
     Tool::new(&["containerd"], |process, _| Box::pin(ctr::daemon(process))).on_nodes(),
     Tool::new(&["cri-dockerd"], |process, _| Box::pin(system::cri_dockerd(process))).not_installed(),
-    Tool::new(&["crictl"], |process, env| Box::pin(crictl::run(process, Node::of(&env)))).on_nodes(),
-    Tool::new(&["ctr"], |process, env| Box::pin(ctr::run(process, Node::of(&env)))).on_nodes(),
+    Tool::new(&["crictl"], |process, env| Box::pin(crictl::run(process, Services::of_node(&env)))).on_nodes(),
+    Tool::new(&["ctr"], |process, env| Box::pin(ctr::run(process, Services::of_node(&env)))).on_nodes(),
     Tool::new(&["curl"], |process, env| Box::pin(curl::run(process, env.transport.clone()))).also_in_containers(),
     Tool::instant(&["df"], resources::df).also_in_containers(),
     Tool::new(&["dig", "getent", "host", "nslookup"], |process, env| {
         Box::pin(async move { lookup::run(&process, &env).await })
     }),
-    Tool::new(&["dmesg"], |process, env| Box::pin(dmesg::run(process, Node::of(&env)))).on_nodes(),
+    Tool::new(&["dmesg"], |process, env| Box::pin(dmesg::run(process, Services::of_node(&env)))).on_nodes(),
     Tool::instant(&["du"], resources::du).also_in_containers(),
     Tool::instant(&["free"], resources::free).also_in_containers(),
     Tool::new(&["git"], |process, _| Box::pin(async move { git::run(&process).await })),
@@ -48,7 +48,7 @@ pub static TOOLS: &[Tool] = &[
     Tool::new(&["iptables", "iptables-save"], |process, env| {
         Box::pin(async move { ip::firewall::run(&process, &env).await })
     }),
-    Tool::new(&["journalctl"], |process, env| Box::pin(journalctl::run(process, Node::of(&env)))),
+    Tool::new(&["journalctl"], |process, env| Box::pin(journalctl::run(process, Services::of_node(&env)))),
     Tool::instant(&["kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler"], system::component)
         .not_installed(),
     Tool::new(&["kubelet"], |process, _| Box::pin(kubelet::run(process))),
@@ -62,13 +62,13 @@ pub static TOOLS: &[Tool] = &[
     Tool::new(&["ping"], |process, env| Box::pin(async move { ping::run(&process, &env).await })).also_in_containers(),
     Tool::new(&["ps"], |process, env| Box::pin(async move { processes::ps(&process, &env).await }))
         .also_in_containers(),
-    Tool::new(&["reboot"], |process, env| Box::pin(systemctl::run_reboot(process, Node::of(&env))))
+    Tool::new(&["reboot"], |process, env| Box::pin(systemctl::run_reboot(process, Services::of_node(&env))))
         .on_nodes()
         .in_directory("/usr/sbin"),
     Tool::new(&["service"], |process, _| Box::pin(async move { processes::service(&process).await })),
     Tool::new(&["su", "sudo"], |process, _| Box::pin(accounts::run_as(process))),
     Tool::instant(&["sysctl"], kernel::sysctl),
-    Tool::new(&["systemctl"], |process, env| Box::pin(systemctl::run(process, Node::of(&env)))),
+    Tool::new(&["systemctl"], |process, env| Box::pin(systemctl::run(process, Services::of_node(&env)))),
     Tool::new(&["systemd-executor"], |process, _| Box::pin(executor::run(process))).in_directory("/lib/systemd"),
     Tool::new(&["top"], |process, _| Box::pin(async move { resources::top(&process).await })).also_in_containers(),
     Tool::instant(&["uptime", "w", "who"], resources::uptime),

@@ -4,7 +4,8 @@
 
 use kube_runtime::files;
 use kube_runtime::{Daemon, Summary};
-use kube_runtime::{Msg, Note, UnitVerb};
+use kube_runtime::{Msg, Note};
+use machine_api::node::{ActiveState, Request, Response, Service, Status, UnitVerb};
 use protocol::Nodes;
 use sim::{Actor, Input, Micros, NodeId, Out, Time};
 
@@ -105,6 +106,15 @@ impl Unit {
         self.start(now, out);
     }
 
+    fn status(&self) -> Status {
+        let state = match (self.is_running, self.restart_at) {
+            (true, _) => ActiveState::Active { pid: self.pid },
+            (false, Some(_)) => ActiveState::Activating,
+            (false, None) => ActiveState::Inactive,
+        };
+        Status { state, since: self.since.0, code: self.code.unwrap_or(KILLED) }
+    }
+
     fn state(&self, now: Time) -> String {
         match (self.is_running, self.restart_at) {
             (true, _) => "active (running)".to_owned(),
@@ -129,8 +139,8 @@ impl Systemd {
     /// Creates a service manager for these two processes.
     pub fn new(kubelet: NodeId, containerd: NodeId, disk: Disk) -> Self {
         let units = [
-            Unit::new("containerd.service", containerd, Micros::secs(5)),
-            Unit::new("kubelet.service", kubelet, Micros::secs(10)),
+            Unit::new(Service::Containerd.unit(), containerd, Micros::secs(5)),
+            Unit::new(Service::Kubelet.unit(), kubelet, Micros::secs(10)),
         ];
         Self { units, now: Time::ZERO, disk }
     }
@@ -174,22 +184,18 @@ impl Daemon for Systemd {
         self.units.iter().fold(Summary::default(), |summary, unit| summary.with(unit.name, unit.state(self.now)))
     }
 
-    fn answer(&self, words: &[&str], _now: Time) -> Option<String> {
-        if words == ["disk"] {
-            let (nodes, node, is_set_up) = self.disk;
-            // Paths and contents, each terminated by a zero byte.
-            let all = files::of(nodes, node, is_set_up);
-            return Some(all.into_iter().map(|(path, content)| format!("{path}\0{content}\0")).collect());
+    fn answer(&self, request: &Request, _now: Time) -> Option<Response> {
+        match request {
+            Request::Disk => {
+                let (nodes, node, is_set_up) = self.disk;
+                Some(Response::Disk(files::of(nodes, node, is_set_up)))
+            }
+            Request::Status(service) => {
+                let unit = self.units.iter().find(|unit| unit.name == service.unit())?;
+                Some(Response::Status(unit.status()))
+            }
+            _ => None,
         }
-        let ["show", name] = words else { return None };
-        let unit = self.units.iter().find(|unit| unit.name == *name)?;
-        let (active, pid) = match (unit.is_running, unit.restart_at) {
-            (true, _) => ("active", unit.pid),
-            (false, Some(_)) => ("activating", 0),
-            (false, None) => ("inactive", 0),
-        };
-        // The number of a signal is printed as in `status=9/KILL`.
-        Some(format!("{active} {pid} {} {} -", unit.since.0, unit.code.unwrap_or(KILLED)))
     }
 
     fn restart_plan(&self, process: NodeId, now: Time) -> Option<String> {

@@ -2,6 +2,7 @@
 
 use crate::Invocation;
 use crate::{Log, Msg, Note};
+use machine_api::node::{Request, Response, RuntimeVerb};
 use sim::{Actor, Input, NodeId, Out, Time};
 
 /// The contents of a component's panel: its state as pairs of name and value, and the end of its log.
@@ -53,13 +54,13 @@ pub trait Daemon {
     }
 
     /// Its response to a tool on the same node, over a local socket; `None` if it does not listen there.
-    fn answer(&self, _words: &[&str], _now: Time) -> Option<String> {
+    fn answer(&self, _request: &Request, _now: Time) -> Option<Response> {
         None
     }
 
     /// Handles a tool's request to another process whose state it manages, while its own process is not running. Returns
     /// messages to other components, and the processes to kill.
-    fn control(&mut self, _verb: &str, _name: &str, _now: Time) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
+    fn control(&mut self, _verb: RuntimeVerb, _name: &str, _now: Time) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
         Default::default()
     }
 

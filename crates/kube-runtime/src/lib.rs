@@ -26,4 +26,4 @@ pub use clock::Clock;
 pub use component::{Component, Daemon, Placed, Summary};
 pub use invocation::Invocation;
 pub use log::Log;
-pub use msg::{Msg, Note, UnitVerb};
+pub use msg::{Msg, Note};

@@ -3,17 +3,10 @@
 use crate::Invocation;
 use crate::host::HostMessage;
 use kube_api::{EventKind, Object, Request, Status};
+use machine_api::node::{RuntimeVerb, UnitVerb};
 use sim::{Digest, NodeId, Payload};
 use std::fmt;
 use std::sync::Arc;
-
-/// A command for the service manager.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum UnitVerb {
-    Start,
-    Stop,
-    Restart,
-}
 
 /// A message. The `id` of a call is unique for its client, and identifies a watch by the call that opened it.
 #[derive(Clone, Debug)]
@@ -51,7 +44,7 @@ pub enum Msg {
     /// To a kubelet: its manifest directory has changed (inotify).
     Manifests,
     /// To a node's container runtime, whose state the kubelet keeps: a tool's request, and the name of the object.
-    Runtime { verb: String, name: String },
+    Runtime { verb: RuntimeVerb, name: String },
 }
 
 impl Msg {
@@ -137,7 +130,7 @@ impl Payload for Msg {
             Self::Manifests => digest.u8(72),
             Self::Runtime { verb, name } => {
                 digest.u8(76);
-                digest.str(verb);
+                digest.str(verb.command());
                 digest.str(name);
             }
             Self::Launched => digest.u8(73),
@@ -191,7 +184,7 @@ impl fmt::Display for Msg {
             Self::Exec { invocation } => f.write_str(&invocation.arguments.join(" ")),
             Self::Printed { lines } => f.write_str(lines.last().map_or("", String::as_str)),
             Self::Append { path, .. } => write!(f, ">> {path}"),
-            Self::Runtime { verb, name } => write!(f, "crictl {verb} {name}"),
+            Self::Runtime { verb, name } => write!(f, "crictl {} {name}", verb.command()),
             Self::Unit { verb, .. } => write!(f, "systemctl {verb:?}"),
             Self::Host(msg) => write!(f, "{} {}", msg.kind(), msg.detail()),
         }

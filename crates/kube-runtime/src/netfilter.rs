@@ -1,7 +1,6 @@
 //! Netfilter rules in the format of `iptables-save`, and their effect on packets.
 
-use std::fmt::Write;
-
+use machine_api::node;
 use sorted::SortedMap;
 
 /// The action for a matching packet.
@@ -158,25 +157,19 @@ impl Table {
         }
     }
 
-    fn write(&self, name: &str, built_in: &[(&str, &str)], text: &mut String) {
-        let _ = writeln!(text, "*{name}");
-        for (chain, _) in built_in {
-            let _ = writeln!(text, ":{chain} ACCEPT [0:0]");
-        }
-        for chain in self.chains.keys() {
-            let _ = writeln!(text, ":{chain} - [0:0]");
-        }
-        for (chain, rule) in built_in.iter().filter(|(_, rule)| !rule.is_empty()) {
-            for rule in rule.split('\n') {
-                let _ = writeln!(text, "-A {chain} {rule}");
-            }
-        }
-        for (chain, rules) in &self.chains {
-            for rule in rules {
-                let _ = writeln!(text, "-A {chain}{rule}");
-            }
-        }
-        text.push_str("COMMIT\n");
+    /// The table as tools see it. `built_in` has the names of the kernel's chains, and their rules, one per line.
+    fn listed(&self, name: &str, built_in: &[(&str, &str)]) -> node::Table {
+        let built_in = built_in.iter().map(|(name, rules)| node::Chain {
+            name: (*name).to_owned(),
+            is_built_in: true,
+            rules: rules.lines().map(str::to_owned).collect(),
+        });
+        let own = self.chains.iter().map(|(name, rules)| node::Chain {
+            name: name.clone(),
+            is_built_in: false,
+            rules: rules.iter().map(|rule| rule.to_string().trim_start().to_owned()).collect(),
+        });
+        node::Table { name: name.to_owned(), chains: built_in.chain(own).collect() }
     }
 
     fn count(&self) -> usize {
@@ -190,25 +183,21 @@ impl Ruleset {
         self.nat.count() + self.filter.count()
     }
 
-    /// The rules in the format of `iptables-save`, of all tables or only one.
-    pub fn to_iptables_save(&self, table: Option<&str>) -> String {
-        let mut text = String::new();
+    /// The tables with the kernel's built-in chains.
+    pub fn tables(&self) -> Vec<node::Table> {
         // Without kube-proxy, the built-in chains are empty.
         let any = self.count() > 0;
         let jump = |rule: &'static str| if any { rule } else { "" };
-        if table.is_none_or(|table| table == "filter") {
-            self.filter.write(
-                "filter",
-                &[("INPUT", jump(INPUT)), ("FORWARD", jump(FORWARD)), ("OUTPUT", jump(OUTPUT))],
-                &mut text,
-            );
-        }
-        if table.is_none_or(|table| table == "nat") {
-            let chains =
-                [("PREROUTING", jump(PORTALS)), ("INPUT", ""), ("OUTPUT", jump(PORTALS)), ("POSTROUTING", jump(POST))];
-            self.nat.write("nat", &chains, &mut text);
-        }
-        text
+        let filter = [("INPUT", jump(INPUT)), ("FORWARD", jump(FORWARD)), ("OUTPUT", jump(OUTPUT))];
+        let nat =
+            [("PREROUTING", jump(PORTALS)), ("INPUT", ""), ("OUTPUT", jump(PORTALS)), ("POSTROUTING", jump(POST))];
+        vec![self.filter.listed("filter", &filter), self.nat.listed("nat", &nat)]
+    }
+
+    /// The rules in the format of `iptables-save`, of all tables or only one.
+    pub fn to_iptables_save(&self, table: Option<&str>) -> String {
+        let tables = self.tables();
+        tables.iter().filter(|one| table.is_none_or(|name| name == one.name)).map(ToString::to_string).collect()
     }
 }
 

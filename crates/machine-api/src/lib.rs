@@ -13,6 +13,7 @@ mod disk;
 mod machine;
 mod messages;
 mod names;
+pub mod node;
 mod question;
 pub mod release;
 mod server;

@@ -1,6 +1,6 @@
 //! Messages between programs and members, and between the program `etcd` and its own member.
 
-use crate::{Names, ServerTls};
+use crate::{Names, ServerTls, node};
 use etcd::rpc::{Request, Response, Status};
 use etcd::server::{Config, LogView};
 use serde::{Deserialize, Serialize};
@@ -89,8 +89,8 @@ pub enum MachineRequest {
     Terminate { program: u64 },
     /// The program is gone, which kills its member.
     Abandon { program: u64 },
-    /// A tool sends a request to services on its own node, over their sockets; `words` is the request.
-    Ask { program: u64, node: String, words: Vec<String> },
+    /// A tool sends a request to services on its own node, over their sockets.
+    Ask { program: u64, node: String, request: node::Request },
     /// A program has changed a node's directory of static pod manifests ([`crate::MANIFESTS`]); `files` is its current
     /// content.
     Manifests { node: String, files: Vec<(String, Vec<u8>)> },
@@ -115,5 +115,5 @@ pub enum Event {
     /// The process was killed from outside.
     Killed,
     /// The answer to a tool's request; `None` if no service answered.
-    Answer(Option<String>),
+    Answer(Option<node::Response>),
 }

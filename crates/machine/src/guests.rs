@@ -143,21 +143,18 @@ impl MachinesHandle {
         let guest = cluster.others.iter().find(is_it)?;
         let os = guests.machine(guest).clone();
         if !guest.has_disk.replace(true) {
-            let asked = program::host::Host::ask(&guest.node.hosting, &["disk"]);
+            let services = guest.node.hosting.services();
             drop(guests);
-            lay_out(&os.files(), &asked.await.unwrap_or_default());
+            lay_out(&os.files(), services.disk().await.unwrap_or_default());
         }
         Some(os)
     }
 }
 
 /// Writes the initial files of a disk, except for those that exist already.
-fn lay_out(files: &Files, listed: &str) {
-    // Paths and contents alternate, each followed by a zero byte.
-    let mut parts = listed.split_terminator('\0');
-    let pairs = std::iter::from_fn(|| Some((parts.next()?, parts.next()?)));
-    for (path, content) in pairs.filter(|(path, _)| !files.exists(path)) {
-        let _ = files.mkdir_all(shell::path::parent(path)).and_then(|()| files.write(path, content));
+fn lay_out(files: &Files, initial: Vec<(String, String)>) {
+    for (path, content) in initial.into_iter().filter(|(path, _)| !files.exists(path)) {
+        let _ = files.mkdir_all(shell::path::parent(&path)).and_then(|()| files.write(&path, content));
     }
 }
 

@@ -1,6 +1,7 @@
 //! The `etcd` processes on the machines, which receive events from their members in the world.
 
-use machine_api::{Event, MachineRequest, Names, is_own};
+use machine_api::{Event, MachineRequest, Names, is_own, node};
+use program::Services;
 use program::host::{Host, Launch, Listen, Member as Handle};
 use program::tls;
 use program::transport::LocalBoxFuture;
@@ -61,6 +62,11 @@ impl Hosting {
         }
     }
 
+    /// The client for these services.
+    pub fn services(&self) -> Services {
+        Services::new(Rc::new(self.clone()))
+    }
+
     /// Sets the addresses and data directories of running members.
     pub fn set_taken(&self, names: Names, data_dirs: Vec<String>) {
         let mut state = self.state.borrow_mut();
@@ -107,15 +113,14 @@ impl Host for Hosting {
         self.state.borrow().data_dirs.iter().any(|taken| taken == data_dir)
     }
 
-    fn ask(&self, words: &[&str]) -> LocalBoxFuture<'static, Option<String>> {
+    fn ask(&self, request: node::Request) -> LocalBoxFuture<'static, Option<node::Response>> {
         let program = {
             let mut state = self.state.borrow_mut();
             state.last += 1;
             let program = state.last;
             state.links.insert(program, Link::default());
-            let words = words.iter().map(|word| (*word).to_owned()).collect();
             let node = self.node.to_string();
-            state.requests.push(MachineRequest::Ask { program, node, words });
+            state.requests.push(MachineRequest::Ask { program, node, request });
             program
         };
         // The answer does not come from a member, but arrives as an event in the same way.

@@ -1,8 +1,9 @@
 //! The machine's interface for the program `etcd`, besides files and streams: ports, and the process of a member. The
-//! lab implements [`Host`] in the simulation.
+//! machine implements [`Host`] in the simulation.
 
 use etcd::server::Config;
 pub use machine_api::Event;
+use machine_api::node::{Request, Response};
 
 use crate::transport::LocalBoxFuture;
 
@@ -61,8 +62,8 @@ pub trait Host {
     fn holds(&self, data_dir: &str) -> bool;
 
     /// Sends a request to a service of the node, such as systemd, over its socket. Returns `None` if it does not
-    /// respond.
-    fn ask(&self, words: &[&str]) -> LocalBoxFuture<'static, Option<String>>;
+    /// respond. Tools use [`Services`](crate::Services).
+    fn ask(&self, request: Request) -> LocalBoxFuture<'static, Option<Response>>;
 
     /// Starts a member on behalf of the learner's `command`.
     fn launch(&self, command: u64, launch: Launch) -> Box<dyn Member>;

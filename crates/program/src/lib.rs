@@ -13,6 +13,7 @@ mod node;
 pub mod options;
 mod release;
 pub mod resolver;
+mod services;
 pub mod testing;
 pub mod tls;
 mod tool;
@@ -22,5 +23,6 @@ pub mod web;
 
 pub use node::Node;
 pub use release::Release;
+pub use services::Services;
 pub use shell::Lazy;
 pub use tool::{Environment, Listing, Machines, Package, Tool, listings};

@@ -3,6 +3,7 @@
 use crate::{condition::Condition, messages, node::Node, operations::socket, pipe::Pipe, setup::WorldSetup};
 use etcd::server::{Config, Server};
 use kube_runtime::{Msg, Placed};
+use machine_api::node::{Request, Response, RuntimeVerb};
 use machine_api::{Certificate, Event, LEARNER, Listener, Names, OWN_ADDRESSES, Sending, ServerTls};
 use protocol::Nodes;
 use sim::{Cause, EventId, Fault, Kind, Mail, NodeId, Power, Sim, Time};
@@ -475,14 +476,14 @@ impl Cluster {
     }
 
     /// A component's answer to a tool on its own node.
-    pub fn answer(&self, name: &str, words: &[&str]) -> Option<String> {
+    pub fn answer(&self, name: &str, request: &Request) -> Option<Response> {
         let component = self.node(name).and_then(|node| self.sim.actor(node)).and_then(Node::component)?;
-        component.answer(words, self.sim.now())
+        component.answer(request, self.sim.now())
     }
 
     /// Has a component that is not running handle a request to the process whose state it manages. Returns the processes
     /// to kill.
-    pub fn control(&mut self, node: NodeId, verb: &str, name: &str) -> Vec<NodeId> {
+    pub fn control(&mut self, node: NodeId, verb: RuntimeVerb, name: &str) -> Vec<NodeId> {
         let now = self.sim.now();
         let Some(component) = self.component_mut(node) else { return Vec::new() };
         let (messages, killed) = component.control(verb, name, now);

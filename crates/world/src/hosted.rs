@@ -2,6 +2,8 @@
 //! the simulation, and this module passes events between the two.
 
 use crate::{World, cluster::Member, condition::Condition};
+use kube_runtime::process::number;
+use machine_api::node::{Process, Request, Response, Socket};
 use machine_api::{Event, Launch, MachineRequest};
 use sim::{Fault, NodeId};
 use sorted::SortedMap;
@@ -22,17 +24,23 @@ pub(crate) struct Link {
 /// The programs that have a running member.
 pub(crate) type Links = SortedMap<u64, Link>;
 
-/// The sockets of a member, one per line: address, port, program and process id.
-pub(crate) fn sockets(member: &Member) -> String {
+/// The sockets on which a member listens.
+pub(crate) fn sockets(member: &Member) -> impl Iterator<Item = Socket> {
     let places = member.clients.iter().chain(&member.peers).chain(&member.metrics);
-    places.map(|(host, port)| format!("{host} {port} etcd {}\n", kube_runtime::process::number(member.node))).collect()
+    let pid = number(member.node);
+    places.map(move |(host, port)| Socket {
+        address: host.clone(),
+        port: *port,
+        program: "etcd".into(),
+        pid,
+        peer: None,
+    })
 }
 
-/// The process id and command line of a member.
-fn command_line(member: &Member) -> String {
-    let (number, port) = (kube_runtime::process::number(member.node), member.client_port);
-    let urls = format!("--listen-client-urls http://127.0.0.1:{port}");
-    format!("{number} etcd --name {} --data-dir {} {urls}\n", member.name, member.data_dir)
+fn process(member: &Member) -> Process {
+    let urls = format!("--listen-client-urls http://127.0.0.1:{}", member.client_port);
+    let command_line = format!("etcd --name {} --data-dir {} {urls}", member.name, member.data_dir);
+    Process { pid: number(member.node), command_line }
 }
 
 impl World {
@@ -56,8 +64,8 @@ impl World {
                 }
                 request => match (self.supervision, request) {
                     (Some(supervision), request) => (supervision.execute_order)(self, request),
-                    (None, MachineRequest::Ask { program, words, .. }) => {
-                        let answer = self.answer_of_members(&words);
+                    (None, MachineRequest::Ask { program, request, .. }) => {
+                        let answer = self.answer_of_members(&request);
                         self.machine.notify(program, Event::Answer(answer));
                     }
                     _ => {}
@@ -67,15 +75,17 @@ impl World {
         self.forward_member_events();
     }
 
-    /// Lists the processes of members that were not started by hand, or the sockets of all members, one per line;
-    /// `None` for other requests.
-    fn answer_of_members(&self, words: &[String]) -> Option<String> {
+    /// Lists the processes of members that were not started by hand, or the sockets of all members; `None` for
+    /// other requests.
+    fn answer_of_members(&self, request: &Request) -> Option<Response> {
         let running = self.cluster.members().iter().filter(|member| self.cluster.is_running(member.node));
-        match words {
-            [word] if word == "sockets" => Some(running.map(sockets).collect()),
-            [word] if word == "processes" => {
+        match request {
+            Request::Sockets => Some(Response::Sockets(running.flat_map(sockets).collect())),
+            Request::Processes => {
                 let by_hand: Vec<NodeId> = self.links.values().map(|link| link.node).collect();
-                Some(running.filter(|member| !by_hand.contains(&member.node)).map(command_line).collect())
+                Some(Response::Processes(
+                    running.filter(|member| !by_hand.contains(&member.node)).map(process).collect(),
+                ))
             }
             _ => None,
         }

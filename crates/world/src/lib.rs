@@ -17,6 +17,7 @@ mod kubernetes;
 pub mod load;
 mod messages;
 mod node;
+mod node_requests;
 mod operations;
 mod pipe;
 mod preparation;

@@ -3,39 +3,20 @@
 //!
 //! A world without Kubernetes has no supervisors, and a killed process stays down.
 
-use crate::{World, hosted::sockets};
-use kube_runtime::process::number;
-use kube_runtime::{Msg, UnitVerb};
+use crate::World;
+use kube_runtime::Msg;
+use machine_api::node::{Service, UnitVerb};
 use machine_api::{Certificate, Disk, Event, MANIFESTS, MachineRequest, Unit};
 use sim::NodeId;
 
 /// The directory for manifests that are disabled.
 const PARKED: &str = "/etc/kubernetes";
 /// The node that is the learner's machine, and runs its services.
-const HERE: &str = "controlplane";
+pub(crate) const HERE: &str = "controlplane";
 const KUBELET: &str = "kubelet controlplane";
-/// The kubelet's systemd unit, from which its process gets its command line.
-const UNIT: &str = "kubelet.service";
 const COMMAND_LINE: &str = "/proc/self/cmdline";
 /// The certificate that an API server presents to its clients.
 const SERVED: &str = "/etc/kubernetes/pki/apiserver.crt";
-
-/// The kubelet's command line in the kubeadm package.
-const KUBELET_LINE: &str = "/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
-    --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml";
-
-/// The ports of the programs on a node.
-const PORTS: [(&str, &[(&str, u16)]); 6] = [
-    ("kube-apiserver", &[("*", 6_443)]),
-    ("kube-controller-manager", &[("127.0.0.1", 10_257)]),
-    ("kube-scheduler", &[("127.0.0.1", 10_259)]),
-    ("kubelet", &[("127.0.0.1", 10_248), ("*", 10_250)]),
-    ("kube-proxy", &[("127.0.0.1", 10_249), ("*", 10_256)]),
-    ("container runtime", &[("127.0.0.1", 37_915)]),
-];
-
-/// The number of connections with which an API server watches etcd.
-const WATCHES: usize = 4;
 
 /// Files of a machine: path and content.
 struct OnDisk<'a>(&'a [(String, Vec<u8>)]);
@@ -74,8 +55,8 @@ impl Supervision {
 impl World {
     fn execute_on_node(&mut self, request: MachineRequest) {
         match request {
-            MachineRequest::Ask { program, node, words } => {
-                let answer = self.answer(&node, &words);
+            MachineRequest::Ask { program, node, request } => {
+                let answer = self.answer(&node, request);
                 self.machine.notify(program, Event::Answer(answer));
             }
             MachineRequest::Manifests { node, files } => self.manifests_changed(&node, files),
@@ -108,112 +89,6 @@ impl World {
         let (Some(systemd), Some(process)) = (systemd, self.cluster.node(name)) else { return false };
         self.cluster.send_to(systemd, Msg::Unit { process, verb });
         true
-    }
-
-    /// The answer of a node's services to a tool there; `None` if no service answers.
-    fn answer(&mut self, node: &str, words: &[String]) -> Option<String> {
-        let [kubelet, containerd, systemd, machine] =
-            ["kubelet", "container runtime", "systemd", "machine"].map(|process| format!("{process} {node}"));
-        let words: Vec<&str> = words.iter().map(String::as_str).collect();
-        if let ["systemctl", verb, unit] = words[..] {
-            let name = if unit == UNIT { &kubelet } else { &containerd };
-            let verb = match verb {
-                "start" => UnitVerb::Start,
-                "stop" => UnitVerb::Stop,
-                _ => UnitVerb::Restart,
-            };
-            self.systemctl(name, verb);
-            return Some(String::new());
-        }
-        if words == ["systemctl", "reboot"] {
-            self.reboot(node);
-            return Some(String::new());
-        }
-        if words == ["processes"] {
-            return Some(self.processes(node));
-        }
-        if words == ["sockets"] {
-            return Some(self.sockets(node));
-        }
-        // containerd answers while it is running, regardless of the kubelet that manages its state.
-        let is_reached = |name: &str| self.cluster.node(name).is_some_and(|node| self.cluster.is_running(node));
-        if words.first() == Some(&"cri") && !is_reached(&containerd) {
-            return None;
-        }
-        if let ["cri", verb @ ("pull" | "stop" | "stopp" | "rm" | "rmp" | "rmi"), name] = words[..] {
-            let runtime = self.cluster.node(&kubelet)?;
-            if self.cluster.is_running(runtime) {
-                self.cluster.send_to(runtime, Msg::Runtime { verb: verb.to_owned(), name: name.to_owned() });
-            } else {
-                for process in self.cluster.control(runtime, verb, name) {
-                    let name = self.cluster.name_of(process).to_owned();
-                    self.kill(&name);
-                }
-            }
-            return Some(String::new());
-        }
-        [systemd, kubelet, machine].iter().find_map(|name| self.cluster.answer(name, &words))
-    }
-
-    /// The processes of a node outside its shell: process id and command line.
-    fn processes(&self, node: &str) -> String {
-        let mut lines = "1 /sbin/init\n".to_owned();
-        for (name, line) in [("container runtime", "/usr/bin/containerd"), ("kubelet", KUBELET_LINE)] {
-            if let Some(process) =
-                self.cluster.node(&format!("{name} {node}")).filter(|process| self.cluster.is_running(*process))
-            {
-                lines.push_str(&format!("{} {line}\n", number(process)));
-            }
-        }
-        lines + &self.cluster.answer(&format!("kubelet {node}"), &["processes"]).unwrap_or_default()
-    }
-
-    /// The sockets of a node, one per line: address, port, program and process id; for a connection also the address
-    /// and port of the remote end.
-    fn sockets(&self, node: &str) -> String {
-        let nodes = self.cluster.setup().nodes;
-        let member = self.cluster.find(node).filter(|member| self.cluster.is_running(member.node));
-        let mut lines: Vec<String> = member.map(sockets).into_iter().collect();
-        let mut listens = |process: NodeId, program: &str, places: &[(&str, u16)]| {
-            if self.cluster.is_running(process) {
-                let line = |(address, port): &(&str, u16)| format!("{address} {port} {program} {}\n", number(process));
-                lines.extend(places.iter().map(line));
-            }
-        };
-        for (program, places) in PORTS {
-            let name = if program.starts_with("kube-") && program != "kube-proxy" {
-                nodes.process(program, node)
-            } else {
-                format!("{program} {node}")
-            };
-            let is_here = node == HERE || name.ends_with(node);
-            if let Some(process) = self.cluster.node(&name).filter(|_| is_here) {
-                listens(process, if program == "container runtime" { "containerd" } else { program }, places);
-            }
-        }
-        // The control plane's connections come last: watches on etcd, and the components' connections to their API
-        // server.
-        let runs = |name: &str| self.cluster.node(name).is_some_and(|process| self.cluster.is_running(process));
-        let pid = |name: &str| self.cluster.node(name).map_or(0, number);
-        let api_server = nodes.process("kube-apiserver", node);
-        let mut port = 32_768;
-        let mut connect = |from: (&str, &str), to: (&str, &str), address: &str, at: u16| {
-            if runs(from.1) && runs(to.1) {
-                port += 2;
-                lines.push(format!("{address} {at} {} {} {address} {port}\n", to.0, pid(to.1)));
-                lines.push(format!("{address} {port} {} {} {address} {at}\n", from.0, pid(from.1)));
-            }
-        };
-        if self.cluster.find(node).is_some() {
-            (0..WATCHES).for_each(|_| connect(("kube-apiserver", &api_server), ("etcd", node), "127.0.0.1", 2_379));
-            let address = self.cluster.find(node).map_or(String::new(), |member| member.host.clone());
-            for program in ["kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy"] {
-                let is_static = program != "kube-proxy" && program != "kubelet";
-                let name = if is_static { nodes.process(program, node) } else { format!("{program} {node}") };
-                connect((program, &name), ("kube-apiserver", &api_server), &address, 6_443);
-            }
-        }
-        lines.concat()
     }
 
     /// The node and file name of the manifest from which a process runs, if it has one. An etcd member has the name of
@@ -267,7 +142,7 @@ impl World {
         }
         let Some(kubelet) = self.cluster.node(&format!("kubelet {node}")) else { return };
         let mut files = files.to_vec();
-        if let Some(unit) = Unit::load(&OnDisk(&files), UNIT) {
+        if let Some(unit) = Unit::load(&OnDisk(&files), Service::Kubelet.unit()) {
             let words = unit.command.iter().flat_map(|word| [word.as_bytes(), b"\0"]).flatten().copied();
             files.push((COMMAND_LINE.to_owned(), words.collect()));
         }
@@ -296,7 +171,7 @@ impl World {
     }
 
     /// Reboots a node's machine. After the boot, its systemd starts its services.
-    fn reboot(&mut self, node: &str) {
+    pub(crate) fn reboot(&mut self, node: &str) {
         self.cluster.run_until(self.now());
         for service in ["systemd", "kubelet", "container runtime", "kube-proxy", "another kube-scheduler"] {
             self.kill(&format!("{service} {node}"));

@@ -1,11 +1,12 @@
 //! The programs of containerd (`github.com/containerd/containerd/cmd`). `ctr` has a namespace for each client of the
 //! runtime: containers and images of the kubelet are in `k8s.io`. The other namespaces only contain images.
 
+use machine_api::node::{Container, Image, RuntimeVerb};
 use sha2::{Digest, Sha256};
 use shell::Process;
 
-use super::crictl::{Row, cell, fetch, refused, rows};
-use super::node::Node;
+use super::crictl::{fetch, refused};
+use program::Services;
 use program::options::Options;
 
 /// The containerd namespace of the kubelet's containers and images.
@@ -67,7 +68,7 @@ pub async fn daemon(process: Process) -> i32 {
 }
 
 /// `ctr`
-pub async fn run(process: Process, node: Node) -> i32 {
+pub async fn run(process: Process, node: Services) -> i32 {
     let options = Options::read(&process.args[1..], "-n --namespace -a --address --platform --timeout", usize::MAX);
     match carry_out(&process, &node, &options).await {
         Ok(text) => {
@@ -95,7 +96,7 @@ fn table(head: &[&str], mut rows: Vec<Vec<String>>, is_quiet: bool) -> String {
     rows.iter().map(line).collect()
 }
 
-async fn carry_out(process: &Process, node: &Node, options: &Options) -> Result<String, String> {
+async fn carry_out(process: &Process, node: &Services, options: &Options) -> Result<String, String> {
     let word = |at: usize| options.operands.get(at).map_or("", String::as_str);
     let own = process.var("CONTAINERD_NAMESPACE").unwrap_or("default");
     let space = options.value("-n --namespace").unwrap_or(own);
@@ -103,17 +104,16 @@ async fn carry_out(process: &Process, node: &Node, options: &Options) -> Result<
     let is_listing = matches!(word(1), "ls" | "list");
     match word(0) {
         "containers" | "container" | "c" if is_listing => {
-            let found = if space == OF_KUBELET { rows(node, "containers").await? } else { Vec::new() };
-            let cells = |row: &Row| vec![cell(row, 0), cell(row, 9), "io.containerd.runc.v2".to_owned()];
+            let found = if space == OF_KUBELET { node.containers().await.ok_or_else(refused)? } else { Vec::new() };
+            let cells = |one: &Container| vec![one.id.clone(), one.image.clone(), "io.containerd.runc.v2".to_owned()];
             Ok(table(&["CONTAINER", "IMAGE", "RUNTIME"], found.iter().map(cells).collect(), is_quiet))
         }
         "tasks" | "task" | "t" if is_listing => {
-            let found = if space == OF_KUBELET { rows(node, "containers").await? } else { Vec::new() };
-            let cells = |row: &Row| {
-                let state = if cell(row, 3) == "Running" { "RUNNING" } else { "STOPPED" };
-                let pid =
-                    cell(row, 0).bytes().take(6).fold(0_u32, |sum, byte| sum * 7 + u32::from(byte)) % 30_000 + 700;
-                vec![cell(row, 0), pid.to_string(), state.to_owned()]
+            let found = if space == OF_KUBELET { node.containers().await.ok_or_else(refused)? } else { Vec::new() };
+            let cells = |one: &Container| {
+                let state = if one.exit.is_none() { "RUNNING" } else { "STOPPED" };
+                let pid = one.id.bytes().take(6).fold(0_u32, |sum, byte| sum * 7 + u32::from(byte)) % 30_000 + 700;
+                vec![one.id.clone(), pid.to_string(), state.to_owned()]
             };
             Ok(table(&["TASK", "PID", "STATUS"], found.iter().map(cells).collect(), is_quiet))
         }
@@ -136,7 +136,7 @@ async fn carry_out(process: &Process, node: &Node, options: &Options) -> Result<
 /// `ctr images`: image names include registry, folder and tag.
 async fn images(
     process: &Process,
-    node: &Node,
+    node: &Services,
     space: &str,
     words: &[String],
     is_quiet: bool,
@@ -147,7 +147,7 @@ async fn images(
     let content = process.fs().read(&file).unwrap_or_default();
     let mut own: Vec<String> = String::from_utf8_lossy(&content).lines().map(str::to_owned).collect();
     let all: Vec<String> = match is_ours {
-        true => rows(node, "images").await?.iter().map(|row| format!("{}:{}", cell(row, 0), cell(row, 1))).collect(),
+        true => node.images().await.ok_or_else(refused)?.iter().map(Image::name).collect(),
         false => own.clone(),
     };
     let missing = |name: &str| format!("ctr: image {name:?}: not found\n");
@@ -171,7 +171,7 @@ async fn images(
                 format!("ctr: {}\n", why.find("failed to resolve").map_or(why.as_str(), |at| &why[at..]).trim_end())
             })?;
             if is_ours {
-                node.ask(&["cri", "pull", name]).await.ok_or_else(refused)?;
+                node.change_runtime(RuntimeVerb::PullImage, name).await.ok_or_else(refused)?;
             }
             own.push(name.clone());
             said = format!("{name}: resolved       |++++++++++++++++++++++++++++++++++++++|\ndone\n");
@@ -181,7 +181,7 @@ async fn images(
                 return Err(missing(old));
             }
             if is_ours {
-                node.ask(&["cri", "pull", new]).await.ok_or_else(refused)?;
+                node.change_runtime(RuntimeVerb::PullImage, new).await.ok_or_else(refused)?;
             }
             own.push(new.clone());
             said = format!("{new}\n");
@@ -192,7 +192,7 @@ async fn images(
                     return Err(missing(name));
                 }
                 if is_ours {
-                    node.ask(&["cri", "rmi", name]).await.ok_or_else(refused)?;
+                    node.change_runtime(RuntimeVerb::RemoveImage, name).await.ok_or_else(refused)?;
                 }
                 own.retain(|known| known != name);
                 said.push_str(&format!("{name}\n"));

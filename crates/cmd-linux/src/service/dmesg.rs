@@ -1,38 +1,30 @@
 //! `dmesg`: prints the kernel's log.
 
 use calendar::Moment;
+use machine_api::node::KernelLine;
 use shell::Process;
 
-use super::node::Node;
+use program::Services;
 
 const SECOND: u64 = 1_000_000;
 /// The polling interval of `-w` in microseconds.
 const POLL: u64 = 200_000;
 
-/// A line of the kernel's log.
-pub struct Line {
-    /// In microseconds since the machine started.
-    at: u64,
-    pub text: String,
+/// When the line was written.
+pub fn moment(line: &KernelLine, process: &Process) -> Moment {
+    let started = process.wall_clock().saturating_sub_unsigned(process.now());
+    Moment::of(started.saturating_add_unsigned(line.at).div_euclid(SECOND.cast_signed()))
 }
 
-impl Line {
-    /// When the line was written.
-    pub fn moment(&self, process: &Process) -> Moment {
-        let started = process.wall_clock().saturating_sub_unsigned(process.now());
-        Moment::of(started.saturating_add_unsigned(self.at).div_euclid(SECOND.cast_signed()))
-    }
-
-    fn shown(&self, process: &Process, time: Time) -> String {
-        let Self { at, text } = self;
-        match time {
-            Time::None => format!("{text}\n"),
-            Time::Uptime => format!("[{:5}.{:06}] {text}\n", at / SECOND, at % SECOND),
-            Time::Calendar => {
-                let moment = self.moment(process);
-                let (weekday, month) = (moment.weekday_name(), moment.month_name());
-                format!("[{weekday} {month} {:2} {} {}] {text}\n", moment.day, moment.time(), moment.year)
-            }
+fn shown(line: &KernelLine, process: &Process, time: Time) -> String {
+    let KernelLine { at, text } = line;
+    match time {
+        Time::None => format!("{text}\n"),
+        Time::Uptime => format!("[{:5}.{:06}] {text}\n", at / SECOND, at % SECOND),
+        Time::Calendar => {
+            let moment = moment(line, process);
+            let (weekday, month) = (moment.weekday_name(), moment.month_name());
+            format!("[{weekday} {month} {:2} {} {}] {text}\n", moment.day, moment.time(), moment.year)
         }
     }
 }
@@ -43,16 +35,6 @@ enum Time {
     None,
     Uptime,
     Calendar,
-}
-
-/// The kernel's log, the oldest line first.
-pub async fn lines(node: &Node) -> Vec<Line> {
-    let log = node.ask(&["dmesg"]).await.unwrap_or_default();
-    let line = |line: &str| {
-        let (at, text) = line.split_once(' ')?;
-        Some(Line { at: at.parse().ok()?, text: text.to_owned() })
-    };
-    log.lines().filter_map(line).collect()
 }
 
 /// The options: how to show times, and whether to wait for new lines.
@@ -80,7 +62,7 @@ fn options(words: &[String]) -> Result<(Time, bool), String> {
     Ok((time, follows))
 }
 
-pub async fn run(process: Process, node: Node) -> i32 {
+pub async fn run(process: Process, node: Services) -> i32 {
     let (time, follows) = match options(&process.args[1..]) {
         Ok(options) => options,
         Err(why) => {
@@ -90,10 +72,10 @@ pub async fn run(process: Process, node: Node) -> i32 {
     };
     let mut newest = None;
     loop {
-        let mut lines = lines(&node).await;
+        let mut lines = node.kernel_log().await.unwrap_or_default();
         lines.retain(|line| Some(line.at) > newest);
         newest = lines.last().map(|line| line.at).or(newest);
-        process.print(lines.iter().map(|line| line.shown(&process, time)).collect::<String>()).await;
+        process.print(lines.iter().map(|line| shown(line, &process, time)).collect::<String>()).await;
         if !follows {
             return 0;
         }

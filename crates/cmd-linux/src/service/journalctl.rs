@@ -1,11 +1,12 @@
 //! `journalctl`: prints the logs of services.
 
 use calendar::Moment;
+use machine_api::node::{KernelLine, Service};
 use shell::Process;
 
 use super::dmesg;
-use super::node::{Node, UNITS};
-use super::unit::{full_name, hostname, journal};
+use super::unit::{State, full_name, hostname, journal};
+use program::Services;
 
 /// The polling interval of `-f` in microseconds.
 const POLL: u64 = 200_000;
@@ -16,10 +17,10 @@ const DAY: i64 = 86_400;
 const KERNEL: &str = "kernel";
 
 /// The journal of a service of the node. Its lines have klog headers with the time.
-async fn of_node(process: &Process, node: &Node, unit: &str) -> String {
-    let pid = node.state(unit).await.pid;
+async fn of_node(process: &Process, node: &Services, service: Service) -> String {
+    let (unit, pid) = (service.unit(), State::of_service(node, service).await.pid);
     let (program, host) = (unit.trim_end_matches(".service"), hostname(process));
-    let text = node.ask(&["journal", unit]).await.unwrap_or_default();
+    let lines = node.journal(service).await.unwrap_or_default();
     let mut time = "Jan 01 00:00:00".to_owned();
     let line = |line: &str| {
         // I0101 00:00:05.123456
@@ -31,25 +32,25 @@ async fn of_node(process: &Process, node: &Node, unit: &str) -> String {
         let who = if line.starts_with(unit) { "systemd[1]".to_owned() } else { format!("{program}[{pid}]") };
         format!("{time} {host} {who}: {line}\n")
     };
-    text.lines().map(line).collect()
+    lines.iter().flat_map(|entry| entry.lines()).map(line).collect()
 }
 
 /// The kernel's log in the format of the journal.
-async fn of_kernel(process: &Process, node: &Node) -> String {
-    let line = |line: &dmesg::Line| {
-        let (at, host) = (line.moment(process), hostname(process));
+async fn of_kernel(process: &Process, node: &Services) -> String {
+    let line = |line: &KernelLine| {
+        let (at, host) = (dmesg::moment(line, process), hostname(process));
         format!("{} {:02} {} {host} {KERNEL}: {}\n", at.month_name(), at.day, at.time(), line.text)
     };
-    dmesg::lines(node).await.iter().map(line).collect()
+    node.kernel_log().await.unwrap_or_default().iter().map(line).collect()
 }
 
 /// The journal of a unit.
-pub async fn of_unit(process: &Process, node: &Node, unit: &str) -> String {
+pub async fn of_unit(process: &Process, node: &Services, unit: &str) -> String {
     if unit == KERNEL {
         return of_kernel(process, node).await;
     }
-    if node.has(unit) {
-        return of_node(process, node, unit).await;
+    if let Some(service) = node.service(unit) {
+        return of_node(process, node, service).await;
     }
     String::from_utf8_lossy(&process.fs().read(&journal(unit)).unwrap_or_default()).into_owned()
 }
@@ -229,7 +230,7 @@ fn span_of(text: &str) -> Option<i64> {
     Some(sum)
 }
 
-pub async fn run(process: Process, node: Node) -> i32 {
+pub async fn run(process: Process, node: Services) -> i32 {
     let wanted = match Wanted::read(&process) {
         Ok(wanted) => wanted,
         Err(why) => {
@@ -241,7 +242,9 @@ pub async fn run(process: Process, node: Node) -> i32 {
     if units.is_empty() {
         let known = process.fs().list("/var/log/journal").unwrap_or_default();
         units.extend(known.iter().filter_map(|(name, _)| name.strip_suffix(".log").map(str::to_owned)));
-        units.extend(UNITS.iter().filter(|unit| node.has(unit)).map(|unit| (*unit).to_owned()));
+        units.extend(
+            Service::ALL.map(Service::unit).into_iter().filter(|unit| node.service(unit).is_some()).map(str::to_owned),
+        );
         units.insert(0, KERNEL.to_owned());
     }
     let mut newest: Option<String> = None;

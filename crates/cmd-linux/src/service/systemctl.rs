@@ -2,12 +2,13 @@
 
 use calendar::rfc3339;
 use machine_api::Unit;
+use machine_api::node::UnitVerb;
 use shell::{Process, Signal};
 
 use super::executor::{self, PATH};
 use super::journalctl;
-use super::node::Node;
 use super::unit::{DIRECTORIES, State, full_name, load};
+use program::Services;
 
 /// The polling interval and the timeout of a change, in microseconds (systemd: `DefaultTimeoutStopSec`).
 const POLL: u64 = 50_000;
@@ -59,12 +60,12 @@ impl Line {
 }
 
 /// `reboot`, which is another name for `systemctl reboot`.
-pub async fn run_reboot(mut process: Process, node: Node) -> i32 {
+pub async fn run_reboot(mut process: Process, node: Services) -> i32 {
     process.args = ["systemctl", "reboot"].map(str::to_owned).to_vec();
     run(process, node).await
 }
 
-pub async fn run(process: Process, node: Node) -> i32 {
+pub async fn run(process: Process, node: Services) -> i32 {
     let line = Line::read(&process.args[1..]);
     let (command, names) =
         line.words.split_first().map_or(("list-units", &[][..]), |(first, rest)| (first.as_str(), rest));
@@ -97,25 +98,29 @@ pub async fn run(process: Process, node: Node) -> i32 {
 }
 
 /// Runs a command for a unit; `None` if the command is unknown.
-async fn carry_out(process: &Process, node: &Node, line: &Line, command: &str, unit: &Unit) -> Option<i32> {
+async fn carry_out(process: &Process, node: &Services, line: &Line, command: &str, unit: &Unit) -> Option<i32> {
     let is_up = |state: &State| i32::from(!state.is_up());
     Some(match command {
         "start" | "stop" | "restart" | "reload" | "reload-or-restart" | "try-restart" => {
-            let verb = if command.contains("re") { "restart" } else { command };
+            let verb = match command {
+                "start" => UnitVerb::Start,
+                "stop" => UnitVerb::Stop,
+                _ => UnitVerb::Restart,
+            };
             let is_down = command == "try-restart" && is_up(&state_of(process, unit, node).await) != 0;
             if is_down { 0 } else { change(process, node, verb, unit).await }
         }
         "status" => status(process, unit, node, line).await,
         "enable" => {
             enable(process, unit);
-            if line.now { change(process, node, "start", unit).await } else { 0 }
+            if line.now { change(process, node, UnitVerb::Start, unit).await } else { 0 }
         }
         "disable" => {
             let link = wanted(unit);
             if process.fs().remove_file(&link).is_ok() {
                 process.eprint(format!("Removed '{link}'.\n"));
             }
-            if line.now { change(process, node, "stop", unit).await } else { 0 }
+            if line.now { change(process, node, UnitVerb::Stop, unit).await } else { 0 }
         }
         "is-active" | "is-failed" => {
             let state = state_of(process, unit, node).await;
@@ -150,17 +155,17 @@ async fn carry_out(process: &Process, node: &Node, line: &Line, command: &str, u
     })
 }
 
-async fn change(process: &Process, node: &Node, verb: &str, unit: &Unit) -> i32 {
-    if node.has(&unit.name) {
-        node.ask(&["systemctl", verb, &unit.name]).await;
+async fn change(process: &Process, node: &Services, verb: UnitVerb, unit: &Unit) -> i32 {
+    if let Some(service) = node.service(&unit.name) {
+        node.control(service, verb).await;
         // Returns after the change has taken effect.
         process.sleep(POLL).await;
         return 0;
     }
-    if verb != "start" {
+    if verb != UnitVerb::Start {
         stop(process, unit).await;
     }
-    if verb == "stop" { 0 } else { start(process, unit).await }
+    if verb == UnitVerb::Stop { 0 } else { start(process, unit).await }
 }
 
 async fn missing(process: &Process, command: &str, name: &str, is_quiet: bool) -> i32 {
@@ -247,8 +252,8 @@ async fn stop(process: &Process, unit: &Unit) -> i32 {
 }
 
 /// Reboots the machine, which ends all login sessions on it.
-async fn reboot(process: &Process, node: &Node, command: &str) -> i32 {
-    if command != "reboot" || node.ask(&["systemctl", "reboot"]).await.is_none() {
+async fn reboot(process: &Process, node: &Services, command: &str) -> i32 {
+    if command != "reboot" || node.reboot().await.is_none() {
         process.eprint(format!(
             "Failed to {command}: the machines of this world can only be rebooted, as nodes of a cluster\n"
         ));
@@ -257,12 +262,15 @@ async fn reboot(process: &Process, node: &Node, command: &str) -> i32 {
     0
 }
 
-async fn state_of(process: &Process, unit: &Unit, node: &Node) -> State {
-    if node.has(&unit.name) { node.state(&unit.name).await } else { State::read(process, &unit.name) }
+async fn state_of(process: &Process, unit: &Unit, node: &Services) -> State {
+    match node.service(&unit.name) {
+        Some(service) => State::of_service(node, service).await,
+        None => State::read(process, &unit.name),
+    }
 }
 
 /// `list-units` and `list-unit-files`.
-async fn list(process: &Process, node: &Node, line: &Line, files: bool) -> i32 {
+async fn list(process: &Process, node: &Services, line: &Line, files: bool) -> i32 {
     let in_directory = |directory: &&str| process.fs().list(directory).unwrap_or_default();
     let names = DIRECTORIES.iter().flat_map(in_directory).map(|(name, _)| name);
     let mut names: Vec<String> = names.filter(|name| name.ends_with(".service")).collect();
@@ -303,7 +311,7 @@ async fn list(process: &Process, node: &Node, line: &Line, files: bool) -> i32 {
     0
 }
 
-async fn show(process: &Process, unit: &Unit, node: &Node, line: &Line) {
+async fn show(process: &Process, unit: &Unit, node: &Services, line: &Line) {
     let state = state_of(process, unit, node).await;
     let sub = if state.active == "active" { "running" } else { "dead" };
     let fields = [
@@ -327,7 +335,7 @@ async fn show(process: &Process, unit: &Unit, node: &Node, line: &Line) {
     process.print(shown.map(text).collect::<String>()).await;
 }
 
-async fn status(process: &Process, unit: &Unit, node: &Node, line: &Line) -> i32 {
+async fn status(process: &Process, unit: &Unit, node: &Services, line: &Line) -> i32 {
     let state = state_of(process, unit, node).await;
     let enabled = if process.fs().exists(&wanted(unit)) { "enabled" } else { "disabled" };
     let dot = match state.active.as_str() {
@@ -349,7 +357,7 @@ async fn status(process: &Process, unit: &Unit, node: &Node, line: &Line) -> i32
     let active = match state.active.as_str() {
         "active" => format!("active (running) since {since}; {ago}s ago"),
         // systemd waits before it restarts a service.
-        "activating" if node.has(&unit.name) => {
+        "activating" if node.service(&unit.name).is_some() => {
             format!("activating (auto-restart) (Result: {result}) since {since}; {ago}s ago")
         }
         "activating" => format!("activating (start) since {since}; {ago}s ago"),
@@ -374,7 +382,7 @@ async fn status(process: &Process, unit: &Unit, node: &Node, line: &Line) -> i32
     match state.active.as_str() {
         _ if state.pid > 0 => text.push_str(&format!("   Main PID: {} ({program})\n", state.pid)),
         "failed" => text.push_str(&format!("    Process: (code=exited, status={})\n", state.code)),
-        "activating" if node.has(&unit.name) => {
+        "activating" if node.service(&unit.name).is_some() => {
             text.push_str(&format!("    Process: ExecStart={} ({how})\n", unit.command.join(" ")));
         }
         _ => {}

@@ -1,6 +1,8 @@
 //! The units of this machine and their states.
 
+use machine_api::node::{ActiveState, Service, Status};
 use machine_api::{Disk, Unit};
+use program::Services;
 use shell::{Files, Process};
 
 /// The full name of a unit: `etcd.service` for `etcd`.
@@ -52,13 +54,25 @@ fn state_path(name: &str) -> String {
 }
 
 impl State {
+    /// The state of a service that runs in the simulation.
+    pub async fn of_service(node: &Services, service: Service) -> State {
+        let never_started = Status { state: ActiveState::Inactive, since: 0, code: 0 };
+        let Status { state, since, code } = node.status(service).await.unwrap_or(never_started);
+        let (active, pid) = match state {
+            ActiveState::Active { pid } => ("active", pid),
+            ActiveState::Activating => ("activating", 0),
+            ActiveState::Inactive => ("inactive", 0),
+        };
+        State { active: active.to_owned(), pid, since, code, stopping: false }
+    }
+
     pub fn read(process: &Process, name: &str) -> State {
         let content = process.fs().read(&state_path(name)).unwrap_or_default();
         Self::parse(&String::from_utf8_lossy(&content))
     }
 
     /// Parses the output of [`State::write`].
-    pub fn parse(text: &str) -> State {
+    fn parse(text: &str) -> State {
         let mut fields = text.split(' ');
         let mut next = || fields.next().unwrap_or_default();
         State {

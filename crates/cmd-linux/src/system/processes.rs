@@ -3,11 +3,12 @@
 
 use std::rc::Rc;
 
+use machine_api::node;
 use shell::Process;
 
 use super::text;
-use program::Environment;
 use program::options::Options;
+use program::{Environment, Services};
 
 /// A process as `ps` displays it.
 struct Row {
@@ -141,14 +142,11 @@ pub async fn ps(process: &Process, found: &Rc<Environment>) -> i32 {
 
 /// All processes, sorted by id.
 async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
-    let told = match &found.host {
-        Some(host) => host.ask(&["processes"]).await.unwrap_or_default(),
-        None => String::new(),
-    };
-    let of_node = |line: &str| {
-        let (pid, args) = line.split_once(' ')?;
-        let (parent, user) = (u32::from(pid != "1"), "root".to_owned());
-        Some(Row { pid: pid.parse().ok()?, parent, user, args: args.to_owned(), has_terminal: false })
+    let of_services = Services::of(found).processes().await.unwrap_or_default();
+    let of_service = |node::Process { pid, command_line }| {
+        // A script in the arguments does not break the table.
+        let args = command_line.replace('\n', " ");
+        Row { pid, parent: u32::from(pid != 1), user: "root".to_owned(), args, has_terminal: false }
     };
     let accounts = text(process, "/etc/passwd");
     let name = |uid: u32| {
@@ -176,7 +174,7 @@ async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
         args: args.clone(),
         has_terminal: has_terminal(*pid),
     });
-    let mut rows: Vec<Row> = told.lines().filter_map(of_node).chain(own).collect();
+    let mut rows: Vec<Row> = of_services.into_iter().map(of_service).chain(own).collect();
     rows.sort_by_key(|row| row.pid);
     rows
 }

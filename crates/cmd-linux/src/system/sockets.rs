@@ -2,53 +2,30 @@
 
 use std::rc::Rc;
 
+use machine_api::node::Socket;
 use shell::{Process, race};
 
 use super::hosts::address_of;
 use super::ping::{Reached, connect};
 use crate::busybox::nc::converse;
-use program::Environment;
 use program::options::Options;
 use program::transport::Endpoint;
+use program::{Environment, Services};
 
 /// The default timeout of `nc` for a connection, in microseconds.
 const PATIENCE: u64 = 127_000_000;
 
-/// A socket on this machine.
-struct Socket {
-    address: String,
-    port: String,
-    program: String,
-    pid: String,
-    /// The other end of a connection; `None` for a listening socket.
-    peer: Option<(String, String)>,
-}
-
-impl Socket {
-    /// Whether it matches a filter of `ss`: `sport = :2379`, `dport = 443`. Other conditions have no effect.
-    fn fits(&self, filter: &[&str]) -> bool {
-        filter.windows(3).all(|words| {
-            let own = match words[0] {
-                "sport" => Some(&self.port),
-                "dport" => self.peer.as_ref().map(|(_, port)| port),
-                _ => return true,
-            };
-            let is_it = own.is_some_and(|port| port == words[2].trim_start_matches(':'));
-            is_it != matches!(words[1], "!=" | "ne" | "neq")
-        })
-    }
-}
-
-/// The sockets of this machine, as reported by its services.
-async fn sockets(found: &Rc<Environment>) -> Vec<Socket> {
-    let Some(host) = &found.host else { return Vec::new() };
-    let told = host.ask(&["sockets"]).await.unwrap_or_default();
-    let socket = |line: &str| {
-        let mut words = line.split(' ').map(str::to_owned);
-        let (address, port, program, pid) = (words.next()?, words.next()?, words.next()?, words.next()?);
-        Some(Socket { address, port, program, pid, peer: words.next().zip(words.next()) })
-    };
-    told.lines().filter_map(socket).collect()
+/// Whether a socket matches a filter of `ss`: `sport = :2379`, `dport = 443`. Other conditions have no effect.
+fn fits(socket: &Socket, filter: &[&str]) -> bool {
+    filter.windows(3).all(|words| {
+        let own = match words[0] {
+            "sport" => Some(socket.port),
+            "dport" => socket.peer.as_ref().map(|(_, port)| *port),
+            _ => return true,
+        };
+        let is_it = own.is_some_and(|port| words[2].trim_start_matches(':').parse() == Ok(port));
+        is_it != matches!(words[1], "!=" | "ne" | "neq")
+    })
 }
 
 /// `ss` and `netstat`
@@ -67,8 +44,8 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         None => (options.has("-l --listening -a --all"), !options.has("-l --listening")),
     };
     let is_tcp = options.has("-t --tcp") || !options.has("-u --udp -x --unix");
-    let mut sockets = if is_tcp { sockets(found).await } else { Vec::new() };
-    sockets.retain(|socket| (if socket.peer.is_none() { wants.0 } else { wants.1 }) && socket.fits(&words));
+    let mut sockets = if is_tcp { Services::of(found).sockets().await.unwrap_or_default() } else { Vec::new() };
+    sockets.retain(|socket| (if socket.peer.is_none() { wants.0 } else { wants.1 }) && fits(socket, &words));
     let with_program = options.has("-p --processes --program");
     if is_netstat {
         let which = if options.has("-a --all") { "servers and established" } else { "only servers" };

@@ -2,6 +2,7 @@
 
 use std::collections::VecDeque;
 
+use machine_api::node::KernelLine;
 use sim::Time;
 
 use kube_runtime::host::Container;
@@ -33,9 +34,10 @@ impl KernelLog {
         }
     }
 
-    /// The lines, each after its time in microseconds and a space.
-    pub(super) fn lines(&self) -> String {
-        let first = format!("0 Linux version {}\n", container_api::KERNEL);
-        self.0.iter().fold(first, |text, (at, line)| format!("{text}{} {line}\n", at.0))
+    /// The lines, the oldest first.
+    pub(super) fn lines(&self) -> Vec<KernelLine> {
+        let first = KernelLine { at: 0, text: format!("Linux version {}", container_api::KERNEL) };
+        let line = |(at, text): &(Time, String)| KernelLine { at: at.0, text: text.clone() };
+        std::iter::once(first).chain(self.0.iter().map(line)).collect()
     }
 }

@@ -468,11 +468,12 @@ impl Daemon for Host {
             .with("Waiting programs", self.sessions.len())
     }
 
-    fn answer(&self, words: &[&str], now: Time) -> Option<String> {
-        match words {
-            ["rules", table] => Some(self.rules.to_iptables_save((!table.is_empty()).then_some(*table))),
-            ["dmesg"] => Some(self.kernel_log.lines()),
-            ["stats"] => Some(self.usage_lines(now)),
+    fn answer(&self, request: &machine_api::node::Request, now: Time) -> Option<machine_api::node::Response> {
+        use machine_api::node::{Request, Response};
+        match request {
+            Request::Rules => Some(Response::Rules(self.rules.tables())),
+            Request::KernelLog => Some(Response::KernelLog(self.kernel_log.lines())),
+            Request::Stats => Some(Response::Stats(self.usage(now))),
             _ => None,
         }
     }

@@ -7,6 +7,7 @@ use json::{Value, json};
 use kube_runtime::client::Out;
 use kube_runtime::host::{HostMsg, Stats};
 use kube_runtime::{Clock, Msg};
+use machine_api::node::Usage;
 use sim::{Micros, NodeId, Time};
 use sorted::SortedMap;
 use std::fmt::Write;
@@ -78,14 +79,14 @@ impl Host {
         self.notify_kubelet(HostMsg::Stats(stats.into()), out);
     }
 
-    /// The usage of each running container, one per line: its id, microseconds of CPU time, and bytes of memory and disk.
-    pub(super) fn usage_lines(&self, now: Time) -> String {
+    /// The usage of each running container.
+    pub(super) fn usage(&self, now: Time) -> Vec<Usage> {
         let running = self.containers.iter().filter(|(_, container)| container.is_running(now));
-        let line = |(id, container): (&String, &Running)| {
+        let usage = |(id, container): (&String, &Running)| {
             let (cpu, memory) = container.used(now);
-            format!("{id}\t{cpu}\t{memory}\t{}\n", container.measured.disk)
+            Usage { id: id.clone(), cpu, memory, disk: container.measured.disk }
         };
-        running.map(line).collect()
+        running.map(usage).collect()
     }
 
     /// Responds to the kubelet with the resource usage in one of its formats.

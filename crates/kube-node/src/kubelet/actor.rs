@@ -488,7 +488,7 @@ impl Actor for Kubelet {
                 self.handle_host(now, *from, &HostMsg::HangUp { id: *id }, out);
             }
             Input::Message { from, msg: Msg::Host(msg) } => self.handle_host(now, *from, msg.message(), out),
-            Input::Message { msg: Msg::Runtime { verb, name }, .. } => self.handle_crictl(now, verb, name, out),
+            Input::Message { msg: Msg::Runtime { verb, name }, .. } => self.handle_crictl(now, *verb, name, out),
             Input::Message { msg: Msg::Manifests, .. } => self.read_manifests(now, out),
             Input::Message { from, msg: Msg::Printed { lines } } => self.runtime.printed(now, *from, lines),
             Input::Message { from, msg: Msg::Launched } => self.launched(*from, out),

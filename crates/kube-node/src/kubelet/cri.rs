@@ -1,4 +1,4 @@
-//! The responses of containerd to tools on its node. `crictl` and `ctr` send the name of a request and an id.
+//! The responses of containerd to tools on its node.
 
 use super::actor::Kubelet;
 use super::runtime::{Container, Notice, Sandbox, Signal};
@@ -9,10 +9,13 @@ use json::Value;
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
 use kube_runtime::host::HostMsg;
+use machine_api::node::{self, Cri, Response, RuntimeVerb};
 use sim::{Micros, NodeId, Time};
 
 /// The exit code of a process after SIGKILL.
 const KILLED: i64 = 137;
+/// The size of every image in bytes.
+const IMAGE_SIZE: u64 = 62_706_233;
 
 /// The full name of an image, with registry, folder and tag (`distribution/reference`, `ParseNormalizedNamed`).
 fn full_name(image: &str) -> String {
@@ -24,101 +27,93 @@ fn full_name(image: &str) -> String {
     }
 }
 
-fn line(cells: &[&str]) -> String {
-    format!("{}\n", cells.join("\t"))
+fn pod(uid: &str, sandbox: &Sandbox) -> node::Pod {
+    let (namespace, name) = sandbox.pod.clone();
+    node::Pod { namespace, name, uid: uid.to_owned() }
+}
+
+fn image(image: &str) -> node::Image {
+    let name = full_name(image);
+    let (repository, tag) = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')).unwrap_or((&name, "latest"));
+    node::Image { repository: repository.to_owned(), tag: tag.to_owned(), id: image_id(image), size: IMAGE_SIZE }
 }
 
 impl Kubelet {
-    /// Responds with one line per row, and tabs between the cells.
-    pub(super) fn cri(&self, question: &str, id: &str, now: Time) -> Option<String> {
-        let all = || self.runtime.sandboxes.iter();
-        Some(match question {
-            "containers" => {
-                let each = |(uid, sandbox): (&String, &Sandbox)| {
-                    let row = |container: &Container| {
-                        let state = if container.is_running(now) { "Running" } else { "Exited" };
-                        let (started, attempt) = (container.started.0.to_string(), container.attempt.to_string());
-                        let (namespace, pod) = &sandbox.pod;
-                        let (sandbox, image) = (uid.replace('-', ""), image_id(&container.image));
-                        let exit = container.exit(now).map_or(String::new(), |(at, code)| format!("{} {code}", at.0));
-                        let cells = [
-                            &container.id,
-                            &image,
-                            &started,
-                            state,
-                            &container.name,
-                            &attempt,
-                            &sandbox,
-                            pod,
-                            namespace,
-                        ];
-                        (container.started, line(&[&cells[..], &[&full_name(&container.image), uid, &exit]].concat()))
-                    };
-                    sandbox.containers.iter().map(row).collect::<Vec<_>>()
-                };
-                let mut rows: Vec<(Time, String)> = all().flat_map(each).collect();
-                rows.sort_by_key(|(started, _)| std::cmp::Reverse(*started));
-                rows.into_iter().map(|(_, line)| line).collect()
+    /// Responds to a request that changes nothing.
+    pub(super) fn cri(&self, request: &Cri, now: Time) -> Option<Response> {
+        Some(match request {
+            Cri::Containers => Response::Containers(self.list_containers(now)),
+            Cri::Sandboxes => Response::Sandboxes(self.list_sandboxes()),
+            Cri::Images => Response::Images(self.runtime.images().map(|name| image(name)).collect()),
+            Cri::Log(id) => {
+                let found = self.all_containers().find(|(.., one)| !id.is_empty() && one.id.starts_with(id));
+                let lines = found.map(|(uid, _, one)| self.log_of(uid, one, now));
+                Response::Log(lines.map(|lines| lines.into_iter().map(|(_, line)| line + "\n").collect()))
             }
-            "sandboxes" => {
-                let row = |(uid, sandbox): (&String, &Sandbox)| {
-                    let state = if sandbox.is_ready { "Ready" } else { "NotReady" };
-                    let (namespace, pod) = &sandbox.pod;
-                    let (id, made) = (uid.replace('-', ""), sandbox.made.0.to_string());
-                    let labels = self.workers.get(uid).and_then(|worker| worker.pod.map("/metadata/labels"));
-                    let label =
-                        |(key, value): (&json::Key, &Value)| format!("{key}={}", value.as_str().unwrap_or_default());
-                    let labels = labels.into_iter().flatten().map(label).collect::<Vec<_>>().join(",");
-                    line(&[&id, &made, state, pod, namespace, "0", uid, &sandbox.ip, &labels])
-                };
-                all().map(row).collect()
+            Cri::LogFiles => {
+                let file = |(uid, sandbox, one)| self.log_file(&pod(uid, sandbox), one, now);
+                Response::LogFiles(self.all_containers().map(file).collect())
             }
-            // The path, the symbolic link to it, and the content, each terminated by a zero byte.
-            "logfiles" => {
-                let file = |(uid, sandbox): (&String, &Sandbox), one: &Container| {
-                    let (namespace, pod) = &sandbox.pod;
-                    let path = format!("/var/log/pods/{namespace}_{pod}_{uid}/{}/{}.log", one.name, one.attempt);
-                    let link = format!("/var/log/containers/{pod}_{namespace}_{}-{}.log", one.name, one.id);
-                    // Kubernetes components write to standard error.
-                    let stream = if one.process.is_some() { "stderr" } else { "stdout" };
-                    let clock = self.client.clock();
-                    let line = |(at, line): (Time, String)| {
-                        format!("{}000Z {stream} F {line}\n", clock.micros(at).trim_end_matches('Z'))
-                    };
-                    let text: String = self.log_of(uid, one, now).into_iter().map(line).collect();
-                    format!("{path}\0{link}\0{text}\0")
-                };
-                all().flat_map(|(uid, one)| one.containers.iter().map(move |of| file((uid, one), of))).collect()
+            Cri::Resolve(name) => {
+                Response::Resolve(container_api::look_up(name).map(drop).map_err(|_| pull_error(name)))
             }
-            // Why a registry does not have an image; empty if it does.
-            "resolve" => container_api::look_up(id).err().map_or(String::new(), |_| pull_error(id)),
-            "images" => {
-                let row = |image: &String| {
-                    let name = full_name(image);
-                    let (name, tag) =
-                        name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')).unwrap_or((&name, "latest"));
-                    line(&[name, tag, image_id(image).trim_start_matches("sha256:"), "62706233"])
-                };
-                self.runtime.images().map(row).collect()
-            }
-            _ => {
-                let mut found =
-                    all().flat_map(|(uid, sandbox)| sandbox.containers.iter().map(move |container| (uid, container)));
-                match found.find(|(_, one)| !id.is_empty() && one.id.starts_with(id)) {
-                    Some((uid, one)) => {
-                        self.log_of(uid, one, now).into_iter().map(|(_, line)| format!("{line}\n")).collect()
-                    }
-                    None => {
-                        let why = format!("an error occurred when try to find container {id:?}: not found");
-                        format!("!FATA[0000] rpc error: code = NotFound desc = {why}")
-                    }
-                }
-            }
+            Cri::Change(..) => return None,
         })
     }
 
+    /// Each container with the uid and the sandbox of its pod.
+    fn all_containers(&self) -> impl Iterator<Item = (&str, &Sandbox, &Container)> {
+        let sandboxes = self.runtime.sandboxes.iter();
+        sandboxes.flat_map(|(uid, sandbox)| sandbox.containers.iter().map(move |one| (uid.as_str(), sandbox, one)))
+    }
+
+    fn list_containers(&self, now: Time) -> Vec<node::Container> {
+        let container = |(uid, sandbox, one): (&str, &Sandbox, &Container)| node::Container {
+            id: one.id.clone(),
+            name: one.name.clone(),
+            attempt: one.attempt,
+            pod: pod(uid, sandbox),
+            image: full_name(&one.image),
+            image_id: image_id(&one.image),
+            started: one.started.0,
+            exit: one.exit(now).map(|(at, code)| (at.0, code)),
+        };
+        let mut containers: Vec<node::Container> = self.all_containers().map(container).collect();
+        containers.sort_by_key(|container| std::cmp::Reverse(container.started));
+        containers
+    }
+
+    fn list_sandboxes(&self) -> Vec<node::Sandbox> {
+        let label = |(key, value): (&json::Key, &Value)| Some((key.to_string(), value.as_str()?.to_owned()));
+        let sandbox = |(uid, one): (&String, &Sandbox)| {
+            let labels = self.workers.get(uid).and_then(|worker| worker.pod.map("/metadata/labels"));
+            let labels = labels.into_iter().flatten().filter_map(label).collect();
+            node::Sandbox {
+                pod: pod(uid, one),
+                created: one.made.0,
+                is_ready: one.is_ready,
+                ip: one.ip.clone(),
+                labels,
+            }
+        };
+        self.runtime.sandboxes.iter().map(sandbox).collect()
+    }
+
+    fn log_file(&self, pod: &node::Pod, container: &Container, now: Time) -> node::LogFile {
+        // Kubernetes components write to standard error.
+        let stream = if container.process.is_some() { "stderr" } else { "stdout" };
+        let clock = self.client.clock();
+        let line =
+            |(at, line): (Time, String)| format!("{}000Z {stream} F {line}\n", clock.micros(at).trim_end_matches('Z'));
+        node::LogFile {
+            path: pod.log_path(&container.name, container.attempt),
+            link: format!("/var/log/containers/{}_{}_{}-{}.log", pod.name, pod.namespace, container.name, container.id),
+            content: self.log_of(&pod.uid, container, now).into_iter().map(line).collect(),
+        }
+    }
+
     /// Runs a request from a tool without the kubelet's worker, which repairs its pods afterwards.
-    pub(super) fn handle_crictl(&mut self, now: Time, verb: &str, name: &str, out: &mut Out) {
+    pub(super) fn handle_crictl(&mut self, now: Time, verb: RuntimeVerb, name: &str, out: &mut Out) {
         for (process, kill) in self.change_runtime(now, verb, name) {
             self.signal(process, kill, out);
         }
@@ -126,7 +121,12 @@ impl Kubelet {
 
     /// Runs such a request while the kubelet is not running. Returns the messages to the node's host, and the processes
     /// to kill.
-    pub(super) fn control_runtime(&mut self, now: Time, verb: &str, name: &str) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
+    pub(super) fn control_runtime(
+        &mut self,
+        now: Time,
+        verb: RuntimeVerb,
+        name: &str,
+    ) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
         let killed: Vec<NodeId> =
             self.change_runtime(now, verb, name).into_iter().map(|(process, _)| process).collect();
         killed.iter().for_each(|process| self.runtime.ended(now, *process, KILLED));
@@ -149,21 +149,22 @@ impl Kubelet {
     }
 
     /// Changes the runtime's images, containers or sandboxes. Returns the processes to stop.
-    fn change_runtime(&mut self, now: Time, verb: &str, name: &str) -> Vec<Signal> {
+    fn change_runtime(&mut self, now: Time, verb: RuntimeVerb, name: &str) -> Vec<Signal> {
         match verb {
-            "pull" => {
+            RuntimeVerb::PullImage => {
                 // Pods contain the short names of Docker's official images.
                 let short =
                     name.strip_prefix("docker.io/").map_or(name, |name| name.strip_prefix("library/").unwrap_or(name));
                 self.runtime.add_image(short);
             }
-            "rmi" => self.runtime.remove_images(|image| full_name(image) == name),
-            "stopp" | "rmp" => {
-                let is_it = |(uid, _): (&String, &Sandbox)| uid.replace('-', "").starts_with(name).then(|| uid.clone());
+            RuntimeVerb::RemoveImage => self.runtime.remove_images(|image| full_name(image) == name),
+            RuntimeVerb::StopSandbox | RuntimeVerb::RemoveSandbox => {
+                let is_it =
+                    |(uid, one): (&String, &Sandbox)| pod(uid, one).sandbox_id().starts_with(name).then(|| uid.clone());
                 let Some(uid) = self.runtime.sandboxes.iter().find_map(is_it) else { return Vec::new() };
                 let signals = self.kill_containers(now, &uid, None);
                 match verb {
-                    "rmp" => self.runtime.remove(&uid),
+                    RuntimeVerb::RemoveSandbox => self.runtime.remove(&uid),
                     _ => self.runtime.stop_sandbox(&uid),
                 }
                 // The kubelet notices that the sandbox is missing.
@@ -172,14 +173,14 @@ impl Kubelet {
                 }
                 return signals;
             }
-            _ => {
+            RuntimeVerb::StopContainer | RuntimeVerb::RemoveContainer => {
                 let container = |(uid, sandbox): (&String, &Sandbox)| {
                     let one = sandbox.containers.iter().find(|container| container.id.starts_with(name))?;
                     Some((uid.clone(), one.id.clone(), one.name.clone()))
                 };
                 let found = self.runtime.sandboxes.iter().find_map(container);
                 let Some((uid, id, container)) = found else { return Vec::new() };
-                if verb == "stop" {
+                if verb == RuntimeVerb::StopContainer {
                     return self.kill_containers(now, &uid, Some(&container));
                 }
                 if let Some(sandbox) = self.runtime.sandboxes.get_mut(&uid) {

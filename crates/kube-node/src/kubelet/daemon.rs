@@ -11,6 +11,7 @@ use kube_runtime::Log;
 use kube_runtime::Msg;
 use kube_runtime::process::number;
 use kube_runtime::{Daemon, Summary};
+use machine_api::node::{Process, Request, Response, RuntimeVerb, Service};
 use sim::{NodeId, Time};
 
 /// The maximum number of rows in a panel.
@@ -53,16 +54,16 @@ impl Daemon for Kubelet {
         self.restart_time(process, now)
     }
 
-    fn answer(&self, words: &[&str], now: Time) -> Option<String> {
-        match words {
-            ["journal", "kubelet.service"] => Some(self.log.lines().map(|line| format!("{line}\n")).collect()),
-            ["cri", question, id] => self.cri(question, id, now),
-            ["processes"] => Some(self.processes(now)),
+    fn answer(&self, request: &Request, now: Time) -> Option<Response> {
+        match request {
+            Request::Journal(Service::Kubelet) => Some(Response::Journal(self.log.lines().cloned().collect())),
+            Request::Cri(request) => self.cri(request, now),
+            Request::Processes => Some(Response::Processes(self.processes(now))),
             _ => None,
         }
     }
 
-    fn control(&mut self, verb: &str, name: &str, now: Time) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
+    fn control(&mut self, verb: RuntimeVerb, name: &str, now: Time) -> (Vec<(NodeId, Msg)>, Vec<NodeId>) {
         self.control_runtime(now, verb, name)
     }
 
@@ -72,18 +73,18 @@ impl Daemon for Kubelet {
 }
 
 impl Kubelet {
-    /// The first processes of the running containers: process id and command line.
-    fn processes(&self, now: Time) -> String {
-        let mut lines = String::new();
+    /// The first processes of the running containers.
+    fn processes(&self, now: Time) -> Vec<Process> {
+        let mut processes = Vec::new();
         for (uid, sandbox) in &self.runtime.sandboxes {
             for one in sandbox.containers.iter().filter(|container| container.is_running(now)) {
                 let Some(container) = self.container_of(uid, &one.id, &Tokens::default()) else { continue };
-                let line = container.spec.args.join(" ");
+                let command_line = container.spec.args.join(" ");
                 let pid = one.process.map_or_else(|| container.spec.host_pid(), number);
-                lines.push_str(&format!("{pid} {line}\n"));
+                processes.push(Process { pid, command_line });
             }
         }
-        lines
+        processes
     }
 
     fn runtime_look(&self, now: Time) -> Summary {

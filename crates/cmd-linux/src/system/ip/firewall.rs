@@ -3,13 +3,14 @@
 
 use std::rc::Rc;
 
+use machine_api::node::{Chain, Table};
 use shell::Process;
 
 use super::links::{prefix, share};
 use super::{NET_ADMIN, refused};
 use crate::system::{text, write};
-use program::Environment;
 use program::options::Options;
+use program::{Environment, Services};
 
 /// The user's rules in the table `nat`, in the format of `iptables-save`.
 const ADDED: &str = "/run/network/nat";
@@ -68,6 +69,28 @@ fn change(process: &Process, table: &str) -> i32 {
     i32::from(!write(process, ADDED, &rules.iter().map(|rule| format!("{rule}\n")).collect::<String>()))
 }
 
+/// The tables of the kernel. The user's rules are at the end of their chains.
+async fn tables(process: &Process, found: &Environment) -> Vec<Table> {
+    let mut tables = Services::of(found).rules().await.unwrap_or_default();
+    // Outside of a cluster, the user's rules are the only ones.
+    if tables.is_empty() && !text(process, ADDED).is_empty() {
+        let chain = |name: &str| Chain { name: name.to_owned(), is_built_in: true, rules: Vec::new() };
+        let chains = ["PREROUTING", "INPUT", "OUTPUT", "POSTROUTING"].map(chain).into();
+        tables.push(Table { name: "nat".to_owned(), chains });
+    }
+    if let Some(nat) = tables.iter_mut().find(|table| table.name == "nat") {
+        for (name, rule) in text(process, ADDED).lines().filter_map(|line| line.strip_prefix("-A ")?.split_once(' ')) {
+            match nat.chains.iter_mut().find(|chain| chain.name == name) {
+                Some(chain) => chain.rules.push(rule.to_owned()),
+                None => {
+                    nat.chains.push(Chain { name: name.to_owned(), is_built_in: false, rules: vec![rule.to_owned()] })
+                }
+            }
+        }
+    }
+    tables
+}
+
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     // The chain after `-L` is optional: a word that starts with a dash is the next option.
     let mut words = process.args[1..].to_vec();
@@ -79,19 +102,10 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     }
     let options = Options::read(&words, "-t --table -L --list -S --list-rules -w --wait", usize::MAX);
     let table = options.value("-t --table").unwrap_or(if process.args[0].ends_with("-save") { "" } else { "filter" });
-    let saved = match &found.host {
-        Some(host) => host.ask(&["rules", table]).await.unwrap_or_default(),
-        None => String::new(),
-    };
-    let added = text(process, ADDED);
-    // The user's rules are at the end of their table.
-    let saved = match saved.split_once("*nat\n").and_then(|(before, nat)| Some((before, nat.split_once("COMMIT\n")?))) {
-        Some((before, (nat, after))) => format!("{before}*nat\n{nat}{added}COMMIT\n{after}"),
-        None if table == "nat" => saved + &added,
-        None => saved,
-    };
+    let mut tables = tables(process, found).await;
+    tables.retain(|one| table.is_empty() || one.name == table);
     if process.args[0].ends_with("-save") {
-        process.print(saved).await;
+        process.print(tables.iter().map(Table::to_string).collect::<String>()).await;
         return 0;
     }
     let lists = options.has("-L --list");
@@ -99,31 +113,22 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         return change(process, table);
     }
     let chain = options.value("-L --list -S --list-rules").filter(|chain| !chain.is_empty());
-    let rules: Vec<&str> = saved.lines().filter(|line| line.starts_with("-A ")).collect();
-    let chains = saved.lines().filter_map(|line| line.strip_prefix(':')?.split(' ').next());
-    let chains: Vec<&str> = chains.filter(|name| chain.is_none_or(|chain| chain == *name)).collect();
+    let chains = tables.iter().flat_map(|table| &table.chains);
+    let chains: Vec<&Chain> = chains.filter(|one| chain.is_none_or(|name| name == one.name)).collect();
     if chains.is_empty() && chain.is_some() {
         process.eprint("iptables: No chain/target/match by that name.\n");
         return 1;
     }
-    let of_chain = |name: &str| {
-        let begin = format!("-A {name} ");
-        rules.iter().filter(move |rule| rule.starts_with(&begin)).copied().collect::<Vec<_>>()
-    };
     let mut text = String::new();
-    for name in chains {
+    for Chain { name, is_built_in, rules } in chains {
         if !lists {
-            let declared = if name.chars().all(|c| c.is_ascii_uppercase()) {
-                format!("-P {name} ACCEPT\n")
-            } else {
-                format!("-N {name}\n")
-            };
+            let declared = if *is_built_in { format!("-P {name} ACCEPT\n") } else { format!("-N {name}\n") };
             text.push_str(&declared);
-            of_chain(name).iter().for_each(|rule| text.push_str(&format!("{rule}\n")));
+            rules.iter().for_each(|rule| text.push_str(&format!("-A {name} {rule}\n")));
             continue;
         }
         text.push_str(&format!("Chain {name}\ntarget     prot opt source               destination\n"));
-        for rule in of_chain(name) {
+        for rule in rules {
             let words: Vec<&str> = rule.split(' ').collect();
             let value = |flag: &str, usual: &'static str| {
                 let at = words.iter().position(|word| *word == flag);

@@ -7,7 +7,7 @@ use shell::Process;
 
 use super::super::hosts::{address_of, listed};
 use super::super::text;
-use program::Environment;
+use program::{Environment, Services};
 
 /// Interfaces, addresses and routes added by the user, one per line.
 const ADDED: &str = "/run/network/added";
@@ -135,12 +135,9 @@ impl Network {
             others.map(|(address, _)| address.to_string()).filter(|address| *address != own).collect();
         others.dedup();
         // The bridge exists once a pod with its own address has run on the node.
-        let pods = match &found.host {
-            Some(host) => host.ask(&["cri", "sandboxes", ""]).await.unwrap_or_default(),
-            None => String::new(),
-        };
+        let pods = Services::of(found).sandboxes().await.unwrap_or_default();
         let is_plugin_there = process.fs().list("/etc/cni/net.d").is_ok_and(|files| !files.is_empty());
-        let address = pods.lines().filter_map(|line| line.split('\t').nth(7)).find(|address| !address.is_empty());
+        let address = pods.iter().map(|sandbox| &sandbox.ip).find(|address| !address.is_empty());
         let network = address.and_then(|address| address.rsplit_once('.')).map(|(network, _)| network.to_owned());
         if let Some(network) = network.or_else(|| pods_of(&own).filter(|_| is_plugin_there)) {
             let bridge = format!("{network}.1");

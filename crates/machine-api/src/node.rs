@@ -1,0 +1,289 @@
+//! The requests of tools to the kernel and the services of their node, and the responses. The simulation runs systemd,
+//! containerd and the kernel's network, so a tool such as `crictl` or `ss` asks the world instead of opening a socket.
+//!
+//! Times are in microseconds since the start of the world.
+
+use serde::{Deserialize, Serialize};
+
+/// A request of a tool. The variant of [`Response`] with the same name answers it, or else [`Response::Done`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Request {
+    /// The files with which the node's disk starts.
+    Disk,
+    /// The processes outside the node's shell.
+    Processes,
+    Sockets,
+    KernelLog,
+    /// The tables of netfilter.
+    Rules,
+    /// The resource usage of the running containers.
+    Stats,
+    Reboot,
+    Status(Service),
+    Journal(Service),
+    Control(Service, UnitVerb),
+    /// A request to containerd, which only responds while it runs.
+    Cri(Cri),
+}
+
+/// A request to the container runtime.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Cri {
+    /// All containers, the newest first.
+    Containers,
+    Sandboxes,
+    Images,
+    /// The log of the container whose id begins with this text.
+    Log(String),
+    LogFiles,
+    /// Checks whether a registry has the image with this name.
+    Resolve(String),
+    /// Changes the image with this name, or the container or sandbox with this id.
+    Change(RuntimeVerb, String),
+}
+
+/// The response to a [`Request`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Response {
+    /// The node has accepted a change.
+    Done,
+    /// Paths and contents.
+    Disk(Vec<(String, String)>),
+    Processes(Vec<Process>),
+    Sockets(Vec<Socket>),
+    /// The oldest line first.
+    KernelLog(Vec<KernelLine>),
+    Rules(Vec<Table>),
+    Stats(Vec<Usage>),
+    Status(Status),
+    /// The lines as the service has printed them.
+    Journal(Vec<String>),
+    Containers(Vec<Container>),
+    Sandboxes(Vec<Sandbox>),
+    Images(Vec<Image>),
+    /// The text; `None` if there is no such container.
+    Log(Option<String>),
+    LogFiles(Vec<LogFile>),
+    /// The error is the runtime's message for a failed pull.
+    Resolve(Result<(), String>),
+}
+
+/// A service that every Kubernetes node has.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Service {
+    Containerd,
+    Kubelet,
+}
+
+impl Service {
+    /// All services, in the order in which they start.
+    pub const ALL: [Self; 2] = [Self::Containerd, Self::Kubelet];
+
+    /// The name of its systemd unit.
+    pub fn unit(self) -> &'static str {
+        match self {
+            Self::Containerd => "containerd.service",
+            Self::Kubelet => "kubelet.service",
+        }
+    }
+}
+
+/// A command for the service manager.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum UnitVerb {
+    Start,
+    Stop,
+    Restart,
+}
+
+/// A change in the container runtime.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum RuntimeVerb {
+    PullImage,
+    RemoveImage,
+    StopContainer,
+    RemoveContainer,
+    StopSandbox,
+    RemoveSandbox,
+}
+
+impl RuntimeVerb {
+    /// The command of `crictl` that makes this change.
+    pub fn command(self) -> &'static str {
+        match self {
+            Self::PullImage => "pull",
+            Self::RemoveImage => "rmi",
+            Self::StopContainer => "stop",
+            Self::RemoveContainer => "rm",
+            Self::StopSandbox => "stopp",
+            Self::RemoveSandbox => "rmp",
+        }
+    }
+}
+
+/// The state of a service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Status {
+    pub state: ActiveState,
+    /// The time of its last start or end.
+    pub since: u64,
+    /// The last exit code; 128 plus the number of a signal, as in a shell.
+    pub code: i32,
+}
+
+/// Whether a service runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ActiveState {
+    Active {
+        pid: u32,
+    },
+    /// systemd waits before it starts the service.
+    Activating,
+    Inactive,
+}
+
+/// A process that a service has started.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Process {
+    pub pid: u32,
+    pub command_line: String,
+}
+
+/// A TCP socket.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Socket {
+    /// `*` for all addresses.
+    pub address: String,
+    pub port: u16,
+    pub program: String,
+    pub pid: u32,
+    /// The address and port at the other end of a connection; `None` for a listening socket.
+    pub peer: Option<(String, u16)>,
+}
+
+/// A line of the kernel's log.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KernelLine {
+    pub at: u64,
+    pub text: String,
+}
+
+/// A table of netfilter. It displays in the format of `iptables-save`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Table {
+    pub name: String,
+    pub chains: Vec<Chain>,
+}
+
+/// A chain of netfilter.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Chain {
+    pub name: String,
+    /// Whether the kernel has it from the start, with the policy `ACCEPT`.
+    pub is_built_in: bool,
+    /// Each rule as the arguments of `iptables` that follow the chain.
+    pub rules: Vec<String>,
+}
+
+impl std::fmt::Display for Table {
+    fn fmt(&self, f: &mut std::fmt::Formatter) -> std::fmt::Result {
+        writeln!(f, "*{}", self.name)?;
+        for Chain { name, is_built_in, .. } in &self.chains {
+            writeln!(f, ":{name} {} [0:0]", if *is_built_in { "ACCEPT" } else { "-" })?;
+        }
+        for Chain { name, rules, .. } in &self.chains {
+            rules.iter().try_for_each(|rule| writeln!(f, "-A {name} {rule}"))?;
+        }
+        writeln!(f, "COMMIT")
+    }
+}
+
+/// The resource usage of a container.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Usage {
+    pub id: String,
+    /// The processor time since its start, in microseconds.
+    pub cpu: u64,
+    /// In bytes.
+    pub memory: u64,
+    /// The size of its writable layer in bytes.
+    pub disk: u64,
+}
+
+/// The pod to which a sandbox or a container belongs.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pod {
+    pub namespace: String,
+    pub name: String,
+    pub uid: String,
+}
+
+impl Pod {
+    /// The id of its sandbox.
+    pub fn sandbox_id(&self) -> String {
+        self.uid.replace('-', "")
+    }
+
+    /// The path of the log of one of its containers.
+    pub fn log_path(&self, container: &str, attempt: i64) -> String {
+        let Self { namespace, name, uid } = self;
+        format!("/var/log/pods/{namespace}_{name}_{uid}/{container}/{attempt}.log")
+    }
+}
+
+/// A container in the runtime.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Container {
+    pub id: String,
+    pub name: String,
+    /// The number of earlier containers with this name in the pod.
+    pub attempt: i64,
+    pub pod: Pod,
+    /// The full name of its image, with registry, folder and tag.
+    pub image: String,
+    /// `sha256:…`
+    pub image_id: String,
+    pub started: u64,
+    /// The time of its end, and its exit code; `None` while it runs.
+    pub exit: Option<(u64, i64)>,
+}
+
+/// The sandbox of a pod.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sandbox {
+    pub pod: Pod,
+    pub created: u64,
+    pub is_ready: bool,
+    /// Empty if it has no address.
+    pub ip: String,
+    /// The labels of the pod.
+    pub labels: Vec<(String, String)>,
+}
+
+/// An image in the runtime.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Image {
+    /// With registry and folder.
+    pub repository: String,
+    pub tag: String,
+    /// `sha256:…`
+    pub id: String,
+    /// In bytes.
+    pub size: u64,
+}
+
+impl Image {
+    /// `docker.io/library/nginx:1.29`
+    pub fn name(&self) -> String {
+        format!("{}:{}", self.repository, self.tag)
+    }
+}
+
+/// The file with the log of a container.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct LogFile {
+    pub path: String,
+    /// The path of the symbolic link to it in `/var/log/containers`.
+    pub link: String,
+    pub content: String,
+}

@@ -1,0 +1,131 @@
+//! Routes the request of a tool to the component of its node that responds. Processes and sockets belong to several
+//! components, so the world lists them itself.
+
+use crate::{World, hosted, supervised::HERE};
+use kube_runtime::Msg;
+use kube_runtime::process::number;
+use machine_api::node::{Cri, Process, Request, Response, RuntimeVerb, Service, Socket};
+use sim::NodeId;
+
+/// The kubelet's command line in the kubeadm package.
+const KUBELET_LINE: &str = "/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
+    --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml";
+
+/// The ports of the programs on a node.
+const PORTS: [(&str, &[(&str, u16)]); 6] = [
+    ("kube-apiserver", &[("*", 6_443)]),
+    ("kube-controller-manager", &[("127.0.0.1", 10_257)]),
+    ("kube-scheduler", &[("127.0.0.1", 10_259)]),
+    ("kubelet", &[("127.0.0.1", 10_248), ("*", 10_250)]),
+    ("kube-proxy", &[("127.0.0.1", 10_249), ("*", 10_256)]),
+    ("containerd", &[("127.0.0.1", 37_915)]),
+];
+
+/// The number of connections with which an API server watches etcd.
+const WATCHES: usize = 4;
+
+/// The name of a service's process on the diagram.
+fn process_name(service: Service, node: &str) -> String {
+    match service {
+        Service::Containerd => format!("container runtime {node}"),
+        Service::Kubelet => format!("kubelet {node}"),
+    }
+}
+
+impl World {
+    /// The response of a node's services to a tool there; `None` if no service responds.
+    pub(crate) fn answer(&mut self, node: &str, request: Request) -> Option<Response> {
+        match request {
+            Request::Control(service, verb) => {
+                self.systemctl(&process_name(service, node), verb);
+            }
+            Request::Reboot => self.reboot(node),
+            Request::Processes => return Some(Response::Processes(self.processes(node))),
+            Request::Sockets => return Some(Response::Sockets(self.sockets(node))),
+            // containerd responds while it is running, regardless of the kubelet that manages its state.
+            Request::Cri(_) if self.running(&process_name(Service::Containerd, node)).is_none() => return None,
+            Request::Cri(Cri::Change(verb, name)) => self.change_runtime(node, verb, name)?,
+            _ => {
+                let components = ["systemd", "kubelet", "machine"];
+                return components.iter().find_map(|name| self.cluster.answer(&format!("{name} {node}"), &request));
+            }
+        }
+        Some(Response::Done)
+    }
+
+    /// The process with this name, if it runs.
+    fn running(&self, name: &str) -> Option<NodeId> {
+        self.cluster.node(name).filter(|process| self.cluster.is_running(*process))
+    }
+
+    /// Changes an image, a container or a sandbox; `None` if the node has no runtime.
+    fn change_runtime(&mut self, node: &str, verb: RuntimeVerb, name: String) -> Option<()> {
+        let kubelet = self.cluster.node(&process_name(Service::Kubelet, node))?;
+        if self.cluster.is_running(kubelet) {
+            self.cluster.send_to(kubelet, Msg::Runtime { verb, name });
+        } else {
+            for process in self.cluster.control(kubelet, verb, &name) {
+                let name = self.cluster.name_of(process).to_owned();
+                self.kill(&name);
+            }
+        }
+        Some(())
+    }
+
+    /// The processes of a node outside its shell.
+    fn processes(&self, node: &str) -> Vec<Process> {
+        let mut processes = vec![Process { pid: 1, command_line: "/sbin/init".into() }];
+        for (service, line) in [(Service::Containerd, "/usr/bin/containerd"), (Service::Kubelet, KUBELET_LINE)] {
+            let process = self.running(&process_name(service, node));
+            processes.extend(process.map(|process| Process { pid: number(process), command_line: line.into() }));
+        }
+        let kubelet = process_name(Service::Kubelet, node);
+        if let Some(Response::Processes(in_containers)) = self.cluster.answer(&kubelet, &Request::Processes) {
+            processes.extend(in_containers);
+        }
+        processes
+    }
+
+    /// The id of a program's process on a node, if it runs there.
+    fn pid(&self, program: &str, node: &str) -> Option<u32> {
+        let name = match program {
+            "etcd" => node.to_owned(),
+            "containerd" => process_name(Service::Containerd, node),
+            "kubelet" | "kube-proxy" => format!("{program} {node}"),
+            _ => self.cluster.setup().nodes.process(program, node),
+        };
+        self.running(&name).filter(|_| node == HERE || name.ends_with(node)).map(number)
+    }
+
+    /// The sockets of a node, the listening ones first.
+    fn sockets(&self, node: &str) -> Vec<Socket> {
+        let member = self.cluster.find(node);
+        let running = member.filter(|member| self.cluster.is_running(member.node));
+        let mut sockets: Vec<Socket> = running.into_iter().flat_map(hosted::sockets).collect();
+        let mut add = |address: &str, port, program: &str, pid, peer: Option<u16>| {
+            let peer = peer.map(|port| (address.to_owned(), port));
+            sockets.push(Socket { address: address.to_owned(), port, program: program.to_owned(), pid, peer });
+        };
+        for (program, places) in PORTS {
+            if let Some(pid) = self.pid(program, node) {
+                places.iter().for_each(|(address, port)| add(address, *port, program, pid, None));
+            }
+        }
+        // The control plane's connections: watches on etcd, and those of the components to their API server.
+        let mut port = 32_768;
+        let mut connect = |client: &str, server: &str, address: &str, at: u16| {
+            if let (Some(client_pid), Some(server_pid)) = (self.pid(client, node), self.pid(server, node)) {
+                port += 2;
+                add(address, at, server, server_pid, Some(port));
+                add(address, port, client, client_pid, Some(at));
+            }
+        };
+        if let Some(member) = member {
+            (0..WATCHES).for_each(|_| connect("kube-apiserver", "etcd", "127.0.0.1", 2_379));
+            for program in ["kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy"] {
+                connect(program, "kube-apiserver", &member.host, 6_443);
+            }
+        }
+        sockets
+    }
+}
