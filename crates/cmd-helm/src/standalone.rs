@@ -3,7 +3,27 @@
 use json::{Value, json};
 use shell::Process;
 
-use program::options::Options;
+use shell::options::{self, Spec, Style};
+
+const BUILD: Spec = Spec::new("-o --output PATH")
+    .inert("--load-restrictor RULE")
+    .unsupported("-e --env PAIR, --enable-helm, --enable-alpha-plugins, --reorder ORDER")
+    .style(Style::Pflag);
+const CREATE: Spec =
+    Spec::new("--resources LIST, --namespace NAME, --nameprefix TEXT, --namesuffix TEXT, --autodetect")
+        .unsupported("--labels PAIRS, --annotations PAIRS, --recursive")
+        .style(Style::Pflag);
+const EDIT: Spec = Spec::new(
+    "--from-literal PAIR, --from-file FILE, --from-env-file FILE, --path FILE, --patch TEXT, \
+     --kind KIND, --name NAME, --group GROUP, --version VERSION, --type TYPE, --namespace NAME, \
+     -f --force",
+)
+.inert("--no-verify")
+.unsupported(
+    "--behavior TEXT, --disableNameSuffixHash, --without-selector, --include-templates, \
+     --label-selector TEXT",
+)
+.style(Style::Pflag);
 
 const VERSION: &str = "v5.8.0";
 const FILES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
@@ -46,7 +66,7 @@ pub(super) fn run(process: &Process) -> i32 {
 }
 
 fn build(process: &Process, words: &[String]) -> Result<(), String> {
-    let options = Options::read(words, "-o --output --load-restrictor --env -e", usize::MAX);
+    let options = options::parse(process, &BUILD, words).map_err(|why| why.to_string())?;
     let directory = options.operands.first().map_or(".", String::as_str);
     let objects = cmd_kubectl::kustomize::build(process, directory).map_err(|failure| failure.text())?;
     let texts: Vec<String> = objects.iter().map(yaml::write).collect();
@@ -61,8 +81,7 @@ fn build(process: &Process, words: &[String]) -> Result<(), String> {
 }
 
 fn create(process: &Process, words: &[String]) -> Result<(), String> {
-    let valued = "--resources --namespace --nameprefix --namesuffix --labels --annotations";
-    let options = Options::read(words, valued, usize::MAX);
+    let options = options::parse(process, &CREATE, words).map_err(|why| why.to_string())?;
     if FILES.iter().any(|name| process.fs().exists(&process.path(name))) {
         return Err("kustomization file already exists".to_owned());
     }
@@ -127,8 +146,7 @@ fn edit(process: &Process, words: &[String]) -> Result<(), String> {
     let name = name.ok_or_else(|| "Missing kustomization file 'kustomization.yaml'.\n".to_owned())?;
     let text = process.fs().read(&process.path(name)).map_err(|why| format!("open {name}: {why}"))?;
     let mut file = yaml::documents(&String::from_utf8_lossy(&text))?.into_iter().next().unwrap_or_else(|| json!({}));
-    let valued = "--from-literal --from-file --from-env-file --path --patch --kind --name --group --version --type --behavior --namespace";
-    let options = Options::read(words, valued, usize::MAX);
+    let options = options::parse(process, &EDIT, words).map_err(|why| why.to_string())?;
     let Some((action, [what, rest @ ..])) = options.operands.split_first() else {
         return Err("specify what to edit: add, set or remove, and a field".to_owned());
     };

@@ -10,9 +10,14 @@ use x509_cert::spki::SubjectPublicKeyInfoOwned;
 
 use crate::certificate::{self, Signer, Wanted};
 use crate::{Tool, keys};
-use program::options::Options;
+use shell::options::{self, Options, Spec, Style};
 
-const VALUED: &str = "--ca --ca-key --config --profile --hostname --f";
+const OPTIONS: Spec =
+    Spec::new("--initca, --ca FILE, --ca-key FILE, --config FILE, --profile NAME, --hostname NAMES, --f FILE")
+        .inert("--bare, --loglevel N")
+        .unsupported("--cn NAME, --cert FILE, --stdout")
+        .style(Style::OneDash);
+
 const HOUR: i64 = 3_600;
 /// The validity period of a CA in hours.
 const AUTHORITY: i64 = 43_800;
@@ -30,7 +35,8 @@ const USAGES: [(&str, &str, &str); 8] = [
 ];
 
 /// `cfssl`
-pub(super) async fn run(tool: &Tool<'_>, options: &Options) -> Result<(), String> {
+pub(super) async fn run(tool: &Tool<'_>) -> Result<(), String> {
+    let options = &parse(tool)?;
     let operand = options.operands.get(1).map(String::as_str);
     let made = match options.operands.first().map(String::as_str) {
         Some("version") => return tool.output(None, "Version: 1.6.5\nRuntime: go1.22.0\n", false),
@@ -67,7 +73,8 @@ pub(super) async fn run(tool: &Tool<'_>, options: &Options) -> Result<(), String
 }
 
 /// `cfssljson`: writes the parts of `cfssl`'s output to files.
-pub(super) async fn split(tool: &Tool<'_>, options: &Options) -> Result<(), String> {
+pub(super) async fn split(tool: &Tool<'_>) -> Result<(), String> {
+    let options = &parse(tool)?;
     let parts = describe(tool, options.value("--f")).await?;
     let base = options.operands.first().map_or("cert", String::as_str);
     for (part, ending) in [("cert", ".pem"), ("key", "-key.pem"), ("csr", ".csr")] {
@@ -78,12 +85,9 @@ pub(super) async fn split(tool: &Tool<'_>, options: &Options) -> Result<(), Stri
     Ok(())
 }
 
-/// Parses a command line. Long options may begin with one dash.
-pub(super) fn options(words: &[String]) -> Options {
-    let is_short = |word: &String| word.len() > 1 && word.starts_with('-') && !word.starts_with("--");
-    let words: Vec<String> =
-        words.iter().map(|word| if is_short(word) { format!("-{word}") } else { word.clone() }).collect();
-    Options::read(&words, VALUED, usize::MAX)
+/// Parses the command line of either program.
+fn parse(tool: &Tool) -> Result<Options, String> {
+    options::parse(tool.process, &OPTIONS, &tool.process.args[1..]).map_err(|why| why.to_string())
 }
 
 fn log(tool: &Tool, text: &str) {

@@ -6,6 +6,7 @@
 mod certificate;
 mod cfssl;
 mod keys;
+mod line;
 mod request;
 mod show;
 mod ssh;
@@ -17,7 +18,7 @@ use base64::engine::general_purpose::STANDARD;
 use rsa::sha2::{Digest, Sha256};
 use shell::{LocalBoxFuture, Process};
 
-use program::options::Options;
+use shell::options::Options;
 
 pub use certificate::{expiry, lifetime, of_kubeadm, pin, request_of_kubeadm};
 
@@ -44,10 +45,9 @@ fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             return ssh::keygen(&process).await;
         }
         let tool = Tool { process: &process };
-        let options = cfssl::options(&process.args[1..]);
         let done = match shell::path::file_name(&process.args[0]) {
-            "cfssl" => cfssl::run(&tool, &options).await,
-            "cfssljson" => cfssl::split(&tool, &options).await,
+            "cfssl" => cfssl::run(&tool).await,
+            "cfssljson" => cfssl::split(&tool).await,
             _ => tool.carry_out().await,
         };
         let code = match done {
@@ -112,22 +112,7 @@ impl Tool<'_> {
         let Some((command, rest)) = words.split_first() else {
             return Err("openssl: name a command: req, x509, verify, genrsa, genpkey, rsa, pkey, s_client, rand, enc, dgst, version".into());
         };
-        let valued = "-in -out -inform -outform -subj -days -key -keyout -newkey -config -addext -extensions -reqexts -CA -CAkey \
-            -CAserial -extfile -set_serial -checkend -CAfile -untrusted -algorithm -pkeyopt -passin -passout -connect -servername \
-            -cert -nameopt -certopt -ext -K -iv -S -salt_len";
-        // Options have one dash and several letters in OpenSSL.
-        let words: Vec<String> = rest
-            .iter()
-            .map(|word| {
-                if word.len() > 2 && word.starts_with('-') && !word.starts_with("--") {
-                    format!("-{word}")
-                } else {
-                    word.clone()
-                }
-            })
-            .collect();
-        let valued: String = valued.split_whitespace().map(|name| format!("-{name} ")).collect();
-        let options = Options::read(&words, &valued, usize::MAX);
+        let options = line::parse(self.process, command, rest)?;
         match command.as_str() {
             "version" => self.output(None, "OpenSSL 3.5.1 1 Jul 2025 (Library: OpenSSL 3.5.1 1 Jul 2025)\n", false),
             "genrsa" | "genpkey" => self.generate(command, &options),

@@ -6,7 +6,7 @@ use x509_cert::spki::SubjectPublicKeyInfoOwned;
 use crate::Tool;
 use crate::certificate::{self, Signer, Wanted};
 use crate::{keys, show};
-use program::options::Options;
+use shell::options::Options;
 
 const DAY: i64 = 86_400;
 

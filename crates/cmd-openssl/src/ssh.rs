@@ -8,7 +8,12 @@ use rsa::traits::{PrivateKeyParts, PublicKeyParts};
 use shell::Process;
 
 use crate::keys;
-use program::options::Options;
+use shell::options::Spec;
+use shell::read_options;
+
+const OPTIONS: Spec = Spec::new("-t TYPE, -b BITS, -f FILE, -C COMMENT, -q, -l, -y")
+    .inert("-a ROUNDS, -o")
+    .unsupported("-N PHRASE, -P PHRASE, -m FORMAT, -E HASH, -R HOST");
 
 /// A value with its length, as everywhere in this format.
 fn string(value: &[u8]) -> Vec<u8> {
@@ -41,7 +46,7 @@ fn key(kind: &str, bits: u64, process: &Process) -> Option<(Vec<u8>, Vec<u8>)> {
 }
 
 pub async fn keygen(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-t -b -f -N -C -P -m", usize::MAX);
+    let options = read_options!(process, OPTIONS, 1);
     let kind = options.value("-t").unwrap_or("ed25519");
     if !["rsa", "ed25519"].contains(&kind) {
         process.eprint(format!("unknown key type {kind}\n"));

@@ -10,7 +10,6 @@ pub mod host;
 pub mod http;
 pub mod installed;
 mod node;
-pub mod options;
 mod release;
 pub mod resolver;
 mod services;

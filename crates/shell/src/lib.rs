@@ -13,6 +13,7 @@ mod grammar;
 mod interp;
 mod io;
 mod lazy;
+pub mod options;
 mod order;
 mod os;
 mod terminal;

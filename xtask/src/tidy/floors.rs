@@ -13,7 +13,7 @@ enum May {
 }
 
 /// The crates in `lib/`, which know nothing of Kubarium.
-const LIBRARIES: May = May::Only(&["calendar", "editor", "json", "shared-bytes", "sorted", "tar"]);
+const LIBRARIES: May = May::Only(&["calendar", "editor", "getopt", "json", "shared-bytes", "sorted", "tar"]);
 /// The cluster reaches the machines through `machine-api` and `container-api`, because they are in another wasm module.
 const CLUSTER: May = May::Except(&["cmd-", "images", "internet", "machine", "program", "shell"]);
 /// Programs are clients of the cluster.
@@ -22,7 +22,10 @@ const PROGRAMS: May =
 
 /// The floors from the bottom, each with its crates and what they can use.
 const FLOORS: &[&[(&[&str], May)]] = &[
-    &[(&["calendar", "editor", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"], LIBRARIES)],
+    &[(
+        &["calendar", "editor", "getopt", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"],
+        LIBRARIES,
+    )],
     &[(&["certificate", "go-compat", "net", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
     &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES), (&["cobra"], May::Only(&["go-compat"]))],
     &[(&["container-api", "machine-api"], CLUSTER)],

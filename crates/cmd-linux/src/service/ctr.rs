@@ -7,7 +7,15 @@ use shell::Process;
 
 use super::crictl::{fetch, refused};
 use program::Services;
-use program::options::Options;
+use shell::options::{self, Options, Spec, Style};
+
+const CTR: Spec = Spec::new("-n --namespace NAME, -q --quiet")
+    .inert(
+        "-a --address PATH, --platform NAME, --timeout TIME, --all-platforms, --sync, -k --skip-verify, \
+         --plain-http, -d --detach, --rm, -t --tty, -h --help",
+    )
+    .unsupported("--debug, -u --user USER, -v --version")
+    .style(Style::OneDash);
 
 /// The containerd namespace of the kubelet's containers and images.
 const OF_KUBELET: &str = "k8s.io";
@@ -69,7 +77,16 @@ pub async fn daemon(process: Process) -> i32 {
 
 /// `ctr`
 pub async fn run(process: Process, node: Services) -> i32 {
-    let options = Options::read(&process.args[1..], "-n --namespace -a --address --platform --timeout", usize::MAX);
+    let options = match options::parse(&process, &CTR, &process.args[1..]) {
+        Ok(options) => options,
+        Err(why) => {
+            process.eprint(format!(
+                "ctr: {why}
+"
+            ));
+            return 1;
+        }
+    };
     match carry_out(&process, &node, &options).await {
         Ok(text) => {
             process.print(text).await;

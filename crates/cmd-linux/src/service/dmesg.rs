@@ -5,6 +5,12 @@ use machine_api::node::KernelLine;
 use shell::Process;
 
 use program::Services;
+use shell::options::Spec;
+use shell::read_options;
+
+const OPTIONS: Spec = Spec::new("-T --ctime, -t --notime, -w --follow")
+    .inert("-k --kernel, -P --nopager")
+    .unsupported("-H --human, -l --level LEVELS, -x --decode, -e --reltime, -c --read-clear, -C --clear");
 
 const SECOND: u64 = 1_000_000;
 /// The polling interval of `-w` in microseconds.
@@ -37,38 +43,12 @@ enum Time {
     Calendar,
 }
 
-/// The options: how to show times, and whether to wait for new lines.
-fn options(words: &[String]) -> Result<(Time, bool), String> {
-    let (mut time, mut follows) = (Time::Uptime, false);
-    for word in words {
-        let letters = match word.as_str() {
-            "--ctime" => "T",
-            "--notime" => "t",
-            "--follow" => "w",
-            "--kernel" | "--nopager" => "",
-            long if long.starts_with("--") => return Err(format!("unrecognized option '{long}'")),
-            word => word.strip_prefix('-').ok_or("bad usage")?,
-        };
-        for letter in letters.chars() {
-            match letter {
-                'T' => time = Time::Calendar,
-                't' => time = Time::None,
-                'w' => follows = true,
-                'k' | 'P' => {}
-                _ => return Err(format!("invalid option -- '{letter}'")),
-            }
-        }
-    }
-    Ok((time, follows))
-}
-
 pub async fn run(process: Process, node: Services) -> i32 {
-    let (time, follows) = match options(&process.args[1..]) {
-        Ok(options) => options,
-        Err(why) => {
-            process.eprint(format!("dmesg: {why}\nTry 'dmesg --help' for more information.\n"));
-            return 1;
-        }
+    let options = read_options!(process, OPTIONS, 1);
+    let time = match options.last_of("Tt") {
+        Some('T') => Time::Calendar,
+        Some(_) => Time::None,
+        None => Time::Uptime,
     };
     let mut newest = None;
     loop {
@@ -76,7 +56,7 @@ pub async fn run(process: Process, node: Services) -> i32 {
         lines.retain(|line| Some(line.at) > newest);
         newest = lines.last().map(|line| line.at).or(newest);
         process.print(lines.iter().map(|line| shown(line, &process, time)).collect::<String>()).await;
-        if !follows {
+        if !options.has("--follow") {
             return 0;
         }
         process.sleep(POLL).await;

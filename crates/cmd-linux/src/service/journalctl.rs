@@ -7,6 +7,21 @@ use shell::Process;
 use super::dmesg;
 use super::unit::{State, full_name, hostname, journal};
 use program::Services;
+use shell::options::{Options, Spec};
+use shell::read_options;
+
+const OPTIONS: Spec = Spec::new(
+    "-u --unit UNIT, -k --dmesg, -n --lines [N], -f --follow, -r --reverse, -o --output FORMAT, \
+     -g --grep PATTERN, -S --since TIME, -U --until TIME",
+)
+.inert(
+    "--no-pager, -e --pager-end, -x --catalog, -b --boot [ID], -a --all, -l --full, -q --quiet, --utc, \
+     --system, -m --merge",
+)
+.unsupported(
+    "--no-hostname, -p --priority LEVEL, -t --identifier NAME, --disk-usage, --vacuum-size SIZE, \
+     --vacuum-time TIME, --list-boots",
+);
 
 /// The polling interval of `-f` in microseconds.
 const POLL: u64 = 200_000;
@@ -70,83 +85,28 @@ struct Wanted {
     until: Option<i64>,
 }
 
-/// The short options with a value.
-const VALUES: &str = "unogptSUb";
-
 impl Wanted {
     /// # Errors
-    /// The error for an unknown option.
-    fn read(process: &Process) -> Result<Self, String> {
-        let mut wanted = Self::default();
-        let mut words = process.args[1..].iter().peekable();
-        while let Some(word) = words.next() {
-            if let Some(long) = word.strip_prefix("--") {
-                let (name, value) =
-                    long.split_once('=').map_or((long, None), |(name, value)| (name, Some(value.to_owned())));
-                let letter = match name {
-                    "unit" => 'u',
-                    "lines" => 'n',
-                    "output" => 'o',
-                    "grep" => 'g',
-                    "since" => 'S',
-                    "until" => 'U',
-                    "follow" => 'f',
-                    "reverse" => 'r',
-                    "dmesg" => 'k',
-                    "no-pager" | "pager-end" | "catalog" | "boot" | "all" | "full" | "no-hostname" | "quiet"
-                    | "utc" => continue,
-                    "priority" | "identifier" => 'p',
-                    _ => return Err(format!("journalctl: unrecognized option '--{name}'\n")),
-                };
-                let value = value.or_else(|| VALUES.contains(letter).then(|| words.next().cloned()).flatten());
-                wanted.set(process, letter, value.as_deref().unwrap_or_default())?;
-                continue;
-            }
-            // A field match such as `_SYSTEMD_UNIT=kubelet.service`.
-            if let Some((field, value)) = word.split_once('=').filter(|_| !word.starts_with('-')) {
-                wanted.units.extend((field == "_SYSTEMD_UNIT").then(|| full_name(value)));
-                continue;
-            }
-            let letters = word.trim_start_matches('-');
-            for (at, letter) in letters.char_indices() {
-                let rest = &letters[at + letter.len_utf8()..];
-                if !VALUES.contains(letter) {
-                    wanted.set(process, letter, "")?;
-                    continue;
-                }
-                // The values of `-n` and `-b` are optional.
-                let is_left_out = "nb".contains(letter)
-                    && words.peek().is_none_or(|next| next.trim_start_matches(['-', '+']).parse::<u32>().is_err());
-                let value = match (rest, is_left_out) {
-                    ("", true) => String::new(),
-                    ("", false) => words.next().cloned().unwrap_or_default(),
-                    (rest, _) => rest.to_owned(),
-                };
-                wanted.set(process, letter, &value)?;
-                break;
-            }
-        }
-        Ok(wanted)
-    }
-
-    fn set(&mut self, process: &Process, letter: char, value: &str) -> Result<(), String> {
-        let moment = || {
+    /// The message for an invalid time.
+    fn of(process: &Process, options: &Options) -> Result<Self, String> {
+        let moment = |value: &str| {
             let found = moment(value, process.wall_clock().div_euclid(1_000_000));
-            found.map(Some).ok_or_else(|| format!("Failed to parse timestamp: {value}\n"))
+            found.ok_or_else(|| format!("Failed to parse timestamp: {value}\n"))
         };
-        match letter {
-            'u' => self.units.push(full_name(value)),
-            'k' => self.units.push(KERNEL.to_owned()),
-            'n' => self.last = Some(value.parse().unwrap_or(if value == "all" { usize::MAX } else { LAST })),
-            'o' => self.bare = value == "cat",
-            'g' => self.pattern = value.to_lowercase(),
-            'S' => self.since = moment()?,
-            'U' => self.until = moment()?,
-            'f' => self.follows = true,
-            'r' => self.reversed = true,
-            _ => {}
-        }
-        Ok(())
+        let matched = options.operands.iter().filter_map(|word| word.strip_prefix("_SYSTEMD_UNIT="));
+        let mut units: Vec<String> = options.values("--unit").chain(matched).map(full_name).collect();
+        units.extend(options.has("--dmesg").then(|| KERNEL.to_owned()));
+        let count = |value: &str| value.parse().unwrap_or(if value == "all" { usize::MAX } else { LAST });
+        Ok(Self {
+            units,
+            last: options.value("--lines").map(count),
+            follows: options.has("--follow"),
+            reversed: options.has("--reverse"),
+            bare: options.value("--output") == Some("cat"),
+            pattern: options.value("--grep").unwrap_or_default().to_lowercase(),
+            since: options.value("--since").map(moment).transpose()?,
+            until: options.value("--until").map(moment).transpose()?,
+        })
     }
 
     /// Whether a line with its header is selected.
@@ -231,7 +191,7 @@ fn span_of(text: &str) -> Option<i64> {
 }
 
 pub async fn run(process: Process, node: Services) -> i32 {
-    let wanted = match Wanted::read(&process) {
+    let wanted = match Wanted::of(&process, &read_options!(process, OPTIONS, 1)) {
         Ok(wanted) => wanted,
         Err(why) => {
             process.eprint(why);

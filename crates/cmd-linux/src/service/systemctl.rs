@@ -9,6 +9,19 @@ use super::executor::{self, PATH};
 use super::journalctl;
 use super::unit::{DIRECTORIES, State, full_name, load};
 use program::Services;
+use shell::options::{Options, Spec};
+use shell::read_options;
+
+const OPTIONS: Spec =
+    Spec::new("--now, -a --all, -q --quiet, -n --lines N, --state STATE, --failed, -p --property NAMES, --value")
+        .inert(
+            "-t --type TYPE, -l --full, --no-pager, --system, -f --force, --no-ask-password, --no-block, \
+             --plain",
+        )
+        .unsupported(
+            "-o --output FORMAT, --no-legend, --user, --runtime, -s --signal NAME, --version, -H --host HOST, \
+             --reverse",
+        );
 
 /// The polling interval and the timeout of a change, in microseconds (systemd: `DefaultTimeoutStopSec`).
 const POLL: u64 = 50_000;
@@ -22,7 +35,6 @@ const NO_SUCH_UNIT: i32 = 4;
 const NOT_LOADED: i32 = 5;
 
 /// The parsed command line.
-#[derive(Default)]
 struct Line {
     words: Vec<String>,
     now: bool,
@@ -35,27 +47,18 @@ struct Line {
 }
 
 impl Line {
-    fn read(args: &[String]) -> Self {
-        let mut line = Self::default();
-        let mut words = args.iter();
-        while let Some(word) = words.next() {
-            let (name, value) = word.split_once('=').map_or((word.as_str(), None), |(name, value)| (name, Some(value)));
-            let mut value = || value.map(str::to_owned).or_else(|| words.next().cloned()).unwrap_or_default();
-            match name {
-                "--now" => line.now = true,
-                "-a" | "--all" => line.all = true,
-                "-q" | "--quiet" => line.quiet = true,
-                "-n" | "--lines" => line.lines = value().parse().ok(),
-                "--state" => line.state = value(),
-                "--failed" => line.state = "failed".into(),
-                "-t" | "--type" | "-o" | "--output" => drop(value()),
-                "-p" | "--property" => line.properties.extend(value().split(',').map(str::to_owned)),
-                "--value" => line.value_only = true,
-                name if name.starts_with('-') => {}
-                _ => line.words.push(word.clone()),
-            }
+    fn of(options: Options) -> Self {
+        let state = if options.has("--failed") { Some("failed") } else { options.value("--state") };
+        Self {
+            now: options.has("--now"),
+            all: options.has("--all"),
+            quiet: options.has("--quiet"),
+            lines: options.value("--lines").and_then(|lines| lines.parse().ok()),
+            state: state.unwrap_or_default().to_owned(),
+            properties: options.values("--property").flat_map(|list| list.split(',')).map(str::to_owned).collect(),
+            value_only: options.has("--value"),
+            words: options.operands,
         }
-        line
     }
 }
 
@@ -66,7 +69,7 @@ pub async fn run_reboot(mut process: Process, node: Services) -> i32 {
 }
 
 pub async fn run(process: Process, node: Services) -> i32 {
-    let line = Line::read(&process.args[1..]);
+    let line = Line::of(read_options!(process, OPTIONS, 1));
     let (command, names) =
         line.words.split_first().map_or(("list-units", &[][..]), |(first, rest)| (first.as_str(), rest));
     match command {

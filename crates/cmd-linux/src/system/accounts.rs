@@ -4,7 +4,32 @@ use shell::Process;
 use sorted::SortedMap;
 
 use super::{text, write};
-use program::options::Options;
+use shell::options::Spec;
+use shell::read_options;
+
+const ACCOUNT: Spec = Spec::new(
+    "-r --system, -g --gid GROUP, -u --uid N, -d --home --home-dir PATH, -m --create-home, \
+     -s --shell PATH, -c --comment TEXT, -G --groups GROUPS",
+)
+.inert("-a --append, -M --no-create-home, -U --user-group, -f --force, -o --non-unique")
+.unsupported("-p --password HASH, -N --no-user-group, -L --lock, -l --login NAME, -e --expiredate DATE, --remove");
+const INSTALL: Spec =
+    Spec::new("-m --mode MODE, -o --owner USER, -g --group GROUP, -t --target-directory PATH, -d --directory, -D")
+        .inert("-c, -C --compare, -s --strip, -T --no-target-directory")
+        .unsupported("-v --verbose, -p --preserve-timestamps, -b --backup");
+const SUDO: Spec = Spec::new("-u --user USER, -i --login, -s --shell")
+    .inert(
+        "-H --set-home, -n --non-interactive, -S --stdin, -k --reset-timestamp, -p --prompt TEXT, \
+         -E --preserve-env",
+    )
+    .unsupported(
+        "-g --group GROUP, -h --host HOST, -C --close-from N, -T --command-timeout N, -b --background, \
+         -v --validate, --list",
+    )
+    .until_operand();
+const SU: Spec = Spec::new("-c --command SCRIPT, -l --login")
+    .inert("-P --pty")
+    .unsupported("-s --shell PATH, -g --group GROUP, -m -p --preserve-environment");
 
 const USERS: &str = "/etc/passwd";
 const GROUPS: &str = "/etc/group";
@@ -52,8 +77,7 @@ fn add_group(process: &Process, name: &str, number: Option<&str>, is_system: boo
 /// `useradd`, `usermod`, `userdel`, `groupadd`, `groupdel`, `passwd`
 pub fn change(process: &Process) -> i32 {
     let tool = shell::path::file_name(&process.args[0]).to_owned();
-    let valued = "-s --shell -d --home -u --uid -g --gid -G --groups -c --comment -p --password";
-    let options = Options::read(&process.args[1..], valued, usize::MAX);
+    let options = read_options!(process, ACCOUNT, 2);
     let Some(name) = options.operands.last() else {
         process.eprint(format!("Usage: {tool} [options] NAME\n"));
         return 2;
@@ -137,8 +161,7 @@ fn join(process: &Process, name: &str, groups: Option<&str>) -> i32 {
 
 /// `install`: copies files with their modes, or creates directories.
 pub fn install(process: &Process) -> i32 {
-    let options =
-        Options::read(&process.args[1..], "-m --mode -o --owner -g --group -t --target-directory", usize::MAX);
+    let options = read_options!(process, INSTALL, 1);
     let mode = options.value("-m --mode").and_then(|mode| u32::from_str_radix(mode, 8).ok()).unwrap_or(0o755);
     let files = process.fs();
     let owner = |path: &str, names: &str| {
@@ -218,8 +241,7 @@ fn is_sudoer(process: &Process, name: &str) -> bool {
 pub async fn run_as(mut process: Process) -> i32 {
     let tool = shell::path::file_name(&process.args[0]).to_owned();
     let is_sudo = tool == "sudo";
-    let valued = if is_sudo { "-u --user -g --group -h -p -C -T" } else { "-c --command -s --shell -g --group" };
-    let options = Options::read(&process.args[1..], valued, if is_sudo { 1 } else { usize::MAX });
+    let options = read_options!(process, if is_sudo { SUDO } else { SU }, 1);
     let mut words = options.operands.clone();
     let mut user = options.value("-u --user").unwrap_or("root").to_owned();
     let mut is_login = options.has("-i -l --login");

@@ -5,7 +5,15 @@ use container_api::{APPARMOR_PROFILES, apparmor_profile};
 use shell::Process;
 
 use super::write;
-use program::options::Options;
+use shell::options::Spec;
+use shell::read_options;
+
+const OPTIONS: Spec = Spec::new("-R --remove, -r --replace")
+    .inert("-a --add, -q --quiet, -W --write-cache, -T --skip-read-cache, -K --skip-cache")
+    .unsupported(
+        "-I --Include PATH, -b --base PATH, -n --namespace-string NAME, -C --Complain, -v --verbose, \
+         -Q --skip-kernel-load, -N --names",
+    );
 
 const LIST: &str = "/sys/kernel/security/apparmor/profiles";
 /// The profile with which containerd runs containers.
@@ -37,7 +45,7 @@ fn loaded(process: &Process) -> Vec<String> {
 
 /// `apparmor_parser`
 pub async fn parser(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-I --Include -b --base -n --namespace-string", usize::MAX);
+    let options = read_options!(process, OPTIONS, 1);
     let mut code = 0;
     let fail = |why: String| {
         process.eprint(why);

@@ -5,7 +5,7 @@ use shell::Process;
 use super::packages::{FAILED, Package, packages, save};
 use super::{text, write};
 use program::installed;
-use program::options::Options;
+use shell::options::Options;
 
 /// The files of a package in addition to the program with its name: paths and contents.
 const FILES: &[(&str, &str, &str)] = &[(

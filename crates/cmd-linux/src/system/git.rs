@@ -3,13 +3,18 @@
 use shell::Process;
 
 use super::write;
-use program::options::Options;
+use shell::options::Spec;
+use shell::read_options;
+
+const OPTIONS: Spec = Spec::new("--version")
+    .inert("--depth N, -q --quiet, --single-branch, --progress, --recursive, --recurse-submodules")
+    .unsupported("-b --branch NAME, -o --origin NAME, --bare, --mirror, -C PATH, -c --config SETTING");
 
 /// The exit code of git after a fatal error.
 const FATAL: i32 = 128;
 
 pub async fn run(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-b --branch --depth -o --origin", usize::MAX);
+    let options = read_options!(process, OPTIONS, 129);
     let words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     match words[..] {
         ["clone", url, ref rest @ ..] => clone(process, url, rest.first().copied()).await,

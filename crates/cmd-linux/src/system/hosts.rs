@@ -5,11 +5,18 @@ use std::net::IpAddr;
 use shell::Process;
 
 use super::{hostname, text, write};
-use program::options::Options;
+use shell::options::Spec;
+use shell::read_options;
+
+const HOSTNAMECTL: Spec = Spec::new("")
+    .inert("--static, --no-ask-password")
+    .unsupported("-H --host HOST, --transient, --pretty, --json MODE");
+const LSB_RELEASE: Spec =
+    Spec::new("-s --short, -i --id, -d --description, -r --release, -c --codename, -a --all, -v --version");
 
 /// `hostnamectl`
 pub fn hostnamectl(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-H --host", usize::MAX);
+    let options = read_options!(process, HOSTNAMECTL, 1);
     let words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     match words[..] {
         ["set-hostname" | "hostname", name] => i32::from(!write(process, "/etc/hostname", &format!("{name}\n"))),
@@ -42,7 +49,7 @@ pub fn hostnamectl(process: &Process) -> i32 {
 
 /// `lsb_release`: prints the contents of `/etc/os-release`.
 pub fn lsb_release(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "", usize::MAX);
+    let options = read_options!(process, LSB_RELEASE, 1);
     let release = text(process, "/etc/os-release");
     let field = |name: &str| {
         let value = release.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix('='));

@@ -3,7 +3,15 @@
 use shell::{Kind, Process};
 
 use super::{text, write};
-use program::options::Options;
+use shell::options::Spec;
+use shell::read_options;
+
+const SYSCTL: Spec = Spec::new("-q --quiet, --system, -p -f --load, -a -A --all, -n --values")
+    .inert("-w --write")
+    .unsupported("-e --ignore, -N --names, -r --pattern PATTERN, -b --binary");
+const MODPROBE: Spec = Spec::new("-a --all, -r --remove")
+    .inert("-q --quiet, -f --force, -b --use-blacklist")
+    .unsupported("-v --verbose, -n --dry-run, --first-time");
 
 const SETTINGS: &str = "/proc/sys";
 const MODULES: &str = "/proc/modules";
@@ -36,7 +44,7 @@ fn place(key: &str) -> String {
 
 /// `sysctl`
 pub fn sysctl(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "", usize::MAX);
+    let options = read_options!(process, SYSCTL, 1);
     let mut code = 0;
     let set = |key: &str, value: &str| {
         let (key, value) = (key.trim().trim_start_matches('-'), value.trim());
@@ -122,7 +130,7 @@ pub fn modules(process: &Process) -> i32 {
         }
         return 0;
     }
-    let options = Options::read(&process.args[1..], "", usize::MAX);
+    let options = read_options!(process, MODPROBE, 1);
     // With `-a`, all words are modules. Otherwise those after the first are its parameters.
     let count = if options.has("-a --all") { usize::MAX } else { 1 };
     for name in options.operands.iter().take(count).map(|name| name.replace('-', "_")) {

@@ -12,7 +12,10 @@ use super::text;
 use crate::busybox::names::kind_of_option;
 use program::Environment;
 use program::http::{Url, exchange};
-use program::options::Options;
+use shell::options::Spec;
+use shell::read_options;
+
+const HOST: Spec = Spec::new("-t TYPE").inert("-W SECONDS, -4, -T, -R COUNT").unsupported("-a, -v, -d, -6, -N DOTS");
 
 /// The timeout of a query in microseconds.
 const PATIENCE: u64 = 5_000_000;
@@ -148,20 +151,19 @@ fn getent(process: &Process) -> i32 {
 }
 
 /// The question on the command line of `nslookup` and `host`: a name or an address, which a server can follow.
-/// `with_value` contains the options with a value.
-fn typed(process: &Process, with_value: &str) -> Option<Question> {
+fn typed(process: &Process, operands: Vec<String>, kind: Option<&str>) -> Option<Question> {
     let words = &process.args[1..];
-    let options = Options::read(words, with_value, usize::MAX);
-    let after = |flag: &str| words.iter().skip_while(|word| *word != flag).nth(1);
-    let kind = match after("-t") {
+    let kind = match kind {
         Some(kind) => QueryKind::parse(kind),
         None => words.iter().find_map(|word| kind_of_option(word)),
     };
-    Some(Question::new(options.operands.first()?, options.operands.get(1).cloned(), kind))
+    Some(Question::new(operands.first()?, operands.get(1).cloned(), kind))
 }
 
 async fn nslookup(process: &Process, found: &Rc<Environment>) -> i32 {
-    let Some(question) = typed(process, "") else {
+    // Its options are settings such as `-type=SRV`, and it only warns about unknown ones.
+    let operands = process.args[1..].iter().filter(|word| !word.starts_with('-')).cloned().collect();
+    let Some(question) = typed(process, operands, None) else {
         process.eprint("Usage: nslookup [-option] host [server]\n");
         return 1;
     };
@@ -195,7 +197,8 @@ async fn nslookup(process: &Process, found: &Rc<Environment>) -> i32 {
 }
 
 async fn host(process: &Process, found: &Rc<Environment>) -> i32 {
-    let Some(question) = typed(process, "-t -W") else {
+    let options = read_options!(process, HOST, 1);
+    let Some(question) = typed(process, options.operands.clone(), options.value("-t")) else {
         process.eprint("Usage: host [-t type] name [server]\n");
         return 1;
     };

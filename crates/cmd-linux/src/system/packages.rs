@@ -8,7 +8,30 @@ use shell::{Os, Process};
 
 use super::{text, write};
 use program::installed;
-use program::options::Options;
+use shell::options::{self, Options, Spec};
+use shell::read_options;
+
+const APT: Spec = Spec::new("--allow-change-held-packages, --installed, -a --all-versions")
+    .inert(
+        "-y --yes --assume-yes, -q --quiet, --no-install-recommends, --no-install-suggests, \
+         --allow-downgrades, --allow-unauthenticated, -f --fix-broken, -m --fix-missing, --reinstall, \
+         --purge, --auto-remove --autoremove, --only-upgrade, -u --show-upgraded, --force-yes, \
+         -o --option SETTING, -h --help, -v --version",
+    )
+    .unsupported(
+        "-t --target-release NAME, -c --config-file FILE, -s --simulate --dry-run, -d --download-only, \
+         --upgradable --upgradeable",
+    );
+const DPKG: Spec = Spec::new(
+    "-i --install, -r --remove, -P --purge, --print-architecture, -l --list, -s --status, \
+     --get-selections, -L --listfiles",
+)
+.inert("--force-all, --force-confold, --force-confdef, --no-pager")
+.unsupported("-S --search, --configure, -a --pending, -c --contents, -I --info");
+const APK: Spec = Spec::new("--no-cache, -U --update-cache --update")
+    .inert("-q --quiet, --no-progress, -u --upgrade, -f --force, --allow-untrusted, --purge")
+    .unsupported("-t --virtual NAME, -X --repository URL, -v --verbose, -s --simulate");
+const GPG: Spec = Spec::new("--dearmor, -o --output FILE").inert("--yes, --batch, --no-tty, -q --quiet");
 
 const STATUS: &str = "/var/lib/dpkg/status";
 /// The minor releases whose package lists were fetched last.
@@ -173,7 +196,20 @@ fn fits(version: &str, pattern: &str) -> bool {
 /// Runs `apt` and similar programs.
 pub fn run(process: &Process) -> i32 {
     let tool = shell::path::file_name(&process.args[0]).to_owned();
-    let options = Options::read(&process.args[1..], "-o --option -t --target-release -c", usize::MAX);
+    let options = match options::parse(process, if tool == "dpkg" { &DPKG } else { &APT }, &process.args[1..]) {
+        Ok(options) => options,
+        Err(why) if tool == "dpkg" => {
+            process.eprint(format!("dpkg: error: unknown option {}\n", why.option));
+            return 2;
+        }
+        Err(why) => {
+            process.eprint(format!(
+                "E: Command line option {} is not understood in combination with the other options\n",
+                why.option
+            ));
+            return FAILED;
+        }
+    };
     let words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     let (command, rest) = words.split_first().map_or(("", &[][..]), |(command, rest)| (*command, rest));
     match (tool.as_str(), command) {
@@ -342,7 +378,7 @@ fn remove(process: &Process, names: &[&str], options: &Options) -> i32 {
 
 /// `apk add`, `apk update` and other subcommands, in images based on Alpine.
 pub fn apk(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-t --virtual -X --repository", usize::MAX);
+    let options = read_options!(process, APK, 1);
     let words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     let (command, names) = words.split_first().map_or(("", &[][..]), |(command, rest)| (*command, rest));
     let fetches = command == "update" || options.has("--no-cache -U --update-cache --update");
@@ -485,7 +521,7 @@ fn describe(name: &str) -> &'static str {
 
 /// `gpg --dearmor`: converts the key of a repository to the format that `apt` reads.
 pub async fn gpg(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-o --output", usize::MAX);
+    let options = read_options!(process, GPG, 2);
     if !options.has("--dearmor") {
         process.eprint("gpg: this machine's gpg only converts the keys of repositories: gpg --dearmor -o FILE\n");
         return 2;

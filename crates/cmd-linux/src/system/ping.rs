@@ -7,8 +7,13 @@ use shell::{Either, Process, race};
 use super::hosts::address_of;
 use super::ip::{Network, Way};
 use program::Environment;
-use program::options::Options;
 use program::transport::{CallError, Endpoint};
+use shell::options::Spec;
+use shell::read_options;
+
+const OPTIONS: Spec = Spec::new("-c COUNT, -i SECONDS, -W SECONDS")
+    .inert("-4, -n, -v")
+    .unsupported("-w SECONDS, -s SIZE, -I INTERFACE, -q, -t TTL, -6, -M HINT, -D, -O, -f, -b");
 
 /// This service is not in use any more, so a reachable machine refuses the connection.
 const ECHO: u16 = 7;
@@ -36,7 +41,7 @@ pub async fn connect(process: &Process, found: &Rc<Environment>, host: &str, por
 
 /// `ping`
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
-    let options = Options::read(&process.args[1..], "-c -i -W -w -s -I", usize::MAX);
+    let options = read_options!(process, OPTIONS, 2);
     let Some(host) = options.operands.last() else {
         process.eprint("ping: usage error: Destination address required\n");
         return 1;

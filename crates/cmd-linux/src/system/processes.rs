@@ -7,8 +7,12 @@ use machine_api::node;
 use shell::Process;
 
 use super::text;
-use program::options::Options;
 use program::{Environment, Services};
+use shell::options::{self, Spec};
+
+const PS: Spec = Spec::new("-o --format FORMAT, -f, -e -A, -a, -x, -C NAMES, -p --pid PIDS, -u -U --user USERS")
+    .inert("-w, --cols --columns --width N")
+    .unsupported("--sort KEYS, -F, -l, -H, -L, -T, -j, -M, -Z, --forest, -h --no-headers --no-heading, --ppid PIDS");
 
 /// A process as `ps` displays it.
 struct Row {
@@ -101,7 +105,18 @@ pub async fn ps(process: &Process, found: &Rc<Environment>) -> i32 {
         _ => (Vec::new(), process.args[1..].to_vec()),
     };
     let old = old.concat();
-    let options = Options::read(&new, "-o --format -C -p --pid -u -U --user --sort", usize::MAX);
+    let options = match options::parse(process, &PS, &new) {
+        Ok(options) => options,
+        Err(why) => {
+            let kind = if why.option.starts_with("--") { "unknown gnu long option" } else { "unsupported SysV option" };
+            process.eprint(format!(
+                "error: {}
+",
+                if why.is_unknown { kind.to_owned() } else { why.to_string() }
+            ));
+            return 1;
+        }
+    };
     let given: Vec<String> =
         options.values("-o --format").chain(options.operands.iter().map(String::as_str)).map(str::to_owned).collect();
     let format = match given.join(",") {

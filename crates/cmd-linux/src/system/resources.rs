@@ -4,7 +4,27 @@ use calendar::Moment;
 use shell::{Kind, Process, Reader, pipe};
 
 use super::text;
-use program::options::Options;
+use shell::options::Spec;
+use shell::read_options;
+
+const FREE: Spec = Spec::new("-h --human, -b --bytes, -m --mebi --mega, -g --gibi --giga")
+    .inert("-k --kibi")
+    .unsupported("-s --seconds N, -c --count N, -t --total, -w --wide, -l --lohi, --si");
+const DF: Spec = Spec::new("-h -H --human-readable").inert("-k, -P --portability, -l --local").unsupported(
+    "-t --type TYPE, -x --exclude-type TYPE, -T --print-type, -i --inodes, -a --all, -m, \
+     -B --block-size SIZE, --total, --output",
+);
+const DU: Spec =
+    Spec::new("-s --summarize, -d --max-depth N, -h --human-readable, -b --bytes, -m, -a --all, -c --total")
+        .inert("-k, -x --one-file-system, -P --no-dereference")
+        .unsupported(
+            "--exclude PATTERN, --apparent-size, -L --dereference, -S --separate-dirs, -t --threshold SIZE, \
+             --inodes",
+        );
+const TOP: Spec = Spec::new("-b --batch, -n --iterations N, -d --delay SECONDS").inert("-w --width [N]").unsupported(
+    "-p --pid PID, -u -U USER, -o --sort-override FIELD, -c --cmdline-toggle, -H --threads-show, \
+     -i --idle-toggle, -1",
+);
 
 /// The default content of `/proc/meminfo`.
 const MEMORY: &str = "MemTotal: 8388608 kB\nMemFree: 6291456 kB\nMemAvailable: 7340032 kB\nCached: 1048576 kB\n";
@@ -27,7 +47,7 @@ fn human(bytes: u64, with_unit: &str) -> String {
 
 /// `free`
 pub fn free(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-s -c --seconds --count", usize::MAX);
+    let options = read_options!(process, FREE, 1);
     let read = text(process, "/proc/meminfo");
     let read = if read.is_empty() { MEMORY } else { &read };
     let field = |name: &str| {
@@ -55,7 +75,7 @@ pub fn free(process: &Process) -> i32 {
 
 /// `df`
 pub fn df(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-t --type", usize::MAX);
+    let options = read_options!(process, DF, 1);
     let (used, limit) = process.fs().with(|files| (files.used(), files.limit()));
     let size = |bytes: u64| {
         if options.has("-h --human-readable") { human(bytes, "") } else { bytes.div_ceil(1024).to_string() }
@@ -72,7 +92,7 @@ pub fn df(process: &Process) -> i32 {
 
 /// `du`
 pub fn du(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-d --max-depth --exclude", usize::MAX);
+    let options = read_options!(process, DU, 1);
     let here = [".".to_owned()];
     let names = if options.operands.is_empty() { &here[..] } else { &options.operands };
     let depth = if options.has("-s --summarize") { 0 } else { options.number("-d --max-depth").unwrap_or(u64::MAX) };
@@ -202,7 +222,7 @@ pub fn uptime(process: &Process) -> i32 {
 
 /// `top`: shows the processes of `ps`. In a terminal, it runs its own batch mode with `watch`.
 pub async fn top(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], "-n -d -p -u -o", usize::MAX);
+    let options = read_options!(process, TOP, 1);
     if process.stdout_is_terminal() && !options.has("-b") && options.number("-n").is_none() {
         let period = options.value("-d").unwrap_or("3");
         let words = ["watch", "-t", "-n", period, "top", "-b", "-n", "1"].map(str::to_owned).to_vec();

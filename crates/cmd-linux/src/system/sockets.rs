@@ -8,9 +8,24 @@ use shell::{Process, race};
 use super::hosts::address_of;
 use super::ping::{Reached, connect};
 use crate::busybox::nc::converse;
-use program::options::Options;
 use program::transport::Endpoint;
 use program::{Environment, Services};
+use shell::options::Spec;
+use shell::read_options;
+
+const SOCKETS: Spec = Spec::new(
+    "-r --route, -n --numeric, -l --listening, -a --all, -t --tcp, -u --udp, -x --unix, \
+     -p --processes --program --programs",
+)
+.inert("-4 --ipv4, -W --wide")
+.unsupported(
+    "-f --family FAMILY, -6 --ipv6, -e --extended --extend, -o --options --timers, \
+     -s --summary --statistics, -i --info --interfaces, -H --no-header, -m --memory, -w --raw, \
+     -c --continuous",
+);
+const NC: Spec = Spec::new("-l, -w SECONDS, -v, -z, -i SECONDS")
+    .inert("-4, -n, -N, -k, -q SECONDS")
+    .unsupported("-p PORT, -s ADDRESS, -u, -6, -U, -C");
 
 /// The default timeout of `nc` for a connection, in microseconds.
 const PATIENCE: u64 = 127_000_000;
@@ -31,7 +46,7 @@ fn fits(socket: &Socket, filter: &[&str]) -> bool {
 /// `ss` and `netstat`
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     let is_netstat = process.args[0].ends_with("netstat");
-    let options = Options::read(&process.args[1..], "-f --family", usize::MAX);
+    let options = read_options!(process, SOCKETS, 1);
     if is_netstat && options.has("-r --route") {
         return super::ip::old::routes(process, found, options.has("-n --numeric")).await;
     }
@@ -91,7 +106,7 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
 /// the lines that follow in a stored session.
 pub async fn nc(process: &Process, found: &Rc<Environment>) -> i32 {
     let tool = shell::path::file_name(&process.args[0]).to_owned();
-    let options = Options::read(&process.args[1..], "-i -w -p -s -q", usize::MAX);
+    let options = read_options!(process, NC, 1);
     if options.has("-l") {
         process
             .eprint(format!("{tool}: this machine's programs can only be asked by HTTP; listen with a pod instead\n"));

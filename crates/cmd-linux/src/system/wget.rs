@@ -4,10 +4,25 @@ use calendar::rfc3339;
 use shell::Process;
 
 use crate::busybox::reason;
-use program::options::Options;
+use shell::options::Spec;
+use shell::read_options;
 
-const VALUED: &str = "-O --output-document -T --timeout -t --tries --header --post-data -P --directory-prefix -U --user-agent \
-    --method --body-data --ca-certificate --certificate --private-key -o --output-file -w --wait";
+const OPTIONS: Spec = Spec::new(
+    "-q --quiet, -O --output-document FILE, -P --directory-prefix PATH, -T --timeout SECONDS, \
+     -U --user-agent TEXT, --method METHOD, --post-data --body-data DATA, --ca-certificate FILE, \
+     --certificate FILE, --private-key FILE, --header LINE, --spider, --no-check-certificate, \
+     -S --server-response",
+)
+.inert(
+    "--show-progress, --progress TYPE, --https-only, -N --timestamping, -c --continue, -4 --inet4-only, \
+     --no-cache, --no-proxy, -v --verbose, -L --relative",
+)
+.unsupported(
+    "-t --tries N, -o --output-file FILE, -w --wait SECONDS, -i --input-file FILE, -n TYPE, \
+     --no-verbose, --no-clobber, -r --recursive, --user USER, --password TEXT, \
+     --connect-timeout SECONDS, --read-timeout SECONDS, --max-redirect N, --post-file FILE, \
+     --content-on-error",
+);
 
 /// The exit code of Wget for one of curl.
 fn code_of(code: i32) -> i32 {
@@ -21,7 +36,7 @@ fn code_of(code: i32) -> i32 {
 }
 
 pub async fn run(process: &Process) -> i32 {
-    let options = Options::read(&process.args[1..], VALUED, usize::MAX);
+    let options = read_options!(process, OPTIONS, 2);
     let Some(url) = options.operands.first() else {
         process.eprint("wget: missing URL\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options.\n");
         return 1;

@@ -4,11 +4,18 @@
 use json::Value;
 use shell::{Process, Reader, pipe};
 
-use program::options::Options;
+use shell::options::{self, Spec, Style};
+
+const OPTIONS: Spec = Spec::new(
+    "-i --inplace, -o --output-format FORMAT, -j --tojson, -I --indent N, -n --null-input, -s --slurp, \
+     -r --raw-output --unwrapScalar",
+)
+.inert("-P --prettyPrint, -y --yaml-output, -Y --yaml-roundtrip, -M --no-colors, -p --input-format FORMAT")
+.unsupported("-C --colors, -e --exit-status, -N --no-doc, -c --compact-output, --split-exp NAME, -V --version")
+.style(Style::Pflag);
 
 /// The most bytes of input.
 const INPUT_MAX: usize = 16 << 20;
-const VALUED: &str = "-o --output-format -p --input-format -I --indent -s --split-exp";
 
 /// Translates syntax that `jq` does not support, such as environment variables.
 fn filter_of(given: &str) -> String {
@@ -36,7 +43,16 @@ pub async fn run(process: &Process) -> i32 {
             _ => own.push(word.clone()),
         }
     }
-    let options = Options::read(&own, VALUED, usize::MAX);
+    let options = match options::parse(process, &OPTIONS, &own) {
+        Ok(options) => options,
+        Err(why) => {
+            process.eprint(format!(
+                "Error: {why}
+"
+            ));
+            return 1;
+        }
+    };
     let mut operands = options.operands.clone();
     if operands.first().is_some_and(|word| ["e", "eval", "ea", "eval-all"].contains(&word.as_str())) {
         operands.remove(0);
@@ -46,11 +62,9 @@ pub async fn run(process: &Process) -> i32 {
     let filter =
         if operands.is_empty() || is_file(&operands[0]) { ".".to_owned() } else { filter_of(&operands.remove(0)) };
     let in_place = options.has("-i --inplace");
-    // A short option may have an equals sign: `-o=json`.
-    let value = |names: &str| options.value(names).map(|value| value.trim_start_matches('='));
     let as_json =
-        value("-o --output-format").is_some_and(|format| format.starts_with('j')) || options.has("-j --tojson");
-    let in_one_line = value("-I --indent") == Some("0");
+        options.value("-o --output-format").is_some_and(|format| format.starts_with('j')) || options.has("-j --tojson");
+    let in_one_line = options.value("-I --indent") == Some("0");
     let mut sources: Vec<(String, String)> = Vec::new();
     if options.has("-n --null-input") {
         sources.push((String::new(), "null".into()));
@@ -77,7 +91,7 @@ pub async fn run(process: &Process) -> i32 {
                 return 1;
             }
         };
-        let slurped = options.has("-s --slurp").then(|| Value::Array(documents.clone()));
+        let slurped = options.has("--slurp").then(|| Value::Array(documents.clone()));
         let input: String = slurped.map_or(documents, |all| vec![all]).iter().map(|one| format!("{one}\n")).collect();
         let results = match filtered(process, &filter, &of_jq, input).await {
             Ok(results) => results,

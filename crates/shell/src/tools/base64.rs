@@ -1,12 +1,12 @@
 //! `base64`.
 
 use super::input::{WHOLE_LIMIT, open};
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts =
-    Accepts { flags: "di", valued: "w", long: &[("decode", 'd'), ("wrap", 'w'), ("ignore-garbage", 'i')], mixed: true };
+const OPTIONS: Spec = Spec::new("-d --decode, -i --ignore-garbage, -w --wrap VALUE");
 
 const ALPHABET: &[u8; 64] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
@@ -71,7 +71,7 @@ fn flush(out: &mut Vec<u8>, bits: u32, count: u32) {
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let operand = options.operands.first().map_or("-", String::as_str);
         let Some(reader) = open(&process, operand) else { return 1 };
         let data = match reader.read_to_end(WHOLE_LIMIT).await {

@@ -1,28 +1,20 @@
 //! `cat`.
 
 use super::input::{open, or_stdin};
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "nbsAETvetu",
-    valued: "",
-    long: &[
-        ("number", 'n'),
-        ("number-nonblank", 'b'),
-        ("squeeze-blank", 's'),
-        ("show-all", 'A'),
-        ("show-ends", 'E'),
-        ("show-nonprinting", 'v'),
-        ("show-tabs", 'T'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-n --number, -b --number-nonblank, -s --squeeze-blank, -A --show-all, -E --show-ends, \
+     -T --show-tabs, -v --show-nonprinting, -e, -t",
+)
+.inert("-u");
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let ends = options.has('A') || options.has('E') || options.has('e');
         let tabs = options.has('A') || options.has('T') || options.has('t');
         let (all, filled) = (options.has('n'), options.has('b'));

@@ -1,14 +1,15 @@
 //! `cmp` compares two files byte by byte, and `file` determines the type of a file.
 
 use super::input::{open, whole};
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
 pub fn cmp(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let long = &[("quiet", 's'), ("silent", 's'), ("verbose", 'l'), ("print-bytes", 'b')];
-        let Some(options) = read(&process, &Accepts { flags: "slb", valued: "", long, mixed: true }) else { return 2 };
+        const OPTIONS: Spec = Spec::new("-s --quiet --silent, -l --verbose").unsupported("-b --print-bytes");
+        let options = read_options!(process, OPTIONS, 2);
         let [first, rest @ ..] = options.operands.as_slice() else {
             process.eprint("cmp: missing operand after 'cmp'\ncmp: Try 'cmp --help' for more information.\n");
             return 2;
@@ -53,8 +54,8 @@ const LOOKED_AT: usize = 1 << 20;
 
 pub fn file(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let long = &[("brief", 'b'), ("dereference", 'L')];
-        let Some(options) = read(&process, &Accepts { flags: "bL", valued: "", long, mixed: true }) else { return 1 };
+        const OPTIONS: Spec = Spec::new("-b --brief").unsupported("-L --dereference");
+        let options = read_options!(process, OPTIONS, 1);
         for operand in &options.operands {
             let kind = if operand != "-" && process.fs().is_dir(&process.path(operand)) {
                 "directory".to_owned()

@@ -1,31 +1,21 @@
 //! `column`: fills columns, or aligns a table.
 
 use super::input::{lines, whole};
-use super::options::{Accepts, Options, read};
+use crate::options::{Options, Spec};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "tJLex",
-    valued: "scoNRHn",
-    long: &[
-        ("table", 't'),
-        ("separator", 's'),
-        ("output-separator", 'o'),
-        ("output-width", 'c'),
-        ("table-columns", 'N'),
-        ("table-right", 'R'),
-        ("table-hide", 'H'),
-        ("json", 'J'),
-        ("fillrows", 'x'),
-        ("table-name", 'n'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-t --table, -J --json, -x --fillrows, -s --separator VALUE, -c --output-width VALUE, \
+     -o --output-separator VALUE, -N --table-columns VALUE, -R --table-right VALUE, \
+     -H --table-hide VALUE, -n --table-name VALUE",
+)
+.unsupported("-L, -e");
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let (data, fine) = whole(&process, &options.operands).await;
         let lines: Vec<String> = lines(&data).into_iter().map(|l| String::from_utf8_lossy(l).into_owned()).collect();
         let lines: Vec<&str> = lines.iter().map(String::as_str).filter(|line| !line.trim().is_empty()).collect();

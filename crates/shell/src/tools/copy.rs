@@ -1,42 +1,35 @@
 //! `cp` and `mv`.
 
-use super::options::{Accepts, Options, name, read};
+use crate::options::{Options, Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use crate::vfs::{FsError, Kind, Metadata, Vfs, path};
 
 type Running = LocalBoxFuture<'static, i32>;
 
-const LONG: &[(&str, char)] = &[
-    ("recursive", 'r'),
-    ("archive", 'a'),
-    ("force", 'f'),
-    ("preserve", 'p'),
-    ("verbose", 'v'),
-    ("no-clobber", 'n'),
-    ("interactive", 'i'),
-    ("update", 'u'),
-    ("backup", 'b'),
-    ("target-directory", 't'),
-    ("no-target-directory", 'T'),
-    ("parents", '^'),
-    ("symbolic-link", 's'),
-    ("dereference", 'L'),
-    ("no-dereference", 'P'),
-];
-
 pub fn cp(process: Process) -> Running {
     Box::pin(async move {
-        let accepts = Accepts { flags: "rRafpvnidubTslLPHx^", valued: "tS", long: LONG, mixed: true };
-        let Some(options) = read(&process, &accepts) else { return 1 };
+        const OPTIONS: Spec = Spec::new(
+            "-r --recursive, -R, -a --archive, -f --force, -p --preserve, -v --verbose, -n --no-clobber, \
+             -i --interactive, -d, -u --update, -b --backup, -T --no-target-directory, -s --symbolic-link, \
+             -L --dereference, -P --no-dereference, --parents, -t --target-directory VALUE",
+        )
+        .inert("-x")
+        .unsupported("-l, -H, -S VALUE");
+        let options = read_options!(process, OPTIONS, 1);
         Transfer { process: &process, options: &options, moves: false }.run().await
     })
 }
 
 pub fn mv(process: Process) -> Running {
     Box::pin(async move {
-        let accepts = Accepts { flags: "fnviubT", valued: "tS", long: LONG, mixed: true };
-        let Some(options) = read(&process, &accepts) else { return 1 };
+        const OPTIONS: Spec = Spec::new(
+            "-f --force, -n --no-clobber, -v --verbose, -i --interactive, -u --update, -b --backup, \
+             -T --no-target-directory, -t --target-directory VALUE",
+        )
+        .unsupported("-S VALUE");
+        let options = read_options!(process, OPTIONS, 1);
         Transfer { process: &process, options: &options, moves: true }.run().await
     })
 }
@@ -75,7 +68,7 @@ impl Transfer<'_> {
         let mut code = 0;
         for source in sources {
             let last = source.trim_end_matches('/').rsplit('/').next().unwrap_or(source);
-            let to = if self.options.has('^') {
+            let to = if self.options.has("--parents") {
                 path::join(target, source)
             } else if is_dir && last != "." {
                 path::join(target, last)
@@ -121,7 +114,7 @@ impl Transfer<'_> {
                 if self.moves { format!("move '{source}' to '{to}'") } else { format!("create regular file '{to}'") };
             return Err(format!("cannot {what}: {}", FsError::NotADirectory));
         }
-        if self.options.has('^') {
+        if self.options.has("--parents") {
             let _ = files.mkdir_all(path::parent(&full));
         }
         let old = files.metadata(&full).ok();

@@ -1,24 +1,17 @@
 //! `cut`.
 
 use super::input::{LINE_LIMIT, open, or_stdin};
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "snzC",
-    valued: "bcdfO",
-    long: &[
-        ("bytes", 'b'),
-        ("characters", 'c'),
-        ("delimiter", 'd'),
-        ("fields", 'f'),
-        ("only-delimited", 's'),
-        ("output-delimiter", 'O'),
-        ("complement", 'C'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-s --only-delimited, --complement, -b --bytes VALUE, -c --characters VALUE, -d --delimiter VALUE, \
+     -f --fields VALUE, --output-delimiter VALUE",
+)
+.inert("-n")
+.unsupported("-z");
 
 /// Parses a list of ranges such as `1,3-5,7-`.
 fn ranges(text: &str) -> Option<Vec<(usize, usize)>> {
@@ -43,7 +36,7 @@ fn ranges(text: &str) -> Option<Vec<(usize, usize)>> {
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let Some(kind) = options.last_of("bcf") else {
             let text = "cut: you must specify a list of bytes, characters, or fields\nTry 'cut --help' for more information.\n";
             process.eprint(text);
@@ -66,7 +59,8 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             process.eprint(format!("cut: {problem}\nTry 'cut --help' for more information.\n"));
             return 1;
         };
-        let wanted = |n: usize| ranges.iter().any(|(from, to)| (*from..=*to).contains(&n)) != options.has('C');
+        let wanted =
+            |n: usize| ranges.iter().any(|(from, to)| (*from..=*to).contains(&n)) != options.has("--complement");
         // An empty delimiter stands for the null character.
         let delimiter = options.value('d').map_or("\t", |text| if text.is_empty() { "\0" } else { text });
         let mut delimiter_chars = delimiter.chars();
@@ -74,7 +68,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             process.eprint("cut: the delimiter must be a single character\nTry 'cut --help' for more information.\n");
             return 1;
         };
-        let joiner = options.value('O').map_or(separator.to_string(), str::to_owned);
+        let joiner = options.value("--output-delimiter").map_or(separator.to_string(), str::to_owned);
         let mut code = 0;
         for operand in or_stdin(&options.operands) {
             let Some(reader) = open(&process, &operand) else {

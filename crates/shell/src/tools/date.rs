@@ -2,10 +2,11 @@
 
 use calendar::{Moment, days};
 
-use super::options::{Accepts, Options, read};
 use super::zone::TimeZone;
+use crate::options::{Options, Spec};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
 const DAYS: [&str; 7] = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
 const MONTHS: [&str; 12] = [
@@ -393,22 +394,11 @@ fn clock(text: &str) -> Option<i64> {
         .then(|| hour * 3600 + minute * 60 + second)
 }
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "uRI",
-    valued: "dsrf3",
-    long: &[
-        ("utc", 'u'),
-        ("universal", 'u'),
-        ("rfc-email", 'R'),
-        ("rfc-2822", 'R'),
-        ("date", 'd'),
-        ("set", 's'),
-        ("reference", 'r'),
-        ("rfc-3339", '3'),
-        ("iso-8601", 'I'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-u --utc --universal, -R --rfc-email --rfc-2822, -I --iso-8601, -d --date VALUE, -s --set VALUE, \
+     -r --reference VALUE, --rfc-3339 VALUE",
+)
+.unsupported("-f VALUE");
 
 /// The format for a precision such as `seconds`, with the character between date and time.
 fn with_precision(precision: &str, middle: char) -> Option<String> {
@@ -432,7 +422,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
                 *word = format!("--iso-8601={precision}");
             }
         }
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         if let [_, extra, ..] = options.operands.as_slice() {
             process.eprint(format!("date: extra operand '{extra}'\nTry 'date --help' for more information.\n"));
             return 1;
@@ -441,7 +431,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
         let (mut at, mut nanos) = (now, nanos as u32 * 1000);
         if options.has('R') {
             wanted = "%a, %d %b %Y %H:%M:%S %z".to_owned();
-        } else if let Some(precision) = options.value('I').or(options.value('3')) {
+        } else if let Some(precision) = options.value('I').or(options.value("--rfc-3339")) {
             match with_precision(precision, if options.has('I') { 'T' } else { ' ' }) {
                 Some(format) => wanted = format,
                 None => {

@@ -1,36 +1,22 @@
 //! `diff` of files and directories, with normal and unified output.
 
 use super::input::{lines, open};
-use super::options::{Accepts, Options, read};
 use super::sides::side_by_side;
 use super::stat::kind_of;
 use crate::interp::pattern::Pattern;
 use crate::io::Capture;
+use crate::options::{Options, Spec};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use crate::vfs::{Kind, Metadata, path};
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "uqbwirNaBsytS",
-    valued: "UWx",
-    long: &[
-        ("unified", 'u'),
-        ("brief", 'q'),
-        ("ignore-case", 'i'),
-        ("ignore-blank-lines", 'B'),
-        ("color", 'a'),
-        ("report-identical-files", 's'),
-        ("recursive", 'r'),
-        ("new-file", 'N'),
-        ("side-by-side", 'y'),
-        ("suppress-common-lines", 'S'),
-        ("width", 'W'),
-        ("exclude", 'x'),
-        ("ignore-all-space", 'w'),
-        ("ignore-space-change", 'b'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-u --unified, -q --brief, -b --ignore-space-change, -w --ignore-all-space, -i --ignore-case, \
+     -r --recursive, -N --new-file, -a --color, -B --ignore-blank-lines, -s --report-identical-files, \
+     -y --side-by-side, --suppress-common-lines, -U VALUE, -W --width VALUE, -x --exclude VALUE",
+)
+.unsupported("-t");
 
 /// The maximum number of lines of both files together that are compared line by line.
 const MAX_LINES: usize = 6000;
@@ -46,7 +32,7 @@ pub struct Change {
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 2 };
+        let options = read_options!(process, OPTIONS, 2);
         let [left, right] = options.operands.as_slice() else {
             let last = options.operands.last().map_or("diff", String::as_str);
             process.eprint(format!(
@@ -148,7 +134,7 @@ async fn compare(process: &Process, options: &Options, left_name: &str, right_na
         if options.has('s') {
             process.print(verdict("are identical")).await;
         }
-        if options.has('y') && !options.has('S') {
+        if options.has('y') && !options.has("--suppress-common-lines") {
             let lines = shown(&texts[0]);
             process.print(side_by_side(&[], &lines, &lines, width(options), false)).await;
         }
@@ -192,7 +178,7 @@ async fn compare(process: &Process, options: &Options, left_name: &str, right_na
         let head = format!("--- {left_name}\t{stamp}\n+++ {right_name}\t{stamp}\n");
         head + &unified(&changes, &left, &right, context)
     } else if options.has('y') {
-        side_by_side(&changes, &left, &right, width(options), options.has('S'))
+        side_by_side(&changes, &left, &right, width(options), options.has("--suppress-common-lines"))
     } else {
         plain(&changes, &left, &right)
     };

@@ -6,9 +6,10 @@ use sha2::{Digest, Sha224, Sha256, Sha384, Sha512};
 
 use super::Body;
 use super::input::{WHOLE_LIMIT, open, or_stdin};
-use super::options::{Accepts, name, read};
+use crate::options::{Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
 /// Runs the tool for the algorithm `D`.
 fn run<D: Digest>(process: Process) -> LocalBoxFuture<'static, i32> {
@@ -27,14 +28,10 @@ fn hex(bytes: &[u8]) -> String {
 }
 
 async fn check(process: Process, digest: fn(&[u8]) -> String) -> i32 {
-    let accepts = Accepts {
-        flags: "bctqsw",
-        valued: "",
-        long: &[("check", 'c'), ("binary", 'b'), ("quiet", 'q'), ("status", 's'), ("ignore-missing", 't')],
-        mixed: true,
-    };
+    const OPTIONS: Spec =
+        Spec::new("-c --check, -t --ignore-missing, --quiet, --status").inert("-b --binary").unsupported("-w");
     let tool = name(&process).to_owned();
-    let Some(options) = read(&process, &accepts) else { return 1 };
+    let options = read_options!(process, OPTIONS, 1);
     let mut code = 0;
     for operand in or_stdin(&options.operands) {
         let Some(reader) = open(&process, &operand) else {
@@ -73,7 +70,7 @@ async fn check(process: Process, digest: fn(&[u8]) -> String) -> i32 {
             };
             let fine = digest(&data) == wanted.to_lowercase();
             failed += usize::from(!fine);
-            if !options.has('s') && (!fine || !options.has('q')) {
+            if !options.has("--status") && (!fine || !options.has("--quiet")) {
                 process.print(format!("{file}: {}\n", if fine { "OK" } else { "FAILED" })).await;
             }
         }

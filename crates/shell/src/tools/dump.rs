@@ -1,9 +1,10 @@
 //! Hex dumps: `xxd`, `od`, `hexdump`.
 
 use super::input::whole;
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
 type Running = LocalBoxFuture<'static, i32>;
 
@@ -17,8 +18,9 @@ fn hex(bytes: &[u8]) -> String {
 
 pub fn xxd(process: Process) -> Running {
     Box::pin(async move {
-        let accepts = Accepts { flags: "pru", valued: "lcsg", long: &[("plain", 'p'), ("reverse", 'r')], mixed: true };
-        let Some(options) = read(&process, &accepts) else { return 1 };
+        const OPTIONS: Spec =
+            Spec::new("-p --plain, -r --reverse, -l VALUE, -c VALUE, -s VALUE, -g VALUE").unsupported("-u");
+        let options = read_options!(process, OPTIONS, 1);
         let (mut data, fine) = whole(&process, &options.operands).await;
         let number = |letter: char| options.value(letter).and_then(|v| v.parse::<usize>().ok());
         if options.has('r') {
@@ -68,8 +70,9 @@ fn unhex(data: &[u8], plain: bool) -> Vec<u8> {
 
 pub fn od(process: Process) -> Running {
     Box::pin(async move {
-        let accepts = Accepts { flags: "cbxdov", valued: "AtNjw", long: &[], mixed: true };
-        let Some(options) = read(&process, &accepts) else { return 1 };
+        const OPTIONS: Spec =
+            Spec::new("-c, -b, -x, -A VALUE, -t VALUE, -N VALUE, -w VALUE").inert("-v").unsupported("-d, -o, -j VALUE");
+        let options = read_options!(process, OPTIONS, 1);
         let (mut data, fine) = whole(&process, &options.operands).await;
         let number = |letter: char| options.value(letter).and_then(|v| v.parse::<usize>().ok());
         data.truncate(number('N').unwrap_or(usize::MAX));
@@ -132,8 +135,8 @@ fn character(byte: u8) -> String {
 /// `hexdump`, with `-C` in canonical form and otherwise as two-byte words.
 pub fn hexdump(process: Process) -> Running {
     Box::pin(async move {
-        let accepts = Accepts { flags: "Cvx", valued: "ns", long: &[("canonical", 'C')], mixed: true };
-        let Some(options) = read(&process, &accepts) else { return 1 };
+        const OPTIONS: Spec = Spec::new("-C --canonical, -v, -n VALUE").unsupported("-x, -s VALUE");
+        let options = read_options!(process, OPTIONS, 1);
         let (mut data, fine) = whole(&process, &options.operands).await;
         data.truncate(options.value('n').and_then(|v| v.parse().ok()).unwrap_or(usize::MAX));
         let canonical = options.has('C');

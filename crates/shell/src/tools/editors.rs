@@ -1,8 +1,9 @@
 //! Full-screen programs: editors, pagers and `watch`. The crate `editor` handles keys and text; this module connects it
 //! to files, streams and the terminal.
 
-use super::{input, options};
+use super::input;
 use crate::io::{Capture, Reader, Screen};
+use crate::options;
 use crate::os::future::{Either, race};
 use crate::os::process::{Process, Signal};
 use crate::vfs::FsError;

@@ -1,16 +1,13 @@
 //! Tools that change the file tree: `mkdir`, `rmdir`, `rm`, `ln`, `touch`, `truncate`.
 
 use super::copy::confirmed;
-use super::options::{Accepts, name, read};
+use crate::options::{Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use crate::vfs::{FsError, Kind, Metadata, Vfs, mode, path};
 
 type Running = LocalBoxFuture<'static, i32>;
-
-const fn accepts(flags: &'static str, valued: &'static str, long: &'static [(&'static str, char)]) -> Accepts {
-    Accepts { flags, valued, long, mixed: true }
-}
 
 fn missing(process: &Process) -> i32 {
     let name = name(process);
@@ -20,10 +17,8 @@ fn missing(process: &Process) -> i32 {
 
 pub fn mkdir(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) = read(&process, &accepts("pv", "m", &[("parents", 'p'), ("mode", 'm'), ("verbose", 'v')]))
-        else {
-            return 1;
-        };
+        const OPTIONS: Spec = Spec::new("-p --parents, -v --verbose, -m --mode VALUE");
+        let options = read_options!(process, OPTIONS, 1);
         if options.operands.is_empty() {
             return missing(&process);
         }
@@ -65,7 +60,8 @@ pub fn mkdir(process: Process) -> Running {
 
 pub fn rmdir(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) = read(&process, &accepts("pv", "", &[("parents", 'p')])) else { return 1 };
+        const OPTIONS: Spec = Spec::new("-p --parents, -v");
+        let options = read_options!(process, OPTIONS, 1);
         if options.operands.is_empty() {
             return missing(&process);
         }
@@ -100,9 +96,9 @@ pub fn rmdir(process: Process) -> Running {
 
 pub fn rm(process: Process) -> Running {
     Box::pin(async move {
-        const LONG: &[(&str, char)] =
-            &[("recursive", 'r'), ("force", 'f'), ("verbose", 'v'), ("dir", 'd'), ("no-preserve-root", '/')];
-        let Some(options) = read(&process, &accepts("rRfvidI", "", LONG)) else { return 1 };
+        const OPTIONS: Spec =
+            Spec::new("-r --recursive, -R, -f --force, -v --verbose, -i, -d --dir, --no-preserve-root").inert("-I");
+        let options = read_options!(process, OPTIONS, 1);
         let (recursive, force) = (options.has('r') || options.has('R'), options.has('f'));
         if options.operands.is_empty() && !force {
             return missing(&process);
@@ -188,11 +184,8 @@ fn inside(process: &Process, source: &str, target: &str, follows: bool) -> Strin
 
 pub fn ln(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) =
-            read(&process, &accepts("sfnv", "", &[("symbolic", 's'), ("force", 'f'), ("no-dereference", 'n')]))
-        else {
-            return 1;
-        };
+        const OPTIONS: Spec = Spec::new("-s --symbolic, -f --force, -n --no-dereference").unsupported("-v");
+        let options = read_options!(process, OPTIONS, 1);
         let [target, rest @ ..] = options.operands.as_slice() else {
             process.eprint("ln: missing file operand\nTry 'ln --help' for more information.\n");
             return 1;
@@ -219,11 +212,10 @@ pub fn ln(process: Process) -> Running {
 
 pub fn touch(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) =
-            read(&process, &accepts("acmh", "dtr", &[("no-create", 'c'), ("date", 'd'), ("reference", 'r')]))
-        else {
-            return 1;
-        };
+        const OPTIONS: Spec = Spec::new("-c --no-create")
+            .inert("-m")
+            .unsupported("-a, -h, -d --date VALUE, -t VALUE, -r --reference VALUE");
+        let options = read_options!(process, OPTIONS, 1);
         if options.operands.is_empty() {
             process.eprint("touch: missing file operand\nTry 'touch --help' for more information.\n");
             return 1;
@@ -256,7 +248,8 @@ pub fn touch(process: Process) -> Running {
 /// `truncate -s SIZE FILE...`; a size after `+` or `-` is relative.
 pub fn truncate(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) = read(&process, &accepts("c", "s", &[("no-create", 'c'), ("size", 's')])) else { return 1 };
+        const OPTIONS: Spec = Spec::new("-c --no-create, -s --size VALUE");
+        let options = read_options!(process, OPTIONS, 1);
         let Some(text) = options.value('s').filter(|_| !options.operands.is_empty()) else { return missing(&process) };
         let digits = text.trim_start_matches(['+', '-']).trim_end_matches(['K', 'M', 'G']);
         let unit = 1usize << (10 * text.chars().last().and_then(|unit| "KMG".find(unit)).map_or(0, |at| at + 1));

@@ -1,12 +1,12 @@
 //! `fold`.
 
 use super::input::{LINE_LIMIT, open, or_stdin};
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts =
-    Accepts { flags: "bs", valued: "w", long: &[("bytes", 'b'), ("spaces", 's'), ("width", 'w')], mixed: true };
+const OPTIONS: Spec = Spec::new("-s --spaces, -w --width VALUE").inert("-b --bytes");
 
 pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
@@ -16,7 +16,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
                 word.replace_range(..1, "-w");
             }
         }
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let text = options.value('w').unwrap_or("80");
         let Some(width) = text.parse::<usize>().ok().filter(|width| *width > 0) else {
             process.eprint(format!("fold: invalid number of columns: '{text}'\n"));

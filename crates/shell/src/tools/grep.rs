@@ -1,10 +1,10 @@
 //! `grep`.
 
 use super::input::{LINE_LIMIT, WHOLE_LIMIT, open};
-use super::options::{Accepts, Options, name};
 use super::regex::{Regex, escape};
 use crate::interp::pattern::Pattern;
 use crate::io::Reader;
+use crate::options::{Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 use crate::vfs::{Kind, path};
@@ -12,47 +12,16 @@ use std::collections::VecDeque;
 
 const USAGE: &str = "Usage: grep [OPTION]... PATTERNS [FILE]...\nTry 'grep --help' for more information.\n";
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "EFGPivcnoqwxlLrRhHsazUITb",
-    valued: "eABCmf123",
-    long: &[
-        ("extended-regexp", 'E'),
-        ("fixed-strings", 'F'),
-        ("basic-regexp", 'G'),
-        ("perl-regexp", 'P'),
-        ("ignore-case", 'i'),
-        ("invert-match", 'v'),
-        ("count", 'c'),
-        ("line-number", 'n'),
-        ("only-matching", 'o'),
-        ("quiet", 'q'),
-        ("silent", 'q'),
-        ("word-regexp", 'w'),
-        ("line-regexp", 'x'),
-        ("files-with-matches", 'l'),
-        ("files-without-match", 'L'),
-        ("recursive", 'r'),
-        ("no-filename", 'h'),
-        ("with-filename", 'H'),
-        ("no-messages", 's'),
-        ("regexp", 'e'),
-        ("after-context", 'A'),
-        ("before-context", 'B'),
-        ("context", 'C'),
-        ("max-count", 'm'),
-        ("include", '1'),
-        ("exclude", '2'),
-        ("exclude-dir", '3'),
-        ("null-data", 'z'),
-        ("dereference-recursive", 'r'),
-        ("byte-offset", 'b'),
-        ("initial-tab", 'T'),
-        ("line-buffered", 'U'),
-        ("text", 'a'),
-        ("file", 'f'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-E --extended-regexp, -F --fixed-strings, -G --basic-regexp, -P --perl-regexp, -i --ignore-case, \
+     -v --invert-match, -c --count, -n --line-number, -o --only-matching, -q --quiet --silent, \
+     -w --word-regexp, -x --line-regexp, -l --files-with-matches, -L --files-without-match, \
+     -r --recursive --dereference-recursive, -R, -h --no-filename, -H --with-filename, -s --no-messages, \
+     -z --null-data, -T --initial-tab, -b --byte-offset, -e --regexp VALUE, -A --after-context VALUE, \
+     -B --before-context VALUE, -C --context VALUE, -m --max-count VALUE, -f --file VALUE, \
+     --include VALUE, --exclude VALUE, --exclude-dir VALUE",
+)
+.inert("-a --text, -U --line-buffered, -I");
 
 struct Search {
     patterns: Vec<Regex>,
@@ -109,7 +78,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             at += 1;
             at > options_end || !is_color(&word)
         });
-        let mut options = match Options::parse(&process.args, &ACCEPTS) {
+        let mut options = match crate::options::parse(&process, &OPTIONS, &process.args[1..]) {
             Ok(options) => options,
             Err(message) => {
                 process.eprint(format!("{called}: {message}\n{USAGE}"));
@@ -178,13 +147,13 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             end: if options.has('z') { '\0' } else { '\n' },
             color,
         };
-        let listed = |letter: char, name: &str| options.values(letter).any(|glob| Pattern::new(glob).matches(name));
+        let listed = |option: &str, name: &str| options.values(option).any(|glob| Pattern::new(glob).matches(name));
         let is_wanted = |name: &str| {
             let file = path::file_name(name);
             let folder = name.rsplit_once('/').map_or("", |(folder, _)| folder);
-            (options.value('1').is_none() || listed('1', file))
-                && !listed('2', file)
-                && !folder.split('/').any(|part| listed('3', part))
+            (options.value("--include").is_none() || listed("--include", file))
+                && !listed("--exclude", file)
+                && !folder.split('/').any(|part| listed("--exclude-dir", part))
         };
         let mut found = false;
         let mut failed = false;

@@ -5,32 +5,22 @@ use std::cell::Cell;
 
 use super::gzip_format::{DEFAULT_LEVEL, compress, decompress};
 use super::input::WHOLE_LIMIT;
-use super::options::{Accepts, name, read};
+use crate::options::{Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use crate::vfs::Kind;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "cdfktvnNqr123456789",
-    valued: "S",
-    long: &[
-        ("stdout", 'c'),
-        ("to-stdout", 'c'),
-        ("decompress", 'd'),
-        ("uncompress", 'd'),
-        ("force", 'f'),
-        ("keep", 'k'),
-        ("test", 't'),
-        ("verbose", 'v'),
-        ("best", '9'),
-        ("fast", '1'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-c --stdout --to-stdout, -d --decompress --uncompress, -f --force, -k --keep, -t --test, -1 --fast, \
+     -2, -3, -4, -5, -6, -7, -8, -9 --best",
+)
+.inert("-n, -N, -q")
+.unsupported("-v --verbose, -r, -S VALUE");
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let called = name(&process).to_owned();
         let unpacks = options.has('d') || options.has('t') || called != "gzip";
         let prints = options.has('c') || called == "zcat";

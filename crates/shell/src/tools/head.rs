@@ -1,18 +1,17 @@
 //! `head`.
 
 use super::input::{LINE_LIMIT, or_stdin};
-use super::options::{Accepts, Options, name, read};
 use crate::interp::redirect::open_reader;
 use crate::io::Reader;
+use crate::options::{Options, Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "qv0123456789",
-    valued: "nc",
-    long: &[("lines", 'n'), ("bytes", 'c'), ("quiet", 'q'), ("silent", 'q'), ("verbose", 'v')],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-q --quiet --silent, -v --verbose, -0, -1, -2, -3, -4, -5, -6, -7, -8, -9, -n --lines VALUE, \
+     -c --bytes VALUE",
+);
 
 /// Parses a count with a suffix of coreutils (`10K`). Returns its sign and value.
 pub fn count(text: &str) -> Option<(Option<char>, u64)> {
@@ -68,7 +67,7 @@ pub fn title(operand: &str, is_first: bool) -> String {
 pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         process.args = modern(&process.args);
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let Some((bytes, sign, limit)) = amount(&process, &options) else { return 1 };
         let operands = or_stdin(&options.operands);
         let titles = options.has('v') || operands.len() > 1 && !options.has('q');

@@ -1,8 +1,8 @@
 //! The input of text tools: files, or standard input.
 
-use super::options::name;
 use crate::interp::redirect::open_reader;
 use crate::io::{IoError, Reader};
+use crate::options::name;
 use crate::os::process::Process;
 
 /// The maximum length of a line. Longer lines are read in pieces.

@@ -1,16 +1,18 @@
 //! `join`: joins the lines of two sorted files on a common field.
 
 use super::input::{lines, whole};
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use std::cmp::Ordering;
 
-const ACCEPTS: Accepts = Accepts { flags: "i", valued: "12javeot", long: &[("ignore-case", 'i')], mixed: true };
+const OPTIONS: Spec =
+    Spec::new("-i --ignore-case, -1 VALUE, -2 VALUE, -j VALUE, -a VALUE, -v VALUE, -e VALUE, -o VALUE, -t VALUE");
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let [left, right] = options.operands.as_slice() else {
             let end = "Try 'join --help' for more information.\n";
             process.eprint(match options.operands.last() {

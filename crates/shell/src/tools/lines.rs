@@ -1,17 +1,14 @@
 //! Small tools on names and lines: `basename`, `dirname`, `rev`, `nl`, `tac`, `paste`, `comm`, `expr`.
 
 use super::input::{lines, or_stdin, whole};
-use super::options::{Accepts, read};
 use super::regex::Regex;
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use crate::vfs::path;
 
 type Running = LocalBoxFuture<'static, i32>;
-
-const fn accepts(flags: &'static str, valued: &'static str) -> Accepts {
-    Accepts { flags, valued, long: &[], mixed: true }
-}
 
 async fn text(process: &Process, operands: &[String]) -> (Vec<String>, bool) {
     let (data, fine) = whole(process, operands).await;
@@ -20,9 +17,8 @@ async fn text(process: &Process, operands: &[String]) -> (Vec<String>, bool) {
 
 pub fn basename(process: Process) -> Running {
     Box::pin(async move {
-        let long = &[("multiple", 'a'), ("suffix", 's')];
-        let accepts = Accepts { flags: "az", valued: "s", long, mixed: false };
-        let Some(options) = read(&process, &accepts) else { return 1 };
+        const OPTIONS: Spec = Spec::new("-a --multiple, -s --suffix VALUE").unsupported("-z").until_operand();
+        let options = read_options!(process, OPTIONS, 1);
         let several = options.has('a') || options.has('s');
         let (names, suffix) = match options.operands.as_slice() {
             [] => {
@@ -89,7 +85,8 @@ pub fn tac(process: Process) -> Running {
 
 pub fn nl(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) = read(&process, &accepts("", "bwsn")) else { return 1 };
+        const OPTIONS: Spec = Spec::new("-b VALUE, -w VALUE, -s VALUE").unsupported("-n VALUE");
+        let options = read_options!(process, OPTIONS, 1);
         let all = options.value('b') == Some("a");
         let width = options.value('w').and_then(|w| w.parse().ok()).unwrap_or(6usize).min(1000);
         let separator = options.value('s').unwrap_or("\t");
@@ -109,7 +106,8 @@ pub fn nl(process: Process) -> Running {
 
 pub fn paste(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) = read(&process, &accepts("s", "d")) else { return 1 };
+        const OPTIONS: Spec = Spec::new("-s, -d VALUE");
+        let options = read_options!(process, OPTIONS, 1);
         let delimiters: Vec<char> = super::unescape(options.value('d').unwrap_or("\t")).chars().collect();
         let mut columns = Vec::new();
         let mut fine = true;
@@ -157,7 +155,8 @@ pub fn paste(process: Process) -> Running {
 
 pub fn comm(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) = read(&process, &accepts("123", "")) else { return 1 };
+        const OPTIONS: Spec = Spec::new("-1, -2, -3");
+        let options = read_options!(process, OPTIONS, 1);
         let [left, right] = options.operands.as_slice() else {
             process.eprint("comm: missing operand\nTry 'comm --help' for more information.\n");
             return 1;

@@ -1,36 +1,22 @@
 //! `ls`.
 
-use super::options::{Accepts, Options, read};
 use super::owners::Names;
 use crate::interp::pattern::Pattern;
+use crate::options::{Options, Spec};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use crate::vfs::{FsError, Kind, Metadata, path};
 use std::cell::Cell;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "1aAldRrthSFpCnGsikgoLHmQXxUcufDqNvZK",
-    valued: "IwT",
-    long: &[
-        ("all", 'a'),
-        ("almost-all", 'A'),
-        ("directory", 'd'),
-        ("recursive", 'R'),
-        ("reverse", 'r'),
-        ("human-readable", 'h'),
-        ("color", 'K'),
-        ("no-group", 'G'),
-        ("numeric-uid-gid", 'n'),
-        ("dereference", 'L'),
-        ("full-time", 'D'),
-        ("group-directories-first", 'Z'),
-        ("size", 's'),
-        ("inode", 'i'),
-        ("classify", 'F'),
-        ("ignore", 'I'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-1, -a --all, -A --almost-all, -l, -d --directory, -R --recursive, -r --reverse, -t, \
+     -h --human-readable, -S, -F --classify, -p, -C, -n --numeric-uid-gid, -G --no-group, -s --size, \
+     -i --inode, -g, -o, -L --dereference, -m, -Q, -X, -x, -c, -D --full-time, \
+     --group-directories-first, -I --ignore VALUE, -w VALUE",
+)
+.inert("-k, -H, -q, -N, --color, -T VALUE")
+.unsupported("-U, -u, -f, -v");
 
 struct Listing<'a> {
     process: &'a Process,
@@ -57,7 +43,7 @@ struct Listing<'a> {
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 2 };
+        let options = read_options!(process, OPTIONS, 2);
         let listing = Listing {
             process: &process,
             long: "lngoD".chars().any(|letter| options.has(letter)),
@@ -134,7 +120,7 @@ impl Listing<'_> {
         if self.reverse {
             entries.reverse();
         }
-        if self.options.has('Z') {
+        if self.options.has("--group-directories-first") {
             crate::order::sort_by(entries, |a, b| (a.1.kind != Kind::Dir).cmp(&(b.1.kind != Kind::Dir)));
         }
     }

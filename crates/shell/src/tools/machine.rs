@@ -1,13 +1,14 @@
 //! Small tools that inspect or change the machine: `hostname`, `uname`, `ps`, `pgrep`, `pkill`, `clear`, `which`,
 //! `readlink`, `realpath`, `mktemp` and `nohup`.
 
-use super::options::{Accepts, name, read};
 use super::regex::Regex;
 use crate::interp::redirect::{Open, open_writer};
 use crate::io::Reader;
+use crate::options::{Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::loader;
 use crate::os::process::{Process, Signal, SpawnError};
+use crate::read_options;
 use crate::vfs::{FsError, path};
 
 type Running = LocalBoxFuture<'static, i32>;
@@ -41,23 +42,14 @@ fn setting(process: &Process, path: &str, otherwise: &str) -> String {
 }
 
 pub fn uname(process: Process) -> Running {
-    let accepts = Accepts {
-        flags: "asnrvmpio",
-        valued: "",
-        long: &[
-            ("all", 'a'),
-            ("kernel-name", 's'),
-            ("nodename", 'n'),
-            ("kernel-release", 'r'),
-            ("kernel-version", 'v'),
-            ("machine", 'm'),
-            ("processor", 'p'),
-            ("hardware-platform", 'i'),
-            ("operating-system", 'o'),
-        ],
-        mixed: true,
+    const OPTIONS: Spec = Spec::new(
+        "-a --all, -s --kernel-name, -n --nodename, -r --kernel-release, -v --kernel-version, -m --machine, \
+         -p --processor, -i --hardware-platform, -o --operating-system",
+    );
+    let options = match crate::options::read(&process, &OPTIONS, 1) {
+        Ok(options) => options,
+        Err(code) => return Box::pin(async move { code }),
     };
-    let Some(options) = read(&process, &accepts) else { return Box::pin(async { 1 }) };
     let node = setting(&process, "/etc/hostname", "localhost");
     let release = setting(&process, "/proc/sys/kernel/osrelease", "6.1.0");
     let parts = [
@@ -196,9 +188,8 @@ pub fn which(process: Process) -> Running {
 
 pub fn readlink(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) = read(&process, &Accepts { flags: "fenm", valued: "", long: &[], mixed: true }) else {
-            return 1;
-        };
+        const OPTIONS: Spec = Spec::new("-f, -e, -m").unsupported("-n");
+        let options = read_options!(process, OPTIONS, 1);
         let mut code = 0;
         for operand in &options.operands {
             let found = match options.last_of("fem") {
@@ -227,10 +218,9 @@ fn canonical(process: &Process, name: &str, how: char) -> Result<String, FsError
 
 pub fn realpath(process: Process) -> Running {
     Box::pin(async move {
-        let long = &[("canonicalize-missing", 'm'), ("canonicalize-existing", 'e')];
-        let Some(options) = read(&process, &Accepts { flags: "emqsLP", valued: "", long, mixed: true }) else {
-            return 1;
-        };
+        const OPTIONS: Spec =
+            Spec::new("-e --canonicalize-existing, -m --canonicalize-missing").inert("-q, -P").unsupported("-s, -L");
+        let options = read_options!(process, OPTIONS, 1);
         let mut code = 0;
         for operand in &options.operands {
             match canonical(&process, operand, options.last_of("em").unwrap_or('f')) {
@@ -247,10 +237,8 @@ pub fn realpath(process: Process) -> Running {
 
 pub fn mktemp(process: Process) -> Running {
     Box::pin(async move {
-        let long = &[("directory", 'd'), ("dry-run", 'u'), ("tmpdir", 't')];
-        let Some(options) = read(&process, &Accepts { flags: "dqut", valued: "p", long, mixed: true }) else {
-            return 1;
-        };
+        const OPTIONS: Spec = Spec::new("-d --directory, -u --dry-run, -t --tmpdir, -p VALUE").inert("-q");
+        let options = read_options!(process, OPTIONS, 1);
         let mut template = options.operands.first().map_or("tmp.XXXXXXXXXX", String::as_str).to_owned();
         // The template can end with a suffix such as `.yaml`.
         let suffix = template.split_off(template.rfind('X').map_or(0, |at| at + 1));

@@ -31,7 +31,6 @@ mod lines;
 mod ls;
 mod machine;
 mod number;
-pub(crate) mod options;
 pub(crate) mod owners;
 mod pipes;
 pub(crate) mod printf;

@@ -1,8 +1,9 @@
 //! Users and file owners: `id`, `whoami`, `chown`, `chgrp`, `chmod`.
 
-use super::options::{Accepts, Options, name, read};
+use crate::options::{Options, Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use crate::vfs::{FsError, Kind, User, mode, path};
 
 type Running = LocalBoxFuture<'static, i32>;
@@ -65,10 +66,8 @@ pub fn whoami(process: Process) -> Running {
 
 pub fn id(process: Process) -> Running {
     Box::pin(async move {
-        const LONG: &[(&str, char)] = &[("user", 'u'), ("group", 'g'), ("groups", 'G'), ("name", 'n'), ("real", 'r')];
-        let Some(options) = read(&process, &Accepts { flags: "ugGnr", valued: "", long: LONG, mixed: true }) else {
-            return 1;
-        };
+        const OPTIONS: Spec = Spec::new("-u --user, -g --group, -G --groups, -n --name").inert("-r --real");
+        let options = read_options!(process, OPTIONS, 1);
         let (users, groups) = (Names::users(&process), Names::groups(&process));
         let found = match options.operands.first() {
             None => {
@@ -171,9 +170,6 @@ fn operands_error(process: &Process, options: &Options) -> Option<i32> {
     Some(1)
 }
 
-const LONG: &[(&str, char)] =
-    &[("recursive", 'R'), ("verbose", 'v'), ("changes", 'c'), ("silent", 'f'), ("quiet", 'f'), ("no-dereference", 'h')];
-
 pub fn chmod(mut process: Process) -> Running {
     Box::pin(async move {
         // A mode such as `-w` looks like an option.
@@ -183,9 +179,9 @@ pub fn chmod(mut process: Process) -> Running {
         if let Some(word) = process.args.iter_mut().skip(1).find(is_mode) {
             word.insert(0, 'a');
         }
-        let Some(options) = read(&process, &Accepts { flags: "Rvcf", valued: "", long: LONG, mixed: true }) else {
-            return 1;
-        };
+        const OPTIONS: Spec =
+            Spec::new("-R --recursive").inert("-f --silent --quiet").unsupported("-v --verbose, -c --changes");
+        let options = read_options!(process, OPTIONS, 1);
         if let Some(code) = operands_error(&process, &options) {
             return code;
         }
@@ -207,9 +203,10 @@ pub fn chmod(mut process: Process) -> Running {
 /// `chown [USER][:[GROUP]] FILE…` and `chgrp GROUP FILE…`
 pub fn chown(process: Process) -> Running {
     Box::pin(async move {
-        let Some(options) = read(&process, &Accepts { flags: "RvcfhHLP", valued: "", long: LONG, mixed: true }) else {
-            return 1;
-        };
+        const OPTIONS: Spec = Spec::new("-R --recursive, -h --no-dereference")
+            .inert("-f --silent --quiet, -P")
+            .unsupported("-v --verbose, -c --changes, -H, -L");
+        let options = read_options!(process, OPTIONS, 1);
         if let Some(code) = operands_error(&process, &options) {
             return code;
         }

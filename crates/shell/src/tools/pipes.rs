@@ -1,18 +1,19 @@
 //! Tools that pass on data or arguments: `tee`, `xargs`, `env`.
 
 use super::input::{LINE_LIMIT, WHOLE_LIMIT};
-use super::options::{Accepts, read};
 use crate::interp::redirect::{Open, open_writer};
 use crate::io::Reader;
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
 type Running = LocalBoxFuture<'static, i32>;
 
 pub fn tee(process: Process) -> Running {
     Box::pin(async move {
-        let accepts = Accepts { flags: "aip", valued: "", long: &[("append", 'a')], mixed: true };
-        let Some(options) = read(&process, &accepts) else { return 1 };
+        const OPTIONS: Spec = Spec::new("-a --append").inert("-i, -p");
+        let options = read_options!(process, OPTIONS, 1);
         let how = if options.has('a') { Open::Append } else { Open::Truncate };
         let mut code = 0;
         let mut targets = Vec::new();
@@ -43,16 +44,12 @@ pub fn tee(process: Process) -> Running {
 
 pub fn env(mut process: Process) -> Running {
     Box::pin(async move {
-        let accepts = Accepts {
-            flags: "i0",
-            valued: "u",
-            long: &[("ignore-environment", 'i'), ("unset", 'u'), ("null", '0')],
-            mixed: false,
-        };
+        const OPTIONS: Spec =
+            Spec::new("-i --ignore-environment, -u --unset VALUE").unsupported("-0 --null").until_operand();
         if let Some(at) = process.args.iter().skip(1).position(|a| a == "-") {
             process.args[at + 1] = "-i".to_owned();
         }
-        let Some(options) = read(&process, &accepts) else { return 125 };
+        let options = read_options!(process, OPTIONS, 125);
         let mut env = if options.has('i') { Default::default() } else { process.env.clone() };
         for name in options.values('u') {
             env.remove(name);
@@ -75,8 +72,8 @@ pub fn env(mut process: Process) -> Running {
 /// `nice`: runs a command. All processes have the same priority here.
 pub fn nice(process: Process) -> Running {
     Box::pin(async move {
-        let accepts = Accepts { flags: "", valued: "n", long: &[("adjustment", 'n')], mixed: false };
-        let Some(options) = read(&process, &accepts) else { return 125 };
+        const OPTIONS: Spec = Spec::new("").inert("-n --adjustment VALUE").until_operand();
+        let options = read_options!(process, OPTIONS, 125);
         if options.operands.is_empty() {
             process.print("0\n").await;
             return 0;
@@ -160,21 +157,14 @@ pub fn xargs(mut process: Process) -> Running {
         }
     }
     Box::pin(async move {
-        let accepts = Accepts {
-            flags: "0rtpxi",
-            valued: "nILPdsa",
-            long: &[
-                ("null", '0'),
-                ("no-run-if-empty", 'r'),
-                ("max-args", 'n'),
-                ("replace", 'I'),
-                ("delimiter", 'd'),
-                ("verbose", 't'),
-                ("max-procs", 'P'),
-            ],
-            mixed: false,
-        };
-        let Some(options) = read(&process, &accepts) else { return 1 };
+        const OPTIONS: Spec = Spec::new(
+            "-0 --null, -r --no-run-if-empty, -t --verbose, -i, -n --max-args VALUE, -I --replace VALUE, \
+             -L VALUE, -d --delimiter VALUE",
+        )
+        .inert("-x, -s VALUE")
+        .unsupported("-p, -P --max-procs VALUE, -a VALUE")
+        .until_operand();
+        let options = read_options!(process, OPTIONS, 1);
         let base = if options.operands.is_empty() { vec!["echo".to_owned()] } else { options.operands.clone() };
         let data = process.stdin.read_to_end(WHOLE_LIMIT.min(LINE_LIMIT)).await.unwrap_or_default();
         let text = String::from_utf8_lossy(&data).into_owned();

@@ -2,17 +2,13 @@
 
 use super::input::breathe;
 use super::number::general;
-use super::options::{Accepts, read};
 use super::printf::Printer;
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "w",
-    valued: "sf",
-    long: &[("separator", 's'), ("equal-width", 'w'), ("format", 'f')],
-    mixed: false,
-};
+const OPTIONS: Spec = Spec::new("-w --equal-width, -s --separator VALUE, -f --format VALUE").until_operand();
 
 pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
@@ -23,7 +19,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
         if let Some(at) = at {
             process.args.insert(at + 1, "--".to_owned());
         }
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let operands: Vec<&String> = options.operands.iter().filter(|o| *o != "--").collect();
         let mut numbers = Vec::new();
         for operand in &operands {

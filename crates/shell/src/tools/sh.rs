@@ -1,7 +1,7 @@
 //! `bash` and `sh`: run a command string, a script file or standard input.
 
-use super::options::name;
 use crate::interp::shell::{Shell, session_of};
+use crate::options::name;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 

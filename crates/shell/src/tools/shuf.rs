@@ -1,22 +1,18 @@
 //! `shuf`.
 
 use super::input::{lines, whole};
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "er",
-    valued: "nio",
-    long: &[("echo", 'e'), ("head-count", 'n'), ("input-range", 'i'), ("repeat", 'r')],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new("-e --echo, -r --repeat, -n --head-count VALUE, -i --input-range VALUE, -o VALUE");
 /// The maximum length of a range.
 const MOST: u64 = 1_000_000;
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let mut rows: Vec<String> = if let Some(text) = options.value('i') {
             let ends = text.split_once('-').and_then(|(low, high)| Some((low.parse().ok()?, high.parse().ok()?)));
             let Some((low, high)) = ends.filter(|(low, high)| low <= high && high - low < MOST) else {

@@ -1,6 +1,6 @@
 //! Short tools.
 
-use super::options::name;
+use crate::options::name;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 

@@ -1,38 +1,21 @@
 //! `sort`.
 
 use super::input::{lines_by, whole};
-use super::options::{Accepts, read};
 use crate::interp::redirect::{Open, open_writer};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use std::cmp::Ordering;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "bdfghimnrRsuVcCzM",
-    valued: "ktoSTp",
-    long: &[
-        ("reverse", 'r'),
-        ("numeric-sort", 'n'),
-        ("unique", 'u'),
-        ("key", 'k'),
-        ("field-separator", 't'),
-        ("output", 'o'),
-        ("ignore-case", 'f'),
-        ("version-sort", 'V'),
-        ("human-numeric-sort", 'h'),
-        ("stable", 's'),
-        ("check", 'c'),
-        ("ignore-leading-blanks", 'b'),
-        ("general-numeric-sort", 'g'),
-        ("month-sort", 'M'),
-        ("random-sort", 'R'),
-        ("merge", 'm'),
-        ("zero-terminated", 'z'),
-        ("parallel", 'p'),
-        ("buffer-size", 'S'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-b --ignore-leading-blanks, -d, -f --ignore-case, -g --general-numeric-sort, \
+     -h --human-numeric-sort, -n --numeric-sort, -r --reverse, -R --random-sort, -s --stable, \
+     -u --unique, -V --version-sort, -c --check, -C, -z --zero-terminated, -M --month-sort, \
+     -k --key VALUE, -t --field-separator VALUE, -o --output VALUE",
+)
+.inert("-m --merge, -S --buffer-size VALUE, -T VALUE, --parallel VALUE")
+.unsupported("-i");
 
 #[derive(Clone, Copy, Default)]
 struct How {
@@ -202,7 +185,7 @@ fn version(a: &str, b: &str) -> Ordering {
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 2 };
+        let options = read_options!(process, OPTIONS, 2);
         let mut keys = Vec::new();
         for text in options.values('k') {
             let Some(key) = Key::parse(text) else {

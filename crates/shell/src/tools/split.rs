@@ -2,27 +2,20 @@
 
 use super::head::count;
 use super::input::{WHOLE_LIMIT, open};
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "du",
-    valued: "lbnaS",
-    long: &[
-        ("lines", 'l'),
-        ("bytes", 'b'),
-        ("number", 'n'),
-        ("suffix-length", 'a'),
-        ("numeric-suffixes", 'd'),
-        ("additional-suffix", 'S'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-d --numeric-suffixes, -l --lines VALUE, -b --bytes VALUE, -n --number VALUE, \
+     -a --suffix-length VALUE, --additional-suffix VALUE",
+)
+.inert("-u");
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let file = options.operands.first().map_or("-", String::as_str);
         if file != "-" && !process.fs().exists(&process.path(file)) {
             process.eprint(format!("split: cannot open '{file}' for reading: No such file or directory\n"));
@@ -76,7 +69,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             }
             let digits = (0..width).rev().map(|place| first + (number / base.saturating_pow(place) % base) as u8);
             let suffix: String = digits.map(char::from).collect();
-            let name = format!("{prefix}{suffix}{}", options.value('S').unwrap_or_default());
+            let name = format!("{prefix}{suffix}{}", options.value("--additional-suffix").unwrap_or_default());
             if let Err(error) = process.fs().write(&process.path(&name), piece) {
                 process.eprint(format!("split: {name}: {error}\n"));
                 return 1;

@@ -1,23 +1,19 @@
 //! `stat`.
 
-use super::options::{Accepts, read};
 use super::owners::Names;
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use crate::vfs::{Kind, Metadata};
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "Ltf",
-    valued: "c",
-    long: &[("format", 'c'), ("dereference", 'L'), ("file-system", 'f')],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new("-L --dereference, -f --file-system, -c --format VALUE").unsupported("-t");
 /// The block size in bytes, for `%o` and `%B`.
 const BLOCK: u64 = 4_096;
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         if options.operands.is_empty() {
             process.eprint("stat: missing operand\nTry 'stat --help' for more information.\n");
             return 1;

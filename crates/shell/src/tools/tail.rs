@@ -2,22 +2,19 @@
 
 use super::head::{amount, first, modern, open_or_say, title};
 use super::input::{WHOLE_LIMIT, exhaust, or_stdin};
-use super::options::{Accepts, read};
 use crate::io::{IoError, Reader};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "fFqv",
-    valued: "ncs",
-    long: &[("lines", 'n'), ("bytes", 'c'), ("follow", 'f'), ("quiet", 'q'), ("verbose", 'v')],
-    mixed: true,
-};
+const OPTIONS: Spec =
+    Spec::new("-f --follow, -F, -q --quiet, -v --verbose, -n --lines VALUE, -c --bytes VALUE").inert("-s VALUE");
 
 pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         process.args = modern(&process.args);
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let Some((bytes, sign, amount)) = amount(&process, &options) else { return 1 };
         let operands = or_stdin(&options.operands);
         let titles = options.has('v') || operands.len() > 1 && !options.has('q');

@@ -1,20 +1,19 @@
 //! `timeout`.
 
-use super::options::{Accepts, read};
 use super::small::duration;
+use crate::options::Spec;
 use crate::os::future::{Either, LocalBoxFuture, race};
 use crate::os::process::{Process, Signal};
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "vfp",
-    valued: "ks",
-    long: &[("kill-after", 'k'), ("signal", 's'), ("foreground", 'f'), ("preserve-status", 'p'), ("verbose", 'v')],
-    mixed: false,
-};
+const OPTIONS: Spec = Spec::new("--preserve-status, -k --kill-after VALUE, -s --signal VALUE")
+    .inert("--foreground")
+    .unsupported("-v --verbose")
+    .until_operand();
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 125 };
+        let options = read_options!(process, OPTIONS, 125);
         let [limit, command @ ..] = options.operands.as_slice() else {
             process.eprint("timeout: missing operand\nTry 'timeout --help' for more information.\n");
             return 125;
@@ -72,6 +71,6 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         if status.signal == Some(Signal::Kill) {
             return 137;
         }
-        if options.has('p') { status.code } else { 124 }
+        if options.has("--preserve-status") { status.code } else { 124 }
     })
 }

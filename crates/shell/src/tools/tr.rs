@@ -1,15 +1,12 @@
 //! `tr`, which works on bytes.
 
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "cCdst",
-    valued: "",
-    long: &[("complement", 'c'), ("delete", 'd'), ("squeeze-repeats", 's'), ("truncate-set1", 't')],
-    mixed: false,
-};
+const OPTIONS: Spec =
+    Spec::new("-c --complement, -C, -d --delete, -s --squeeze-repeats, -t --truncate-set1").until_operand();
 
 /// Expands a set to its bytes in order. The error is the message after `tr: `.
 fn set(text: &str) -> Result<Vec<u8>, String> {
@@ -71,7 +68,7 @@ fn set(text: &str) -> Result<Vec<u8>, String> {
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let (delete, squeeze) = (options.has('d'), options.has('s'));
         let complement = options.has('c') || options.has('C');
         let (first, second) = match options.operands.as_slice() {

@@ -1,29 +1,19 @@
 //! `uniq`.
 
 use super::input::{LINE_LIMIT, open};
-use super::options::{Accepts, read};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "cdiuD",
-    valued: "fsw",
-    long: &[
-        ("check-chars", 'w'),
-        ("skip-chars", 's'),
-        ("all-repeated", 'D'),
-        ("count", 'c'),
-        ("repeated", 'd'),
-        ("ignore-case", 'i'),
-        ("unique", 'u'),
-        ("skip-fields", 'f'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-c --count, -d --repeated, -i --ignore-case, -u --unique, -D --all-repeated, \
+     -f --skip-fields VALUE, -s --skip-chars VALUE, -w --check-chars VALUE",
+);
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let operand = options.operands.first().map_or("-", String::as_str);
         let Some(reader) = open(&process, operand) else { return 1 };
         let number = |letter| options.value(letter).and_then(|v| v.parse::<usize>().ok()).unwrap_or(0);

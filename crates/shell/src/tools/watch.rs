@@ -1,33 +1,25 @@
 //! `watch`: runs a command repeatedly on a cleared screen.
 
 use super::editors::Canvas;
-use super::options::{Accepts, read};
 use super::small::duration;
 use crate::io::{Capture, Reader};
+use crate::options::Spec;
 use crate::os::future::{Either, LocalBoxFuture, race};
 use crate::os::process::{Process, Signal};
+use crate::read_options;
 use editor::{Look, Picture, Row};
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "dtegbcx",
-    valued: "n",
-    long: &[
-        ("interval", 'n'),
-        ("no-title", 't'),
-        ("differences", 'd'),
-        ("chgexit", 'g'),
-        ("errexit", 'e'),
-        ("exec", 'x'),
-    ],
-    mixed: false,
-};
+const OPTIONS: Spec = Spec::new("-t --no-title, -e --errexit, -g --chgexit, -x --exec, -n --interval VALUE")
+    .inert("-b, -c")
+    .unsupported("-d --differences")
+    .until_operand();
 
 /// The maximum output of the command in bytes.
 const SCREEN: usize = 64 << 10;
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         if options.operands.is_empty() {
             process.eprint("Usage:\n watch [options] command\n");
             return 1;

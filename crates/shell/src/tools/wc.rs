@@ -1,17 +1,13 @@
 //! `wc`.
 
 use super::input::open;
-use super::options::{Accepts, read};
 use crate::io::{IoError, Reader};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "clmwL",
-    valued: "",
-    long: &[("bytes", 'c'), ("lines", 'l'), ("chars", 'm'), ("words", 'w'), ("max-line-length", 'L')],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new("-c --bytes, -l --lines, -m --chars, -w --words, -L --max-line-length");
 
 #[derive(Default, Clone, Copy)]
 struct Counts {
@@ -69,7 +65,7 @@ async fn count(reader: &Reader, in_detail: bool) -> Result<Counts, IoError> {
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(options) = read(&process, &ACCEPTS) else { return 1 };
+        let options = read_options!(process, OPTIONS, 1);
         let default = !"clmwL".chars().any(|c| options.has(c));
         let shown = |counts: Counts| -> Vec<usize> {
             let all = [

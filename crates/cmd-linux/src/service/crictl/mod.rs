@@ -1,5 +1,6 @@
 //! `crictl`: the contents of this node's container runtime (`sigs.k8s.io/cri-tools`).
 
+mod line;
 mod objects;
 
 use json::{Value, json};
@@ -8,7 +9,7 @@ use shell::Process;
 
 use objects::{Object, short};
 use program::Services;
-use program::options::Options;
+use shell::options::Options;
 
 const CONFIG: &str = "/etc/crictl.yaml";
 const SOCKET: &str = "unix:///run/containerd/containerd.sock";
@@ -17,10 +18,6 @@ const SOCKET: &str = "unix:///run/containerd/containerd.sock";
 const POLL: u64 = 500_000;
 const PULL: u64 = 2_000_000;
 const SAMPLE: u64 = 1_000_000;
-
-/// The options that take a value.
-const VALUED: &str = "-r --runtime-endpoint --image-endpoint -c --config --timeout --name --state -s --pod --namespace --label \
-    --image -o --output --tail --set --last --id --seconds";
 
 pub(crate) fn refused() -> String {
     let socket = SOCKET.trim_start_matches("unix://");
@@ -32,10 +29,16 @@ pub(crate) fn refused() -> String {
 }
 
 pub async fn run(process: Process, node: Services) -> i32 {
-    let words = process.args[1..].to_vec();
-    // The arguments after the container belong to the program in it.
-    let is_exec = words.iter().any(|word| word == "exec");
-    let line = Options::read(&words, VALUED, if is_exec { 2 } else { usize::MAX });
+    let line = match line::parse(&process) {
+        Ok(line) => line,
+        Err(why) => {
+            process.eprint(format!(
+                "FATA[0000] {why}
+"
+            ));
+            return 1;
+        }
+    };
     let result = match carry_out(&process, &node, &line).await {
         Ok(text) => {
             process.print(text).await;
@@ -134,7 +137,7 @@ pub(crate) async fn fetch(process: &Process, node: &Services, name: &str) -> Res
 /// `crictl rmi`: removes some images, all of them, or the unused ones.
 async fn remove_images(process: &Process, node: &Services, line: &Options, rest: &[String]) -> Result<String, String> {
     let mut names = Vec::new();
-    if line.has("-a --all -q --prune") {
+    if line.has("--all --prune") {
         let used: Vec<String> = Container::all(node).await?.into_iter().map(|one| one.image).collect();
         let all = Image::all(node).await?;
         names.extend(all.iter().map(Image::name).filter(|name| line.has("-a --all") || !used.contains(name)));

@@ -4,8 +4,8 @@ use calendar::rfc3339;
 use json::{Value, json};
 use machine_api::node::{Container, Image, Pod, Sandbox};
 use program::Services;
-use program::options::Options;
 use shell::Process;
+use shell::options::Options;
 
 use super::refused;
 

@@ -9,8 +9,13 @@ use shell::Process;
 use super::links::{prefix, share};
 use super::{NET_ADMIN, refused};
 use crate::system::{text, write};
-use program::options::Options;
 use program::{Environment, Services};
+use shell::options::{self, Spec};
+
+const CHANGES: &str = "-A --append -I --insert -D --delete -R --replace -F --flush -N --new-chain -X --delete-chain -P --policy -C --check -Z --zero";
+const OPTIONS: Spec = Spec::new("-t --table TABLE, -L --list [CHAIN], -S --list-rules [CHAIN]")
+    .inert("-n --numeric, -w --wait [SECONDS]")
+    .unsupported("-v --verbose, --line-numbers, -x --exact, -c --counters, -V --version");
 
 /// The user's rules in the table `nat`, in the format of `iptables-save`.
 const ADDED: &str = "/run/network/nat";
@@ -92,16 +97,25 @@ async fn tables(process: &Process, found: &Environment) -> Vec<Table> {
 }
 
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
-    // The chain after `-L` is optional: a word that starts with a dash is the next option.
-    let mut words = process.args[1..].to_vec();
-    let lists = |word: &String| word.starts_with('-') && (word.ends_with(['L', 'S']) || word.starts_with("--list"));
-    if let Some(at) = words.iter().position(lists)
-        && words.get(at + 1).is_none_or(|next| next.starts_with('-'))
-    {
-        words.insert(at + 1, String::new());
-    }
-    let options = Options::read(&words, "-t --table -L --list -S --list-rules -w --wait", usize::MAX);
-    let table = options.value("-t --table").unwrap_or(if process.args[0].ends_with("-save") { "" } else { "filter" });
+    // A change has the options of a rule, and `change` reads them.
+    let is_change = |word: &String| CHANGES.split(' ').any(|name| name == word);
+    let end = process.args.iter().position(is_change).unwrap_or(process.args.len());
+    let options = match options::parse(process, &OPTIONS, &process.args[1..end]) {
+        Ok(options) => options,
+        Err(why) => {
+            process.eprint(format!(
+                "iptables: unknown option \"{}\"
+",
+                why.option
+            ));
+            return 2;
+        }
+    };
+    let named = process.args.iter().skip(end).skip_while(|word| !["-t", "--table"].contains(&word.as_str())).nth(1);
+    let table = options
+        .value("-t --table")
+        .or(named.map(String::as_str))
+        .unwrap_or(if process.args[0].ends_with("-save") { "" } else { "filter" });
     let mut tables = tables(process, found).await;
     tables.retain(|one| table.is_empty() || one.name == table);
     if process.args[0].ends_with("-save") {

@@ -14,9 +14,15 @@ use super::{text, write};
 pub use links::Network;
 use links::{SPACES, after, prefix, route_to};
 use program::Environment;
-use program::options::Options;
 pub use reach::Way;
+use shell::options::{self, Spec, Style};
 use show::Shown;
+
+const OPTIONS: Spec = Spec::new("-f -family FAMILY, -n -netns NAME, -o --oneline, -br --brief, -4")
+    .inert("-c --color, -N --Numeric, -h --human")
+    .unsupported("-6, -d --details, -s --stats --statistics, -j --json, -p --pretty, -a --all, -r --resolve")
+    .style(Style::OneDash)
+    .until_operand();
 
 /// The capability to change the network configuration (`capabilities(7)`).
 const NET_ADMIN: u8 = 12;
@@ -38,7 +44,17 @@ fn refused(process: &Process, why: &str) -> i32 {
 
 /// `ip`
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
-    let options = Options::read(&process.args[1..], "-f -family -n -netns", 1);
+    let options = match options::parse(process, &OPTIONS, &process.args[1..]) {
+        Ok(options) => options,
+        Err(why) => {
+            process.eprint(format!(
+                "Option \"{}\" is unknown, try \"ip -help\".
+",
+                why.option
+            ));
+            return 255;
+        }
+    };
     let mut words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     let is_namespace = words.first().is_some_and(|object| object.len() > 2 && "netns".starts_with(object));
     if !is_namespace {

@@ -9,7 +9,12 @@ use super::links::{Link, after, prefix};
 use super::{Network, change, change_route, mtu_of, refused};
 use crate::system::text;
 use program::Environment;
-use program::options::Options;
+use shell::options::{Options, Spec};
+use shell::read_options;
+
+const OPTIONS: Spec = Spec::new("-a --all, -n --numeric")
+    .inert("-4, -e, -v --verbose")
+    .unsupported("-i --device NAME, -H --hw-type TYPE, -A FAMILY, -s, -6, -d --delete");
 
 fn mask(length: u32) -> u32 {
     u32::MAX.checked_shl(32 - length.min(32)).unwrap_or(0)
@@ -19,7 +24,7 @@ fn mask(length: u32) -> u32 {
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     let mut network = Network::of(process, found).await;
     let space = process.network();
-    let options = Options::read(&process.args[1..], "-i -H -A", usize::MAX);
+    let options = read_options!(process, OPTIONS, 1);
     let words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     let code = match shell::path::file_name(&process.args[0]) {
         "ifconfig" => ifconfig(process, &mut network, &space, &options, &words),

@@ -3,7 +3,7 @@
 use std::fmt::Write;
 
 use super::links::{Link, Network, prefix};
-use program::options::Options;
+use shell::options::Options;
 
 const FOREVER: &str = "valid_lft forever preferred_lft forever";
 
@@ -76,7 +76,7 @@ impl Shown {
         // Combined options such as `-br` have been split into letters.
         Self {
             one_line: options.has("-o --oneline"),
-            brief: options.has("-b --brief"),
+            brief: options.has("--brief"),
             only_four: options.has("-4") || options.value("-f -family") == Some("inet"),
         }
     }

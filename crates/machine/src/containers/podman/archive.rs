@@ -6,7 +6,7 @@ use super::{Failure, fail, operand};
 use crate::containers::files;
 use calendar::rfc3339;
 use json::{Value, json};
-use program::options::Options;
+use shell::options::Options;
 use shell::{Files, Os, Process, path};
 use tar::{EXECUTABLE, Entry, PLAIN};
 
@@ -139,8 +139,7 @@ fn config_of(value: &Value) -> Config {
     }
 }
 
-pub(super) async fn save(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "-o --output --format", usize::MAX);
+pub(super) async fn save(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     operand(&options, "image")?;
     let mut images = Vec::new();
     for name in &options.operands {
@@ -162,8 +161,7 @@ pub(super) async fn save(engine: &Engine, process: &Process, args: &[String]) ->
     }
 }
 
-pub(super) async fn load(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "-i --input", usize::MAX);
+pub(super) async fn load(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let bytes = match options.value("-i --input") {
         Some(file) => process
             .fs()

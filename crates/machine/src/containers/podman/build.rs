@@ -6,11 +6,9 @@ use super::image::{self, Config, Image, Layer, digest};
 use super::{Failure, fail};
 use crate::containers::FIRST;
 use container_api::Channel;
-use program::options::Options;
+use shell::options::Options;
 use shell::{Files, Process, path};
 use sorted::SortedMap;
-
-const VALUED: &str = "-t --tag -f --file --build-arg --target --label --platform --pull --format --layers";
 
 /// A build stage, which starts with `FROM`.
 struct Stage {
@@ -34,8 +32,7 @@ struct Builder<'a> {
     done: Vec<Stage>,
 }
 
-pub(super) async fn build(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, VALUED, usize::MAX);
+pub(super) async fn build(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let context = process.path(options.operands.first().map_or(".", String::as_str));
     if !engine.files.is_dir(&context) {
         return fail(125, format!("context must be a directory: \"{context}\""));

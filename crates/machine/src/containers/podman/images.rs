@@ -6,8 +6,8 @@ use super::image::{self, Image, Layer, digest, own_name, span};
 use super::{Failure, fail, formatted, operand, table};
 use calendar::rfc3339;
 use json::{Value, json};
-use program::options::Options;
 use shell::Process;
+use shell::options::Options;
 
 impl Engine {
     /// Finds an image by one of its names or a prefix of its ID.
@@ -41,8 +41,7 @@ fn split(name: &str) -> (&str, &str) {
     name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')).unwrap_or(("<none>", "<none>"))
 }
 
-pub(super) async fn list(engine: &Engine, process: &Process, args: &[String]) {
-    let options = Options::read(args, "-f --filter --format --sort", usize::MAX);
+pub(super) async fn list(engine: &Engine, process: &Process, options: Options) {
     let (shows_all, wanted) = (options.has("-a --all"), options.operands.first());
     let mut images = engine.state.borrow().images.clone();
     images.sort_by_key(|image| std::cmp::Reverse(image.created));
@@ -77,8 +76,7 @@ pub(super) async fn list(engine: &Engine, process: &Process, args: &[String]) {
     process.print(text).await;
 }
 
-pub(super) async fn tree(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "", usize::MAX);
+pub(super) async fn tree(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let image = engine.find_or_error(operand(&options, "image")?)?;
     let size = |bytes: u64| image::size(bytes).replace(' ', "");
     let mut text = format!(
@@ -101,8 +99,7 @@ pub(super) async fn tree(engine: &Engine, process: &Process, args: &[String]) ->
     Ok(())
 }
 
-pub(super) async fn history(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "--format", usize::MAX);
+pub(super) async fn history(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let image = engine.find_or_error(operand(&options, "image")?)?;
     let mut rows = vec![["ID", "CREATED", "CREATED BY", "SIZE", "COMMENT"].map(str::to_owned).to_vec()];
     for (at, layer) in image.layers.iter().enumerate().rev() {
@@ -128,8 +125,7 @@ pub(super) fn tag(engine: &Engine, args: &[String]) -> Result<(), Failure> {
     Ok(())
 }
 
-pub(super) async fn remove(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "", usize::MAX);
+pub(super) async fn remove(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let is_forced = options.has("-f --force");
     let all: Vec<String> = match options.has("-a --all") {
         true => engine.state.borrow().images.iter().map(|image| image.id.clone()).collect(),
@@ -184,8 +180,7 @@ pub(super) async fn remove(engine: &Engine, process: &Process, args: &[String]) 
     Ok(())
 }
 
-pub(super) async fn commit(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "-m --message -a --author -c --change -f --format", usize::MAX);
+pub(super) async fn commit(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let name = operand(&options, "container")?;
     let found = engine.with(name, |record| (record.image.1.clone(), record.inner.os.fork_idle()));
     let Some((image, os)) = found else {
@@ -202,8 +197,7 @@ pub(super) async fn commit(engine: &Engine, process: &Process, args: &[String]) 
     Ok(())
 }
 
-pub(super) async fn inspect(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "-f --format -t --type", usize::MAX);
+pub(super) async fn inspect(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     operand(&options, "name or ID")?;
     let mut found = Vec::new();
     for name in &options.operands {

@@ -6,14 +6,15 @@ mod dockerfile;
 mod engine;
 mod image;
 mod images;
+mod line;
 mod registries;
 mod run;
 
 use super::ContainerEnvironment;
 use crate::podman::{Podman, Published};
 use engine::Engine;
-use program::options::Options;
 use program::transport::LocalBoxFuture;
+use shell::options::Options;
 use shell::{Files, Process, Progress};
 use std::rc::Rc;
 
@@ -120,32 +121,33 @@ async fn perform(engine: &Engine, process: &Process) -> Result<i32, Failure> {
         }
     }
     let (command, args) = words.split_first().map_or(("", &[][..]), |(command, args)| (command.as_str(), args));
+    let options = || line::parse(process, command, args);
     match command {
-        "build" | "buildx" => build::build(engine, process, args).await?,
-        "images" => images::list(engine, process, args).await,
-        "tree" => images::tree(engine, process, args).await?,
-        "history" => images::history(engine, process, args).await?,
-        "pull" => registries::pull(engine, process, args).await?,
-        "push" => registries::push(engine, process, args).await?,
+        "build" | "buildx" => build::build(engine, process, options()?).await?,
+        "images" => images::list(engine, process, options()?).await,
+        "tree" => images::tree(engine, process, options()?).await?,
+        "history" => images::history(engine, process, options()?).await?,
+        "pull" => registries::pull(engine, process, options()?).await?,
+        "push" => registries::push(engine, process, options()?).await?,
         "tag" => images::tag(engine, args)?,
-        "rmi" => images::remove(engine, process, args).await?,
-        "save" => archive::save(engine, process, args).await?,
-        "load" => archive::load(engine, process, args).await?,
-        "commit" => images::commit(engine, process, args).await?,
-        "login" => registries::login(process, args).await?,
+        "rmi" => images::remove(engine, process, options()?).await?,
+        "save" => archive::save(engine, process, options()?).await?,
+        "load" => archive::load(engine, process, options()?).await?,
+        "commit" => images::commit(engine, process, options()?).await?,
+        "login" => registries::login(process, options()?).await?,
         "logout" => registries::logout(process, args).await?,
-        "run" => return run::run(engine, process, args, true).await,
-        "create" => return run::run(engine, process, args, false).await,
-        "ps" => run::list(engine, process, args).await,
-        "exec" => return run::exec(engine, process, args).await,
-        "logs" => run::logs(engine, process, args).await?,
+        "run" => return run::run(engine, process, options()?, true).await,
+        "create" => return run::run(engine, process, options()?, false).await,
+        "ps" => run::list(engine, process, options()?).await,
+        "exec" => return run::exec(engine, process, options()?).await,
+        "logs" => run::logs(engine, process, options()?).await?,
         "start" | "stop" | "restart" | "kill" | "rm" | "wait" => {
-            return run::change_state(engine, process, command, args).await;
+            return run::change_state(engine, process, command, options()?).await;
         }
-        "port" => run::ports(engine, process, args).await?,
-        "cp" => run::copy(engine, process, args)?,
-        "export" => run::export(engine, process, args).await?,
-        "inspect" => images::inspect(engine, process, args).await?,
+        "port" => run::ports(engine, process, options()?).await?,
+        "cp" => run::copy(engine, process, options()?)?,
+        "export" => run::export(engine, process, options()?).await?,
+        "inspect" => images::inspect(engine, process, options()?).await?,
         "version" | "--version" | "-v" => process.print("podman version 5.4.2\n").await,
         "" | "help" | "--help" | "-h" => process.print(HELP).await,
         other => {

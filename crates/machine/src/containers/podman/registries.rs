@@ -8,8 +8,8 @@ use base64::engine::general_purpose::STANDARD;
 use etcd::rpc::{Request, Response};
 use json::{Value, json};
 use net::{HttpRequest, HttpResponse};
-use program::options::Options;
 use program::transport::{Call, CallError, Endpoint, Transport};
+use shell::options::Options;
 use shell::{Process, path};
 
 impl Engine {
@@ -126,8 +126,7 @@ fn is_insecure(process: &Process, host: &str, port: u16) -> bool {
     is_allowed || process.args.iter().any(|word| word == "--tls-verify=false")
 }
 
-pub(super) async fn pull(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "--platform --arch --creds --authfile", usize::MAX);
+pub(super) async fn pull(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     operand(&options, "image")?;
     for name in &options.operands {
         let image = engine.pull(process, name).await?;
@@ -136,8 +135,7 @@ pub(super) async fn pull(engine: &Engine, process: &Process, args: &[String]) ->
     Ok(())
 }
 
-pub(super) async fn push(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "--creds --authfile --format", usize::MAX);
+pub(super) async fn push(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let image = engine.find_or_error(operand(&options, "image")?)?;
     let target = options.operands.get(1).map_or_else(|| options.operands[0].clone(), Clone::clone);
     let target = target.trim_start_matches("docker://");
@@ -194,8 +192,7 @@ fn save_logins(process: &Process, all: &Value) -> Result<(), Failure> {
     kept.map_err(|why| Failure(125, format!("{file}: {why}")))
 }
 
-pub(super) async fn login(process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "-u --username -p --password --authfile", usize::MAX);
+pub(super) async fn login(process: &Process, options: Options) -> Result<(), Failure> {
     let host = options.operands.first().map_or("docker.io", String::as_str);
     let host = host
         .trim_start_matches("https://")

@@ -6,15 +6,11 @@ use super::{Failure, fail, formatted, operand, table};
 use crate::containers::{FIRST, volumes};
 use container_api::{Channel, Mount, Task, User, Volume};
 use json::{Value, json};
-use program::options::Options;
+use shell::options::Options;
 use shell::{Either, Files, Process, path, race};
 
 /// The default capabilities of a container (`containers/common`, `DefaultCapabilities`).
 const CAPABILITIES: u64 = 0x8004_05fb;
-const VALUED: &str = "-a --attach --add-host --annotation --cap-add --cap-drop --cgroupns --cpus --cpu-shares --device --dns \
-    --entrypoint -e --env --env-file --expose --health-cmd -h --hostname --ip --label -l --log-driver --log-opt -m --memory \
-    --memory-swap --mount --name --network --net --pid --platform --pull -p --publish --restart --security-opt --shm-size \
-    --stop-signal --stop-timeout --tmpfs --ulimit -u --user -v --volume -w --workdir";
 const FIRST_NAMES: [&str; 8] = ["adoring", "brave", "eager", "gallant", "hopeful", "kind", "quirky", "vigilant"];
 const LAST_NAMES: [&str; 8] = ["almeida", "curie", "euler", "hopper", "lovelace", "noether", "turing", "wozniak"];
 
@@ -43,8 +39,7 @@ pub(super) fn user_of(files: &Files, text: &str) -> User {
 }
 
 /// `podman run` and `podman create`.
-pub(super) async fn run(engine: &Engine, process: &Process, args: &[String], starts: bool) -> Result<i32, Failure> {
-    let options = Options::read(args, VALUED, 1);
+pub(super) async fn run(engine: &Engine, process: &Process, options: Options, starts: bool) -> Result<i32, Failure> {
     let image = engine.find_or_pull(process, operand(&options, "image")?).await?;
     let name = match options.value("--name") {
         Some(name) if engine.with(name, |record| record.name == name).unwrap_or(false) => {
@@ -264,8 +259,7 @@ fn missing<T>(name: &str) -> Result<T, Failure> {
     fail(125, format!("no container with name or ID \"{name}\" found: no such container"))
 }
 
-pub(super) async fn exec(engine: &Engine, process: &Process, args: &[String]) -> Result<i32, Failure> {
-    let options = Options::read(args, "-e --env -u --user -w --workdir --detach-keys", 1);
+pub(super) async fn exec(engine: &Engine, process: &Process, options: Options) -> Result<i32, Failure> {
     let name = operand(&options, "container")?;
     let Some((id, is_running)) = engine.with(name, |record| (record.id.clone(), record.is_running())) else {
         return missing(name);
@@ -289,8 +283,7 @@ pub(super) async fn exec(engine: &Engine, process: &Process, args: &[String]) ->
     end(talk(engine, process, (&id, program), stdin, terminal).await)
 }
 
-pub(super) async fn logs(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "--since --until --tail -n", usize::MAX);
+pub(super) async fn logs(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let name = operand(&options, "container")?;
     let mut seen = 0;
     loop {
@@ -317,8 +310,7 @@ pub(super) async fn logs(engine: &Engine, process: &Process, args: &[String]) ->
     }
 }
 
-pub(super) async fn list(engine: &Engine, process: &Process, args: &[String]) {
-    let options = Options::read(args, "-f --filter --format -n --last --sort", usize::MAX);
+pub(super) async fn list(engine: &Engine, process: &Process, options: Options) {
     let now = engine.now();
     let mut rows = Vec::new();
     for record in engine.state.borrow().records.iter().rev() {
@@ -360,9 +352,8 @@ pub(super) async fn change_state(
     engine: &Engine,
     process: &Process,
     command: &str,
-    args: &[String],
+    options: Options,
 ) -> Result<i32, Failure> {
-    let options = Options::read(args, "-t --time -s --signal", usize::MAX);
     let all: Vec<String> = match options.has("--all") || options.has("-a") && command != "start" {
         true => engine.state.borrow().records.iter().map(|record| record.id.clone()).collect(),
         false => options.operands.clone(),
@@ -424,8 +415,7 @@ pub(super) async fn change_state(
     Ok(code)
 }
 
-pub(super) async fn ports(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "", usize::MAX);
+pub(super) async fn ports(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let name = operand(&options, "container")?;
     let Some(ports) = engine.with(name, |record| record.ports.clone()) else { return missing(name) };
     let text: String = ports.iter().map(|(outside, inside)| format!("{inside}/tcp -> 0.0.0.0:{outside}\n")).collect();
@@ -434,8 +424,7 @@ pub(super) async fn ports(engine: &Engine, process: &Process, args: &[String]) -
 }
 
 /// `podman cp CONTAINER:PATH PATH` or `podman cp PATH CONTAINER:PATH`.
-pub(super) fn copy(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "", usize::MAX);
+pub(super) fn copy(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let [from, to] = options.operands.as_slice() else { return fail(125, "accepts 2 arg(s)") };
     let place = |word: &str| match word.split_once(':') {
         Some((name, path)) => match engine.with(name, |record| record.inner.os.files()) {
@@ -450,8 +439,7 @@ pub(super) fn copy(engine: &Engine, process: &Process, args: &[String]) -> Resul
         .map_err(|why| Failure(125, format!("{from:?} could not be copied: {why}")))
 }
 
-pub(super) async fn export(engine: &Engine, process: &Process, args: &[String]) -> Result<(), Failure> {
-    let options = Options::read(args, "-o --output", usize::MAX);
+pub(super) async fn export(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let name = operand(&options, "container")?;
     let Some(files) = engine.with(name, |record| record.inner.os.files()) else { return missing(name) };
     let mut paths = Vec::new();

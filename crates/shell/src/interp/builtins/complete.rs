@@ -8,8 +8,8 @@ use crate::interp::io::Io;
 use crate::interp::session::Completion;
 use crate::interp::shell::Shell;
 use crate::interp::slice::shell_quote;
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
-use crate::tools::options::{Accepts, Options};
 use crate::vfs::{Kind, path};
 
 /// The options with a value.
@@ -17,8 +17,11 @@ const VALUED: &str = "oAGWFCXPS";
 
 /// `compgen`: the words that complete a prefix, one per line.
 pub fn compgen<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> LocalBoxFuture<'a, Ran> {
-    let accepts = Accepts { flags: "abcdefgjksuv", valued: VALUED, long: &[], mixed: true };
-    let options = match Options::parse(&args, &accepts) {
+    const OPTIONS: Spec = Spec::new(
+        "-a, -b, -c, -d, -e, -f, -g, -j, -k, -s, -u, -v, -o VALUE, -A VALUE, -G VALUE, -W VALUE, -F VALUE, \
+         -C VALUE, -X VALUE, -P VALUE, -S VALUE",
+    );
+    let options = match OPTIONS.parse(&args[1..]) {
         Ok(options) => options,
         Err(message) => {
             shell.complain(io, &format!("compgen: {message}"));

@@ -4,8 +4,8 @@ use crate::grammar::is_name;
 use crate::interp::Ran;
 use crate::interp::io::Io;
 use crate::interp::shell::Shell;
+use crate::options::Spec;
 use crate::os::future::{Either, LocalBoxFuture, race};
-use crate::tools::options::{Accepts, Options};
 
 type Future<'a> = LocalBoxFuture<'a, Ran>;
 
@@ -195,8 +195,9 @@ fn store(shell: &Shell, options: &Reading, text: &str, io: &Io) -> Result<(), cr
 
 pub fn mapfile<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
     Box::pin(async move {
-        const ACCEPTS: Accepts = Accepts { flags: "t", valued: "nOsduCc", long: &[], mixed: false };
-        let options = match Options::parse(&args, &ACCEPTS) {
+        const OPTIONS: Spec =
+            Spec::new("-t, -n VALUE, -O VALUE, -s VALUE, -d VALUE, -u VALUE, -C VALUE, -c VALUE").until_operand();
+        let options = match OPTIONS.parse(&args[1..]) {
             Ok(options) => options,
             Err(message) => {
                 shell.complain(io, &format!("{}: {message}", args[0]));

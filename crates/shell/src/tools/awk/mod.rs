@@ -9,11 +9,12 @@ mod run;
 mod value;
 
 use super::input::{LINE_LIMIT, WHOLE_LIMIT, breathe, open};
-use super::options::{Accepts, read};
 use crate::interp::redirect::{Open, open_reader, open_writer};
 use crate::io::{Capture, Reader, Writer};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use arrays::array_of;
 use run::{Leave, Lines, Machine, Question, TYPED, UNREADABLE};
 use sorted::SortedMap;
@@ -22,16 +23,11 @@ use value::Value;
 /// The maximum number of commands and files that a program can run or read for one record.
 const MOST_QUESTIONS: usize = 1_000;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "",
-    valued: "Fvf",
-    long: &[("field-separator", 'F'), ("assign", 'v'), ("file", 'f')],
-    mixed: false,
-};
+const OPTIONS: Spec = Spec::new("-F --field-separator VALUE, -v --assign VALUE, -f --file VALUE").until_operand();
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let Some(mut options) = read(&process, &ACCEPTS) else { return 2 };
+        let mut options = read_options!(process, OPTIONS, 2);
         let text = match options.value('f') {
             Some(file) => {
                 let Some(reader) = open(&process, file) else { return 2 };

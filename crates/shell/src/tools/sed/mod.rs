@@ -4,29 +4,20 @@ mod parse;
 mod run;
 
 use super::input::{LINE_LIMIT, WHOLE_LIMIT, open, or_stdin};
-use super::options::{Accepts, read};
 use crate::interp::redirect::{Open, open_writer};
 use crate::io::Writer;
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 use parse::Action;
 use run::Machine;
 
-const ACCEPTS: Accepts = Accepts {
-    flags: "nErsuz",
-    valued: "efI",
-    long: &[
-        ("quiet", 'n'),
-        ("silent", 'n'),
-        ("regexp-extended", 'E'),
-        ("expression", 'e'),
-        ("file", 'f'),
-        ("separate", 's'),
-        ("null-data", 'z'),
-        ("unbuffered", 'u'),
-    ],
-    mixed: true,
-};
+const OPTIONS: Spec = Spec::new(
+    "-n --quiet --silent, -E --regexp-extended, -r, -s --separate, -z --null-data, \
+     -e --expression VALUE, -f --file VALUE, -I VALUE",
+)
+.inert("-u --unbuffered");
 
 /// The message for a script that does not end on a line.
 const ENDLESS: &str = "sed: the script takes too long\n";
@@ -34,7 +25,10 @@ const ENDLESS: &str = "sed: the script takes too long\n";
 /// The place of `i` in a word of flags such as `-Ei.bak`.
 fn flag_in_place(word: &str) -> Option<usize> {
     let letters = word.strip_prefix('-').filter(|rest| !rest.starts_with('-'))?;
-    let flags = letters.chars().take_while(|c| ACCEPTS.flags.contains(*c)).count();
+    let flags = letters
+        .chars()
+        .take_while(|c| OPTIONS.find(&format!("-{c}")).is_some_and(|option| !option.has_value()))
+        .count();
     letters[flags..].starts_with('i').then_some(flags + 1)
 }
 
@@ -77,7 +71,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
                 word.push('s');
             }
         }
-        let Some(mut options) = read(&process, &ACCEPTS) else { return 1 };
+        let mut options = read_options!(process, OPTIONS, 1);
         let mut script: Vec<String> = options.values('e').map(str::to_owned).collect();
         if let Some(file) = options.value('f') {
             if file != "-" && !file.starts_with("/dev") && !process.fs().exists(&process.path(file)) {

@@ -1,0 +1,52 @@
+//! Reads the options of a process with `getopt`.
+
+pub use getopt::{Error, Options, Spec, Style, Support};
+
+use crate::os::process::Process;
+
+/// Parses some of the arguments of a process.
+///
+/// # Errors
+/// For an option that is unknown or lacks its value.
+pub fn parse(_process: &Process, spec: &Spec, words: &[String]) -> Result<Options, Error> {
+    spec.parse(words)
+}
+
+/// Parses the arguments of a process, and answers `--help`.
+///
+/// # Errors
+/// The exit code, after the help or the error is printed: 0 or `failure`.
+pub fn read(process: &Process, spec: &Spec, failure: i32) -> Result<Options, i32> {
+    let name = name(process);
+    parse(process, spec, process.args.get(1..).unwrap_or_default()).map_err(|error| {
+        if error.option == "--help" {
+            process.stdout.put(help(name, spec));
+            return 0;
+        }
+        process.eprint(format!("{name}: {error}\nTry '{name} --help' for more information.\n"));
+        failure
+    })
+}
+
+/// The options of a process. After `--help` or an error, it returns from the tool, with 0 or `$failure`.
+#[macro_export]
+macro_rules! read_options {
+    ($process:expr, $spec:expr, $failure:expr) => {
+        match $crate::options::read(&$process, &$spec, $failure) {
+            Ok(options) => options,
+            Err(code) => return code,
+        }
+    };
+}
+
+/// A help text that lists the options that work.
+pub fn help(name: &str, spec: &Spec) -> String {
+    let working = spec.options().filter(|option| option.support != Support::Unsupported);
+    let lines: String = working.map(|option| format!("  {}\n", option.text)).collect();
+    format!("Usage: {name} [OPTION]... [ARGUMENT]...\n\nOptions in this simulation:\n{lines}  --help\n")
+}
+
+/// The name of the tool in its messages.
+pub fn name(process: &Process) -> &str {
+    process.args.first().map_or("", |name| name.rsplit('/').next().unwrap_or(name))
+}
