@@ -36,6 +36,10 @@ impl Store {
         self.by_hash.len()
     }
 
+    pub fn is_empty(&self) -> bool {
+        self.by_hash.is_empty()
+    }
+
     fn find(&self, key: &str) -> Option<usize> {
         self.by_hash.find(hash(key), |at| key_at(&self.slots, *at) == key).copied()
     }

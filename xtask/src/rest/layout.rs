@@ -34,11 +34,6 @@ impl<'a> Layout<'a> {
         index(self.functions.len())
     }
 
-    /// The index of the function with this name.
-    pub fn function(&self, name: &str) -> Option<u32> {
-        self.names.iter().find(|(_, known)| **known == name).map(|(function, _)| *function)
-    }
-
     /// The code of a function that is not imported.
     pub(super) fn body(&self, function: u32) -> &FunctionBody<'a> {
         &self.bodies[(function - self.imported) as usize]

@@ -50,10 +50,7 @@ impl Kubelet {
                 let lines = found.map(|(uid, _, one)| self.log_of(uid, one, now));
                 Response::Log(lines.map(|lines| lines.into_iter().map(|(_, line)| line + "\n").collect()))
             }
-            Cri::LogFiles => {
-                let file = |(uid, sandbox, one)| self.log_file(&pod(uid, sandbox), one, now);
-                Response::LogFiles(self.all_containers().map(file).collect())
-            }
+            Cri::LogFiles => Response::LogFiles(self.log_files(now)),
             Cri::Resolve(name) => {
                 Response::Resolve(container_api::look_up(name).map(drop).map_err(|_| pull_error(name)))
             }
@@ -97,6 +94,11 @@ impl Kubelet {
             }
         };
         self.runtime.sandboxes.iter().map(sandbox).collect()
+    }
+
+    /// The files in `/var/log/pods`.
+    pub(super) fn log_files(&self, now: Time) -> Vec<node::LogFile> {
+        self.all_containers().map(|(uid, sandbox, one)| self.log_file(&pod(uid, sandbox), one, now)).collect()
     }
 
     fn log_file(&self, pod: &node::Pod, container: &Container, now: Time) -> node::LogFile {

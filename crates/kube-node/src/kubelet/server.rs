@@ -59,7 +59,7 @@ impl Kubelet {
             ["configz"] => (200, JSON, json!({ "kubeletconfig": self.configuration() }).to_string()),
             ["pods"] => (200, JSON, self.pod_list()),
             ["metrics"] => (200, METRICS, self.metrics(now)),
-            ["logs", rest @ ..] => self.log_file(&rest.join("/"), now),
+            ["logs", rest @ ..] => self.logs_at(&rest.join("/"), now),
             ["containerLogs", namespace, pod, container] => match self.log_text(now, namespace, pod, container) {
                 Ok(text) => (200, TEXT, text),
                 Err(why) => (404, TEXT, why + "\n"),
@@ -119,16 +119,14 @@ impl Kubelet {
     }
 
     /// A file or directory with logs of containers.
-    fn log_file(&self, path: &str, now: Time) -> Reply {
-        let listed = self.cri("logfiles", "", now).unwrap_or_default();
-        let parts: Vec<&str> = listed.split_terminator('\0').collect();
+    fn logs_at(&self, path: &str, now: Time) -> Reply {
         let mut names: SortedSet<String> =
             if path.is_empty() { ["containers/", "pods/"].map(str::to_owned).into() } else { SortedSet::default() };
         let folder = if path.is_empty() { String::new() } else { format!("{path}/") };
-        for file in parts.chunks_exact(3) {
-            for place in file[..2].iter().filter_map(|place| place.strip_prefix(LOGS)) {
+        for file in self.log_files(now) {
+            for place in [&file.path, &file.link].into_iter().filter_map(|place| place.strip_prefix(LOGS)) {
                 if place == path {
-                    return (200, TEXT, file[2].to_owned());
+                    return (200, TEXT, file.content);
                 }
                 if let Some(inside) = place.strip_prefix(&folder) {
                     names.insert(inside.split_once('/').map_or(inside.to_owned(), |(name, _)| format!("{name}/")));

@@ -17,7 +17,6 @@ use container_api::{Channel, Event, Neighbour, Spec, Task, Volume};
 use images::net::PodNet;
 use images::{Context, Server};
 use machine_api::Setup;
-use net::{HttpRequest, HttpResponse};
 use shell::{
     Child, ExitStatus, Files, Limits, LocalBoxFuture, Os, Progress, Pty, Session, Signal, Stdio, Stream, Used, Vfs,
 };
