@@ -102,7 +102,10 @@ mod tests {
         let found = answer(host, &format!("/{path}"))?;
         match found.header("Location") {
             Some(next) => get(next),
-            None => (found.status == 200).then(|| String::from_utf8_lossy(&found.body).into_owned()),
+            None => {
+                let content = shell::gunzip(&found.body).unwrap_or_else(|| found.body.to_vec());
+                (found.status == 200).then(|| String::from_utf8_lossy(&content).into_owned())
+            }
         }
     }
 

@@ -8,7 +8,6 @@ use super::dmesg;
 use super::unit::{State, full_name, hostname, journal};
 use program::Services;
 use shell::options::{Options, Spec};
-use shell::read_options;
 
 const OPTIONS: Spec = Spec::new(
     "-u --unit UNIT, -k --dmesg, -n --lines [N], -f --follow, -r --reverse, -o --output FORMAT, \
@@ -191,7 +190,7 @@ fn span_of(text: &str) -> Option<i64> {
 }
 
 pub async fn run(process: Process, node: Services) -> i32 {
-    let wanted = match Wanted::of(&process, &read_options!(process, OPTIONS, 1)) {
+    let wanted = match super::options(&process, &OPTIONS).and_then(|options| Wanted::of(&process, &options)) {
         Ok(wanted) => wanted,
         Err(why) => {
             process.eprint(why);

@@ -10,3 +10,14 @@ pub(crate) mod journalctl;
 pub(crate) mod kubelet;
 pub(crate) mod systemctl;
 mod unit;
+
+use shell::options::{self, Options, Spec};
+
+/// Parses the options of a tool of systemd, whose error has no hint. The error for `--help` is the help.
+fn options(process: &shell::Process, spec: &Spec) -> Result<Options, String> {
+    let name = options::name(process);
+    options::parse(process, spec, &process.args[1..]).map_err(|why| match why.option.as_str() {
+        "--help" => options::help(name, spec),
+        _ => format!("{name}: {why}\n"),
+    })
+}

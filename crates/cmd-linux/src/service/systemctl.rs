@@ -10,7 +10,6 @@ use super::journalctl;
 use super::unit::{DIRECTORIES, State, full_name, load};
 use program::Services;
 use shell::options::{Options, Spec};
-use shell::read_options;
 
 const OPTIONS: Spec =
     Spec::new("--now, -a --all, -q --quiet, -n --lines N, --state STATE, --failed, -p --property NAMES, --value")
@@ -69,7 +68,13 @@ pub async fn run_reboot(mut process: Process, node: Services) -> i32 {
 }
 
 pub async fn run(process: Process, node: Services) -> i32 {
-    let line = Line::of(read_options!(process, OPTIONS, 1));
+    let line = match super::options(&process, &OPTIONS) {
+        Ok(options) => Line::of(options),
+        Err(why) => {
+            process.eprint(why);
+            return 1;
+        }
+    };
     let (command, names) =
         line.words.split_first().map_or(("list-units", &[][..]), |(first, rest)| (first.as_str(), rest));
     match command {
