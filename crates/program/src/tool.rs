@@ -59,7 +59,7 @@ pub struct Tool {
 #[derive(Clone, Copy)]
 enum Run {
     Waiting(fn(Process, Rc<Environment>) -> LocalBoxFuture<'static, i32>),
-    Instant(fn(&Process) -> i32),
+    Immediate(fn(&Process) -> i32),
 }
 
 impl Tool {
@@ -73,7 +73,7 @@ impl Tool {
 
     /// Like [`Tool::new`], for a tool that never waits: it prints its output and ends.
     pub const fn instant(names: &'static [&'static str], run: fn(&Process) -> i32) -> Self {
-        Self::of(names, Run::Instant(run))
+        Self::of(names, Run::Immediate(run))
     }
 
     const fn of(names: &'static [&'static str], run: Run) -> Self {
@@ -181,7 +181,7 @@ impl Program for Installed {
         Box::pin(async move {
             match loading.await[row].run {
                 Run::Waiting(run) => run(process, environment).await,
-                Run::Instant(run) => {
+                Run::Immediate(run) => {
                     let code = run(&process);
                     process.stdout.flush().await;
                     code
