@@ -61,6 +61,10 @@ impl Log {
     pub fn take(&self, chunks: &[ConsoleChunk], commands: &[CommandView]) {
         let mut sheet = self.0.borrow_mut();
         for chunk in chunks {
+            if chunk.stream == Stream::Notice {
+                sheet.waiting.push_back((chunk.stream, Op::Text(chunk.text.clone())));
+                continue;
+            }
             for op in ops(&chunk.text) {
                 sheet.waiting.push_back((chunk.stream, op));
             }
@@ -217,6 +221,7 @@ impl Sheet {
                 }
                 self.open = None;
             }
+            Op::Text(text) if stream == Stream::Notice => self.add_notice(&text),
             Op::Text(text) => {
                 if self.open.is_none() {
                     self.begin_line(stream);
@@ -224,6 +229,18 @@ impl Sheet {
                 self.append(stream, &text);
             }
         }
+    }
+
+    /// Adds a notice. It goes above a line that a program has not finished.
+    fn add_notice(&mut self, text: &str) {
+        let Some(notice) = dom::html(&self.root, "div", "console-notice") else { return };
+        dom::set(&notice, "role", "note");
+        dom::set(&notice, "aria-label", "Not simulated");
+        notice.set_text_content(Some(text));
+        if let Some((line, _)) = &self.open {
+            let _ = self.root.append_child(line);
+        }
+        self.lines += 1;
     }
 
     fn begin_line(&mut self, stream: Stream) {

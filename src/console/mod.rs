@@ -107,7 +107,10 @@ impl Output {
         for terminal in self.world.terminals.open.get_untracked() {
             let drawn = self.drawn(terminal);
             let chunks = frame.console.iter().filter(|chunk| chunk.terminal == terminal);
-            let printed = chunks.map(|chunk| ConsoleChunk { text: drawn.take(&chunk.text), ..chunk.clone() });
+            let printed = chunks.map(|chunk| match chunk.stream {
+                protocol::Stream::Notice => chunk.clone(),
+                _ => ConsoleChunk { text: drawn.take(&chunk.text), ..chunk.clone() },
+            });
             let console: Vec<_> = printed.filter(|chunk| !chunk.text.is_empty()).collect();
             let commands: Vec<_> =
                 frame.commands.iter().filter(|command| command.terminal == terminal).cloned().collect();

@@ -227,7 +227,8 @@ impl Canvas<'_> {
         let name = pod.part();
         let (ready, count) = pod.ready;
         let place = if pod.node.is_empty() { "on no node yet".into() } else { format!("on {}", pod.node) };
-        let about = format!("{}, {ready} of {count} ready, {place}", pod.status);
+        let stand_in = if pod.is_stand_in { ", a stand-in" } else { "" };
+        let about = format!("{}, {ready} of {count} ready, {place}{stand_in}", pod.status);
         let (class, shape) = mark(pod);
         let y = if look == Look::Tile { at.y + 11.0 } else { at.y + at.h / 2.0 };
         let at_mark =
@@ -370,6 +371,7 @@ fn shortened(name: &str, workload: &str, letters: usize) -> String {
 fn state(pod: &PodView) -> String {
     match pod.ready {
         (ready, count) if pod.status == "Running" && ready < count => format!("{ready}/{count} ready"),
+        _ if pod.status == "Running" && pod.is_stand_in => "Stand-in".into(),
         _ => pod.status.clone(),
     }
 }
@@ -407,6 +409,7 @@ mod tests {
             status: "Running".into(),
             ready: (1, 1),
             workload: "web".into(),
+            is_stand_in: false,
         })
     }
 

@@ -116,6 +116,7 @@ mod tests {
             status: phase.word().into(),
             ready: (0, 1),
             workload: "web".into(),
+            is_stand_in: false,
         }
     }
 

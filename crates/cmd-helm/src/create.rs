@@ -4,7 +4,7 @@ use cmd_kubectl::cli::Cli;
 use cmd_kubectl::cmdline::{Command, Flag};
 use cmd_kubectl::failure::Failure;
 
-static FLAGS: [Flag; 1] = [Flag::text("starter", "chart to begin with instead").short('p')];
+static FLAGS: [Flag; 1] = [Flag::text("starter", "chart to begin with instead").unsupported().short('p')];
 
 pub static CREATE: Command =
     Command::leaf("create", "NAME", "create a new chart with the given name", &[&FLAGS], |cli| {

@@ -17,7 +17,7 @@ use cmd_kubectl::failure::Failure;
 static OPTIONS: [Flag; 16] = [
     Flag::switch("atomic", "undo everything when it fails; waits"),
     Flag::switch("create-namespace", "create the release's namespace when it is missing"),
-    Flag::switch("dependency-update", "fetch missing dependencies first"),
+    Flag::switch("dependency-update", "fetch missing dependencies first").unsupported(),
     Flag::text("description", "description of this revision"),
     Flag::text("dry-run", "only show what would be installed").bare("client").default("none"),
     Flag::switch("force", "replace objects that cannot be changed"),
@@ -29,11 +29,11 @@ static OPTIONS: [Flag; 16] = [
     Flag::new("timeout", Kind::Duration, "5m0s", "how long to wait for any single operation"),
     Flag::switch("wait", "wait until everything is ready"),
     Flag::switch("wait-for-jobs", "with --wait: wait for jobs too"),
-    Flag::switch("verify", "check the chart's signature"),
+    Flag::switch("verify", "check the chart's signature").unsupported(),
     Flag::switch("take-ownership", "take objects over that are there"),
 ];
 static UPGRADE_FLAGS: [Flag; 6] = [
-    Flag::switch("cleanup-on-fail", "delete new objects when it fails"),
+    Flag::switch("cleanup-on-fail", "delete new objects when it fails").unsupported(),
     Flag::int("history-max", "10", "how many revisions are kept; 0 is all"),
     Flag::switch("install", "install the release when there is none").short('i'),
     Flag::switch("reset-then-reuse-values", "the chart's new values, then those set before"),

@@ -109,7 +109,10 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     let command = found.command();
     let flags = match found.flags() {
         Ok(flags) => flags,
-        Err(why) => return conclude(&process, Err(Failure::plain(why))),
+        Err(why) => {
+            found.unknown_flag().into_iter().for_each(|flag| shell::options::unknown(&process, flag));
+            return conclude(&process, Err(Failure::plain(why)));
+        }
     };
     let Some(run) = command.run.filter(|_| !flags.wants_help() && !wants_help) else {
         return match found.word().filter(|_| !flags.wants_help() && !wants_help) {
@@ -126,6 +129,7 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
 }
 
 fn unknown(process: &Process, found: &Found, word: &str) -> i32 {
+    shell::options::unknown(process, word);
     let (message, path) = (found.unknown_command(word), found.path());
     process.eprint(format!("Error: {}\nRun '{path} --help' for usage.\n", message.trim_end()));
     1

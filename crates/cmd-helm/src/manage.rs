@@ -36,7 +36,7 @@ static LIST_FLAGS: [Flag; 18] = [
     Flag::text("selector", "only releases with these labels").short('l'),
     Flag::switch("short", "names only").short('q'),
     Flag::switch("superseded", "superseded releases"),
-    Flag::text("time-format", "format of times"),
+    Flag::text("time-format", "format of times").unsupported(),
     Flag::switch("uninstalled", "uninstalled releases whose history was kept"),
     Flag::switch("uninstalling", "releases that are being uninstalled"),
 ];
@@ -44,7 +44,7 @@ static STATUS_FLAGS: [Flag; 4] = [
     OUTPUT,
     REVISION,
     Flag::switch("show-desc", "show the description"),
-    Flag::switch("show-resources", "show the objects"),
+    Flag::switch("show-resources", "show the objects").unsupported(),
 ];
 static HISTORY_FLAGS: [Flag; 2] = [OUTPUT, Flag::int("max", "256", "how many revisions are shown")];
 static GET_FLAGS: [Flag; 3] = [OUTPUT, REVISION, Flag::switch("all", "show the chart's values too").short('a')];
@@ -53,9 +53,9 @@ static ROLLBACK_FLAGS: [Flag; 9] = [
     TIMEOUT,
     HOOKS,
     DRY_RUN,
-    Flag::switch("cleanup-on-fail", "delete new objects when it fails"),
+    Flag::switch("cleanup-on-fail", "delete new objects when it fails").unsupported(),
     Flag::switch("force", "replace objects that cannot be changed"),
-    Flag::switch("recreate-pods", "start pods again"),
+    Flag::switch("recreate-pods", "start pods again").unsupported(),
     Flag::switch("wait-for-jobs", "with --wait: wait for jobs too"),
     Flag::int("history-max", "10", "how many revisions are kept; 0 is all"),
 ];

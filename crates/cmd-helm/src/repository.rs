@@ -14,10 +14,10 @@ use sha2::{Digest, Sha256};
 const MAX_REDIRECTS: usize = 10;
 
 static SEARCH: [Flag; 6] = [
-    Flag::switch("devel", "show versions before a release too"),
+    Flag::switch("devel", "show versions before a release too").unsupported(),
     Flag::text("max-col-width", "width of a column").default("50"),
     Flag::text("output", "table, json or yaml").default("table").short('o'),
-    Flag::switch("regexp", "the word is a regular expression").short('r'),
+    Flag::switch("regexp", "the word is a regular expression").unsupported().short('r'),
     Flag::text("version", "only versions in this range"),
     Flag::switch("versions", "show every version of a chart").short('l'),
 ];
@@ -32,7 +32,7 @@ static ADD: [Flag; 4] = [
 pub static FROM: [Flag; 3] = [
     Flag::text("repo", "address of the chart's repository"),
     Flag::text("version", "version of the chart, or a range"),
-    Flag::switch("devel", "take versions before a release too"),
+    Flag::switch("devel", "take versions before a release too").unsupported(),
 ];
 
 pub static REPO: Command = Command::group(

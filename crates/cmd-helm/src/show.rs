@@ -11,13 +11,13 @@ use cmd_kubectl::failure::Failure;
 static LINT_FLAGS: [Flag; 3] = [
     Flag::switch("strict", "warnings are errors"),
     Flag::switch("quiet", "print only warnings and errors"),
-    Flag::switch("with-subcharts", "check the charts below it too"),
+    Flag::switch("with-subcharts", "check the charts below it too").unsupported(),
 ];
 static PACKAGE_FLAGS: [Flag; 4] = [
     Flag::text("app-version", "version of the application instead of the chart's"),
     Flag::text("destination", "folder for the archive").default(".").short('d'),
     Flag::text("version", "version instead of the chart's"),
-    Flag::switch("dependency-update", "fetch dependencies first").short('u'),
+    Flag::switch("dependency-update", "fetch dependencies first").unsupported().short('u'),
 ];
 static PULL_FLAGS: [Flag; 3] = [
     Flag::text("destination", "folder for the chart").default(".").short('d'),

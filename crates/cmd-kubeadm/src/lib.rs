@@ -90,7 +90,10 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
     let command = found.command();
     let flags = match found.flags() {
         Ok(flags) => flags,
-        Err(why) => return conclude(&process, Err(Failure::plain(why))),
+        Err(why) => {
+            found.unknown_flag().into_iter().for_each(|flag| shell::options::unknown(&process, flag));
+            return conclude(&process, Err(Failure::plain(why)));
+        }
     };
     if flags.wants_help() || asks_for_help {
         process.stdout.put(help::help(&found));
@@ -108,6 +111,7 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
 fn unrunnable(process: &Process, found: &Found) -> i32 {
     let (word, name) = (found.word(), found.command().name);
     let is_root = found.chain.len() == 1;
+    word.into_iter().for_each(|word| shell::options::unknown(process, word));
     let words = match word {
         None if is_root => {
             process.stdout.put(help::help(found));

@@ -62,6 +62,7 @@ impl Cli {
         command: &'static Command,
         path: String,
     ) -> Self {
+        flags.unsupported().for_each(|name| shell::options::ignored(&process, &format!("--{name}")));
         let (client, discovery, dry) = (RefCell::new(None), OnceCell::new(), OnceCell::new());
         Self {
             process,

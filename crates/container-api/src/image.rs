@@ -236,6 +236,11 @@ impl Image {
         self.row.is_none()
     }
 
+    /// Whether its own program is unknown, or an interpreter whose language Kubarium does not have.
+    pub fn has_stand_in(&self) -> bool {
+        self.is_unknown() || matches!(self.name, "python" | "node")
+    }
+
     /// Whether its program is a server whose ports and responses are simulated.
     pub fn is_server(&self) -> bool {
         self.role != Role::Tool

@@ -11,6 +11,7 @@ mod log;
 pub mod nginx;
 mod packet;
 mod registry;
+mod stand_in;
 mod table;
 mod task;
 pub mod wire;
@@ -23,6 +24,7 @@ pub use packet::{
     ServiceRecord, TLS_ALERT, TLS_VERSIONS,
 };
 pub use registry::{Missing, look_up, name_error, reference};
+pub use stand_in::{STAND_IN, StandIn};
 pub use task::{AccessLog, Channel, Event, File, Mount, Neighbour, Profiles, Spec, Task, User, Volume};
 
 /// The file through which a node's machine reports the disk usage to the kubelet, in percent.

@@ -15,28 +15,19 @@ const OFFICIAL: &str = "adminer aerospike almalinux alpine:3.23 alt amazoncorret
     wordpress:7.0 xwiki yourls zookeeper";
 /// Images of the Kubernetes components, which every node has.
 const OWN: &str = "coredns etcd kube-apiserver kube-controller-manager kube-proxy kube-scheduler pause";
+/// The latest release of those components that can be pulled.
+const NEWEST_KUBERNETES: &str = "1.37";
 /// Valid words in tags besides versions. Trailing digits are ignored: `alpine3.22`.
 const WORDS: &str = "alpine apache bookworm buster bullseye cli community current debian edge fpm full glibc jammy jdk jre lts \
     latest ls mainline management musl noble noopt openjdk oracle oraclelinux otel perl resolute rc rootless slim stable \
     temurin trixie ubuntu uclibc unprivileged v";
 /// Images with few tags.
-const OTHERS: [(&str, &[&str]); 3] = [
+const OTHERS: [(&str, &[&str]); 4] = [
+    // The documentation uses it for a pull that fails.
+    ("non-existing-repo/non-existing-image", &[]),
     ("gcr.io/google-samples/hello-app", &["1.0", "2.0", "latest"]),
     ("gcr.io/google-samples/kubernetes-bootcamp", &["v1", "latest"]),
     ("jocatalin/kubernetes-bootcamp", &["v1", "v2", "latest"]),
-];
-/// Parts of names that exist in no registry.
-const UNKNOWN: [&str; 10] = [
-    "nope",
-    "nonexist",
-    "non-exist",
-    "notexist",
-    "doesnotexist",
-    "does-not-exist",
-    "no-such",
-    "typo",
-    "invalid",
-    ":bad",
 ];
 
 /// Why an image cannot be pulled.
@@ -124,19 +115,13 @@ fn has_tag(tag: &str, newest: &str) -> bool {
 /// If the registry is unreachable or does not have the image.
 pub fn look_up(image: &str) -> Result<(), Missing> {
     let (host, path, tag) = parts(image);
-    if UNKNOWN.iter().any(|part| image.contains(part)) {
-        return Err(if image.contains(":bad") || path.starts_with("library/") && official(&path).is_some() {
-            Missing::Tag
-        } else {
-            Missing::Repository
-        });
-    }
-    // A private registry, which does not exist here.
-    if host.contains(':') {
+    // A private registry does not exist here, and no name under `invalid` does (RFC 2606).
+    if host.contains(':') || host.ends_with(".invalid") {
         return Err(Missing::Registry(host));
     }
     if OWN.split_ascii_whitespace().any(|own| own == short(&path)) {
-        return Ok(());
+        let newest = if short(&path).starts_with("kube-") { NEWEST_KUBERNETES } else { "" };
+        return if has_tag(tag.trim_start_matches('v'), newest) { Ok(()) } else { Err(Missing::Tag) };
     }
     if path.starts_with("library/") {
         let newest = official(&path).ok_or(Missing::Repository)?;

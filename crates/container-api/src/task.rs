@@ -43,6 +43,8 @@ pub struct Spec {
     pub stdin: bool,
     /// The start time in microseconds.
     pub started: u64,
+    /// What runs if Kubarium does not have its program.
+    pub stand_in: Option<Box<crate::StandIn>>,
 }
 
 impl Spec {

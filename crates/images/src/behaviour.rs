@@ -44,12 +44,14 @@ impl Behaviour {
             // The disk of a new container has enough space for a few programs.
             let _ = os.install(name, self.program(name, net));
         }
+        register_stand_in(os, net);
         names
     }
 
     /// Connects installed programs to the network of a container's copy.
     pub fn connect(&self, names: &[&'static str], os: &Os, net: &PodNet) {
         names.iter().for_each(|name| os.register(name, self.program(name, net)));
+        register_stand_in(os, net);
     }
 
     fn program(&self, name: &str, net: &PodNet) -> Rc<Connected> {
@@ -57,6 +59,14 @@ impl Behaviour {
         let run = known.map_or((|process, net| Box::pin(listen(process, net))) as Run, |(_, run)| *run);
         Rc::new(Connected { run, net: net.clone() })
     }
+}
+
+fn register_stand_in(os: &Os, net: &PodNet) {
+    let run: Run = |process, net| {
+        let what = format!("the program of the image {}", net.image());
+        Box::pin(crate::stand_in::run(process, net, what))
+    };
+    os.register(crate::STAND_IN, Rc::new(Connected { run, net: net.clone() }));
 }
 
 /// A program with the network of its container.
@@ -77,6 +87,15 @@ pub(crate) async fn listen(process: Process, net: PodNet) -> i32 {
     let image = net.image().to_owned();
     let env: Vec<(String, String)> = process.env.iter().map(|(name, value)| (name.clone(), value.clone())).collect();
     let ports = container_api::Command { image: &image, command: &words, args: &[], env: &env }.ports();
+    let name = shell::options::name(&process).to_owned();
+    if ports.is_empty() && container_api::find(&image).has_stand_in() {
+        // Only the first process is the application that its pod describes.
+        if process.pid() == 1 {
+            return crate::stand_in::run(process, net, format!("programs in {name}")).await;
+        }
+        process.notice(format!("Kubarium cannot run programs in {name}: the command fails; use a shell script."));
+        return 1;
+    }
     let _listening = net.listen(ports);
     process.catch(TERMINATION).await;
     0

@@ -10,7 +10,9 @@ mod catalog;
 pub mod net;
 mod pages;
 mod server;
+mod stand_in;
 
 pub use behaviour::{Behaviour, Login};
 pub use catalog::behaviour;
 pub use server::{Context, Outcome, Server, serve};
+pub use stand_in::STAND_IN;

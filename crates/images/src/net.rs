@@ -1,7 +1,7 @@
 //! The network for programs in containers: names are resolved as by the C library, and packets pass through the rules
 //! of the node.
 
-use container_api::{Answer, CERTIFICATE, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec};
+use container_api::{Answer, CERTIFICATE, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec, StandIn};
 use net::{HttpRequest, HttpResponse};
 use program::resolver::{Found, resolve};
 use program::transport::{Call, CallError, CallStream, Endpoint, Heard, LocalBoxFuture, Transport};
@@ -51,6 +51,7 @@ pub struct PodNet {
     state: Rc<RefCell<State>>,
     files: Files,
     image: Rc<str>,
+    stand_in: Rc<StandIn>,
     /// Whether its first process is a server that runs no program here.
     rests: bool,
     /// The node's own network, if the container uses it.
@@ -63,7 +64,8 @@ impl PodNet {
     pub fn new(spec: &Spec, files: &Files, node: &(impl NodeNetwork + Clone + 'static)) -> Self {
         let (web, node) = (node.web(), spec.on_host_network.then(|| Rc::new(node.clone()) as Rc<dyn NodeNetwork>));
         let image = spec.image.as_str().into();
-        Self { state: Rc::default(), files: files.clone(), image, rests: spec.rests, node, web }
+        let stand_in = Rc::new(spec.stand_in.as_deref().cloned().unwrap_or_default());
+        Self { state: Rc::default(), files: files.clone(), image, stand_in, rests: spec.rests, node, web }
     }
 
     /// The network for a copy of the container. It ignores responses to requests of the original.
@@ -76,6 +78,11 @@ impl PodNet {
     /// The container's image.
     pub fn image(&self) -> &str {
         &self.image
+    }
+
+    /// What runs in place of a program that Kubarium does not have.
+    pub(crate) fn stand_in(&self) -> &StandIn {
+        &self.stand_in
     }
 
     /// Listens on ports of the container, until the returned value is dropped.

@@ -22,6 +22,9 @@ struct LineOutcome<'a> {
     stdout: String,
     stderr: String,
     code: i32,
+    /// What the line has met that is not simulated.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    notices: Vec<String>,
 }
 
 /// `run [WORLD] [--seed N] [--json] FILE`
@@ -74,12 +77,14 @@ pub fn script(session: &Session, lines: impl Iterator<Item = io::Result<String>>
             stdout: String::from_utf8_lossy(&job.stdout()).into_owned(),
             stderr: String::from_utf8_lossy(&job.stderr()).into_owned(),
             code: job.code().unwrap_or(130),
+            notices: world.take_console(usize::MAX).into_iter().map(|chunk| chunk.text).collect(),
         };
         let is_read = if json {
             output::print(&(serde_json::to_string(&outcome).map_err(|error| error.to_string())? + "\n"))?
         } else {
             let is_read = output::print(&outcome.stdout)?;
             output::complain(&outcome.stderr);
+            outcome.notices.iter().for_each(|notice| output::complain(&format!("kubarium: {notice}\n")));
             is_read
         };
         if !is_read {

@@ -3,7 +3,7 @@
 
 use crate::{content, parallel};
 use lesson::Run;
-use protocol::{CommandState, Input, Nodes, PromptState, Session, Setup, Stream, TerminalId};
+use protocol::{CommandState, Input, Nodes, PromptState, Session, Setup, TerminalId};
 use world::{World, WorldSetup};
 
 const SECOND: u64 = 1_000_000;
@@ -142,7 +142,7 @@ fn hold(world: &mut World, run: &Run) -> Result<(), String> {
     let output: String = world
         .take_console(OUTPUT_MAX)
         .into_iter()
-        .filter(|chunk| chunk.stream != Stream::Echo)
+        .filter(|chunk| chunk.stream.is_output())
         .map(|chunk| chunk.text)
         .collect();
     if !ended {

@@ -123,6 +123,12 @@ pub(super) fn program(name: &str) -> Option<&'static Program> {
     PROGRAMS.iter().find(|program| program.name == name)
 }
 
+/// The names of all flags of a component; `None` for another program.
+pub fn names(name: &str) -> Option<impl Iterator<Item = &'static str> + use<>> {
+    let known = program(name).or((name == OF_KUBELET.name).then_some(&OF_KUBELET))?;
+    Some(known.flags.iter().flat_map(|list| list.split_ascii_whitespace()).map(|flag| flag.trim_end_matches('!')))
+}
+
 /// Checks the command line of a kubelet.
 ///
 /// # Errors

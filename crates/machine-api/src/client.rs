@@ -267,6 +267,10 @@ impl Machine for MachineClient {
         self.0.tell(Tell::Append { path: path.to_owned(), content: content.to_vec() });
     }
 
+    fn notice(&mut self, text: String) {
+        self.0.tell(Tell::Notice(text));
+    }
+
     fn remove(&mut self, path: &str) {
         self.0.tell(Tell::Remove(path.to_owned()));
     }

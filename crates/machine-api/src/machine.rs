@@ -83,6 +83,9 @@ pub trait Machine {
     /// Takes the pending output of the terminals, up to about `limit` bytes.
     fn output(&mut self, limit: usize) -> Vec<ConsoleChunk>;
 
+    /// Gives a notice about the cluster, once. [`Machine::output`] contains it.
+    fn notice(&mut self, text: String);
+
     /// The prompts of the terminals.
     fn prompts(&self) -> Vec<PromptView>;
 

@@ -39,6 +39,7 @@ pub(crate) enum Tell {
     Signal { job: u32, name: String },
     DropJob { job: u32 },
     PerformTask { node: NodeId, task: Vec<u8> },
+    Notice(String),
 }
 
 /// Calls with a result.

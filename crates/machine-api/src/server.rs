@@ -63,6 +63,7 @@ impl Hosted {
             Tell::Input(input) => machine.input(&input),
             Tell::PerformTask { node, task } => machine.perform_task(node, &task),
             Tell::Append { path, content } => machine.append(&path, &content),
+            Tell::Notice(text) => machine.notice(text),
             Tell::Remove(path) => machine.remove(&path),
             Tell::Exec { job, script, session } => {
                 let started = machine.exec(&script, session);

@@ -12,7 +12,7 @@ use crate::{
     watch::Watched,
 };
 use machine_api::{Arrival, Event, Job, Machine, MachineRequest, Maker, Network, SessionId, Setup, Turn};
-use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TERMINALS_MAX, TerminalId};
+use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, Stream, TERMINALS_MAX, TerminalId};
 use shell::{Files, JobHandle, Os, Progress, Reader, SessionHandle, Signal};
 use sim::NodeId;
 use sorted::SortedMap;
@@ -44,6 +44,8 @@ struct Local {
     podman: SharedPodman,
     /// Pending tasks from the nodes' runtimes.
     pending_tasks: Vec<(NodeId, Vec<u8>)>,
+    /// The terminal of the latest command, which gets the notices.
+    latest: Option<TerminalId>,
 }
 
 impl Local {
@@ -63,11 +65,27 @@ impl Local {
     fn on(setup: Setup, code: Code, os: Os, net: Net, hosting: Hosting, guests: Guests) -> Self {
         let (terminals, sessions, watched) = (SortedMap::new(), Vec::new(), SortedMap::new());
         let (containers, podman, pending_tasks) = (None, SharedPodman::default(), Vec::new());
+        os.set_notices(net.notices());
         if setup.kubernetes {
             net.belong_to(os.files());
             podman::install(&os, &podman, &setup, code, &net);
         }
-        Self { setup, code, os, net, hosting, terminals, sessions, watched, guests, containers, podman, pending_tasks }
+        let latest = None;
+        Self {
+            setup,
+            code,
+            os,
+            net,
+            hosting,
+            terminals,
+            sessions,
+            watched,
+            guests,
+            containers,
+            podman,
+            pending_tasks,
+            latest,
+        }
     }
 
     /// The machines of all nodes that have been used.
@@ -190,7 +208,13 @@ impl Machine for Local {
 
     fn input(&mut self, input: &Input) {
         match input {
-            Input::Submit { terminal, text } => self.with_terminal(*terminal, |terminal| terminal.submit(text)),
+            Input::Submit { terminal, text } => {
+                // What happened before the first command is the preparation of a lab, not something that the learner did.
+                if self.latest.replace(*terminal).is_none() {
+                    self.net.notices().clear();
+                }
+                self.with_terminal(*terminal, |terminal| terminal.submit(text));
+            }
             Input::Interrupt { terminal } => self.with_terminal(*terminal, ConsoleTerminal::interrupt),
             Input::EndOfInput { terminal } => self.with_terminal(*terminal, ConsoleTerminal::end_of_input),
             Input::OpenTerminal { terminal } => self.with_terminal(*terminal, |_| {}),
@@ -207,7 +231,18 @@ impl Machine for Local {
 
     fn output(&mut self, limit: usize) -> Vec<ConsoleChunk> {
         let mut left = limit;
-        self.terminals.values_mut().flat_map(|terminal| terminal.take_output(&mut left)).collect()
+        let mut chunks: Vec<_> =
+            self.terminals.values_mut().flat_map(|terminal| terminal.take_output(&mut left)).collect();
+        // A script has no terminal.
+        if let Some(terminal) = self.latest.or(self.terminals.is_empty().then_some(TerminalId(0))) {
+            let chunk = |(command, text)| ConsoleChunk { terminal, stream: Stream::Notice, text, command };
+            chunks.extend(self.net.notices().take().into_iter().map(chunk));
+        }
+        chunks
+    }
+
+    fn notice(&mut self, text: String) {
+        self.os.notice(text);
     }
 
     fn prompts(&self) -> Vec<PromptView> {

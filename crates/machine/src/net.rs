@@ -60,6 +60,7 @@ impl Call {
 struct State {
     /// The external web servers.
     web: Option<Web>,
+    notices: shell::Notices,
     names: Names,
     tls: SortedMap<NodeId, ServerTls>,
     /// The files of this machine, if an API server runs on it.
@@ -215,6 +216,11 @@ impl Net {
     /// Creates a network with access to these web servers.
     pub fn with_web(web: Web) -> Self {
         Self(Rc::new(RefCell::new(State { web: Some(web), ..State::default() })))
+    }
+
+    /// The notices of all machines and containers on this network.
+    pub fn notices(&self) -> shell::Notices {
+        self.0.borrow().notices.clone()
     }
 
     /// Sets the files of the machine to which it belongs.

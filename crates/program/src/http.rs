@@ -99,7 +99,11 @@ pub async fn visit(
     }
     let command = process.command_id();
     let Some(address) = listed(&process.fs(), &url.host).filter(|_| url.host != "localhost") else {
-        return exchange(transport, command, url, tls, request).await;
+        let done = exchange(transport, command, url, tls, request).await;
+        if let Err(HttpError::NoSuchHost) = done {
+            crate::web::unresolved(process, &url.host);
+        }
+        return done;
     };
     // The certificate must match the name, not the address.
     let tls = tls.unwrap_or_default();

@@ -63,5 +63,25 @@ pub const REPOSITORIES: [&str; 2] =
 pub async fn ask(process: &Process, transport: &dyn Transport, host: &str, path: &str) -> Option<HttpResponse> {
     let web = transport.web().filter(|_| HOSTS.contains(&host))?;
     let serve = process.load(web).await;
-    serve(host, path)
+    let response = serve(host, path);
+    if response.as_ref().is_none_or(|response| response.status == 404) {
+        unreachable(process, &format!("{host}{path}"));
+    }
+    response
+}
+
+/// Gives a notice if a name that cannot be resolved may exist on the Internet.
+pub fn unresolved(process: &Process, host: &str) {
+    const PUBLIC: [&str; 14] =
+        ["com", "org", "net", "io", "dev", "sh", "co", "ai", "app", "cloud", "ch", "de", "edu", "me"];
+    // The names under `example` are reserved for exercises (RFC 2606).
+    if host.rsplit_once('.').is_some_and(|(name, top)| PUBLIC.contains(&top) && !name.ends_with(".example")) {
+        unreachable(process, host);
+    }
+}
+
+fn unreachable(process: &Process, address: &str) {
+    process.notice(format!(
+        "Kubarium has no Internet connection and no copy of {address}; the note \"What is simulated\" lists what you can download."
+    ));
 }

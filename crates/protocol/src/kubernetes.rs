@@ -50,6 +50,8 @@ pub struct PodView {
     /// The name of the Deployment, StatefulSet, DaemonSet or Job that owns the pod; the pod's own name if there is
     /// none.
     pub workload: String,
+    /// Whether it has an image that Kubarium does not know.
+    pub is_stand_in: bool,
 }
 
 /// A Service in the API server's data, with its endpoints.

@@ -132,6 +132,15 @@ pub enum Stream {
     Err,
     /// The input, with its prompt.
     Echo,
+    /// A whole sentence about what is not simulated, without a line break. It is not part of the output.
+    Notice,
+}
+
+impl Stream {
+    /// Whether a program has printed the text.
+    pub fn is_output(self) -> bool {
+        matches!(self, Self::Out | Self::Err)
+    }
 }
 
 /// Output of a terminal, in order, with invalid UTF-8 replaced.

@@ -4,12 +4,35 @@ pub use getopt::{Error, Options, Spec, Style, Support};
 
 use crate::os::process::Process;
 
-/// Parses some of the arguments of a process.
+/// Parses some of the arguments of a process, and gives a notice for each option that has no effect or is unknown.
 ///
 /// # Errors
 /// For an option that is unknown or lacks its value.
-pub fn parse(_process: &Process, spec: &Spec, words: &[String]) -> Result<Options, Error> {
-    spec.parse(words)
+pub fn parse(process: &Process, spec: &Spec, words: &[String]) -> Result<Options, Error> {
+    let parsed = spec.parse(words);
+    match &parsed {
+        Ok(options) => {
+            options.unsupported().filter_map(|option| option.names().last()).for_each(|option| ignored(process, option))
+        }
+        Err(error) if error.is_unknown && error.option != "--help" => unknown(process, &error.option),
+        Err(_) => {}
+    }
+    parsed
+}
+
+/// Gives the notice for an option that a program accepts and does not carry out.
+pub fn ignored(process: &Process, option: &str) {
+    let name = name(process);
+    process
+        .notice(format!("Kubarium does not simulate the option {option} of {name}: the command runs as without it."));
+}
+
+/// Gives the notice for an option or a subcommand that a program rejects, if it has fewer than the real one.
+pub fn unknown(process: &Process, word: &str) {
+    let name = name(process);
+    process.notice(format!(
+        "Kubarium's {name} has only the common options and commands: it rejects {word}, even if the real one has it."
+    ));
 }
 
 /// Parses the arguments of a process, and answers `--help`.

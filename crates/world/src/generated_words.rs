@@ -4,7 +4,7 @@
 //! replays the stored session, the world may generate different words. The typed word is then replaced with the one
 //! that the same commands have shown in this world.
 
-use protocol::{ConsoleChunk, Stream};
+use protocol::{ConsoleChunk};
 use sorted::SortedMap;
 use std::collections::VecDeque;
 
@@ -64,7 +64,7 @@ impl Translator {
 
     /// Remembers the output since the last line.
     pub fn read(&mut self, chunks: &[ConsoleChunk]) {
-        let printed = chunks.iter().filter(|chunk| chunk.stream != Stream::Echo);
+        let printed = chunks.iter().filter(|chunk| chunk.stream.is_output());
         for line in printed.flat_map(|chunk| chunk.text.lines()) {
             for (at, word) in words(line) {
                 let Some(kind) = kind(word, line) else { continue };
@@ -240,7 +240,7 @@ mod tests {
     use protocol::TerminalId;
 
     fn shown(translator: &mut Translator, text: &str) {
-        let (terminal, stream) = (TerminalId(0), Stream::Out);
+        let (terminal, stream) = (TerminalId(0), protocol::Stream::Out);
         translator.read(&[ConsoleChunk { terminal, stream, text: text.into(), command: 1 }]);
         translator.moment += 1;
     }

@@ -18,6 +18,7 @@ pub mod load;
 mod messages;
 mod node;
 mod node_requests;
+mod notices;
 mod operations;
 mod pipe;
 mod preparation;

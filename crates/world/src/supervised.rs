@@ -46,10 +46,16 @@ pub(crate) struct Supervision {
     pub execute_order: fn(&mut World, MachineRequest),
     /// Carries out a kubelet's request to its machine.
     pub execute_request: fn(&mut World, NodeId, &Msg),
+    /// Gives the notices for an object that a program has stored.
+    pub review: fn(&mut World, &machine_api::Arrival),
 }
 
 impl Supervision {
-    pub const NODES: Self = Self { execute_order: World::execute_on_node, execute_request: World::execute_request };
+    pub const NODES: Self = Self {
+        execute_order: World::execute_on_node,
+        execute_request: World::execute_request,
+        review: World::review_write,
+    };
 }
 
 impl World {
@@ -59,7 +65,12 @@ impl World {
                 let answer = self.answer(&node, request);
                 self.machine.notify(program, Event::Answer(answer));
             }
-            MachineRequest::Manifests { node, files } => self.manifests_changed(&node, files),
+            MachineRequest::Manifests { node, files } => {
+                files
+                    .iter()
+                    .for_each(|(_, text)| self.give_notices(ledger::of_manifest(&String::from_utf8_lossy(text))));
+                self.manifests_changed(&node, files);
+            }
             MachineRequest::Disk { node, files } => self.disk_changed(&node, &files),
             MachineRequest::Kubelet { node, runs } => self.control_kubelet(&node, runs),
             MachineRequest::Launch { .. } | MachineRequest::Terminate { .. } | MachineRequest::Abandon { .. } => {}
@@ -143,6 +154,10 @@ impl World {
         let Some(kubelet) = self.cluster.node(&format!("kubelet {node}")) else { return };
         let mut files = files.to_vec();
         if let Some(unit) = Unit::load(&OnDisk(&files), Service::Kubelet.unit()) {
+            let words: Vec<&str> = unit.command.iter().map(String::as_str).collect();
+            self.give_notices(ledger::of_command_line(&words));
+            let config = container_api::flag(&unit.command, "config").and_then(|path| OnDisk(&files).read(path));
+            self.give_notices(config.as_deref().map(ledger::of_settings).unwrap_or_default());
             let words = unit.command.iter().flat_map(|word| [word.as_bytes(), b"\0"]).flatten().copied();
             files.push((COMMAND_LINE.to_owned(), words.collect()));
         }

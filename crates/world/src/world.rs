@@ -34,6 +34,8 @@ pub struct World {
     cause: Cause,
     /// The supervisor of the nodes of a Kubernetes cluster.
     pub(crate) supervision: Option<Supervision>,
+    /// The calls of programs that store an object and wait for the response.
+    pub(crate) writes: Vec<u64>,
     now: u64,
 }
 
@@ -52,6 +54,7 @@ impl World {
             tasks: Vec::new(),
             cause: Cause::default(),
             supervision: None,
+            writes: Vec::new(),
             now: 0,
         };
         world.create_data_dirs();
@@ -199,7 +202,13 @@ impl World {
                         (supervision.execute_request)(self, kubelet, &ordered);
                     }
                 }
-                None => messages::arrival(mail).into_iter().for_each(|arrival| self.machine.deliver(arrival)),
+                None => {
+                    let Some(arrival) = messages::arrival(mail) else { continue };
+                    if let Some(supervision) = self.supervision {
+                        (supervision.review)(self, &arrival);
+                    }
+                    self.machine.deliver(arrival);
+                }
             }
         }
         self.forward_member_events();
@@ -269,6 +278,7 @@ impl World {
         }
         self.cluster.run_until(self.now);
         for sending in sendings {
+            self.note_write(&sending.message);
             self.cluster.inject(sending);
         }
     }
@@ -330,6 +340,7 @@ impl World {
             tasks: self.tasks.clone(),
             cause: Cause::default(),
             supervision: self.supervision,
+            writes: Vec::new(),
             now: self.now,
         }
     }

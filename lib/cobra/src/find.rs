@@ -82,6 +82,13 @@ impl<R: Copy> Found<R> {
         Ok(flags)
     }
 
+    /// The first long flag that the command does not have, with its dashes.
+    pub fn unknown_flag(&self) -> Option<&str> {
+        let known = self.unparsed();
+        let names = self.rest.iter().take_while(|word| *word != "--").filter_map(|word| word.split('=').next());
+        names.filter(|name| name.starts_with("--")).find(|name| known.spelled(name).is_none())
+    }
+
     /// The command's flags with their defaults.
     pub fn unparsed(&self) -> Flags {
         let mut flags = Flags::of(self.command.local_flags().chain([&HELP_FLAG]).collect::<Vec<&Flag>>());

@@ -74,12 +74,24 @@ pub struct Flag {
     /// The warning for a deprecated flag, which is not completed. Empty for other flags.
     pub deprecated: &'static str,
     pub versions: Versions,
+    /// Whether the program accepts it without doing what it asks for.
+    pub is_unsupported: bool,
 }
 
 impl Flag {
     pub const fn new(name: &'static str, kind: Kind, default: &'static str, usage: &'static str) -> Self {
         let bare = if matches!(kind, Kind::Bool) { Some("true") } else { None };
-        Self { name, short: None, kind, default, bare, usage, deprecated: "", versions: Versions::ALL }
+        Self {
+            name,
+            short: None,
+            kind,
+            default,
+            bare,
+            usage,
+            deprecated: "",
+            versions: Versions::ALL,
+            is_unsupported: false,
+        }
     }
 
     pub const fn switch(name: &'static str, usage: &'static str) -> Self {
@@ -121,6 +133,16 @@ impl Flag {
 
     pub const fn deprecated(self, deprecated: &'static str) -> Self {
         Self { deprecated, ..self }
+    }
+
+    /// Marks a flag that the program does not carry out.
+    pub const fn unsupported(self) -> Self {
+        Self { is_unsupported: true, ..self }
+    }
+
+    /// Marks a flag that the program need not read, because the result is the same with it.
+    pub const fn inert(self) -> Self {
+        self
     }
 
     /// Sets the first version that has the flag.

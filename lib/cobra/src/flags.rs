@@ -190,6 +190,11 @@ impl Flags {
         deprecated.map(|flag| format!("Flag --{} has been deprecated, {}\n", flag.name, flag.deprecated)).collect()
     }
 
+    /// The names of the given flags that the program does not carry out.
+    pub fn unsupported(&self) -> impl Iterator<Item = &'static str> {
+        self.given.iter().filter(|(flag, _)| flag.is_unsupported).map(|(flag, _)| flag.name)
+    }
+
     /// Whether `--help` or `-h` was given.
     pub fn wants_help(&self) -> bool {
         self.bool(HELP_FLAG.name)

@@ -51,7 +51,8 @@ export class Site {
     const lines = (await this.log.innerText()).split('\n').map((line) => line.trimEnd());
     // Blank lines at the edges come from the layout, not from the command.
     const between = lines.slice(lines.indexOf(`b${mark}`) + 1, lines.indexOf(`e${mark}`));
-    return between.filter((line) => line !== '');
+    const notices = await this.log.getByRole('note').allInnerTexts();
+    return between.filter((line) => line !== '' && !notices.includes(line));
   }
 
   /** The button of a component on the diagram. */

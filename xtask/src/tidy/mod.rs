@@ -8,6 +8,7 @@ use crate::sh;
 
 mod documents;
 mod files;
+mod flags;
 mod floors;
 mod licences;
 mod locks;
@@ -21,7 +22,7 @@ struct Rule {
     check: fn() -> Result<Vec<String>, String>,
 }
 
-const RULES: [Rule; 14] = [
+const RULES: [Rule; 15] = [
     Rule { claim: "a crate uses only crates on lower floors", check: floors::lower_floors_only },
     Rule { claim: "only the modules for the browser use its interfaces", check: floors::browser_only_on_top },
     Rule { claim: "only the storm tests can enable planted bugs", check: floors::planted_bugs_in_storms_only },
@@ -30,6 +31,7 @@ const RULES: [Rule; 14] = [
     Rule { claim: "no macro marks unfinished code", check: words::nothing_left_open },
     Rule { claim: "the simulation uses no clock, no thread and no unordered map", check: words::deterministic },
     Rule { claim: "lib/sim does not mention what it simulates", check: words::generic_kernel },
+    Rule { claim: "every declared flag is read or marked", check: flags::read },
     Rule { claim: "every dependency has its reason in ARCHITECTURE.md", check: documents::dependencies_explained },
     Rule { claim: "files that documents name exist", check: documents::files_exist },
     Rule {

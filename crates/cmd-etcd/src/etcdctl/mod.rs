@@ -111,10 +111,13 @@ static GLOBAL_FLAGS: [Flag; 20] = [
     Flag::switch("hex", "write keys and values as hexadecimal escapes"),
     Flag::new("dial-timeout", Kind::Duration, "2s", "how long logging in may take"),
     Flag::new("command-timeout", Kind::Duration, "5s", "how long a short command may take, once connected"),
-    Flag::new("keepalive-time", Kind::Duration, "2s", "silence after which a connection is probed"),
-    Flag::new("keepalive-timeout", Kind::Duration, "6s", "how long a probe waits before the connection is given up"),
+    Flag::new("keepalive-time", Kind::Duration, "2s", "silence after which a connection is probed").inert(),
+    Flag::new("keepalive-timeout", Kind::Duration, "6s", "how long a probe waits before the connection is given up")
+        .inert(),
     Flag::new("max-request-bytes", Kind::Int, "0", "largest request that the client sends; 0 is 2 MiB").since(3, 6),
-    Flag::new("max-recv-bytes", Kind::Int, "0", "largest answer that the client takes; 0 is no limit").since(3, 6),
+    Flag::new("max-recv-bytes", Kind::Int, "0", "largest answer that the client takes; 0 is no limit")
+        .inert()
+        .since(3, 6),
     Flag::new("insecure-transport", Kind::Bool, "true", "allow connections without encryption"),
     Flag::new("insecure-discovery", Kind::Bool, "true", "take discovered endpoints without encryption too"),
     Flag::switch("insecure-skip-tls-verify", "do not check the server's certificate (for experiments only)"),

@@ -13,7 +13,7 @@ use crate::failure::Failure;
 static FLAGS: [Flag; 3] = [
     Flag::text("container", "container to copy from or to").short('c'),
     Flag::switch("no-preserve", "do not keep owners and modes"),
-    Flag::int("retries", "0", "how often to try again"),
+    Flag::int("retries", "0", "how often to try again").inert(),
 ];
 
 pub static CP: Command =

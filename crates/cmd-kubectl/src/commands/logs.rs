@@ -16,7 +16,7 @@ static FLAGS: [Flag; 16] = [
     Flag::text("container", "container to print the logs of").short('c'),
     Flag::switch("follow", "follow the logs").short('f'),
     Flag::switch("ignore-errors", "continue if the logs of a pod cannot be read"),
-    Flag::switch("insecure-skip-tls-verify-backend", "do not check the node's certificate"),
+    Flag::switch("insecure-skip-tls-verify-backend", "do not check the node's certificate").inert(),
     Flag::int("limit-bytes", "0", "maximum number of bytes to print"),
     Flag::int("max-log-requests", "5", "maximum number of logs to follow at the same time"),
     Flag::new("pod-running-timeout", Kind::Duration, "20s", "how long to wait for a pod that runs"),

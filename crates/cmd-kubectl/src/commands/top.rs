@@ -14,7 +14,7 @@ static COMMON: [Flag; 5] = [
     Flag::text("selector", "label selector").short('l'),
     Flag::text("sort-by", "cpu or memory"),
     Flag::switch("show-capacity", "show what nodes have, not what is allocatable"),
-    Flag::switch("use-protocol-buffers", "ask for protocol buffers").default("true"),
+    Flag::switch("use-protocol-buffers", "ask for protocol buffers").inert().default("true"),
 ];
 static OF_PODS: [Flag; 4] = [
     Flag::switch("all-namespaces", "use all namespaces").short('A'),

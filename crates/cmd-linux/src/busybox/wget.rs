@@ -102,6 +102,7 @@ async fn get(process: &Process, transport: &dyn Transport, options: &Options, ur
         Some(head) => head,
         None => {
             let Found::Addresses(_, addresses) = resolve(&process.fs(), transport, &url.host).await else {
+                program::web::unresolved(process, &url.host);
                 return Err(format!("bad address '{authority}'"));
             };
             let address = addresses.into_iter().next().unwrap_or_default();

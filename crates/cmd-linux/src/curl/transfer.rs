@@ -27,6 +27,9 @@ pub async fn run(process: Process, transport: Rc<dyn Transport>) -> i32 {
     let options = match Options::parse(process.args.get(1..).unwrap_or_default()) {
         Ok(options) => options,
         Err(words) => {
+            if let Some(option) = words.strip_prefix("option ").and_then(|rest| rest.strip_suffix(": is unknown")) {
+                shell::options::unknown(&process, option);
+            }
             let hint = "curl: try 'curl --help' or 'curl --manual' for more information";
             process.eprint(format!("curl: {words}\n{hint}\n"));
             return code::FAILED_INIT;

@@ -142,7 +142,10 @@ async fn carry_out(process: &Process, node: &Services, options: &Options) -> Res
             Ok(table(&["NAME", "LABELS"], names.into_iter().map(|name| vec![name, String::new()]).collect(), is_quiet))
         }
         "version" => Ok("Client:\n  Version:  v2.2.1\n\nServer:\n  Version:  v2.2.1\n".to_owned()),
-        "run" => Err("ctr: only the kubelet starts containers here: use kubectl run, or a static pod\n".to_owned()),
+        "run" => {
+            process.notice("Kubarium's ctr starts no containers: the command fails; use kubectl run, or podman run.");
+            Err("ctr: only the kubelet starts containers here: use kubectl run, or a static pod\n".to_owned())
+        }
         "" => Ok("NAME:\n   ctr - containerd CLI\n\nUSAGE:\n   ctr [global options] command [command options]\n\n\
                   COMMANDS:\n   containers, images, namespaces, tasks, version\n"
             .to_owned()),

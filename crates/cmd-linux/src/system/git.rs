@@ -22,7 +22,8 @@ pub async fn run(process: &Process) -> i32 {
         ["version"] => version(process).await,
         [] if options.has("--version") => version(process).await,
         _ => {
-            process.eprint("git: this machine's git only clones repositories: git clone URL [DIRECTORY]\n");
+            process.eprint("usage: git clone URL [DIRECTORY]\n");
+            process.notice("Kubarium's git only clones repositories, so other commands fail.");
             1
         }
     }

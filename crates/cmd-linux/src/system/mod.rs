@@ -63,3 +63,10 @@ fn hostname(process: &Process) -> String {
 
 #[cfg(test)]
 mod tests;
+
+/// Gives the notice for a package that cannot be installed.
+fn missing_package(process: &Process, name: &str) {
+    process.notice(format!(
+        "Kubarium has no package {name}, even if the distribution has one; the note \"What is simulated\" lists the programs."
+    ));
+}

@@ -307,6 +307,9 @@ fn install(process: &Process, wanted: &[&str], options: &Options) -> i32 {
             None => offered.first(),
         };
         let Some(version) = chosen else {
+            if offered.is_empty() && describe(name).is_empty() {
+                super::missing_package(process, name);
+            }
             process.eprint(match pattern {
                 Some(pattern) if !offered.is_empty() => format!("E: Version '{pattern}' for '{name}' was not found\n"),
                 _ => format!("E: Unable to locate package {name}\n"),
@@ -396,6 +399,7 @@ pub fn apk(process: &Process) -> i32 {
     match command {
         "add" => {
             if let Some(missing) = names.iter().find(|name| known(name).is_none()) {
+                super::missing_package(process, missing);
                 let why = format!("{missing} (no such package):\n    required by: world[{missing}]\n");
                 process.stdout.put(format!("ERROR: unable to select packages:\n  {why}"));
                 return 1;
@@ -523,6 +527,7 @@ fn describe(name: &str) -> &'static str {
 pub async fn gpg(process: &Process) -> i32 {
     let options = read_options!(process, GPG, 2);
     if !options.has("--dearmor") {
+        process.notice("Kubarium's gpg does not sign or encrypt: the command fails.");
         process.eprint("gpg: this machine's gpg only converts the keys of repositories: gpg --dearmor -o FILE\n");
         return 2;
     }

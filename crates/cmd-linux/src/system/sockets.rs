@@ -108,6 +108,7 @@ pub async fn nc(process: &Process, found: &Rc<Environment>) -> i32 {
     let tool = shell::path::file_name(&process.args[0]).to_owned();
     let options = read_options!(process, NC, 1);
     if options.has("-l") {
+        process.notice("Kubarium's nc cannot listen on a node: the command fails; listen in a pod.");
         process
             .eprint(format!("{tool}: this machine's programs can only be asked by HTTP; listen with a pod instead\n"));
         return 1;

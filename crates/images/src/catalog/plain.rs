@@ -26,11 +26,7 @@ fn answer(context: &Context, request: &HttpRequest) -> Outcome {
             let line = format!("{} {} -", context.log_line(&request.method, path(request)), response.status);
             Outcome::Answer(response, Some(line))
         }
-        _ => {
-            let image = &context.spec.image;
-            text(200, format!("{image} runs here without its program, and answers every request with this line.\n"))
-                .into()
-        }
+        _ => crate::stand_in::answer(context, request).into(),
     }
 }
 

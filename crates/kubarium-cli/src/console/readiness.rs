@@ -76,6 +76,7 @@ mod tests {
         lacks(&readiness, Some("1 of 2 nodes are ready"));
         let pod = |phase| PodView {
             workload: String::new(),
+            is_stand_in: false,
             namespace: "kube-system".into(),
             name: "coredns".into(),
             node: "worker1".into(),

@@ -6,6 +6,7 @@ use std::sync::mpsc::Sender;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 const RED: &str = "\x1b[31m";
+const YELLOW: &str = "\x1b[33m";
 const BOLD: &str = "\x1b[1m";
 const PLAIN: &str = "\x1b[0m";
 /// Returns to the start of the line and clears it.
@@ -88,6 +89,10 @@ impl Screen {
         match stream {
             Stream::Out => self.write(text),
             Stream::Err => self.write(&self.painted(RED, text)),
+            Stream::Notice => {
+                let start = if self.state().is_within_line { "\n" } else { "" };
+                self.write(&format!("{start}{}", self.painted(YELLOW, &format!("kubarium: {text}\n"))));
+            }
             Stream::Echo => {
                 for line in text.split_inclusive('\n') {
                     let mut state = self.state();

@@ -241,9 +241,7 @@ impl Kubelet {
         let expand = |words: Vec<String>| words.iter().map(|word| expanded(word, &env)).collect::<Vec<String>>();
         let (command, args) = (expand(string_list(spec, "command")), expand(string_list(spec, "args")));
         let command = Command { image: &made.image, command: &command, args: &args, env: &env };
-        // The ports of an unknown image are those that its pod declares.
-        let is_own = container_api::find(&made.image).is_unknown() && command.command.is_empty();
-        let usual = if is_own { declared_ports(spec) } else { command.ports() };
+        let usual = command.ports();
         let (memory, cpu) = limits(pod, spec);
         let inner = container_api::Spec {
             image: made.image.clone(),
@@ -268,6 +266,7 @@ impl Kubelet {
             terminal: spec["tty"] == true,
             stdin: spec["stdin"] == true,
             started: made.started.0,
+            stand_in: super::stand_in::may_need(spec).then(|| super::stand_in::of(pod, spec).into()),
             env: env.into(),
         };
         // With an invalid configuration, the server ends, and the host reports it.
@@ -531,7 +530,7 @@ fn keep_tokens(old: &Container, new: &mut Container, tokens: &[(String, (String,
 }
 
 /// The ports that a container declares.
-fn declared_ports(spec: &Value) -> Vec<u16> {
+pub(super) fn declared_ports(spec: &Value) -> Vec<u16> {
     let ports = spec["ports"].as_array().into_iter().flatten().filter(|port| port["protocol"] != "UDP");
     ports.filter_map(|port| u16::try_from(port["containerPort"].as_u64()?).ok()).collect()
 }

@@ -26,6 +26,7 @@ mod security;
 mod server;
 mod serving;
 mod setup;
+mod stand_in;
 mod startup;
 mod statics;
 mod status;

@@ -20,7 +20,7 @@ const PASSED: Micros = Micros::secs(10);
 /// The time until the next run of a probe that has ended.
 const NEVER: Micros = Micros::secs(u32::MAX as u64);
 /// The fields of a container with its probes.
-const PROBES: [&str; 3] = ["startupProbe", "livenessProbe", "readinessProbe"];
+pub(super) const PROBES: [&str; 3] = ["startupProbe", "livenessProbe", "readinessProbe"];
 
 impl Kubelet {
     /// Starts the probes of a new container.
@@ -127,7 +127,7 @@ impl Kubelet {
             let why = format!("strconv.Atoi: parsing {name_of_port}: invalid syntax");
             return self.probe_errored(now, uid, name, which, &why, out);
         }
-        if spec[which]["grpc"].is_object() && is_simulated(spec) {
+        if spec[which]["grpc"].is_object() && is_simulated(spec) && !super::stand_in::may_need(spec) {
             let found = grpc_result(spec, &spec[which], &self.address_of(uid), age);
             return self.record_result(now, uid, name, which, found, out);
         }
@@ -166,6 +166,14 @@ impl Kubelet {
         let ip = self.address_of(uid);
         let Some(worker) = self.workers.get(uid) else { return };
         let Some(spec) = worker.container(name) else { return };
+        // The tools of a program that Kubarium does not have are missing too, so they cannot fail.
+        let is_missing = ending.as_ref().map_or_else(|why| why.contains(": exec: "), |code| *code == 127);
+        if is_missing
+            && spec[which]["exec"].is_object()
+            && container_api::find(spec["image"].as_str().unwrap_or_default()).is_unknown()
+        {
+            return self.record_result(now, uid, name, which, Ok(()), out);
+        }
         if let (true, Err(why)) = (spec[which]["exec"].is_object(), ending) {
             let why = why.strip_prefix("error executing command in container: ").unwrap_or(why);
             let why = format!("rpc error: code = Unknown desc = {why}");
@@ -288,7 +296,8 @@ pub(super) fn user_agent() -> String {
 /// Whether the simulation knows on which ports a container listens.
 fn is_simulated(spec: &Value) -> bool {
     let image = spec["image"].as_str().unwrap_or_default();
-    container_api::find(image).is_server() || runs_tool(spec)
+    let known = container_api::find(image);
+    known.is_server() || known.is_unknown() || runs_tool(spec)
 }
 
 /// Whether a container runs a shell or another tool of its image, not a server.
@@ -388,13 +397,13 @@ mod tests {
     }
 
     #[test]
-    fn port_probe_is_only_sent_to_images_with_a_known_server() {
+    fn port_probe_is_sent_to_servers_and_stand_ins() {
         let asks = |image: &str| {
             let (spec, probe) = (json!({ "image": image }), json!({ "httpGet": { "port": 80 } }));
             matches!(handler(&spec, &probe), Handler::Port(80, _))
         };
         assert!(asks("nginx:1.29"));
         assert!(asks("busybox"), "its shell listens on no port");
-        assert!(!asks("registry.example/ledger:7"), "what is in there nobody knows");
+        assert!(asks("registry.example/ledger:7"), "its stand-in listens on the declared ports");
     }
 }

@@ -27,12 +27,18 @@ pub(super) fn setting<'a>(pod: &'a Object, spec: &'a Value, name: &str) -> &'a V
     if own.is_null() { &pod["spec"]["securityContext"][name] } else { own }
 }
 
+/// The user and group that an image specifies. An unknown image is assumed to fit its pod's `runAsNonRoot`.
+fn user_of_image(pod: &Object, spec: &Value) -> (u32, u32) {
+    let image = container_api::find(spec["image"].as_str().unwrap_or_default());
+    if image.is_unknown() && *setting(pod, spec, "runAsNonRoot") == true { (65_532, 65_532) } else { image.user }
+}
+
 /// The identity of a container's processes.
 pub(super) fn user(pod: &Object, spec: &Value) -> User {
     let number = |value: &Value| value.as_u64().and_then(|number| u32::try_from(number).ok());
     let context = &pod["spec"]["securityContext"];
     let listed = context["supplementalGroups"].as_array().into_iter().flatten();
-    let own_user = container_api::find(spec["image"].as_str().unwrap_or_default()).user;
+    let own_user = user_of_image(pod, spec);
     let uid = number(setting(pod, spec, "runAsUser"));
     let gid = number(setting(pod, spec, "runAsGroup"));
     let gid = gid.unwrap_or(if uid.is_none() { own_user.1 } else { 0 });
@@ -52,7 +58,7 @@ pub(super) fn user(pod: &Object, spec: &Value) -> User {
 
 /// Whether a container runs as another user than its image specifies, or with a read-only root file system.
 pub(super) fn is_confined(pod: &Object, spec: &Value) -> bool {
-    let own = container_api::find(spec["image"].as_str().unwrap_or_default()).user.0;
+    let own = user_of_image(pod, spec).0;
     user(pod, spec).uid != own || spec["securityContext"]["readOnlyRootFilesystem"] == true
 }
 
@@ -66,7 +72,7 @@ pub(super) fn error(pod: &Object, spec: &Value) -> Option<String> {
     match setting(pod, spec, "runAsUser").as_u64() {
         Some(0) => Some(format!("container's runAsUser breaks non-root policy {place}")),
         Some(_) => None,
-        None if container_api::find(spec["image"].as_str()?).user.0 != 0 => None,
+        None if user_of_image(pod, spec).0 != 0 => None,
         None => Some(format!("container has runAsNonRoot and image will run as root {place}")),
     }
 }

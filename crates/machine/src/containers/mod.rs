@@ -258,6 +258,7 @@ impl Container {
         neighbours: &[Files],
         (setup, code, net): (&Setup, Code, &crate::net::Net),
     ) -> Self {
+        os.set_notices(net.notices());
         let files = os.files();
         files::provision(&files, &spec);
         let (mut filled, mut own) = (Vec::new(), Vec::new());
@@ -316,8 +317,13 @@ impl Container {
     /// Starts the first process.
     fn start_first(&mut self) -> Vec<Event> {
         let args = self.spec.args.clone();
-        // The program of an unknown image cannot be simulated, so its container stays idle.
-        self.spec.rests |= container_api::find(&self.spec.image).is_unknown() && !self.has_program(args.first());
+        if !self.spec.rests && container_api::find(&self.spec.image).is_unknown() && !self.has_program(args.first()) {
+            // Only the containers of pods have a description of their stand-in.
+            self.spec.rests = self.spec.stand_in.is_none() || !self.install_stand_in();
+            if !self.spec.rests {
+                return self.start(FIRST, self.spec.args.clone(), self.spec.terminal, self.spec.stdin);
+            }
+        }
         if self.spec.rests {
             // A server ends normally after SIGTERM.
             let is_server = !matches!(args.first().map_or("", |word| container_api::base_name(word)), "sleep" | "tail");
@@ -329,6 +335,14 @@ impl Container {
             return Vec::new();
         }
         self.start(FIRST, args, self.spec.terminal, self.spec.stdin)
+    }
+
+    /// Makes the stand-in the program of the first process; `false` if there is no room for its file.
+    fn install_stand_in(&mut self) -> bool {
+        // This folder is writable even if the root file system is not.
+        let path = format!("/dev/shm/{}", images::STAND_IN);
+        self.spec.args.insert(0, path.clone());
+        self.os.files().write_executable(&path, &Os::executable_image(images::STAND_IN)).is_ok()
     }
 
     fn has_program(&self, name: Option<&String>) -> bool {

@@ -350,6 +350,7 @@ impl Shell {
     }
 
     fn not_started(&self, name: &str, error: SpawnError, io: &Io) -> i32 {
+        crate::os::loader::explain(self.kernel(), self.process.command_id(), name, &error);
         let is_known = self.dialect() == Dialect::Bash || error != SpawnError::NotFound;
         self.complain(io, &if is_known { format!("{name}: {error}") } else { format!("{name}: not found") });
         error.code()

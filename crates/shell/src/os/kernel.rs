@@ -53,6 +53,7 @@ pub(crate) struct Kernel {
     /// Whether its tools are those of BusyBox.
     pub is_busybox: Cell<bool>,
     pub usage: Usage,
+    pub notices: RefCell<crate::Notices>,
 }
 
 impl Kernel {
@@ -79,6 +80,7 @@ impl Kernel {
             mirror: RefCell::default(),
             is_busybox: Cell::new(false),
             usage: Usage::default(),
+            notices: RefCell::default(),
         }
     }
 

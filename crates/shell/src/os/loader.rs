@@ -76,6 +76,25 @@ pub(crate) fn find(
     load(kernel, &file, MOST_INTERPRETERS)
 }
 
+/// Gives a notice if a program may be missing only because Kubarium does not have it. If Kubarium has it, a real machine or
+/// image lacks it too.
+pub(crate) fn explain(kernel: &Kernel, command: u64, name: &str, error: &SpawnError) {
+    let is_installed = || name.rsplit_once('/').is_some_and(|(folder, _)| folder.ends_with("bin"));
+    let is_missing = match error {
+        SpawnError::NotFound | SpawnError::ExecFormat => true,
+        SpawnError::NoSuchFile => is_installed(),
+        _ => false,
+    };
+    let name = path::file_name(name);
+    if is_missing && name.starts_with(char::is_alphabetic) && !kernel.programs.borrow().contains_key(name) {
+        let text = format!(
+            "Kubarium has no program {name} here, even if a real machine or image has one; the note \"What is simulated\" \
+             lists the programs."
+        );
+        kernel.notices.borrow().give(command, text);
+    }
+}
+
 /// Loads a program or script. The interpreter of a script can be a script, too, up to this number of `levels`.
 fn load(kernel: &Kernel, file: &str, levels: u32) -> Result<Rc<dyn Program>, SpawnError> {
     let data = kernel.files.borrow().read(file).map_err(|_| SpawnError::NoSuchFile)?;

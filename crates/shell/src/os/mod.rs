@@ -216,6 +216,16 @@ impl Os {
         self.0.kernel.mirror.replace(Some((folder, refresh)));
     }
 
+    /// Sets where the notices of its programs go. A fork does not inherit this.
+    pub fn set_notices(&self, notices: crate::Notices) {
+        self.0.kernel.notices.replace(notices);
+    }
+
+    /// Gives a notice that no process causes.
+    pub fn notice(&self, text: String) {
+        self.0.kernel.notices.borrow().give(0, text);
+    }
+
     /// Makes the tools behave like those of BusyBox.
     pub fn set_busybox(&self) {
         self.0.kernel.is_busybox.set(true);
@@ -264,7 +274,9 @@ impl Os {
     /// There is no such program, or the process table is full.
     pub fn start(&self, args: Vec<String>, session: &Session, stdio: Stdio, command: u64) -> Result<Child, SpawnError> {
         let (env, cwd) = (session.env(), session.cwd().to_owned());
-        let program = loader::find(self.kernel(), &self.files_of_login(), &args, &env, &cwd)?;
+        let program = loader::find(self.kernel(), &self.files_of_login(), &args, &env, &cwd).inspect_err(|error| {
+            loader::explain(self.kernel(), command, args.first().map_or("", String::as_str), error)
+        })?;
         process::start(self.kernel(), program, Spec { args, env, cwd, stdio, group: None, command, parent: 1 })
     }
 

@@ -347,6 +347,12 @@ impl Process {
         self.stderr.put(text);
     }
 
+    /// Tells the learner, once, where the simulation differs from a real machine. Write one sentence: what is not
+    /// simulated, what happens instead, and what to use.
+    pub fn notice(&self, text: impl Into<String>) {
+        self.kernel.notices.borrow().give(self.command_id(), text.into());
+    }
+
     /// Starts a program from the `PATH` (or by its path), in the working directory of this process.
     ///
     /// # Errors

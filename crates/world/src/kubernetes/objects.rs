@@ -36,9 +36,19 @@ pub(super) fn pod_with_ports(stored: &[u8]) -> Option<(PodView, Vec<u64>)> {
         ready: (count(summary.ready), count(summary.total)),
         status: summary.reason,
         workload: workload(&pod),
+        is_stand_in: stand_ins(&pod).next().is_some(),
     };
     let ports = pod.list("/spec/containers").iter().filter_map(|container| container["ports"].as_array()).flatten();
     Some((view, ports.filter_map(|port| port["containerPort"].as_u64()).collect()))
+}
+
+/// The images of a pod whose programs Kubarium does not have.
+fn stand_ins(pod: &Object) -> impl Iterator<Item = &str> {
+    pod.list("/spec/containers").iter().filter_map(|container| {
+        let (image, program) = (text(container, "/image"), text(container, "/command/0"));
+        let known = container_api::find(image);
+        (known.is_unknown() && !known.has(program)).then_some(image)
+    })
 }
 
 /// The workload that owns a pod. A Deployment's pods belong to one of its ReplicaSets, whose name ends with the hash of
@@ -116,6 +126,9 @@ pub(super) fn details(cluster: &Cluster, part: &str) -> Option<Details> {
             facts.insert(1, fact("Why it is not ready", why));
         }
     }
+    let stand_in = |image| format!("Kubarium does not have the program of {image}, unless you have built it here.");
+    let notices = stand_ins(&object).map(stand_in).chain(ledger::of_object(&object));
+    facts.extend(notices.map(|notice| fact("Not simulated", notice)));
     Some(Details { component: part.to_owned(), facts, ..Details::default() })
 }
 

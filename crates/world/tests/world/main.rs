@@ -12,6 +12,7 @@ mod inside;
 mod kubernetes;
 mod lab;
 mod nodes;
+mod notices;
 mod programs;
 mod remote_machine;
 mod rewind;

@@ -14,7 +14,7 @@ use crate::generate::{DryRun, FILES, applied};
 use crate::manifest;
 
 static FLAGS: [Flag; 8] = [
-    Flag::int("concurrency", "1", "how many objects are asked for at once"),
+    Flag::int("concurrency", "1", "how many objects are asked for at once").inert(),
     Flag::text("field-manager", "name of the manager that would own the fields").default("kubectl-client-side-apply"),
     Flag::switch("force-conflicts", "with --server-side: take fields over from others"),
     Flag::switch("prune", "show what --prune would delete, too"),

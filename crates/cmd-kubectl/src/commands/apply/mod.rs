@@ -34,7 +34,7 @@ static FLAGS: [Flag; 16] = [
     Flag::switch("server-side", "let the server merge"),
     Flag::text("subresource", "part of the object to apply to"),
     Flag::new("timeout", Kind::Duration, "0s", "with --force or --prune: how long to wait"),
-    Flag::switch("openapi-patch", "merge by the server's own schema").default("true"),
+    Flag::switch("openapi-patch", "merge by the server's own schema").inert().default("true"),
     Flag::text("validate", "strict, warn or ignore: how to handle unknown fields").default("strict").bare("strict"),
     Flag::switch("wait", "wait until deleted objects are gone"),
 ];

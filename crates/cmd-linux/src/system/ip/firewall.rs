@@ -36,6 +36,10 @@ pub fn masquerades(process: &Process, source: u32) -> bool {
 
 /// Adds or removes a rule in the table `nat`.
 fn change(process: &Process, table: &str) -> i32 {
+    process.notice(
+        "Kubarium has no firewall on nodes: of your own rules, only masquerading between network namespaces has an effect; \
+         use a NetworkPolicy.",
+    );
     let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
     let names = ["-A", "--append", "-I", "--insert", "-D", "--delete", "-C", "--check", "-F", "--flush"];
     let Some(at) = words.iter().position(|word| names.contains(word)) else {

@@ -3,7 +3,7 @@
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use json::Value;
 use protocol::{
-    CommandState, CommandView, Ended, FromWorld, Input, Inside, Logged, Session, Stream, TerminalId, ToWorld,
+    CommandState, CommandView, Ended, FromWorld, Input, Inside, Logged, Session, TerminalId, ToWorld,
 };
 use sim::Drift;
 use world::{Driver, Kubernetes};
@@ -86,7 +86,7 @@ impl Page {
                     self.session.now = self.session.now.max(frame.now);
                     frame.commands.iter().for_each(|command| self.end(command));
                     for chunk in frame.console {
-                        if chunk.stream != Stream::Echo {
+                        if chunk.stream.is_output() {
                             self.printed[chunk.terminal.0 as usize].push_str(&chunk.text);
                         }
                     }

@@ -1,0 +1,42 @@
+//! The marks for annotations, and for the custom kinds of products whose controllers are not simulated.
+
+use json::Value;
+
+use crate::marks::{Gap, Marks, gap, marks};
+
+/// The annotations that something acts on, by their prefix. Other annotations are notes, as on a real cluster.
+pub static ANNOTATIONS: &[Marks] = &[
+    marks("nginx.ingress.kubernetes.io", "rewrite-target use-regex ssl-redirect"),
+    marks("metallb.io", "address-pool loadBalancerIPs ip-allocated-from-pool"),
+    marks("metallb.universe.tf", "address-pool loadBalancerIPs"),
+    marks("cert-manager.io", ""),
+    marks("service.kubernetes.io", ""),
+    marks("sidecar.istio.io", ""),
+    marks("stand-in.kubarium", "ports startup-seconds memory exit-code run-seconds responses needs"),
+];
+
+const NO_CONTROLLER: &str = "the object is stored, but no controller acts on it";
+
+/// The API groups of products that do not run here, although you can install their definitions.
+pub static GROUPS: &[Gap] = &[
+    gap("cert-manager.io acme.cert-manager.io", "no certificate is issued; create the Secret with openssl"),
+    gap("crd.projectcalico.org projectcalico.org cilium.io", "it has no effect on traffic; use a NetworkPolicy"),
+    gap(
+        "argoproj.io autoscaling.k8s.io monitoring.coreos.com snapshot.storage.k8s.io keda.sh kyverno.io",
+        NO_CONTROLLER,
+    ),
+    gap("networking.istio.io security.istio.io templates.gatekeeper.sh constraints.gatekeeper.sh", NO_CONTROLLER),
+];
+
+pub(crate) fn of_metadata(metadata: &Value) -> impl Iterator<Item = String> {
+    metadata["annotations"].as_object().into_iter().flatten().filter_map(|(key, value)| {
+        let (prefix, name) = key.split_once('/')?;
+        let marks = ANNOTATIONS.iter().find(|marks| marks.subject == prefix)?;
+        marks.notice(name, value, &|| format!("the annotation {key}"))
+    })
+}
+
+pub(crate) fn of_custom_kind(group: &str, kind: &str) -> Option<String> {
+    let gap = GROUPS.iter().find(|gap| gap.names.split(' ').any(|name| name == group))?;
+    Some(format!("Kubarium does not simulate the kind {kind} of {group}: {}.", gap.instead))
+}

@@ -1,0 +1,123 @@
+//! The fields of the kinds that extend the API or control access to it.
+
+use crate::marks::{Marks, gap, marks};
+
+pub(super) static TYPES: &[Marks] = &[
+    marks("Binding", "target"),
+    marks("ComponentStatus", "").inert("conditions"),
+    marks(
+        "Event",
+        "action count eventTime firstTimestamp involvedObject lastTimestamp message reason related \
+         reportingComponent reportingInstance series source type",
+    ),
+    marks("EventSeries", "count lastObservedTime"),
+    marks("EventSource", "component host"),
+    marks("MutatingAdmissionPolicy", "spec"),
+    marks(
+        "MutatingAdmissionPolicySpec",
+        "failurePolicy matchConditions matchConstraints mutations paramKind reinvocationPolicy variables",
+    ),
+    marks("MatchCondition", "expression name"),
+    marks("MatchResources", "excludeResourceRules matchPolicy namespaceSelector objectSelector resourceRules"),
+    marks("NamedRuleWithOperations", "apiGroups apiVersions operations resourceNames resources scope"),
+    marks("Mutation", "applyConfiguration jsonPatch patchType"),
+    marks("ApplyConfiguration", "expression"),
+    marks("JSONPatch", "expression"),
+    marks("Variable", "expression name"),
+    marks("MutatingAdmissionPolicyBinding", "spec"),
+    marks("MutatingAdmissionPolicyBindingSpec", "matchResources paramRef policyName"),
+    marks("ParamRef", "name namespace parameterNotFoundAction selector"),
+    marks("MutatingWebhookConfiguration", "webhooks"),
+    marks(
+        "MutatingWebhook",
+        "clientConfig failurePolicy matchConditions matchPolicy name namespaceSelector objectSelector \
+         reinvocationPolicy rules sideEffects timeoutSeconds",
+    )
+    .inert("admissionReviewVersions"),
+    marks("admissionregistration.WebhookClientConfig", "caBundle service url"),
+    marks("admissionregistration.ServiceReference", "name namespace path port"),
+    marks("RuleWithOperations", "apiGroups apiVersions operations resources scope"),
+    marks("ValidatingAdmissionPolicy", "spec"),
+    marks(
+        "ValidatingAdmissionPolicySpec",
+        "failurePolicy matchConditions matchConstraints paramKind validations variables",
+    )
+    .gaps(&[gap("auditAnnotations", "the audit log does not get them")]),
+    marks("Validation", "expression message messageExpression reason"),
+    marks("ValidatingAdmissionPolicyBinding", "spec"),
+    marks("ValidatingAdmissionPolicyBindingSpec", "matchResources paramRef policyName validationActions"),
+    marks("ValidatingWebhookConfiguration", "webhooks"),
+    marks(
+        "ValidatingWebhook",
+        "clientConfig failurePolicy matchConditions matchPolicy name namespaceSelector objectSelector rules \
+         sideEffects timeoutSeconds",
+    )
+    .inert("admissionReviewVersions"),
+    marks("CustomResourceDefinition", "spec"),
+    marks("CustomResourceDefinitionSpec", "conversion group names scope versions").inert("preserveUnknownFields"),
+    marks("CustomResourceConversion", "strategy webhook"),
+    marks("WebhookConversion", "clientConfig conversionReviewVersions"),
+    marks("apiextensions.WebhookClientConfig", "caBundle service url"),
+    marks("apiextensions.ServiceReference", "name namespace path port"),
+    marks("CustomResourceDefinitionNames", "categories listKind plural shortNames singular"),
+    marks(
+        "CustomResourceDefinitionVersion",
+        "additionalPrinterColumns deprecated deprecationWarning name schema selectableFields served storage \
+         subresources",
+    ),
+    marks("CustomResourceColumnDefinition", "description format jsonPath name priority type"),
+    marks("CustomResourceValidation", "openAPIV3Schema"),
+    marks(
+        "JSONSchemaProps",
+        "additionalProperties allOf anyOf default definitions dependencies description enum example \
+         exclusiveMaximum exclusiveMinimum format id items maxItems maxLength maxProperties maximum minItems \
+         minLength minProperties minimum multipleOf not nullable oneOf pattern properties required title type \
+         x-kubernetes-embedded-resource x-kubernetes-int-or-string x-kubernetes-list-map-keys \
+         x-kubernetes-list-type x-kubernetes-map-type x-kubernetes-preserve-unknown-fields \
+         x-kubernetes-validations",
+    )
+    .inert("$ref $schema additionalItems externalDocs patternProperties uniqueItems"),
+    marks("ValidationRule", "fieldPath message messageExpression optionalOldSelf reason rule"),
+    marks("SelectableField", "jsonPath"),
+    marks("CustomResourceSubresources", "scale"),
+    marks("CustomResourceSubresourceScale", "labelSelectorPath specReplicasPath statusReplicasPath"),
+    marks("APIService", "spec"),
+    marks("APIServiceSpec", "caBundle group groupPriorityMinimum service version versionPriority")
+        .inert("insecureSkipTLSVerify"),
+    marks("apiregistration.ServiceReference", "name namespace port"),
+    marks("TokenReview", "spec"),
+    marks("TokenReviewSpec", "audiences token"),
+    marks("LocalSubjectAccessReview", "spec"),
+    marks("SubjectAccessReviewSpec", "extra groups nonResourceAttributes resourceAttributes uid user"),
+    marks("NonResourceAttributes", "path verb"),
+    marks("ResourceAttributes", "group name namespace resource subresource verb version")
+        .gaps(&[gap("fieldSelector labelSelector", "the answer is the one for all objects")]),
+    marks("SelfSubjectAccessReview", "spec"),
+    marks("SelfSubjectAccessReviewSpec", "nonResourceAttributes resourceAttributes"),
+    marks("SelfSubjectRulesReview", "spec"),
+    marks("SelfSubjectRulesReviewSpec", "namespace"),
+    marks("SubjectAccessReview", "spec"),
+    marks("CertificateSigningRequest", "spec"),
+    marks("CertificateSigningRequestSpec", "expirationSeconds extra groups request signerName uid usages username"),
+    marks("ClusterTrustBundle", "").gaps(&[gap("spec", "pods cannot mount it; use a ConfigMap")]),
+    marks("Lease", "spec"),
+    marks("LeaseSpec", "acquireTime holderIdentity leaseDurationSeconds leaseTransitions renewTime")
+        .gaps(&[gap("strategy preferredHolder", "candidates elect their leader themselves")]),
+    marks(
+        "events.Event",
+        "action deprecatedCount deprecatedFirstTimestamp deprecatedLastTimestamp deprecatedSource eventTime \
+         note reason regarding related reportingController reportingInstance series type",
+    ),
+    marks("events.EventSeries", "count lastObservedTime"),
+    marks("FlowSchema", "").gaps(&[gap("spec", "the API server never queues or rejects a request for its priority")]),
+    marks("PriorityLevelConfiguration", "")
+        .gaps(&[gap("spec", "the API server never queues or rejects a request for its priority")]),
+    marks("ClusterRoleBinding", "roleRef subjects"),
+    marks("RoleRef", "apiGroup name"),
+    marks("rbac.Subject", "apiGroup name namespace"),
+    marks("ClusterRole", "aggregationRule rules"),
+    marks("AggregationRule", "clusterRoleSelectors"),
+    marks("PolicyRule", "apiGroups nonResourceURLs resourceNames resources verbs"),
+    marks("RoleBinding", "roleRef subjects"),
+    marks("Role", "rules"),
+];

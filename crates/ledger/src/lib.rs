@@ -1,0 +1,18 @@
+//! What is simulated: a mark for each field of the API, each flag and setting of a component, and each annotation of an
+//! add-on. The functions here turn the marks into notices, the sentences that tell a learner about a gap.
+//!
+//! A name without a mark gives a notice too, so a new field or flag cannot be ignored in silence.
+
+#![forbid(unsafe_code)]
+
+mod annotations;
+mod fields;
+mod marks;
+mod objects;
+mod settings;
+
+pub use annotations::{ANNOTATIONS, GROUPS};
+pub use fields::fields;
+pub use marks::{Gap, Mark, Marks, When};
+pub use objects::{of_manifest, of_object};
+pub use settings::{FLAGS, SETTINGS, of_command_line, of_settings};

@@ -1,0 +1,129 @@
+//! Notices reach the learner once, and the note "What is simulated" agrees with the ledger.
+
+use ledger::{Mark, Marks, When};
+use protocol::{Input, Nodes, Stream, TerminalId};
+use world::World;
+
+const NOTE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content/notes/55-what-is-simulated.md");
+/// The first heading of the generated part.
+const GENERATED: &str = "## Programs\n";
+
+fn cluster() -> World {
+    World::at_work(1, Nodes::default(), &machine::maker(), world::Kubernetes::kubeadm()).expect("a cluster")
+}
+
+/// Types a line, and returns its output and the notices of the next seconds.
+fn typed(world: &mut World, line: &str) -> (String, Vec<String>) {
+    world.apply(&Input::Submit { terminal: TerminalId(0), text: line.to_owned() });
+    world.run_until(world.now() + 8_000_000);
+    let chunks = world.take_console(usize::MAX);
+    let output = chunks.iter().filter(|chunk| chunk.stream.is_output()).map(|chunk| chunk.text.as_str()).collect();
+    (output, chunks.into_iter().filter(|chunk| chunk.stream == Stream::Notice).map(|chunk| chunk.text).collect())
+}
+
+#[test]
+fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
+    let mut world = cluster();
+    for (line, subject) in [
+        ("trivy version", "no program trivy"),
+        ("ssh worker1 falco", "no program falco"),
+        ("du --apparent-size /tmp", "the option --apparent-size of du"),
+        ("apt-get install -y docker.io", "no package docker.io"),
+        ("curl -s https://falco.org/", "no copy of falco.org"),
+        (r#"kubectl patch deploy web -p '{"spec":{"template":{"spec":{"hostIPC":true}}}}'"#, "the field hostIPC"),
+        ("kubectl annotate deploy web cert-manager.io/issuer=own", "the annotation cert-manager.io/issuer"),
+        ("kubectl run shop --image=example.org/shop:1", "the image example.org/shop:1"),
+        ("echo 'cpuManagerPolicy: static' >> /var/lib/kubelet/config.yaml", "the setting cpuManagerPolicy"),
+        ("sed -i 's/- --leader-elect=true/- --leader-elect-retry-period=1s/' /etc/kubernetes/manifests/kube-scheduler.yaml", "--leader-elect-retry-period"),
+    ] {
+        let line = format!("{{ {line}; }} > /dev/null 2>&1");
+        let (output, notices) = typed(&mut world, &line);
+        assert!(output.is_empty() && matches!(&notices[..], [one] if one.contains(subject)), "{line}: {output} {notices:?}");
+        assert_eq!(typed(&mut world, &line).1, [""; 0], "{line}");
+    }
+}
+
+#[test]
+fn what_is_simulated_gives_no_notice() {
+    let mut world = cluster();
+    for line in [
+        "kubectl create deploy shop --image=nginx:1.29 && kubectl expose deploy shop --port=80",
+        "kubectl get deploy,ds,cm -n kube-system -o yaml | kubectl replace -f -",
+        "for file in /etc/kubernetes/manifests/*.yaml /var/lib/kubelet/config.yaml; do echo '#' >> $file; done",
+        // The real image lacks it too.
+        "kubectl exec deploy/shop -- ping web",
+    ] {
+        assert_eq!(typed(&mut world, line).1, [""; 0], "{line}");
+    }
+}
+
+fn codes<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
+    let mut names: Vec<_> = names.into_iter().map(|name| format!("`{name}`")).collect();
+    names.sort();
+    names.dedup();
+    if names.is_empty() { "none".to_owned() } else { names.join(", ") }
+}
+
+/// The gaps of a subject as the items of a list.
+fn gaps(marks: &Marks, subject: &str) -> String {
+    let item = |gap: &ledger::Gap| {
+        let when = match gap.when {
+            When::Set => String::new(),
+            When::Only(values) => format!(" with {}", codes(values.split(' '))),
+            When::Unless(values) => format!(" except with {}", codes(values.split(' '))),
+        };
+        format!("- {subject}{}{when}: {}.\n", codes(gap.names.split_whitespace()), gap.instead)
+    };
+    marks.gaps.iter().map(item).collect()
+}
+
+/// The section for the flags of a program, or the settings in a file.
+fn section(marks: &Marks) -> String {
+    let known: Option<Vec<_>> = kube_runtime::flags::names(marks.subject).map(Iterator::collect);
+    let inert = marks.inert.split_whitespace().filter(|name| known.as_ref().is_none_or(|known| known.contains(name)));
+    let (simulated, inert) = (codes(marks.simulated.split_whitespace()), codes(inert));
+    let is_unmarked = |name: &&str| matches!(marks.of(name), Mark::Unmarked);
+    let others = known.map_or("all others".to_owned(), |known| codes(known.into_iter().filter(is_unmarked)));
+    let lists = format!("- Simulated: {simulated}.\n- Without a visible effect: {inert}.\n{}", gaps(marks, ""));
+    format!("\n### {}\n\n{lists}- Not simulated: {others}.\n", marks.subject)
+}
+
+fn generated() -> String {
+    let (installed, _) = typed(&mut cluster(), "ls -1 /usr/bin /usr/sbin /usr/local/bin");
+    let installed = installed.lines().filter(|name| !name.is_empty() && !name.ends_with(':'));
+    let listings = machine::Code::LINKED.packages.iter().flat_map(|package| package.listings);
+    let downloaded = listings.filter(|listing| listing.directory.is_none()).flat_map(|listing| listing.names).copied();
+    let images = container_api::images().map(|image| image.name);
+    let fields: String = ledger::fields().map(|marks| gaps(marks, &format!("{}: ", marks.subject.rsplit('.').next().unwrap_or_default()))).collect();
+    let inert = ledger::fields().flat_map(|marks| marks.inert.split_whitespace());
+    let [flags, settings] = [ledger::FLAGS, ledger::SETTINGS].map(|all| all.iter().map(section).collect::<String>());
+    let annotation = |marks: &Marks| format!("- `{}/`: {}\n", marks.subject, codes(marks.simulated.split_whitespace()));
+    let group = |gap: &ledger::Gap| format!("- {}: {}.\n", codes(gap.names.split(' ')), gap.instead);
+    format!(
+        "{GENERATED}\nNodes have these programs, with their common options: {}.\n\nYou can download these: {}.\n\n\
+         ## Images\n\nKubarium knows these images by the end of their names: {}.\n\nNone contains the real program. Their \
+         servers start, listen and answer common requests, and some, such as `mongo` and `rabbitmq`, only accept connections.\n\n\
+         ## Fields\n\nThe API server stores every field. These are not simulated:\n\n{fields}\n\
+         These have no effect that you could see on a real cluster of this kind either: {}.\n\n\
+         ## Flags of components\n{flags}\n## Settings\n{settings}\n\
+         ## Annotations\n\nUnder these prefixes, only the listed annotations have an effect:\n\n{}\n\
+         ## Custom kinds\n\nYou can store objects of these groups, but their controllers do not run:\n\n{}",
+        codes(installed),
+        codes(downloaded),
+        codes(images),
+        codes(inert),
+        ledger::ANNOTATIONS.iter().map(annotation).collect::<String>(),
+        ledger::GROUPS.iter().map(group).collect::<String>(),
+    )
+}
+
+#[test]
+fn the_note_lists_what_is_simulated() {
+    let note = std::fs::read_to_string(NOTE).expect("the note exists");
+    let (written, _) = note.split_once(GENERATED).expect("it has the generated part");
+    let current = format!("{written}{}", generated());
+    if std::env::var_os("KUBARIUM_REWRITE").is_some() {
+        return std::fs::write(NOTE, current).expect("the note can be written");
+    }
+    assert!(note == current, "{NOTE} is out of date: run this test with KUBARIUM_REWRITE=1");
+}
