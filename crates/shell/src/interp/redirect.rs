@@ -248,7 +248,7 @@ pub(crate) fn open_reader(process: &Process, name: &str) -> Result<Reader, FsErr
     if files.is_dir(&path) {
         return Err(FsError::IsADirectory);
     }
-    Ok(Reader::of(Source::File { files: process.kernel.files.clone(), path, id, at: Cell::new(0) }))
+    Ok(Reader::of(Source::File { kernel: process.kernel.clone(), path, id, at: Cell::new(0) }))
 }
 
 /// Opens a file or device for writing, relative to the process' directory.

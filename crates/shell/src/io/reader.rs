@@ -3,8 +3,7 @@
 use super::pipe::PipeReader;
 use super::{IoError, Stream, Tty};
 use crate::os::kernel::Kernel;
-use crate::vfs::Vfs;
-use std::cell::{Cell, RefCell};
+use std::cell::Cell;
 use std::rc::Rc;
 
 /// The default maximum size of one read.
@@ -12,6 +11,8 @@ const CHUNK: usize = 65_536;
 /// The cost of a read from an endless device in virtual microseconds. It makes copying take time, so you can interrupt
 /// it.
 const DEVICE_COST: u64 = 20;
+/// Reading a file takes this many microseconds for each chunk, so you can interrupt a program whose input keeps growing.
+const FILE_COST: u64 = 200;
 
 /// An input stream. Clones share one position, like duplicated file descriptors.
 #[derive(Clone)]
@@ -22,7 +23,7 @@ pub(crate) enum Source {
     Zero(Rc<Kernel>),
     Random(Rc<Kernel>),
     Bytes { data: Rc<Vec<u8>>, at: Cell<usize> },
-    File { files: Rc<RefCell<Vfs>>, path: String, id: u64, at: Cell<u64> },
+    File { kernel: Rc<Kernel>, path: String, id: u64, at: Cell<u64> },
     Pipe(PipeReader),
     Tty(Tty),
 }
@@ -45,6 +46,13 @@ impl Reader {
     /// Whether the stream is a terminal.
     pub fn is_terminal(&self) -> bool {
         self.tty().is_some()
+    }
+
+    /// Whether it is the file to which `output` writes, and has something left to read.
+    pub(crate) fn is_output(&self, output: &super::Writer) -> bool {
+        let (Source::File { kernel, path, id, at }, Some(written)) = (&*self.0, output.file()) else { return false };
+        let length = kernel.files.borrow().content_of(path, *id).map_or(0, |data| data.len() as u64);
+        written.id == *id && written.path == *path && at.get() < length
     }
 
     pub(super) fn tty(&self) -> Option<&Tty> {
@@ -138,12 +146,17 @@ impl Reader {
                 at.set(at.get() + part.len());
                 Ok(part.to_vec())
             }
-            Source::File { files, path, id, at } => {
-                let Some(data) = files.borrow().content_of(path, *id) else { return Ok(Vec::new()) };
+            Source::File { kernel, path, id, at } => {
+                let Some(data) = kernel.files.borrow().content_of(path, *id) else { return Ok(Vec::new()) };
                 let start = usize::try_from(at.get()).unwrap_or(usize::MAX).min(data.len());
-                let part = cut(&data[start..], max, stop);
+                let part = cut(&data[start..], max, stop).to_vec();
+                // A writer would have to copy the file while this reference exists.
+                drop(data);
                 at.set(at.get() + part.len() as u64);
-                Ok(part.to_vec())
+                if (start + part.len()) / CHUNK > start / CHUNK {
+                    kernel.work(FILE_COST).await;
+                }
+                Ok(part)
             }
             Source::Pipe(pipe) => Ok(pipe.read(max, stop).await),
             Source::Tty(tty) => Ok(tty.read(max, stop).await),

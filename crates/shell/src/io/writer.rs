@@ -50,6 +50,10 @@ impl Writer {
         self.tty().is_some()
     }
 
+    pub(super) fn file(&self) -> Option<&FileSink> {
+        if let Sink::File(file) = &*self.sink { Some(file) } else { None }
+    }
+
     pub(super) fn tty(&self) -> Option<&Tty> {
         if let Sink::Tty(tty, _) = &*self.sink { Some(tty) } else { None }
     }

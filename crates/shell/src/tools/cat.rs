@@ -28,6 +28,11 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 code = 1;
                 continue;
             };
+            if reader.is_output(&process.stdout) {
+                process.eprint(format!("cat: {operand}: input file is output file\n"));
+                code = 1;
+                continue;
+            }
             loop {
                 let piece = if plain {
                     reader.read_chunk().await

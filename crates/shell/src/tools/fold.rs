@@ -6,6 +6,7 @@ use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 use crate::read_options;
 
+const PIECE: usize = 4_096;
 const OPTIONS: Spec = Spec::new("-s --spaces, -w --width VALUE").inert("-b --bytes");
 
 pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
@@ -28,9 +29,22 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
                 code = 1;
                 continue;
             };
-            while let Ok(Some(line)) = reader.read_line(LINE_LIMIT).await {
-                process.print(folded(&String::from_utf8_lossy(&line), width, options.has('s'))).await;
+            // A line can be endless, so it is read in pieces. Its last row waits for the next piece.
+            let mut row = Vec::new();
+            while let Ok(Some(piece)) = reader.read_line(PIECE).await {
+                row.extend(piece);
+                let whole = std::str::from_utf8(&row).map_or_else(
+                    |error| if error.error_len().is_none() { error.valid_up_to() } else { row.len() },
+                    str::len,
+                );
+                let begun = row.split_off(whole);
+                let mut text = folded(&String::from_utf8_lossy(&row), width, options.has('s')).into_bytes();
+                let done = text.iter().rposition(|byte| *byte == b'\n').map_or(0, |at| at + 1);
+                let done = if text.len() - done > LINE_LIMIT { text.len() } else { done };
+                row = [text.split_off(done), begun].concat();
+                process.print(text).await;
             }
+            process.print(row).await;
         }
         code
     })

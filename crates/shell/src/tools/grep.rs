@@ -173,6 +173,11 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
                 failed = true;
                 continue;
             };
+            if reader.is_output(&process.stdout) && options.last_of("qlLc").is_none() {
+                process.eprint(format!("{called}: {operand}: input file is also the output\n"));
+                failed = true;
+                continue;
+            }
             found |= search.file(&process, &reader, title).await;
             if found && search.quiet {
                 return 0;

@@ -34,11 +34,17 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
         ("kubectl annotate deploy web cert-manager.io/issuer=own", "the annotation cert-manager.io/issuer"),
         ("kubectl run shop --image=example.org/shop:1", "the image example.org/shop:1"),
         ("echo 'cpuManagerPolicy: static' >> /var/lib/kubelet/config.yaml", "the setting cpuManagerPolicy"),
-        ("sed -i 's/- --leader-elect=true/- --leader-elect-retry-period=1s/' /etc/kubernetes/manifests/kube-scheduler.yaml", "--leader-elect-retry-period"),
+        (
+            "sed -i 's/- --leader-elect=true/- --leader-elect-retry-period=1s/' /etc/kubernetes/manifests/kube-scheduler.yaml",
+            "--leader-elect-retry-period",
+        ),
     ] {
         let line = format!("{{ {line}; }} > /dev/null 2>&1");
         let (output, notices) = typed(&mut world, &line);
-        assert!(output.is_empty() && matches!(&notices[..], [one] if one.contains(subject)), "{line}: {output} {notices:?}");
+        assert!(
+            output.is_empty() && matches!(&notices[..], [one] if one.contains(subject)),
+            "{line}: {output} {notices:?}"
+        );
         assert_eq!(typed(&mut world, &line).1, [""; 0], "{line}");
     }
 }
