@@ -173,6 +173,8 @@ fn size(value: &Value) -> usize {
     match value {
         Value::Array(items) => 1 + items.iter().map(size).sum::<usize>(),
         Value::Object(fields) => 1 + fields.values().map(size).sum::<usize>(),
+        // A long text takes as much room as many values once the document is written.
+        Value::String(text) => 1 + text.len() / 128,
         _ => 1,
     }
 }

@@ -42,6 +42,8 @@ const STARTS: &str = "{'[', '{', '(', '.', '-', '!', 'true', 'false', 'null', NU
     IDENTIFIER}";
 /// The maximum nesting depth of an expression.
 const DEPTH: usize = 60;
+/// The most operators and selections in an expression.
+const LINKS: usize = 600;
 
 /// An error in an expression, with its byte offset.
 #[derive(Clone, Debug, PartialEq)]
@@ -56,7 +58,7 @@ pub struct Wrong {
 /// A syntax error.
 pub fn parse(text: &str) -> Result<Expr, Wrong> {
     let words = words(text).map_err(|(why, at)| Wrong { why, at })?;
-    let mut parser = Parser { words, at: 0, depth: 0 };
+    let mut parser = Parser { words, at: 0, depth: 0, links: 0 };
     let expr = parser.expression().and_then(|expr| match parser.peek() {
         Token::End => Ok(expr),
         other => Err(format!("Syntax error: mismatched input '{}' expecting <EOF>", other.show())),
@@ -68,6 +70,7 @@ struct Parser {
     words: Vec<(Token, usize)>,
     at: usize,
     depth: usize,
+    links: usize,
 }
 
 impl Parser {
@@ -116,6 +119,12 @@ impl Parser {
         Ok(expr)
     }
 
+    /// Counts an operator or a selection. A chain of them is as deep as it is long.
+    fn link(&mut self) -> Result<(), String> {
+        self.links += 1;
+        if self.links > LINKS { Err("expression has too many operations".into()) } else { Ok(()) }
+    }
+
     fn binary(&mut self, level: usize) -> Result<Expr, String> {
         let Some(signs) = LEVELS.get(level) else { return self.unary() };
         let mut left = self.binary(level + 1)?;
@@ -127,6 +136,7 @@ impl Parser {
             };
             let Some(sign) = sign else { return Ok(left) };
             self.at += 1;
+            self.link()?;
             let right = self.binary(level + 1)?;
             left = Expr::Call(None, (*sign).to_owned(), vec![left, right]);
         }
@@ -155,6 +165,9 @@ impl Parser {
         let mut expr = self.primary()?;
         loop {
             let optional = matches!(self.peek(), Token::Sign(".?" | "[?"));
+            if matches!(self.peek(), Token::Sign("." | ".?" | "[" | "[?")) {
+                self.link()?;
+            }
             if self.takes(".") || self.takes(".?") {
                 let Token::Name(name) = self.next() else {
                     self.at -= 1;

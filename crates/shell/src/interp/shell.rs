@@ -346,8 +346,14 @@ impl Shell {
             let _step = self.under(Step::Whole);
             let trap =
                 self.script.signal_traps.borrow().iter().find(|(of, _)| *of == signal).map(|(_, trap)| trap.clone());
+            if self.nesting.get() >= MAX_NESTING {
+                self.complain(&self.io, &format!("maximum nesting level exceeded ({MAX_NESTING})"));
+                return Err(Flow::Abort(1));
+            }
+            self.nesting.set(self.nesting.get() + 1);
             self.trace_level.set(self.trace_level.get() + 1);
             let ran = Box::pin(self.run_text(&trap.unwrap_or_default())).await;
+            self.nesting.set(self.nesting.get().saturating_sub(1));
             self.trace_level.set(self.trace_level.get().saturating_sub(1));
             ran?;
         }

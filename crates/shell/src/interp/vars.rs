@@ -7,6 +7,8 @@ use sorted::SortedMap;
 
 /// The maximum size of a variable in bytes.
 const MAX_TEXT: usize = 16 << 20;
+/// The bytes that an item of an array takes besides its text.
+const ITEM: usize = 32;
 
 /// Resolves an array index. A negative one counts from the end.
 fn place(items: &SortedMap<u64, String>, index: i64) -> Option<u64> {
@@ -97,6 +99,7 @@ impl Session {
         append: bool,
     ) -> Result<(), Refused> {
         let name = &self.resolved(name).to_owned();
+        Self::fits(name, items.iter().map(|(_, value)| value.len() + ITEM).sum())?;
         if matches!(self.vars.get(name).map(|var| &var.value), Some(Value::Map(_))) {
             let var = self.var_mut(name)?;
             let Value::Map(map) = &mut var.value else { return Ok(()) };
@@ -120,6 +123,7 @@ impl Session {
             array.insert(next, value);
             next += 1;
         }
+        Self::fits(name, array.len() * ITEM)?;
         self.var_mut(name)?.value = Value::Array(array);
         Ok(())
     }

@@ -230,6 +230,9 @@ impl<'a> Machine<'a> {
             last = Some(match first {
                 Term::Function(name) => {
                     let value = self.function(name, &arguments)?;
+                    if value.as_str().is_some_and(|text| text.len() > LONGEST) {
+                        return Err(format!("error calling {name}: the text would be too long"));
+                    }
                     // These functions modify the map in their argument.
                     if let ("set" | "unset", Some(Term::Variable(variable, names))) = (name.as_str(), rest.first()) {
                         self.replace(variable, names, &value);

@@ -229,6 +229,10 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                     Value::Text(text) if options.raw => out.push_str(text),
                     value => value.write(&mut out, &options.style, 0),
                 }
+                if out.len() > value::LONGEST {
+                    out.clear();
+                    return Err(Stop::Error(Value::text("the output is too long")));
+                }
                 if !options.join {
                     out.push('\n');
                 }

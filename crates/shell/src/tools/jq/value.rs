@@ -3,6 +3,9 @@
 use std::cmp::Ordering;
 use std::rc::Rc;
 
+/// The length in bytes after which a value is not written further.
+pub const LONGEST: usize = 64 << 20;
+
 /// The maximum nesting depth of JSON.
 const MAX_DEPTH: u32 = 200;
 
@@ -94,6 +97,10 @@ impl Value {
 
     /// Writes the value as JSON.
     pub fn write(&self, out: &mut String, style: &Style, level: usize) {
+        // Values share their parts, so a small one can stand for any amount of text.
+        if out.len() > LONGEST {
+            return;
+        }
         match self {
             Null => out.push_str("null"),
             Bool(true) => out.push_str("true"),
