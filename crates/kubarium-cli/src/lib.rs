@@ -38,7 +38,7 @@ pub fn main(otherwise: fn(&[String]) -> Result<ExitCode, String>) -> ExitCode {
 fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String>) -> Result<ExitCode, String> {
     let Some((command, rest)) = words.split_first() else { return otherwise(words) };
     let outcome = match command.as_str() {
-        "run" => run::run(rest),
+        "run" => return run::run(rest),
         "serve" => serve::run(rest),
         "conformance" => conformance::command(rest),
         "labs" => labs::run(rest),

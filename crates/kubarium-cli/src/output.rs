@@ -6,9 +6,9 @@ use std::io::{ErrorKind, Write};
 ///
 /// # Errors
 /// If the text cannot be written.
-pub fn print(text: &str) -> Result<bool, String> {
+pub fn print(text: &(impl AsRef<[u8]> + ?Sized)) -> Result<bool, String> {
     let mut out = std::io::stdout().lock();
-    match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
+    match out.write_all(text.as_ref()).and_then(|()| out.flush()) {
         Ok(()) => Ok(true),
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(false),
         Err(error) => Err(format!("cannot write to standard output: {error}")),
@@ -16,7 +16,7 @@ pub fn print(text: &str) -> Result<bool, String> {
 }
 
 /// Prints to standard error, and ignores errors.
-pub fn complain(text: &str) {
+pub fn complain(text: &(impl AsRef<[u8]> + ?Sized)) {
     // There is no other place to report an error.
-    let _ = std::io::stderr().lock().write_all(text.as_bytes());
+    let _ = std::io::stderr().lock().write_all(text.as_ref());
 }

@@ -2,9 +2,11 @@
 
 use crate::{kubernetes, options, output};
 use lexopt::{Arg, Parser, ValueExt};
+use machine_api::Job;
 use protocol::{Session, Setup};
 use serde::Serialize;
-use std::io;
+use std::io::{self, BufRead};
+use std::process::ExitCode;
 use world::{World, WorldSetup};
 
 /// The most world time for a line before it is interrupted, in microseconds. A script that waits forever is a mistake.
@@ -28,13 +30,13 @@ struct LineOutcome<'a> {
 }
 
 /// `run [WORLD] [--seed N] [--json] FILE`
-pub fn run(words: &[String]) -> Result<(), String> {
+pub fn run(words: &[String]) -> Result<ExitCode, String> {
     let (mut world, mut json, mut file) = (options::World::default(), false, None);
     let mut parser = Parser::from_args(words);
     while let Some(arg) = parser.next().map_err(|error| format!("run: {error}"))? {
         match arg {
             Arg::Long("json") => json = true,
-            Arg::Long("help") | Arg::Short('h') => return output::print(crate::help::USAGE).map(drop),
+            Arg::Long("help") | Arg::Short('h') => return output::print(crate::help::USAGE).map(|_| ExitCode::SUCCESS),
             Arg::Value(path) => file = Some(path.string().map_err(|error| format!("run: {error}"))?),
             Arg::Long(name) => {
                 let name = name.to_owned();
@@ -48,50 +50,83 @@ pub fn run(words: &[String]) -> Result<(), String> {
     let session = world.session().map_err(|error| format!("run: {error}"))?;
     let file = file.ok_or("run: which file? `-` is standard input")?;
     if file == "-" {
-        return script(&session, io::stdin().lines(), json);
+        return script(&session, io::stdin().lock(), json);
     }
-    let text = std::fs::read_to_string(&file).map_err(|error| format!("{file}: {error}"))?;
-    script(&session, text.lines().map(|line| Ok(line.to_owned())), json)
+    let bytes = std::fs::read(&file).map_err(|error| format!("{file}: {error}"))?;
+    script(&session, &bytes[..], json)
 }
 
-/// Runs the lines of a script, each as soon as it is read, and prints their output.
+/// A command whose processes may still write, and how many bytes of its output and its errors were printed.
+struct Started {
+    job: Box<dyn Job>,
+    printed: [usize; 2],
+}
+
+impl Started {
+    /// Appends its new output and errors.
+    fn collect(&mut self, streams: &mut [Vec<u8>; 2]) {
+        for ((all, printed), stream) in
+            [self.job.stdout(), self.job.stderr()].iter().zip(&mut self.printed).zip(streams)
+        {
+            stream.extend(all.get(*printed..).unwrap_or_default());
+            *printed = all.len();
+        }
+    }
+}
+
+/// Runs the commands of a script, each as soon as it is read, and prints their output. Returns the code with which
+/// `exit` or `set -e` has ended it, or else success.
 ///
 /// # Errors
 /// If the script cannot be read or its output cannot be written.
-pub fn script(session: &Session, lines: impl Iterator<Item = io::Result<String>>, json: bool) -> Result<(), String> {
+pub fn script(session: &Session, script: impl BufRead, json: bool) -> Result<ExitCode, String> {
     let mut world = begin(session)?;
     let login = world.log_in();
-    for line in (Statements { lines }) {
+    let text = |line: Vec<u8>| String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(&line)).into_owned();
+    let mut background: Vec<Started> = Vec::new();
+    for line in (Statements { lines: script.split(b'\n').map(|line| line.map(text)) }) {
         let line = line.map_err(|error| format!("standard input: {error}"))?;
         let job = world.exec(&line, login);
-        let until = world.now() + LINE_LIMIT;
-        world.run_while(until, &mut || job.code().is_none());
-        if job.code().is_none() {
-            output::complain("kubarium: interrupting a command that has run for an hour of the cluster's time\n");
-            job.signal("INT");
-            let until = world.now() + 10_000_000;
-            world.run_while(until, &mut || job.code().is_none());
+        let code = finish(&mut world, &*job);
+        let has_exited = job.has_exited();
+        background.push(Started { job, printed: [0, 0] });
+        let mut streams = Default::default();
+        background.iter_mut().for_each(|started| started.collect(&mut streams));
+        background.retain(|started| started.job.is_busy());
+        let notices = world.take_console(usize::MAX).into_iter().map(|chunk| chunk.text).collect();
+        let is_read = report(&line, streams, code, notices, json)?;
+        if has_exited {
+            return Ok(ExitCode::from(code.to_le_bytes()[0]));
         }
-        let outcome = LineOutcome {
-            cmd: &line,
-            stdout: String::from_utf8_lossy(&job.stdout()).into_owned(),
-            stderr: String::from_utf8_lossy(&job.stderr()).into_owned(),
-            code: job.code().unwrap_or(130),
-            notices: world.take_console(usize::MAX).into_iter().map(|chunk| chunk.text).collect(),
-        };
-        let is_read = if json {
-            output::print(&(serde_json::to_string(&outcome).map_err(|error| error.to_string())? + "\n"))?
-        } else {
-            let is_read = output::print(&outcome.stdout)?;
-            output::complain(&outcome.stderr);
-            outcome.notices.iter().for_each(|notice| output::complain(&format!("kubarium: {notice}\n")));
-            is_read
-        };
         if !is_read {
             break;
         }
     }
-    Ok(())
+    Ok(ExitCode::SUCCESS)
+}
+
+/// Lets time pass until a command has ended, and returns its exit code.
+fn finish(world: &mut World, job: &dyn Job) -> i32 {
+    world.run_while(world.now() + LINE_LIMIT, &mut || job.code().is_none());
+    if job.code().is_none() {
+        output::complain("kubarium: interrupting a command that has run for an hour of the cluster's time\n");
+        job.signal("INT");
+        world.run_while(world.now() + 10_000_000, &mut || job.code().is_none());
+    }
+    job.code().unwrap_or(130)
+}
+
+/// Prints the result of a command; `false` if the reader has closed the pipe.
+fn report(cmd: &str, [out, err]: [Vec<u8>; 2], code: i32, notices: Vec<String>, json: bool) -> Result<bool, String> {
+    if json {
+        let [stdout, stderr] = [out, err].map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
+        let outcome = LineOutcome { cmd, stdout, stderr, code, notices };
+        return output::print(&(serde_json::to_string(&outcome).map_err(|error| error.to_string())? + "\n"));
+    }
+    let is_read = output::print(&out)?;
+    output::complain(&err);
+    notices.iter().for_each(|notice| output::complain(&format!("kubarium: {notice}\n")));
+    Ok(is_read)
 }
 
 /// Creates the world of a session and waits until it is ready.
@@ -125,7 +160,7 @@ impl<L: Iterator<Item = io::Result<String>>> Iterator for Statements<L> {
     type Item = io::Result<String>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        let mut open = String::new();
+        let mut open = shell::Statement::default();
         for line in &mut self.lines {
             let line = match line {
                 Ok(line) => line,
@@ -134,15 +169,11 @@ impl<L: Iterator<Item = io::Result<String>>> Iterator for Statements<L> {
             if open.is_empty() && (line.trim().is_empty() || line.trim_start().starts_with('#')) {
                 continue;
             }
-            if !open.is_empty() {
-                open.push('\n');
-            }
-            open.push_str(&line);
-            if shell::is_complete(&open) {
-                return Some(Ok(open));
+            if let Some(command) = open.push(&line) {
+                return Some(Ok(command));
             }
         }
-        (!open.is_empty()).then_some(Ok(open))
+        open.take().map(Ok)
     }
 }
 
@@ -162,6 +193,8 @@ mod tests {
         check("for i in 1 2\ndo echo $i\ndone\nb", &["for i in 1 2\ndo echo $i\ndone", "b"]);
         check("cat <<E\nx\nE\nb", &["cat <<E\nx\nE", "b"]);
         check("echo 'a\nb'", &["echo 'a\nb'"]);
+        check("a |\nb &&\nc\nd", &["a |\nb &&\nc", "d"]);
+        check("f() {\na\ncat <<E\n}\nE\n}\nb", &["f() {\na\ncat <<E\n}\nE\n}", "b"]);
         check("echo 'open", &["echo 'open"]);
     }
 }

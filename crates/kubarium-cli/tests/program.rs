@@ -37,6 +37,36 @@ fn check(program: &str, line: &str, input: &str, expected: (i32, &str, &str)) {
 }
 
 #[test]
+fn a_script_ends_with_exit_or_a_failure_after_set_e() {
+    let run = |script| {
+        let Ended { code, out, .. } = start(PROGRAM, &["run", "-"], script);
+        (code, out)
+    };
+    assert_eq!(run("echo one\nif true; then exit 3; fi\necho two\n"), (Some(3), "one\n".into()));
+    assert_eq!(run("(exit 4)\nset -e\nfalse || echo one\nfalse\necho two\n"), (Some(1), "one\n".into()));
+    assert_eq!(run("(sleep 1; echo one) &\nwait\necho two\nfalse\n"), (Some(0), "one\ntwo\n".into()));
+}
+
+#[test]
+fn a_script_can_contain_and_print_any_bytes() {
+    let mut child =
+        Command::new(PROGRAM).args(["run", "-"]).stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    child.stdin.take().unwrap().write_all(b"# caf\xe9\nprintf '\\xff\\xfe\\x80'\n").unwrap();
+    assert_eq!(child.wait_with_output().unwrap().stdout, b"\xff\xfe\x80");
+}
+
+#[test]
+fn notices_are_not_part_of_the_output() {
+    check(PROGRAM, "run -", "trivy 2> /dev/null\n", (0, "", "kubarium: Kubarium has no program trivy"));
+    check(
+        PROGRAM,
+        "run --json -",
+        "trivy 2> /dev/null\n",
+        (0, r#""stderr":"","code":127,"notices":["Kubarium has no"#, ""),
+    );
+}
+
+#[test]
 fn a_script_reports_that_it_interrupts_a_command_after_an_hour() {
     check(PROGRAM, "run --bare-machine -", "sleep 4000; echo late\necho next", (0, "next", "has run for an hour"));
 }

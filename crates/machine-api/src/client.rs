@@ -347,6 +347,14 @@ impl Job for RemoteJob {
         }
     }
 
+    fn has_exited(&self) -> bool {
+        matches!(self.machine.ask(Ask::HasExited { job: self.id }), Some(Answer::Is(true)))
+    }
+
+    fn is_busy(&self) -> bool {
+        matches!(self.machine.ask(Ask::IsBusy { job: self.id }), Some(Answer::Is(true)))
+    }
+
     fn signal(&self, name: &str) {
         self.machine.tell(Tell::Signal { job: self.id, name: name.to_owned() });
     }

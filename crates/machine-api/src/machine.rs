@@ -137,6 +137,12 @@ pub trait Job {
     /// The exit code, once the command line has finished.
     fn code(&self) -> Option<i32>;
 
+    /// Whether it has ended its shell: by `exit`, or by a failure after `set -e`.
+    fn has_exited(&self) -> bool;
+
+    /// Whether any of its processes still runs, such as one in the background.
+    fn is_busy(&self) -> bool;
+
     /// Sends a signal to everything it runs, as Ctrl-C in a terminal does with `INT`. Unknown names count as `INT`.
     fn signal(&self, name: &str);
 }

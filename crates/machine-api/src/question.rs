@@ -58,6 +58,8 @@ pub(crate) enum Ask {
     Stdout { job: u32 },
     Stderr { job: u32 },
     Code { job: u32 },
+    HasExited { job: u32 },
+    IsBusy { job: u32 },
 }
 
 /// The result of a call. A call to a machine or job that does not exist returns `Nothing`.
@@ -74,4 +76,5 @@ pub(crate) enum Answer {
     Paths(Vec<String>),
     Session(SessionId),
     Code(Option<i32>),
+    Is(bool),
 }

@@ -95,6 +95,8 @@ impl Hosted {
             Ask::Copy(session) => Answer::Session(machine.copy(session)),
             Ask::Stdout { job } => Answer::Content(Some(jobs.get(&job)?.stdout())),
             Ask::Stderr { job } => Answer::Content(Some(jobs.get(&job)?.stderr())),
+            Ask::HasExited { job } => Answer::Is(jobs.get(&job)?.has_exited()),
+            Ask::IsBusy { job } => Answer::Is(jobs.get(&job)?.is_busy()),
             Ask::Code { job } => Answer::Code(jobs.get(&job)?.code()),
         })
     }

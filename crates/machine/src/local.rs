@@ -355,6 +355,14 @@ impl Job for LocalJob {
         self.0.code()
     }
 
+    fn has_exited(&self) -> bool {
+        self.0.has_exited()
+    }
+
+    fn is_busy(&self) -> bool {
+        self.0.is_busy()
+    }
+
     fn signal(&self, name: &str) {
         self.0.signal(Signal::parse(name).unwrap_or(Signal::Int));
     }

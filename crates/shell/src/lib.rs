@@ -22,7 +22,7 @@ mod tools;
 mod vfs;
 
 pub use code::{Code, INTERPRETER, Interpreter, UTILITIES, Utilities};
-pub use grammar::is_complete;
+pub use grammar::{Statement, is_complete};
 pub use interp::session::{Session, SessionHandle};
 pub use io::{Capture, IoError, Pty, Reader, Relay, Screen, Stream, Writer, pipe};
 pub use lazy::Lazy;

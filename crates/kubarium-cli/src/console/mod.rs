@@ -37,7 +37,7 @@ pub fn console(words: &[String]) -> Result<ExitCode, String> {
     }
     let session = world.session()?;
     if !stdin().is_terminal() {
-        return run::script(&session, stdin().lines(), false).map(|()| ExitCode::SUCCESS);
+        return run::script(&session, stdin().lock(), false);
     }
     if !stdout().is_terminal() {
         return Err(

@@ -21,6 +21,19 @@ pub enum Awaits {
     Char(char),
 }
 
+impl Awaits {
+    /// Whether a line has what is missing.
+    pub fn is_in(&self, line: &str) -> bool {
+        match self {
+            Self::Char(c) => line.contains(*c),
+            Self::Delimiter(delimiter, strip) => {
+                let line = line.trim_end_matches('\n');
+                (if *strip { line.trim_start_matches('\t') } else { line }) == delimiter
+            }
+        }
+    }
+}
+
 impl ParseError {
     pub fn unexpected(token: &str, line: u32) -> Self {
         let message = format!("syntax error near unexpected token `{token}'");

@@ -21,12 +21,54 @@ pub use parser::Parser;
 /// Whether a script is complete, with no open quote, loop or here-document at its end. A script with another syntax
 /// error is complete: running it reports the error.
 pub fn is_complete(text: &str) -> bool {
+    open_end(text).is_none()
+}
+
+/// The error at the end of a script that is not complete.
+fn open_end(text: &str) -> Option<ParseError> {
     let mut parser = Parser::new(text, true);
     loop {
         match parser.next_command() {
             Ok(Some(_)) => {}
-            Ok(None) => return true,
-            Err(error) => return !error.incomplete,
+            Ok(None) => return None,
+            Err(error) => return Some(error).filter(|error| error.incomplete),
         }
+    }
+}
+
+/// Joins lines until they are a complete command. A long command is parsed again only after a line that may end it.
+#[derive(Default)]
+pub struct Statement {
+    text: String,
+    awaits: Option<Awaits>,
+}
+
+impl Statement {
+    /// Adds a line without its line break. Returns the command if that completes it.
+    pub fn push(&mut self, line: &str) -> Option<String> {
+        let is_continued = self.text.trim_end().ends_with(['|', '&', '\\']);
+        if !self.text.is_empty() {
+            self.text.push('\n');
+        }
+        let is_first = self.text.is_empty();
+        self.text.push_str(line);
+        let closes = || ["}", ")", "]]", "fi", "done", "esac", "`", "<<"].iter().any(|end| line.contains(end));
+        if !self.awaits.as_ref().map_or_else(|| is_first || is_continued || closes(), |awaited| awaited.is_in(line)) {
+            return None;
+        }
+        match open_end(&self.text) {
+            Some(error) => self.awaits = error.awaits,
+            None => return self.take(),
+        }
+        None
+    }
+
+    pub fn is_empty(&self) -> bool {
+        self.text.is_empty()
+    }
+
+    /// Takes the lines so far, complete or not; `None` if there are none.
+    pub fn take(&mut self) -> Option<String> {
+        Some(std::mem::take(self).text).filter(|text| !text.is_empty())
     }
 }

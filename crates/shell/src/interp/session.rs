@@ -86,6 +86,8 @@ pub(crate) struct Options {
     pub export_all: bool,
     pub pipefail: bool,
     pub interactive: bool,
+    /// Whether `exit` or `set -e` has ended its last script.
+    pub has_exited: bool,
     /// Whether `~/.bashrc` was read.
     pub has_started: bool,
     /// Whether functions and subshells inherit the ERR trap (`-E`).

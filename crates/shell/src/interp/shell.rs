@@ -152,7 +152,9 @@ impl Shell {
     pub async fn run_script(&self, script: &str) -> i32 {
         let ends = [Signal::Int, Signal::Term, Signal::Hup];
         let ends = if self.process.record.is_init.get() { &[][..] } else { &ends };
-        let code = match self.interruptible(ends, self.run_text(script)).await {
+        let ran = self.interruptible(ends, self.run_text(script)).await;
+        self.session.borrow_mut().options.has_exited = matches!(ran, Ok(Err(Flow::Exit(_))));
+        let code = match ran {
             Ok(Ok(code) | Err(Flow::Exit(code) | Flow::Abort(code) | Flow::Return(code))) => code,
             Ok(Err(_)) => self.session.borrow().status,
             Err(signal) => ExitStatus::killed(signal).code,

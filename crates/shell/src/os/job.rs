@@ -15,6 +15,7 @@ pub struct JobHandle {
     stderr: Capture,
     child: Option<Child>,
     os: Os,
+    session: SessionHandle,
 }
 
 pub(super) fn start(os: &Os, script: &str, session: &SessionHandle, stdin: Reader) -> JobHandle {
@@ -33,11 +34,11 @@ pub(super) fn start(os: &Os, script: &str, session: &SessionHandle, stdin: Reade
         command,
         parent: 1,
     };
-    let (script, session) = (script.to_owned(), session.clone());
+    let (script, own) = (script.to_owned(), session.clone());
     let child = start_with(kernel, spec, move |process| {
-        Box::pin(interpret(process, |process| Task::Script(process, session, script)))
+        Box::pin(interpret(process, |process| Task::Script(process, own, script)))
     });
-    JobHandle { stdout, stderr, child: child.ok(), os: os.clone() }
+    JobHandle { stdout, stderr, child: child.ok(), os: os.clone(), session: session.clone() }
 }
 
 impl JobHandle {
@@ -57,6 +58,17 @@ impl JobHandle {
             Some(child) => child.status().map(|status| status.code),
             None => Some(254),
         }
+    }
+
+    /// Whether it has ended by `exit`, or by a failure after `set -e`. Only valid until the session's next command line.
+    pub fn has_exited(&self) -> bool {
+        self.code().is_some() && self.session.borrow().options.has_exited
+    }
+
+    /// Whether any of its processes still runs, such as one in the background.
+    pub fn is_busy(&self) -> bool {
+        let command = self.command_id();
+        self.os.kernel().processes.borrow().values().any(|process| process.command.get() == command)
     }
 
     /// The number of this command, see [`Process::command_id`](crate::Process::command_id).

@@ -152,7 +152,7 @@ impl Console {
                 return Input::Nothing;
             }
             text.push_str(&line);
-            if awaits.as_ref().is_some_and(|awaited| !satisfies(&line, awaited)) {
+            if awaits.as_ref().is_some_and(|awaited| !awaited.is_in(&line)) {
                 continue;
             }
             match parse(&text) {
@@ -257,14 +257,4 @@ fn parse(text: &str) -> Result<Vec<List>, ParseError> {
         lists.push(list);
     }
     Ok(lists)
-}
-
-fn satisfies(line: &str, awaited: &Awaits) -> bool {
-    match awaited {
-        Awaits::Char(c) => line.contains(*c),
-        Awaits::Delimiter(delimiter, strip) => {
-            let line = line.trim_end_matches('\n');
-            (if *strip { line.trim_start_matches('\t') } else { line }) == delimiter
-        }
-    }
 }
