@@ -121,7 +121,7 @@ pub async fn run_tool(tool: &Tool, process: Process, transport: Rc<dyn Transport
     }
 }
 
-async fn run_command(invocation: Invocation) -> i32 {
+pub(crate) async fn run_command(invocation: Invocation) -> i32 {
     let Some((command, run)) = invocation.chain.last().and_then(|c| Some((*c, c.run?))) else { return code::ERROR };
     let process = invocation.process.clone();
     if !command.deprecated.is_empty() {

@@ -48,6 +48,9 @@ pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'st
         // Since 3.6, there is only one version of the API.
         let api = process.var("ETCDCTL_API").filter(|_| !release.is_3_6());
         let code = match api {
+            None | Some("" | "3") if environment.node.is_some() && release.is_3_6() && is_moved(&process) => {
+                run_moved(process, release, transport.clone()).await
+            }
             None | Some("" | "3") => run_tool(&etcdctl(release), process, transport.clone()).await,
             Some("2") => crate::v2::run(process, transport.clone(), release.version()).await,
             Some(other) => {
@@ -58,6 +61,33 @@ pub fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'st
         stdout.flush().await;
         code
     })
+}
+
+/// The last release in which `etcdctl` works on snapshot files.
+const BEFORE_THE_MOVE: &str = "3.5.30";
+
+/// Whether the command is one of those that etcd 3.6 has moved to `etcdutl`.
+fn is_moved(process: &Process) -> bool {
+    let version = flags::version(&Release::new(BEFORE_THE_MOVE));
+    let found = cobra::Lookup { version, prefixes: false }.find(&ROOT, &process.args[1..]);
+    matches!(found.path().as_str(), "etcdctl snapshot restore" | "etcdctl snapshot status")
+}
+
+/// Runs such a command anyway, because stored sessions and scripts from Kubarium's first release contain it.
+async fn run_moved(process: Process, release: &Release, transport: Rc<dyn program::transport::Transport>) -> i32 {
+    process.notice(
+        "etcd 3.6 has moved `snapshot restore` and `snapshot status` to etcdutl: Kubarium runs them anyway, but a real \
+         etcdctl fails.",
+    );
+    let older = etcdctl(&Release::new(BEFORE_THE_MOVE));
+    match older.resolve(&process.args[1..]) {
+        flags::Resolution::Run { chain, flags } => {
+            let (process, release) = (Rc::new(process), release.clone());
+            crate::invocation::run_command(crate::invocation::Invocation { process, transport, flags, release, chain })
+                .await
+        }
+        _ => run_tool(&older, process, transport).await,
+    }
 }
 
 /// Completes the words of a command line.

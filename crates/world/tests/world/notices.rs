@@ -50,6 +50,18 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
 }
 
 #[test]
+fn etcdctl_restores_a_snapshot_as_in_the_first_release() {
+    let mut world = cluster();
+    typed(
+        &mut world,
+        "cd /etc/kubernetes/pki/etcd; etcdctl --cacert ca.crt --cert server.crt --key server.key snapshot save /tmp/s",
+    );
+    let (output, notices) =
+        typed(&mut world, "etcdctl snapshot restore /tmp/s --data-dir /tmp/new 2> /dev/null; ls /tmp/new");
+    assert!(output == "member\n" && notices[0].contains("to etcdutl"), "{output} {notices:?}");
+}
+
+#[test]
 fn what_is_simulated_gives_no_notice() {
     let mut world = cluster();
     for line in [
