@@ -14,7 +14,9 @@ self.addEventListener('install', (event) => {
 // When this version takes over, no tab of an earlier build is open any more.
 self.addEventListener('activate', (event) => {
   const old = (key) => key.startsWith(ours) && key !== name;
-  event.waitUntil(caches.keys().then((keys) => Promise.all(keys.filter(old).map((key) => caches.delete(key)))));
+  const cleaned = caches.keys().then((keys) => Promise.all(keys.filter(old).map((key) => caches.delete(key))));
+  // The page of the first visit works without a network too.
+  event.waitUntil(cleaned.then(() => self.clients.claim()));
 });
 
 const fetched = async (cache, request) => {
@@ -24,19 +26,21 @@ const fetched = async (cache, request) => {
   return response;
 };
 
+// How long a host may take before the cached copy is shown, in milliseconds.
+const PATIENCE = 4000;
+
 const answer = async (request) => {
   const cache = await caches.open(name);
-  const kept = () => cache.match(request, { ignoreSearch: true, ignoreVary: true });
-  if (/^(site|style|start|worker)-/.test(request.url.slice(scope.length))) return (await kept()) ?? fetched(cache, request);
-  try {
-    return await fetched(cache, request);
-  } catch (error) {
-    // The site's router can show the requested page from any page.
-    const page = request.mode === 'navigate' ? await cache.match(scope) : undefined;
-    const found = (await kept()) ?? page;
-    if (found) return found;
-    throw error;
-  }
+  const loosely = { ignoreSearch: true, ignoreVary: true };
+  // After an update, the new page runs under this worker, and its files are in the cache of the next one.
+  if (/^(site|style|start|worker)-/.test(request.url.slice(scope.length))) return (await caches.match(request, loosely)) ?? fetched(cache, request);
+  const fresh = fetched(cache, request);
+  const late = new Promise((resolve) => setTimeout(resolve, PATIENCE));
+  const response = await Promise.race([fresh.catch(() => undefined), late]);
+  if (response && response.status < 500) return response;
+  // The site's router can show the requested page from any page.
+  const page = request.mode === 'navigate' ? await cache.match(scope) : undefined;
+  return (await cache.match(request, loosely)) ?? page ?? fresh;
 };
 
 self.addEventListener('fetch', (event) => {

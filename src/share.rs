@@ -43,9 +43,12 @@ fn LinkField(link: String, said: RwSignal<String>) -> impl IntoView {
     let copied = link.clone();
     let copy = move |_| {
         let Some(clipboard) = dom::window().map(|window| window.navigator().clipboard()) else { return };
-        let copying = clipboard.write_text(&copied);
+        // A page that is served without HTTPS has no clipboard.
+        let copying = (!clipboard.is_undefined()).then(|| JsFuture::from(clipboard.write_text(&copied)));
         spawn_local(async move {
-            let words = if JsFuture::from(copying).await.is_ok() {
+            let words = if let Some(copying) = copying
+                && copying.await.is_ok()
+            {
                 "The link is copied."
             } else {
                 // If the browser refuses, the reader can still copy the link by hand.

@@ -23,8 +23,17 @@ pub struct Progress {
 impl Progress {
     /// Reads the stored progress; empty if it is invalid.
     pub fn restore() -> Self {
-        let labs = storage::read(KEY).and_then(|text| parse(&text).ok()).unwrap_or_default();
-        Self { labs: RwSignal::new(labs), kept: RwSignal::new(true) }
+        let labs = RwSignal::new(stored());
+        if let Some(window) = crate::dom::window() {
+            // Another tab has written something.
+            crate::dom::listen(&window, "storage", move |_: web_sys::Event| {
+                let news = stored();
+                if labs.with_untracked(|labs| *labs != news) {
+                    labs.update(|labs| merge(labs, &news));
+                }
+            });
+        }
+        Self { labs, kept: RwSignal::new(true) }
     }
 
     /// Whether a lab was solved; `None` if it was never started.
@@ -53,10 +62,15 @@ impl Progress {
     }
 
     fn merge(self, news: &[Entry]) {
-        self.labs.update(|labs| merge(labs, news));
+        // Another tab may have written since this one has read.
+        self.labs.update(|labs| merge(labs, &[&stored(), news].concat()));
         let kept = storage::write(KEY, &self.labs.with_untracked(|labs| write(labs)));
         self.kept.set(kept);
     }
+}
+
+fn stored() -> Vec<Entry> {
+    storage::read(KEY).and_then(|text| parse(&text).ok()).unwrap_or_default()
 }
 
 fn merge(labs: &mut Vec<Entry>, news: &[Entry]) {

@@ -25,6 +25,8 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<(), String> {
     let policy = headers(&page, base)?;
     prerender::write_all(&content, out, base)?;
     write(&out.join("robots.txt"), "User-agent: *\nAllow: /\n")?;
+    // GitHub Pages would convert the Markdown files otherwise.
+    write(&out.join(".nojekyll"), "")?;
     write(&out.join("_headers"), &policy)?;
     let elements = sh::root().join("npm").join(ELEMENTS);
     std::fs::copy(&elements, out.join(ELEMENTS)).map_err(|error| format!("{}: {error}", elements.display()))?;

@@ -261,6 +261,19 @@ test('progress is taken along as a file, and other files are refused in words', 
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('There is no such page');
 });
 
+test('two tabs keep the progress of each other', async ({ page, context }) => {
+  const other = await context.newPage();
+  await other.goto('labs/ranges');
+  await expect(other.getByRole('button', { name: 'Start the lab' })).toBeEnabled();
+  await page.goto('labs/first-steps');
+  const progress = () => page.evaluate(() => localStorage.getItem('kubarium.progress') ?? '');
+  await page.getByRole('button', { name: 'Start the lab' }).click();
+  await expect.poll(progress).toContain('started first-steps');
+  await other.getByRole('button', { name: 'Start the lab' }).click();
+  await expect.poll(progress).toContain('started ranges');
+  expect(await progress()).toContain('started first-steps');
+});
+
 test('a lab is worked with the keyboard alone', async ({ site, page }) => {
   await site.ready('labs/first-steps');
   await button(page, 'Start the lab').focus();

@@ -18,6 +18,15 @@ test('what was visited opens again without a network, and its cluster lives', as
   await context.setOffline(false);
 });
 
+test('the first visit works without a network, without a reload', async ({ site, page, context }) => {
+  await site.ready();
+  await page.waitForFunction(() => navigator.serviceWorker.controller);
+  await context.setOffline(true);
+  const status = await page.evaluate(() => fetch('content/index.json', { cache: 'no-store' }).then((reply) => reply.status));
+  expect(status).toBe(200);
+  await context.setOffline(false);
+});
+
 test('with a network the page is that of the network', async ({ site, page, context }) => {
   await site.ready();
   await page.evaluate(() => navigator.serviceWorker.ready);
