@@ -67,11 +67,17 @@ fn use_disruption(context: &Context, pod: &Object, plan: Plan) -> Result<Plan, S
             return Err(Status::new(Reason::InternalError, message));
         }
     };
+    let (needs, has) = (budget.number("/status/desiredHealthy"), budget.number("/status/currentHealthy"));
+    // A pod that is not ready does not count as healthy, so its eviction uses no disruption.
+    let is_ready = pod.list("/status/conditions").iter().any(|one| one["type"] == "Ready" && one["status"] == "True");
+    let is_always = budget.text("/spec/unhealthyPodEvictionPolicy") == "AlwaysAllow";
+    if !is_ready && (is_always || has >= needs && needs > Some(0)) {
+        return Ok(plan);
+    }
     let allowed = budget.number("/status/disruptionsAllowed").unwrap_or(0);
     if allowed < 1 {
         let mut status =
             Status::new(Reason::TooManyRequests, "Cannot evict pod as it would violate the pod's disruption budget.");
-        let (needs, has) = (budget.number("/status/desiredHealthy"), budget.number("/status/currentHealthy"));
         let why = format!(
             "The disruption budget {} needs {} healthy pods and has {} currently",
             budget.name(),
