@@ -268,7 +268,12 @@ fn rules(w: &mut Writer, all: &Value, word: &str, peer: &str) {
         }
         for port in items(&rule["ports"]) {
             let protocol = port["protocol"].as_str().unwrap_or("TCP");
-            w.line(0, format_args!("{indent}To Port: {}/{protocol}", plain(&port["port"])));
+            match port["endPort"].as_i64() {
+                Some(end) => {
+                    w.line(0, format_args!("{indent}To Port Range: {}-{end}/{protocol}", plain(&port["port"])))
+                }
+                None => w.line(0, format_args!("{indent}To Port: {}/{protocol}", plain(&port["port"]))),
+            }
         }
         if items(&rule[peer]).is_empty() {
             w.line(0, format_args!("{indent}{title}: <any> (traffic not restricted by {restricted})"));

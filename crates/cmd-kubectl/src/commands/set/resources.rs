@@ -37,13 +37,13 @@ async fn resources(cli: &Cli) -> Result<(), Failure> {
         let mut object = info.object.clone();
         let Some(spec) = pod_template(&info, &mut object, &mut failures) else { continue };
         let mut found = false;
-        for container in spec["containers"].as_array_mut().into_iter().flatten() {
-            if !selects(&wanted, container) {
-                continue;
-            }
-            found = true;
-            for (field, amounts) in [("limits", &limits), ("requests", &requests)] {
-                set(container, field, amounts);
+        for list in ["initContainers", "containers"] {
+            let containers = spec.get_mut(list).and_then(Value::as_array_mut).into_iter().flatten();
+            for container in containers.filter(|container| selects(&wanted, container)) {
+                found = true;
+                for (field, amounts) in [("limits", &limits), ("requests", &requests)] {
+                    set(container, field, amounts);
+                }
             }
         }
         match found {
