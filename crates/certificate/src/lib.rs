@@ -2,14 +2,16 @@
 
 #![forbid(unsafe_code)]
 
+mod validity;
 mod x509;
 
 use serde::{Deserialize, Serialize};
 
+pub use validity::Validity;
 pub use x509::{key_of, short_key};
 
 /// The content of a certificate.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Certificate {
     /// The common name.
     pub subject: String,
@@ -25,6 +27,9 @@ pub struct Certificate {
     /// The organizations in its subject, which the API server uses as the groups of a client.
     #[serde(default)]
     pub groups: Vec<String>,
+    /// `None` for the initial certificates of a world, which have no dates: see [`Certificate::dated`].
+    #[serde(default)]
+    pub validity: Option<Validity>,
 }
 
 impl Certificate {
@@ -71,7 +76,7 @@ pub struct ServerTls {
 /// `name` is that of its file, without the extension.
 pub fn of_kubeadm(name: &str, subject: &str, node: &str, address: &str) -> Certificate {
     let hosts = [node, "localhost", "127.0.0.1", address].map(String::from).to_vec();
-    Certificate { subject: subject.into(), issuer: "etcd-ca".into(), hosts, key: name.into(), groups: Vec::new() }
+    Certificate { subject: subject.into(), issuer: "etcd-ca".into(), hosts, key: name.into(), ..Certificate::default() }
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 //! initial files of a world have a short form, because the code for signing loads later: JSON between the same PEM
 //! markers, which every release has used.
 
-use crate::Certificate;
+use crate::{Certificate, Validity, validity};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde::{Deserialize, Serialize};
 
@@ -76,10 +76,12 @@ fn certificate(der: &[u8]) -> Option<Certificate> {
     // The version is optional; the serial number and the algorithm follow.
     let mut fields = Values(signed).skip_while(|(kind, _)| *kind != INTEGER).skip(2);
     let mut next = || fields.next().map(|(_, content)| content);
-    let (issuer, _, subject, key) = (next()?, next()?, next()?, next()?);
+    let (issuer, dates, subject, key) = (next()?, next()?, next()?, next()?);
     let extensions = fields.find(|(kind, _)| *kind == EXTENSIONS).and_then(|(_, list)| inside(list, SEQUENCE));
     let issuer = attributes(issuer, COMMON_NAME).pop().unwrap_or_default();
-    Some(Certificate { issuer, ..of_subject(subject, key, extensions) })
+    let mut dates = Values(dates).filter_map(|(_, text)| validity::time(text));
+    let validity = dates.next().zip(dates.next()).map(|(from, until)| Validity { from, until });
+    Some(Certificate { issuer, validity, ..of_subject(subject, key, extensions) })
 }
 
 /// The content of a certificate request (PKCS #10), which has no issuer.
@@ -110,6 +112,7 @@ fn of_subject(subject: &[u8], key: &[u8], extensions: Option<&[u8]>) -> Certific
         hosts: Values(alternatives.unwrap_or_default()).filter_map(host).collect(),
         key: named(bits.and_then(|bits| inside(bits, INTEGER))),
         groups: attributes(subject, ORGANIZATION),
+        validity: None,
     }
 }
 
@@ -147,6 +150,12 @@ impl Certificate {
         serde_json::from_slice(&body).ok().or_else(|| certificate(&body))
     }
 
+    /// Parses all certificates in a file, such as a bundle of CAs.
+    pub fn read_all(pem: &[u8]) -> Vec<Self> {
+        let text = String::from_utf8_lossy(pem);
+        text.split_inclusive("-----END CERTIFICATE-----").filter_map(|block| Self::read(block.as_bytes())).collect()
+    }
+
     /// Parses a certificate request; `None` if it is invalid.
     pub fn read_request(pem: &[u8]) -> Option<Self> {
         let body = body("CERTIFICATE REQUEST", pem)?;
@@ -160,9 +169,10 @@ impl Certificate {
 
     /// Formats the certificate and its key in the short form.
     pub fn short(&self) -> (String, String) {
-        let certificate = serde_json::to_vec(self).unwrap_or_default();
+        // A certificate without dates has the text that it has in stored sessions.
+        let certificate = serde_json::to_string(self).unwrap_or_default().replace(",\"validity\":null", "");
         let key = serde_json::to_vec(&PrivateKey { of: self.key.clone() }).unwrap_or_default();
-        (block("CERTIFICATE", &certificate), block("RSA PRIVATE KEY", &key))
+        (block("CERTIFICATE", certificate.as_bytes()), block("RSA PRIVATE KEY", &key))
     }
 }
 

@@ -61,7 +61,22 @@ pub struct File {
 }
 
 impl File {
-    /// Reads the file of `--config`, with a warning for each document in a deprecated version.
+    /// Reads the file of `--config`; no documents without that flag.
+    ///
+    /// # Errors
+    /// The file does not exist, or as [`File::parse`].
+    pub fn of_flag(cli: &Cli) -> Result<Self, Failure> {
+        let path = cli.flags.text("config");
+        if path.is_empty() {
+            return Ok(Self::default());
+        }
+        let content = cli
+            .read(path)
+            .map_err(|why| Failure::plain(format!("unable to read config from {path:?} : open {path}: {why}")))?;
+        Self::read(cli, &String::from_utf8_lossy(&content))
+    }
+
+    /// Parses such a file, with a warning for each document in a deprecated version.
     ///
     /// # Errors
     /// As [`File::parse`].
@@ -106,9 +121,10 @@ impl File {
     }
 }
 
-/// Merges `given` into `own` and sorts the keys.
+/// Merges `given` into `own` and sorts the keys. Null, such as a missing document, keeps the defaults.
 pub fn merge(own: &mut Value, given: &Value) {
     match (own, given) {
+        (_, Value::Null) => {}
         (Value::Object(own), Value::Object(given)) => {
             given.iter().for_each(|(key, value)| merge(own.get_or_insert(key, Value::Null), value));
             own.sort_keys();
@@ -125,6 +141,11 @@ pub fn arguments(component: &Value) -> Vec<(String, String)> {
         Value::Object(all) => all.iter().map(|(name, value)| (name.to_string(), text(value))).collect(),
         _ => Vec::new(),
     }
+}
+
+/// The texts in a list.
+pub fn texts(list: &Value) -> Vec<String> {
+    list.as_array().into_iter().flatten().filter_map(|text| text.as_str().map(str::to_owned)).collect()
 }
 
 /// The settings that differ between clusters.

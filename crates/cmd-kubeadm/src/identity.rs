@@ -31,7 +31,7 @@ pub fn store(files: &Files, node: &str, config: &str, now: i64) {
         issuer: format!("{node}-ca@{now}"),
         hosts: vec![node.to_owned()],
         key: format!("kubelet-server-{node}"),
-        groups: Vec::new(),
+        ..Certificate::default()
     };
     let (certificate, key) = server.short();
     let all = [

@@ -18,6 +18,7 @@ mod jws;
 mod kubeconfig;
 pub mod pki;
 mod preflight;
+mod registration;
 mod reset;
 mod signer;
 mod table;

@@ -187,6 +187,7 @@ impl Paper {
                 None => format!("kubernetes-{}", self.name),
             },
             groups: [self.group].iter().filter(|group| !group.is_empty()).map(|group| (*group).to_owned()).collect(),
+            validity: None,
         }
     }
 
@@ -226,13 +227,7 @@ impl Paper {
 
 /// The key pair for the tokens of ServiceAccounts, which has no certificate.
 pub fn service_accounts(issue: Issue) -> Vec<(String, String)> {
-    let named = Certificate {
-        key: "sa".into(),
-        subject: "sa".into(),
-        issuer: String::new(),
-        hosts: Vec::new(),
-        groups: Vec::new(),
-    };
+    let named = Certificate { key: "sa".into(), subject: "sa".into(), ..Certificate::default() };
     let (public, private) = issue(&named);
     vec![(format!("{DIR}/sa.key"), private), (format!("{DIR}/sa.pub"), public.replace("CERTIFICATE", "PUBLIC KEY"))]
 }

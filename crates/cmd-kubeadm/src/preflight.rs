@@ -1,5 +1,6 @@
 //! The preflight checks (`cmd/kubeadm/app/preflight/checks.go`).
 
+use crate::registration::Registration;
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::cmdline::Flag;
 use cmd_kubectl::failure::Failure;
@@ -19,8 +20,30 @@ const LOOK: u64 = 200_000;
 
 /// The name of a check, and its error.
 pub struct Check {
-    name: String,
-    error: Option<String>,
+    pub name: String,
+    pub error: Option<String>,
+}
+
+/// The checks of the machine that `init` and `join` share. Swap only causes a warning.
+///
+/// # Errors
+/// The user is not root, which ends the checks at once.
+pub async fn machine(cli: &Cli, node: &Registration<'_>) -> Result<Vec<Check>, Failure> {
+    const FORWARD: &str = "/proc/sys/net/ipv4/ip_forward";
+    if cli.process.user().uid != 0 {
+        let check = Check { name: "IsPrivilegedUser".into(), error: Some("user is not running as root".into()) };
+        conclude_for(cli, node, vec![check]).await?;
+    }
+    let read = |path: &str| cli.read(path).ok().map(|content| String::from_utf8_lossy(&content).into_owned());
+    if read("/proc/swaps").is_some_and(|table| table.lines().count() > 1) {
+        cli.eprintln(
+            "\t[WARNING Swap]: swap is supported for cgroup v2 only. The kubelet must be properly configured to use swap. \
+             Please refer to https://kubernetes.io/docs/concepts/architecture/nodes/#swap-memory, or disable swap on the node",
+        );
+    }
+    let error =
+        read(FORWARD).filter(|value| value.trim() != "1").map(|_| format!("{FORWARD} contents are not set to 1"));
+    Ok(vec![node.check_runtime(cli), Check { name: format!("FileContent-{}", FORWARD.replace('/', "-")), error }])
 }
 
 /// Checks that no process listens on a port.
@@ -83,9 +106,14 @@ pub fn images(version: &str) -> Check {
 /// # Errors
 /// A check has failed that is not ignored.
 pub async fn conclude(cli: &Cli, checks: Vec<Check>) -> Result<(), Failure> {
+    conclude_for(cli, &Registration(&json::Value::Null), checks).await
+}
+
+/// Like [`conclude`], for a node whose configuration can name more checks to ignore.
+pub async fn conclude_for(cli: &Cli, node: &Registration<'_>, checks: Vec<Check>) -> Result<(), Failure> {
     cli.process.sleep(LOOK).await;
-    let ignored: Vec<String> =
-        cli.flags.list("ignore-preflight-errors").iter().map(|name| name.to_lowercase()).collect();
+    let ignored = [cli.flags.list("ignore-preflight-errors"), node.ignored()].concat();
+    let ignored: Vec<String> = ignored.iter().map(|name| name.to_lowercase()).collect();
     let mut fatal = String::new();
     for Check { name, error } in checks {
         let Some(error) = error else { continue };

@@ -291,7 +291,7 @@ impl Session {
             }
             let server_name = Some(flags.text("tls-server-name")).filter(|name| !name.is_empty()).map(str::to_owned);
             let identity = certificate.clone().zip(key);
-            tls = Some(Tls { ca, identity, server_name, skip_verify: skip, versions: None });
+            tls = Some(Tls { ca, identity, server_name, skip_verify: skip, ..Tls::default() });
         }
         match missing.into_inner().as_slice() {
             [] => {}
@@ -341,6 +341,10 @@ impl Session {
             }
             if let Some(subject) = found["clientCertificateData"].as_str().and_then(|pem| subject(pem.as_bytes())) {
                 self.headers.push(("x-client-certificate".to_owned(), subject));
+            }
+            let pem = |field: &str| found[field].as_str().map(|pem| pem.as_bytes().to_vec());
+            if let Some(tls) = &mut self.tls {
+                tls.identity = pem("clientCertificateData").zip(pem("clientKeyData"));
             }
             return Ok(self);
         }

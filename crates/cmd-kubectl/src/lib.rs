@@ -10,6 +10,7 @@ pub mod cli;
 pub mod client;
 pub mod cmdline;
 mod commands;
+mod convert;
 mod credentials;
 pub mod failure;
 mod generate;
@@ -79,11 +80,17 @@ pub static GLOBAL_FLAGS: [Flag; 29] = [
 ];
 
 /// The tools of this crate.
-pub static TOOLS: &[Tool] =
-    &[Tool::new(&["kubectl"], |process, environment| run(process, environment.transport.clone()))
+pub static TOOLS: &[Tool] = &[
+    Tool::new(&["kubectl"], |process, environment| run(process, environment.transport.clone()))
         .completing(|words, _| complete(words))
         .on_nodes()
-        .also_in_containers()];
+        .also_in_containers(),
+    Tool::new(&["kubectl-convert"], |process, environment| {
+        Box::pin(convert::run(process, environment.transport.clone()))
+    })
+    .on_nodes()
+    .not_installed(),
+];
 
 /// Runs the program, which connects to the cluster through `transport`.
 fn run(process: Process, transport: Rc<dyn Transport>) -> LocalBoxFuture<'static, i32> {

@@ -6,7 +6,7 @@ use json::Value;
 use net::HttpRequest;
 
 use crate::builder::Info;
-use crate::cli::Cli;
+use crate::cli::{Cli, decode};
 use crate::failure::Failure;
 use crate::generate::{known, validation};
 use go_compat::go_json;
@@ -20,6 +20,8 @@ struct Document {
 }
 
 const ENDINGS: [&str; 3] = [".json", ".yaml", ".yml"];
+/// The paths that lead to standard input.
+const STANDARD_INPUT: [&str; 3] = ["/dev/stdin", "/dev/fd/0", "/proc/self/fd/0"];
 
 /// The objects of `--filename` or `--kustomize` that match a label selector, including the items of lists. Also returns
 /// the errors for invalid objects and unknown kinds.
@@ -88,7 +90,11 @@ async fn documents(cli: &Cli, is_checked: bool, failures: &mut Vec<Failure>) -> 
     }
     let (mut names, mut missing) = (Vec::new(), Vec::new());
     for file in &files {
-        if file == "-" || file.starts_with("http://") || file.starts_with("https://") {
+        if file == "-"
+            || STANDARD_INPUT.contains(&file.as_str())
+            || file.starts_with("http://")
+            || file.starts_with("https://")
+        {
             names.push(file.clone());
             continue;
         }
@@ -111,10 +117,11 @@ async fn documents(cli: &Cli, is_checked: bool, failures: &mut Vec<Failure>) -> 
     for name in names {
         let (source, text) = match name.as_str() {
             "-" => ("STDIN".to_owned(), cli.stdin().await),
+            name if STANDARD_INPUT.contains(&name) => (name.to_owned(), cli.stdin().await),
             url if url.starts_with("http") && url.contains("://") => (url.to_owned(), download(cli, url).await?),
             name => {
                 let bytes = cli.read(name).map_err(|why| Failure::plain(format!("open {name}: {why}")))?;
-                (name.to_owned(), String::from_utf8_lossy(&bytes).into_owned())
+                (name.to_owned(), decode(&bytes))
             }
         };
         let (objects, why) = yaml::stream(&text);

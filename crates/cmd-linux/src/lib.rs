@@ -12,7 +12,8 @@ use program::{Services, Tool};
 
 use service::{crictl, ctr, dmesg, executor, journalctl, kubelet, systemctl};
 use system::{
-    accounts, apparmor, git, hosts, ip, kernel, lookup, packages, ping, processes, resources, sockets, wget, yq,
+    accounts, apparmor, conntrack, df, envsubst, git, hosts, ip, kernel, lookup, lsof, nsenter, packages, ping,
+    processes, resources, sockets, swap, trust, users, wget, yq,
 };
 
 pub use busybox::OLD_NSLOOKUP;
@@ -20,6 +21,7 @@ pub use busybox::OLD_NSLOOKUP;
 /// The tools of this crate. To add one, give it a file and a row here.
 pub static TOOLS: &[Tool] = &[
     Tool::instant(&["aa-status"], apparmor::status),
+    Tool::instant(&["addgroup", "adduser", "delgroup", "deluser", "gpasswd"], users::change),
     Tool::instant(&["apk"], packages::apk).only_in_containers(),
     Tool::new(&["apparmor_parser"], |process, _| Box::pin(async move { apparmor::parser(&process).await })),
     Tool::instant(&["apt", "apt-get", "dpkg"], packages::run).also_in_containers(),
@@ -27,21 +29,25 @@ pub static TOOLS: &[Tool] = &[
     Tool::new(&["arp", "ifconfig", "route"], |process, env| {
         Box::pin(async move { ip::old::run(&process, &env).await })
     }),
+    Tool::new(&["chpasswd"], |process, _| Box::pin(users::chpasswd(process))),
+    Tool::new(&["conntrack"], |process, env| Box::pin(conntrack::run(process, Services::of_node(&env)))).on_nodes(),
     Tool::new(&["containerd"], |process, _| Box::pin(ctr::daemon(process))).on_nodes(),
     Tool::new(&["cri-dockerd"], |process, _| Box::pin(system::cri_dockerd(process))).not_installed(),
     Tool::new(&["crictl"], |process, env| Box::pin(crictl::run(process, Services::of_node(&env)))).on_nodes(),
     Tool::new(&["ctr"], |process, env| Box::pin(ctr::run(process, Services::of_node(&env)))).on_nodes(),
     Tool::new(&["curl"], |process, env| Box::pin(curl::run(process, env.transport.clone()))).also_in_containers(),
-    Tool::instant(&["df"], resources::df).also_in_containers(),
+    Tool::instant(&["df"], df::run).also_in_containers(),
     Tool::new(&["dig", "getent", "host", "nslookup"], |process, env| {
         Box::pin(async move { lookup::run(&process, &env).await })
     }),
     Tool::new(&["dmesg"], |process, env| Box::pin(dmesg::run(process, Services::of_node(&env)))).on_nodes(),
     Tool::instant(&["du"], resources::du).also_in_containers(),
+    Tool::new(&["envsubst"], |process, _| Box::pin(envsubst::run(process))).also_in_containers(),
     Tool::instant(&["free"], resources::free).also_in_containers(),
     Tool::new(&["git"], |process, _| Box::pin(async move { git::run(&process).await })),
     Tool::new(&["gpg"], |process, _| Box::pin(async move { packages::gpg(&process).await })),
-    Tool::instant(&["groupadd", "groupdel", "passwd", "useradd", "userdel", "usermod"], accounts::change),
+    Tool::instant(&["groupadd", "groupdel", "useradd", "userdel", "usermod"], users::change),
+    Tool::instant(&["groups"], users::groups),
     Tool::instant(&["hostnamectl"], hosts::hostnamectl),
     Tool::instant(&["install"], accounts::install),
     Tool::new(&["ip"], |process, env| Box::pin(async move { ip::run(&process, &env).await })).also_in_containers(),
@@ -53,12 +59,16 @@ pub static TOOLS: &[Tool] = &[
         .not_installed(),
     Tool::new(&["kubelet"], |process, _| Box::pin(kubelet::run(process))),
     Tool::instant(&["lsb_release"], hosts::lsb_release),
-    Tool::instant(&["lsblk", "swapoff", "swapon"], resources::disks),
-    Tool::instant(&["lsmod", "modprobe"], kernel::modules),
+    Tool::instant(&["lsblk", "lscpu"], resources::disks),
+    Tool::instant(&["lsmod", "modprobe", "rmmod"], kernel::modules),
+    Tool::new(&["lsof"], |process, env| Box::pin(lsof::run(process, Services::of(&env)))),
+    Tool::instant(&["mkswap"], swap::mkswap),
     Tool::instant(&["mount", "nproc"], resources::disks).also_in_containers(),
     Tool::new(&["nc", "ncat", "telnet"], |process, env| Box::pin(async move { sockets::nc(&process, &env).await })),
     Tool::new(&["netstat", "ss"], |process, env| Box::pin(async move { sockets::run(&process, &env).await }))
         .also_in_containers(),
+    Tool::new(&["nsenter"], |process, env| Box::pin(nsenter::run(process, Services::of_node(&env)))).on_nodes(),
+    Tool::new(&["passwd"], |process, _| Box::pin(users::passwd(process))),
     Tool::new(&["ping"], |process, env| Box::pin(async move { ping::run(&process, &env).await })).also_in_containers(),
     Tool::new(&["ps"], |process, env| Box::pin(async move { processes::ps(&process, &env).await }))
         .also_in_containers(),
@@ -67,10 +77,13 @@ pub static TOOLS: &[Tool] = &[
         .in_directory("/usr/sbin"),
     Tool::new(&["service"], |process, _| Box::pin(async move { processes::service(&process).await })),
     Tool::new(&["su", "sudo"], |process, _| Box::pin(accounts::run_as(process))),
+    Tool::instant(&["swapoff"], swap::swapoff),
+    Tool::instant(&["swapon"], swap::swapon),
     Tool::instant(&["sysctl"], kernel::sysctl),
     Tool::new(&["systemctl"], |process, env| Box::pin(systemctl::run(process, Services::of_node(&env)))),
     Tool::new(&["systemd-executor"], |process, _| Box::pin(executor::run(process))).in_directory("/lib/systemd"),
     Tool::new(&["top"], |process, _| Box::pin(async move { resources::top(&process).await })).also_in_containers(),
+    Tool::instant(&["update-ca-certificates"], trust::run),
     Tool::instant(&["uptime", "w", "who"], resources::uptime),
     Tool::new(&["wget"], |process, _| Box::pin(async move { wget::run(&process).await })),
     Tool::new(&["yq"], |process, _| Box::pin(async move { yq::run(&process).await })),

@@ -260,7 +260,7 @@ pub fn read_request(pem: &[u8]) -> Option<CertReq> {
     CertReq::from_pem(block(str::from_utf8(pem).ok()?, "CERTIFICATE REQUEST")?).ok()
 }
 
-/// Parses a certificate. A certificate in the short form is valid for a year from `began`, and a CA for ten years.
+/// Parses a certificate. One without dates is valid for a year from `began`, and a CA for ten years.
 pub fn read(pem: &[u8], began: i64) -> Option<Certificate> {
     let Some(short) = machine_api::Certificate::read_short(pem) else {
         return Certificate::from_pem(block(str::from_utf8(pem).ok()?, "CERTIFICATE")?).ok();
@@ -269,13 +269,8 @@ pub fn read(pem: &[u8], began: i64) -> Option<Certificate> {
     let issuer = machine_api::Certificate { subject: short.issuer.clone(), groups: Vec::new(), ..short.clone() };
     let signer = Signer { name: named(&issuer)?, key: keys::of_name(&format!("authority {}", short.issuer))? };
     let serial = pem.iter().fold(7, |hash: u64, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3));
-    issue(wanted(&short, key)?, &signer, serial, (began, began + lifetime(&short)))
-}
-
-/// The validity period of kubeadm's certificates in seconds (`certificateValidityPeriod`,
-/// `caCertificateValidityPeriod`).
-pub fn lifetime(certificate: &machine_api::Certificate) -> i64 {
-    if certificate.subject == certificate.issuer { 87_600 * 3_600 } else { 8_760 * 3_600 }
+    let machine_api::Validity { from, until } = short.clone().dated(began).validity?;
+    issue(wanted(&short, key)?, &signer, serial, (from, until))
 }
 
 fn named(certificate: &machine_api::Certificate) -> Option<Name> {
@@ -330,15 +325,6 @@ pub fn pin(pem: &str) -> Option<String> {
     let key = read(pem.as_bytes(), 0)?.tbs_certificate().subject_public_key_info().to_der().ok()?;
     let hex: String = Sha256::digest(key).iter().map(|byte| format!("{byte:02x}")).collect();
     Some(format!("sha256:{hex}"))
-}
-
-/// When a certificate expires, in microseconds since 1970. One in the short form is valid from `began` on.
-pub fn expiry(pem: &[u8], began: i64) -> Option<i64> {
-    let seconds = match machine_api::Certificate::read_short(pem) {
-        Some(short) => return Some(began + lifetime(&short) * 1_000_000),
-        None => read(pem, 0)?.tbs_certificate().validity().not_after.to_unix_duration().as_secs(),
-    };
-    i64::try_from(seconds).ok()?.checked_mul(1_000_000)
 }
 
 /// Creates a signing request and its key for kubeadm in PEM format. The request only names the subject and its hosts.

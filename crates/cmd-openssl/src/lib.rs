@@ -5,6 +5,7 @@
 
 mod certificate;
 mod cfssl;
+mod client;
 mod keys;
 mod line;
 mod request;
@@ -13,38 +14,34 @@ mod ssh;
 #[cfg(test)]
 mod tests;
 
+use std::rc::Rc;
+
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use program::transport::Transport;
 use rsa::sha2::{Digest, Sha256};
 use shell::{LocalBoxFuture, Process};
 
 use shell::options::Options;
 
-pub use certificate::{expiry, lifetime, of_kubeadm, pin, request_of_kubeadm};
+pub use certificate::{of_kubeadm, pin, request_of_kubeadm};
 
 /// The tools of this crate.
 pub static TOOLS: &[program::Tool] =
-    &[program::Tool::new(&["cfssl", "cfssljson", "openssl", "ssh-keygen"], |process, _| run(process))];
+    &[program::Tool::new(&["cfssl", "cfssljson", "openssl", "ssh-keygen"], |process, found| {
+        run(process, found.transport.clone())
+    })];
 
 /// The maximum input in bytes.
 const INPUT_MAX: usize = 16 << 20;
 
-/// The certificate files of this node's servers, by port.
-const SERVED: [(u16, &str); 5] = [
-    (6_443, "/etc/kubernetes/pki/apiserver.crt"),
-    (2_379, "/etc/kubernetes/pki/etcd/server.crt"),
-    (2_380, "/etc/kubernetes/pki/etcd/peer.crt"),
-    (10_250, "/var/lib/kubelet/pki/kubelet.crt"),
-    (443, "/etc/kubernetes/pki/apiserver.crt"),
-];
-
 /// Runs one of the programs.
-fn run(process: Process) -> LocalBoxFuture<'static, i32> {
+fn run(process: Process, transport: Rc<dyn Transport>) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         if process.args[0].ends_with("ssh-keygen") {
             return ssh::keygen(&process).await;
         }
-        let tool = Tool { process: &process };
+        let tool = Tool { process: &process, transport };
         let done = match shell::path::file_name(&process.args[0]) {
             "cfssl" => cfssl::run(&tool).await,
             "cfssljson" => cfssl::split(&tool).await,
@@ -65,6 +62,7 @@ fn run(process: Process) -> LocalBoxFuture<'static, i32> {
 /// The process, with common functions of all commands.
 struct Tool<'a> {
     process: &'a Process,
+    transport: Rc<dyn Transport>,
 }
 
 impl Tool<'_> {
@@ -96,11 +94,9 @@ impl Tool<'_> {
         Ok(())
     }
 
-    /// The modification time of a file in seconds since 1970, or the start of this machine.
-    fn written(&self, name: Option<&str>) -> i64 {
-        let began = self.process.wall_clock().saturating_sub_unsigned(self.process.now());
-        let modified = name.and_then(|name| self.process.fs().metadata(&self.process.path(name)).ok());
-        began.saturating_add(modified.map_or(0, |about| about.modified)).div_euclid(1_000_000)
+    /// When the initial certificates of the machine became valid, in seconds since 1970.
+    fn began(&self) -> i64 {
+        self.process.first_epoch()
     }
 
     fn now(&self) -> i64 {
@@ -114,13 +110,16 @@ impl Tool<'_> {
         };
         let options = line::parse(self.process, command, rest)?;
         match command.as_str() {
-            "version" => self.output(None, "OpenSSL 3.5.1 1 Jul 2025 (Library: OpenSSL 3.5.1 1 Jul 2025)\n", false),
+            "version" => {
+                let version = format!("OpenSSL {} 1 Jul 2025", program::versions::OPENSSL);
+                self.output(None, format!("{version} (Library: {version})\n"), false)
+            }
             "genrsa" | "genpkey" => self.generate(command, &options),
             "rsa" | "pkey" => self.key(command, &options).await,
             "req" => request::run(self, &options).await,
             "x509" => request::x509(self, &options).await,
             "verify" => request::verify(self, &options),
-            "s_client" => self.client(&options),
+            "s_client" => client::run(self, &options).await,
             "rand" => self.random(&options),
             "enc" | "base64" => self.encode(&options).await,
             "dgst" | "sha256" => self.digest(&options).await,
@@ -177,27 +176,6 @@ impl Tool<'_> {
             self.process.eprint("writing RSA key\n");
         }
         self.output(options.value("--out"), content, is_secret)
-    }
-
-    /// Shows the certificate of a server on this node. It is read from the server's file.
-    fn client(&self, options: &Options) -> Result<(), String> {
-        let place =
-            options.value("--connect").or(options.operands.first().map(String::as_str)).unwrap_or("localhost:4433");
-        let (host, port) = place.rsplit_once(':').unwrap_or((place, "443"));
-        let served = SERVED.iter().find(|(known, _)| known.to_string() == port).map(|(_, path)| *path);
-        let pem = served.and_then(|path| self.file(path).ok());
-        let Some(pem) = pem else {
-            return Err(format!(
-                "connect:errno=111\n{host}:{port}: Connection refused, or its certificate is not on this machine"
-            ));
-        };
-        let found = certificate::read(&pem, self.written(served)).ok_or("no certificate")?;
-        let (subject, issuer) = (
-            certificate::shown(found.tbs_certificate().subject()),
-            certificate::shown(found.tbs_certificate().issuer()),
-        );
-        let pem = certificate::to_pem(&found);
-        self.output(None, format!("CONNECTED(00000003)\n---\nCertificate chain\n 0 s:{subject}\n   i:{issuer}\n---\nServer certificate\n{pem}subject={subject}\nissuer={issuer}\n---\nSSL handshake has read 1500 bytes and written 400 bytes\n---\nDONE\n"), false)
     }
 
     fn random(&self, options: &Options) -> Result<(), String> {

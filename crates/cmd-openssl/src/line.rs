@@ -23,7 +23,7 @@ const COMMANDS: [(&[&str], Spec); 10] = [
         Spec::new(
             "--config FILE, --new, --newkey KIND, --x509, --in FILE, --out FILE, --verify, --text, --subject, \
              --noout, --key FILE, --keyout FILE, --subj NAME, --extensions SECTION, --reqexts SECTION, \
-             --addext LINE, --days N",
+             --addext LINE, --days N, --section NAME",
         )
         .inert("--nodes --noenc, --sha256, --batch, --utf8, --quiet")
         .unsupported(
@@ -52,10 +52,9 @@ const COMMANDS: [(&[&str], Spec); 10] = [
     ),
     (
         &["s_client"],
-        Spec::new("--connect ADDRESS").inert("--quiet, --brief").unsupported(
-            "--servername NAME, --cert FILE, --key FILE, --CAfile FILE, --showcerts, --tls1_1, --tls1_2, \
-             --tls1_3",
-        ),
+        Spec::new("--connect ADDRESS, --servername NAME, --tls1_1, --tls1_2, --tls1_3")
+            .inert("--quiet, --brief, --showcerts")
+            .unsupported("--cert FILE, --key FILE, --CAfile FILE"),
     ),
     (&["rand"], Spec::new("--hex, --base64, --out FILE")),
     (

@@ -73,8 +73,12 @@ pub(super) async fn run(tool: &Tool<'_>, options: &Options) -> Result<(), String
     let key = match options.value("--key") {
         Some(name) => keys::read(&tool.file(name)?).ok_or_else(|| format!("Could not find private key from {name}"))?,
         None => {
-            let bits =
-                options.value("--newkey").and_then(|kind| kind.strip_prefix("rsa:")?.parse().ok()).unwrap_or(2_048);
+            let kind = options.value("--newkey").unwrap_or("rsa");
+            let (algorithm, bits) = kind.split_once(':').unwrap_or((kind, ""));
+            if !algorithm.eq_ignore_ascii_case("rsa") && algorithm.parse::<u64>().is_err() {
+                return Err(format!("req: only RSA keys can be created here, not {algorithm}; use -newkey rsa:2048"));
+            }
+            let bits = bits.parse().or_else(|_| algorithm.parse()).unwrap_or(2_048);
             let key = keys::generate(bits, tool.process.random()).ok_or("no key could be made")?;
             tool.output(Some(options.value("--keyout").unwrap_or("privkey.pem")), keys::to_pem(&key, false), true)?;
             key
@@ -86,12 +90,14 @@ pub(super) async fn run(tool: &Tool<'_>, options: &Options) -> Result<(), String
         let found = lines.iter().filter_map(|line| line.split_once('=')).find(|(known, _)| known.trim() == key);
         found.map(|(_, value)| value.trim().to_owned())
     };
-    let subject = match (options.value("--subj"), of_config("req", "distinguished_name")) {
+    let main = options.value("--section").unwrap_or("req");
+    let subject = match (options.value("--subj"), of_config(main, "distinguished_name")) {
         (Some(text), _) => text.to_owned(),
         (None, Some(name)) => section(&config, &name)
             .iter()
             .filter_map(|line| line.split_once('='))
-            .map(|(kind, value)| format!("/{}={}", kind.trim(), value.trim()))
+            // A prefix such as `0.` allows several attributes of one type.
+            .map(|(kind, value)| format!("/{}={}", kind.rsplit('.').next().unwrap_or(kind).trim(), value.trim()))
             .collect(),
         (None, None) => {
             tool.process.stdout.put("Common Name (e.g. server FQDN or YOUR name) []:");
@@ -103,7 +109,7 @@ pub(super) async fn run(tool: &Tool<'_>, options: &Options) -> Result<(), String
     let is_certificate = options.has("--x509");
     let named = if is_certificate { "--extensions" } else { "--reqexts" };
     let named = options.value(named).map(str::to_owned);
-    let named = named.or_else(|| of_config("req", if is_certificate { "x509_extensions" } else { "req_extensions" }));
+    let named = named.or_else(|| of_config(main, if is_certificate { "x509_extensions" } else { "req_extensions" }));
     let mut wanted = named.map_or_else(Vec::new, |name| extensions(&config, &name));
     for line in options.values("--addext") {
         wanted.push(certificate::configured(line).ok_or_else(|| format!("Error adding request extensions: {line}"))?);
@@ -132,8 +138,7 @@ pub(super) async fn x509(tool: &Tool<'_>, options: &Options) -> Result<(), Strin
         sign(tool, options, &pem)?
     } else {
         let place = input.unwrap_or("<stdin>");
-        certificate::read(&pem, tool.written(input))
-            .ok_or_else(|| format!("Could not find certificate from {place}"))?
+        certificate::read(&pem, tool.began()).ok_or_else(|| format!("Could not find certificate from {place}"))?
     };
     let tbs = found.tbs_certificate();
     let mut text = String::new();
@@ -192,7 +197,7 @@ fn sign(tool: &Tool, options: &Options, pem: &[u8]) -> Result<certificate::Certi
     tool.process.eprint(format!("Certificate request self-signature ok\nsubject={}\n", certificate::shown(&subject)));
     let signer = match options.value("--CA") {
         Some(name) => {
-            let authority = certificate::read(&tool.file(name)?, tool.written(Some(name)));
+            let authority = certificate::read(&tool.file(name)?, tool.began());
             let authority = authority.ok_or_else(|| format!("Could not find CA certificate from {name}"))?;
             let of = options.value("--CAkey").unwrap_or(name);
             let key = keys::read(&tool.file(of)?).ok_or_else(|| format!("Could not find CA private key from {of}"))?;
@@ -228,17 +233,19 @@ fn sign(tool: &Tool, options: &Options, pem: &[u8]) -> Result<certificate::Certi
 /// `openssl verify`
 pub(super) fn verify(tool: &Tool, options: &Options) -> Result<(), String> {
     let authority = match options.value("--CAfile") {
-        Some(name) => Some((tool.file(name)?, name)),
+        Some(name) => Some(tool.file(name)?),
         None => None,
     };
     let mut is_good = true;
     for name in &options.operands {
         let pem = tool.file(name)?;
-        let found = certificate::read(&pem, tool.written(Some(name)))
-            .ok_or_else(|| format!("Could not find certificate from {name}"))?;
+        let found =
+            certificate::read(&pem, tool.began()).ok_or_else(|| format!("Could not find certificate from {name}"))?;
         let tbs = found.tbs_certificate();
-        let is_trusted = authority.as_ref().is_some_and(|(authority, file)| {
-            let Some(signer) = certificate::read(authority, tool.written(Some(file))) else { return false };
+        // The file can contain several CAs.
+        let bundle = String::from_utf8_lossy(authority.as_deref().unwrap_or_default());
+        let is_trusted = bundle.split_inclusive("-----END CERTIFICATE-----").any(|authority| {
+            let Some(signer) = certificate::read(authority.as_bytes(), tool.began()) else { return false };
             // The initial certificates of a machine are in the short form without signatures.
             let is_short = |pem: &[u8]| machine_api::Certificate::read_short(pem).is_some();
             let key = certificate::key_of(signer.tbs_certificate().subject_public_key_info());

@@ -80,8 +80,16 @@ fn kubernetes(path: &str) -> Option<HttpResponse> {
     }
     let (_, name) = path.strip_prefix('v')?.split_once("/bin/linux/amd64/")?;
     let (program, is_sum) = name.strip_suffix(".sha256").map_or((name, false), |program| (program, true));
-    let known =
-        ["kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler", "kubeadm", "kubectl", "kubelet"];
+    let known = [
+        "kube-apiserver",
+        "kube-controller-manager",
+        "kube-proxy",
+        "kube-scheduler",
+        "kubeadm",
+        "kubectl",
+        "kubectl-convert",
+        "kubelet",
+    ];
     known.contains(&program).then(|| {
         let image = Os::executable_image(program);
         if !is_sum {

@@ -193,6 +193,7 @@ impl Server {
         }
         if let Some(result) = result {
             event["responseStatus"] = match result {
+                Ok(_) if Self::is_exec(request) => json!({ "metadata": {}, "code": 101 }),
                 Ok(_) => json!({ "metadata": {}, "code": if request.verb == Verb::Create { 201 } else { 200 } }),
                 Err(status) => {
                     let mut status = status.to_value();
@@ -203,7 +204,8 @@ impl Server {
                 }
             };
         }
-        if let Some(body) = request.body.as_ref().filter(|body| level > 1 && !body.is_null()) {
+        if let Some(body) = request.body.as_ref().filter(|body| level > 1 && !body.is_null() && !Self::is_exec(request))
+        {
             event["requestObject"] = (**body).clone();
         }
         match result.filter(|_| level > 2) {
@@ -212,6 +214,13 @@ impl Server {
             _ => {}
         }
         self.write_event(event, stage, out);
+    }
+
+    /// Logs a stage of a request for a stream to a container.
+    pub(super) fn audit_stream(&mut self, number: u64, stage: Stage, out: &mut Out) {
+        if let Some(task) = self.tasks.get(&number).filter(|_| self.config.audit.path.is_some()).cloned() {
+            self.audit(number, &task, stage, Some(&Ok(Value::Null.into())), out);
+        }
     }
 
     /// Logs a request for a path that is not a resource, with the status code of the response.
@@ -326,7 +335,15 @@ fn uri(request: &Request) -> String {
         ("watch", if request.verb == Verb::Watch { "true".into() } else { String::new() }),
     ];
     let pairs = pairs.into_iter().filter(|(_, value)| !value.is_empty());
-    let query: Vec<String> = pairs.map(|(name, value)| format!("{name}={}", value.replace('=', "%3D"))).collect();
+    let mut query: Vec<String> = pairs.map(|(name, value)| format!("{name}={}", value.replace('=', "%3D"))).collect();
+    if let Some(stream) = request.body.as_ref().filter(|_| matches!(request.subresource.as_ref(), "exec" | "attach")) {
+        let words = stream.list("/command").iter().filter_map(Value::as_str);
+        query.extend(words.map(|word| format!("command={}", net::escape_query(word))));
+        query.push(format!("container={}", stream.text("/container")));
+        let (stdin, tty) = (stream.flag("/stdin"), stream.flag("/tty"));
+        let flags = [("stderr", !tty), ("stdin", stdin), ("stdout", true), ("tty", tty)];
+        query.extend(flags.iter().filter(|(_, is_on)| *is_on).map(|(name, _)| format!("{name}=true")));
+    }
     if query.is_empty() { request.path() } else { format!("{}?{}", request.path(), query.join("&")) }
 }
 

@@ -15,7 +15,8 @@ impl Server {
     /// Authenticates an HTTP request. Returns the user, and the id of the credential.
     pub(super) fn authenticate(&self, request: &HttpRequest) -> Result<(Arc<User>, String), Status> {
         // A client certificate takes precedence over a token.
-        if let Some(bearer) = request.header("authorization").filter(|_| request.header(CERTIFICATE).is_none()) {
+        let certificate = request.header(CERTIFICATE).filter(|_| self.certificate_error(request).is_none());
+        if let Some(bearer) = request.header("authorization").filter(|_| certificate.is_none()) {
             let token = bearer.strip_prefix("Bearer ").unwrap_or_default().trim();
             let unauthorized = || Status::new(Reason::Unauthorized, "Unauthorized");
             if let Some((_, user)) = self.config.tokens.iter().find(|(known, _)| known == token) {
@@ -25,12 +26,24 @@ impl Server {
             let (user, id) = tokens::user(&self.cache, token, tokens::ISSUER, now).ok_or_else(unauthorized)?;
             return Ok((self.impersonated(request, user)?, id));
         }
-        let user = match request.header(CERTIFICATE) {
+        // A request with invalid credentials is not anonymous.
+        let is_open =
+            self.config.anonymous && self.config.serving.is_open(request) && request.header(CERTIFICATE).is_none();
+        let user = match certificate {
             Some(subject) => of_certificate(subject),
-            None if !self.config.anonymous => return Err(Status::new(Reason::Unauthorized, "Unauthorized")),
+            None if !is_open => return Err(Status::new(Reason::Unauthorized, "Unauthorized")),
             None => User::new("system:anonymous", vec!["system:unauthenticated".into()]),
         };
         Ok((self.impersonated(request, user)?, String::new()))
+    }
+
+    /// Why the client's certificate does not count, if it has one.
+    pub(super) fn certificate_error<'a>(&self, request: &'a HttpRequest) -> Option<&'a str> {
+        let (_, issuer) = request.header(CERTIFICATE)?.rsplit_once(",issuer=")?;
+        match issuer.split_once(",invalid=") {
+            Some((_, why)) => Some(why),
+            None => (!self.config.serving.trusts(issuer)).then_some("x509: certificate signed by unknown authority"),
+        }
     }
 
     /// Impersonation, as in `kubectl --as`, if the user is allowed to

@@ -258,6 +258,15 @@ impl Cache {
         Some(self.changes.range(first..).filter(move |change| change.key.starts_with(prefix)))
     }
 
+    /// Replaces the encryption configuration.
+    pub(super) fn set_encryption(&mut self, encryption: Arc<Encryption>) {
+        let keys = self.range("/registry/", "").map(|(key, _)| key);
+        let stale: Vec<String> =
+            keys.filter(|key| !self.encryption.writes_like(&encryption, key)).map(str::to_owned).collect();
+        self.stale.extend(stale);
+        self.encryption = encryption;
+    }
+
     /// Whether the encryption configuration now stores an object differently.
     pub(super) fn is_stale(&self, key: &str) -> bool {
         self.stale.contains(key)

@@ -95,6 +95,9 @@ impl Encryption {
                     all.push(Provider::Identity);
                     continue;
                 }
+                if name == "kms" {
+                    return Err(failed(format!("{place}.kms: no KMS plugin can run here; use aescbc, aesgcm or secretbox")));
+                }
                 let Some(cipher) = CIPHERS.iter().find(|(known, ..)| known == name) else {
                     return Err(undecoded(format!("strict decoding error: unknown field \"{place}.{name}\"")));
                 };
@@ -110,6 +113,12 @@ impl Encryption {
 
     fn rule(&self, key: &str) -> Option<&Rule> {
         self.0.iter().find(|rule| rule.key_prefixes.iter().any(|folder| key.starts_with(folder.as_str())))
+    }
+
+    /// Whether another configuration stores the value of a key with the same provider.
+    pub(super) fn writes_like(&self, other: &Self, key: &str) -> bool {
+        let [own, other] = [self, other].map(|config| config.rule(key).and_then(|rule| rule.providers.first()));
+        own.unwrap_or(&Provider::Identity) == other.unwrap_or(&Provider::Identity)
     }
 
     /// Encrypts the value of a key.

@@ -13,6 +13,7 @@ use json::{Value, json};
 use net::{HttpRequest, HttpResponse};
 use sim::NodeId;
 
+use crate::audit::Stage;
 use crate::http;
 use crate::server::{Out, Server};
 use crate::task::Caller;
@@ -126,6 +127,9 @@ impl Server {
     }
 
     fn send_frame(&mut self, number: u64, has_started: bool, channel: u8, text: &str, out: &mut Out) {
+        if !has_started {
+            self.audit_stream(number, Stage::ResponseStarted, out);
+        }
         let Some(task) = self.tasks.get(&number) else { return };
         let Caller::Http { node, id } = task.caller else { return };
         let cause = task.cause;
@@ -144,6 +148,7 @@ impl Server {
     }
 
     fn end_stream(&mut self, number: u64, out: &mut Out) {
+        self.audit_stream(number, Stage::ResponseComplete, out);
         self.kubelet_requests.remove(&number);
         let Some(task) = self.remove_task(number) else { return };
         match task.caller {

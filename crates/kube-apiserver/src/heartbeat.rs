@@ -14,10 +14,10 @@ use kube_api::{Object, Patch, Request, Verb};
 use kube_runtime::client::Kind;
 
 const INTERVAL: Micros = Micros::secs(10);
+const HEARTBEATS_PER_MINUTE: i64 = 6;
 /// How long the keys of a stopped server remain, in seconds.
 const TTL: i64 = 15;
-/// How long events are kept, in seconds, and after how many heartbeats new events get a new lease.
-const EVENTS_TTL: i64 = 3_600;
+/// After how many heartbeats new events get a new lease.
 const HEARTBEATS_PER_LEASE: i64 = 30;
 /// The most events with the same lease (`defaultLeaseMaxObjectCount`,
 /// `staging/src/k8s.io/apiserver/pkg/storage/etcd3/lease_manager.go`).
@@ -70,6 +70,9 @@ impl Server {
         }
         if self.identity.beats > 0 {
             self.restore(self.identity.beats, out);
+        }
+        if self.identity.beats % HEARTBEATS_PER_MINUTE == 0 {
+            self.reload_encryption();
         }
         self.identity.beats += 1;
         let known = self.cache.get(&format!("{LEASES}{}", self.identity.name)).is_some();
@@ -138,7 +141,7 @@ impl Server {
 
     fn request_events_lease(&mut self, out: &mut Out) {
         // The lease is shared by the events of the whole interval, so the first ones are kept slightly longer.
-        let ttl = EVENTS_TTL + HEARTBEATS_PER_LEASE * 10;
+        let ttl = self.config.event_seconds + HEARTBEATS_PER_LEASE * 10;
         self.backend.send_request(Purpose::EventsLease, LeaseGrantRequest { ttl, id: 0 }.into(), out);
     }
 

@@ -18,19 +18,24 @@ mod compaction;
 mod components;
 mod conversion;
 mod custom;
+mod dial;
 mod encryption;
 mod exec;
 mod feed;
 mod forward;
+mod gates;
 mod heartbeat;
 mod http;
 mod logs;
 mod meta;
 mod naming;
+mod offered;
 mod options;
 mod page;
 mod read;
+mod reload;
 mod server;
+mod serving;
 mod task;
 mod tokens;
 mod view;
@@ -97,6 +102,15 @@ pub struct Config {
     pub extends_tokens: bool,
     /// `--service-account-max-token-expiration` in seconds
     pub max_token_seconds: Option<i64>,
+    /// `--event-ttl` in seconds
+    pub event_seconds: i64,
+    /// `--kubernetes-service-node-port`
+    pub own_node_port: Option<i64>,
+    pub serving: serving::Serving,
+    pub gates: gates::Gates,
+    pub offered: offered::Offered,
+    /// The firewalls of nodes by address. They are not a setting: the simulation has no connection on which they act.
+    pub firewalls: SortedMap<String, machine_api::firewall::Firewall>,
     pub plugins: Plugins,
     pub audit: Arc<Audit>,
     pub encryption: Arc<Encryption>,
@@ -118,6 +132,12 @@ impl Default for Config {
             tokens: Vec::new(),
             extends_tokens: true,
             max_token_seconds: None,
+            event_seconds: 3_600,
+            own_node_port: None,
+            serving: Default::default(),
+            gates: Default::default(),
+            offered: Default::default(),
+            firewalls: SortedMap::new(),
             plugins: Plugins::default(),
             audit: Arc::default(),
             encryption: Arc::default(),
@@ -129,6 +149,8 @@ impl Default for Config {
 #[derive(Clone, Debug)]
 pub struct ApiServer {
     config: Arc<Config>,
+    /// The command line and the files of its last start.
+    invocation: Invocation,
     server: Option<Box<Server>>,
     log: Log,
     /// The number of requests since the start, by verb.
@@ -139,7 +161,13 @@ impl ApiServer {
     /// Creates a server that is not started yet.
     pub fn new(config: Config) -> Self {
         let log = Log::new(kube_runtime::Clock { epoch: config.epoch });
-        Self { config: Arc::new(config), server: None, log, requests: SortedMap::new() }
+        Self {
+            config: Arc::new(config),
+            invocation: Invocation::default(),
+            server: None,
+            log,
+            requests: SortedMap::new(),
+        }
     }
 
     /// The current configuration.
@@ -211,6 +239,7 @@ impl Actor for ApiServer {
                 let after = (server.is_ready(), server.has_watch());
                 let printed = std::mem::take(&mut server.printed);
                 printed.into_iter().for_each(|line| self.log.raw(line));
+                server.errors.drain(..).for_each(|(place, text)| self.log.error(now, place, &text));
                 // A server only starts with a connection to etcd.
                 let lacks_etcd = server.lacks_etcd;
                 let gives_up = lacks_etcd && server.started + ETCD_PATIENCE <= now;
@@ -241,7 +270,15 @@ impl Actor for ApiServer {
 impl Daemon for ApiServer {
     fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {
         self.config = Arc::new(options::read(&self.config, invocation)?);
+        self.invocation = invocation.clone();
         Ok(())
+    }
+
+    fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {
+        match folder {
+            machine_api::firewall::PATH => files.iter().for_each(|(address, rules)| self.set_firewall(address, rules)),
+            _ => self.reload(files),
+        }
     }
 
     fn summary(&self) -> Summary {

@@ -78,6 +78,9 @@ impl Server {
     /// The kubelet of a node. It is found by the node's address, or, if the server's configuration has no such kubelet,
     /// by an earlier request of that node.
     pub(super) fn kubelet_at(&self, node: &str, address: Option<&str>) -> Option<NodeId> {
+        if address.is_some_and(|address| self.firewall_at(address) != machine_api::firewall::Target::Accept) {
+            return None;
+        }
         let mut listed = self.config.kubelets.iter();
         match listed.find(|(listed, _)| Some(listed.as_str()) == address) {
             Some((_, kubelet)) => Some(*kubelet),

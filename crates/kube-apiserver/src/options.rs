@@ -6,6 +6,9 @@ use crate::admission::Plugins;
 use crate::audit::Audit;
 use crate::authn::tokens_of_file;
 use crate::encryption::Encryption;
+use crate::gates::{Gates, parse_bool};
+use crate::offered::Offered;
+use crate::serving::Serving;
 use crate::{Config, Modes};
 use kube_runtime::Invocation;
 
@@ -51,6 +54,13 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
     noted(longest_token(invocation).map(|seconds| config.max_token_seconds = seconds));
     noted(Modes::read(invocation.flag("authorization-mode")).map(|modes| config.modes = modes));
     noted(Plugins::read(invocation).map(|plugins| config.plugins = plugins));
+    noted(Gates::read(invocation).map(|gates| config.gates = gates));
+    noted(Offered::read(invocation).map(|offered| config.offered = offered));
+    noted(own_node_port(invocation, config.node_ports).map(|port| config.own_node_port = port));
+    noted(duration(invocation, "event-ttl").map(|ttl| config.event_seconds = ttl.unwrap_or(usual.event_seconds)));
+    if is_on(invocation, crate::reload::FLAG) && invocation.flag("encryption-provider-config").is_none() {
+        noted(Err(format!("--{} must be set with --encryption-provider-config", crate::reload::FLAG)));
+    }
     match &wrong[..] {
         [] => {}
         [one] => return Err(one.clone()),
@@ -59,6 +69,8 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
     for flag in FILES {
         invocation.flag(flag).map_or(Ok(&[][..]), |path| invocation.read(path))?;
     }
+    let (serving, anonymous) = Serving::read(invocation)?;
+    (config.serving, config.anonymous) = (serving, anonymous.unwrap_or(config.anonymous));
     config.plugins.configure(invocation)?;
     config.encryption = Encryption::read(invocation)?.into();
     config.tokens = invocation
@@ -66,6 +78,36 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
         .map_or(Ok(Vec::new()), |path| tokens_of_file(path, &String::from_utf8_lossy(invocation.read(path)?)))?;
     config.audit = Audit::read(invocation)?.into();
     Ok(config)
+}
+
+/// Whether a flag that needs no value is on.
+pub(super) fn is_on(invocation: &Invocation, name: &str) -> bool {
+    invocation
+        .flag(name)
+        .and_then(|value| parse_bool(value).ok())
+        .unwrap_or_else(|| invocation.arguments.iter().any(|word| word.strip_prefix("--") == Some(name)))
+}
+
+/// The value of a flag in seconds.
+fn duration(invocation: &Invocation, name: &str) -> Result<Option<i64>, String> {
+    let Some(text) = invocation.flag(name) else { return Ok(None) };
+    let nanos = calendar::duration::parse(text)
+        .map_err(|why| format!("invalid argument {text:?} for \"--{name}\" flag: {why}"))?;
+    Ok(Some(nanos / 1_000_000_000))
+}
+
+/// The node port of the Service `kubernetes`.
+fn own_node_port(invocation: &Invocation, (first, last): (i64, i64)) -> Result<Option<i64>, String> {
+    let name = "kubernetes-service-node-port";
+    let text = invocation.flag(name).unwrap_or("0");
+    match text.parse::<i64>() {
+        Ok(0) => Ok(None),
+        Ok(port) if (first..=last).contains(&port) => Ok(Some(port)),
+        Ok(port) => Err(format!("kubernetes service node port range {first}-{last} doesn't contain {port}")),
+        Err(_) => Err(format!(
+            "invalid argument {text:?} for \"--{name}\" flag: strconv.ParseInt: parsing {text:?}: invalid syntax"
+        )),
+    }
 }
 
 fn network(range: &str) -> Result<String, String> {
@@ -84,10 +126,7 @@ fn network(range: &str) -> Result<String, String> {
 /// The longest lifetime of a token in seconds (`--service-account-max-token-expiration`), if it is limited.
 fn longest_token(invocation: &Invocation) -> Result<Option<i64>, String> {
     let name = "service-account-max-token-expiration";
-    let Some(text) = invocation.flag(name) else { return Ok(None) };
-    let nanos = calendar::duration::parse(text)
-        .map_err(|why| format!("invalid argument {text:?} for \"--{name}\" flag: {why}"))?;
-    match nanos / 1_000_000_000 {
+    match duration(invocation, name)?.unwrap_or(0) {
         0 => Ok(None),
         seconds @ 3_600..=4_294_967_296 => Ok(Some(seconds)),
         _ => Err(format!("the {name} must be between 1 hour and 2^32 seconds")),

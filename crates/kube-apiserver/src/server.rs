@@ -71,6 +71,10 @@ pub(super) struct Server {
     pub(super) waiting_for_revision: SortedMap<i64, Vec<u64>>,
     /// Output in addition to its log.
     pub(super) printed: Vec<String>,
+    /// New errors for its log, each with the place in the real server's source.
+    pub(super) errors: Vec<(&'static str, String)>,
+    /// The content of the encryption configuration, if its file may have changed.
+    pub(super) next_encryption: Option<Result<crate::encryption::Encryption, String>>,
     /// The number of finished requests, and the start time.
     pub(super) counts: Counts,
     pub(super) started: Time,
@@ -104,6 +108,8 @@ impl Server {
             need_revision: Vec::new(),
             waiting_for_revision: SortedMap::new(),
             printed: Vec::new(),
+            errors: Vec::new(),
+            next_encryption: None,
             counts: Counts::default(),
             started: Time::ZERO,
         }
@@ -350,7 +356,8 @@ impl Server {
             self.deadlines.remove(&(at, number));
             let Some(cause) = self.tasks.get(&number).map(|task| task.cause) else { continue };
             let why = "the server was unable to return a response in the time allotted, but may still be processing the request";
-            out.with_cause(cause, |out| self.finish(number, Err(Status::new(Reason::Timeout, why)), out));
+            let status = self.dial_timeout(number).unwrap_or_else(|| Status::new(Reason::Timeout, why));
+            out.with_cause(cause, |out| self.finish(number, Err(status), out));
         }
     }
 
@@ -385,6 +392,7 @@ impl Server {
                     let result = self.component_statuses(&request, resource);
                     self.finish(number, result, out);
                 }
+                (_, Ok(_)) if self.dials_in_vain(number) => {}
                 (Verb::Get, Ok(_)) if Self::is_log(&request) => self.forward_log_request(number, &request, out),
                 (_, Ok(_)) if Self::is_exec(&request) => self.forward_exec(number, &request, out),
                 (_, Ok(_)) if request.subresource == "proxy" => self.forward_proxy_request(number, &request, out),

@@ -71,6 +71,11 @@ pub(super) fn issue(
     format!("{signed}.{}", signature(&signed))
 }
 
+/// The set of public keys (RFC 7517). It has the real format, but you cannot verify a token with it.
+pub(super) fn public_keys() -> Value {
+    json!({ "keys": [{ "use": "sig", "kty": "RSA", "kid": "kubarium", "alg": "RS256", "n": signature(""), "e": "AQAB" }] })
+}
+
 fn signature(signed: &str) -> String {
     // As long as a signature with a 2048-bit RSA key, so that tokens have a realistic length.
     let block = |number: u8| Sha256::new().chain_update(KEY).chain_update([number]).chain_update(signed).finalize();

@@ -144,6 +144,21 @@ impl Daemon for Process {
         }
     }
 
+    fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {
+        if folder != "/" {
+            return self.component.on_disk(folder, files);
+        }
+        // The program sees the files of its node that are in its volumes.
+        let mounted = self.invocation.mounts.iter().flat_map(|(inside, outside)| {
+            files.iter().filter_map(move |(path, content)| {
+                let rest =
+                    path.strip_prefix(outside.as_str()).filter(|rest| rest.is_empty() || rest.starts_with('/'))?;
+                Some((format!("{inside}{rest}"), content.clone()))
+            })
+        });
+        self.component.on_disk(folder, &mounted.collect::<Vec<_>>());
+    }
+
     fn log(&mut self) -> Option<&mut Log> {
         self.component.log()
     }

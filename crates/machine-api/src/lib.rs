@@ -10,6 +10,7 @@
 mod candidate;
 mod client;
 mod disk;
+pub mod firewall;
 mod machine;
 mod messages;
 mod names;
@@ -20,7 +21,7 @@ mod server;
 mod unit;
 
 pub use candidate::Named;
-pub use certificate::{Certificate, ServerTls, key_of, of_kubeadm, short_key};
+pub use certificate::{Certificate, ServerTls, Validity, key_of, of_kubeadm, short_key};
 pub use client::{Channel, MachineClient};
 pub use disk::{IN_USE, WAL_FILE, database, snap_dir, wal_dir};
 pub use machine::{Job, Machine, Maker, SessionId, Setup, Turn};

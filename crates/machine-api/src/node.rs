@@ -24,6 +24,10 @@ pub enum Request {
     Control(Service, UnitVerb),
     /// A request to containerd, which only responds while it runs.
     Cri(Cri),
+    /// The connections that the kernel tracks.
+    Connections,
+    /// Ends a process outside the node's shell.
+    Kill(u32),
 }
 
 /// A request to the container runtime.
@@ -40,6 +44,8 @@ pub enum Cri {
     Resolve(String),
     /// Changes the image with this name, or the container or sandbox with this id.
     Change(RuntimeVerb, String),
+    /// The first processes of the running containers.
+    Tasks,
 }
 
 /// The response to a [`Request`].
@@ -66,6 +72,8 @@ pub enum Response {
     LogFiles(Vec<LogFile>),
     /// The error is the runtime's message for a failed pull.
     Resolve(Result<(), String>),
+    Connections(Vec<Connection>),
+    Tasks(Vec<Task>),
 }
 
 /// A service that every Kubernetes node has.
@@ -149,6 +157,46 @@ pub struct Process {
     pub command_line: String,
 }
 
+/// The first process of a running container, with its surroundings.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Task {
+    /// The id of the container.
+    pub id: String,
+    pub pod: Pod,
+    pub pid: u32,
+    pub args: Vec<String>,
+    /// `NAME=VALUE`
+    pub env: Vec<String>,
+    pub cwd: String,
+    pub hostname: String,
+    /// The ids of its user and group.
+    pub user: (u32, u32),
+    /// A bit for each capability, by its number.
+    pub capabilities: u64,
+    pub is_read_only: bool,
+    pub is_on_host_network: bool,
+    /// The limit in bytes.
+    pub memory: Option<u64>,
+    /// The path in the container, the path on the node if it is a `hostPath`, and whether it is read-only.
+    pub mounts: Vec<(String, Option<String>, bool)>,
+    /// The ports on which it listens.
+    pub ports: Vec<u16>,
+}
+
+/// An entry in the kernel's connection table.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Connection {
+    pub is_udp: bool,
+    /// Whether it is still open.
+    pub is_established: bool,
+    /// The seconds until the kernel forgets it.
+    pub left: u64,
+    /// The addresses and ports of the client and the server, as the client sent them.
+    pub original: [(String, u16); 2],
+    /// The same after their translation.
+    pub translated: [(String, u16); 2],
+}
+
 /// A TCP socket.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Socket {
@@ -222,6 +270,11 @@ impl Pod {
     /// The id of its sandbox.
     pub fn sandbox_id(&self) -> String {
         self.uid.replace('-', "")
+    }
+
+    /// The name of its network namespace.
+    pub fn network_namespace(&self) -> String {
+        format!("cni-{}", self.uid)
     }
 
     /// The path of the log of one of its containers.

@@ -98,6 +98,7 @@ impl Guests {
             let os = Os::with_code(Vfs::new(DISK), seed.wrapping_add(u64::from(number)), code.shell);
             os.set_epoch(setup.epoch.cast_signed());
             let files = os.files();
+            crate::system::lay_out(&files, true);
             for directory in [HOME, "/mnt", "/opt", "/srv", "/tmp", "/etc/kubernetes/manifests", "/var/lib/kubelet"] {
                 // A new file system has enough space for these directories.
                 let _ = files.mkdir_all(directory);

@@ -13,8 +13,10 @@ mod logs;
 mod net;
 mod node;
 mod podman;
+mod presented;
 mod provision;
 mod ssh;
+mod system;
 mod terminal;
 mod watch;
 

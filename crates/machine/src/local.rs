@@ -66,6 +66,7 @@ impl Local {
         let (terminals, sessions, watched) = (SortedMap::new(), Vec::new(), SortedMap::new());
         let (containers, podman, pending_tasks) = (None, SharedPodman::default(), Vec::new());
         os.set_notices(net.notices());
+        net.set_clock(os.clock(), setup.epoch.cast_signed());
         if setup.kubernetes {
             net.belong_to(os.files());
             podman::install(&os, &podman, &setup, code, &net);

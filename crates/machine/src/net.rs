@@ -3,7 +3,8 @@
 //! Programs run on the shell's executor and use [`cli::Transport`], while the members run in the simulation and use
 //! messages. This module translates between the two.
 
-use container_api::DESTINATION;
+use crate::presented::{API_PORT, Presented};
+use container_api::{CERTIFICATE, DESTINATION, TLS_ALERT};
 use etcd::rpc::{Code, Member, MemberListResponse, Request, Response};
 use machine_api::{Arrival, Certificate, Listener, Message, Names, Sending, ServerTls, is_own, resolves};
 use net::{HttpRequest, HttpResponse};
@@ -27,10 +28,6 @@ use std::{
 /// The maximum number of unread responses in a stream. A program that reads too slowly loses the connection, as it does
 /// when a real server's buffers are full.
 const STREAM_BACKLOG: usize = 100_000;
-
-/// The port of the API server, and the path of its certificate.
-const API_PORT: u16 = 6_443;
-const API_CERTIFICATE: &str = "/etc/kubernetes/pki/apiserver.crt";
 
 /// A response, or the normal end of a stream (`None`).
 type Item = Result<Option<Response>, CallError>;
@@ -63,8 +60,7 @@ struct State {
     notices: shell::Notices,
     names: Names,
     tls: SortedMap<NodeId, ServerTls>,
-    /// The files of this machine, if an API server runs on it.
-    files: Option<Files>,
+    presented: Presented,
     last_call: u64,
     calls: SortedMap<u64, Call>,
     outbox: Vec<Sending>,
@@ -98,8 +94,14 @@ impl State {
                 Ok(node)
             }
             Some(Listener::Client(node) | Listener::Peer(node)) => {
-                tls::handshake(to.tls.as_ref(), self.shown(node).as_ref(), &to.host).map_err(CallError::Tls)?;
-                Ok(node)
+                let client = to.tls.as_ref().map(|client| self.presented.timed(client));
+                let server = self.shown(node, to);
+                tls::handshake(client.as_ref(), server.as_ref(), &to.host).map_err(CallError::Tls)?;
+                let required = client.filter(|_| server.is_some_and(|server| server.client_authority.is_some()));
+                match required.and_then(|client| self.presented.client(&client)) {
+                    Some((_, Some(_))) => Err(CallError::Tls(tls::EXPIRED.into())),
+                    _ => Ok(node),
+                }
             }
         }
     }
@@ -116,15 +118,9 @@ impl State {
         self.send(node, Message::Reject { address, error }, command);
     }
 
-    /// The TLS configuration of a process's port. The API server of this machine uses the current certificate in its
-    /// file.
-    fn shown(&self, node: NodeId) -> Option<ServerTls> {
-        let known = self.tls.get(&node)?.clone();
-        let own = self.names.find("127.0.0.1", API_PORT);
-        let is_own = matches!(own, Some(Listener::Client(own)) if own == node);
-        let file = self.files.as_ref().filter(|_| is_own).and_then(|files| files.read(API_CERTIFICATE).ok());
-        let certificate = file.and_then(|file| Certificate::read(&file)).unwrap_or(known.certificate);
-        Some(ServerTls { certificate, ..known })
+    /// The TLS configuration of a process's port.
+    fn shown(&self, node: NodeId, to: &Endpoint) -> Option<ServerTls> {
+        Some(self.presented.server(self.tls.get(&node)?, to))
     }
 
     /// The destination of a forwarded port, and the proxy's entry for the member list.
@@ -225,7 +221,13 @@ impl Net {
 
     /// Sets the files of the machine to which it belongs.
     pub fn belong_to(&self, files: Files) {
-        self.0.borrow_mut().files = Some(files);
+        self.0.borrow_mut().presented.files = Some(files);
+    }
+
+    /// Sets the clock by which certificates expire, and when the initial ones became valid.
+    pub fn set_clock(&self, clock: Rc<dyn Fn() -> i64>, began: i64) {
+        let presented = &mut self.0.borrow_mut().presented;
+        (presented.clock, presented.began) = (Some(clock), began);
     }
 
     /// Sets the addresses of the processes, and the TLS configurations of members' client ports.
@@ -337,11 +339,18 @@ impl Net {
             (request.at_peer_port, request.at_metrics_port) = (at_peer_port, at_metrics_port);
             // Only the network can set this header, which represents the client's certificate from the TLS handshake.
             request.headers.retain(|(name, _)| !name.eq_ignore_ascii_case(tls::CLIENT));
-            request.headers.extend(to.tls.as_ref().and_then(tls::client));
-            if self.0.borrow().is_routed(&to) {
-                request.headers.extend(to.tls.iter().flat_map(|client| tls::hello(client, &to.host)));
+            let state = self.0.borrow();
+            let client = to.tls.as_ref().map(|client| state.presented.timed(client));
+            let identity = client.as_ref().and_then(|client| state.presented.client(client));
+            request.headers.extend(identity.map(|(certificate, expiry)| tls::client(&certificate, expiry)));
+            if state.is_routed(&to) {
+                request.headers.extend(client.iter().flat_map(|client| tls::hello(client, &to.host)));
                 request.headers.push((DESTINATION.to_owned(), format!("{}:{}", to.host, to.port)));
-                secured = to.tls.clone().map(|tls| (tls, to.host.clone()));
+                secured = client.map(|client| Secured::Later(client, to.host.clone()));
+            } else if let Some(client) = client.filter(|client| client.versions.is_some() || client.keeps_certificate) {
+                request.headers.extend(tls::hello(&client, &to.host));
+                let server = state.resolve(&to).ok().and_then(|node| state.shown(node, &to));
+                secured = Some(Secured::Done(server.filter(|_| client.keeps_certificate).map(|it| it.certificate)));
             }
         } else if at_peer_port && to.tls.is_some() {
             // A peer port with TLS only supports HTTP/1.1 (etcd: server/embed/etcd.go, `servePeers`).
@@ -376,17 +385,31 @@ struct OpenCall {
     id: u64,
     to: NodeId,
     command: u64,
-    /// The TLS configuration and the host, until the first response.
-    secured: RefCell<Option<(Tls, String)>>,
+    /// The rest of the handshake, until the first response.
+    secured: RefCell<Option<Secured>>,
+}
+
+/// The state of a handshake when the request is sent.
+enum Secured {
+    /// The certificate of this host arrives with its response.
+    Later(Tls, String),
+    /// Only the version of TLS is open. Contains the server's certificate if the client wants to see it.
+    Done(Option<Certificate>),
 }
 
 impl OpenCall {
     async fn next(&self) -> Item {
         let mut item = poll_fn(|context| self.net.poll_next(self.id, context.waker())).await;
-        if let Some((tls, host)) = self.secured.take()
+        if let Some(secured) = self.secured.take()
             && let Ok(Some(Response::Http(response))) = &mut item
         {
-            tls::shown(&tls, &host, response).map_err(CallError::Tls)?;
+            match secured {
+                Secured::Later(tls, host) => tls::shown(&tls, &host, response).map_err(CallError::Tls)?,
+                Secured::Done(_) if response.header(TLS_ALERT).is_some() => {
+                    return Err(CallError::Tls(tls::NO_VERSION.into()));
+                }
+                Secured::Done(shown) => response.headers.extend(shown.map(|it| (CERTIFICATE.into(), it.short().0))),
+            }
         }
         item
     }

@@ -34,14 +34,11 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
     let os = Os::with_code(Vfs::new(DISK), setup.seed, code.shell);
     os.set_epoch(setup.epoch.cast_signed());
     let files = os.files();
-    let administration = ["/usr/local/sbin", "/usr/sbin"];
-    for directory in
-        [HOME, "/mnt", "/opt", "/srv", "/var/lib/etcd", "/tmp", "/etc/systemd/system"].into_iter().chain(administration)
-    {
+    crate::system::lay_out(&files, setup.kubernetes);
+    for directory in [HOME, "/mnt", "/opt", "/srv", "/var/lib/etcd", "/tmp", "/etc/systemd/system"] {
         // A new file system has enough space for a few folders.
         let _ = files.mkdir_all(directory);
     }
-    let _ = files.with(|vfs| vfs.symlink("usr/sbin", "/sbin"));
     let name = if setup.kubernetes { NAME } else { "kubarium" };
     let _ = files.write("/etc/hostname", format!("{name}\n"));
     if setup.tls && !setup.bare {
@@ -143,6 +140,7 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
     }
     if setup.kubernetes {
         crate::logs::follow(os, &node.hosting);
+        crate::system::follow(os, &node.hosting);
     }
 }
 

@@ -76,7 +76,10 @@ fn host_of(destination: &str) -> &str {
 /// The machine of a destination. Prints an error if it does not exist.
 async fn reached(process: &Process, reach: &MachinesHandle, destination: &str) -> Option<Os> {
     let host = host_of(destination);
-    let found = reach.find(host).await;
+    let found = match reach.find(host).await {
+        None => reach.find(&program::resolver::listed(&process.fs(), host).unwrap_or_default()).await,
+        found => found,
+    };
     if found.is_none() {
         process.eprint(format!("ssh: Could not resolve hostname {host}: Name or service not known\n"));
     }

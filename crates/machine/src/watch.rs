@@ -24,6 +24,8 @@ const DATA: [&str; 8] = ["/var/", "/usr/", "/proc", "/sys", "/dev", "/run", "/et
 /// The maximum size of a settings file in bytes, and the maximum number of files.
 const LARGEST: u64 = 256 << 10;
 const MOST: usize = 500;
+/// The state of the kernel.
+const KERNEL: [&str; 2] = ["/proc/swaps", machine_api::firewall::PATH];
 const CONFIG: &str = "/var/lib/kubelet/config.yaml";
 
 type Found = Vec<(String, Rc<Vec<u8>>)>;
@@ -93,8 +95,9 @@ pub(crate) fn of_kubelet(files: &Files) -> Found {
         of_folder(files, folder).into_iter().map(with_path).collect::<Vec<_>>()
     };
     // Disk usage also affects the kubelet.
-    let filled = files.with(|files| files.used() * 100 / files.limit().max(1));
-    let disk = (filled >= 50).then(|| (container_api::DISK_USAGE.to_owned(), Rc::new(filled.to_string().into_bytes())));
+    let (size, used) = files.with(|files| files.disk());
+    let filled = used * 100 / size.max(1);
+    let disk = (filled > 10).then(|| (container_api::DISK_USAGE.to_owned(), Rc::new(filled.to_string().into_bytes())));
     // An empty folder means that somebody has removed the network's configuration. Before kubeadm's files are there, the
     // folder does not exist.
     let is_cleared = files.list(NETWORKS).is_ok_and(|inside| inside.is_empty());
@@ -104,6 +107,7 @@ pub(crate) fn of_kubelet(files: &Files) -> Found {
     for folder in [KUBERNETES, container_api::SECCOMP_PROFILES, container_api::APPARMOR_PROFILES] {
         add_all(files, folder, &mut found);
     }
+    KERNEL.iter().for_each(|path| add_all(files, path, &mut found));
     mounted(files).iter().for_each(|path| add_all(files, path.trim_end_matches('/'), &mut found));
     let mut named: Vec<String> = Vec::new();
     for (_, content) in &found {

@@ -111,6 +111,21 @@ pub async fn visit(
     exchange(transport, command, &url.on(&address), Some(Tls { server_name, ..tls }), request).await
 }
 
+/// The certificate that a server presents, in PEM format, whether or not you trust it; `None` if it is not known.
+pub async fn certificate_of(
+    process: &Process,
+    transport: &Rc<dyn Transport>,
+    url: &Url,
+    tls: Tls,
+) -> Result<Option<String>, HttpError> {
+    let host = tls.server_name.clone().unwrap_or_else(|| url.authority());
+    let headers = vec![("Host".to_owned(), host)];
+    let request = HttpRequest { method: "HEAD".into(), target: "/".into(), headers, ..HttpRequest::default() };
+    let tls = Tls { skip_verify: true, keeps_certificate: true, ..tls };
+    let answer = visit(process, transport, url, Some(tls), request).await?;
+    Ok(answer.head.header(container_api::CERTIFICATE).map(str::to_owned))
+}
+
 /// Sends a request and waits for the headers of the response, without a timeout.
 pub async fn exchange(
     transport: &Rc<dyn Transport>,

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use machine_api::node::{
-    Container, Cri, Image, KernelLine, LogFile, Process, Request, Response, RuntimeVerb, Sandbox, Service, Socket,
-    Status, Table, UnitVerb, Usage,
+    Connection, Container, Cri, Image, KernelLine, LogFile, Process, Request, Response, RuntimeVerb, Sandbox, Service,
+    Socket, Status, Table, Task, UnitVerb, Usage,
 };
 
 use crate::Environment;
@@ -58,6 +58,28 @@ impl Services {
         self.ask(Request::Control(service, verb)).await.map(drop)
     }
 
+    /// Ends a process outside the machine's shell.
+    pub async fn kill(&self, pid: u32) -> Option<()> {
+        self.ask(Request::Kill(pid)).await.map(drop)
+    }
+
+    /// The entries of the connection table: those of open sockets, and those that the kernel still remembers.
+    pub async fn connections(&self) -> Vec<Connection> {
+        let open = self.sockets().await.unwrap_or_default().into_iter().filter_map(|socket| {
+            // Each connection has a socket at both ends, and the client has the higher port.
+            let server = socket.peer.filter(|(_, port)| *port < socket.port)?;
+            let original = [(socket.address, socket.port), server];
+            Some(Connection {
+                is_udp: false,
+                is_established: true,
+                left: 86_399,
+                translated: original.clone(),
+                original,
+            })
+        });
+        open.chain(self.recent_connections().await.unwrap_or_default()).collect()
+    }
+
     /// Reboots the node.
     pub async fn reboot(&self) -> Option<()> {
         self.ask(Request::Reboot).await.map(drop)
@@ -87,6 +109,10 @@ impl Services {
         fn journal(service: Service) -> Journal(Vec<String>) = Request::Journal(service);
         /// The running and the exited containers, the newest first.
         fn containers() -> Containers(Vec<Container>) = Request::Cri(Cri::Containers);
+        /// The first processes of the running containers.
+        fn tasks() -> Tasks(Vec<Task>) = Request::Cri(Cri::Tasks);
+        /// The connections that have recently passed the node's rules.
+        fn recent_connections() -> Connections(Vec<Connection>) = Request::Connections;
         /// The sandboxes of the pods.
         fn sandboxes() -> Sandboxes(Vec<Sandbox>) = Request::Cri(Cri::Sandboxes);
         /// The images that the runtime has pulled.

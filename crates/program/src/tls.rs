@@ -43,14 +43,7 @@ pub fn handshake(client: Option<&Tls>, server: Option<&ServerTls>, host: &str) -
         (Some(client), Some(server)) => (client, server),
     };
     if !client.skip_verify {
-        // A trusted certificate requires no authority.
-        let trusted = client.ca.as_deref().and_then(Certificate::read);
-        let shown = &server.certificate;
-        if trusted.is_none_or(|trusted| trusted.subject != shown.issuer && trusted != *shown) {
-            return Err("tls: failed to verify certificate: x509: certificate signed by unknown authority".into());
-        }
-        let name = client.server_name.as_deref().unwrap_or(host);
-        let good = server.certificate.check_host(name);
+        let good = verify(client, &server.certificate, host);
         good.map_err(|why| format!("tls: failed to verify certificate: {why}"))?;
     }
     let Some(authority) = &server.client_authority else { return Ok(()) };
@@ -64,6 +57,35 @@ pub fn handshake(client: Option<&Tls>, server: Option<&ServerTls>, host: &str) -
     Ok(())
 }
 
+/// Checks the dates, the issuer and the names of a server's certificate.
+fn verify(client: &Tls, shown: &Certificate, host: &str) -> Result<(), String> {
+    let check_time = |certificate: &Certificate| client.now.map_or(Ok(()), |now| certificate.check_time(now));
+    check_time(shown)?;
+    let mut trusted = Certificate::read_all(client.ca.as_deref().unwrap_or_default());
+    // A trusted certificate requires no authority.
+    trusted.retain(|one| one.subject == shown.issuer || (&one.subject, &one.key) == (&shown.subject, &shown.key));
+    let first = trusted.first().ok_or("x509: certificate signed by unknown authority")?;
+    if trusted.iter().all(|one| check_time(one).is_err()) {
+        check_time(first)?;
+    }
+    let name = client.server_name.as_deref().unwrap_or(host);
+    if client.trusts_common_name && shown.hosts.is_empty() {
+        return Certificate { hosts: vec![shown.subject.clone()], ..Certificate::default() }.check_host(name);
+    }
+    shown.check_host(name)
+}
+
+/// The client's certificate, if it has the matching key.
+pub fn identity(client: &Tls) -> Option<Certificate> {
+    let (certificate, key) = client.identity.as_ref()?;
+    key_pair(certificate, key).ok()
+}
+
+/// The error of a client whose certificate a server refuses because of its dates.
+pub const EXPIRED: &str = "remote error: tls: expired certificate";
+/// The error of a client that has no version of TLS in common with a server.
+pub const NO_VERSION: &str = "remote error: tls: protocol version not supported";
+
 /// The server's own error for a handshake that failed with `error` for the client (Go: crypto/tls); `None` if the
 /// server has no TLS.
 pub fn rejection(client: Option<&Tls>, server: Option<&ServerTls>, error: &str) -> Option<&'static str> {
@@ -74,6 +96,7 @@ pub fn rejection(client: Option<&Tls>, server: Option<&ServerTls>, error: &str) 
         (_, "remote error: tls: unknown certificate authority") => {
             "tls: failed to verify certificate: x509: certificate signed by unknown authority"
         }
+        (_, EXPIRED) => "tls: failed to verify certificate: x509: certificate has expired or is not yet valid",
         _ => "remote error: tls: bad certificate",
     })
 }
@@ -84,14 +107,14 @@ pub fn rejection(client: Option<&Tls>, server: Option<&ServerTls>, error: &str) 
 /// With the messages of Go's TLS library.
 pub fn shown(client: &Tls, host: &str, response: &mut HttpResponse) -> Result<(), String> {
     if response.header(TLS_ALERT).is_some() {
-        return Err("remote error: tls: protocol version not supported".into());
+        return Err(NO_VERSION.into());
     }
     let Some(at) = response.headers.iter().position(|(name, _)| name == CERTIFICATE) else {
         // The API server is trusted at every address.
         let is_known = response.header("audit-id").is_some();
         return if is_known { Ok(()) } else { handshake(Some(client), None, host) };
     };
-    let (_, pem) = response.headers.remove(at);
+    let (_, pem) = if client.keeps_certificate { response.headers[at].clone() } else { response.headers.remove(at) };
     let certificate = Certificate::read(pem.as_bytes()).ok_or("remote error: tls: internal error")?;
     handshake(Some(client), Some(&ServerTls { certificate, client_authority: None }), host)
 }
@@ -106,12 +129,11 @@ pub fn hello(client: &Tls, host: &str) -> Vec<(String, String)> {
 /// The header with the client's certificate, for servers that use HTTP.
 pub const CLIENT: &str = "x-client-certificate";
 
-/// Creates that header for a client with a certificate and its key.
-pub fn client(tls: &Tls) -> Option<(String, String)> {
-    let (certificate, key) = tls.identity.as_ref()?;
-    let certificate = key_pair(certificate, key).ok()?;
+/// Creates that header. `expiry` is the reason why the certificate is not valid at the server's time.
+pub fn client(certificate: &Certificate, expiry: Option<String>) -> (String, String) {
     let groups: String = certificate.groups.iter().map(|group| format!(",O={group}")).collect();
-    Some((CLIENT.into(), format!("CN={}{groups},issuer={}", certificate.subject, certificate.issuer)))
+    let expiry = expiry.map_or(String::new(), |why| format!(",invalid={why}"));
+    (CLIENT.into(), format!("CN={}{groups},issuer={}{expiry}", certificate.subject, certificate.issuer))
 }
 
 /// Creates the TLS configuration of a member's port from these files.

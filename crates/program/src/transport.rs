@@ -37,6 +37,12 @@ pub struct Tls {
     pub skip_verify: bool,
     /// The minimum and maximum TLS version of the client, where 2 means TLS 1.2. `None` allows all versions.
     pub versions: Option<(u8, u8)>,
+    /// The client's time in seconds since 1970. The network of the nodes fills it in; without it, no certificate expires.
+    pub now: Option<i64>,
+    /// Whether the common name counts if a certificate has no other names, as with OpenSSL but not with Go.
+    pub trusts_common_name: bool,
+    /// Whether the response keeps the header with the server's certificate.
+    pub keeps_certificate: bool,
 }
 
 /// The host to connect to. An empty one stands for this machine (Go: `net.Dial`).

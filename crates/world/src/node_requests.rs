@@ -40,6 +40,7 @@ impl World {
                 self.systemctl(&process_name(service, node), verb);
             }
             Request::Reboot => self.reboot(node),
+            Request::Kill(pid) => self.kill_process(node, pid)?,
             Request::Processes => return Some(Response::Processes(self.processes(node))),
             Request::Sockets => return Some(Response::Sockets(self.sockets(node))),
             // containerd responds while it is running, regardless of the kubelet that manages its state.
@@ -70,6 +71,20 @@ impl World {
             }
         }
         Some(())
+    }
+
+    /// Ends a service or the first process of a container. Its supervisor starts it again.
+    fn kill_process(&mut self, node: &str, pid: u32) -> Option<()> {
+        let services = Service::ALL.map(|service| process_name(service, node));
+        if let Some(name) = services.iter().find(|name| self.running(name).map(number) == Some(pid)) {
+            self.cluster.run_until(self.now());
+            self.kill(name);
+            return Some(());
+        }
+        let tasks = self.cluster.answer(&process_name(Service::Kubelet, node), &Request::Cri(Cri::Tasks));
+        let Some(Response::Tasks(tasks)) = tasks else { return None };
+        let task = tasks.into_iter().find(|task| task.pid == pid)?;
+        self.change_runtime(node, RuntimeVerb::StopContainer, task.id)
     }
 
     /// The processes of a node outside its shell.

@@ -6,7 +6,7 @@
 use crate::World;
 use kube_runtime::Msg;
 use machine_api::node::{Service, UnitVerb};
-use machine_api::{Certificate, Disk, Event, MANIFESTS, MachineRequest, Unit};
+use machine_api::{Certificate, Disk, Event, MANIFESTS, MachineRequest, Unit, firewall};
 use sim::NodeId;
 
 /// The directory for manifests that are disabled.
@@ -151,6 +151,7 @@ impl World {
             self.cluster.set_certificate(&name, certificate);
             self.refresh_network();
         }
+        self.reload_files(node, files);
         let Some(kubelet) = self.cluster.node(&format!("kubelet {node}")) else { return };
         let mut files = files.to_vec();
         if let Some(unit) = Unit::load(&OnDisk(&files), Service::Kubelet.unit()) {
@@ -163,6 +164,27 @@ impl World {
         }
         if let Some(component) = self.cluster.component_mut(kubelet) {
             component.on_disk("/", &files);
+        }
+    }
+
+    /// Passes the files of a node to its API server, and its firewall to all that enforce it.
+    fn reload_files(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
+        let nodes = self.cluster.setup().nodes;
+        let Some(index) = nodes.index(node) else { return };
+        let rules = files.iter().find(|(path, _)| path == firewall::PATH).map(|(_, rules)| rules.clone());
+        let rules = [(protocol::Nodes::address(index), rules.unwrap_or_default())];
+        let mut pass = |name: String, folder: &str, files: &[(String, Vec<u8>)]| {
+            if let Some(component) = self.cluster.node(&name).and_then(|process| self.cluster.component_mut(process)) {
+                component.on_disk(folder, files);
+            }
+        };
+        pass(format!("machine {node}"), firewall::PATH, &rules);
+        for other in 0..u32::from(nodes.control_planes) {
+            let server = nodes.process("kube-apiserver", &nodes.name(other));
+            pass(server.clone(), firewall::PATH, &rules);
+            if other == index {
+                pass(server, "/", files);
+            }
         }
     }
 

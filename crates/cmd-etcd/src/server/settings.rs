@@ -272,6 +272,7 @@ impl Settings {
             hosts,
             key: name,
             groups: vec!["etcd".into()],
+            validity: None,
         };
         let (pem, private) = certificate.short();
         let folder = process.path(shell::path::parent(&cert));

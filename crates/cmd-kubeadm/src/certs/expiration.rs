@@ -1,6 +1,6 @@
 //! `kubeadm certs check-expiration`.
 
-use super::{expires, is_external, read_configuration};
+use super::{CONFIG, expires, is_external, read_configuration};
 use crate::connection::KUBECONFIG;
 use crate::pki::{AUTHORITIES, CERTIFICATES, Paper, USERS};
 use crate::table::{short, table};
@@ -13,12 +13,12 @@ pub static CHECK_EXPIRATION: Command = Command::leaf(
     "check-expiration",
     "[flags]",
     "Check certificates expiration for a Kubernetes cluster",
-    &[&KUBECONFIG],
+    &[&CONFIG, &KUBECONFIG],
     |cli| Box::pin(async move { check(&cli).await }),
 );
 
 async fn check(cli: &Cli) -> Result<(), Failure> {
-    read_configuration(cli, "check-expiration").await;
+    read_configuration(cli, "check-expiration").await?;
     let header = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
     let mut rows =
         vec![header(&["CERTIFICATE", "EXPIRES", "RESIDUAL TIME", "CERTIFICATE AUTHORITY", "EXTERNALLY MANAGED"])];
@@ -40,8 +40,8 @@ fn row(cli: &Cli, paper: &Paper, authority: Option<&str>) -> Vec<String> {
         row.extend(vec![String::new(); if authority.is_some() { 4 } else { 3 }]);
         return row;
     };
-    let left = (expires - cli.process.wall_clock()).div_euclid(1_000_000);
-    let mut row = vec![paper.name.to_owned(), date(expires.div_euclid(1_000_000)), short(left)];
+    let left = (expires.saturating_mul(1_000_000) - cli.process.wall_clock()).div_euclid(1_000_000);
+    let mut row = vec![paper.name.to_owned(), date(expires), short(left)];
     row.extend(authority.map(str::to_owned));
     row.push(if is_external(cli, paper) { "yes     " } else { "no      " }.to_owned());
     row

@@ -2,13 +2,17 @@
 
 mod expiration;
 mod key;
-mod renew;
+pub(super) mod renew;
 mod requests;
 
+use crate::configuration::File;
 use crate::kubeconfig;
 use crate::pki::{AUTHORITIES, Paper};
 use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::Command;
+use cmd_kubectl::cmdline::{Command, Flag};
+use cmd_kubectl::failure::Failure;
+use json::Value;
+use machine_api::Certificate;
 
 pub static CERTS: Command = Command::group(
     "certs",
@@ -17,14 +21,15 @@ pub static CERTS: Command = Command::group(
     &[&key::CERTIFICATE_KEY, &expiration::CHECK_EXPIRATION, &requests::GENERATE_CSR, &renew::RENEW],
 );
 
-/// The expiry time of a certificate in microseconds since 1970; `None` if there is no certificate.
+static CONFIG: [Flag; 1] =
+    [Flag::text("config", "path to a configuration file, instead of the cluster's configuration")];
+
+/// The expiry time of a certificate in seconds since 1970; `None` if there is no certificate.
 fn expires(cli: &Cli, paper: &Paper) -> Option<i64> {
-    let files = cli.process.fs();
-    let (written, content) = (files.metadata(&paper.path()).ok()?.modified, files.read(&paper.path()).ok()?);
+    let content = cli.process.fs().read(&paper.path()).ok()?;
     let content = String::from_utf8_lossy(&content);
     let pem = if paper.is_user() { kubeconfig::certificate_of(&content)? } else { content.into_owned() };
-    let ago = (cli.process.now() as i64).saturating_sub(written).max(0);
-    cmd_openssl::expiry(pem.as_bytes(), cli.process.wall_clock() - ago)
+    Some(Certificate::read(pem.as_bytes())?.dated(cli.process.first_epoch()).validity?.until)
 }
 
 /// Whether the key of a certificate's CA is not on the node, so that kubeadm cannot renew the certificate.
@@ -33,8 +38,12 @@ fn is_external(cli: &Cli, paper: &Paper) -> bool {
     signer.is_some_and(|signer| !cli.process.fs().exists(&signer.path().replace(".crt", ".key")))
 }
 
-/// Reads the cluster's configuration and prints messages about that. The command continues without a cluster.
-async fn read_configuration(cli: &Cli, command: &str) {
+/// Reads the ClusterConfiguration from `--config` or, with messages about that, from the cluster. The command continues
+/// without a cluster.
+async fn read_configuration(cli: &Cli, command: &str) -> Result<Value, Failure> {
+    if !cli.flags.text("config").is_empty() {
+        return Ok(File::of_flag(cli)?.cluster);
+    }
     cli.println(format_args!(
         "[{command}] Reading configuration from the \"kubeadm-config\" ConfigMap in namespace \"kube-system\"..."
     ));
@@ -42,7 +51,7 @@ async fn read_configuration(cli: &Cli, command: &str) {
         "[{command}] Use 'kubeadm init phase upload-config kubeadm --config your-config-file' to re-upload it."
     ));
     let read = match crate::connection::client(cli) {
-        Ok(client) => client.get("/api/v1/namespaces/kube-system/configmaps/kubeadm-config").await.map(|_| ()),
+        Ok(client) => client.get("/api/v1/namespaces/kube-system/configmaps/kubeadm-config").await,
         Err(failure) => Err(failure),
     };
     if read.is_err() {
@@ -51,4 +60,6 @@ async fn read_configuration(cli: &Cli, command: &str) {
         ));
     }
     cli.println("");
+    let config = read.unwrap_or_default();
+    Ok(File::parse(config["data"]["ClusterConfiguration"].as_str().unwrap_or_default()).unwrap_or_default().cluster)
 }

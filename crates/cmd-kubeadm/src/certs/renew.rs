@@ -1,6 +1,6 @@
 //! `kubeadm certs renew`.
 
-use super::{is_external, read_configuration};
+use super::{CONFIG, is_external, read_configuration};
 use crate::connection::KUBECONFIG;
 use crate::kubeconfig;
 use crate::pki::{AUTHORITIES, CERTIFICATES, Paper, Place, USERS};
@@ -8,8 +8,9 @@ use crate::signer;
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::cmdline::{Command, Flag};
 use cmd_kubectl::failure::Failure;
+use json::Value;
 
-const FLAGS: &[&[Flag]] = &[&KUBECONFIG];
+const FLAGS: &[&[Flag]] = &[&CONFIG, &KUBECONFIG];
 
 const fn renews(name: &'static str, short: &'static str) -> Command {
     Command::leaf(name, "[flags]", short, FLAGS, |cli| Box::pin(async move { renew(&cli).await }))
@@ -60,7 +61,7 @@ pub static RENEW: Command = Command::group(
 );
 
 async fn renew(cli: &Cli) -> Result<(), Failure> {
-    read_configuration(cli, "renew").await;
+    let cluster = read_configuration(cli, "renew").await?;
     let wanted = cli.command.name;
     let mut papers: Vec<&Paper> =
         USERS.iter().filter(|user| user.name != "kubelet.conf").chain(&CERTIFICATES).collect();
@@ -72,7 +73,7 @@ async fn renew(cli: &Cli) -> Result<(), Failure> {
         } else if is_external(cli, paper) {
             cli.println(format_args!("Detected external {authority}, {purpose} can't be renewed"));
         } else {
-            write(cli, paper)?;
+            write(cli, paper, &cluster)?;
             cli.println(format_args!("{purpose} renewed"));
         }
     }
@@ -82,8 +83,25 @@ async fn renew(cli: &Cli) -> Result<(), Failure> {
     Ok(())
 }
 
+/// Renews the certificates with these names during an upgrade, unless `--certificate-renewal` is off
+/// (`cmd/kubeadm/app/phases/upgrade/staticpods.go`, `renewCertsByComponent`).
+pub fn for_upgrade(cli: &Cli, names: &[&str], cluster: &Value) -> Result<(), Failure> {
+    let named = |name: &&str| USERS.iter().chain(&CERTIFICATES).find(|paper| paper.name == *name);
+    let is_wanted = |paper: &&Paper| cli.flags.bool("certificate-renewal") && cli.process.fs().exists(&paper.path());
+    for paper in names.iter().filter_map(named).filter(is_wanted) {
+        let name = paper.name;
+        if is_external(cli, paper) {
+            cli.println(format_args!("[upgrade/staticpods] External CA detected, {name} certificate can't be renewed"));
+            continue;
+        }
+        cli.println(format_args!("[upgrade/staticpods] Renewing {name} certificate"));
+        write(cli, paper, cluster)?;
+    }
+    Ok(())
+}
+
 /// Renews a certificate, signed with the CA's files on the node.
-fn write(cli: &Cli, paper: &Paper) -> Result<(), Failure> {
+fn write(cli: &Cli, paper: &Paper, cluster: &Value) -> Result<(), Failure> {
     let Some(node) = &cli.node else { return Ok(()) };
     let files = cli.process.fs();
     let path = paper.path();
@@ -94,7 +112,7 @@ fn write(cli: &Cli, paper: &Paper) -> Result<(), Failure> {
     let issue = |certificate: &machine_api::Certificate| {
         let hosts = before.as_ref().map_or_else(|| certificate.hosts.clone(), |before| before.hosts.clone());
         let certificate = machine_api::Certificate { hosts, ..certificate.clone() };
-        signer::issue(&cli.process, &certificate, &|path| path.to_owned())
+        signer::issue(&cli.process, &certificate, &|path| path.to_owned(), cluster)
     };
     let (name, address) = (node.name(), node.address());
     // The server address in a kubeconfig file is kept.

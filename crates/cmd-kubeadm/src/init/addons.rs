@@ -23,7 +23,7 @@ const KINDS: [(&str, &str, &str); 9] = [
 ];
 
 pub async fn install(init: &Init) -> Result<(), Failure> {
-    let skipped = init.cli.flags.list("skip-phases");
+    let skipped = init.skipped();
     for (part, shown) in [("coredns", "CoreDNS"), ("kube-proxy", "kube-proxy")] {
         if skipped.iter().any(|name| *name == format!("addon/{part}")) {
             continue;

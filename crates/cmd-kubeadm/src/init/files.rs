@@ -4,6 +4,7 @@ use super::Init;
 use crate::configuration::merge;
 use crate::identity;
 use crate::pki::{self, AUTHORITIES, CERTIFICATES, DIR, Paper, USERS};
+use crate::registration::{self, Registration};
 use crate::signer;
 use cmd_kubectl::failure::Failure;
 use machine_api::Certificate;
@@ -12,7 +13,7 @@ use machine_api::Certificate;
 const KUBELET: &str = "/etc/kubernetes/kubelet.conf";
 
 fn issue(init: &Init, certificate: &Certificate) -> (String, String) {
-    signer::issue(&init.cli.process, certificate, &|path| init.settings.path(path))
+    signer::issue(&init.cli.process, certificate, &|path| init.settings.path(path), &init.settings.file.cluster)
 }
 
 /// The CA certificate, which every kubeconfig file contains.
@@ -118,6 +119,7 @@ pub async fn kubeconfigs(init: &Init) -> Result<(), Failure> {
     Ok(())
 }
 
+pub const KUBELET_CONFIG_PATH: &str = "/var/lib/kubelet/config.yaml";
 /// The kubelet configuration of kubeadm.
 pub const KUBELET_CONFIG: &str = "apiVersion: kubelet.config.k8s.io/v1beta1
 authentication:
@@ -144,10 +146,10 @@ staticPodPath: /etc/kubernetes/manifests
 
 /// The files of a kubelet with their messages. They are the same for `init` and `join`
 /// (`cmd/kubeadm/app/phases/kubelet`).
-pub fn of_kubelet() -> [(&'static str, &'static str, &'static str); 2] {
+pub fn of_kubelet(node: &Registration, config: String) -> [(&'static str, &'static str, String); 2] {
     [
-        ("kubelet environment file with flags", "/var/lib/kubelet/kubeadm-flags.env", "KUBELET_KUBEADM_ARGS=\"\"\n"),
-        ("kubelet configuration", "/var/lib/kubelet/config.yaml", KUBELET_CONFIG),
+        ("kubelet environment file with flags", registration::ENVIRONMENT, node.environment()),
+        ("kubelet configuration", KUBELET_CONFIG_PATH, config),
     ]
 }
 
@@ -167,9 +169,9 @@ pub fn kubelet_config(init: &Init) -> String {
 }
 
 pub async fn start_kubelet(init: &Init) -> Result<(), Failure> {
-    for (what, path, content) in of_kubelet() {
+    for (what, path, content) in of_kubelet(&Registration(&init.settings.file.init), kubelet_config(init)) {
         init.say(format_args!("[kubelet-start] Writing {what} to file \"{path}\""));
-        init.write(path, if content == KUBELET_CONFIG { kubelet_config(init) } else { content.to_owned() })?;
+        init.write(path, content)?;
     }
     if init.settings.dry_run {
         return Ok(());

@@ -15,6 +15,7 @@ use crate::connection::of_file;
 use crate::copycerts;
 use crate::kubeconfig::ADMIN;
 use crate::pki::Place;
+use crate::registration::{self, Registration};
 use crate::{preflight, token};
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::client::Client;
@@ -60,7 +61,7 @@ static TOKEN_TTL: [Flag; 2] = [
     Flag::switch("skip-token-print", "don't print the token"),
 ];
 
-const ALL_FLAGS: &[&[Flag]] = &[&FLAGS, &CERTIFICATE_KEY, &TOKEN_TTL, &preflight::IGNORE];
+const ALL_FLAGS: &[&[Flag]] = &[&FLAGS, &CERTIFICATE_KEY, &TOKEN_TTL, &preflight::IGNORE, &registration::FLAGS];
 
 pub static INIT: Command = Command {
     children: &[&PHASE],
@@ -190,6 +191,14 @@ impl Init {
         Self { cli: cli.clone(), node: node.clone(), settings, outside, certificate_key, joins }
     }
 
+    /// The phases to leave out. The flag takes precedence over the file.
+    fn skipped(&self) -> Vec<String> {
+        match self.cli.flags.list("skip-phases") {
+            given if given.is_empty() => crate::configuration::texts(&self.settings.file.init["skipPhases"]),
+            given => given,
+        }
+    }
+
     /// Whether to run a part of a phase, such as `certs apiserver`.
     fn is_wanted(&self, part: &str) -> bool {
         let of_phase = PHASES.iter().any(|phase| phase.name == self.cli.command.name);
@@ -240,7 +249,7 @@ async fn init(cli: &Rc<Cli>) -> Result<(), Failure> {
         return Err(Failure::plain(format!("unknown command {} for \"kubeadm init\"", go_compat::quote(word))));
     }
     let init = Init::new(cli)?;
-    let skipped = cli.flags.list("skip-phases");
+    let skipped = init.skipped();
     if let Some(unknown) = skipped.iter().find(|name| !is_phase(name)) {
         return Err(Failure::plain(format!("invalid phase name: {unknown}")));
     }
@@ -281,7 +290,9 @@ fn run_alone(cli: Rc<Cli>) -> RunFuture {
 async fn preflight(init: &Init) -> Result<(), Failure> {
     init.say("[preflight] Running pre-flight checks");
     let cli = &*init.cli;
-    let mut checks = vec![preflight::release(&init.settings.version, &crate::release(cli))];
+    let node = Registration(&init.settings.file.init);
+    let mut checks = preflight::machine(cli, &node).await?;
+    checks.push(preflight::release(&init.settings.version, &crate::release(cli)));
     for port in [6443, 10_259, 10_257] {
         checks.push(preflight::port(cli, port).await);
     }
@@ -292,7 +303,7 @@ async fn preflight(init: &Init) -> Result<(), Failure> {
         checks.push(preflight::port(cli, port).await);
     }
     checks.push(preflight::dir_available(cli, "/var/lib/etcd"));
-    preflight::conclude(cli, checks).await?;
+    preflight::conclude_for(cli, &node, checks).await?;
     if init.settings.dry_run {
         init.say("[preflight] Would pull the required images (like 'kubeadm config images pull')");
         return Ok(());

@@ -1,6 +1,6 @@
 //! The settings of a new cluster, from flags or kubeadm's defaults.
 
-use crate::configuration::File;
+use crate::configuration::{File, texts};
 use crate::images::version;
 use crate::pki::Paper;
 use crate::{invalid, token};
@@ -57,6 +57,8 @@ impl Settings {
             host => format!("{host}:6443"),
         };
         let names = flags.list("apiserver-cert-extra-sans").into_iter().chain(names_of(cluster)).collect();
+        let ttl =
+            node_settings["bootstrapTokens"][0]["ttl"].as_str().and_then(|ttl| go_compat::parse_duration(ttl).ok());
         let settings = Self {
             endpoint,
             version: version(
@@ -73,7 +75,7 @@ impl Settings {
             pod_subnet: given("pod-network-cidr", (cluster, "/networking/podSubnet"), String::new()),
             service_subnet: given("service-cidr", (cluster, "/networking/serviceSubnet"), String::new()),
             token,
-            token_ttl: flags.duration("token-ttl") / 1_000_000_000,
+            token_ttl: ttl.unwrap_or_else(|| flags.duration("token-ttl")) / 1_000_000_000,
             dry_run: flags.bool("dry-run"),
             names,
             file,
@@ -160,8 +162,7 @@ impl Settings {
 
 /// The additional names of the API server in a configuration.
 fn names_of(cluster: &Value) -> Vec<String> {
-    let names = cluster["apiServer"]["certSANs"].as_array().into_iter().flatten();
-    names.filter_map(|name| name.as_str().map(str::to_owned)).collect()
+    texts(&cluster["apiServer"]["certSANs"])
 }
 
 /// Reads the file of `--config`.
@@ -185,11 +186,7 @@ fn read_file(cli: &Cli) -> Result<File, Failure> {
     if !mixed.is_empty() {
         return Err(Failure::plain(format!("can not mix '--config' with arguments [{}]", mixed.join(" "))));
     }
-    let content = cli.process.fs().read(&cli.process.path(path));
-    let content = content.map_err(|_| {
-        Failure::plain(format!("unable to read config from {path:?} : open {path}: no such file or directory"))
-    })?;
-    File::read(cli, &String::from_utf8_lossy(&content))
+    File::of_flag(cli)
 }
 
 fn is_subnet(text: &str) -> bool {

@@ -23,6 +23,8 @@ const INTERVAL: u64 = 5_000_000;
 /// A node that joins the control plane.
 pub struct Joining {
     init: Init,
+    /// The key of the uploaded certificates; empty if you have copied them.
+    key: String,
 }
 
 impl Joining {
@@ -30,9 +32,9 @@ impl Joining {
     ///
     /// # Errors
     /// The error message of kubeadm.
-    pub async fn prepare(cli: &Rc<Cli>, node: &Rc<dyn Node>, config: &Value) -> Result<Self, Failure> {
+    pub async fn prepare(cli: &Rc<Cli>, node: &Rc<dyn Node>, config: &Value, file: &Value) -> Result<Self, Failure> {
         let endpoint = setting(config, &["controlPlaneEndpoint"]);
-        let key = cli.flags.text("certificate-key");
+        let key = file["controlPlane"]["certificateKey"].as_str().unwrap_or_else(|| cli.flags.text("certificate-key"));
         let lacks = copycerts::missing(cli).filter(|_| key.is_empty());
         let why = match (endpoint.as_str(), lacks) {
             ("", _) => Some(
@@ -70,13 +72,12 @@ impl Joining {
         checks.push(preflight::dir_available(cli, "/var/lib/etcd"));
         preflight::conclude(cli, checks).await?;
         init.pull_images().await?;
-        Ok(Self { init })
+        Ok(Self { init, key: key.to_owned() })
     }
 
     /// Writes certificates, kubeconfig files and manifests, except for those of etcd.
     pub async fn write_files(&self, cli: &Cli, bootstrapper: &Client) -> Result<(), Failure> {
-        let init = &self.init;
-        let key = cli.flags.text("certificate-key");
+        let Self { init, key } = self;
         if !key.is_empty() {
             init.say("[download-certs] Downloading the certificates in Secret \"kubeadm-certs\" in the \"kube-system\" Namespace");
             copycerts::download(cli, bootstrapper, key).await?;

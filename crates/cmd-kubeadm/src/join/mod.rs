@@ -7,8 +7,11 @@ use json::Value;
 
 mod control_plane;
 
+use crate::configuration::{File, texts};
 use crate::connection::with;
+use crate::init::files::KUBELET_CONFIG;
 use crate::init::of_kubelet;
+use crate::registration::{self, Registration};
 use crate::token::{self, Token};
 use crate::{identity, invalid, jws, kubeconfig, preflight};
 use cmd_kubectl::cli::Cli;
@@ -21,8 +24,9 @@ use program::Node;
 use program::http::Url;
 use program::transport::Tls;
 
-static FLAGS: [Flag; 8] = [
+static FLAGS: [Flag; 9] = [
     Flag::text("certificate-key", "the key that the certificates were uploaded with by init"),
+    Flag::text("config", "path to a file with a JoinConfiguration"),
     Flag::switch("control-plane", "create a new control plane instance on this node"),
     Flag::text("discovery-file", "a file or URL from which to load cluster information"),
     Flag::text("discovery-token", "the token that the cluster's information is checked with"),
@@ -39,7 +43,7 @@ pub static JOIN: Command = Command::leaf(
     "join",
     "[api-server-endpoint] [flags]",
     "Run this on any machine you wish to join an existing cluster",
-    &[&FLAGS, &preflight::IGNORE],
+    &[&FLAGS, &preflight::IGNORE, &registration::FLAGS],
     |cli| Box::pin(async move { join(&cli).await }),
 )
 .long(
@@ -58,30 +62,41 @@ const KUBELET: &str = "/etc/kubernetes/kubelet.conf";
 const BOOTSTRAP_KUBELET: &str = "/etc/kubernetes/bootstrap-kubelet.conf";
 const AUTHORITY: &str = "/etc/kubernetes/pki/ca.crt";
 
-/// The settings of the flags.
+/// The settings of the flags, or of the JoinConfiguration.
 struct Settings {
     endpoint: String,
     token: Token,
     bootstrap: String,
     hashes: Vec<String>,
+    /// Whether the node joins the control plane.
+    controls: bool,
+    file: Value,
 }
 
 fn settings(cli: &Cli) -> Result<Settings, Failure> {
     let flags = &cli.flags;
-    let Some(endpoint) = cli.args().first() else {
+    let file = File::of_flag(cli)?.other;
+    let found = &file["discovery"]["bootstrapToken"];
+    let Some(endpoint) = cli.args().first().cloned().or_else(|| found["apiServerEndpoint"].as_str().map(str::to_owned))
+    else {
         return Err(invalid(cli, "discovery: Invalid value: \"\": bootstrapToken or file must be set"));
     };
     if !cli.flags.text("discovery-file").is_empty() {
         return Err(Failure::plain("this world's nodes join with a token"));
     }
     let own = |flag: &str| if flags.text(flag).is_empty() { flags.text("token") } else { flags.text(flag) };
-    let (discovery, bootstrap) = (own("discovery-token"), own("tls-bootstrap-token"));
+    let discovery = found["token"].as_str().unwrap_or_else(|| own("discovery-token"));
+    let bootstrap = file["discovery"]["tlsBootstrapToken"].as_str().or(found["token"].as_str());
+    let bootstrap = bootstrap.unwrap_or_else(|| own("tls-bootstrap-token")).to_owned();
     let mut wrong = Vec::new();
-    let hashes = flags.list("discovery-token-ca-cert-hash");
+    let hashes = [flags.list("discovery-token-ca-cert-hash"), texts(&found["caCertHashes"])].concat();
     if discovery.is_empty() {
         wrong.push("discovery.bootstrapToken.token: Invalid value: \"\": the bootstrap token is invalid".to_owned());
     }
-    if hashes.is_empty() && !flags.bool("discovery-token-unsafe-skip-ca-verification") {
+    if hashes.is_empty()
+        && !flags.bool("discovery-token-unsafe-skip-ca-verification")
+        && found["unsafeSkipCAVerification"] != true
+    {
         wrong.push("discovery.bootstrapToken.caCertHashes: Invalid value: \"\": using token-based discovery without caCertHashes can be unsafe. Set unsafeSkipCAVerification as true in your kubeadm config file or pass --discovery-token-unsafe-skip-ca-verification flag to continue".to_owned());
     }
     let token = Token::new(discovery);
@@ -90,15 +105,16 @@ fn settings(cli: &Cli) -> Result<Settings, Failure> {
     {
         wrong.push(format!("discovery.bootstrapToken.token: Invalid value: {}: {why}", go_compat::quote(discovery)));
     }
-    if Url::parse(endpoint, "https").is_none_or(|url| url.port != 6443 && !endpoint.contains(':')) {
+    if Url::parse(&endpoint, "https").is_none_or(|url| url.port != 6443 && !endpoint.contains(':')) {
         let words = "address must be of the form host:port";
         wrong.push(format!(
             "discovery.bootstrapToken.apiServerEndpoint: Invalid value: {}: {words}",
-            go_compat::quote(endpoint)
+            go_compat::quote(&endpoint)
         ));
     }
+    let controls = flags.bool("control-plane") || file["controlPlane"].is_object();
     match (token, wrong.as_slice()) {
-        (Ok(token), []) => Ok(Settings { endpoint: endpoint.clone(), token, bootstrap: bootstrap.to_owned(), hashes }),
+        (Ok(token), []) => Ok(Settings { endpoint, token, bootstrap, hashes, controls, file }),
         (_, [one]) => Err(invalid(cli, one)),
         (_, many) => Err(invalid(cli, format_args!("[{}]", many.join(", ")))),
     }
@@ -109,14 +125,14 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     let settings = settings(cli)?;
     cli.println("[preflight] Running pre-flight checks");
     let of_preflight = |failure: Failure| failure.because("error execution phase preflight: ");
-    let (server, authority, config) = prepare(cli, &settings).await.map_err(of_preflight)?;
+    let (server, authority, [kubelet, config]) = prepare(cli, &settings).await.map_err(of_preflight)?;
     let mut joining = None;
-    if cli.flags.bool("control-plane") {
+    if settings.controls {
         if !node.can_control() {
             let why = "the programs of a control plane are on the nodes of worlds with a control plane of three only";
             return Err(of_preflight(Failure::plain(why)));
         }
-        let prepared = Joining::prepare(cli, &node, &config).await.map_err(of_preflight)?;
+        let prepared = Joining::prepare(cli, &node, &config, &settings.file).await.map_err(of_preflight)?;
         let bootstrapper = as_bootstrapper(cli, &settings, &server, &authority)?;
         let of_files = |failure: Failure| failure.because("error execution phase control-plane-prepare: ");
         prepared.write_files(cli, &bootstrapper).await.map_err(of_files)?;
@@ -132,9 +148,10 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     };
     write(BOOTSTRAP_KUBELET, identity())?;
     write(AUTHORITY, authority.clone())?;
-    for (what, path, content) in of_kubelet() {
+    let kubelet = kubelet["data"]["kubelet"].as_str().unwrap_or(KUBELET_CONFIG).to_owned();
+    for (what, path, content) in of_kubelet(&Registration(&settings.file), kubelet) {
         cli.println(format_args!("[kubelet-start] Writing {what} to file \"{path}\""));
-        write(path, content.to_owned())?;
+        write(path, content)?;
     }
     cli.println("[kubelet-start] Starting the kubelet");
     node.run_kubelet(true);
@@ -158,7 +175,9 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
         hosts: Vec::new(),
         key: format!("kubelet-{}", node.name()),
         groups: vec!["system:nodes".into()],
-    };
+        validity: None,
+    }
+    .dated(cli.now());
     let user = certificate.subject.clone();
     let config = kubeconfig::of_certificate(&server, &authority, &user, &node.issue(&certificate));
     identity::store(&cli.process.fs(), &node.name(), &config, cli.process.wall_clock().div_euclid(1_000_000));
@@ -182,16 +201,19 @@ Run 'kubectl get nodes' on the control-plane to see this node join the cluster.
     Ok(())
 }
 
-/// Checks the node and the cluster. Returns the server's address, the CA certificate, and the cluster configuration.
-async fn prepare(cli: &Cli, settings: &Settings) -> Result<(String, String, Value), Failure> {
-    let mut checks = vec![
+/// Checks the node and the cluster. Returns the server's address, the CA certificate, and the ConfigMaps with the
+/// configurations of the kubelets and of the cluster.
+async fn prepare(cli: &Cli, settings: &Settings) -> Result<(String, String, [Value; 2]), Failure> {
+    let node = Registration(&settings.file);
+    let mut checks = preflight::machine(cli, &node).await?;
+    checks.extend([
         preflight::file_available(cli, KUBELET),
         preflight::file_available(cli, BOOTSTRAP_KUBELET),
         preflight::port(cli, 10_250).await,
-    ];
+    ]);
     // A new control plane node can already have this file.
-    checks.extend((!cli.flags.bool("control-plane")).then(|| preflight::file_available(cli, AUTHORITY)));
-    preflight::conclude(cli, checks).await?;
+    checks.extend((!settings.controls).then(|| preflight::file_available(cli, AUTHORITY)));
+    preflight::conclude_for(cli, &node, checks).await?;
     let discovered = discover(cli, settings).await;
     let (server, authority) =
         discovered.map_err(|failure| failure.because("couldn't validate the identity of the API Server: "))?;
@@ -202,15 +224,15 @@ async fn prepare(cli: &Cli, settings: &Settings) -> Result<(String, String, Valu
         "[preflight] Use 'kubeadm init phase upload-config kubeadm --config your-config-file' to re-upload it.",
     );
     let client = as_bootstrapper(cli, settings, &server, &authority)?;
-    let mut config = Value::Null;
-    for name in ["kubelet-config", "kubeadm-config"] {
+    let mut configs = [Value::Null, Value::Null];
+    for (name, config) in ["kubelet-config", "kubeadm-config"].into_iter().zip(&mut configs) {
         let path = format!("/api/v1/namespaces/kube-system/configmaps/{name}");
         let read = client.get(&path).await;
-        config = read.map_err(|failure| {
+        *config = read.map_err(|failure| {
             failure.because(format_args!("unable to fetch the {name} ConfigMap: failed to get config map: "))
         })?;
     }
-    Ok((server, authority, config))
+    Ok((server, authority, configs))
 }
 
 /// Reads `cluster-info` until it can be verified.

@@ -7,9 +7,10 @@ use json::Value;
 
 use super::policy::faults;
 use super::{CONFIGURATION, check_health, cluster_version, read_configuration};
+use crate::certs::renew;
 use crate::connection::client;
 use crate::images::{REPOSITORY, version};
-use crate::init::files::of_kubelet;
+use crate::init::files::{KUBELET_CONFIG, KUBELET_CONFIG_PATH};
 use crate::init::{Init, Settings, manifests};
 use crate::preflight;
 use cmd_kubectl::cli::Cli;
@@ -20,6 +21,13 @@ use cmd_kubectl::failure::Failure;
 const PATIENCE: u64 = 300_000_000;
 const PERIOD: u64 = 1_000_000;
 const PROXY: &str = "/apis/apps/v1/namespaces/kube-system/daemonsets/kube-proxy";
+/// The components in the order of their upgrade, with their certificates.
+const COMPONENTS: [(&str, &[&str]); 4] = [
+    ("etcd", &["etcd-server", "etcd-peer", "etcd-healthcheck-client"]),
+    ("kube-apiserver", &["apiserver", "apiserver-kubelet-client", "front-proxy-client", "apiserver-etcd-client"]),
+    ("kube-controller-manager", &["controller-manager.conf"]),
+    ("kube-scheduler", &["scheduler.conf"]),
+];
 
 pub(super) async fn apply(cli: &Rc<Cli>) -> Result<(), Failure> {
     let own = crate::release(cli);
@@ -102,7 +110,7 @@ fn with_version(text: &str, version: &str) -> String {
 pub(super) async fn write_kubelet_config(cli: &Cli, client: &Client) -> Result<(), Failure> {
     let files = cli.process.fs();
     let shared = client.get("/api/v1/namespaces/kube-system/configmaps/kubelet-config").await?;
-    let Some((_, path, content)) = of_kubelet().into_iter().next_back() else { return Ok(()) };
+    let (path, content) = (KUBELET_CONFIG_PATH, KUBELET_CONFIG);
     let backup = format!("/etc/kubernetes/tmp/kubeadm-kubelet-config{}/config.yaml", cli.now());
     let old = files.read(path).map(|content| content.to_vec()).unwrap_or_default();
     cli.println(format_args!("[upgrade/backup] Backing up kubelet config file to {backup}"));
@@ -135,7 +143,10 @@ pub(super) async fn upgrade_control_plane(
     let backups = format!("/etc/kubernetes/tmp/kubeadm-backup-manifests-{}", cli.now());
     let fresh = format!("/etc/kubernetes/tmp/kubeadm-upgraded-manifests{}", cli.now());
     cli.println(format_args!("[upgrade/staticpods] Writing new Static Pod manifests to {fresh:?}"));
-    for name in ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"] {
+    let cluster = &init.settings.file.cluster;
+    for (name, certificates) in
+        COMPONENTS.into_iter().filter(|(name, _)| *name != "etcd" || cli.flags.bool("etcd-upgrade"))
+    {
         cli.println(format_args!("[upgrade/staticpods] Preparing for {name:?} upgrade"));
         let path = manifests::path(name);
         let old = files.read(&path).map(|old| String::from_utf8_lossy(&old).into_owned()).unwrap_or_default();
@@ -158,6 +169,7 @@ pub(super) async fn upgrade_control_plane(
             ));
             continue;
         }
+        renew::for_upgrade(cli, certificates, cluster)?;
         let backup = format!("{backups}/{name}.yaml");
         let kept = files.mkdir_all(&backups).and_then(|()| files.write(&backup, old.into_bytes()));
         kept.and_then(|()| files.write(&path, yaml::write(&new))).map_err(|why| failed(&why))?;
@@ -179,6 +191,7 @@ pub(super) async fn upgrade_control_plane(
         cli.println(format_args!("[apiclient] Found 1 Pods for label selector component={name}"));
         cli.println(format_args!("[upgrade/staticpods] Component {name:?} upgraded successfully!"));
     }
+    renew::for_upgrade(cli, &["admin.conf", "super-admin.conf"], cluster)?;
     cli.println("[upgrade/control-plane] The control plane instance for this node was successfully upgraded!");
     Ok(())
 }

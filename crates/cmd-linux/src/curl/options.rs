@@ -3,7 +3,7 @@
 use program::http::escape_query;
 
 /// The simulated release.
-pub const VERSION: &str = "7.88.1";
+pub const VERSION: &str = program::versions::CURL;
 
 /// Exit codes (curl: include/curl/curl.h).
 pub mod code {

@@ -1,5 +1,7 @@
 //! The output of `curl` besides the body: response headers and `--write-out`.
 
+use calendar::Moment;
+use machine_api::{Certificate, Validity};
 use net::{HttpResponse, status_text};
 
 /// Information about a finished transfer.
@@ -9,6 +11,8 @@ pub struct Facts {
     pub method: String,
     pub url: String,
     pub content_type: String,
+    /// The target of a redirect that was not followed.
+    pub redirect_url: String,
     pub downloaded: usize,
     pub redirects: usize,
     /// The duration in microseconds.
@@ -34,6 +38,29 @@ pub fn head(response: &HttpResponse, date: &str) -> String {
         out.push_str(&format!("{name}: {value}\r\n"));
     }
     out + "\r\n"
+}
+
+/// The lines of `--verbose` about a TLS handshake. `version` is 3 for TLS 1.3.
+pub fn handshake(certificate: &Certificate, version: u8, is_verified: bool) -> String {
+    let date = |seconds: i64| {
+        let moment = Moment::of(seconds);
+        format!("{} {:>2} {} {} GMT", moment.month_name(), moment.day, moment.time(), moment.year)
+    };
+    let cipher = if version >= 3 { "TLS_AES_128_GCM_SHA256" } else { "ECDHE-RSA-AES128-GCM-SHA256" };
+    let groups: String = certificate.groups.iter().map(|group| format!("O={group}; ")).collect();
+    let dates = certificate.validity.map_or(String::new(), |Validity { from, until }| {
+        format!("*  start date: {}\n*  expire date: {}\n", date(from), date(until))
+    });
+    let result = match (is_verified, certificate.subject == certificate.issuer) {
+        (true, _) => "ok.",
+        (_, true) => "result: self-signed certificate (18), continuing anyway.",
+        _ => "result: unable to get local issuer certificate (20), continuing anyway.",
+    };
+    let Certificate { subject, issuer, .. } = certificate;
+    format!(
+        "* SSL connection using TLSv1.{version} / {cipher}\n* Server certificate:\n*  subject: {groups}CN={subject}\n\
+         {dates}*  issuer: CN={issuer}\n*  SSL certificate verify {result}\n"
+    )
 }
 
 /// Expands the variables of a format.
@@ -62,6 +89,7 @@ fn variable(name: &str, facts: &Facts) -> String {
         "http_code" | "response_code" => format!("{:03}", facts.status),
         "method" => facts.method.clone(),
         "url" | "url_effective" => facts.url.clone(),
+        "redirect_url" => facts.redirect_url.clone(),
         "content_type" => facts.content_type.clone(),
         "size_download" => facts.downloaded.to_string(),
         "num_redirects" => facts.redirects.to_string(),

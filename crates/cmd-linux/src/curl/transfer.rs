@@ -5,6 +5,8 @@ use std::rc::Rc;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use container_api::CERTIFICATE;
+use machine_api::Certificate;
 use net::HttpRequest;
 use shell::{Either, Process, race};
 
@@ -12,7 +14,7 @@ use program::http::{Exchange, HttpError, Url, visit};
 use program::transport::{Endpoint, Tls, Transport};
 
 use super::options::{Data, Options, VERSION, code};
-use super::output::{Facts, head, write_out};
+use super::output::{Facts, handshake, head, write_out};
 
 /// The maximum number of redirects (curl's `--max-redirs`).
 const MAX_REDIRECTS: usize = 50;
@@ -134,11 +136,16 @@ impl Transfer<'_> {
         let mut redirects = 0;
         loop {
             let request = self.request(&url, &method, body.clone());
-            self.show_request(&url, &request);
             let (to, tls) = self.resolved(&url, tls.clone());
+            self.say(|| format!("*   Trying {}:{}...\n", to.address(), to.port));
             self.connect(&to, tls.clone()).await?;
+            let sent = self.options.verbose.then(|| request.clone());
             let answer = visit(self.process, self.transport, &to, tls, request).await;
-            let answer = answer.map_err(|error| failed(&error, &url))?;
+            if !answer.as_ref().is_err_and(HttpError::is_dial) {
+                self.say(|| format!("* Connected to {} ({}) port {}\n", url.host, to.address(), to.port));
+            }
+            let mut answer = answer.map_err(|error| failed(&error, &url))?;
+            sent.iter().for_each(|request| self.show_request(request, &mut answer));
             let location = answer.head.header("Location").map(str::to_owned);
             match location.filter(|_| self.options.follow && answer.head.status / 100 == 3) {
                 Some(location) => {
@@ -197,11 +204,13 @@ impl Transfer<'_> {
         if options.fail && status >= 400 {
             return Err(Failed(code::HTTP_ERROR, format!("The requested URL returned error: {status}")));
         }
+        let location = answer.head.header("Location").filter(|_| status / 100 == 3);
         let mut facts = Facts {
             status,
             method,
             url: url.to_string(),
             content_type: answer.head.header("Content-Type").unwrap_or_default().to_owned(),
+            redirect_url: location.map_or(String::new(), |location| redirected(url, location).to_string()),
             redirects,
             ..Facts::default()
         };
@@ -290,7 +299,14 @@ impl Transfer<'_> {
             let content = self.process.fs().read(&self.process.path(name)).map(|content| content.to_vec());
             content.map_err(|_| Failed(code, words))
         };
-        let mut tls = Tls { skip_verify: options.insecure, ..Tls::default() };
+        let mut tls = Tls {
+            ca: self.process.fs().read(crate::system::trust::BUNDLE).ok().map(|bundle| bundle.to_vec()),
+            skip_verify: options.insecure,
+            now: Some(self.process.wall_clock().div_euclid(1_000_000)),
+            trusts_common_name: true,
+            keeps_certificate: options.verbose,
+            ..Tls::default()
+        };
         if options.tls != (None, None) {
             tls.versions = Some((options.tls.0.unwrap_or(2), options.tls.1.unwrap_or(3)));
         }
@@ -334,15 +350,19 @@ impl Transfer<'_> {
         HttpRequest { method: method.to_owned(), target: url.target(), headers, body, ..HttpRequest::default() }
     }
 
-    fn show_request(&self, url: &Url, request: &HttpRequest) {
-        if !self.options.verbose {
-            return;
+    /// Prints lines for `--verbose`.
+    fn say(&self, lines: impl FnOnce() -> String) {
+        if self.options.verbose {
+            self.process.eprint(lines());
         }
-        let address = url.address();
-        let mut lines = format!(
-            "*   Trying {address}:{}...\n* Connected to {} ({address}) port {} (#0)\n",
-            url.port, url.host, url.port
-        );
+    }
+
+    /// Prints the handshake and the request, and removes the server's certificate from the response.
+    fn show_request(&self, request: &HttpRequest, answer: &mut Exchange) {
+        let shown = answer.head.header(CERTIFICATE).and_then(|pem| Certificate::read(pem.as_bytes()));
+        answer.head.headers.retain(|(name, _)| name != CERTIFICATE);
+        let (version, is_verified) = (self.options.tls.1.unwrap_or(3), !self.options.insecure);
+        let mut lines = shown.map_or(String::new(), |certificate| handshake(&certificate, version, is_verified));
         lines.push_str(&format!("> {} {} HTTP/1.1\n", request.method, request.target));
         for (name, value) in &request.headers {
             lines.push_str(&format!("> {name}: {value}\n"));
@@ -391,6 +411,13 @@ fn failed(error: &HttpError, url: &Url) -> Failed {
             code::UNTRUSTED,
             "SSL certificate problem: unable to get local issuer certificate\nMore details here: https://curl.se/docs/sslcerts.html\n\ncurl failed to verify the legitimacy of the server and therefore could not\nestablish a secure connection to it. To learn more about this situation and\nhow to fix it, please visit the web page mentioned above.".into(),
         ),
+        HttpError::Tls(words) if words.contains("has expired or") => {
+            let why = if words.contains(" is before ") { "is not yet valid" } else { "has expired" };
+            Failed(code::UNTRUSTED, format!("SSL certificate problem: certificate {why}"))
+        }
+        HttpError::Tls(words) if words == program::tls::EXPIRED => {
+            Failed(56, "OpenSSL SSL_read: error:0A000415:SSL routines::ssl/tls alert certificate expired, errno 0".into())
+        }
         HttpError::Tls(words) if words.contains(&format!(" {host}")) => {
             let kind = if host.parse::<std::net::IpAddr>().is_ok() { "ipv4 address" } else { "hostname" };
             let words = format!("SSL: no alternative certificate subject name matches target {kind} '{host}'");

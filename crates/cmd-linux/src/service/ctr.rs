@@ -7,6 +7,7 @@ use shell::Process;
 
 use super::crictl::{fetch, refused};
 use program::Services;
+use program::versions::CONTAINERD;
 use shell::options::{self, Options, Spec, Style};
 
 const CTR: Spec = Spec::new("-n --namespace NAME, -q --quiet")
@@ -65,7 +66,7 @@ pub async fn daemon(process: Process) -> i32 {
             let file = process.fs().read("/etc/containerd/config.toml").unwrap_or_default();
             String::from_utf8_lossy(&file).into_owned()
         }
-        ["-v" | "--version"] => "containerd github.com/containerd/containerd/v2 v2.2.1\n".to_owned(),
+        ["-v" | "--version"] => format!("containerd github.com/containerd/containerd/v2 v{CONTAINERD}\n"),
         _ => {
             process.eprint("containerd: it runs as a service here: systemctl status containerd\n");
             return 1;
@@ -141,7 +142,7 @@ async fn carry_out(process: &Process, node: &Services, options: &Options) -> Res
             names.extend(others.into_iter().map(|(name, _)| name).filter(|name| name != "default"));
             Ok(table(&["NAME", "LABELS"], names.into_iter().map(|name| vec![name, String::new()]).collect(), is_quiet))
         }
-        "version" => Ok("Client:\n  Version:  v2.2.1\n\nServer:\n  Version:  v2.2.1\n".to_owned()),
+        "version" => Ok(format!("Client:\n  Version:  v{CONTAINERD}\n\nServer:\n  Version:  v{CONTAINERD}\n")),
         "run" => {
             process.notice("Kubarium's ctr starts no containers: the command fails; use kubectl run, or podman run.");
             Err("ctr: only the kubelet starts containers here: use kubectl run, or a static pod\n".to_owned())

@@ -261,6 +261,11 @@ async fn stop(process: &Process, unit: &Unit) -> i32 {
 
 /// Reboots the machine, which ends all login sessions on it.
 async fn reboot(process: &Process, node: &Services, command: &str) -> i32 {
+    if command == "reboot" {
+        crate::system::swap::boot(process);
+        // The kernel forgets the rules that you have added.
+        let _ = process.fs().remove_file(machine_api::firewall::PATH);
+    }
     if command != "reboot" || node.reboot().await.is_none() {
         process.eprint(format!(
             "Failed to {command}: the machines of this world can only be rebooted, as nodes of a cluster\n"

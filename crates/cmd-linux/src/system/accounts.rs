@@ -1,18 +1,12 @@
-//! User accounts in `/etc/passwd` and `/etc/group`, and programs that run as another user.
+//! Programs that use the accounts in `/etc/passwd` and `/etc/group`: `install`, `su` and `sudo`.
 
 use shell::Process;
 use sorted::SortedMap;
 
-use super::{text, write};
+use super::text;
 use shell::options::Spec;
 use shell::read_options;
 
-const ACCOUNT: Spec = Spec::new(
-    "-r --system, -g --gid GROUP, -u --uid N, -d --home --home-dir PATH, -m --create-home, \
-     -s --shell PATH, -c --comment TEXT, -G --groups GROUPS",
-)
-.inert("-a --append, -M --no-create-home, -U --user-group, -f --force, -o --non-unique")
-.unsupported("-p --password HASH, -N --no-user-group, -L --lock, -l --login NAME, -e --expiredate DATE, --remove");
 const INSTALL: Spec =
     Spec::new("-m --mode MODE, -o --owner USER, -g --group GROUP, -t --target-directory PATH, -d --directory, -D")
         .inert("-c, -C --compare, -s --strip, -T --no-target-directory")
@@ -27,17 +21,15 @@ const SUDO: Spec = Spec::new("-u --user USER, -i --login, -s --shell")
          -v --validate, --list",
     )
     .until_operand();
-const SU: Spec = Spec::new("-c --command SCRIPT, -l --login")
+const SU: Spec = Spec::new("-c --command SCRIPT, -l --login, -s --shell PATH")
     .inert("-P --pty")
-    .unsupported("-s --shell PATH, -g --group GROUP, -m -p --preserve-environment");
+    .unsupported("-g --group GROUP, -m -p --preserve-environment");
 
-const USERS: &str = "/etc/passwd";
-const GROUPS: &str = "/etc/group";
-/// The first id that does not belong to the system.
-const FIRST: u32 = 1_000;
+pub(super) const USERS: &str = "/etc/passwd";
+pub(super) const GROUPS: &str = "/etc/group";
 
 /// The rows of a file, split into fields. They always include root.
-fn rows(process: &Process, path: &str) -> Vec<Vec<String>> {
+pub(super) fn rows(process: &Process, path: &str) -> Vec<Vec<String>> {
     let content = text(process, path);
     let own = if path == USERS { "root:x:0:0:root:/root:/bin/bash" } else { "root:x:0:" };
     let lines = content.lines().filter(|line| !line.is_empty());
@@ -48,115 +40,9 @@ fn rows(process: &Process, path: &str) -> Vec<Vec<String>> {
     rows
 }
 
-fn save(process: &Process, path: &str, rows: &[Vec<String>]) -> i32 {
-    let lines: String = rows.iter().map(|row| row.join(":") + "\n").collect();
-    i32::from(!write(process, path, &lines))
-}
-
-fn free_number(rows: &[Vec<String>], is_system: bool) -> u32 {
-    let is_taken = |number: u32| rows.iter().any(|row| row.get(2) == Some(&number.to_string()));
-    if is_system {
-        (100..FIRST).rev().find(|number| !is_taken(*number))
-    } else {
-        (FIRST..).find(|number| !is_taken(*number))
-    }
-    .unwrap_or(FIRST)
-}
-
-fn add_group(process: &Process, name: &str, number: Option<&str>, is_system: bool) -> String {
-    let mut groups = rows(process, GROUPS);
-    if let Some(known) = groups.iter().find(|row| row[0] == name) {
-        return known.get(2).cloned().unwrap_or_default();
-    }
-    let number = number.map_or_else(|| free_number(&groups, is_system).to_string(), str::to_owned);
-    groups.push(vec![name.to_owned(), "x".into(), number.clone(), String::new()]);
-    save(process, GROUPS, &groups);
-    number
-}
-
-/// `useradd`, `usermod`, `userdel`, `groupadd`, `groupdel`, `passwd`
-pub fn change(process: &Process) -> i32 {
-    let tool = shell::path::file_name(&process.args[0]).to_owned();
-    let options = read_options!(process, ACCOUNT, 2);
-    let Some(name) = options.operands.last() else {
-        process.eprint(format!("Usage: {tool} [options] NAME\n"));
-        return 2;
-    };
-    let is_system = options.has("-r --system");
-    let path = if tool.starts_with("group") { GROUPS } else { USERS };
-    let mut known = rows(process, path);
-    let at = known.iter().position(|row| row[0] == *name);
-    match (tool.as_str(), at) {
-        ("useradd" | "groupadd", Some(_)) => {
-            process
-                .eprint(format!("{tool}: {} '{name}' already exists\n", if path == USERS { "user" } else { "group" }));
-            9
-        }
-        ("groupadd", None) => {
-            add_group(process, name, options.value("-g --gid"), is_system);
-            0
-        }
-        ("useradd", None) => {
-            let number =
-                options.value("-u --uid").map_or_else(|| free_number(&known, is_system).to_string(), str::to_owned);
-            let group = match options.value("-g --gid") {
-                Some(group) if group.parse::<u32>().is_ok() => group.to_owned(),
-                group => add_group(process, group.unwrap_or(name), None, is_system),
-            };
-            let home = options.value("-d --home").map_or_else(|| format!("/home/{name}"), str::to_owned);
-            if options.has("-m --create-home") {
-                let owner = (number.parse().ok(), group.parse().ok());
-                let files = process.fs();
-                let _ = files.mkdir_all(&home).and_then(|()| {
-                    files.with(|files| files.chmod(&home, 0o700).and_then(|()| files.chown(&home, owner.0, owner.1)))
-                });
-            }
-            let shell = options.value("-s --shell").unwrap_or("/bin/sh").to_owned();
-            let comment = options.value("-c --comment").unwrap_or_default().to_owned();
-            known.push(vec![name.clone(), "x".into(), number, group, comment, home, shell]);
-            save(process, USERS, &known);
-            join(process, name, options.value("-G --groups"))
-        }
-        ("usermod", Some(at)) => {
-            for (names, field) in
-                [("-u --uid", 2), ("-g --gid", 3), ("-c --comment", 4), ("-d --home", 5), ("-s --shell", 6)]
-            {
-                if let (Some(value), Some(cell)) = (options.value(names), known[at].get_mut(field)) {
-                    value.clone_into(cell);
-                }
-            }
-            save(process, USERS, &known);
-            join(process, name, options.value("-G --groups"))
-        }
-        ("userdel" | "groupdel", Some(at)) => {
-            known.remove(at);
-            save(process, path, &known)
-        }
-        ("passwd", Some(_)) => {
-            process.stdout.put("passwd: password changed.\n");
-            0
-        }
-        (_, _) => {
-            process
-                .eprint(format!("{tool}: {} '{name}' does not exist\n", if path == USERS { "user" } else { "group" }));
-            6
-        }
-    }
-}
-
-/// Adds a user to groups.
-fn join(process: &Process, name: &str, groups: Option<&str>) -> i32 {
-    let mut known = rows(process, GROUPS);
-    for group in groups.into_iter().flat_map(|groups| groups.split(',')) {
-        let Some(row) = known.iter_mut().find(|row| row[0] == group) else {
-            process.eprint(format!("{}: group '{group}' does not exist\n", process.args[0]));
-            return 6;
-        };
-        if let Some(members) = row.get_mut(3).filter(|members| !members.split(',').any(|one| one == name)) {
-            *members = if members.is_empty() { name.to_owned() } else { format!("{members},{name}") };
-        }
-    }
-    if groups.is_some() { save(process, GROUPS, &known) } else { 0 }
+/// The names of the users in the row of a group.
+pub(super) fn members(row: &[String]) -> Vec<&str> {
+    row.get(3).map_or("", String::as_str).split(',').filter(|name| !name.is_empty()).collect()
 }
 
 /// `install`: copies files with their modes, or creates directories.
@@ -224,17 +110,19 @@ pub fn install(process: &Process) -> i32 {
 
 /// Whether a user can run programs as root with `sudo`.
 fn is_sudoer(process: &Process, name: &str) -> bool {
-    let is_member = |row: &Vec<String>| {
-        row[0] == "sudo" && row.get(3).is_some_and(|members| members.split(',').any(|member| member == name))
-    };
+    let groups = rows(process, GROUPS);
+    let is_member = |group: &str| groups.iter().any(|row| row[0] == group && members(row).contains(&name));
     let files = process.fs().as_root();
     let more =
         files.list("/etc/sudoers.d").unwrap_or_default().into_iter().map(|(file, _)| format!("/etc/sudoers.d/{file}"));
     let is_listed = |path: String| {
         let text = files.read(&path).unwrap_or_default();
-        String::from_utf8_lossy(&text).lines().any(|line| line.split_whitespace().next() == Some(name))
+        String::from_utf8_lossy(&text)
+            .lines()
+            .filter_map(|line| line.split_whitespace().next())
+            .any(|who| who == name || who.strip_prefix('%').is_some_and(is_member))
     };
-    rows(process, GROUPS).iter().any(is_member) || std::iter::once("/etc/sudoers".to_owned()).chain(more).any(is_listed)
+    std::iter::once("/etc/sudoers".to_owned()).chain(more).any(is_listed)
 }
 
 /// `su` and `sudo`: run a program as another user with their environment.
@@ -268,7 +156,7 @@ pub async fn run_as(mut process: Process) -> i32 {
         let own = users.iter().find(|row| row.get(2) == Some(&asking.uid.to_string()));
         let own = own.map_or_else(|| asking.uid.to_string(), |row| row[0].clone());
         if !is_sudo {
-            // No user has a password here.
+            // `su` cannot ask for a password here.
             process.eprint("su: Authentication failure\n");
             return 1;
         }
@@ -276,6 +164,14 @@ pub async fn run_as(mut process: Process) -> i32 {
             process.eprint(format!("{own} is not in the sudoers file.\n"));
             return 1;
         }
+    }
+    let login_shell =
+        options.value("--shell").filter(|_| !is_sudo).or(row.get(6).map(String::as_str)).unwrap_or_default();
+    if (!is_sudo || is_login) && (login_shell.ends_with("/nologin") || login_shell.ends_with("/false")) {
+        if login_shell.ends_with("/nologin") {
+            process.print("This account is currently not available.\n").await;
+        }
+        return 1;
     }
     let Some(identity) = shell::login(&process, &user) else { return 1 };
     let mut env: SortedMap<String, String> = process.env.clone();

@@ -9,9 +9,9 @@ use shell::read_options;
 const SYSCTL: Spec = Spec::new("-q --quiet, --system, -p -f --load, -a -A --all, -n --values")
     .inert("-w --write")
     .unsupported("-e --ignore, -N --names, -r --pattern PATTERN, -b --binary");
-const MODPROBE: Spec = Spec::new("-a --all, -r --remove")
-    .inert("-q --quiet, -f --force, -b --use-blacklist")
-    .unsupported("-v --verbose, -n --dry-run, --first-time");
+const MODPROBE: Spec = Spec::new("-a --all, -r --remove, -b --use-blacklist, -v --verbose, -n --dry-run")
+    .inert("-q --quiet, -f --force")
+    .unsupported("--first-time");
 
 const SETTINGS: &str = "/proc/sys";
 const MODULES: &str = "/proc/modules";
@@ -19,6 +19,8 @@ const MODULES: &str = "/proc/modules";
 const KNOWN: &[(&str, &str)] = &[
     ("br_netfilter", "bridge"),
     ("bridge", ""),
+    ("cramfs", ""),
+    ("dccp", ""),
     ("dummy", ""),
     ("ip_tables", ""),
     ("ip_vs", "nf_conntrack"),
@@ -30,6 +32,8 @@ const KNOWN: &[(&str, &str)] = &[
     ("nf_nat", "nf_conntrack"),
     ("overlay", ""),
     ("rbd", ""),
+    ("sctp", ""),
+    ("usb_storage", ""),
     ("vxlan", ""),
     ("wireguard", ""),
     ("xt_conntrack", "nf_conntrack"),
@@ -116,7 +120,19 @@ fn show_all(process: &Process, folder: &str) {
     }
 }
 
-/// `modprobe` and `lsmod`
+/// The rest of a line in `/etc/modprobe.d` that begins with a command and the name of a module (`modprobe.d(5)`).
+fn configured(process: &Process, command: &str, module: &str) -> Option<String> {
+    let files = process.fs().list("/etc/modprobe.d").unwrap_or_default();
+    files.iter().filter(|(name, _)| name.ends_with(".conf")).find_map(|(name, _)| {
+        text(process, &format!("/etc/modprobe.d/{name}")).lines().find_map(|line| {
+            let mut words = line.split_whitespace();
+            let is_it = words.next()? == command && words.next()?.replace('-', "_") == module;
+            is_it.then(|| words.collect::<Vec<_>>().join(" "))
+        })
+    })
+}
+
+/// `modprobe`, `rmmod` and `lsmod`
 pub fn modules(process: &Process) -> i32 {
     let loaded = text(process, MODULES);
     if process.args[0].ends_with("lsmod") {
@@ -142,7 +158,30 @@ pub fn modules(process: &Process) -> i32 {
             ));
             return 1;
         };
-        let removes = options.has("-r --remove");
+        let removes = options.has("-r --remove") || process.args[0].ends_with("rmmod");
+        // The blacklist only prevents automatic loading, while `install` replaces the module with a command.
+        if !removes && options.has('b') && configured(process, "blacklist", &name).is_some() {
+            continue;
+        }
+        let instead = configured(process, "install", &name).filter(|_| !removes);
+        if options.has('v') {
+            let release = text(process, "/proc/sys/kernel/osrelease");
+            process.stdout.put(match &instead {
+                Some(command) => format!("install {command} \n"),
+                None if removes => format!("rmmod {name}\n"),
+                None => format!("insmod /lib/modules/{}/kernel/{name}.ko.xz \n", release.trim()),
+            });
+        }
+        if let Some(command) = instead.as_ref().filter(|command| command.ends_with("false") && !options.has('n')) {
+            process.eprint(format!(
+                "modprobe: ERROR: Error running install command '{command}' for module {name}: retcode 1\n\
+                 modprobe: ERROR: could not insert '{name}': Invalid argument\n"
+            ));
+            return 1;
+        }
+        if instead.is_some() || options.has('n') {
+            continue;
+        }
         let mut lines: Vec<String> = text(process, MODULES).lines().map(str::to_owned).collect();
         let is_there = |lines: &[String], name: &str| lines.iter().any(|line| line.split(' ').next() == Some(name));
         if removes {

@@ -126,6 +126,7 @@ fn getent(process: &Process) -> i32 {
     let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
     let path = match words.first() {
         Some(&"passwd") => "/etc/passwd",
+        Some(&"shadow") => "/etc/shadow",
         Some(&"group") => "/etc/group",
         Some(&("hosts" | "ahosts")) => {
             let is_wanted =

@@ -4,16 +4,25 @@
 pub(crate) mod accounts;
 pub(crate) mod apparmor;
 pub(crate) mod archive;
+mod catalog;
+pub(crate) mod conntrack;
+pub(crate) mod df;
+pub(crate) mod envsubst;
 pub(crate) mod git;
 pub(crate) mod hosts;
 pub(crate) mod ip;
 pub(crate) mod kernel;
 pub(crate) mod lookup;
+pub(crate) mod lsof;
+pub(crate) mod nsenter;
 pub(crate) mod packages;
 pub(crate) mod ping;
 pub(crate) mod processes;
 pub(crate) mod resources;
 pub(crate) mod sockets;
+pub(crate) mod swap;
+pub(crate) mod trust;
+pub(crate) mod users;
 pub(crate) mod wget;
 pub(crate) mod yq;
 

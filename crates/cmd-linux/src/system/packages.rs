@@ -6,7 +6,7 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use shell::{Os, Process};
 
-use super::{text, write};
+use super::{catalog, text, write};
 use program::installed;
 use shell::options::{self, Options, Spec};
 use shell::read_options;
@@ -44,45 +44,14 @@ const KUBERNETES: [(&str, &str); 3] = [
     ("kubectl", "Command-line utility for interacting with a Kubernetes cluster"),
     ("kubelet", "Node agent for Kubernetes clusters"),
 ];
-/// The other installed packages: name and version.
-const OTHERS: &[(&str, &str)] = &[
-    ("apt-transport-https", "3.0.3"),
-    ("bash-completion", "1:2.16.0-7"),
-    ("bind9-dnsutils", "1:9.20.11-4"),
-    ("ca-certificates", "20250419"),
-    ("conntrack", "1:1.4.8-2"),
-    ("containerd", "2.2.1~ds1-1"),
-    ("containerd.io", "2.2.1-1~debian.13~trixie"),
-    ("cri-tools", "1.36.0-1.1"),
-    ("curl", "8.14.1-2"),
-    ("dnsutils", "1:9.20.11-4"),
-    ("git", "1:2.47.3-0"),
-    ("gnupg", "2.4.7-21"),
-    ("gpg", "2.4.7-21"),
-    ("iproute2", "6.15.0-1"),
-    ("iptables", "1.8.11-2"),
-    ("iputils-ping", "3:20240905-3"),
-    ("jq", "1.7.1-6"),
-    ("kubernetes-cni", "1.7.1-1.1"),
-    ("less", "668-1"),
-    ("lsb-release", "12.1-1"),
-    ("nano", "8.4-1"),
-    ("net-tools", "2.10-1.3"),
-    ("netcat-openbsd", "1.229-1"),
-    ("openssh-client", "1:10.0p1-7"),
-    ("openssl", "3.5.1-1"),
-    ("procps", "2:4.0.4-9"),
-    ("socat", "1.8.0.3-1"),
-    ("sudo", "1.9.16p2-3"),
-    ("telnet", "0.17+2.6-3"),
-    ("vim", "2:9.1.1230-2"),
-    ("wget", "1.25.0-2"),
-];
 /// Packages whose programs have other names, on Debian and Alpine.
 const PROGRAMS: &[(&str, &str)] = &[
     ("bind-tools", "dig host nslookup"),
     ("bind9-dnsutils", "dig host nslookup"),
+    ("binutils", "strings"),
     ("dnsutils", "dig host nslookup"),
+    ("gettext", "envsubst"),
+    ("gettext-base", "envsubst"),
     ("iproute2", "ip ss"),
     ("iputils", "ping"),
     ("iputils-ping", "ping"),
@@ -114,8 +83,9 @@ pub fn packages(process: &Process) -> Vec<Package> {
     let content = text(process, STATUS);
     if content.is_empty() {
         let installed = format!("{}-1.1", kube_api::RELEASE.trim_start_matches('v'));
+        let others: Vec<_> = catalog::all().collect();
         let of_kubernetes = KUBERNETES.iter().map(|(name, _)| (*name, installed.as_str()));
-        let all = of_kubernetes.chain(OTHERS.iter().copied());
+        let all = of_kubernetes.chain(others.iter().map(|(name, version)| (*name, version.as_str())));
         let package = |(name, version): (&str, &str)| Package {
             name: name.into(),
             version: version.into(),
@@ -168,8 +138,8 @@ fn available(process: &Process, name: &str) -> Vec<String> {
     if text(process, LISTS).trim() == NO_LISTS {
         return Vec::new();
     }
-    if let Some((_, version)) = OTHERS.iter().find(|(known, _)| *known == name) {
-        return vec![(*version).to_owned()];
+    if let Some((_, version)) = catalog::all().find(|(known, _)| *known == name) {
+        return vec![version];
     }
     if !KUBERNETES.iter().any(|(known, _)| *known == name) {
         return Vec::new();
@@ -233,7 +203,7 @@ pub fn run(process: &Process) -> i32 {
         ("apt" | "apt-get", "remove" | "purge" | "autoremove") => remove(process, rest, &options),
         ("apt" | "apt-get", "clean" | "autoclean") => 0,
         (_, "") => {
-            process.stdout.put(format!("{tool} 3.0.3 (amd64)\nUsage: {tool} [options] command\n"));
+            process.stdout.put(format!("{tool} {} (amd64)\nUsage: {tool} [options] command\n", program::versions::APT));
             0
         }
         _ => {
@@ -436,7 +406,7 @@ fn look(process: &Process, command: &str, names: &[&str], options: &Options) -> 
     let all = packages(process);
     let installed = |name: &str| all.iter().find(|package| package.name == name).map(|package| package.version.clone());
     if command == "list" || command == "search" {
-        let known = KUBERNETES.iter().map(|(name, _)| *name).chain(OTHERS.iter().map(|(name, _)| *name));
+        let known = KUBERNETES.iter().map(|(name, _)| *name).chain(catalog::all().map(|(name, _)| name));
         for name in known.filter(|name| names.is_empty() || names.iter().any(|wanted| name.contains(wanted))) {
             let here = installed(name);
             if here.is_none() && options.has("--installed") {

@@ -10,10 +10,6 @@ use shell::read_options;
 const FREE: Spec = Spec::new("-h --human, -b --bytes, -m --mebi --mega, -g --gibi --giga")
     .inert("-k --kibi")
     .unsupported("-s --seconds N, -c --count N, -t --total, -w --wide, -l --lohi, --si");
-const DF: Spec = Spec::new("-h -H --human-readable").inert("-k, -P --portability, -l --local").unsupported(
-    "-t --type TYPE, -x --exclude-type TYPE, -T --print-type, -i --inodes, -a --all, -m, \
-     -B --block-size SIZE, --total, --output",
-);
 const DU: Spec =
     Spec::new("-s --summarize, -d --max-depth N, -h --human-readable, -b --bytes, -m, -a --all, -c --total")
         .inert("-k, -x --one-file-system, -P --no-dereference")
@@ -31,7 +27,7 @@ const MEMORY: &str = "MemTotal: 8388608 kB\nMemFree: 6291456 kB\nMemAvailable: 7
 const PROCESSORS: usize = 4;
 
 /// Formats a size in the largest suitable unit, for `-h`.
-fn human(bytes: u64, with_unit: &str) -> String {
+pub(super) fn human(bytes: u64, with_unit: &str) -> String {
     let units = ["B", "K", "M", "G", "T"];
     let (mut value, mut unit) = (bytes as f64, 0);
     while value >= 1024.0 && unit + 1 < units.len() {
@@ -70,23 +66,6 @@ pub fn free(process: &Process) -> i32 {
     process.stdout.put("               total        used        free      shared  buff/cache   available\n");
     row("Mem:", &[total, total.saturating_sub(available), free, 0, cached, available]);
     row("Swap:", &[field("SwapTotal"), 0, field("SwapFree")]);
-    0
-}
-
-/// `df`
-pub fn df(process: &Process) -> i32 {
-    let options = read_options!(process, DF, 1);
-    let (used, limit) = process.fs().with(|files| (files.used(), files.limit()));
-    let size = |bytes: u64| {
-        if options.has("-h --human-readable") { human(bytes, "") } else { bytes.div_ceil(1024).to_string() }
-    };
-    let head =
-        if options.has("-h --human-readable") { " Size  Used Avail Use%" } else { "1K-blocks    Used Available Use%" };
-    process.stdout.put(format!("Filesystem     {head} Mounted on\n"));
-    let width = if options.has("-h --human-readable") { 5 } else { 9 };
-    let percent = (used * 100).div_ceil(limit.max(1));
-    let cells: String = [limit, used, limit - used].iter().map(|bytes| format!(" {:>width$}", size(*bytes))).collect();
-    process.stdout.put(format!("{:<14}{cells} {percent:>3}% /\n", "/dev/vda1"));
     0
 }
 
@@ -146,14 +125,17 @@ fn measure(process: &Process, name: &str, depth: u64, all: bool, show: &dyn Fn(&
     sum
 }
 
-/// `mount`, `lsblk`, `nproc`, `swapon`, `swapoff`
+/// `mount`, `lsblk`, `lscpu`, `nproc`
 pub fn disks(process: &Process) -> i32 {
     let tool = shell::path::file_name(&process.args[0]).to_owned();
-    let limit = process.fs().with(|files| files.limit());
+    let (limit, _) = process.fs().with(|files| files.disk());
     match tool.as_str() {
         "nproc" => process.stdout.put(format!("{PROCESSORS}\n")),
-        // Kubernetes requires that swap is disabled, and this machine has none.
-        "swapon" | "swapoff" => {}
+        "lscpu" => process.stdout.put(format!(
+            "Architecture:        x86_64\nByte Order:          Little Endian\nCPU(s):              {PROCESSORS}\n\
+             Model name:          Virtual CPU\nThread(s) per core:  1\nCore(s) per socket:  {PROCESSORS}\n\
+             Socket(s):           1\nHypervisor vendor:   KVM\n"
+        )),
         "lsblk" => {
             let size = human(limit, "");
             process.stdout.put("NAME   MAJ:MIN RM  SIZE RO TYPE MOUNTPOINTS\n");

@@ -43,6 +43,26 @@ fn fits(socket: &Socket, filter: &[&str]) -> bool {
     })
 }
 
+/// The sockets in a network namespace: those of the node, or the ports of a pod's containers.
+async fn of_namespace(space: &str, node: &Services) -> Vec<Socket> {
+    if space.is_empty() {
+        return node.sockets().await.unwrap_or_default();
+    }
+    let mut sockets = Vec::new();
+    for task in node.tasks().await.unwrap_or_default().iter().filter(|task| task.pod.network_namespace() == space) {
+        let program = shell::path::file_name(task.args.first().map_or("", String::as_str));
+        let socket = |port: &u16| Socket {
+            address: "0.0.0.0".into(),
+            port: *port,
+            program: program.into(),
+            pid: task.pid,
+            peer: None,
+        };
+        sockets.extend(task.ports.iter().map(socket));
+    }
+    sockets
+}
+
 /// `ss` and `netstat`
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     let is_netstat = process.args[0].ends_with("netstat");
@@ -59,7 +79,7 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         None => (options.has("-l --listening -a --all"), !options.has("-l --listening")),
     };
     let is_tcp = options.has("-t --tcp") || !options.has("-u --udp -x --unix");
-    let mut sockets = if is_tcp { Services::of(found).sockets().await.unwrap_or_default() } else { Vec::new() };
+    let mut sockets = if is_tcp { of_namespace(&process.network(), &Services::of(found)).await } else { Vec::new() };
     sockets.retain(|socket| (if socket.peer.is_none() { wants.0 } else { wants.1 }) && fits(socket, &words));
     let with_program = options.has("-p --processes --program");
     if is_netstat {

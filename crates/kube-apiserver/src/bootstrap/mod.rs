@@ -59,7 +59,7 @@ impl Server {
 
     /// The objects that controllers of the server maintain while it is running.
     fn maintained_objects(&self) -> Vec<RequiredObject> {
-        let mut wanted = services(&self.live_servers(), &self.config.service_cidr);
+        let mut wanted = services(&self.live_servers(), &self.config.service_cidr, self.config.own_node_port);
         wanted.extend(config_maps(&self.clock.stamp(self.now)));
         wanted
     }
@@ -116,10 +116,10 @@ fn priority_classes() -> Vec<RequiredObject> {
 
 /// The Service `kubernetes`, through which pods reach the API, with the servers as its endpoints, and the range of
 /// Service addresses (`pkg/controlplane/controller/kubernetesservice`, `…/defaultservicecidr`).
-fn services(servers: &[String], cidr: &str) -> Vec<RequiredObject> {
+fn services(servers: &[String], cidr: &str, node_port: Option<i64>) -> Vec<RequiredObject> {
     let first = super::admission::first_address(cidr);
     let labels = json!({ "component": "apiserver", "provider": "kubernetes" });
-    let service = json!({
+    let mut service = json!({
         "metadata": { "name": "kubernetes", "labels": labels },
         "spec": {
             "ports": [{ "name": "https", "protocol": "TCP", "port": 443, "targetPort": 6443 }],
@@ -127,6 +127,11 @@ fn services(servers: &[String], cidr: &str) -> Vec<RequiredObject> {
             "internalTrafficPolicy": "Cluster",
         },
     });
+    // As with the real server, this only affects a Service that does not exist yet: delete it after a change.
+    if let Some(port) = node_port {
+        service["spec"]["type"] = "NodePort".into();
+        service["spec"]["ports"][0]["nodePort"] = port.into();
+    }
     let port = json!({ "name": "https", "port": 6443, "protocol": "TCP" });
     let addresses: Vec<Value> = servers.iter().map(|server| json!({ "ip": server })).collect();
     let endpoints = json!({

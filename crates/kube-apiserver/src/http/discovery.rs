@@ -92,7 +92,7 @@ fn open_api(server: &Server) -> Value {
 
 fn types(server: &Server, group: &str, version: &str) -> Option<Value> {
     let fits = |resource: &&Resource| resource.group == group && resource.version == version;
-    let resources: Vec<&Resource> = server.resources.iter().filter(fits).collect();
+    let resources: Vec<&Resource> = server.offered().filter(fits).collect();
     let custom = |resource: &Resource| custom::schema(&server.cache, resource).cloned();
     (!resources.is_empty()).then(|| schema::document(&resources, &custom))
 }
@@ -100,18 +100,19 @@ fn types(server: &Server, group: &str, version: &str) -> Option<Value> {
 /// The names of all groups except for the core group.
 fn groups(server: &Server) -> Vec<String> {
     let mut groups: Vec<String> = GROUPS.iter().map(|group| (*group).to_owned()).collect();
-    for resource in server.resources.iter().filter(|resource| !resource.group.is_empty()) {
+    for resource in server.offered().filter(|resource| !resource.group.is_empty()) {
         if !groups.iter().any(|known| *known == resource.group) {
             groups.push(resource.group.to_string());
         }
     }
     groups[GROUPS.len()..].sort_unstable();
+    groups.retain(|group| server.offered().any(|resource| resource.group == *group));
     groups
 }
 
 fn versions(server: &Server, group: &str) -> Vec<String> {
     let mut versions: Vec<String> = Vec::new();
-    for resource in server.resources.iter().filter(|resource| resource.group == group) {
+    for resource in server.offered().filter(|resource| resource.group == group) {
         if !versions.iter().any(|known| *known == resource.version) {
             versions.push(resource.version.to_string());
         }
@@ -173,7 +174,7 @@ fn subresources(server: &Server, resource: &Resource) -> Vec<(&'static str, Stri
 fn resource_list(server: &Server, group: &str, version: &str) -> Option<Value> {
     let mut resources = Vec::new();
     let fits = |resource: &&Resource| resource.group == group && resource.version == version;
-    for resource in server.resources.iter().filter(fits) {
+    for resource in server.offered().filter(fits) {
         let mut entry = json!({
             "name": resource.plural, "singularName": resource.singular, "namespaced": resource.is_namespaced(),
             "kind": resource.kind, "verbs": resource.verbs,
@@ -233,7 +234,7 @@ fn group_discovery(server: &Server, group: &str) -> Value {
         .map(|version| {
             let fits = |resource: &&Resource| resource.group == group && resource.version == *version;
             let resources: Vec<Value> =
-                server.resources.iter().filter(fits).map(|resource| resource_discovery(server, resource)).collect();
+                server.offered().filter(fits).map(|resource| resource_discovery(server, resource)).collect();
             json!({ "version": version, "resources": resources, "freshness": "Current" })
         })
         .collect();

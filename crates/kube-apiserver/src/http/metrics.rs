@@ -97,6 +97,7 @@ pub(super) fn answer(server: &Server) -> HttpResponse {
     metric("apiserver_current_inflight_requests", "gauge", "Requests that are not answered yet.", running);
     let build = vec![format!("{{git_version=\"{}\",major=\"1\",platform=\"linux/amd64\"}} 1", server.config.version)];
     metric("kubernetes_build_info", "gauge", "Which release is running: 1 for the one in the labels.", build);
+    metric("kubernetes_feature_enabled", "gauge", "Whether a feature gate is on.", server.config.gates.metric());
     metric(
         "process_start_time_seconds",
         "gauge",

@@ -29,9 +29,23 @@ impl Server {
     /// Handles an HTTP request.
     pub(super) fn http(&mut self, node: NodeId, id: u64, request: &HttpRequest, out: &mut Out) {
         let agent = request.header("user-agent").unwrap_or_default();
+        if !self.config.serving.shares_version(request) {
+            return reply(
+                node,
+                id,
+                HttpResponse::new(400, "", "").with(container_api::TLS_ALERT, "protocol version"),
+                out,
+            );
+        }
         let (user, credential) = match self.authenticate(request) {
             Ok(known) => known,
-            Err(status) => return reply(node, id, indented(status_response(&status), agent), out),
+            Err(status) => {
+                if let Some(why) = self.certificate_error(request) {
+                    let text = format!("\"Unable to authenticate the request\" err={why:?}");
+                    self.errors.push(("authentication.go:75", text));
+                }
+                return reply(node, id, indented(status_response(&status), agent), out);
+            }
         };
         match route::parse(request, user, self) {
             Ok(Route::Api(mut request)) => {

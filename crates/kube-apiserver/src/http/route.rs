@@ -47,10 +47,8 @@ pub(super) fn parse(http: &HttpRequest, user: Arc<User>, server: &Server) -> Res
         [resource, name, subresource, ..] => (*resource, *name, *subresource),
         [] => return Err(nowhere()),
     };
-    let known = server
-        .resources
-        .iter()
-        .find(|known| known.plural == resource && known.group == group && known.version == version);
+    let known =
+        server.offered().find(|known| known.plural == resource && known.group == group && known.version == version);
     let Some(known) = known else {
         return Ok(Route::Other { path: format!("/{}", parts.join("/")), query, user });
     };

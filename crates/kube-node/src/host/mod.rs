@@ -5,6 +5,7 @@
 //! the address, and there to the container whose process listens on the port. If nothing responds, the sender times
 //! out. The programs themselves run on other machines: see [`tasks`].
 
+mod connections;
 mod corefile;
 mod dns;
 mod kernel_log;
@@ -142,6 +143,8 @@ pub struct Host {
     repeated: SortedMap<(Time, u64), Packet>,
     /// When addresses were added to the lists of the `recent` rules.
     recent: SortedMap<(String, String), Time>,
+    connections: connections::Connections,
+    firewall: machine_api::firewall::Firewall,
     flows: SortedMap<u64, Flow>,
     /// Delayed responses.
     delayed: SortedMap<(Time, u64), PacketAnswer>,
@@ -162,6 +165,8 @@ impl Host {
             plugin: None,
             repeated: SortedMap::new(),
             recent: SortedMap::new(),
+            connections: Default::default(),
+            firewall: Default::default(),
             flows: SortedMap::new(),
             delayed: SortedMap::new(),
             sessions: SortedMap::new(),
@@ -468,10 +473,17 @@ impl Daemon for Host {
             .with("Waiting programs", self.sessions.len())
     }
 
+    fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {
+        if let (machine_api::firewall::PATH, [(_, rules)]) = (folder, files) {
+            self.firewall = machine_api::firewall::Firewall::parse(&String::from_utf8_lossy(rules));
+        }
+    }
+
     fn answer(&self, request: &machine_api::node::Request, now: Time) -> Option<machine_api::node::Response> {
         use machine_api::node::{Request, Response};
         match request {
             Request::Rules => Some(Response::Rules(self.rules.tables())),
+            Request::Connections => Some(Response::Connections(self.connections.list(now, &self.config.ip))),
             Request::KernelLog => Some(Response::KernelLog(self.kernel_log.lines())),
             Request::Stats => Some(Response::Stats(self.usage(now))),
             _ => None,

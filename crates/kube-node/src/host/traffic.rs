@@ -12,6 +12,7 @@ use kube_runtime::Msg;
 use kube_runtime::client::Out;
 use kube_runtime::host::HostMsg;
 use kube_runtime::netfilter::{Header, RuleContext, Verdict};
+use machine_api::firewall::Target;
 use net::{HttpRequest, HttpResponse};
 use sim::{Micros, NodeId, Time};
 use sorted::SortedMap;
@@ -141,6 +142,7 @@ impl Host {
             return self.deliver(&to, packet, out);
         }
         let verdict = self.apply_rules(&packet, out);
+        self.connections.add(self.now, &packet, &verdict);
         if verdict.is_rejected {
             return self.send_answer(packet.flow, PacketAnswer::Refused);
         }
@@ -233,6 +235,11 @@ impl Host {
     fn deliver(&mut self, address: &str, packet: Packet, out: &mut Out) {
         let flow = packet.flow;
         let on_node = address == self.config.ip;
+        match self.firewall.decide(&packet.source, packet.port, packet.udp) {
+            Target::Drop if on_node => return,
+            Target::Reject if on_node => return self.send_answer(flow, PacketAnswer::Refused),
+            _ => {}
+        }
         let is_at = |container: &super::Running| {
             if on_node { container.spec.spec.on_host_network } else { container.spec.spec.ip == address }
         };

@@ -54,6 +54,7 @@ impl Kubelet {
             Cri::Resolve(name) => {
                 Response::Resolve(container_api::look_up(name).map(drop).map_err(|_| pull_error(name)))
             }
+            Cri::Tasks => Response::Tasks(self.list_tasks(now)),
             Cri::Change(..) => return None,
         })
     }
@@ -78,6 +79,34 @@ impl Kubelet {
         let mut containers: Vec<node::Container> = self.all_containers().map(container).collect();
         containers.sort_by_key(|container| std::cmp::Reverse(container.started));
         containers
+    }
+
+    fn list_tasks(&self, now: Time) -> Vec<node::Task> {
+        let mount = |mount: &container_api::Mount| {
+            let source = if let container_api::Volume::Host(path) = &mount.volume { Some(path.clone()) } else { None };
+            (mount.path.clone(), source, mount.read_only)
+        };
+        let task = |(uid, sandbox, one): (&str, &Sandbox, &Container)| {
+            let container = self.container_of(uid, &one.id, &Default::default())?;
+            let spec = &container.spec;
+            Some(node::Task {
+                id: one.id.clone(),
+                pod: pod(uid, sandbox),
+                pid: one.process.map_or_else(|| spec.host_pid(), kube_runtime::process::number),
+                args: spec.args.clone(),
+                env: spec.env.iter().map(|(name, value)| format!("{name}={value}")).collect(),
+                cwd: spec.cwd.clone(),
+                hostname: spec.hostname.clone(),
+                user: (spec.user.uid, spec.user.gid),
+                capabilities: spec.user.capabilities,
+                is_read_only: spec.read_only,
+                is_on_host_network: spec.on_host_network,
+                memory: spec.memory,
+                mounts: spec.mounts.iter().map(mount).collect(),
+                ports: container.ports.clone(),
+            })
+        };
+        self.all_containers().filter(|(.., one)| one.is_running(now)).filter_map(task).collect()
     }
 
     fn list_sandboxes(&self) -> Vec<node::Sandbox> {

@@ -329,7 +329,7 @@ fn binary(bytes: i64) -> String {
 }
 
 impl Disk {
-    /// The disk usage of the node in percent, if it is at least half full.
+    /// The disk usage of the node in percent, if it is more than that of a new node.
     fn filled(&self) -> Option<i64> {
         str::from_utf8(self.file(container_api::DISK_USAGE)?).ok()?.parse().ok()
     }

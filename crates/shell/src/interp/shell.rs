@@ -235,9 +235,11 @@ impl Shell {
 
     /// Refreshes mirrored files, if the text that is about to run may use them.
     pub(crate) async fn catch_up(&self, text: &str) {
-        let Some((folder, refresh)) = self.kernel().mirror.borrow().clone() else { return };
-        if text.contains(folder) || self.session.borrow().cwd().starts_with(folder) {
-            refresh().await;
+        let mirrors = self.kernel().mirrors.borrow().clone();
+        for (folder, refresh) in mirrors {
+            if text.contains(folder) || self.session.borrow().cwd().starts_with(folder) {
+                refresh().await;
+            }
         }
     }
 

@@ -44,12 +44,16 @@ pub(crate) struct Kernel {
     random: Cell<u64>,
     /// The wall clock at virtual time zero, in seconds since 1970.
     pub epoch: Cell<i64>,
+    /// The same time before anyone has set the clock.
+    pub first_epoch: Cell<i64>,
     /// The seed of `/dev/urandom` and `$RANDOM`.
     pub seed: u64,
     /// The user of its first processes; `None` is root.
     pub user: RefCell<Option<Rc<User>>>,
-    /// A directory whose files mirror other data, and the function that updates them.
-    pub mirror: RefCell<Option<(&'static str, Refresh)>>,
+    /// Directories whose files mirror other data, each with the function that updates them.
+    pub mirrors: RefCell<Vec<(&'static str, Refresh)>>,
+    /// The processes that run outside this kernel.
+    pub outside: RefCell<Option<Rc<dyn super::Outside>>>,
     /// Whether its tools are those of BusyBox.
     pub is_busybox: Cell<bool>,
     pub usage: Usage,
@@ -75,13 +79,26 @@ impl Kernel {
             commands: Cell::new(0),
             random: Cell::new(seed ^ 0x9e37_79b9_7f4a_7c15),
             epoch: Cell::new(1_795_305_600),
+            first_epoch: Cell::new(1_795_305_600),
             seed,
             user: RefCell::default(),
-            mirror: RefCell::default(),
+            mirrors: RefCell::default(),
+            outside: RefCell::default(),
             is_busybox: Cell::new(false),
             usage: Usage::default(),
             notices: RefCell::default(),
         }
+    }
+
+    /// Sends a signal to a process outside this kernel. Returns whether it exists.
+    pub async fn signal_outside(&self, pid: u32, signal: Option<Signal>) -> bool {
+        let outside = self.outside.borrow().clone();
+        let Some(outside) = outside else { return false };
+        let exists = outside.processes().await.iter().any(|(known, _)| *known == pid);
+        if let Some(signal) = signal.filter(|_| exists) {
+            outside.signal(pid, signal).await;
+        }
+        exists
     }
 
     /// A copy with the same files, programs and clock, but without processes.
@@ -94,6 +111,7 @@ impl Kernel {
         fork.commands.set(self.commands.get());
         fork.random.set(self.random.get());
         fork.epoch.set(self.epoch.get());
+        fork.first_epoch.set(self.first_epoch.get());
         fork.is_busybox.set(self.is_busybox.get());
         fork.user.replace(self.user.borrow().clone());
         if let Some(limits) = self.usage.limits() {

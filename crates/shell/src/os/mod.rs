@@ -90,6 +90,15 @@ pub enum Progress {
     Fetching,
 }
 
+/// The processes of a machine that do not run in its shell, such as the services and containers of a node.
+pub trait Outside {
+    /// Their ids and command lines.
+    fn processes(&self) -> LocalBoxFuture<'static, Vec<(u32, String)>>;
+
+    /// Sends a signal to one of them.
+    fn signal(&self, pid: u32, signal: signal::Signal) -> LocalBoxFuture<'static, ()>;
+}
+
 /// A machine: files, clock, programs and processes. Clones are handles to the same machine.
 #[derive(Clone)]
 pub struct Os(Rc<Machine>);
@@ -173,6 +182,19 @@ impl Os {
     /// Sets the wall clock (`date`) at virtual time zero, in seconds since 1970.
     pub fn set_epoch(&self, seconds: i64) {
         self.0.kernel.epoch.set(seconds);
+        self.0.kernel.first_epoch.set(seconds);
+    }
+
+    /// A function that returns the machine's time in seconds since 1970. It does not keep the machine alive.
+    pub fn clock(&self) -> Rc<dyn Fn() -> i64> {
+        let kernel = Rc::downgrade(&self.0.kernel);
+        let read = |kernel: Rc<Kernel>| kernel.epoch.get().saturating_add_unsigned(kernel.now.get() / 1_000_000);
+        Rc::new(move || kernel.upgrade().map_or(0, read))
+    }
+
+    /// Lets `pgrep`, `kill` and their relatives see processes that do not run in the machine's shell.
+    pub fn set_outside(&self, outside: Rc<dyn Outside>) {
+        self.0.kernel.outside.replace(Some(outside));
     }
 
     /// Sets the state of the random numbers, so that a copy of a machine gets others.
@@ -213,7 +235,7 @@ impl Os {
     /// Mirrors other data in a directory. `refresh` updates the files before a command runs that names the directory or
     /// runs in it.
     pub fn set_mirror(&self, folder: &'static str, refresh: Rc<dyn Fn() -> LocalBoxFuture<'static, ()>>) {
-        self.0.kernel.mirror.replace(Some((folder, refresh)));
+        self.0.kernel.mirrors.borrow_mut().push((folder, refresh));
     }
 
     /// Sets where the notices of its programs go. A fork does not inherit this.

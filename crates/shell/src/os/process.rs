@@ -224,6 +224,11 @@ impl Process {
         self.kernel.epoch.get().saturating_mul(1_000_000).saturating_add_unsigned(self.now())
     }
 
+    /// The calendar time at which the machine was set up, in seconds since 1970. `date --set` does not change it.
+    pub fn first_epoch(&self) -> i64 {
+        self.kernel.first_epoch.get()
+    }
+
     /// Sleeps in virtual time.
     pub fn sleep(&self, micros: u64) -> impl Future<Output = ()> + 'static {
         self.kernel.sleep(micros)

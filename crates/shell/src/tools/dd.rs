@@ -47,6 +47,18 @@ async fn copy(process: &Process) -> Result<(u64, u64), String> {
         Some(file) => open_reader(process, file).map_err(|error| format!("failed to open '{file}': {error}"))?,
     };
     let mut target = target(process, value("of"), seek.saturating_mul(size), value("conv").unwrap_or_default())?;
+    let end = count.saturating_add(seek).saturating_mul(size);
+    if let Target::File(path, _, at) = &target
+        && value("if") == Some("/dev/zero")
+        && process.fs().with(|vfs| vfs.is_large(end))
+    {
+        // A file that does not fit takes all free space.
+        let (whole, used) = process.fs().with(|vfs| vfs.disk());
+        let written =
+            process.fs().with(|vfs| vfs.allocate(path, end).inspect_err(|_| _ = vfs.allocate(path, whole - used)));
+        written.map_err(|error| format!("error writing '{}': {error}", value("of").unwrap_or_default()))?;
+        return Ok((size, end - at));
+    }
     // `dd` allocates a buffer for one block.
     let _block = process.allocate(size).await;
     let (mut skipped, mut left, mut done) = (skip.saturating_mul(size), count.saturating_mul(size), 0);

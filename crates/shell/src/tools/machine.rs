@@ -1,10 +1,9 @@
-//! Small tools that inspect or change the machine: `hostname`, `uname`, `ps`, `pgrep`, `pkill`, `clear`, `which`,
+//! Small tools that inspect or change the machine: `hostname`, `uname`, `ps`, `clear`, `which`,
 //! `readlink`, `realpath`, `mktemp` and `nohup`.
 
-use super::regex::Regex;
 use crate::interp::redirect::{Open, open_writer};
 use crate::io::Reader;
-use crate::options::{Spec, name};
+use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::loader;
 use crate::os::process::{Process, Signal, SpawnError};
@@ -94,82 +93,8 @@ pub fn ps(process: Process) -> Running {
 }
 
 /// The name of the program in a command line, without its directory.
-fn program_of(line: &str) -> &str {
+pub(super) fn program_of(line: &str) -> &str {
     path::file_name(line.split(' ').next().unwrap_or_default())
-}
-
-/// `pgrep` lists the processes whose name matches, `pkill` signals them, and `pidof` requires the exact name.
-pub fn pkill(process: Process) -> Running {
-    Box::pin(async move {
-        let (killing, is_exact) = (name(&process) == "pkill", name(&process) == "pidof");
-        let mut signal = Signal::Term;
-        let mut wanted = None;
-        let (mut whole, mut with_line, mut anchored) = (false, false, false);
-        for arg in &process.args[1..] {
-            match arg.strip_prefix('-') {
-                Some(letters) if letters.chars().all(|letter| "afx".contains(letter)) => {
-                    whole |= letters.contains('f');
-                    with_line |= letters.contains('a');
-                    anchored |= letters.contains('x');
-                }
-                Some(text) => signal = Signal::parse(text).unwrap_or(signal),
-                None => wanted = Some(arg.clone()),
-            }
-        }
-        let Some(wanted) = wanted else {
-            process.eprint(format!("{}: no matching criteria specified\n", name(&process)));
-            return 2;
-        };
-        let pattern = if anchored { format!("^({wanted})$") } else { wanted.clone() };
-        let regex = Regex::extended(&pattern, false);
-        if let (Err(error), false) = (&regex, is_exact) {
-            process.eprint(format!("{}: regex error: {error}\n", name(&process)));
-            return 2;
-        }
-        let all: Vec<_> = process.kernel.processes.borrow().values().cloned().collect();
-        let fits = |line: &str| match is_exact {
-            true => program_of(line) == wanted,
-            false => regex.as_ref().is_ok_and(|regex| regex.is_match(if whole { line } else { program_of(line) })),
-        };
-        let found: Vec<_> =
-            all.into_iter().filter(|record| record.pid != process.pid() && fits(&record.line.borrow())).collect();
-        if is_exact {
-            let ids: Vec<String> = found.iter().rev().map(|record| record.pid.to_string()).collect();
-            process.print(if ids.is_empty() { String::new() } else { format!("{}\n", ids.join(" ")) }).await;
-            return i32::from(ids.is_empty());
-        }
-        for record in &found {
-            let line = if with_line { format!(" {}", record.line.borrow()) } else { String::new() };
-            match killing {
-                true => process.kernel.signal(record, signal),
-                false => process.print(format!("{}{line}\n", record.pid)).await,
-            }
-        }
-        i32::from(found.is_empty())
-    })
-}
-
-/// `kill [-SIGNAL] PID …`, for callers other than shells.
-pub fn kill(process: Process) -> Running {
-    Box::pin(async move {
-        let (mut signal, mut code) = (Signal::Term, 0);
-        let mut words = process.args[1..].iter().peekable();
-        if let Some(flag) = words.next_if(|word| word.starts_with('-')) {
-            let named = if flag == "-s" { words.next().map_or("", String::as_str) } else { &flag[1..] };
-            let Some(known) = Signal::parse(named) else {
-                process.eprint(format!("kill: invalid signal name '{named}'\n"));
-                return 1;
-            };
-            signal = known;
-        }
-        for word in words {
-            if !word.parse().is_ok_and(|pid| process.kill(pid, signal)) {
-                process.eprint(format!("kill: can't kill pid {word}: No such process\n"));
-                code = 1;
-            }
-        }
-        code
-    })
 }
 
 pub fn which(process: Process) -> Running {

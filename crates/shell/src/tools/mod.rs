@@ -17,6 +17,7 @@ mod dump;
 mod echo;
 mod editors;
 pub(crate) mod escape;
+mod fallocate;
 mod files;
 mod find;
 mod fold;
@@ -40,10 +41,12 @@ mod seq;
 pub mod sh;
 mod shuf;
 mod sides;
+mod signals;
 mod small;
 mod sort;
 mod split;
 mod stat;
+mod strings;
 mod tail;
 pub(crate) mod tar;
 pub(crate) mod test;
@@ -87,6 +90,7 @@ pub(crate) static UTILITIES: Toolbox = &[
     ("egrep", grep::run),
     ("env", pipes::env),
     ("expr", lines::expr),
+    ("fallocate", fallocate::run),
     ("fgrep", grep::run),
     ("file", cmp::file),
     ("find", find::run),
@@ -100,7 +104,7 @@ pub(crate) static UTILITIES: Toolbox = &[
     ("id", owners::id),
     ("join", join::run),
     ("jq", jq::run),
-    ("kill", machine::kill),
+    ("kill", signals::kill),
     ("ln", files::ln),
     ("mawk", awk::run),
     ("md5sum", digest::MD5),
@@ -112,9 +116,9 @@ pub(crate) static UTILITIES: Toolbox = &[
     ("nohup", machine::nohup),
     ("od", dump::od),
     ("paste", lines::paste),
-    ("pgrep", machine::pkill),
-    ("pidof", machine::pkill),
-    ("pkill", machine::pkill),
+    ("pgrep", signals::pkill),
+    ("pidof", signals::pkill),
+    ("pkill", signals::pkill),
     ("printenv", pipes::printenv),
     ("ps", machine::ps),
     ("readlink", machine::readlink),
@@ -132,6 +136,7 @@ pub(crate) static UTILITIES: Toolbox = &[
     ("sort", sort::run),
     ("split", split::run),
     ("stat", stat::run),
+    ("strings", strings::run),
     ("tac", lines::tac),
     ("tar", tar::RUN),
     ("tee", pipes::tee),

@@ -20,6 +20,8 @@ pub enum FsError {
     NameTooLong,
     Invalid,
     ReadOnly,
+    /// The content of the file is not stored: see [`Vfs::allocate`](super::Vfs::allocate).
+    TooLarge,
 }
 
 impl fmt::Display for FsError {
@@ -37,6 +39,7 @@ impl fmt::Display for FsError {
             FsError::NameTooLong => "File name too long",
             FsError::Invalid => "Invalid argument",
             FsError::ReadOnly => "Read-only file system",
+            FsError::TooLarge => "File too large",
         })
     }
 }

@@ -2,6 +2,7 @@
 //! (copy-on-write).
 
 mod access;
+mod disk;
 mod error;
 mod files;
 mod links;
@@ -25,6 +26,8 @@ pub struct Vfs {
     next_id: u64,
     used: u64,
     limit: u64,
+    /// The size of the disk and the space of its operating system, if the disk is larger than `limit`.
+    disk: Option<(u64, u64)>,
     clock: u64,
     mounts: Vec<mount::Mount>,
     read_only: bool,
@@ -43,6 +46,8 @@ struct Node {
     /// In virtual microseconds.
     modified: i64,
     body: Body,
+    /// The size of a large file of which only the beginning is stored; 0 for all others.
+    reserved: u64,
 }
 
 #[derive(Clone)]

@@ -14,7 +14,8 @@ impl Vfs {
     pub fn empty(limit: u64) -> Self {
         let nodes = Rc::default();
         let (mounts, read_only, user) = (Vec::new(), false, Rc::default());
-        let mut vfs = Self { nodes, next_id: 1, used: 0, limit, clock: 0, mounts, read_only, user, changes: 0 };
+        let mut vfs =
+            Self { nodes, next_id: 1, used: 0, limit, disk: None, clock: 0, mounts, read_only, user, changes: 0 };
         vfs.put("/", 0o755, Body::Dir);
         vfs
     }
@@ -77,7 +78,7 @@ impl Vfs {
         self.changes += 1;
         self.used += NODE_COST + size_of(&body);
         let (owner, mode) = self.belongings(name, mode, &body);
-        let node = Node { id, owner, mode, modified: self.clock as i64, body };
+        let node = Node { id, owner, mode, modified: self.clock as i64, body, reserved: 0 };
         let old = Rc::make_mut(&mut self.nodes).insert(name.to_owned(), Rc::new(node));
         if let Some(old) = old {
             self.used -= NODE_COST + size_of(&old.body);
@@ -132,7 +133,7 @@ impl Vfs {
         if let Some(beyond) = self.beyond(name) {
             return beyond.look(|files, path| files.read(path));
         }
-        match &self.readable(&self.locate(name, true)?)?.body {
+        match &self.readable(&self.locate(name, true)?)?.stored()?.body {
             Body::File(data) => Ok(data.clone()),
             Body::Dir => Err(FsError::IsADirectory),
             _ => Ok(Rc::default()),
@@ -180,7 +181,7 @@ impl Vfs {
                     _ if !self.allows(node, WRITE) => return Err(FsError::Denied),
                     Body::File(_) if truncate => {
                         if let Some(node) = self.node_mut(&place) {
-                            node.body = Body::File(Rc::default());
+                            (node.body, node.reserved) = (Body::File(Rc::default()), 0);
                             node.modified = clock as i64;
                             self.used -= size;
                         }
@@ -199,12 +200,12 @@ impl Vfs {
             return Ok((name.to_owned(), beyond.look(|files, path| files.open_for_read(path))?.1));
         }
         let name = self.locate(name, true)?;
-        let id = self.readable(&name)?.id;
+        let id = self.readable(&name)?.stored()?.id;
         Ok((name, id))
     }
 
     /// The node at a canonical path, if the user can read it.
-    fn readable(&self, name: &str) -> Result<&Node, FsError> {
+    pub(super) fn readable(&self, name: &str) -> Result<&Node, FsError> {
         let node = self.node(name).ok_or(FsError::NotFound)?;
         if self.allows(node, READ) { Ok(node) } else { Err(FsError::Denied) }
     }
@@ -527,7 +528,7 @@ fn size_of(body: &Body) -> u64 {
 fn describe(node: &Node) -> Metadata {
     let (kind, size) = match &node.body {
         Body::Dir => (Kind::Dir, 4096),
-        Body::File(data) => (Kind::File, data.len() as u64),
+        Body::File(data) => (Kind::File, node.reserved.max(data.len() as u64)),
         Body::Link(target) => (Kind::Link, target.len() as u64),
         Body::Device(_) => (Kind::Device, 0),
     };

@@ -129,7 +129,7 @@ fn a_full_disk_removes_unused_images() {
     let count = "ssh worker1 crictl images | grep -c redis";
     page.lines_of(0, "ssh worker1 crictl pull redis");
     assert_eq!(page.lines_of(0, count), ["1"]);
-    page.lines_of(0, "ssh worker1 dd if=/dev/zero of=/full bs=1M count=60");
+    page.lines_of(0, "ssh worker1 dd if=/dev/zero of=/full bs=1M count=82000");
     page.wait(30 * SECOND);
     assert_eq!(page.lines_of(0, count), ["0"]);
     assert_eq!(page.lines_of(0, "ssh worker1 crictl images | grep -c kube-proxy"), ["1"]);

@@ -102,7 +102,7 @@ pub fn entries(cli: &Cli, add: Add<'_>) -> Result<(), Failure> {
     }
     for name in env_files {
         let content = read(cli, &name)?;
-        for line in String::from_utf8_lossy(&content).lines() {
+        for line in String::from_utf8_lossy(&content).trim_start_matches('\u{feff}').lines() {
             let line = line.trim_start();
             if line.is_empty() || line.starts_with('#') {
                 continue;

@@ -15,9 +15,9 @@ const COMMANDS: [(&[&str], Spec); 10] = [
         &["ps", "pods"],
         Spec::new(
             "-a --all, -s --state STATE, -p --pod ID, --name TEXT, --namespace TEXT, --label PAIR, -l --latest, \
-             -q --quiet, -o --output FORMAT",
+             -q --quiet, -o --output FORMAT, --id ID",
         )
-        .unsupported("--id ID, --image IMAGE, -n --last N, --no-trunc, -v --verbose, -r --resolve-image-path"),
+        .unsupported("--image IMAGE, -n --last N, --no-trunc, -v --verbose, -r --resolve-image-path"),
     ),
     (
         &["images", "image", "img"],
@@ -31,10 +31,8 @@ const COMMANDS: [(&[&str], Spec); 10] = [
         ),
     ),
     (
-        &["inspect", "inspectp", "inspecti"],
-        Spec::new("-o --output FORMAT")
-            .inert("-q --quiet")
-            .unsupported("--template TEXT, -a --all, -l --latest, --name TEXT"),
+        &["inspect", "inspectp", "inspecti", "info"],
+        Spec::new("-o --output FORMAT, --template TEXT, -q --quiet").unsupported("-a --all, -l --latest, --name TEXT"),
     ),
     (
         &["pull"],

@@ -1,14 +1,20 @@
 //! `crictl`: the contents of this node's container runtime (`sigs.k8s.io/cri-tools`).
 
+mod inspect;
 mod line;
 mod objects;
 
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use json::{Value, json};
+use machine_api::Certificate;
 use machine_api::node::{Container, Image, RuntimeVerb, Sandbox, Usage};
 use shell::Process;
 
+use inspect::inspect;
 use objects::{Object, short};
 use program::Services;
+use program::versions::{CONTAINERD, CRICTL};
 use shell::options::Options;
 
 const CONFIG: &str = "/etc/crictl.yaml";
@@ -66,9 +72,9 @@ async fn carry_out(process: &Process, node: &Services, line: &Options) -> Result
             needs("ID")?;
             logs(process, node, line, id).await
         }
-        "inspect" => inspect::<Container>(process, node, line, id).await,
-        "inspectp" => inspect::<Sandbox>(process, node, line, id).await,
-        "inspecti" => inspect::<Image>(process, node, line, id).await,
+        "inspect" => inspect::<Container>(process, node, line, rest).await,
+        "inspectp" => inspect::<Sandbox>(process, node, line, rest).await,
+        "inspecti" => inspect::<Image>(process, node, line, rest).await,
         "pull" => {
             needs("Image name")?;
             fetch(process, node, id).await.map_err(|why| format!("FATA[0002] pulling image: {why}\n"))?;
@@ -87,16 +93,11 @@ async fn carry_out(process: &Process, node: &Services, line: &Options) -> Result
         "stats" => stats(process, node, line, id).await,
         "exec" => exec(process, node, line, rest).await,
         "config" => config(process, line, rest),
-        "version" => {
-            Ok("Version:  0.1.0\nRuntimeName:  containerd\nRuntimeVersion:  v2.2.1\nRuntimeApiVersion:  v1\n".into())
-        }
-        "info" => {
-            Image::all(node).await?;
-            let condition = |kind: &str| json!({ "type": kind, "status": true, "reason": "", "message": "" });
-            let status = json!({ "status": { "conditions": [condition("RuntimeReady"), condition("NetworkReady")] } });
-            Ok(pretty(&status))
-        }
-        "" if line.has("-v --version") => Ok("crictl version v1.36.0\n".into()),
+        "version" => Ok(format!(
+            "Version:  0.1.0\nRuntimeName:  containerd\nRuntimeVersion:  v{CONTAINERD}\nRuntimeApiVersion:  v1\n"
+        )),
+        "info" => inspect::info(process, node, line).await,
+        "" if line.has("-v --version") => Ok(format!("crictl version v{CRICTL}\n")),
         "" => Err(
             "crictl: name a command: ps, pods, images, logs, stats, inspect, exec, pull, stop, rm, rmi, config, info\n"
                 .into(),
@@ -154,25 +155,24 @@ async fn remove_images(process: &Process, node: &Services, line: &Options, rest:
     Ok(String::new())
 }
 
-fn pretty(value: &Value) -> String {
-    value.to_pretty_text() + "\n"
-}
-
 async fn list<T: Object>(process: &Process, node: &Services, line: &Options) -> Result<String, String> {
     let mut found = T::all(node).await?;
     let labels: Vec<(&str, &str)> = line.values("--label").filter_map(|label| label.split_once('=')).collect();
     found.retain(|one| {
         one.matches(line) && labels.iter().all(|(key, value)| one.json(process)["labels"][*key] == *value)
     });
+    if let Some(id) = line.value("--id") {
+        found.retain(|one| one.is_named(id));
+    }
     if line.has("-l --latest") {
         found.truncate(1);
     }
     if line.has("-q --quiet") {
         return Ok(found.iter().map(|one| one.id() + "\n").collect());
     }
-    if line.value("-o --output") == Some("json") {
+    if matches!(line.value("-o --output"), Some("json" | "yaml")) {
         let all: Vec<Value> = found.iter().map(|one| one.json(process)).collect();
-        return Ok(pretty(&json!({ (T::LIST): all })));
+        return inspect::formatted(line, &json!({ (T::LIST): all }));
     }
     let head = T::HEAD.iter().map(|word| (*word).to_owned()).collect();
     let now = process.now();
@@ -188,15 +188,6 @@ fn not_found(what: &str, id: &str) -> String {
 async fn one<T: Object>(node: &Services, id: &str) -> Result<T, String> {
     let found = T::all(node).await?.into_iter().find(|one| !id.is_empty() && one.is_named(id));
     found.ok_or_else(|| not_found(T::MISSING, id))
-}
-
-async fn inspect<T: Object>(process: &Process, node: &Services, line: &Options, id: &str) -> Result<String, String> {
-    let status = one::<T>(node, id).await?.json(process);
-    let document = json!({ "status": status, "info": { "runtimeType": "io.containerd.runc.v2" } });
-    match line.value("-o --output") {
-        Some("yaml") => Ok(yaml::write(&document)),
-        _ => Ok(pretty(&document)),
-    }
 }
 
 async fn logs(process: &Process, node: &Services, line: &Options, id: &str) -> Result<String, String> {
@@ -251,14 +242,55 @@ fn size(bytes: u64) -> String {
     format!("{number}{}", ["B", "kB", "MB", "GB"][unit])
 }
 
+/// A kubeconfig file that exists during one command. A real runtime needs none, but here only the API server can open a
+/// stream to a container.
+struct Credentials {
+    files: shell::Files,
+    path: String,
+}
+
+impl Credentials {
+    fn new(process: &Process) -> Result<Self, shell::FsError> {
+        let files = process.fs();
+        let own = files.read("/etc/kubernetes/kubelet.conf")?;
+        let own = String::from_utf8_lossy(&own);
+        let server = own.lines().find_map(|line| line.trim().strip_prefix("server: ")).unwrap_or_default();
+        let identity = Certificate {
+            subject: "containerd".into(),
+            issuer: "kubernetes".into(),
+            groups: vec!["system:masters".into()],
+            ..Certificate::default()
+        };
+        let (certificate, key) = identity.dated(process.first_epoch()).short();
+        let config = json!({
+            "apiVersion": "v1", "kind": "Config", "current-context": "node",
+            "contexts": [{ "name": "node", "context": { "cluster": "node", "user": "node" } }],
+            "clusters": [{ "name": "node", "cluster": { "server": server, "insecure-skip-tls-verify": true } }],
+            "users": [{ "name": "node", "user": {
+                "client-certificate-data": STANDARD.encode(certificate), "client-key-data": STANDARD.encode(key),
+            } }],
+        });
+        let path = format!("/run/containerd/exec-{}", process.pid());
+        files.write(&path, config.to_string())?;
+        Ok(Self { files, path })
+    }
+}
+
+impl Drop for Credentials {
+    fn drop(&mut self) {
+        let _ = self.files.remove_file(&self.path);
+    }
+}
+
 /// Runs a program in a container, in the same way as `kubectl exec`.
 async fn exec(process: &Process, node: &Services, line: &Options, rest: &[String]) -> Result<String, String> {
     let Some((id, program)) = rest.split_first().filter(|(_, program)| !program.is_empty()) else {
         return Err("FATA[0000] execing command in container: crictl exec needs a container and a command\n".into());
     };
     let Container { name, pod, .. } = one(node, id).await?;
-    let mut words: Vec<String> =
-        ["kubectl", "--kubeconfig", "/etc/kubernetes/admin.conf", "exec"].map(str::to_owned).to_vec();
+    let credentials =
+        Credentials::new(process).map_err(|why| format!("FATA[0000] execing command in container: {why}\n"))?;
+    let mut words: Vec<String> = ["kubectl", "--kubeconfig", &credentials.path, "exec"].map(str::to_owned).to_vec();
     words.extend(["-i", "-t"].into_iter().filter(|name| line.has(name)).map(str::to_owned));
     words.extend([pod.name, "-n".into(), pod.namespace, "-c".into(), name, "--".into()]);
     words.extend(program.iter().cloned());

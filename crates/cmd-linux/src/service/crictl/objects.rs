@@ -2,7 +2,7 @@
 
 use calendar::rfc3339;
 use json::{Value, json};
-use machine_api::node::{Container, Image, Pod, Sandbox};
+use machine_api::node::{Container, Image, Pod, Sandbox, Task};
 use program::Services;
 use shell::Process;
 use shell::options::Options;
@@ -38,6 +38,11 @@ pub(super) trait Object: Sized {
     fn cells(&self, now: u64) -> Vec<String>;
 
     fn json(&self, process: &Process) -> Value;
+
+    /// What `inspect` shows besides the status. `tasks` are the first processes of the running containers.
+    fn info(&self, _tasks: &[Task]) -> Value {
+        json!({})
+    }
 }
 
 impl Object for Container {
@@ -90,6 +95,10 @@ impl Object for Container {
             "labels": labels,
         })
     }
+
+    fn info(&self, tasks: &[Task]) -> Value {
+        super::inspect::of_container(self, tasks.iter().find(|task| task.id == self.id))
+    }
 }
 
 impl Object for Sandbox {
@@ -126,6 +135,10 @@ impl Object for Sandbox {
             "state": state, "createdAt": date(process, self.created), "network": { "ip": self.ip.as_str() },
             "labels": labels,
         })
+    }
+
+    fn info(&self, tasks: &[Task]) -> Value {
+        super::inspect::of_sandbox(tasks.iter().find(|task| task.pod == self.pod))
     }
 }
 
@@ -175,8 +188,12 @@ fn sandbox_state(sandbox: &Sandbox) -> &'static str {
 /// Applies the filters that containers and sandboxes have in common.
 fn passes(line: &Options, state: &str, name: &str, pod: &Pod) -> bool {
     line.value("-s --state").is_none_or(|wanted| state.eq_ignore_ascii_case(wanted))
-        && line.value("--name").is_none_or(|part| name.contains(part))
-        && line.value("--namespace").is_none_or(|part| pod.namespace.contains(part))
+        && line.value("--name").is_none_or(|pattern| is_match(pattern, name))
+        && line.value("--namespace").is_none_or(|pattern| is_match(pattern, &pod.namespace))
+}
+
+fn is_match(pattern: &str, text: &str) -> bool {
+    shell::Regex::extended(pattern, false).is_ok_and(|regex| regex.is_match(text))
 }
 
 /// The labels with which the kubelet marks the objects of a pod.

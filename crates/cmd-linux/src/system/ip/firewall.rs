@@ -1,8 +1,9 @@
 //! `iptables` and `iptables-save`: the rules in this node's kernel, which kube-proxy writes, and the user's rules for
-//! address translation.
+//! address translation and for the node's own ports.
 
 use std::rc::Rc;
 
+use machine_api::firewall::{self, Rule, Target};
 use machine_api::node::{Chain, Table};
 use shell::Process;
 
@@ -13,12 +14,15 @@ use program::{Environment, Services};
 use shell::options::{self, Spec};
 
 const CHANGES: &str = "-A --append -I --insert -D --delete -R --replace -F --flush -N --new-chain -X --delete-chain -P --policy -C --check -Z --zero";
-const OPTIONS: Spec = Spec::new("-t --table TABLE, -L --list [CHAIN], -S --list-rules [CHAIN]")
-    .inert("-n --numeric, -w --wait [SECONDS]")
-    .unsupported("-v --verbose, --line-numbers, -x --exact, -c --counters, -V --version");
+const OPTIONS: Spec =
+    Spec::new("-t --table TABLE, -L --list [CHAIN], -S --list-rules [CHAIN], --line-numbers, -V --version")
+        .inert("-n --numeric, -w --wait [SECONDS]")
+        .unsupported("-v --verbose, -x --exact, -c --counters");
 
 /// The user's rules in the table `nat`, in the format of `iptables-save`.
 const ADDED: &str = "/run/network/nat";
+/// The ports of connections that do not pass the rules in this simulation: ssh, etcd and the API server.
+const ALWAYS_OPEN: [u16; 4] = [22, 2_379, 2_380, 6_443];
 const NO_RULE: &str = "iptables: Bad rule (does a matching rule exist in that chain?).";
 
 /// Whether packets from an address get the node's own address when they leave the node.
@@ -34,7 +38,47 @@ pub fn masquerades(process: &Process, source: u32) -> bool {
     })
 }
 
-/// Adds or removes a rule in the table `nat`.
+/// A rule for the chain `INPUT` in the format of `iptables-save`.
+///
+/// # Errors
+/// The simulation would not enforce it.
+fn input_rule(chain: &str, words: &[&str]) -> Result<String, String> {
+    let mut pairs: Vec<(&str, String)> = Vec::new();
+    for pair in words.chunks(2) {
+        let (name, value) = (pair[0], pair.get(1).copied().unwrap_or_default());
+        match name {
+            "-s" | "--source" | "--src" => {
+                pairs.push(("-s", if value.contains('/') { value.into() } else { format!("{value}/32") }))
+            }
+            "-p" | "--protocol" => pairs.push(("-p", value.into())),
+            "--dport" | "--destination-port" => pairs.push(("--dport", value.into())),
+            "-j" | "--jump" => pairs.push(("-j", value.into())),
+            "-m" if matches!(value, "tcp" | "udp") => {}
+            _ => pairs.push((name, value.into())),
+        }
+    }
+    let protocol = pairs.iter().find(|(name, _)| *name == "-p").map(|(_, value)| value.clone());
+    if pairs.iter().any(|(name, _)| *name == "--dport") {
+        pairs.push(("-m", protocol.ok_or("iptables: unknown option \"--dport\"")?));
+    }
+    pairs.sort_by_key(|(name, _)| {
+        ["-s", "-p", "-m", "--dport", "-j"].iter().position(|known| known == name).unwrap_or(usize::MAX)
+    });
+    let text = pairs.iter().map(|(name, value)| format!("{name} {value}")).collect::<Vec<_>>().join(" ");
+    let is_open = |rule: &Rule| {
+        rule.target == Target::Accept || !ALWAYS_OPEN.iter().any(|port| (rule.ports.0..=rule.ports.1).contains(port))
+    };
+    match Rule::parse(&text) {
+        Some(rule) if chain == "INPUT" && is_open(&rule) => Ok(text),
+        _ => Err(
+            "iptables: only rules of the chain INPUT with -s, -p, --dport and -j can be changed here, and they cannot \
+                  close the ports 22, 2379, 2380 and 6443"
+                .into(),
+        ),
+    }
+}
+
+/// Adds or removes a rule in the table `nat` or `filter`.
 fn change(process: &Process, table: &str) -> i32 {
     process.notice(
         "Kubarium has no firewall on nodes: of your own rules, only masquerading between network namespaces has an effect; \
@@ -48,34 +92,47 @@ fn change(process: &Process, table: &str) -> i32 {
     if !process.user().can(NET_ADMIN) {
         return refused(process, "iptables: Permission denied (you must be root)");
     }
-    if table != "nat" {
-        let why =
-            "iptables: only rules of the table nat can be changed here; NetworkPolicies filter the traffic of pods";
-        return refused(process, why);
-    }
-    let chain = words.get(at + 1).copied().unwrap_or_default();
+    let path = match table {
+        "nat" => ADDED,
+        "filter" => firewall::PATH,
+        _ => return refused(process, "iptables: only rules of the tables nat and filter can be changed here"),
+    };
+    let chain = words.get(at + 1).copied().filter(|word| !word.starts_with('-')).unwrap_or_default();
     // `-I CHAIN 1 …` contains the position of the rule.
-    let has_place = words.get(at + 2).is_some_and(|word| word.parse::<u32>().is_ok());
+    let place = words.get(at + 2).and_then(|word| word.parse::<usize>().ok());
+    let has_place = place.is_some();
     let mut rest: Vec<&str> = words[..at].to_vec();
     rest.extend(words.iter().skip(if has_place { at + 3 } else { at + 2 }));
     if let Some(table) = rest.iter().position(|word| ["-t", "--table"].contains(word)) {
         rest.drain(table..(table + 2).min(rest.len()));
     }
     rest.retain(|word| !["-w", "--wait"].contains(word));
-    let rule = format!("-A {chain} {}", rest.join(" "));
-    let mut rules: Vec<String> = text(process, ADDED).lines().map(str::to_owned).collect();
-    let found = rules.iter().position(|known| *known == rule);
-    match words[at].trim_start_matches('-').chars().next() {
+    let command = words[at].trim_start_matches('-').chars().next();
+    let rule = match command {
+        Some('F' | 'f') => String::new(),
+        Some('D' | 'd') if has_place => String::new(),
+        _ if path == ADDED => rest.join(" "),
+        _ => match input_rule(chain, &rest) {
+            Ok(rule) => rule,
+            Err(why) => return refused(process, &why),
+        },
+    };
+    let (prefix, rule) = (format!("-A {chain} "), format!("-A {chain} {rule}"));
+    let mut rules: Vec<String> = text(process, path).lines().map(str::to_owned).collect();
+    let of_chain = rules.iter().enumerate().filter(|(_, known)| known.starts_with(&prefix));
+    let numbered = of_chain.map(|(at, _)| at).nth(place.unwrap_or(1).saturating_sub(1));
+    let found = if has_place { numbered } else { rules.iter().position(|known| *known == rule) };
+    match command {
         Some('A' | 'a') => rules.push(rule),
-        Some('I' | 'i') => rules.insert(0, rule),
-        Some('F' | 'f') => rules.retain(|known| !chain.is_empty() && !known.starts_with(&format!("-A {chain} "))),
+        Some('I' | 'i') => rules.insert(numbered.unwrap_or(rules.len()), rule),
+        Some('F' | 'f') => rules.retain(|known| !chain.is_empty() && !known.starts_with(&prefix)),
         Some('C' | 'c') => return if found.is_some() { 0 } else { refused(process, NO_RULE) },
         _ => match found {
             Some(at) => drop(rules.remove(at)),
             None => return refused(process, NO_RULE),
         },
     }
-    i32::from(!write(process, ADDED, &rules.iter().map(|rule| format!("{rule}\n")).collect::<String>()))
+    i32::from(!write(process, path, &rules.iter().map(|rule| format!("{rule}\n")).collect::<String>()))
 }
 
 /// The tables of the kernel. The user's rules are at the end of their chains.
@@ -97,6 +154,13 @@ async fn tables(process: &Process, found: &Environment) -> Vec<Table> {
             }
         }
     }
+    // The rules that the simulation enforces come first, so that their numbers are those for `-D`.
+    let own = text(process, firewall::PATH);
+    let own = own.lines().filter_map(|line| line.strip_prefix("-A INPUT ")).map(str::to_owned);
+    let mut chains = tables.iter_mut().filter(|table| table.name == "filter").flat_map(|table| &mut table.chains);
+    if let Some(input) = chains.find(|chain| chain.name == "INPUT") {
+        input.rules.splice(0..0, own);
+    }
     tables
 }
 
@@ -115,6 +179,10 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
             return 2;
         }
     };
+    if options.has("--version") {
+        process.print(format!("iptables v{} (nf_tables)\n", program::versions::IPTABLES)).await;
+        return 0;
+    }
     let named = process.args.iter().skip(end).skip_while(|word| !["-t", "--table"].contains(&word.as_str())).nth(1);
     let table = options
         .value("-t --table")
@@ -145,8 +213,15 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
             rules.iter().for_each(|rule| text.push_str(&format!("-A {name} {rule}\n")));
             continue;
         }
-        text.push_str(&format!("Chain {name}\ntarget     prot opt source               destination\n"));
-        for rule in rules {
+        let number = |number: &dyn std::fmt::Display| {
+            if options.has("--line-numbers") { format!("{number:<4} ") } else { String::new() }
+        };
+        text.push_str(&format!(
+            "Chain {name}\n{}target     prot opt source               destination\n",
+            number(&"num")
+        ));
+        for (at, rule) in rules.iter().enumerate() {
+            text.push_str(&number(&(at + 1)));
             let words: Vec<&str> = rule.split(' ').collect();
             let value = |flag: &str, usual: &'static str| {
                 let at = words.iter().position(|word| *word == flag);

@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use machine_api::node::Sandbox;
 use shell::Process;
 
 use super::super::hosts::{address_of, listed};
@@ -33,6 +34,8 @@ pub struct Link {
     pub peer: u32,
     /// With the prefix length, and the additional output of `ip address`.
     pub addresses: Vec<String>,
+    /// Whether the network plugin has created it for a pod.
+    pub is_of_pod: bool,
 }
 
 impl Link {
@@ -151,7 +154,37 @@ impl Network {
         let machines = std::iter::once(GATEWAY.to_owned()).chain(others).map(|one| (mac(&one), one)).collect();
         let mut network = Self { own, links, given: routes.len(), routes, machines };
         network.add(&text(process, ADDED));
+        for sandbox in pods.iter().filter(|sandbox| sandbox.is_ready && !sandbox.ip.is_empty()) {
+            network.add_pod(sandbox);
+        }
         network
+    }
+
+    /// Adds the namespace of a pod, and the veth pair that connects it to the bridge.
+    fn add_pod(&mut self, sandbox: &Sandbox) {
+        if sandbox.ip == self.own {
+            return;
+        }
+        let (space, id) = (sandbox.pod.network_namespace(), sandbox.pod.sandbox_id());
+        let first = self.links.len();
+        self.push(&space, "lo", "loopback");
+        let inner = self.push(&space, "eth0", "veth");
+        let outer = self.push("", &format!("veth{id:.8}"), "veth");
+        if let [loopback, inside, outside] = &mut self.links[first..] {
+            loopback.addresses.push("127.0.0.1/8".into());
+            inside.addresses.push(format!("{}/24 brd {}.255", sandbox.ip, parent(&sandbox.ip)));
+            (inside.peer, outside.peer, outside.master) = (outer, inner, "cni0".to_owned());
+        }
+        self.links[first..].iter_mut().for_each(|link| (link.is_up, link.is_of_pod) = (true, true));
+    }
+
+    /// The namespaces of the node's pods.
+    pub fn pod_spaces(&self) -> impl Iterator<Item = &str> {
+        self.links.iter().filter(|link| link.is_of_pod && link.is_loopback()).map(|link| link.space.as_str())
+    }
+
+    pub fn has_space(&self, process: &Process, name: &str) -> bool {
+        self.pod_spaces().any(|known| known == name) || process.fs().exists(&format!("{SPACES}/{name}"))
     }
 
     /// Reads the format of [`Self::save`].
@@ -169,7 +202,7 @@ impl Network {
                     mac: (*mac).to_owned(),
                     master: (*master).to_owned(),
                     peer: peer.parse().unwrap_or(0),
-                    addresses: Vec::new(),
+                    ..Link::default()
                 }),
                 ("address", [space, name, ..]) => {
                     let address = rest.splitn(3, ' ').nth(2).unwrap_or_default().to_owned();
@@ -188,7 +221,7 @@ impl Network {
     /// Stores everything except for the node's own configuration.
     pub fn save(&self, process: &Process) -> bool {
         let mut lines = String::new();
-        for link in &self.links {
+        for link in self.links.iter().filter(|link| !link.is_of_pod) {
             let Link { space, index, name, kind, mac, master, peer, .. } = link;
             let is_own = kind == "own";
             if !is_own {
@@ -224,6 +257,9 @@ impl Network {
                 let Some((number, length)) = prefix(address).filter(|(_, length)| *length < 32) else { continue };
                 let network = std::net::Ipv4Addr::from(number & u32::MAX.checked_shl(32 - length).unwrap_or(0));
                 let own = address.split('/').next().unwrap_or_default();
+                if link.is_of_pod {
+                    routes.push(format!("default via {}.1 dev {}", parent(own), link.name));
+                }
                 routes.push(format!("{network}/{length} dev {} proto kernel scope link src {own}", link.name));
             }
         }

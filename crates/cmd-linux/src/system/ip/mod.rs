@@ -63,12 +63,12 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     let (object, rest) = words.split_first().map_or(("", &[][..]), |(object, rest)| (*object, rest));
     let own = process.network();
     let space = options.value("-n -netns").unwrap_or(&own);
-    if !space.is_empty() && !process.fs().exists(&format!("{SPACES}/{space}")) {
+    let mut network = Network::of(process, found).await;
+    if !space.is_empty() && !network.has_space(process, space) {
         return refused(process, &format!("Cannot open network namespace \"{space}\": No such file or directory"));
     }
     let (verb, rest) = rest.split_first().map_or(("show", rest), |(verb, rest)| (*verb, rest));
     let is_listing = matches!(verb, "show" | "list" | "lst" | "ls" | "s" | "sh" | "l");
-    let mut network = Network::of(process, found).await;
     let begins = |whole: &str| !object.is_empty() && whole.starts_with(object);
     let shown = Shown::new(&options);
     let out = match (object, verb) {
@@ -149,6 +149,9 @@ async fn namespaces(process: &Process, network: &mut Network, verb: &str, rest: 
             for (name, _) in process.fs().list(SPACES).unwrap_or_default() {
                 process.stdout.put(format!("{name}\n"));
             }
+            for (id, name) in network.pod_spaces().enumerate() {
+                process.stdout.put(format!("{name} (id: {id})\n"));
+            }
             0
         }
         ("add" | "delete" | "del", _) if !process.user().can(NET_ADMIN) => {
@@ -176,7 +179,7 @@ async fn namespaces(process: &Process, network: &mut Network, verb: &str, rest: 
             i32::from(!network.save(process))
         }
         ("exec", [name, program, ..]) => {
-            if !process.fs().exists(&place(name)) {
+            if !network.has_space(process, name) {
                 let why = format!("Cannot open network namespace \"{name}\": No such file or directory");
                 return refused(process, &why);
             }

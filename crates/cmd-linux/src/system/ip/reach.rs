@@ -31,6 +31,10 @@ impl Network {
             let is_lo_up = self.links_of(space).any(|link| link.is_loopback() && link.is_up);
             return if is_lo_up { Way::Here } else { Way::Lost };
         }
+        // A pod reaches what its node reaches.
+        if self.pod_spaces().any(|known| known == space) {
+            return self.way(process, "", &std::net::Ipv4Addr::from(to).to_string());
+        }
         let Some(route) = route_to(&routes, to) else { return Way::NoRoute };
         let device = after(route, "dev").unwrap_or_default();
         let source = self.links_of(space).find(|link| link.name == device).and_then(|link| link.prefixes().next());

@@ -200,6 +200,11 @@ pub fn kill<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
         let mut code = 0;
         for target in targets {
             if let Err(message) = send(shell, &target, signal) {
+                if let Ok(pid) = target.parse()
+                    && shell.kernel().signal_outside(pid, signal).await
+                {
+                    continue;
+                }
                 shell.complain(io, &format!("kill: {message}"));
                 code = 1;
             }

@@ -1,0 +1,66 @@
+//! Feature gates (`staging/src/k8s.io/component-base/featuregate`). The server checks their names and reports their
+//! values in `/metrics`, but a gate does not change what the server does.
+
+use kube_runtime::Invocation;
+
+/// Each line has a stage, the default (`on`, `off`, or `locked` to on), and names. The list is that of release 1.35,
+/// with some of the changes in 1.36.
+const GATES: &str = include_str!("gates.txt");
+
+/// The name, the stage and the default of each gate.
+fn known() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
+    GATES.lines().flat_map(|line| {
+        let mut words = line.split(' ');
+        let (stage, usual) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
+        words.map(move |name| (name, stage, usual))
+    })
+}
+
+/// The gates that `--feature-gates` sets.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Gates(Vec<(String, bool)>);
+
+/// Parses a value like Go's `strconv.ParseBool`.
+pub(super) fn parse_bool(text: &str) -> Result<bool, String> {
+    match text {
+        "1" | "t" | "T" | "true" | "TRUE" | "True" => Ok(true),
+        "0" | "f" | "F" | "false" | "FALSE" | "False" => Ok(false),
+        _ => Err(format!("err: strconv.ParseBool: parsing {text:?}: invalid syntax")),
+    }
+}
+
+impl Gates {
+    /// # Errors
+    /// A gate is unknown or locked, or has no value.
+    pub(super) fn read(invocation: &Invocation) -> Result<Self, String> {
+        let gate = |pair: &str| {
+            let pair = pair.trim().trim_start_matches("kube:");
+            let (name, value) = pair.split_once('=').ok_or_else(|| format!("missing bool value for {pair}"))?;
+            let is_on = parse_bool(value).map_err(|why| format!("invalid value of {pair}, {why}"))?;
+            match known().find(|(known, ..)| *known == name) {
+                Some((.., "locked")) if !is_on => {
+                    Err(format!("cannot set feature gate {name} to false, feature is locked to true"))
+                }
+                None if !matches!(name, "AllAlpha" | "AllBeta") => Err(format!("unrecognized feature gate: {name}")),
+                _ => Ok((name.to_owned(), is_on)),
+            }
+        };
+        let pairs = invocation.flag("feature-gates").unwrap_or_default().split(',');
+        pairs.filter(|pair| !pair.is_empty()).map(gate).collect::<Result<_, _>>().map(Self)
+    }
+
+    /// The labels and the value of each gate in the metric `kubernetes_feature_enabled`.
+    pub(super) fn metric(&self) -> Vec<String> {
+        let given = |name: &str| self.0.iter().rfind(|(known, _)| known == name).map(|(_, is_on)| *is_on);
+        let line = |(name, stage, usual): (&str, &str, &str)| {
+            let of_stage = match stage {
+                "ALPHA" => given("AllAlpha"),
+                "BETA" => given("AllBeta"),
+                _ => None,
+            };
+            let is_on = given(name).or(of_stage).unwrap_or(usual != "off");
+            format!("{{name=\"{name}\",stage=\"{}\"}} {}", if stage == "GA" { "" } else { stage }, u8::from(is_on))
+        };
+        known().map(line).collect()
+    }
+}

@@ -1,0 +1,53 @@
+//! The files that a running server reads again: the CAs of clients at once, and the encryption configuration every
+//! minute (`staging/src/k8s.io/apiserver/pkg/server/options/encryptionconfig/controller`).
+
+use std::sync::Arc;
+
+use crate::ApiServer;
+use crate::encryption::Encryption;
+use crate::server::Server;
+use machine_api::firewall::Firewall;
+
+pub(super) const FLAG: &str = "encryption-provider-config-automatic-reload";
+
+impl ApiServer {
+    /// Takes the current files in its volumes.
+    pub(super) fn reload(&mut self, files: &[(String, Vec<u8>)]) {
+        let Some(server) = &mut self.server else { return };
+        self.invocation.files = Some(files.iter().cloned().collect());
+        Arc::make_mut(&mut server.config).serving.read_authorities(&self.invocation);
+        if crate::options::is_on(&self.invocation, FLAG) {
+            server.next_encryption = Some(Encryption::read(&self.invocation));
+        }
+    }
+
+    /// Takes the firewall of a node, which its connections to the kubelet there have to pass.
+    pub(super) fn set_firewall(&mut self, address: &str, rules: &[u8]) {
+        let firewall = Firewall::parse(&String::from_utf8_lossy(rules));
+        if *self.config.firewalls.get(address).unwrap_or(&Firewall::default()) == firewall {
+            return;
+        }
+        let configs = std::iter::once(&mut self.config).chain(self.server.as_mut().map(|server| &mut server.config));
+        for config in configs {
+            Arc::make_mut(config).firewalls.insert(address.to_owned(), firewall.clone());
+        }
+    }
+}
+
+impl Server {
+    /// Uses the encryption configuration from the changed file. An invalid one only causes an error in the log.
+    pub(super) fn reload_encryption(&mut self) {
+        match self.next_encryption.take() {
+            Some(Ok(encryption)) if encryption != *self.config.encryption => {
+                let encryption = Arc::new(encryption);
+                self.cache.set_encryption(Arc::clone(&encryption));
+                Arc::make_mut(&mut self.config).encryption = encryption;
+            }
+            Some(Err(why)) => {
+                let text = format!("\"Unhandled Error\" err=\"error processing encryption config file: {why}\"");
+                self.errors.push(("controller.go:177", text));
+            }
+            _ => {}
+        }
+    }
+}

@@ -1,0 +1,82 @@
+//! A disk that is larger than the memory for its files. Large files of zeros only have a size, so you can fill the disk
+//! of a node or create a swap file.
+
+use std::rc::Rc;
+
+use super::{Body, FsError, Node, Vfs};
+
+impl Node {
+    /// The node, if all of its content is stored.
+    pub(super) fn stored(&self) -> Result<&Self, FsError> {
+        if self.reserved == 0 { Ok(self) } else { Err(FsError::TooLarge) }
+    }
+}
+
+impl Vfs {
+    /// Sets the size of the disk, and the space that the operating system takes, in bytes.
+    pub fn set_disk(&mut self, size: u64, system: u64) {
+        self.disk = Some((size, system));
+    }
+
+    /// The size of the disk and its used space in bytes. It also counts as full when the memory for files runs out,
+    /// because writes fail then.
+    pub fn disk(&self) -> (u64, u64) {
+        let Some((size, system)) = self.disk else { return (self.limit, self.used) };
+        let reserved: u64 = self.nodes.values().map(|node| node.reserved).sum();
+        let share = self.used * 100 / self.limit.max(1);
+        let least = if share >= 90 { size / 100 * share } else { 0 };
+        (size, (system + self.used + reserved).max(least).min(size))
+    }
+
+    /// Whether a file of zeros with this size only gets a size, and no content.
+    pub(crate) fn is_large(&self, size: u64) -> bool {
+        self.disk.is_some() && size > self.limit / 4
+    }
+
+    /// Extends a file with zeros to at least this size. You cannot read a large one.
+    ///
+    /// # Errors
+    /// Like [`Vfs::write`].
+    pub fn allocate(&mut self, name: &str, size: u64) -> Result<(), FsError> {
+        if let Some(beyond) = self.beyond(name) {
+            return beyond.change(|files, path| files.allocate(path, size));
+        }
+        let (name, id) = self.open_for_write(name, false)?;
+        let old = self.metadata(&name)?.size;
+        if size <= old {
+            return Ok(());
+        }
+        if !self.is_large(size) {
+            return self.write_at(&name, id, size, &[]);
+        }
+        let (whole, used) = self.disk();
+        if size - old > whole - used {
+            return Err(FsError::NoSpace);
+        }
+        self.node_mut(&name).ok_or(FsError::NotFound)?.reserved = size;
+        Ok(())
+    }
+
+    /// The stored beginning of a file, which is all of it unless the file is large.
+    ///
+    /// # Errors
+    /// Like [`Vfs::read`].
+    pub fn head(&self, name: &str) -> Result<Rc<Vec<u8>>, FsError> {
+        match self.read(name) {
+            Err(FsError::TooLarge) => match &self.readable(&self.locate(name, true)?)?.body {
+                Body::File(data) => Ok(data.clone()),
+                _ => Err(FsError::Invalid),
+            },
+            read => read,
+        }
+    }
+
+    /// Overwrites the beginning of a file.
+    ///
+    /// # Errors
+    /// Like [`Vfs::write`].
+    pub fn write_head(&mut self, name: &str, data: &[u8]) -> Result<(), FsError> {
+        let (name, id) = self.open_for_write(name, false)?;
+        self.write_at(&name, id, 0, data)
+    }
+}
