@@ -100,8 +100,8 @@ mod tests {
 
     #[test]
     fn a_manifest_is_checked_with_its_flags() {
-        let text = "{apiVersion: v1, kind: Pod, spec: {containers: [{command: [kube-apiserver, --event-ttl=1m]}]}}";
-        assert!(of_manifest(text)[0].contains("the flag --event-ttl of kube-apiserver"));
+        let text = "{apiVersion: v1, kind: Pod, spec: {containers: [{command: [kube-apiserver, --goaway-chance=1]}]}}";
+        assert!(of_manifest(text)[0].contains("the flag --goaway-chance of kube-apiserver"));
         assert_eq!(of_manifest("{"), [""; 0]);
     }
 }

@@ -23,7 +23,9 @@ pub static FLAGS: &[Marks] = &[
          proxy-client-key-file requestheader-allowed-names requestheader-client-ca-file requestheader-extra-headers-prefix \
          requestheader-group-headers requestheader-username-headers secure-port service-account-extend-token-expiration \
          service-account-key-file service-account-max-token-expiration service-account-signing-key-file \
-         service-cluster-ip-range service-node-port-range tls-cert-file tls-private-key-file token-auth-file",
+         service-cluster-ip-range service-node-port-range tls-cert-file tls-private-key-file token-auth-file \
+         authentication-config encryption-provider-config-automatic-reload event-ttl kubernetes-service-node-port \
+         runtime-config tls-min-version",
     )
     .inert(TUNING)
     .gaps(&[
@@ -31,6 +33,7 @@ pub static FLAGS: &[Marks] = &[
         fixed("advertise-address", "172.18.0.*"),
         fixed("kubelet-preferred-address-types", "InternalIP*"),
         fixed("service-account-issuer", "https://kubernetes.default.svc*"),
+        gap("feature-gates", "the names are checked and appear in /metrics, but no feature changes"),
         gap("oidc-issuer-url oidc-client-id", "no identity provider can be reached; use certificates or ServiceAccounts"),
         gap("profiling", "there is no /debug/pprof").unless("false"),
     ]),
@@ -93,15 +96,14 @@ pub static SETTINGS: &[Marks] = &[
     ]),
     marks(
         "ClusterConfiguration",
-        "apiServer controlPlaneEndpoint controllerManager etcd kubernetesVersion networking scheduler",
+        "apiServer caCertificateValidityPeriod certificateValidityPeriod controlPlaneEndpoint controllerManager etcd \
+         kubernetesVersion networking scheduler",
     )
     .gaps(&[
         fixed("clusterName", "kubernetes"),
         fixed("certificatesDir", "/etc/kubernetes/pki"),
         fixed("imageRepository", "registry.k8s.io"),
         fixed("encryptionAlgorithm", "RSA-2048"),
-        fixed("caCertificateValidityPeriod", "87600h*"),
-        fixed("certificateValidityPeriod", "8760h*"),
     ]),
     marks("Corefile", "forward health hosts kubernetes log ready reload rewrite")
         .inert("cache errors loadbalance loop"),

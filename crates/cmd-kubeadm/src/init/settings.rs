@@ -113,6 +113,9 @@ impl Settings {
         }
         for (field, subnet) in [("podSubnet", &self.pod_subnet), ("serviceSubnet", &self.service_subnet)] {
             if !subnet.is_empty() && !is_subnet(subnet) {
+                if subnet.contains(':') {
+                    cli.process.notice("Kubarium has no IPv6: kubeadm rejects such a range, even a valid one; give only an IPv4 range.");
+                }
                 let text = go_compat::quote(subnet);
                 return Err(invalid(
                     cli,

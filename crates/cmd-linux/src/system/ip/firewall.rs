@@ -78,16 +78,17 @@ fn input_rule(chain: &str, words: &[&str]) -> Result<String, String> {
     }
 }
 
+fn unsupported(process: &Process, why: &str) -> i32 {
+    process.notice("Kubarium's iptables has only simple rules in the chain INPUT, and masquerading: others fail; use a NetworkPolicy.");
+    refused(process, why)
+}
+
 /// Adds or removes a rule in the table `nat` or `filter`.
 fn change(process: &Process, table: &str) -> i32 {
-    process.notice(
-        "Kubarium has no firewall on nodes: of your own rules, only masquerading between network namespaces has an effect; \
-         use a NetworkPolicy.",
-    );
     let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
     let names = ["-A", "--append", "-I", "--insert", "-D", "--delete", "-C", "--check", "-F", "--flush"];
     let Some(at) = words.iter().position(|word| names.contains(word)) else {
-        return refused(process, "iptables: this command is not supported here; rules can be listed with -L and -S");
+        return unsupported(process, "iptables: this command is not supported here; rules can be listed with -L and -S");
     };
     if !process.user().can(NET_ADMIN) {
         return refused(process, "iptables: Permission denied (you must be root)");
@@ -95,7 +96,7 @@ fn change(process: &Process, table: &str) -> i32 {
     let path = match table {
         "nat" => ADDED,
         "filter" => firewall::PATH,
-        _ => return refused(process, "iptables: only rules of the tables nat and filter can be changed here"),
+        _ => return unsupported(process, "iptables: only rules of the tables nat and filter can be changed here"),
     };
     let chain = words.get(at + 1).copied().filter(|word| !word.starts_with('-')).unwrap_or_default();
     // `-I CHAIN 1 …` contains the position of the rule.
@@ -114,7 +115,7 @@ fn change(process: &Process, table: &str) -> i32 {
         _ if path == ADDED => rest.join(" "),
         _ => match input_rule(chain, &rest) {
             Ok(rule) => rule,
-            Err(why) => return refused(process, &why),
+            Err(why) => return unsupported(process, &why),
         },
     };
     let (prefix, rule) = (format!("-A {chain} "), format!("-A {chain} {rule}"));
