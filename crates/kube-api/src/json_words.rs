@@ -13,6 +13,18 @@ pub fn syntax_error(body: &[u8], fallback: &str) -> String {
     }
 }
 
+/// Go's name for the type of a value.
+pub fn kind_of(value: &json::Value) -> &'static str {
+    match value {
+        json::Value::Null => "null",
+        json::Value::Bool(_) => "bool",
+        json::Value::Number(_) => "number",
+        json::Value::String(_) => "string",
+        json::Value::Array(_) => "array",
+        json::Value::Object(_) => "object",
+    }
+}
+
 fn quote(character: char) -> String {
     match character {
         '\'' => "'\\''".into(),

@@ -195,6 +195,14 @@ pub(super) fn check(
     if before.is_empty() {
         super::schema::check_lists(value, schema, "", faults);
     }
+    if let Some(path) =
+        subresource(context.cache, resource, "scale").and_then(|scale| scale["specReplicasPath"].as_str())
+    {
+        let replicas = value.pointer(&path.replace('.', "/")).and_then(Value::as_i64);
+        if let Some(replicas) = replicas.filter(|replicas| *replicas < 0) {
+            faults.invalid(path, replicas.into(), "should be a non-negative integer");
+        }
+    }
     if !faults.block_rules() {
         let mut warnings = Faults::default();
         super::schema::check_rules(value, old, schema, "", (faults, &mut warnings));

@@ -10,14 +10,7 @@ use super::parser::{Expr, Wrong, parse};
 pub fn check(text: &str, names: &[&str], needs_bool: bool) -> Result<(), String> {
     let mut known: Vec<String> = names.iter().map(|name| (*name).to_owned()).collect();
     let parsed = parse(text).and_then(|expr| undeclared(&expr, &mut known).map(|()| expr));
-    let expr = parsed.map_err(|Wrong { why, at }| {
-        let before = text.get(..at).unwrap_or(text);
-        let (line, column) =
-            (before.matches('\n').count(), before.rsplit('\n').next().unwrap_or_default().chars().count());
-        let shown = text.split('\n').nth(line).unwrap_or_default();
-        let dots = ".".repeat(column);
-        format!("compilation failed: ERROR: <input>:{}:{}: {why}\n | {shown}\n | {dots}^", line + 1, column + 1)
-    })?;
+    let expr = parsed.map_err(|wrong| explained(text, &wrong))?;
     let kind = match expr {
         _ if !needs_bool => return Ok(()),
         Expr::Select(..) | Expr::Index(..) | Expr::Name(..) => "dyn",
@@ -30,6 +23,34 @@ pub fn check(text: &str, names: &[&str], needs_bool: bool) -> Result<(), String>
         _ => return Ok(()),
     };
     Err(format!("must evaluate to bool but got {kind}"))
+}
+
+/// Checks that an expression only uses these fields of `variables`.
+///
+/// # Errors
+/// The first other field, with its position.
+pub fn check_variables(text: &str, declared: &[&str]) -> Result<(), String> {
+    const START: &str = "variables.";
+    let is_part = |c: char| c.is_alphanumeric() || c == '_';
+    for (at, _) in text.match_indices(START) {
+        let (before, after) = (&text[..at], &text[at + START.len()..]);
+        let is_quoted = ['"', '\''].into_iter().any(|quote| before.matches(quote).count() % 2 == 1);
+        let name = after.split(|c| !is_part(c)).next().unwrap_or_default();
+        if !is_quoted && !before.ends_with(|c| is_part(c) || c == '.') && !name.is_empty() && !declared.contains(&name)
+        {
+            return Err(explained(text, &Wrong { why: format!("undefined field '{name}'"), at: at + START.len() - 1 }));
+        }
+    }
+    Ok(())
+}
+
+/// The message for a problem, which points to its position.
+fn explained(text: &str, Wrong { why, at }: &Wrong) -> String {
+    let before = text.get(..*at).unwrap_or(text);
+    let (line, column) = (before.matches('\n').count(), before.rsplit('\n').next().unwrap_or_default().chars().count());
+    let shown = text.split('\n').nth(line).unwrap_or_default();
+    let dots = ".".repeat(column);
+    format!("compilation failed: ERROR: <input>:{}:{}: {why}\n | {shown}\n | {dots}^", line + 1, column + 1)
 }
 
 /// Finds the first undeclared name.

@@ -30,6 +30,13 @@ pub fn set(value: &mut Value, field: &str, default: impl FnOnce() -> Value) {
     }
 }
 
+/// Sets a text that is missing or empty. The decoder only drops empty texts that Go does not write.
+pub(crate) fn text(value: &mut Value, field: &str, default: &str) {
+    if value[field].as_str().is_none_or(str::is_empty) {
+        value[field] = default.into();
+    }
+}
+
 /// The items of a list; none if there is no list.
 pub fn items<'a>(value: &'a mut Value, field: &str) -> impl Iterator<Item = &'a mut Value> + use<'a> {
     value.get_mut(field).and_then(Value::as_array_mut).into_iter().flatten()

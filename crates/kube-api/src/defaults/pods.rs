@@ -24,19 +24,6 @@ pub fn spec(spec: &mut Value) {
         let account = spec["serviceAccount"].clone();
         set(spec, "serviceAccountName", || account);
     }
-    for constraint in items(spec, "topologySpreadConstraints") {
-        set(constraint, "nodeAffinityPolicy", || "Honor".into());
-        set(constraint, "nodeTaintsPolicy", || "Ignore".into());
-        // These two are not stored if they have their default value.
-        for field in ["nodeAffinityPolicy", "nodeTaintsPolicy"] {
-            if let Some(fields) = constraint.as_object_mut() {
-                let default = if field == "nodeAffinityPolicy" { "Honor" } else { "Ignore" };
-                if fields.get(field).is_some_and(|value| value == default) {
-                    fields.remove(field);
-                }
-            }
-        }
-    }
 }
 
 /// Sets the host ports of a pod in the host's network. Templates are not changed.
@@ -114,7 +101,15 @@ fn container(container: &mut Value) {
 fn pull_policy(image: &str) -> &'static str {
     let name = image.rsplit('/').next().unwrap_or_default();
     let is_latest = !image.contains('@') && name.split_once(':').is_none_or(|(_, tag)| tag == "latest");
-    if is_latest { "Always" } else { "IfNotPresent" }
+    // A name that cannot be parsed has no tag, not even `latest`.
+    let repository = name.split(':').next().unwrap_or_default();
+    let is_part = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit();
+    let is_valid = repository.starts_with(is_part)
+        && repository.ends_with(is_part)
+        && repository.chars().all(|c| is_part(c) || "._-".contains(c))
+        && image.len() <= 255
+        && !image.starts_with(['.', '/']);
+    if is_latest && is_valid { "Always" } else { "IfNotPresent" }
 }
 
 fn probe(probe: &mut Value) {
@@ -143,6 +138,12 @@ fn volume(volume: &mut Value) {
         volume["emptyDir"] = json!({});
     }
     volume_source(volume);
+    if volume["downwardAPI"].is_object() {
+        field_versions(&mut volume["downwardAPI"]);
+    }
+    if volume["ephemeral"]["volumeClaimTemplate"].is_object() {
+        set(&mut volume["ephemeral"]["volumeClaimTemplate"]["spec"], "volumeMode", || "Filesystem".into());
+    }
     if let Some(image) = volume["image"]["reference"].as_str().map(str::to_owned) {
         set(&mut volume["image"], "pullPolicy", || pull_policy(&image).into());
     }
@@ -163,12 +164,15 @@ pub fn volume_source(volume: &mut Value) {
             if source["serviceAccountToken"].is_object() {
                 set(&mut source["serviceAccountToken"], "expirationSeconds", || 3_600.into());
             }
-            for item in items(&mut source["downwardAPI"], "items") {
-                if item["fieldRef"].is_object() {
-                    set(&mut item["fieldRef"], "apiVersion", || "v1".into());
-                }
-            }
+            field_versions(&mut source["downwardAPI"]);
         }
+    }
+}
+
+/// Sets the API version of the fields that the files of a `downwardAPI` source show.
+fn field_versions(source: &mut Value) {
+    for item in items(source, "items").filter(|item| item["fieldRef"].is_object()) {
+        set(&mut item["fieldRef"], "apiVersion", || "v1".into());
     }
 }
 

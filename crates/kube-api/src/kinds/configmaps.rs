@@ -13,6 +13,22 @@ fn check(value: &Value, faults: &mut Faults) {
             faults.invalid(&format!("data[{key}]"), json!(key), "duplicate of key present in binaryData");
         }
     }
+    let texts = value["data"].as_object().into_iter().flatten().filter_map(|(_, text)| text.as_str());
+    check_size(texts.map(str::len).sum::<usize>() + decoded_size(&value["binaryData"]), "[]", faults);
+}
+
+/// The number of bytes in the values of a map, which are in base64.
+pub(super) fn decoded_size(data: &Value) -> usize {
+    let texts = data.as_object().into_iter().flatten().filter_map(|(_, text)| text.as_str());
+    texts.map(|text| text.trim_end_matches('=').len() * 3 / 4).sum()
+}
+
+/// A ConfigMap or Secret holds at most one mebibyte (`MaxSecretSize`).
+pub(super) fn check_size(bytes: usize, field: &str, faults: &mut Faults) {
+    const MOST: u64 = 1 << 20;
+    if bytes as u64 > MOST {
+        faults.too_long(field, MOST);
+    }
 }
 
 /// Rejects changes to the data of an immutable ConfigMap or Secret.

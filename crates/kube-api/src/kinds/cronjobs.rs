@@ -29,9 +29,7 @@ fn defaults(value: &mut Value) {
     set(spec, "suspend", || false.into());
     set(spec, "successfulJobsHistoryLimit", || 3.into());
     set(spec, "failedJobsHistoryLimit", || 1.into());
-    if spec["jobTemplate"]["spec"].is_object() {
-        defaults::pods::spec(&mut spec["jobTemplate"]["spec"]["template"]["spec"]);
-    }
+    defaults::pods::spec(&mut spec["jobTemplate"]["spec"]["template"]["spec"]);
 }
 
 fn check(value: &Value, faults: &mut Faults) {
@@ -55,7 +53,15 @@ fn check(value: &Value, faults: &mut Faults) {
         }
     }
     faults.one_of("spec.concurrencyPolicy", &spec["concurrencyPolicy"], &["Allow", "Forbid", "Replace"]);
-    super::jobs::job(&spec["jobTemplate"]["spec"], "spec.jobTemplate.spec", faults);
+    let job = &spec["jobTemplate"]["spec"];
+    validate::jobs::spec(job, "spec.jobTemplate.spec", faults);
+    if !job["selector"].is_null() {
+        let shown = internal("LabelSelector", &job["selector"]);
+        faults.invalid("spec.jobTemplate.spec.selector", shown, "`selector` will be auto-generated");
+    }
+    if job["manualSelector"] == true {
+        faults.unsupported("spec.jobTemplate.spec.manualSelector", true.into(), &["nil", "false"]);
+    }
     at_least_zero(spec, "successfulJobsHistoryLimit", "spec", faults);
     at_least_zero(spec, "failedJobsHistoryLimit", "spec", faults);
     let name = value["metadata"]["name"].as_str().unwrap_or_default();

@@ -43,10 +43,10 @@ fn check(definition: &Value, faults: &mut Faults) {
     } else if !group.contains('.') {
         faults.invalid("spec.group", json!(group), "should be a domain with at least one dot");
     }
-    if spec["scope"].is_null() {
-        faults.required("spec.scope", "");
+    match text(&spec["scope"]).as_str() {
+        "" => faults.required("spec.scope", ""),
+        _ => faults.one_of("spec.scope", &spec["scope"], &["Cluster", "Namespaced"]),
     }
-    faults.one_of("spec.scope", &spec["scope"], &["Cluster", "Namespaced"]);
     let versions = spec["versions"].as_array().map_or(&[][..], Vec::as_slice);
     for (at, version) in versions.iter().enumerate() {
         label(&version["name"], &format!("spec.versions[{at}].name"), faults);
@@ -72,18 +72,21 @@ fn check(definition: &Value, faults: &mut Faults) {
     if !has_storage {
         wrong("must have exactly one version marked as storage version");
     }
-    if let Some(first) = versions.first() {
+    if let Some(first) = versions.first().filter(|first| !text(&first["name"]).is_empty()) {
         label(&first["name"], "spec.version", faults);
     }
     for name in ["plural", "singular", "kind", "listKind"] {
         let (field, value) = (format!("spec.names.{name}"), &spec["names"][name]);
-        match value {
-            Value::Null => faults.required(&field, ""),
-            value => label(&json!(text(value).to_lowercase()), &field, faults),
+        let wrong = names::label_1035(&text(value).to_lowercase());
+        match name {
+            _ if text(value).is_empty() => faults.required(&field, ""),
+            "plural" | "singular" => label(value, &field, faults),
+            _ if wrong.is_empty() => {}
+            _ => {
+                let why = format!("may have mixed case, but should otherwise match: {}", wrong.join(","));
+                faults.invalid(&field, value.clone(), &why);
+            }
         }
-    }
-    if plural != plural.to_lowercase() {
-        label(&spec["names"]["plural"], "spec.names.plural", faults);
     }
     if spec["names"]["kind"].is_string() && spec["names"]["kind"] == spec["names"]["listKind"] {
         let why = "kind and listKind may not be the same";
@@ -117,15 +120,24 @@ fn check(definition: &Value, faults: &mut Faults) {
             printer_column(column, &format!("{columns}[{at}]"), faults);
         }
         for (at, field) in version["selectableFields"].as_array().into_iter().flatten().enumerate() {
-            selectable(&field["jsonPath"], schema, &format!("{fields}[{at}].jsonPath"), faults);
+            match schema {
+                Value::Null => {
+                    faults.invalid(&fields, "".into(), "may only be set when validations.schema is included")
+                }
+                _ => selectable(&field["jsonPath"], schema, &format!("{fields}[{at}].jsonPath"), faults),
+            }
         }
     }
     conversion(&spec["conversion"], faults);
-    if !has_storage {
+    if definition["status"]["storedVersions"].is_null() {
         faults.invalid("status.storedVersions", Value::Null, "must have at least one stored version");
     }
     approval(definition, &group, faults);
     if spec["preserveUnknownFields"] == true {
+        if spec["versions"].to_string().contains("\"default\":") {
+            let why = "must be false in order to use defaults in the schema";
+            faults.invalid("spec.preserveUnknownFields", json!(true), why);
+        }
         let why =
             "cannot set to true, set x-kubernetes-preserve-unknown-fields to true in spec.versions[*].schema instead";
         faults.invalid("spec.preserveUnknownFields", json!(true), why);
@@ -194,6 +206,9 @@ fn printer_column(column: &Value, place: &str, faults: &mut Faults) {
 
 /// A field for selectors must be in the schema.
 fn selectable(path: &Value, schema: &Value, field: &str, faults: &mut Faults) {
+    if path.as_str().is_none_or(str::is_empty) {
+        return faults.required(field, "");
+    }
     let names = path.as_str().unwrap_or_default().split('.').skip(1);
     let found =
         names.fold(schema, |schema, name| schema["properties"].get(name).unwrap_or(&schema["additionalProperties"]));
@@ -233,7 +248,10 @@ fn items_of(value: &mut Value) -> impl Iterator<Item = &mut Value> {
 
 fn label(name: &Value, field: &str, faults: &mut Faults) {
     let text = name.as_str().unwrap_or_default();
-    names::label_1035(text).iter().for_each(|why| faults.invalid(field, name.clone(), why));
+    let wrong = names::label_1035(text);
+    if !wrong.is_empty() {
+        faults.invalid(field, text.into(), &wrong.join(","));
+    }
 }
 
 /// Adds the storage version to `status.storedVersions`.
@@ -249,9 +267,9 @@ fn add_stored_version(definition: &mut Value) {
 
 fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
     immutable(&["group", "scope"], new, old, faults);
-    for name in ["plural", "kind"].into_iter().filter(|name| new["spec"]["names"][*name] != old["spec"]["names"][*name])
-    {
-        faults.invalid(&format!("spec.names.{name}"), new["spec"]["names"][name].clone(), IMMUTABLE);
+    for name in ["plural", "kind"] {
+        let field = format!("spec.names.{name}");
+        validate::unchanged(&field, &new["spec"]["names"][name], &old["spec"]["names"][name], faults);
     }
     let versions = new["spec"]["versions"].as_array().map_or(&[][..], Vec::as_slice);
     for (at, stored) in new["status"]["storedVersions"].as_array().into_iter().flatten().enumerate() {

@@ -1,6 +1,7 @@
 //! DaemonSets.
 
 use super::prelude::*;
+use crate::path::Path;
 
 pub static STRATEGY: Strategy = Strategy {
     short_names: &["ds"],
@@ -15,7 +16,8 @@ pub static STRATEGY: Strategy = Strategy {
     prepare_create: |value| set_template_generation(value, 1),
     prepare_update,
     check,
-    check_change: |_, new, old, faults| immutable(&["selector"], new, old, faults),
+    check_change: same_selector,
+    check_status: counts,
     columns: &[
         NAME,
         shown("Desired", count!("/status/desiredNumberScheduled")),
@@ -53,10 +55,18 @@ fn check(value: &Value, faults: &mut Faults) {
     workload("daemonset", spec, faults);
     spec_fields("DaemonSetSpec", spec, faults);
     let update = &spec["updateStrategy"]["rollingUpdate"];
-    let is_zero = |field: &str| matches!(update[field].to_string().trim_matches('"'), "0" | "0%" | "null");
+    match spec["updateStrategy"]["type"].as_str() {
+        Some("RollingUpdate") => {}
+        Some("OnDelete") => return,
+        _ => {
+            let shown = internal("DaemonSetUpdateStrategy", &spec["updateStrategy"]);
+            return faults.unsupported("spec.updateStrategy", shown, &["RollingUpdate", "OnDelete"]);
+        }
+    }
+    let is_zero = |field: &str| validate::workloads::is_zero(&update[field]);
     let field = "spec.updateStrategy.rollingUpdate";
+    validate::fields::check("RollingUpdateDaemonSet", update, &Path::Field(&Path::Top, field), faults);
     match (is_zero("maxUnavailable"), is_zero("maxSurge")) {
-        _ if !update.is_object() => {}
         (false, false) => {
             let why = "may not be set when maxUnavailable is non-zero";
             faults.invalid(&format!("{field}.maxSurge"), update["maxSurge"].clone(), why);

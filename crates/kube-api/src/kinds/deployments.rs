@@ -9,7 +9,8 @@ pub static STRATEGY: Strategy = Strategy {
     has_generation: true,
     defaults,
     check,
-    check_change: |_, new, old, faults| immutable(&["selector"], new, old, faults),
+    check_change: same_selector,
+    check_status: counts,
     columns: &[
         NAME,
         shown("Ready", ready_of_wanted),
@@ -63,10 +64,7 @@ fn strategy(spec: &Value, faults: &mut Faults) {
         "RollingUpdate" => {
             let place = Path::Field(&Path::Top, "spec.strategy.rollingUpdate");
             validate::fields::check("RollingUpdateDeployment", &strategy["rollingUpdate"], &place, faults);
-            let zero = |field: &str| {
-                matches!(&strategy["rollingUpdate"][field], Value::Number(n) if n.as_i64() == Some(0))
-                    || strategy["rollingUpdate"][field] == "0%"
-            };
+            let zero = |field: &str| validate::workloads::is_zero(&strategy["rollingUpdate"][field]);
             if zero("maxSurge") && zero("maxUnavailable") {
                 let why = "may not be 0 when `maxSurge` is 0";
                 faults.invalid(

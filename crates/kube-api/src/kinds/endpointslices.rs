@@ -32,13 +32,20 @@ fn defaults(value: &mut Value) {
 
 /// The addresses are IP addresses, unless the slice is for domain names.
 fn check(slice: &Value, faults: &mut Faults) {
-    let endpoints = slice["endpoints"].as_array().filter(|_| slice["addressType"] != "FQDN");
+    let endpoints =
+        slice["endpoints"].as_array().filter(|_| slice["addressType"] == "IPv4" || slice["addressType"] == "IPv6");
+    validate::rules::unique(slice, ("ports", "name"), &Path::Top, faults);
     for (at, endpoint) in endpoints.into_iter().flatten().enumerate() {
         let all = Path::Field(&Path::Top, "endpoints");
         let place = Path::Item(&all, at);
         let place = Path::Field(&place, "addresses");
         for (at, address) in endpoint["addresses"].as_array().into_iter().flatten().enumerate() {
             ["ip", "remote"].into_iter().for_each(|check| value_at(check, address, &Path::Item(&place, at), faults));
+            let family = slice["addressType"].as_str().unwrap_or_default();
+            let parsed = address.as_str().and_then(|address| address.parse::<std::net::IpAddr>().ok());
+            if parsed.is_some_and(|parsed| parsed.is_ipv4() != (family == "IPv4")) {
+                faults.invalid(&format!("{place}[{at}]"), address.clone(), &format!("must be an {family} address"));
+            }
         }
     }
 }

@@ -4,9 +4,19 @@ use super::prelude::*;
 
 pub static STRATEGY: Strategy = Strategy {
     has_generation: true,
-    defaults: |schema| set(&mut schema["spec"], "matchingPrecedence", || 1_000.into()),
+    defaults: |schema| {
+        if schema["spec"]["matchingPrecedence"].as_i64().unwrap_or(0) == 0 {
+            schema["spec"]["matchingPrecedence"] = 1_000.into();
+        }
+    },
     // The API server creates them with their status.
     first_status: Value::clone,
+    check: |schema, faults| {
+        if schema["spec"]["matchingPrecedence"] == 1 && schema["metadata"]["name"] != "exempt" {
+            let why = "only the schema named 'exempt' may have matchingPrecedence 1";
+            faults.invalid("spec.matchingPrecedence", 1.into(), why);
+        }
+    },
     columns: &[
         NAME,
         shown("PriorityLevel", text!("/spec/priorityLevelConfiguration/name", "<none>")),

@@ -8,6 +8,14 @@ pub static STRATEGY: Strategy = Strategy {
     has_generation: true,
     first_status: |_| json!({ "loadBalancer": {} }),
     check: |value, faults| validate::networking::ingress(&value["spec"], faults),
+    check_new: |ingress, faults| {
+        let (old, new) =
+            (&ingress["metadata"]["annotations"]["kubernetes.io/ingress.class"], &ingress["spec"]["ingressClassName"]);
+        if old.is_string() && new.is_string() && old != new {
+            let why = "must match `ingressClassName` when both are specified";
+            faults.invalid("annotations.kubernetes.io/ingress.class", old.clone(), why);
+        }
+    },
     columns: &[
         NAME,
         shown("Class", text!("/spec/ingressClassName", "<none>")),

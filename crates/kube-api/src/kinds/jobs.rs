@@ -2,7 +2,7 @@
 
 use super::prelude::*;
 use crate::selector::selects;
-use crate::validate::pods;
+use crate::validate::jobs;
 
 pub static STRATEGY: Strategy = Strategy {
     categories: &["all"],
@@ -11,9 +11,15 @@ pub static STRATEGY: Strategy = Strategy {
     prepare_create: generate_selector,
     check: |value, faults| {
         selected(value, faults);
-        job(&value["spec"], "spec", faults);
+        jobs::spec(&value["spec"], "spec", faults);
+        jobs::host_names(value, faults);
+        // Upstream copies the labels of the template after the validation.
+        if value["metadata"]["labels"] == value["spec"]["template"]["metadata"]["labels"] {
+            faults.forget("metadata.labels");
+        }
     },
-    check_change,
+    check_change: |_, new, old, faults| jobs::change(new, old, faults),
+    check_status: counts,
     columns: &[
         NAME,
         shown("Status", job_status),
@@ -29,7 +35,7 @@ pub static STRATEGY: Strategy = Strategy {
 
 fn defaults(value: &mut Value) {
     job_defaults(&mut value["spec"]);
-    defaults::template(value);
+    defaults::pods::spec(&mut value["spec"]["template"]["spec"]);
 }
 
 fn job_defaults(spec: &mut Value) {
@@ -43,7 +49,7 @@ fn job_defaults(spec: &mut Value) {
     set(spec, "suspend", || false.into());
     set(spec, "manualSelector", || false.into());
     for rule in items(&mut spec["podFailurePolicy"], "rules") {
-        items(rule, "onPodConditions").for_each(|pattern| set(pattern, "status", || "True".into()));
+        items(rule, "onPodConditions").for_each(|pattern| defaults::text(pattern, "status", "True"));
     }
     let is_judged = spec["podFailurePolicy"].is_object();
     set(spec, "podReplacementPolicy", || if is_judged { "Failed" } else { "TerminatingOrFailed" }.into());
@@ -96,68 +102,12 @@ fn selected(job: &Value, faults: &mut Faults) {
             }
         }
         if !selects(selector, Some(&own)) {
-            faults.invalid("spec.selector", selector.clone(), "`selector` not auto-generated");
+            faults.invalid("spec.selector", internal("LabelSelector", selector), "`selector` not auto-generated");
         }
     }
     if !selects(selector, labels.as_object()) {
         let why = "`selector` does not match template `labels`";
-        faults.invalid("spec.template.metadata.labels", labels.clone(), why);
-    }
-}
-
-/// Checks the `spec` of a Job, or of a CronJob's template.
-pub(super) fn job(spec: &Value, field: &str, faults: &mut Faults) {
-    for name in ["parallelism", "completions", "activeDeadlineSeconds", "backoffLimit", "ttlSecondsAfterFinished"] {
-        at_least_zero(spec, name, field, faults);
-    }
-    faults.one_of(&format!("{field}.completionMode"), &spec["completionMode"], &["NonIndexed", "Indexed"]);
-    pods::spec(&spec["template"]["spec"], &format!("{field}.template.spec"), faults);
-    if spec["completionMode"] != "Indexed" {
-        for name in ["backoffLimitPerIndex", "maxFailedIndexes", "successPolicy"] {
-            if !spec[name].is_null() {
-                faults.invalid(&format!("{field}.{name}"), spec[name].clone(), "requires indexed completion mode");
-            }
-        }
-    } else if spec["completions"].is_null() {
-        faults.required(&format!("{field}.completions"), "when completion mode is Indexed");
-    }
-    if spec["podFailurePolicy"].is_object() {
-        faults.one_of(&format!("{field}.podReplacementPolicy"), &spec["podReplacementPolicy"], &["Failed"]);
-    } else {
-        let known = ["Failed", "TerminatingOrFailed"];
-        faults.one_of(&format!("{field}.podReplacementPolicy"), &spec["podReplacementPolicy"], &known);
-    }
-    let policy = &spec["template"]["spec"]["restartPolicy"];
-    let place = format!("{field}.template.spec.restartPolicy");
-    if spec["podFailurePolicy"].is_object() && policy != "Never" {
-        let why = "only \"Never\" is supported when podFailurePolicy is specified";
-        faults.invalid(&place, policy.clone(), why);
-    }
-    if policy == "Always" || policy.is_null() {
-        // The default, `Always`, is not allowed here, so a Job has to set a policy.
-        let why = "valid values: \"OnFailure\", \"Never\"";
-        faults.required(&place, why);
-    }
-}
-
-fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
-    let (spec, completions) = (&new["spec"], &new["spec"]["completions"]);
-    if spec["completionMode"] != "Indexed" {
-        immutable(&["completions"], new, old, faults);
-    } else if !completions.is_null()
-        && *completions != old["spec"]["completions"]
-        && *completions != spec["parallelism"]
-    {
-        // An indexed Job is scaled by changing both numbers.
-        let why = "can only be modified in tandem with spec.parallelism";
-        faults.invalid("spec.completions", completions.clone(), why);
-    }
-    immutable(&["selector", "completionMode", "podFailurePolicy"], new, old, faults);
-    if !old.flag("/spec/suspend") {
-        let template = &new["spec"]["template"];
-        if *template != old["spec"]["template"] {
-            faults.invalid("spec.template", internal("PodTemplateSpec", template), IMMUTABLE);
-        }
+        faults.invalid("spec.template.metadata.labels", internal("", labels), why);
     }
 }
 

@@ -98,6 +98,8 @@ pub struct Strategy {
     pub(crate) check_new: fn(&Value, &mut Faults),
     /// Validates a change through this subresource against the old object.
     pub(crate) check_change: fn(&str, &Value, &Object, &mut Faults),
+    /// Validates the status in an update through that subresource.
+    pub(crate) check_status: fn(&Value, &mut Faults),
     /// The columns of `kubectl get`.
     pub(crate) columns: &'static [Column],
     /// How its objects are converted, if they are stored as those of another group.
@@ -126,6 +128,7 @@ pub const PLAIN: Strategy = Strategy {
     check: |_, _| {},
     check_new: |_, _| {},
     check_change: |_, _, _, _| {},
+    check_status: |_, _| {},
     columns: PLAIN_COLUMNS,
     conversion: None,
 };

@@ -2,7 +2,7 @@
 
 use super::prelude::*;
 use super::validatingadmissionpolicies::{
-    NAMES, check_expression, check_expressions, constraints, param_kind, require_rules,
+    NAMES, check_conditions, check_expression, check_expressions, constraints, param_kind, require_rules,
 };
 
 pub static STRATEGY: Strategy = Strategy {
@@ -42,7 +42,7 @@ fn check_policy(policy: &Value, faults: &mut Faults) {
     let spec = &policy["spec"];
     require_rules(spec, faults);
     check_operations(&spec["matchConstraints"], "spec.matchConstraints", faults);
-    check_expressions(&spec["matchConditions"], "spec.matchConditions", true, faults);
+    check_conditions(spec, "spec", &NAMES, faults);
     check_expressions(&spec["variables"], "spec.variables", false, faults);
     let mutations = spec["mutations"].as_array().map_or(&[][..], Vec::as_slice);
     if mutations.is_empty() {

@@ -8,16 +8,28 @@ pub static STRATEGY: Strategy = Strategy {
     first_status: |_| json!({ "phase": "Active" }),
     prepare_create: prepare_namespace,
     prepare_update,
-    check: |value, faults| check_labels(&value["metadata"]["labels"], faults),
+    defaults: |value| value["metadata"]["labels"]["kubernetes.io/metadata.name"] = value["metadata"]["name"].clone(),
+    check: |value, faults| {
+        for name in validate::rules::list(&value["spec"], "finalizers").iter().filter_map(Value::as_str) {
+            faults.name("spec.finalizers", name, names::qualified);
+            faults.name("spec.finalizers", name, names::finalizer);
+        }
+        // Upstream checks them during admission, which an invalid object does not reach.
+        if faults.is_empty() {
+            check_labels(&value["metadata"]["labels"], faults);
+        }
+    },
     columns: &[NAME, shown("Status", text!("/status/phase")), AGE],
     ..PLAIN
 };
 
 fn prepare_namespace(value: &mut Value) {
-    let name = value["metadata"]["name"].clone();
-    value["metadata"]["labels"]["kubernetes.io/metadata.name"] = name;
+    let mut finalizers = validate::rules::list(&value["spec"], "finalizers").to_vec();
+    if !finalizers.iter().any(|name| name == "kubernetes") {
+        finalizers.push("kubernetes".into());
+    }
     let status = value.as_object_mut().and_then(|fields| fields.remove("status"));
-    value["spec"] = json!({ "finalizers": ["kubernetes"] });
+    value["spec"] = json!({ "finalizers": finalizers });
     value["status"] = status.unwrap_or_else(|| json!({ "phase": "Active" }));
 }
 

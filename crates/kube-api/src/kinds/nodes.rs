@@ -7,6 +7,7 @@ pub static STRATEGY: Strategy = Strategy {
     directory: "minions",
     // A kubelet sends the node's status when it registers the node.
     first_status: Value::clone,
+    defaults,
     check,
     check_change,
     columns: &[
@@ -23,6 +24,17 @@ pub static STRATEGY: Strategy = Strategy {
     ],
     ..PLAIN
 };
+
+/// The two fields for the ranges of pods agree; if they differ, the older one takes precedence
+/// (`pkg/apis/core/v1/conversion.go`).
+fn defaults(node: &mut Value) {
+    let (one, first) = (node["spec"]["podCIDR"].clone(), node["spec"]["podCIDRs"][0].clone());
+    if one.is_string() && one != first {
+        node["spec"]["podCIDRs"] = json!([one]);
+    } else if one != first {
+        node["spec"]["podCIDR"] = first;
+    }
+}
 
 /// Upstream reports the errors of taints as those of the metadata.
 fn check(node: &Value, faults: &mut Faults) {
@@ -50,13 +62,8 @@ fn check(node: &Value, faults: &mut Faults) {
 }
 
 fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
-    // If the two fields differ, the older one takes precedence (`pkg/apis/core/v1/conversion.go`).
-    let cidrs = |spec: &Value| match (&spec["podCIDR"], &spec["podCIDRs"]) {
-        (Value::String(one), all) if all[0] != one.as_str() => json!([one]),
-        (_, all) => all.clone(),
-    };
-    let before = cidrs(&old["spec"]);
-    if !before.is_null() && cidrs(&new["spec"]) != before {
+    let before = &old["spec"]["podCIDRs"];
+    if !before.is_null() && new["spec"]["podCIDRs"] != *before {
         faults.forbidden("spec.podCIDRs", "node updates may not change podCIDR except from \"\" to valid");
     }
     if !old.text("/spec/providerID").is_empty() && new["spec"]["providerID"] != old["spec"]["providerID"] {

@@ -6,6 +6,9 @@ pub static STRATEGY: Strategy = Strategy {
     short_names: &["pv"],
     defaults,
     first_status: |_| json!({ "phase": "Pending" }),
+    prepare_create: |volume| {
+        volume["status"]["lastPhaseTransitionTime"] = volume["metadata"]["creationTimestamp"].clone()
+    },
     check_change,
     columns: &[
         NAME,
@@ -34,7 +37,12 @@ fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
     validate::unchanged("volumeMode", &new["volumeMode"], &old["volumeMode"], faults);
     if !old["nodeAffinity"].is_null() && new["nodeAffinity"] != old["nodeAffinity"] {
         let why = format!("{IMMUTABLE}, except for updating from beta label to GA");
-        faults.invalid("nodeAffinity", internal("VolumeNodeAffinity", &new["nodeAffinity"]), &why);
+        let given = faults.as_given("spec.nodeAffinity", &new["nodeAffinity"]);
+        faults.invalid(
+            "nodeAffinity",
+            if given.is_null() { given } else { internal("VolumeNodeAffinity", &given) },
+            &why,
+        );
     }
 }
 

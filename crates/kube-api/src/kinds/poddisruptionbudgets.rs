@@ -5,6 +5,7 @@ use super::prelude::*;
 pub static STRATEGY: Strategy = Strategy {
     short_names: &["pdb"],
     has_generation: true,
+    name: names::path_segment,
     first_status: |_| json!({ "disruptionsAllowed": 0, "currentHealthy": 0, "desiredHealthy": 0, "expectedPods": 0 }),
     check,
     columns: &[

@@ -1,6 +1,7 @@
 //! Pods.
 
 use super::prelude::*;
+use crate::path::Path;
 use crate::pods::{has_condition, quality_of_service, summary};
 
 pub static STRATEGY: Strategy = Strategy {
@@ -11,10 +12,24 @@ pub static STRATEGY: Strategy = Strategy {
     defaults,
     prepare_create,
     prepare_update,
-    check: |value, faults| validate::pods::spec(&value["spec"], "spec", faults),
+    check: |pod, faults| {
+        validate::pods::spec(&pod["spec"], "spec", faults);
+        validate::pods::images(&pod["spec"], faults);
+    },
+    check_status: |status, faults| {
+        for name in
+            ["podIP", "hostIP"].into_iter().filter(|name| status[*name].as_str().is_some_and(|ip| !ip.is_empty()))
+        {
+            let field = if name == "podIP" { "status.podIPs[0]" } else { "status.hostIPs[0]" };
+            validate::fields::value_at("ip", &status[name], &Path::Field(&Path::Top, field), faults);
+        }
+    },
     check_new: |pod, faults| {
         if !pod["spec"]["ephemeralContainers"].is_null() {
             faults.forbidden("spec.ephemeralContainers", "cannot be set on create");
+        }
+        if pod["spec"]["schedulingGates"].is_array() && pod["spec"]["nodeName"].is_string() {
+            faults.forbidden("spec.nodeName", "cannot be set until all schedulingGates have been cleared");
         }
     },
     check_change,
@@ -37,13 +52,17 @@ fn defaults(value: &mut Value) {
     defaults::pods::spec(spec);
     defaults::pods::host_ports(spec);
     defaults::pods::requests(spec);
+    if spec["terminationGracePeriodSeconds"].as_i64().is_some_and(|seconds| seconds < 0) {
+        spec["terminationGracePeriodSeconds"] = 1.into();
+    }
     set(spec, "enableServiceLinks", || true.into());
 }
 
 fn prepare_create(value: &mut Value) {
     if value["spec"]["schedulingGates"].as_array().is_some_and(|gates| !gates.is_empty()) {
+        let now = value["metadata"]["creationTimestamp"].clone();
         value["status"]["conditions"] = json!([{
-            "type": "PodScheduled", "status": "False", "lastProbeTime": null, "lastTransitionTime": null,
+            "type": "PodScheduled", "status": "False", "lastProbeTime": null, "lastTransitionTime": now,
             "reason": "SchedulingGated", "message": "Scheduling is blocked due to non-empty scheduling gates",
         }]);
     }
@@ -81,7 +100,7 @@ fn check_change(subresource: &str, new: &Value, old: &Object, faults: &mut Fault
     match subresource {
         "ephemeralcontainers" => ephemeral_containers(spec, before, faults),
         "resize" => resize(new, old, faults),
-        _ => pod(spec, before, faults),
+        _ => validate::pod_updates::check(spec, before, faults),
     }
 }
 
@@ -99,49 +118,6 @@ fn ephemeral_containers(spec: &Value, before: &Value, faults: &mut Faults) {
             }
             Some(_) => {}
         }
-    }
-}
-
-/// Only images, the deadline, additional tolerations and the removal of scheduling gates can change in a pod.
-fn pod(spec: &Value, before: &Value, faults: &mut Faults) {
-    let count = |spec: &Value, list: &str| spec[list].as_array().map_or(0, Vec::len);
-    for list in ["containers", "initContainers"] {
-        if count(spec, list) != count(before, list) {
-            return faults.forbidden(&format!("spec.{list}"), "pod updates may not add or remove containers");
-        }
-    }
-    // Fields that can change keep their old value, so that the message only shows the others.
-    let gated = count(before, "schedulingGates") > 0;
-    let mut rest = spec.clone();
-    let free = ["activeDeadlineSeconds", "tolerations", "schedulingGates"];
-    let gated_free = ["nodeSelector", "affinity"].into_iter().filter(|_| gated);
-    for field in free.into_iter().chain(gated_free) {
-        rest[field] = before[field].clone();
-    }
-    for list in ["containers", "initContainers"] {
-        for (at, container) in items(&mut rest, list).enumerate() {
-            container["image"] = before[list][at]["image"].clone();
-        }
-    }
-    defaults::tidy(&mut rest);
-    let deadline = |spec: &Value| spec["activeDeadlineSeconds"].as_i64();
-    match (deadline(spec), deadline(before)) {
-        (Some(new), Some(old)) if new > old => {
-            faults.invalid("spec.activeDeadlineSeconds", new.into(), "must be less than or equal to previous value");
-        }
-        (None, Some(_)) => faults.invalid(
-            "spec.activeDeadlineSeconds",
-            Value::Null,
-            "must not update from a positive integer to nil value",
-        ),
-        _ => {}
-    }
-    let kept = before["tolerations"].as_array().into_iter().flatten();
-    let tolerations = spec["tolerations"].as_array().map_or(&[][..], Vec::as_slice);
-    let fine = kept.into_iter().all(|toleration| tolerations.contains(toleration));
-    if rest != *before || !fine {
-        let why = "pod updates may not change fields other than `spec.containers[*].image`,`spec.initContainers[*].image`,`spec.activeDeadlineSeconds`,`spec.tolerations` (only additions to existing tolerations),`spec.terminationGracePeriodSeconds` (allow it to be set to 1 if it was previously negative)";
-        faults.forbidden("spec", &format!("{why}\n{}", difference("PodSpec", before, &rest)));
     }
 }
 

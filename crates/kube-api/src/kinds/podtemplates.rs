@@ -5,7 +5,7 @@ use super::prelude::*;
 pub static STRATEGY: Strategy = Strategy {
     has_generation: true,
     defaults: |value| defaults::pods::spec(&mut value["template"]["spec"]),
-    check: |value, faults| validate::pods::spec(&value["template"]["spec"], "template.spec", faults),
+    check: |value, faults| template(&value["template"], "template", faults),
     columns: &[
         NAME,
         shown("Containers", containers),

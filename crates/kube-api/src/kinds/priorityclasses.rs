@@ -7,6 +7,7 @@ pub static STRATEGY: Strategy = Strategy {
     has_generation: true,
     defaults: |value| set(value, "preemptionPolicy", || "PreemptLowerPriority".into()),
     check,
+    check_new: check_policy,
     check_change,
     columns: &[
         NAME,
@@ -30,7 +31,13 @@ fn check(value: &Value, faults: &mut Faults) {
         );
         faults.forbidden("metadata.name", &why);
     }
-    faults.one_of("preemptionPolicy", &value["preemptionPolicy"], &["PreemptLowerPriority", "Never"]);
+}
+
+fn check_policy(class: &Value, faults: &mut Faults) {
+    match &class["preemptionPolicy"] {
+        policy if *policy == "" => faults.required("preemptionPolicy", ""),
+        policy => faults.one_of("preemptionPolicy", policy, &["PreemptLowerPriority", "Never"]),
+    }
 }
 
 fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {

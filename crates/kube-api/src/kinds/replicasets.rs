@@ -9,8 +9,12 @@ pub static STRATEGY: Strategy = Strategy {
     first_status: |_| json!({ "replicas": 0 }),
     defaults,
     // Upstream validates a ReplicaSet as a Deployment, so its messages name that.
-    check: |value, faults| workload("deployment", &value["spec"], faults),
-    check_change: |_, new, old, faults| immutable(&["selector"], new, old, faults),
+    check: |value, faults| {
+        at_least_zero(&value["spec"], "minReadySeconds", "spec", faults);
+        workload("deployment", &value["spec"], faults);
+    },
+    check_change: same_selector,
+    check_status: counts,
     columns: &[
         NAME,
         shown("Desired", wanted),

@@ -10,6 +10,7 @@ pub static STRATEGY: Strategy = Strategy {
     first_status: |_| json!({ "replicas": 0 }),
     defaults,
     check: |value, faults| replication_controller(&value["spec"], faults),
+    check_status: counts,
     columns: &[
         NAME,
         shown("Desired", wanted),
@@ -39,7 +40,7 @@ fn replication_controller(spec: &Value, faults: &mut Faults) {
     if selector.is_none_or(json::Map::is_empty) {
         faults.required("spec.selector", "");
     }
-    at_least_zero(spec, "replicas", "spec", faults);
+    ["replicas", "minReadySeconds"].into_iter().for_each(|name| at_least_zero(spec, name, "spec", faults));
     if spec["template"].is_null() {
         return faults.required("spec.template", "");
     }
@@ -47,5 +48,11 @@ fn replication_controller(spec: &Value, faults: &mut Faults) {
     if selector.into_iter().flatten().any(|(key, value)| labels.get(key) != Some(value)) {
         faults.invalid("spec.template.metadata.labels", labels.clone(), "`selector` does not match template `labels`");
     }
-    template(spec, &["Always"], "spec", faults);
+    template(&spec["template"], "spec.template", faults);
+    let pod = &spec["template"]["spec"];
+    faults.one_of("spec.template.spec.restartPolicy", &pod["restartPolicy"], &["Always"]);
+    if !pod["activeDeadlineSeconds"].is_null() {
+        let why = "activeDeadlineSeconds in ReplicationController is not Supported";
+        faults.forbidden("spec.template.spec.activeDeadlineSeconds", why);
+    }
 }

@@ -2,8 +2,14 @@
 
 use super::prelude::*;
 
-pub static STRATEGY: Strategy =
-    Strategy { defaults, check_change, columns: &[NAME, shown("State", state), AGE], ..PLAIN };
+pub static STRATEGY: Strategy = Strategy {
+    defaults,
+    check_change: |_, new, old, faults| {
+        validate::unchanged_as("ResourceClaimSpec", "spec", &new["spec"], &old["spec"], faults)
+    },
+    columns: &[NAME, shown("State", state), AGE],
+    ..PLAIN
+};
 
 pub static TEMPLATE: Strategy =
     Strategy { defaults: |template| defaults(&mut template["spec"]), check_change, ..PLAIN };

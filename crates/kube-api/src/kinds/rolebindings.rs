@@ -21,9 +21,9 @@ pub static STRATEGY: Strategy = Strategy {
 const GROUP: &str = "rbac.authorization.k8s.io";
 
 fn defaults(value: &mut Value) {
-    set(&mut value["roleRef"], "apiGroup", || GROUP.into());
+    defaults::text(&mut value["roleRef"], "apiGroup", GROUP);
     for subject in items(value, "subjects") {
-        if subject["kind"] != "ServiceAccount" {
+        if subject["kind"] == "User" || subject["kind"] == "Group" {
             set(subject, "apiGroup", || GROUP.into());
         }
     }
@@ -34,9 +34,10 @@ fn check(value: &Value, faults: &mut Faults) {
     let is_global = value["kind"] == "ClusterRoleBinding";
     let kinds = if is_global { &["ClusterRole"][..] } else { &["Role", "ClusterRole"] };
     faults.one_of("roleRef.apiGroup", &value["roleRef"]["apiGroup"], &[GROUP]);
-    faults.one_of("roleRef.kind", &value["roleRef"]["kind"], kinds);
-    if text(&value["roleRef"], "name").is_empty() {
-        faults.required("roleRef.name", "");
+    faults.one_of("roleRef.kind", &text(&value["roleRef"], "kind").into(), kinds);
+    match text(&value["roleRef"], "name").as_str() {
+        "" => faults.required("roleRef.name", ""),
+        name => faults.name("roleRef.name", name, names::path_segment),
     }
     for (at, subject) in value["subjects"].as_array().into_iter().flatten().enumerate() {
         let field = |name: &str| format!("subjects[{at}].{name}");

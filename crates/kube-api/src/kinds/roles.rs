@@ -6,6 +6,13 @@ pub static STRATEGY: Strategy = Strategy { name: names::path_segment, check, col
 
 /// Checks the rules (`ValidatePolicyRule`).
 fn check(role: &Value, faults: &mut Faults) {
+    let (field, selectors) = ("aggregationRule.clusterRoleSelectors", &role["aggregationRule"]["clusterRoleSelectors"]);
+    if role["aggregationRule"].is_object() && selectors.is_null() {
+        faults.required(field, "at least one clusterRoleSelector required if aggregationRule is non-nil");
+    }
+    for (at, selector) in selectors.as_array().into_iter().flatten().enumerate() {
+        names::selector(selector, &format!("{field}[{at}]"), faults);
+    }
     for (at, rule) in role["rules"].as_array().into_iter().flatten().enumerate() {
         let field = |name: &str| format!("rules[{at}].{name}");
         let is_empty = |name: &str| rule[name].as_array().is_none_or(Vec::is_empty);

@@ -24,6 +24,7 @@ fn encode_strings(value: &mut Value) {
 
 fn secret(value: &Value, faults: &mut Faults) {
     names::keys(&value["data"], "data", faults);
+    super::configmaps::check_size(super::configmaps::decoded_size(&value["data"]), "data", faults);
     let needs: &[&str] = match value["type"].as_str().unwrap_or_default() {
         "kubernetes.io/tls" => &["tls.crt", "tls.key"],
         "kubernetes.io/dockerconfigjson" => &[".dockerconfigjson"],
@@ -58,7 +59,14 @@ fn secret(value: &Value, faults: &mut Faults) {
 fn not_json(encoded: &Value) -> Option<String> {
     use base64::Engine;
     let text = base64::engine::general_purpose::STANDARD.decode(encoded.as_str()?).ok()?;
-    let error = json::from_slice(&text).err()?;
+    let error = match json::from_slice(&text) {
+        Ok(Value::Object(_) | Value::Null) => return None,
+        Ok(other) => {
+            let kind = crate::json_words::kind_of(&other);
+            return Some(format!("json: cannot unmarshal {kind} into Go value of type map[string]interface {{}}"));
+        }
+        Err(error) => error,
+    };
     Some(crate::json_words::syntax_error(&text, &error.to_string()))
 }
 

@@ -1,7 +1,7 @@
 //! Services.
 
 use super::prelude::*;
-use crate::validate::pods;
+use crate::validate::services::{self, has_node_ports, is_checked, is_external, is_free};
 
 pub static STRATEGY: Strategy = Strategy {
     short_names: &["svc"],
@@ -10,8 +10,10 @@ pub static STRATEGY: Strategy = Strategy {
     name: names::label_1123,
     first_status: |_| json!({ "loadBalancer": {} }),
     defaults: |value| service_defaults(&mut value["spec"]),
-    check,
-    check_change,
+    prepare_create: |service| list_address(&mut service["spec"]),
+    prepare_update,
+    check: |service, faults| services::check(&service["spec"], faults),
+    check_change: |_, new, old, faults| services::change(&new["spec"], &old["spec"], faults),
     columns: &[
         NAME,
         shown("Type", text!("/spec/type")),
@@ -28,36 +30,78 @@ fn service_defaults(spec: &mut Value) {
     set(spec, "type", || "ClusterIP".into());
     set(spec, "sessionAffinity", || "None".into());
     if spec["sessionAffinity"] == "ClientIP" {
-        set(spec, "sessionAffinityConfig", || json!({ "clientIP": { "timeoutSeconds": 10_800 } }));
-    } else if let Some(fields) = spec.as_object_mut() {
-        fields.remove("sessionAffinityConfig");
+        set(&mut spec["sessionAffinityConfig"]["clientIP"], "timeoutSeconds", || 10_800.into());
+    } else if spec["sessionAffinity"] == "None" {
+        remove(spec, "sessionAffinityConfig");
     }
     for port in items(spec, "ports") {
         protocol(port);
-        let number = port["port"].clone();
-        set(port, "targetPort", || number);
+        if port["targetPort"].is_null() || port["targetPort"] == 0 || port["targetPort"] == "" {
+            port["targetPort"] = port["port"].as_i64().unwrap_or(0).into();
+        }
     }
-    let kind = spec["type"].as_str().unwrap_or_default().to_owned();
-    if matches!(kind.as_str(), "NodePort" | "LoadBalancer") {
+    if is_external(spec) {
         set(spec, "externalTrafficPolicy", || "Cluster".into());
-    } else if let Some(fields) = spec.as_object_mut() {
-        fields.remove("externalTrafficPolicy");
     }
-    if kind == "LoadBalancer" {
+    if spec["type"] == "LoadBalancer" {
         set(spec, "allocateLoadBalancerNodePorts", || true.into());
-    } else if let Some(fields) = spec.as_object_mut() {
-        fields.remove("allocateLoadBalancerNodePorts");
     }
-    if kind != "ExternalName" {
+    if spec["type"] == "ExternalName" {
+        remove(spec, "internalTrafficPolicy");
+    } else {
         set(spec, "internalTrafficPolicy", || "Cluster".into());
         families(spec);
     }
 }
 
-/// Whether a Service has neither an address nor a selector. Only such a Service can have both IP families in a cluster
-/// that has one.
-fn is_free(spec: &Value) -> bool {
-    spec["clusterIP"] == "None" && spec["selector"].as_object().is_none_or(json::Map::is_empty)
+fn remove(object: &mut Value, field: &str) {
+    if let Some(fields) = object.as_object_mut().filter(|fields| fields.contains_key(field)) {
+        fields.remove(field);
+    }
+}
+
+/// Older clients only know `clusterIP` (`normalizeClusterIPs`).
+fn list_address(spec: &mut Value) {
+    if spec["clusterIP"].is_string() && spec["clusterIPs"].is_null() {
+        spec["clusterIPs"] = json!([spec["clusterIP"]]);
+    }
+}
+
+/// Keeps the address that an update omits, and drops the fields that only the previous type needed, unless the client has
+/// changed them (`patchAllocatedValues`, `dropTypeDependentFields`).
+fn prepare_update(subresource: &str, new: &mut Value, old: &Value) {
+    if !subresource.is_empty() {
+        return;
+    }
+    let (spec, before) = (&mut new["spec"], &old["spec"]);
+    let has_address = |spec: &Value| spec["type"] != "ExternalName";
+    if has_address(spec) && spec["clusterIP"].is_null() && before["clusterIP"].is_string() {
+        spec["clusterIP"] = before["clusterIP"].clone();
+    }
+    if spec["clusterIP"] != before["clusterIP"] && spec["clusterIPs"] == before["clusterIPs"] {
+        remove(spec, "clusterIPs");
+    }
+    list_address(spec);
+    let is_balanced = |spec: &Value| spec["type"] == "LoadBalancer";
+    let needs: [fn(&Value) -> bool; 4] = [has_address, is_checked, is_balanced, is_external];
+    let fields = [
+        "clusterIP clusterIPs ipFamilies ipFamilyPolicy",
+        "healthCheckNodePort",
+        "allocateLoadBalancerNodePorts loadBalancerClass",
+        "externalTrafficPolicy",
+    ];
+    for (needs, fields) in needs.into_iter().zip(fields) {
+        for field in fields.split(' ') {
+            if needs(before) && !needs(spec) && spec[field] == before[field] {
+                remove(spec, field);
+            }
+        }
+    }
+    if has_node_ports(before) && !has_node_ports(spec) {
+        let was_used =
+            |port: &Value| validate::rules::list(before, "ports").iter().any(|old| old["nodePort"] == port["nodePort"]);
+        items(spec, "ports").filter(|port| was_used(port)).for_each(|port| remove(port, "nodePort"));
+    }
 }
 
 /// Sets the IP families (`pkg/registry/core/service/storage/alloc.go`, `initIPFamilyFields`).
@@ -69,106 +113,6 @@ fn families(spec: &mut Value) {
     if let Some([first]) = spec["ipFamilies"].as_array().map(Vec::as_slice).filter(|_| has_both) {
         let second = if first == "IPv4" { "IPv6" } else { "IPv4" };
         spec["ipFamilies"] = json!([first, second]);
-    }
-}
-
-fn check(service: &Value, faults: &mut Faults) {
-    let spec = &service["spec"];
-    let text = |field: &str| spec[field].as_str().unwrap_or_default();
-    let kinds = ["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"];
-    faults.one_of("spec.type", &spec["type"], &kinds);
-    let ports = spec["ports"].as_array().map_or(&[][..], Vec::as_slice);
-    let headless = text("clusterIP") == "None";
-    if ports.is_empty() && !headless && text("type") != "ExternalName" {
-        faults.required("spec.ports", "");
-    }
-    if text("type") == "ExternalName" {
-        let name = text("externalName").trim_end_matches('.');
-        if name.is_empty() {
-            faults.required("spec.externalName", "");
-        } else {
-            for why in names::subdomain_1123(name) {
-                faults.invalid("spec.externalName", json!(name), &why);
-            }
-        }
-    }
-    if headless && matches!(text("type"), "NodePort" | "LoadBalancer") {
-        let why = format!("may not be set to 'None' for {} services", text("type"));
-        faults.invalid("spec.clusterIPs[0]", json!("None"), &why);
-    }
-    if text("type") == "ExternalName" && !text("clusterIP").is_empty() {
-        faults.forbidden("spec.clusterIPs", "may not be set for ExternalName services");
-    }
-    let mut known: Vec<&str> = Vec::new();
-    for (at, port) in ports.iter().enumerate() {
-        let field = format!("spec.ports[{at}]");
-        let name = port["name"].as_str().unwrap_or_default();
-        if name.is_empty() && ports.len() > 1 {
-            faults.required(&format!("{field}.name"), "");
-        } else if !name.is_empty() {
-            for why in names::label_1123(name) {
-                faults.invalid(&format!("{field}.name"), json!(name), &why);
-            }
-            if known.contains(&name) {
-                faults.duplicate(&format!("{field}.name"), json!(name));
-            }
-            known.push(name);
-        }
-        pods::port_number(port["port"].as_i64().unwrap_or(0), &format!("{field}.port"), faults);
-        faults.one_of(&format!("{field}.protocol"), &port["protocol"], &["SCTP", "TCP", "UDP"]);
-        let target = format!("{field}.targetPort");
-        match (port["targetPort"].as_i64(), port["targetPort"].as_str()) {
-            (Some(number), _) => pods::port_number(number, &target, faults),
-            (_, Some(name)) => pods::port_name(name, &target, faults),
-            _ => {}
-        }
-    }
-    names::labels(&spec["selector"], "spec.selector", faults);
-    faults.one_of("spec.sessionAffinity", &spec["sessionAffinity"], &["ClientIP", "None"]);
-    if text("type") == "ClusterIP" {
-        for (at, _) in ports.iter().enumerate().filter(|(_, port)| port["nodePort"].as_i64().unwrap_or(0) != 0) {
-            faults.forbidden(&format!("spec.ports[{at}].nodePort"), "may not be used when `type` is 'ClusterIP'");
-        }
-    }
-    let mut seen: Vec<(&Value, &Value)> = Vec::new();
-    for (at, port) in ports.iter().enumerate() {
-        if seen.contains(&(&port["port"], &port["protocol"])) {
-            let shown = json!({ "Name": "", "Protocol": port["protocol"], "AppProtocol": null, "Port": port["port"],
-                "TargetPort": 0, "NodePort": 0 });
-            faults.duplicate(&format!("spec.ports[{at}]"), shown);
-        }
-        seen.push((&port["port"], &port["protocol"]));
-    }
-    let timeout = &spec["sessionAffinityConfig"]["clientIP"]["timeoutSeconds"];
-    if timeout.as_i64().is_some_and(|seconds| !(1..=86_400).contains(&seconds)) {
-        let field = "spec.sessionAffinityConfig.clientIP.timeoutSeconds";
-        faults.invalid(field, timeout.clone(), "must be greater than 0 and less than 86400");
-    }
-    let is_free = is_free(spec);
-    if spec["ipFamilyPolicy"] == "RequireDualStack" && !is_free {
-        let why = "this cluster is not configured for dual-stack services";
-        faults.invalid("spec.ipFamilyPolicy", spec["ipFamilyPolicy"].clone(), why);
-    }
-    for (at, family) in spec["ipFamilies"].as_array().into_iter().flatten().enumerate() {
-        if family == "IPv6" && !is_free {
-            faults.invalid(&format!("spec.ipFamilies[{at}]"), family.clone(), "not configured on this cluster");
-        }
-    }
-}
-
-fn check_change(_: &str, new: &Value, old: &Object, faults: &mut Faults) {
-    let (spec, before) = (&new["spec"], &old["spec"]);
-    let address = |spec: &Value| spec["clusterIP"].as_str().unwrap_or_default().to_owned();
-    let (now, then) = (address(spec), address(before));
-    let external = |spec: &Value| spec["type"] == "ExternalName";
-    if !then.is_empty() && now != then && !external(spec) && !external(before) {
-        faults.invalid("spec.clusterIPs[0]", json!([now]), "may not change once set");
-    }
-    let class = &new["spec"]["loadBalancerClass"];
-    if [new, old].iter().all(|service| service["spec"]["type"] == "LoadBalancer")
-        && *class != old["spec"]["loadBalancerClass"]
-    {
-        faults.invalid("spec.loadBalancerClass", class.clone(), "may not change once set");
     }
 }
 

@@ -6,10 +6,14 @@ pub static STRATEGY: Strategy = Strategy {
     short_names: &["sts"],
     categories: &["all"],
     has_generation: true,
+    // The names of its pods are host names.
+    name: names::label_1123,
     first_status: |_| json!({ "replicas": 0, "availableReplicas": 0 }),
     defaults,
     check,
+    check_new: |set, faults| spec_fields("StatefulSetSpec/2", &set["spec"], faults),
     check_change,
+    check_status: counts,
     columns: &[NAME, shown("Ready", ready_of_wanted), AGE, CONTAINERS, IMAGES],
     ..PLAIN
 };
@@ -31,7 +35,9 @@ fn stateful_set_defaults(spec: &mut Value) {
         set(&mut spec["updateStrategy"]["rollingUpdate"], "partition", || 0.into());
     }
     set(spec, "revisionHistoryLimit", || 10.into());
-    set(spec, "persistentVolumeClaimRetentionPolicy", || json!({ "whenDeleted": "Retain", "whenScaled": "Retain" }));
+    for field in ["whenDeleted", "whenScaled"] {
+        set(&mut spec["persistentVolumeClaimRetentionPolicy"], field, || "Retain".into());
+    }
     for template in items(spec, "volumeClaimTemplates") {
         set(template, "kind", || "PersistentVolumeClaim".into());
         set(template, "apiVersion", || "v1".into());
@@ -65,17 +71,18 @@ fn check(value: &Value, faults: &mut Faults) {
     }
     spec_fields("StatefulSetSpec", given, faults);
     let mut spec = given.clone();
-    let claims = value["spec"]["volumeClaimTemplates"].as_array().into_iter().flatten();
-    let claims: Vec<Value> = claims.map(|claim| json!({ "name": claim["metadata"]["name"], "emptyDir": {} })).collect();
-    if !claims.is_empty() {
-        match spec["template"]["spec"]["volumes"].as_array_mut() {
-            Some(volumes) => {
-                // A claim replaces the volume of the same name.
-                volumes.retain(|volume| claims.iter().all(|claim| claim["name"] != volume["name"]));
-                volumes.extend(claims);
-            }
-            None => spec["template"]["spec"]["volumes"] = claims.into(),
-        }
+    let mut is_repeated = validate::repeats();
+    let claims = validate::rules::list(given, "volumeClaimTemplates").iter().map(|claim| &claim["metadata"]["name"]);
+    let claims = claims.filter(|name| !is_repeated(name));
+    let mut volumes: Vec<Value> =
+        claims.map(|name| json!({ "name": name, "persistentVolumeClaim": { "claimName": name } })).collect();
+    if !volumes.is_empty() {
+        // A claim replaces the volume of the same name.
+        let own = validate::rules::list(&given["template"]["spec"], "volumes").iter();
+        let own: Vec<Value> =
+            own.filter(|own| volumes.iter().all(|claim| claim["name"] != own["name"])).cloned().collect();
+        volumes.extend(own);
+        spec["template"]["spec"]["volumes"] = volumes.into();
     }
     workload("statefulset", &spec, faults);
 }

@@ -2,6 +2,8 @@
 
 use super::prelude::*;
 use crate::cel;
+use crate::path::Path;
+use crate::validate::rules::{list, text};
 
 pub static STRATEGY: Strategy = Strategy {
     categories: &["api-extensions"],
@@ -64,6 +66,39 @@ pub(super) fn check_expressions(list: &Value, place: &str, needs_bool: bool, fau
     }
 }
 
+/// Validates the conditions under which a policy or webhook applies. Their expressions can use these names.
+pub(super) fn check_conditions(owner: &Value, place: &str, known: &[&str], faults: &mut Faults) {
+    for (at, one) in list(owner, "matchConditions").iter().enumerate() {
+        let field = format!("{place}.matchConditions[{at}]");
+        match text(one, "expression").trim() {
+            "" => faults.required(&format!("{field}.expression"), ""),
+            _ => check_expression(&one["expression"], &format!("{field}.expression"), known, true, faults),
+        }
+        match text(one, "name") {
+            "" => faults.required(&format!("{field}.name"), ""),
+            name => faults.name(&format!("{field}.name"), name, names::qualified),
+        }
+    }
+    validate::rules::unique(owner, ("matchConditions", "name"), &Path::Field(&Path::Top, place), faults);
+}
+
+/// Validates the variables of a policy, and returns the names of those with an expression.
+fn check_variables<'a>(variables: &'a [Value], faults: &mut Faults) -> Vec<&'a str> {
+    let mut declared = Vec::new();
+    for (at, variable) in variables.iter().enumerate() {
+        let (field, name) = (format!("spec.variables[{at}]"), text(variable, "name"));
+        let is_part = |c: char| c.is_ascii_alphanumeric() || c == '_';
+        if name.trim().is_empty() {
+            faults.required(&format!("{field}.name"), "name is not specified");
+        } else if name.starts_with(|c: char| c.is_ascii_digit()) || !name.chars().all(is_part) {
+            faults.invalid(&format!("{field}.name"), name.into(), "must be a valid CEL identifier");
+        }
+        check_expression(&variable["expression"], &format!("{field}.expression"), &NAMES, false, faults);
+        declared.extend(Some(name).filter(|_| !text(variable, "expression").trim().is_empty()));
+    }
+    declared
+}
+
 /// Validates a policy.
 fn check_policy(policy: &Value, faults: &mut Faults) {
     let mut spec = policy["spec"].clone();
@@ -75,9 +110,36 @@ fn check_policy(policy: &Value, faults: &mut Faults) {
             validation["expression"] = variable["expression"].clone();
         }
     }
-    for (list, needs_bool) in [("matchConditions", true), ("variables", false), ("validations", true)] {
-        check_expressions(&spec[list], &format!("spec.{list}"), needs_bool, faults);
+    check_conditions(&spec, "spec", &NAMES, faults);
+    let declared = check_variables(&variables, faults);
+    // The name `variables` is the last one.
+    let known = &NAMES[..NAMES.len() - usize::from(variables.is_empty())];
+    let check = |expression: &Value, field: String, needs_bool: bool, faults: &mut Faults| {
+        let text = expression.as_str().unwrap_or_default();
+        match cel::check_variables(text, &declared) {
+            Err(why) if !variables.is_empty() => faults.invalid(&field, text.into(), &why),
+            _ => check_expression(expression, &field, known, needs_bool, faults),
+        }
+    };
+    for (at, one) in list(&spec, "validations").iter().enumerate() {
+        check(&one["expression"], format!("spec.validations[{at}].expression"), true, faults);
+        if one["messageExpression"].is_string() {
+            check(&one["messageExpression"], format!("spec.validations[{at}].messageExpression"), false, faults);
+        }
+        if text(one, "message").trim().contains('\n') {
+            let field = format!("spec.validations[{at}].message");
+            faults.invalid(&field, one["message"].clone(), "must not contain line breaks");
+        }
     }
+    for (at, one) in list(&spec, "auditAnnotations").iter().enumerate() {
+        let (field, key) = (format!("spec.auditAnnotations[{at}]"), text(one, "key"));
+        faults.name(&format!("{field}.key"), &format!("{}/{key}", text(&policy["metadata"], "name")), names::qualified);
+        match text(one, "valueExpression").trim() {
+            "" => faults.required(&format!("{field}.valueExpression"), "valueExpression is not specified"),
+            _ => check(&one["valueExpression"], format!("{field}.valueExpression"), false, faults),
+        }
+    }
+    validate::rules::unique(&spec, ("auditAnnotations", "key"), &Path::Field(&Path::Top, "spec"), faults);
     let is_empty = |list: &str| spec[list].as_array().is_none_or(Vec::is_empty);
     require_rules(&spec, faults);
     for list in ["validations", "auditAnnotations"]

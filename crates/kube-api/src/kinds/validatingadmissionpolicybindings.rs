@@ -13,6 +13,10 @@ pub(super) const BINDING: Strategy = Strategy {
     check: |value, faults| {
         let actions = &value["spec"]["validationActions"];
         let has = |action: &str| actions.as_array().into_iter().flatten().any(|one| one == action);
+        let mut is_repeated = validate::repeats();
+        for (at, action) in actions.as_array().into_iter().flatten().enumerate().filter(|(_, one)| is_repeated(one)) {
+            faults.duplicate(&format!("spec.validationActions[{at}]"), action.clone());
+        }
         if has("Deny") && has("Warn") {
             let why = "must not contain both Deny and Warn (repeating the same validation failure information in the \
                        API response and headers serves no purpose)";

@@ -1,7 +1,7 @@
 //! ValidatingWebhookConfigurations.
 
 use super::prelude::*;
-use super::validatingadmissionpolicies::{check_expression, constraints};
+use super::validatingadmissionpolicies::{check_conditions, constraints};
 use crate::path::Path;
 use crate::validate::{fields, webhooks};
 
@@ -37,6 +37,8 @@ fn check_webhooks(value: &Value, faults: &mut Faults) {
         let name = hook["name"].as_str().unwrap_or_default();
         if name.is_empty() {
             faults.required(&field("name"), "");
+        } else if !names::subdomain_1123(name).is_empty() {
+            faults.invalid(&field("name"), name.into(), &names::subdomain_1123(name).join(","));
         } else if name.split('.').count() < 3 {
             let why = "should be a domain with at least three segments separated by dots";
             faults.invalid(&field("name"), name.into(), why);
@@ -58,11 +60,7 @@ fn check_webhooks(value: &Value, faults: &mut Faults) {
         webhooks::client_config(&hook["clientConfig"], &field("clientConfig"), faults);
         let (versions, missing) = (&hook["admissionReviewVersions"], "must specify one of v1, v1beta1");
         webhooks::review_versions(versions, &field("admissionReviewVersions"), missing, faults);
-        for (at, condition) in hook["matchConditions"].as_array().into_iter().flatten().enumerate() {
-            let field = field(&format!("matchConditions[{at}].expression"));
-            let names = ["object", "oldObject", "request", "authorizer"];
-            check_expression(&condition["expression"], &field, &names, true, faults);
-        }
+        check_conditions(hook, &format!("webhooks[{at}]"), &["object", "oldObject", "request", "authorizer"], faults);
         if !name.is_empty() && is_repeated(&hook["name"]) {
             faults.duplicate(&field("name"), name.into());
         }

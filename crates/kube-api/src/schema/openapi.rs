@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 
 use json::{Map, Value, json};
 
-use super::{short_name, type_of, types};
+use super::decoder::short_name;
+use super::{type_of, types};
 use crate::Resource;
 
 const QUANTITY: &str = "io.k8s.apimachinery.pkg.api.resource.Quantity";

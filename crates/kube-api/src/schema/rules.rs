@@ -139,7 +139,9 @@ pub fn check_lists(value: &Value, schema: &Value, place: &str, faults: &mut Faul
     let mut seen = BTreeSet::new();
     for (at, item) in value.as_array().into_iter().flatten().enumerate() {
         let place = format!("{place}[{at}]");
-        if let Some(key) = item_key(schema, item).filter(|key| !seen.insert(key.to_string())) {
+        if schema["x-kubernetes-list-type"] == "map" && !item.is_object() && !item.is_null() {
+            faults.invalid(&place, item.clone(), "must be an object for an array of list-type map");
+        } else if let Some(key) = item_key(schema, item).filter(|key| !seen.insert(key.to_string())) {
             faults.duplicate(&place, key);
         }
         check_lists(item, &schema["items"], &place, faults);

@@ -9,7 +9,7 @@ use crate::facts;
 /// All types, for the API server.
 pub fn types() -> &'static Types {
     static TYPES: OnceLock<Types> = OnceLock::new();
-    TYPES.get_or_init(|| Types::read(facts::types()))
+    TYPES.get_or_init(|| Types::read(facts::types()).with_go(include_str!("go.txt")))
 }
 
 /// The subset for strategic merge patches, which `build.rs` extracts for `kubectl`.
@@ -51,6 +51,8 @@ pub struct Field {
     kind: u8,
     /// The last byte of the name. Together with the length, it differs for most fields of a type.
     last: Option<u8>,
+    /// Its entry in `go.txt`: a mark, and the name of its type in Go.
+    go: &'static str,
 }
 
 impl Types {
@@ -65,6 +67,18 @@ impl Types {
         let mut types: Vec<_> = lines.map(line).collect();
         types.sort_unstable_by_key(|(name, _)| *name);
         Self(types)
+    }
+
+    /// Adds what only the Go types say about the fields.
+    fn with_go(mut self, table: &'static str) -> Self {
+        for (name, mut rest) in table.lines().filter_map(|line| line.split_once(' ')) {
+            let Ok(at) = self.0.binary_search_by_key(&searchable(name), |(name, _)| *name) else { continue };
+            for field in &mut self.0[at].1.fields {
+                let end = rest.get(1..).and_then(|after| after.find(['*', '-', '!'])).map_or(rest.len(), |at| at + 1);
+                (field.go, rest) = rest.split_at(end);
+            }
+        }
+        self
     }
 
     pub fn get(&self, name: &str) -> Option<&Type> {
@@ -97,7 +111,7 @@ impl Field {
         let name = word.find([':', '!'])?;
         let kind = word[name..].find(['~', '@', '^', '*', '+', '=']).map_or(word.len(), |at| name + at);
         let last = word.as_bytes()[..name].last().copied();
-        Some(Self { word, name: u8::try_from(name).ok()?, kind: u8::try_from(kind).ok()?, last })
+        Some(Self { word, name: u8::try_from(name).ok()?, kind: u8::try_from(kind).ok()?, last, go: "-" })
     }
 
     pub fn name(&self) -> &'static str {
@@ -111,6 +125,21 @@ impl Field {
 
     pub fn is_required(&self) -> bool {
         self.word.as_bytes()[usize::from(self.name)] == b'!'
+    }
+
+    /// Whether Go tells an empty value from a missing one.
+    pub(crate) fn is_pointer(&self) -> bool {
+        self.go.starts_with('*')
+    }
+
+    /// Whether Go leaves out an empty value (`omitempty`).
+    pub(crate) fn omits_empty(&self) -> bool {
+        self.go.starts_with('-')
+    }
+
+    /// Go's name for the type of the field or its items; empty if [`Self::kind`] implies it.
+    pub(crate) fn go_name(&self) -> &'static str {
+        self.go.get(1..).unwrap_or_default()
     }
 
     /// The allowed values; `None` if any value is allowed.
@@ -287,6 +316,14 @@ mod tests {
         check(Apply, "batch/v1/Job", "status.conditions", List::Atomic);
         check(Patch, "example.com/v1/Service", "spec.ports", List::Atomic);
         check(Apply, "example.com/v1/Service", "metadata.ownerReferences", List::By("uid"));
+    }
+
+    #[test]
+    fn the_table_of_go_types_has_a_mark_for_each_field() {
+        for (name, marks) in include_str!("go.txt").lines().skip(3).filter_map(|line| line.split_once(' ')) {
+            let fields = types().get(name).map(|known| known.fields.len());
+            assert_eq!(fields, Some(marks.matches(['*', '-', '!']).count()), "{name}: run `cargo xtask codegen --go`");
+        }
     }
 
     #[test]

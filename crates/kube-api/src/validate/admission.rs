@@ -18,6 +18,9 @@ pub(super) fn rule(rule: &Value, place: &Path, faults: &mut Faults) {
         } else if all.len() > 1 && all.iter().any(|one| one == "*") {
             faults.invalid(&field, rule[name].clone(), &format!("if '*' is present, must not specify other {what}"));
         }
+        for (at, _) in all.iter().enumerate().filter(|(_, one)| name == "apiVersions" && **one == "") {
+            faults.required(&format!("{field}[{at}]"), "");
+        }
         for (at, operation) in all.iter().enumerate().filter(|_| name == "operations") {
             faults.one_of(&format!("{field}[{at}]"), operation, &["*", "CONNECT", "CREATE", "DELETE", "UPDATE"]);
         }

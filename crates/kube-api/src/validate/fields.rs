@@ -7,7 +7,8 @@
 //! - `!WHY` requires a value, and skips the other checks without one. `!!WHY` does not skip them.
 //! - `=A|B` allows only these values, or those of `facts.txt`; in a list, for each item. `==` also refuses a missing
 //!   value.
-//! - A name is a check of [`value`]. A missing value passes it, unless there is a `+` before the name.
+//! - A name is a check of [`value`]. A missing value passes it, unless there is a `+` before the name. An
+//!   empty text is a value if Go has a pointer to it, unless there is a `?` before the name.
 //!
 //! `1:WHAT A B .` requires exactly one of the fields. `@` is a rule of `rules.rs`, which looks at several fields.
 //! Upstream reports some errors elsewhere: `^` at the object, `<` at the list that contains it, `~` at a field of that
@@ -99,7 +100,7 @@ pub(crate) fn check(name: &str, object: &Value, place: &Path, faults: &mut Fault
                     let what = what.replace('_', " ");
                     faults.forbidden(&at.to_string(), &format!("may not specify more than 1 {what}"));
                 } else if checks.iter().all(|check| passes(check, value, *known, &at, faults)) {
-                    inner(known.map_or("", Field::kind), value, &at, faults);
+                    known.iter().for_each(|field| inner(field, value, &at, faults));
                 }
             }
         }
@@ -107,11 +108,14 @@ pub(crate) fn check(name: &str, object: &Value, place: &Path, faults: &mut Fault
 }
 
 /// Checks the value of a field as its own type.
-fn inner(kind: &str, value: &Value, place: &Path, faults: &mut Faults) {
+fn inner(field: &Field, value: &Value, place: &Path, faults: &mut Faults) {
+    let kind = field.kind();
     match value {
         Value::Object(_) => check(kind, value, place, faults),
-        // In Go, an object always has its `spec`.
-        Value::Null if matches!(place, Path::Field(Path::Top, "spec")) => check(kind, value, place, faults),
+        // In Go, a structure is always there, unless the field is a pointer.
+        Value::Null if !field.is_pointer() && kind.starts_with(char::is_alphabetic) && kind.len() > 1 => {
+            check(kind, value, place, faults)
+        }
         Value::Array(items) if kind.len() > 2 => {
             for (at, item) in items.iter().enumerate() {
                 check(&kind[1..], item, &Path::Item(place, at), faults);
@@ -135,6 +139,10 @@ fn passes(check: &str, value: &Value, field: Option<&Field>, place: &Path, fault
         }
         return !is_missing || why.starts_with('!');
     }
+    let may_be_empty = check.strip_prefix('?');
+    let is_missing =
+        is_missing && !(value.is_string() && may_be_empty.is_none() && field.is_some_and(Field::is_pointer));
+    let check = may_be_empty.unwrap_or(check);
     if let Some(values) = check.strip_prefix('=') {
         if !is_missing || values.starts_with('=') {
             let known: Vec<&str> = match (values.trim_start_matches('='), field.and_then(Field::values)) {
@@ -191,9 +199,11 @@ fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
         "env" => return names::env_name(text, field, faults),
         "cidr" => return networking::network(value, field, faults),
         "modes" => return rules::access_modes(value, field, faults),
+        "port" if text.is_empty() && value.is_string() => vec!["must contain at least one letter (a-z)".to_owned()],
         "port" if value.is_string() => return pods::port_name(text, field, faults),
         "port" => return pods::port_number(number, field, faults),
-        "host" if text.starts_with('*') => return names::wildcard(text, field, faults),
+        "host" if text.contains('*') => return names::wildcard(text, field, faults),
+        "key" => names::config_key(text),
         "label" => names::label_1123(text),
         "search" if text == "." => return,
         // Search domains can end with a dot and contain underscores.
@@ -201,6 +211,8 @@ fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
         "subdomain" | "host" => names::subdomain_1123(text),
         "qualified" => names::qualified(text),
         "driver" => names::qualified(&text.to_lowercase()),
+        "value" => names::label_value(text),
+        "path" => return names::domain_path(text, field, faults),
         "segment" => names::path_segment(text),
         _ => {
             let (passes, why) = match check {
@@ -211,6 +223,10 @@ fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
                 "minutes" => (number >= 600, "may not specify a duration less than 10 minutes"),
                 "id" => (between(0, i32::MAX.into()), "must be between 0 and 2147483647, inclusive"),
                 "seconds" => (between(1, i32::MAX.into()), "must be between 1 and 2147483647, inclusive"),
+                "period" => (number <= 1_800, "must be less than or equal to 1800"),
+                "ages" => (number <= 1 << 32, "may not specify a duration larger than 2^32 seconds"),
+                "positive" => (number > 0, "must be a positive value"),
+                "percent" => (between(0, 100), "must be between 0 and 100, inclusive"),
                 "precedence" => (number <= 10_000, "must not be greater than 10000"),
                 "weight" => (between(1, 100), "must be in the range 1-100"),
                 "mode" => (between(0, 0o777), "must be a number between 0 and 0777 (octal), both inclusive"),
@@ -220,27 +236,25 @@ fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
                     let percent = text.strip_suffix('%').and_then(|number| number.parse::<u32>().ok());
                     (percent.is_none_or(|percent| percent <= 100), "must not be greater than 100%")
                 }
-                "trimmed" => (text.trim() == text, "must not have leading or trailing whitespace"),
                 "absolute" => (text.starts_with('/'), "must be an absolute path"),
-                "relative" if text.starts_with('/') => (false, "must be a relative path"),
-                "relative" | "below" => (!text.split('/').any(|part| part == ".."), "must not contain '..'"),
-                "key" => (names::is_key(text), names::CONFIG_KEY),
+                "relative" => (!text.starts_with('/'), "must be a relative path"),
+                "below" => (!text.split('/').any(|part| part == ".."), "must not contain '..'"),
+                "visible" => (!text.starts_with("..") || text.starts_with("../"), "must not start with '..'"),
                 "header" => (names::is_header(text), names::HEADER),
                 "ip" => (text.parse::<std::net::IpAddr>().is_ok(), names::ADDRESS),
                 "remote" => match text.parse::<std::net::IpAddr>() {
                     Ok(address) if address.is_unspecified() => {
                         return faults.invalid(field, value.clone(), &format!("may not be unspecified ({text})"));
                     }
+                    Ok(std::net::IpAddr::V4(address)) if address.is_link_local() => {
+                        (false, "may not be in the link-local range (169.254.0.0/16, fe80::/10)")
+                    }
                     Ok(address) => (!address.is_loopback(), "may not be in the loopback range (127.0.0.0/8, ::1/128)"),
                     Err(_) => return,
                 },
+                // Endpoints report an invalid address twice.
+                "address" => (text.parse::<std::net::IpAddr>().is_ok(), "must be a valid IP address"),
                 "three" => (value.as_array().is_none_or(|all| all.len() <= 3), "must not have more than 3 nameservers"),
-                "controller" => {
-                    let is_path = text
-                        .split_once('/')
-                        .is_some_and(|(domain, path)| names::subdomain_1123(domain).is_empty() && !path.is_empty());
-                    (is_path, "must be a domain-prefixed path (such as \"acme.io/foo\")")
-                }
                 "size" => {
                     if text.starts_with('-') {
                         faults.forbidden(field, "SizeLimit field must be a valid resource quantity");

@@ -15,6 +15,9 @@ pub(crate) fn shown(kind: &str, value: &Value) -> Value {
         fields.insert("Spec", shown("PodSpec", &value["spec"]));
         return fields.into();
     }
+    if kind == "LabelSelector" && value.is_object() {
+        return selector(value);
+    }
     let table = include_str!("internal.txt").lines().skip(2);
     let Some((_, names)) = table.filter_map(|line| line.split_once(' ')).find(|(name, _)| *name == kind) else {
         let mut value = value.clone();
@@ -43,6 +46,40 @@ pub(crate) fn shown(kind: &str, value: &Value) -> Value {
         fields.insert(name, inner);
     }
     fields.into()
+}
+
+/// A label selector has no internal type, so it appears as in JSON.
+fn selector(selector: &Value) -> Value {
+    let present = |name: &'static str, value: Value| {
+        let is_empty = value.as_array().map_or(value.as_object().is_none_or(Map::is_empty), Vec::is_empty);
+        (!is_empty).then_some((name, value))
+    };
+    let expression = |one: &Value| {
+        let text = |name: &'static str| Some((name, one[name].as_str().unwrap_or_default().into()));
+        Value::from(Map::of_present([text("key"), text("operator"), present("values", one["values"].clone())]))
+    };
+    let expressions = selector["matchExpressions"].as_array().into_iter().flatten().map(expression).collect();
+    let labels = shown("", &selector["matchLabels"]);
+    Map::of_present([present("matchLabels", labels), present("matchExpressions", expressions)]).into()
+}
+
+/// A decoded value with the lists and maps that are empty in what the client has `given`. A patch empties a map by
+/// setting its keys to null.
+pub(super) fn with_empty_parts(value: &Value, given: &Value) -> Value {
+    match (value, given) {
+        (Value::Null, Value::Array(items)) if items.is_empty() => json!([]),
+        (Value::Null, Value::Object(fields)) if fields.values().all(Value::is_null) => json!({}),
+        (Value::Array(items), Value::Array(_)) => {
+            items.iter().enumerate().map(|(at, item)| with_empty_parts(item, &given[at])).collect()
+        }
+        (Value::Object(fields), Value::Object(more)) => {
+            let mut fields = fields.clone();
+            let parts = more.iter().map(|(name, given)| (name, with_empty_parts(&value[name], given)));
+            fields.extend(parts.filter(|(_, part)| !part.is_null()));
+            fields.into()
+        }
+        _ => value.clone(),
+    }
 }
 
 /// The difference between two values of this type, in the unified format (`k8s.io/apimachinery/pkg/util/diff`).

@@ -1,13 +1,19 @@
 //! Validates objects (`pkg/apis/*/validation`, with the messages of `field.Error`).
 
 mod admission;
+mod containers;
 pub(crate) mod fields;
+mod flows;
 pub(crate) mod internal;
+pub(crate) mod jobs;
 pub(crate) mod names;
 pub(crate) mod networking;
+pub(crate) mod pod_updates;
 pub(crate) mod pods;
 mod resources;
 pub(crate) mod rules;
+pub(crate) mod services;
+pub(crate) mod storage;
 pub(crate) mod structural;
 mod warnings;
 pub(crate) mod webhooks;
@@ -19,6 +25,7 @@ use crate::path::Path;
 use crate::schema::type_of;
 use crate::{Object, Reason, Resource, Status};
 pub use names::check_requirement;
+pub use services::addresses as service_addresses;
 pub use warnings::warnings;
 
 pub(crate) const IMMUTABLE: &str = "field is immutable";
@@ -29,6 +36,8 @@ pub struct Faults {
     all: Vec<Fault>,
     /// The messages in `all`, to find out whether an error is new. An object can have a hundred thousand errors.
     known: Map,
+    /// The body of the request. Messages show its empty lists and maps, which the decoder has dropped.
+    given: Value,
 }
 
 #[derive(Debug)]
@@ -50,6 +59,36 @@ impl Fault {
 }
 
 impl Faults {
+    /// No errors yet in the object that a request has sent or patched.
+    pub fn about(body: Option<&Object>) -> Self {
+        Self { given: body.map_or(Value::Null, |body| (**body).clone()), ..Self::default() }
+    }
+
+    /// The value of a field with the empty lists and maps that the client has sent.
+    pub(crate) fn as_given(&self, field: &str, value: &Value) -> Value {
+        let steps = field.split(['.', '[']);
+        let given = steps.fold(&self.given, |at, step| match step.strip_suffix(']').map(str::parse::<usize>) {
+            Some(Ok(position)) => &at[position],
+            _ => &at[step],
+        });
+        internal::with_empty_parts(value, given)
+    }
+
+    /// Forgets the errors of a field.
+    pub(crate) fn forget(&mut self, field: &str) {
+        self.all.retain(|fault| fault.field != field);
+    }
+
+    /// Reports each problem that a check of names finds in a text.
+    pub(crate) fn name(&mut self, field: &str, text: &str, check: fn(&str) -> Vec<String>) {
+        check(text).iter().for_each(|why| self.invalid(field, text.into(), why));
+    }
+
+    /// An invalid value that is too large to show.
+    pub(crate) fn invalid_unshown(&mut self, field: &str, why: &str) {
+        self.push(field, "FieldValueInvalid", format!("Invalid value: {why}"));
+    }
+
     fn push(&mut self, field: &str, reason: &'static str, text: String) {
         let fault = Fault { field: field.to_owned(), reason, text };
         if self.known.insert(fault.message(), Value::Null).is_none() {
@@ -58,7 +97,9 @@ impl Faults {
     }
 
     pub fn invalid(&mut self, field: &str, value: Value, why: &str) {
-        self.push(field, "FieldValueInvalid", format!("Invalid value: {}: {why}", show(&value)));
+        let value = if value.is_null() { self.as_given(field, &value) } else { value };
+        let colon = if why.is_empty() { "" } else { ": " };
+        self.push(field, "FieldValueInvalid", format!("Invalid value: {}{colon}{why}", show(&value)));
     }
 
     pub fn required(&mut self, field: &str, why: &str) {
@@ -124,6 +165,7 @@ impl Faults {
 
     /// The value is not one of those supported, which are shown unchanged.
     pub fn unsupported_shown(&mut self, field: &str, value: Value, supported: &[String]) {
+        let value = if value.is_null() { self.as_given(field, &value) } else { value };
         let text = format!("Unsupported value: {}: supported values: {}", show(&value), supported.join(", "));
         self.push(field, "FieldValueNotSupported", text);
     }
@@ -151,7 +193,9 @@ impl Faults {
         if self.all.is_empty() {
             return Ok(());
         }
-        let group = if resource.group.is_empty() { String::new() } else { format!(".{}", resource.group) };
+        // The events of both groups have the internal type of the core group.
+        let is_core = matches!(&*resource.group, "" | "events.k8s.io");
+        let group = if is_core { String::new() } else { format!(".{}", resource.group) };
         Err(self.refusal(&format!("{}{group}", resource.kind), name))
     }
 
@@ -199,16 +243,16 @@ pub fn update(resource: &Resource, subresource: &str, value: &Value, old: &Objec
         }
     }
     if subresource == "status" {
-        return;
+        return (resource.strategy.check_status)(&value["status"], faults);
     }
     // Some kinds are first validated as on creation.
-    let is_late = matches!(&*resource.group, "apps" | "batch");
+    let is_late = matches!(&*resource.group, "apps" | "batch" | "resource.k8s.io")
+        || matches!(&*resource.plural, "pods" | "persistentvolumeclaims" | "persistentvolumes");
     if is_late {
         content(resource, value, faults);
     }
     (resource.strategy.check_change)(subresource, value, old, faults);
-    // If immutable fields of a pod changed, only those errors are reported.
-    if !is_late && (!resource.is("", "pods") || faults.is_empty()) {
+    if !is_late {
         content(resource, value, faults);
     }
 }
@@ -223,7 +267,16 @@ pub(crate) fn immutable(fields: &[&str], new: &Value, old: &Value, faults: &mut 
 /// Checks that a field did not change.
 pub(crate) fn unchanged(field: &str, new: &Value, old: &Value, faults: &mut Faults) {
     if new != old {
-        faults.invalid(field, new.clone(), IMMUTABLE);
+        let is_empty_text = new.is_null() && old.is_string() && !field.contains("Time");
+        faults.invalid(field, if is_empty_text { "".into() } else { new.clone() }, IMMUTABLE);
+    }
+}
+
+/// Like [`unchanged`], for a field whose message shows the internal structure of this type.
+pub(crate) fn unchanged_as(kind: &str, field: &str, new: &Value, old: &Value, faults: &mut Faults) {
+    if new != old {
+        let new = faults.as_given(field, new);
+        faults.invalid(field, if new.is_null() { new } else { internal::shown(kind, &new) }, IMMUTABLE);
     }
 }
 

@@ -10,7 +10,7 @@ const LABEL_1035: &str = "a DNS-1035 label must consist of lower case alphanumer
 const SUBDOMAIN_1123: &str = "a lowercase RFC 1123 subdomain must consist of lower case alphanumeric characters, '-' or '.', and must start and end with an alphanumeric character (e.g. 'example.com', regex used for validation is '[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*')";
 const LABEL_VALUE: &str = "a valid label must be an empty string or consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyValue',  or 'my_value',  or '12345', regex used for validation is '(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?')";
 const QUALIFIED: &str = "name part must consist of alphanumeric characters, '-', '_' or '.', and must start and end with an alphanumeric character (e.g. 'MyName',  or 'my.name',  or '123-abc', regex used for validation is '([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9]')";
-pub(super) const CONFIG_KEY: &str = "a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or 'KEY_NAME',  or 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')";
+const CONFIG_KEY: &str = "a valid config key must consist of alphanumeric characters, '-', '_' or '.' (e.g. 'key.name',  or 'KEY_NAME',  or 'key-name', regex used for validation is '[-._a-zA-Z0-9]+')";
 pub(super) const HEADER: &str = "a valid HTTP header must consist of alphanumeric characters or '-' (e.g. 'X-Header-Name', regex used for validation is '[-A-Za-z0-9]+')";
 pub(super) const ADDRESS: &str = "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)";
 pub(super) const PERCENTAGE: &str = "a valid percent string must be a numeric string followed by an ending '%' (e.g. '1%',  or '93%', regex used for validation is '[0-9]+%')";
@@ -81,6 +81,12 @@ pub(crate) fn any(_: &str) -> Vec<String> {
 
 /// Checks a name with an optional prefix: `example.com/name`.
 pub(crate) fn qualified(name: &str) -> Vec<String> {
+    if name.matches('/').count() > 1 {
+        let rule = QUALIFIED.trim_start_matches("name part ");
+        return vec![format!(
+            "a valid label key {rule} with an optional DNS subdomain prefix and '/' (e.g. 'example.com/MyName')"
+        )];
+    }
     let (prefix, word) = match name.split_once('/') {
         Some((prefix, word)) => (Some(prefix), word),
         None => (None, name),
@@ -146,9 +152,57 @@ pub(crate) fn labels(labels: &Value, field: &str, faults: &mut Faults) {
     }
 }
 
-/// Whether a text can be the key of a ConfigMap or Secret.
-pub(super) fn is_key(key: &str) -> bool {
-    !key.is_empty() && key.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c))
+/// Checks the key of a ConfigMap or Secret, which can become the name of a file.
+pub(super) fn config_key(key: &str) -> Vec<String> {
+    let mut why = Vec::new();
+    if key.len() > 253 {
+        why.push(too_long(253));
+    }
+    if key.is_empty() || !key.chars().all(|c| c.is_ascii_alphanumeric() || "-._".contains(c)) {
+        why.push(CONFIG_KEY.to_owned());
+    }
+    match key {
+        "." | ".." => why.push(format!("must not be '{key}'")),
+        _ if key.starts_with("..") => why.push("must not start with '..'".to_owned()),
+        _ => {}
+    }
+    why
+}
+
+/// Validates the name of a controller: `example.com/name` (`IsDomainPrefixedPath`).
+pub(crate) fn domain_path(text: &str, field: &str, faults: &mut Faults) {
+    const PATH: &str = "[A-Za-z0-9/\\-._~%!$&'()*+,;=:]+";
+    match text.split_once('/') {
+        _ if text.is_empty() => faults.required(field, ""),
+        Some((domain, path)) if !domain.is_empty() && !path.is_empty() => {
+            faults.name(field, domain, subdomain_1123);
+            if !path.chars().all(|c| c.is_ascii_alphanumeric() || "/-._~%!$&'()*+,;=:".contains(c)) {
+                faults.invalid(field, path.into(), &format!("Invalid path (regex used for validation is '{PATH}')"));
+            }
+        }
+        _ => faults.invalid(field, text.into(), "must be a domain-prefixed path (such as \"acme.io/foo\")"),
+    }
+}
+
+/// Validates the annotations in a field.
+pub(crate) fn annotations(annotations: &Value, field: &str, faults: &mut Faults) {
+    const MOST: u64 = 256 << 10;
+    let mut size = 0;
+    for (key, value) in annotations.as_object().into_iter().flatten() {
+        qualified(&key.to_lowercase()).iter().for_each(|why| faults.invalid(field, json!(key), why));
+        size += key.len() + value.as_str().map_or(0, str::len);
+    }
+    if size as u64 > MOST {
+        faults.too_long(field, MOST);
+    }
+}
+
+/// Checks that a finalizer is one of Kubernetes, or has a domain.
+pub(crate) fn finalizer(name: &str) -> Vec<String> {
+    let is_known = name.contains('/') || ["foregroundDeletion", "orphan", "kubernetes"].contains(&name);
+    Vec::from_iter(
+        (!is_known).then(|| "name is neither a standard finalizer name nor is it fully qualified".to_owned()),
+    )
 }
 
 pub(super) fn is_header(name: &str) -> bool {
@@ -169,9 +223,7 @@ pub(crate) fn wildcard(host: &str, field: &str, faults: &mut Faults) {
 /// Validates the keys of a ConfigMap or Secret.
 pub(crate) fn keys(data: &Value, field: &str, faults: &mut Faults) {
     for key in data.as_object().into_iter().flatten().map(|(key, _)| key) {
-        if !is_key(key) {
-            faults.invalid(&format!("{field}[{key}]"), json!(key), CONFIG_KEY);
-        }
+        config_key(key).iter().for_each(|why| faults.invalid(&format!("{field}[{key}]"), json!(key), why));
     }
 }
 
@@ -197,11 +249,8 @@ pub(crate) fn metadata(resource: &Resource, value: &Value, faults: &mut Faults) 
         faults.invalid("metadata.name", json!(name), &why);
     }
     labels(&metadata["labels"], "metadata.labels", faults);
-    for key in metadata["annotations"].as_object().into_iter().flatten().map(|(key, _)| key) {
-        for why in qualified(&key.to_lowercase()) {
-            faults.invalid("metadata.annotations", json!(key), &why);
-        }
-    }
+    super::workloads::at_least_zero(metadata, "generation", "metadata", faults);
+    annotations(&metadata["annotations"], "metadata.annotations", faults);
     let owners = metadata["ownerReferences"].as_array().map_or(&[][..], Vec::as_slice);
     for (owner, field) in
         owners.iter().flat_map(|owner| ["apiVersion", "kind", "name", "uid"].map(|field| (owner, field)))
@@ -226,13 +275,15 @@ pub(crate) fn metadata(resource: &Resource, value: &Value, faults: &mut Faults) 
         );
         faults.invalid("metadata.ownerReferences", metadata["ownerReferences"].clone(), &why);
     }
-    for (at, finalizer) in metadata["finalizers"].as_array().into_iter().flatten().enumerate() {
-        let text = finalizer.as_str().unwrap_or_default();
-        let standard = ["foregroundDeletion", "orphan", "kubernetes"].contains(&text);
-        if !text.contains('/') && !standard {
-            let why = "name is neither a standard finalizer name nor is it fully qualified";
-            faults.invalid(&format!("metadata.finalizers[{at}]"), json!(text), why);
-        }
+    let finalizers = super::rules::list(metadata, "finalizers");
+    let names = || finalizers.iter().filter_map(Value::as_str);
+    names().for_each(|name| faults.name("metadata.finalizers", name, qualified));
+    if ["orphan", "foregroundDeletion"].into_iter().all(|wanted| names().any(|name| name == wanted)) {
+        let why = "finalizer orphan and foregroundDeletion cannot be both set";
+        faults.invalid("metadata.finalizers", metadata["finalizers"].clone(), why);
+    }
+    for (at, name) in names().enumerate().filter(|_| !resource.custom) {
+        faults.name(&format!("metadata.finalizers[{at}]"), name, finalizer);
     }
 }
 

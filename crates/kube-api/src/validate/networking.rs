@@ -49,7 +49,7 @@ fn policy_port(port: &Value, field: &str, faults: &mut Faults) {
             if !end.is_null() {
                 faults.invalid(&end_field, end.clone(), "may not be specified when `port` is non-numeric");
             }
-            pods::port_name(name, &format!("{field}.port"), faults);
+            super::fields::value_at("port", &name.into(), &Path::Field(&Path::Top, &format!("{field}.port")), faults);
         }
         _ if !end.is_null() => {
             faults.invalid(&end_field, end.clone(), "may not be specified when `port` is not specified");
@@ -73,7 +73,7 @@ fn peer(peer: &Value, field: &str, faults: &mut Faults) {
 }
 
 /// Parses a CIDR: the address, its prefix length, and whether it is IPv4.
-fn cidr(text: &str) -> Option<(u128, u32, bool)> {
+pub(super) fn cidr(text: &str) -> Option<(u128, u32, bool)> {
     let (address, length) = text.split_once('/')?;
     let length: u32 = length.parse().ok()?;
     match address.parse().ok()? {
@@ -83,7 +83,7 @@ fn cidr(text: &str) -> Option<(u128, u32, bool)> {
     }
 }
 
-const CIDR: &str = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
+pub(super) const CIDR: &str = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
 
 /// Validates the CIDR of a network, whose address must be its first one.
 pub(crate) fn network(value: &Value, field: &str, faults: &mut Faults) {
@@ -142,7 +142,7 @@ pub(crate) fn ingress(spec: &Value, faults: &mut Faults) {
         if host.parse::<IpAddr>().is_ok() {
             faults.invalid(&format!("{field}.host"), json!(host), "must be a DNS name, not an IP address");
         }
-        if host.starts_with('*') {
+        if host.contains('*') {
             names::wildcard(host, &format!("{field}.host"), faults);
         } else if !host.is_empty() {
             for why in names::subdomain_1123(host) {
@@ -160,13 +160,13 @@ pub(crate) fn ingress(spec: &Value, faults: &mut Faults) {
 
 fn path(path: &Value, field: &str, faults: &mut Faults) {
     let (kind, at) = (text(path, "pathType"), text(path, "path"));
-    if kind.is_empty() {
+    if path["pathType"].is_null() {
         return faults.required(&format!("{field}.pathType"), "pathType must be specified");
     }
     faults.one_of(&format!("{field}.pathType"), &path["pathType"], &["Exact", "ImplementationSpecific", "Prefix"]);
     let is_exact = matches!(kind, "Exact" | "Prefix");
     let place = format!("{field}.path");
-    if (is_exact || !at.is_empty()) && !at.starts_with('/') {
+    if (is_exact || kind == "ImplementationSpecific" && !at.is_empty()) && !at.starts_with('/') {
         faults.invalid(&place, json!(at), "must be an absolute path");
     }
     for part in ["//", "/./", "/../", "%2f", "%2F"].into_iter().filter(|part| is_exact && at.contains(part)) {
@@ -200,6 +200,17 @@ fn backend(backend: &Value, field: &str, faults: &mut Faults) {
         ("", number) => pods::port_number(number, &format!("{field}.service.port.number"), faults),
         (name, 0) => pods::port_name(name, &format!("{field}.service.port.name"), faults),
         _ => faults.invalid(field, json!(""), "cannot set both port name & port number"),
+    }
+}
+
+/// The parameters of an IngressClass have a namespace if their scope says so.
+pub(super) fn class_scope(parameters: &Value, place: &Path, faults: &mut Faults) {
+    let field = format!("{place}.namespace");
+    match (text(parameters, "scope"), parameters["namespace"].as_str()) {
+        ("Namespace", None) => faults.required(&field, "`parameters.scope` is set to 'Namespace'"),
+        ("Namespace", Some(name)) => faults.name(&field, name, names::label_1123),
+        ("Cluster", Some(_)) => faults.forbidden(&field, "`parameters.scope` is set to 'Cluster'"),
+        _ => {}
     }
 }
 

@@ -3,7 +3,7 @@
 use json::{Value, json};
 
 use super::rules::{list, text};
-use super::{Faults, fields};
+use super::{Faults, containers, fields, resources};
 use crate::path::Path;
 
 /// Validates the pod `spec` in `field`.
@@ -19,7 +19,7 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
         let all = Path::Field(&place, kind);
         for (at, container) in list(spec, kind).iter().enumerate() {
             let place = Path::Item(&all, at);
-            self::container(container, &place, &volumes, faults);
+            containers::check(spec, container, &place, &volumes, faults);
             named(container, &place, &mut known, faults);
             if kind == "containers" || container["restartPolicy"] == "Always" {
                 fields::check("Container/3", container, &place, faults);
@@ -44,7 +44,7 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
         if !has_target {
             faults.not_found(&format!("{place}.targetContainerName"), json!(target));
         }
-        self::container(container, &place, &volumes, faults);
+        containers::check(spec, container, &place, &volumes, faults);
         for name in ["ports", "livenessProbe", "readinessProbe", "startupProbe", "lifecycle"] {
             if !container[name].is_null() {
                 faults.forbidden(&format!("{place}.{name}"), "cannot be set for an Ephemeral Container");
@@ -67,6 +67,16 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
         }
     }
     fields::check("PodSpec", spec, &place, faults);
+    if spec["resources"].is_object() {
+        resources::pod(spec, field, faults);
+    }
+    if spec["os"]["name"] == "windows" {
+        windows(spec, field, faults);
+    }
+    let gates = list(spec, "schedulingGates");
+    for (at, gate) in gates.iter().enumerate().filter(|(at, gate)| gates[..*at].contains(gate)) {
+        faults.duplicate(&format!("{field}.schedulingGates[{at}]"), text(gate, "name").into());
+    }
     let constraints = list(spec, "topologySpreadConstraints");
     for (at, one) in constraints.iter().enumerate() {
         let [topology, policy] = ["topologyKey", "whenUnsatisfiable"].map(|key| text(one, key));
@@ -78,10 +88,41 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
     }
 }
 
+/// Validates what a pod needs, but a template does not.
+pub(crate) fn images(spec: &Value, faults: &mut Faults) {
+    for kind in ["containers", "initContainers"] {
+        for (at, image) in list(spec, kind).iter().map(|container| text(container, "image")).enumerate() {
+            if image.trim() != image {
+                let why = "must not have leading or trailing whitespace";
+                faults.invalid(&format!("spec.{kind}[{at}].image"), image.into(), why);
+            }
+        }
+    }
+}
+
+/// A pod for Windows has no settings of Linux (`validateWindows`).
+fn windows(spec: &Value, field: &str, faults: &mut Faults) {
+    const LINUX: &str = "appArmorProfile seLinuxOptions seccompProfile fsGroup fsGroupChangePolicy sysctls capabilities \
+                         readOnlyRootFilesystem privileged allowPrivilegeEscalation procMount runAsUser runAsGroup \
+                         supplementalGroups supplementalGroupsPolicy seLinuxChangePolicy";
+    let mut forbid = |object: &Value, names: &str, field: String| {
+        for name in names.split(' ').filter(|name| !object[*name].is_null()) {
+            faults.forbidden(&format!("{field}.{name}"), "cannot be set for a windows pod");
+        }
+    };
+    forbid(spec, "hostUsers hostPID hostIPC shareProcessNamespace", field.to_owned());
+    forbid(&spec["securityContext"], LINUX, format!("{field}.securityContext"));
+    for kind in ["initContainers", "containers"] {
+        for (at, container) in list(spec, kind).iter().enumerate() {
+            forbid(&container["securityContext"], LINUX, format!("{field}.{kind}[{at}].securityContext"));
+        }
+    }
+}
+
 /// Checks that no other container has the name.
 fn named<'a>(container: &'a Value, place: &Path, known: &mut Vec<&'a str>, faults: &mut Faults) {
     let name = text(container, "name");
-    if !name.is_empty() && known.contains(&name) {
+    if known.contains(&name) {
         faults.duplicate(&format!("{place}.name"), json!(name));
     }
     known.push(name);
@@ -103,53 +144,6 @@ fn volumes<'a>(spec: &'a Value, place: &Path, faults: &mut Faults) -> Vec<&'a st
         }
     }
     known
-}
-
-fn container(container: &Value, place: &Path, volumes: &[&str], faults: &mut Faults) {
-    fields::check("Container", container, place, faults);
-    let (mounts, devices) = (list(container, "volumeMounts"), list(container, "volumeDevices"));
-    let all = Path::Field(place, "volumeMounts");
-    for (at, mount) in mounts.iter().enumerate() {
-        let place = Path::Item(&all, at);
-        let name = volume_name(mount, &place, volumes, faults);
-        let path = text(mount, "mountPath");
-        if path.is_empty() {
-            faults.required(&format!("{place}.mountPath"), "");
-        } else if mounts[..at].iter().any(|other| other["mountPath"] == path) {
-            faults.invalid(&format!("{place}.mountPath"), json!(path), "must be unique");
-        }
-        if devices.iter().any(|device| device["name"] == name) {
-            faults.invalid(&format!("{place}.name"), json!(name), "must not already exist in volumeDevices");
-        }
-        fields::check("VolumeMount", mount, &place, faults);
-        if mount["mountPropagation"] == "Bidirectional" && container["securityContext"]["privileged"] != true {
-            let why = "Bidirectional mount propagation is available only to privileged containers";
-            faults.forbidden(&format!("{all}.mountPropagation"), why);
-        }
-    }
-    let all = Path::Field(place, "volumeDevices");
-    for (at, device) in devices.iter().enumerate() {
-        let place = Path::Item(&all, at);
-        if text(device, "devicePath").is_empty() {
-            faults.required(&format!("{place}.devicePath"), "");
-        }
-        let name = volume_name(device, &place, volumes, faults);
-        if mounts.iter().any(|mount| mount["name"] == name) {
-            faults.invalid(&format!("{place}.name"), json!(name), "must not already exist in volumeMounts");
-        }
-    }
-    fields::check("Container/2", container, place, faults);
-}
-
-/// Checks that the pod has the volume that is mounted, and returns its name.
-fn volume_name<'a>(mount: &'a Value, place: &Path, volumes: &[&str], faults: &mut Faults) -> &'a str {
-    let name = text(mount, "name");
-    if name.is_empty() {
-        faults.required(&format!("{place}.name"), "");
-    } else if !volumes.contains(&name) {
-        faults.not_found(&format!("{place}.name"), json!(name));
-    }
-    name
 }
 
 /// Checks that a hook does not sleep longer than the pod may take to end.

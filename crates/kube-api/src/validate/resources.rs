@@ -48,8 +48,8 @@ fn has_scope(name: &str, scope: &str) -> bool {
 fn resource_name(name: &str, field: &str, allowed: bool, place: &str, faults: &mut Faults) {
     let wrong = names::qualified(name);
     wrong.iter().for_each(|why| faults.invalid(field, json!(name), why));
-    if wrong.is_empty() && !name.contains('/') {
-        if !is_standard(name) {
+    if !name.contains('/') {
+        if wrong.is_empty() && !is_standard(name) {
             faults.invalid(field, json!(name), "must be a standard resource type or fully qualified");
         }
         if !allowed {
@@ -71,6 +71,9 @@ pub(super) fn container(resources: &Value, field: &str, faults: &mut Faults) {
             resource_name(name, &field, is_compute(name), "containers", faults);
             if amount(given) < 0 {
                 faults.invalid(&field, given.clone(), "must be greater than or equal to 0");
+            }
+            if name.contains('/') && !name.contains("kubernetes.io/") && amount(given) % 1_000 != 0 {
+                faults.invalid(&field, given.clone(), "must be an integer");
             }
             let size = name.strip_prefix("hugepages-").map_or(0, |size| quantity::milli(size).unwrap_or(0));
             if size > 0 && amount(given) % size != 0 {
@@ -102,6 +105,29 @@ pub(super) fn container(resources: &Value, field: &str, faults: &mut Faults) {
     }
     if has_pages && !has_others {
         faults.forbidden(field, "HugePages require cpu or memory");
+    }
+}
+
+/// Validates the resources of a pod as a whole, which bound those of its containers (`validatePodResources`).
+pub(super) fn pod(spec: &Value, place: &str, faults: &mut Faults) {
+    let (whole, field) = (&spec["resources"], format!("{place}.resources"));
+    container(whole, &field, faults);
+    let containers = list(spec, "containers");
+    for (name, request) in whole["requests"].as_object().into_iter().flatten() {
+        let asked = containers.iter().filter_map(|container| container["resources"]["requests"][name].as_str());
+        let sum = asked.map(quantity::Amount::of).fold(quantity::Amount::default(), quantity::Amount::plus);
+        if sum.milli() > amount(request) {
+            let why = format!("must be greater than or equal to aggregate container requests of {sum}");
+            faults.invalid(&format!("{field}.requests[{name}]"), request.clone(), &why);
+        }
+    }
+    for (at, container) in containers.iter().enumerate() {
+        for (name, limit) in container["resources"]["limits"].as_object().into_iter().flatten() {
+            if let Some(most) = whole["limits"][name].as_str().filter(|most| amount(limit) > amount(&json!(most))) {
+                let why = format!("must be less than or equal to pod limits of {most}");
+                faults.invalid(&format!("{field}.containers[{at}][{name}].limits"), limit.clone(), &why);
+            }
+        }
     }
 }
 
@@ -221,6 +247,12 @@ pub(super) fn limits(spec: &Value, faults: &mut Faults) {
             let why = "either minimum or maximum storage value is required, but neither was provided";
             faults.required(&format!("{field}.limits"), why);
         }
+        for part in ["max", "min", "default", "defaultRequest", "maxLimitRequestRatio"] {
+            for name in limit[part].as_object().into_iter().flat_map(json::Map::keys) {
+                let allowed = is_compute(name) || !matches!(kind, "Pod" | "Container");
+                resource_name(name, &format!("{field}.{part}[{name}]"), allowed, "containers", faults);
+            }
+        }
         for (low, low_name, high, high_name, blamed, shown) in ORDER {
             for (resource, least) in limit[low].as_object().into_iter().flatten() {
                 let most = &limit[high][resource];
@@ -234,6 +266,12 @@ pub(super) fn limits(spec: &Value, faults: &mut Faults) {
         for (resource, ratio) in limit["maxLimitRequestRatio"].as_object().into_iter().flatten() {
             if amount(ratio) < 1_000 {
                 let why = format!("ratio {} is less than 1", ratio.as_str().unwrap_or_default());
+                faults.invalid(&format!("{field}.maxLimitRequestRatio[{resource}]"), ratio.clone(), &why);
+            }
+            let [least, most] = ["min", "max"].map(|part| &limit[part][resource]);
+            let widest = amount(most) as f64 / amount(least) as f64;
+            if !least.is_null() && !most.is_null() && amount(ratio) as f64 > widest * 1_000.0 {
+                let why = format!("ratio {} is greater than max/min = {widest:.6}", ratio.as_str().unwrap_or_default());
                 faults.invalid(&format!("{field}.maxLimitRequestRatio[{resource}]"), ratio.clone(), &why);
             }
         }

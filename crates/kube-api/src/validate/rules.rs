@@ -2,25 +2,49 @@
 
 use json::{Value, json};
 
-use super::{Faults, internal, names, pods, resources};
+use super::{Faults, containers, flows, internal, names, networking, pods, resources, storage};
 use crate::path::Path;
 
-pub(super) fn list<'a>(value: &'a Value, field: &str) -> &'a [Value] {
+pub(crate) fn list<'a>(value: &'a Value, field: &str) -> &'a [Value] {
     value[field].as_array().map_or(&[][..], Vec::as_slice)
 }
 
-pub(super) fn text<'a>(value: &'a Value, field: &str) -> &'a str {
+pub(crate) fn text<'a>(value: &'a Value, field: &str) -> &'a str {
     value[field].as_str().unwrap_or_default()
 }
 
 /// Checks a rule for the object at `place`.
 pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Faults) {
     match rule {
-        "claim" => claim(object, place, faults),
-        "dns" if object["dnsPolicy"] == "None" && list(&object["dnsConfig"], "nameservers").is_empty() => {
-            let why = "must provide `dnsConfig` when `dnsPolicy` is None";
-            faults.required(&format!("{place}.dnsConfig"), why);
+        "claim" => storage::claim(object, place, faults),
+        "csi" => storage::driver_name(object, place, faults),
+        "devices" => devices(object, place, faults),
+        "dns" if object["dnsPolicy"] == "None" && object["dnsConfig"].is_null() => {
+            faults.required(&format!("{place}.dnsConfig"), "must provide `dnsConfig` when `dnsPolicy` is None");
         }
+        "dns" if object["dnsPolicy"] == "None" && list(&object["dnsConfig"], "nameservers").is_empty() => {
+            let why = "must provide at least one DNS nameserver when `dnsPolicy` is None";
+            faults.required(&format!("{place}.dnsConfig.nameservers"), why);
+        }
+        "driver" => storage::driver(object, place, faults),
+        "fields" => node_fields(object, place, faults),
+        "flow" => flows::rules(object, place, faults),
+        "hints" => ["forZones", "forNodes"].into_iter().for_each(|name| unique(object, (name, "name"), place, faults)),
+        "method" => flows::method(object, place, faults),
+        "overhead" => resources::container(&json!({ "limits": object["podFixed"] }), &place.to_string(), faults),
+        "projections" => storage::projections(object, place, faults),
+        "requests" => unique(object, ("requests", "name"), place, faults),
+        "restarts" => containers::restart_rules(object, place, faults),
+        "scheduling" => scheduling(object, place, faults),
+        "scope" => networking::class_scope(object, place, faults),
+        "source" if object["resourceClaimName"].is_null() == object["resourceClaimTemplateName"].is_null() => {
+            let why = match object["resourceClaimName"] {
+                Value::Null => "must specify one of: `resourceClaimName`, `resourceClaimTemplateName`",
+                _ => "at most one of `resourceClaimName` or `resourceClaimTemplateName` may be specified",
+            };
+            faults.invalid(&place.to_string(), internal::shown("PodResourceClaim", object), why);
+        }
+        "topologies" => storage::topologies(object, faults),
         "domains" => domains(object, place, faults),
         "env" => variable(object, place, faults),
         "escalation" => escalation(object, place, faults),
@@ -34,12 +58,13 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
             };
             faults.invalid(&place.outer().to_string(), json!(""), why);
         }
-        "gates" if !list(object, "schedulingGates").is_empty() && !text(object, "nodeName").is_empty() => {
-            let why = "cannot be set until all schedulingGates have been cleared";
-            faults.forbidden(&format!("{place}.nodeName"), why);
-        }
         "group" => {
-            let has_group = text(object, "apiVersion").contains('/') || object["kind"] == "ReplicationController";
+            let version = text(object, "apiVersion");
+            if version.matches('/').count() > 1 {
+                let why = format!("unexpected GroupVersion string: {version}");
+                return faults.invalid(&format!("{place}.apiVersion"), version.into(), &why);
+            }
+            let has_group = version.find('/').is_some_and(|at| at > 0) || object["kind"] == "ReplicationController";
             // The object of a metric can be in the core group (`AllowEmptyAPIGroup`).
             if !has_group && !place.to_string().ends_with("describedObject") {
                 let why = "apiVersion must specify API group";
@@ -49,13 +74,7 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
         "hard" => resources::quota(&object["spec"], faults),
         "limits" => resources::limits(&object["spec"], faults),
         "metric" => metric(object, place, faults),
-        "mount"
-            if object["recursiveReadOnly"].as_str().is_some_and(|mode| mode != "Disabled")
-                && object["readOnly"] != true =>
-        {
-            let field = format!("{}.recursiveReadOnly", place.outer());
-            faults.forbidden(&field, "may only be specified when readOnly is true");
-        }
+        "mount" => containers::read_only(object, place, faults),
         "ports" => pods::ports(object, place, faults),
         "probe" => {
             let is_readiness = matches!(place, Path::Field(_, "readinessProbe"));
@@ -77,7 +96,7 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
         }
         "subpath" if !text(object, "subPath").is_empty() && !text(object, "subPathExpr").is_empty() => {
             let why = "subPathExpr and subPath are mutually exclusive";
-            let field = format!("{}.subPathExpr", place.outer());
+            let field = format!("{place}.subPathExpr");
             faults.invalid(&field, object["subPathExpr"].clone(), why);
         }
         "parameters" => super::admission::parameters(object, place, faults),
@@ -85,11 +104,11 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
             faults.required(&place.to_string(), "exactly one of `exactly` or `firstAvailable` is required");
         }
         "rule" => super::admission::rule(object, place, faults),
-        "subset" => super::networking::subset(object, place, faults),
+        "subset" => networking::subset(object, place, faults),
         "sysctls" => sysctls(object, place, faults),
         "target" => target(object, place, faults),
         "toleration" => toleration(object, place, faults),
-        "volume" => volume(object, place, faults),
+        "volume" => storage::volume(object, place, faults),
         _ => {}
     }
 }
@@ -99,42 +118,65 @@ pub(super) fn access_modes(modes: &Value, field: &str, faults: &mut Faults) {
     let known = ["ReadOnlyMany", "ReadWriteMany", "ReadWriteOnce", "ReadWriteOncePod"];
     let modes = modes.as_array().map_or(&[][..], Vec::as_slice);
     modes.iter().for_each(|mode| faults.one_of(field, mode, &known));
-    if modes.len() > 1 && modes.iter().any(|mode| mode == "ReadWriteOncePod") {
+    let is_other = |mode: &Value| known[..3].iter().any(|other| mode == *other);
+    if modes.iter().any(is_other) && modes.iter().any(|mode| mode == "ReadWriteOncePod") {
         faults.forbidden(field, "may not use ReadWriteOncePod with other access modes");
     }
 }
 
 /// Whether a quantity is greater than zero.
-fn is_positive(amount: &Value) -> bool {
+pub(super) fn is_positive(amount: &Value) -> bool {
     crate::quantity::milli_of(amount) > 0
 }
 
-fn claim(spec: &Value, place: &Path, faults: &mut Faults) {
-    let (field, size) = (format!("{place}.resources[storage]"), &spec["resources"]["requests"]["storage"]);
-    if size.is_null() {
-        faults.required(&field, "");
-    } else if !is_positive(size) {
-        faults.invalid(&field, size.clone(), "must be greater than zero");
+/// Checks that a field has another value in each item of a list.
+pub(crate) fn unique(object: &Value, (name, key): (&str, &str), place: &Path, faults: &mut Faults) {
+    let mut is_repeated = super::repeats();
+    for (at, item) in list(object, name).iter().enumerate().filter(|(_, item)| is_repeated(&item[key])) {
+        faults.duplicate(&format!("{}[{at}].{key}", Path::Field(place, name)), text(item, key).into());
     }
 }
 
-/// The capacity of a PersistentVolume, and what its type requires.
-fn volume(spec: &Value, place: &Path, faults: &mut Faults) {
-    let (field, capacity) = (format!("{place}.capacity"), &spec["capacity"]);
-    if capacity.is_null() {
-        faults.required(&field, "");
+/// How many devices a claim requests (`validateDeviceAllocationMode`).
+fn devices(request: &Value, place: &Path, faults: &mut Faults) {
+    let (field, count) = (format!("{place}.count"), request["count"].as_i64().unwrap_or(0));
+    match text(request, "allocationMode") {
+        "All" if count != 0 => {
+            faults.invalid(&field, count.into(), "must not be specified when allocationMode is 'All'")
+        }
+        "ExactCount" if count <= 0 => faults.invalid(&field, count.into(), "must be greater than zero"),
+        "All" | "ExactCount" => {}
+        other => faults.unsupported(&format!("{place}.allocationMode"), other.into(), &["All", "ExactCount"]),
     }
-    if capacity["storage"].is_null() || capacity.as_object().is_some_and(|all| all.len() > 1) {
-        faults.unsupported(&field, capacity.clone(), &["storage"]);
-    } else if !is_positive(&capacity["storage"]) {
-        faults.invalid(&format!("{field}[storage]"), capacity["storage"].clone(), "must be greater than zero");
+}
+
+/// The tolerations of a RuntimeClass, whose path upstream names twice.
+fn scheduling(scheduling: &Value, place: &Path, faults: &mut Faults) {
+    let all = Path::Field(place, "tolerations");
+    let mut is_repeated = super::repeats();
+    for (at, one) in list(scheduling, "tolerations").iter().enumerate() {
+        super::fields::check("Toleration", one, &Path::Item(&Path::Field(&all, "tolerations"), at), faults);
+        if is_repeated(&internal::shown("Toleration", &super::without(one, &["tolerationSeconds"]))) {
+            faults.duplicate(&format!("{all}[{at}]"), internal::shown("Toleration", one));
+        }
     }
-    if spec["local"].is_object() && spec["nodeAffinity"].is_null() {
-        faults.required(&format!("{place}.nodeAffinity"), "Local volume requires node affinity");
-    }
-    if spec["hostPath"]["path"] == "/" && spec["persistentVolumeReclaimPolicy"] == "Recycle" {
-        let why = "may not be 'recycle' for a hostPath mount of '/'";
-        faults.forbidden(&format!("{place}.persistentVolumeReclaimPolicy"), why);
+}
+
+/// A node can only be selected by one field, its name (`ValidateNodeFieldSelectorRequirement`).
+fn node_fields(term: &Value, place: &Path, faults: &mut Faults) {
+    for (at, one) in list(term, "matchFields").iter().enumerate() {
+        let field = |name: &str| format!("{place}.matchFields[{at}].{name}");
+        match text(one, "operator") {
+            "In" | "NotIn" if list(one, "values").len() != 1 => {
+                let why = "must be only one value when `operator` is 'In' or 'NotIn' for node field selector";
+                faults.required(&field("values"), why);
+            }
+            "In" | "NotIn" => {}
+            other => faults.invalid(&field("operator"), other.into(), "not a valid selector operator"),
+        }
+        if one["key"] != "metadata.name" {
+            faults.invalid(&field("key"), text(one, "key").into(), "not a valid field selector key");
+        }
     }
 }
 
@@ -174,6 +216,8 @@ fn field_path(reference: &Value, field: &str, allowed: &[&str], faults: &mut Fau
     let is_known = || [&FOR_VARIABLES[..], &FOR_FILES, &others].iter().any(|all| all.contains(&path));
     if path.is_empty() {
         faults.required(&field, "");
+    } else if let Some(version) = reference["apiVersion"].as_str().filter(|version| *version != "v1") {
+        faults.invalid(&field, json!(path), &format!("error converting fieldPath: unsupported pod version: {version}"));
     } else if !has_key && !is_known() {
         let why = format!("error converting fieldPath: field label not supported: {path}");
         faults.invalid(&field, json!(path), &why);
@@ -256,22 +300,25 @@ fn escalation(context: &Value, place: &Path, faults: &mut Faults) {
 /// A seccomp or AppArmor profile.
 fn profile(profile: &Value, place: &Path, faults: &mut Faults) {
     let is_seccomp = matches!(place, Path::Field(_, "seccompProfile"));
-    let what = if is_seccomp { "seccomp" } else { "AppArmor" };
-    let field = format!("{place}.localhostProfile");
-    match (text(profile, "type"), &profile["localhostProfile"]) {
+    let (what, name) = if is_seccomp { ("seccomp", "seccompProfile") } else { ("AppArmor", "appArmorProfile") };
+    let (kind, local) = (text(profile, "type"), &profile["localhostProfile"]);
+    if kind.is_empty() {
+        faults.required(&format!("{place}.type"), &format!("type is required when {name} is set"));
+    } else {
+        faults.one_of(&format!("{place}.type"), &profile["type"], &["Localhost", "RuntimeDefault", "Unconfined"]);
+    }
+    let at = Path::Field(place, "localhostProfile");
+    match (kind, local) {
         ("Localhost", Value::Null) => {
-            faults.required(&field, &format!("must be set when {what} type is Localhost"));
+            faults.required(&at.to_string(), &format!("must be set when {what} type is Localhost"));
         }
-        ("RuntimeDefault" | "Unconfined", local) if !local.is_null() => {
-            faults.invalid(&field, local.clone(), &format!("can only be set when {what} type is Localhost"));
+        ("Localhost", _) if is_seccomp => {
+            ["relative", "below"].into_iter().for_each(|check| super::fields::value_at(check, local, &at, faults));
         }
-        ("Localhost" | "RuntimeDefault" | "Unconfined", _) => {}
-        ("", _) => {
-            let what = if is_seccomp { "seccompProfile" } else { "appArmorProfile" };
-            faults.required(&format!("{place}.type"), &format!("type is required when {what} is set"));
-        }
-        (other, _) => {
-            faults.unsupported(&format!("{place}.type"), json!(other), &["Localhost", "RuntimeDefault", "Unconfined"]);
+        ("Localhost", _) | (_, Value::Null) => {}
+        _ => {
+            let shown = if is_seccomp { internal::shown("SeccompProfile", profile) } else { local.clone() };
+            faults.invalid(&at.to_string(), shown, &format!("can only be set when {what} type is Localhost"));
         }
     }
 }
@@ -280,22 +327,23 @@ fn profile(profile: &Value, place: &Path, faults: &mut Faults) {
 fn metric(metric: &Value, place: &Path, faults: &mut Faults) {
     let kind = text(metric, "type");
     if kind.is_empty() {
-        return faults.required(&format!("{place}.type"), "must specify a metric source type");
+        faults.required(&format!("{place}.type"), "must specify a metric source type");
     }
     let known = ["ContainerResource", "External", "Object", "Pods", "Resource"];
-    if !known.contains(&kind) {
-        return faults.unsupported(&format!("{place}.type"), json!(kind), &known);
+    faults.one_of(&format!("{place}.type"), &kind.into(), &known);
+    let sources = known.map(|source| (source, source[..1].to_lowercase() + &source[1..]));
+    let present = || sources.iter().filter(|(_, name)| !metric[name].is_null());
+    if let Some((source, name)) = present().next() {
+        super::fields::check(&format!("{source}MetricSource"), &metric[name], &Path::Field(place, name), faults);
     }
-    for source in known {
-        let name = source[..1].to_lowercase() + &source[1..];
+    for (source, name) in &sources {
         let field = format!("{place}.{name}");
-        match (source == kind, &metric[&name]) {
-            (true, Value::Null) => faults.required(&field, "must populate information for the given metric source"),
-            (true, value) => {
-                super::fields::check(&format!("{source}MetricSource"), value, &Path::Field(place, &name), faults);
+        match (*source == kind, metric[name].is_null()) {
+            (true, true) => faults.required(&field, "must populate information for the given metric source"),
+            (false, false) if present().count() > 1 => {
+                faults.forbidden(&field, "must populate the given metric source only");
             }
-            (false, Value::Null) => {}
-            (false, _) => faults.forbidden(&field, "must populate the given metric source only"),
+            _ => {}
         }
     }
 }
@@ -335,7 +383,10 @@ fn target(source: &Value, place: &Path, faults: &mut Faults) {
         Path::Field(_, "pods") if average.is_null() => {
             faults.required(&average_field, "must specify a positive target averageValue");
         }
-        Path::Field(_, "external" | "object") if average.is_null() && target["value"].is_null() => {
+        Path::Field(_, "object") if average.is_null() && target["value"].is_null() => {
+            faults.required(&average_field, "must set either a target value or averageValue");
+        }
+        Path::Field(_, "external") if average.is_null() && target["value"].is_null() => {
             let why = "must set either a target value for metric or a per-pod target";
             faults.required(&average_field, why);
         }
@@ -358,7 +409,10 @@ fn requirement(expression: &Value, place: &Path, faults: &mut Faults) {
         "In" | "NotIn" | "Exists" | "DoesNotExist" | "Gt" | "Lt" => {}
         other => faults.invalid(&format!("{place}.operator"), json!(other), "not a valid selector operator"),
     }
-    names::requirement(expression, &place.to_string(), faults);
+    // The values of a preference are not checked, because it cannot keep a pod from being scheduled.
+    let is_preference = matches!(place.outer().outer(), Path::Field(_, "preference"));
+    let checked = if is_preference { &super::without(expression, &["values"]) } else { expression };
+    names::requirement(checked, &place.to_string(), faults);
 }
 
 fn sysctls(context: &Value, place: &Path, faults: &mut Faults) {

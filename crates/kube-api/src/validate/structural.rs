@@ -270,8 +270,11 @@ fn default(schema: &Value, place: &str, faults: &mut Faults) {
 fn rules(schema: &Value, place: &str, faults: &mut Faults) {
     for (at, rule) in schema["x-kubernetes-validations"].as_array().into_iter().flatten().enumerate() {
         let text = rule["rule"].as_str().unwrap_or_default();
-        if let Err(why) = crate::cel::check(text, &["self", "oldSelf"], false) {
-            faults.invalid(&format!("{place}.x-kubernetes-validations[{at}].rule"), rule.clone(), &why);
+        let field = format!("{place}.x-kubernetes-validations[{at}].rule");
+        if text.trim().is_empty() {
+            faults.required(&field, "rule is not specified");
+        } else if let Err(why) = crate::cel::check(text, &["self", "oldSelf"], false) {
+            faults.invalid(&field, super::internal::shown("ValidationRule", rule), &why);
         }
     }
 }

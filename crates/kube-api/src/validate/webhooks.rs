@@ -78,6 +78,9 @@ pub(crate) fn review_versions(versions: &Value, field: &str, missing: &str, faul
     for (at, version) in list.iter().enumerate().filter(|(_, version)| is_repeated(version)) {
         faults.invalid(&format!("{field}[{at}]"), version.clone(), "duplicate version");
     }
+    for (at, version) in list.iter().enumerate() {
+        faults.name(&format!("{field}[{at}]"), version.as_str().unwrap_or_default(), names::label_1035);
+    }
     if !list.iter().any(|version| version == "v1" || version == "v1beta1") {
         faults.invalid(field, versions.clone(), "must include at least one of v1, v1beta1");
     }

@@ -2,7 +2,7 @@
 
 use json::Value;
 
-use super::{Faults, fields, names, pods};
+use super::{Faults, fields, internal, names, pods};
 use crate::path::Path;
 use crate::selector::selects;
 
@@ -30,17 +30,19 @@ pub(crate) fn workload(kind: &str, spec: &Value, faults: &mut Faults) {
         let before = faults.count();
         names::selector(selector, "spec.selector", faults);
         if faults.count() > before {
-            faults.invalid("spec.selector", selector.clone(), "invalid label selector");
-            // The template is not checked without a selector to compare it with.
-            return;
-        }
-        if selector.as_object().is_none_or(json::Map::is_empty) {
+            if kind != "daemonset" {
+                let why = if kind == "statefulset" { "" } else { "invalid label selector" };
+                // The template is not checked without a selector to compare it with.
+                return faults.invalid("spec.selector", internal::shown("LabelSelector", selector), why);
+            }
+        } else if selector.as_object().is_none_or(json::Map::is_empty) {
             faults.invalid("spec.selector", selector.clone(), &format!("empty selector is invalid for {kind}"));
         } else if !selects(selector, labels.as_object()) {
             faults.invalid("spec.template.metadata.labels", labels.clone(), mismatch);
         }
     }
-    template(spec, &["Always"], "spec", faults);
+    template(&spec["template"], "spec.template", faults);
+    faults.one_of("spec.template.spec.restartPolicy", &spec["template"]["spec"]["restartPolicy"], &["Always"]);
     if !spec["template"]["spec"]["activeDeadlineSeconds"].is_null() {
         let kind = match kind {
             "daemonset" => "DaemonSet",
@@ -57,14 +59,30 @@ pub(crate) fn spec_fields(name: &str, spec: &Value, faults: &mut Faults) {
     fields::check(name, spec, &Path::Field(&Path::Top, "spec"), faults);
 }
 
-/// Validates a pod template that must have one of these restart policies.
-pub(crate) fn template(spec: &Value, policies: &[&str], field: &str, faults: &mut Faults) {
-    let template = &spec["template"];
-    names::labels(&template["metadata"]["labels"], &format!("{field}.template.labels"), faults);
-    pods::spec(&template["spec"], &format!("{field}.template.spec"), faults);
-    let policy = &template["spec"]["restartPolicy"];
-    let known = ["Always", "OnFailure", "Never"].contains(&policy.as_str().unwrap_or("Always"));
-    if known {
-        faults.one_of(&format!("{field}.template.spec.restartPolicy"), policy, policies);
+/// Validates the pod template in a field.
+pub(crate) fn template(template: &Value, field: &str, faults: &mut Faults) {
+    names::labels(&template["metadata"]["labels"], &format!("{field}.labels"), faults);
+    names::annotations(&template["metadata"]["annotations"], &format!("{field}.annotations"), faults);
+    pods::spec(&template["spec"], &format!("{field}.spec"), faults);
+    if template["spec"]["ephemeralContainers"].is_array() {
+        let why = "ephemeral containers not allowed in pod template";
+        faults.forbidden(&format!("{field}.spec.ephemeralContainers"), why);
     }
+}
+
+/// The selector of a workload cannot change.
+pub(crate) fn same_selector(_: &str, new: &Value, old: &crate::Object, faults: &mut Faults) {
+    super::unchanged_as("LabelSelector", "spec.selector", &new["spec"]["selector"], &old["spec"]["selector"], faults);
+}
+
+/// Checks that no number in a status is negative.
+pub(crate) fn counts(status: &Value, faults: &mut Faults) {
+    status.as_object().into_iter().flatten().for_each(|(name, _)| at_least_zero(status, name, "status", faults));
+}
+
+/// Whether a number or percentage counts as zero, as an invalid one does (`getIntOrPercentValue`).
+pub(crate) fn is_zero(amount: &Value) -> bool {
+    let parsed =
+        |text: &str| text.strip_suffix('%').filter(|_| names::is_percentage(text)).unwrap_or(text).parse().ok();
+    amount.as_i64().or_else(|| amount.as_str().and_then(parsed)).unwrap_or(0) == 0
 }

@@ -6,7 +6,7 @@ use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp};
 use json::{Value, json};
 
 use crate::meta;
-use crate::validate::Faults;
+use crate::validate::{self, Faults};
 use crate::write::Context;
 use kube_api::Object;
 
@@ -56,30 +56,15 @@ pub(in super::super) fn allocate(
     faults: &mut Faults,
 ) -> Allocation {
     let mut allocated = Allocation::default();
-    let kind = service["spec"]["type"].as_str().unwrap_or("ClusterIP").to_owned();
-    if kind != "ExternalName" {
+    validate::service_addresses(service, faults);
+    if faults.is_empty() && service["spec"]["type"] != "ExternalName" {
         cluster_ip(context, service, old, faults, &mut allocated);
-    } else if let Some(fields) = service["spec"].as_object_mut().filter(|_| old.is_some()) {
-        // The address of the previous type is released (`dropTypeDependentFields`).
-        fields.retain(|name, _| !matches!(name.as_str(), "clusterIP" | "clusterIPs" | "ipFamilies" | "ipFamilyPolicy"));
     }
-    if matches!(kind.as_str(), "NodePort" | "LoadBalancer") {
+    if faults.is_empty() && matches!(service["spec"]["type"].as_str(), Some("NodePort" | "LoadBalancer")) {
         if let Some(old) = old {
             keep_ports(service, old);
         }
         node_ports(context, service, faults);
-    } else if old.is_some() {
-        // If the new type has no node ports, the allocated ones are released.
-        for port in service["spec"]["ports"].as_array_mut().into_iter().flatten() {
-            if let Some(port) = port.as_object_mut() {
-                port.remove("nodePort");
-            }
-        }
-    }
-    let spec = &mut service["spec"];
-    let is_checked = kind == "LoadBalancer" && spec["externalTrafficPolicy"] == "Local";
-    if let Some(fields) = spec.as_object_mut().filter(|_| !is_checked) {
-        fields.remove("healthCheckNodePort");
     }
     allocated
 }
@@ -92,20 +77,11 @@ fn cluster_ip(
     allocated: &mut Allocation,
 ) {
     let requested = service["spec"]["clusterIP"].as_str().unwrap_or_default().to_owned();
-    let kept = old.map(|old| old.text("/spec/clusterIP").to_owned()).filter(|kept| !kept.is_empty());
-    if requested == "None" || kept.as_ref().is_some_and(|kept| *kept == requested) {
-        service["spec"]["clusterIPs"] = json!([requested]);
+    // A Service keeps its address; the validation refuses another one.
+    if requested == "None" || old.is_some_and(|old| !old.text("/spec/clusterIP").is_empty()) {
         return;
     }
-    let address = match (requested.is_empty(), kept) {
-        (true, Some(kept)) => {
-            service["spec"]["clusterIP"] = kept.as_str().into();
-            service["spec"]["clusterIPs"] = json!([kept]);
-            return;
-        }
-        (true, None) => free_address(context),
-        (false, _) => requested.clone(),
-    };
+    let address = if requested.is_empty() { free_address(context) } else { requested.clone() };
     let number = address.parse::<Ipv4Addr>().map(u32::from).ok();
     let Some(number) = number else {
         return faults.invalid(
@@ -180,7 +156,9 @@ fn keep_ports(service: &mut Value, old: &Object) {
             used.push(kept);
         }
     }
-    let kept = old.number("/spec/healthCheckNodePort").filter(|_| service["spec"]["healthCheckNodePort"].is_null());
+    let spec = &service["spec"];
+    let is_checked = spec["type"] == "LoadBalancer" && spec["externalTrafficPolicy"] == "Local";
+    let kept = old.number("/spec/healthCheckNodePort").filter(|_| is_checked && spec["healthCheckNodePort"].is_null());
     if let Some(kept) = kept {
         service["spec"]["healthCheckNodePort"] = kept.into();
     }
@@ -198,9 +176,13 @@ fn node_ports(context: &mut Context, service: &mut Value, faults: &mut Faults) {
         used.extend(other.number("/spec/healthCheckNodePort"));
     }
     let allocates = allocates_ports(service);
+    let given = service["spec"]["ports"].as_array().cloned().unwrap_or_default();
     for (at, port) in service["spec"]["ports"].as_array_mut().into_iter().flatten().enumerate() {
         let field = format!("spec.ports[{at}].nodePort");
+        let is_twin = |other: &Value| other["nodePort"] == port["nodePort"] && other["protocol"] != port["protocol"];
         match port["nodePort"].as_i64().filter(|number| *number != 0) {
+            // TCP and UDP can share a node port.
+            Some(_) if given[..at].iter().any(is_twin) => {}
             Some(number) if !(first..=last).contains(&number) => {
                 let why =
                     format!("provided port is not in the valid range. The range of valid ports is {first}-{last}");

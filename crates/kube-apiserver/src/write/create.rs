@@ -44,18 +44,20 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
     }
     authz::check_escalation(context.cache, request, resource, &value)?;
     admission::create(context, request, resource, &mut value)?;
-    let mut faults = Faults::default();
-    validate::create(resource, &value, &mut faults);
+    let mut faults = Faults::about(request.body.as_ref());
+    let mut allocated = admission::Allocation::default();
+    if resource.is("", "services") {
+        allocated = admission::allocate(context, &mut value, None, &mut faults);
+    }
+    if faults.is_empty() {
+        validate::create(resource, &value, &mut faults);
+    }
     if resource.custom {
         custom::check(context, resource, &value, None, &mut faults);
     }
     if resource.plural == "customresourcedefinitions" {
         // The real API server does this shortly after the creation.
         value["status"] = naming::status(context.cache, &value.clone().into(), &context.clock.stamp(context.now));
-    }
-    let mut allocated = admission::Allocation::default();
-    if resource.plural == "services" {
-        allocated = admission::allocate(context, &mut value, None, &mut faults);
     }
     faults.into_result(resource, &name)?;
     context.warnings.extend(validate::warnings(resource, &value));
@@ -117,12 +119,16 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
         let kept: String = generate.chars().take(58).collect();
         metadata.insert("name", format!("{kept}{}", context.name.take().unwrap_or(drawn)).into());
     }
+    if text(metadata.get("name")).is_empty() && resource.is("", "limitranges") {
+        // `pkg/registry/core/limitrange/strategy.go`
+        metadata.insert("name", uid.as_str().into());
+    }
     if text(metadata.get("name")).is_empty() {
         let mut faults = Faults::default();
         faults.required("metadata.name", "name or generateName is required");
         faults.into_result(resource, "")?;
     }
-    for field in ["deletionTimestamp", "deletionGracePeriodSeconds", "generation", "selfLink", "managedFields"] {
+    for field in ["deletionTimestamp", "deletionGracePeriodSeconds", "selfLink", "managedFields"] {
         metadata.remove(field);
     }
     metadata.insert("uid", uid.into());

@@ -45,12 +45,15 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
         create::check_type(&new, resource)?;
     }
     let resets_managers = subresource.is_empty() && apply::is_reset(&new);
+    // An error about a patch shows its result.
+    let result =
+        if matches!(request.verb, Verb::Patch(Patch::Merge | Patch::Json)) { new.clone() } else { Value::Null };
     let decoded = schema::decode(&request.options.field_validation, resource, new, &old);
-    let (mut new, warnings) = decoded.map_err(|status| patch_error(request, status))?;
+    let (mut new, warnings) = decoded.map_err(|status| patch_error(request, &result, status))?;
     context.warnings.extend(warnings);
     if resource.custom {
-        let warnings = custom::decode(context.cache, request, resource, &mut new)?;
-        context.warnings.extend(warnings);
+        let warnings = custom::decode(context.cache, request, resource, &mut new);
+        context.warnings.extend(warnings.map_err(|status| patch_error(request, &result, status))?);
     }
     if resets_managers {
         // The decoder has removed an empty list.
@@ -64,7 +67,10 @@ fn patched(old: &Object, request: &Request, kind: Patch) -> Result<Value, Status
     let missing = || bad("the body of the request was empty".into());
     let patch = request.body.as_ref().ok_or_else(missing)?;
     let misread = |what: &str, wanted: &str| {
-        bad(format!("{what}json: cannot unmarshal {} into Go value of type {wanted}", go_kind(patch)))
+        bad(format!(
+            "{what}json: cannot unmarshal {} into Go value of type {wanted}",
+            kube_api::json_words::kind_of(patch)
+        ))
     };
     let mut value: Value = (**old).clone();
     match kind {
@@ -94,20 +100,14 @@ fn patched(old: &Object, request: &Request, kind: Patch) -> Result<Value, Status
 /// The start of the error for unknown and duplicate fields.
 const STRICT: &str = "strict decoding error: ";
 
-/// Go's name for the type of a JSON value.
-fn go_kind(value: &Value) -> &'static str {
-    match value {
-        Value::Object(_) => "object",
-        Value::Array(_) => "array",
-        Value::String(_) => "string",
-        Value::Bool(_) => "bool",
-        Value::Number(_) => "number",
-        Value::Null => "null",
+/// The error message for an invalid patch differs from that for an invalid object.
+fn patch_error(request: &Request, result: &Value, status: Status) -> Status {
+    if let Some((_, why)) = status.message.split_once(": ").filter(|_| !result.is_null()) {
+        let (mut faults, mut shown) = (Faults::default(), result.clone());
+        shown.sort_all_objects();
+        faults.invalid("patch", shown.to_string().into(), why);
+        return faults.refusal("", "");
     }
-}
-
-/// The error message for an invalid strategic merge patch differs from that for an invalid object.
-fn patch_error(request: &Request, status: Status) -> Status {
     let strategic = request.verb == Verb::Patch(Patch::Strategic);
     let message = &status.message;
     let why = if let Some((_, fields)) = message.rsplit_once(STRICT) {
@@ -140,6 +140,7 @@ fn conversion_error(message: &str, kind: &str) -> String {
     match kind {
         kind if kind.starts_with("map[") => format!("cannot restore map from {given}"),
         kind if kind.starts_with("[]") => format!("cannot restore slice from {given}"),
+        kind if kind.ends_with("ResourceList") => format!("cannot restore map from {given}"),
         kind if kind.contains('.') => format!("cannot restore struct from: {given}"),
         kind => format!("unrecognized type: {kind}"),
     }
@@ -175,12 +176,17 @@ pub(super) fn replace(
     }
     authz::check_escalation(context.cache, request, resource, &new)?;
     admission::update(context, request, resource, old, &mut new)?;
-    let mut faults = Faults::default();
+    if resource.is("", "persistentvolumes") && new["status"]["phase"] != old["status"]["phase"] {
+        new["status"]["lastPhaseTransitionTime"] = context.clock.stamp(context.now).into();
+    }
+    let mut faults = Faults::about(request.body.as_ref());
     let mut allocated = admission::Allocation::default();
-    if resource.plural == "services" && request.subresource.is_empty() {
+    if resource.is("", "services") && request.subresource.is_empty() {
         allocated = admission::allocate(context, &mut new, Some(old), &mut faults);
     }
-    validate::update(resource, &request.subresource, &new, old, &mut faults);
+    if faults.is_empty() {
+        validate::update(resource, &request.subresource, &new, old, &mut faults);
+    }
     if resource.custom {
         custom::check(context, resource, &new, Some(old), &mut faults);
     }
