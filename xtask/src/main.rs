@@ -66,6 +66,7 @@ usage: cargo xtask COMMAND
   codegen --release 1.36 --openapi PATH [--only PLURAL]
                                          write the tables of the Kubernetes API from the OpenAPI document of a release;
                                          with --only, add one resource of a later release
+  codegen --go DIR                       then write the table of pointers and type names from the Go types in DIR
   setup                                  only the set-up: wasm target, node packages, Chromium
   trunk                                  the build behind `trunk serve`, which calls it (Trunk.toml)
   bench [NAME]                           run the benchmarks of the native twin

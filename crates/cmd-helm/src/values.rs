@@ -31,7 +31,7 @@ pub async fn given(cli: &Cli) -> Result<Value, Failure> {
             String::from_utf8_lossy(&super::repository::get(cli, &name).await?).into_owned()
         } else {
             let bytes = cli.read(&name).map_err(|why| Failure::plain(format!("open {name}: {why}")))?;
-            String::from_utf8_lossy(&bytes).into_owned()
+            yaml::text(&bytes)
         };
         let parsed = yaml::documents(&text)
             .map_err(|why| Failure::plain(format!("failed to parse {name}: error converting YAML to JSON: {why}")))?;

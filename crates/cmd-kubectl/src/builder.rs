@@ -277,7 +277,14 @@ pub async fn fetch(cli: &Cli, targets: &[Target], wanted: &Wanted) -> Result<(Ve
             infos.push(info.clone());
             continue;
         }
-        let client = cli.client().await?;
+        let client = match (cli.client().await, target) {
+            // With `--local` there is no client, and an invalid file is the better explanation.
+            (Err(_), Target::Unreadable(failure)) => {
+                failures.push(failure.clone());
+                continue;
+            }
+            (client, _) => client?,
+        };
         let info = match target {
             Target::List(resource) => {
                 match list(&client, resource, &cli.namespace()?, wanted, "application/json", &[]).await {

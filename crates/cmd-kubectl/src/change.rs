@@ -40,7 +40,8 @@ pub async fn write(cli: &Cli, method: &str, path: &str, manager: &str, body: Bod
         "" => manager,
         given => given,
     };
-    let force = if flags.bool("server-side") { flags.bool("force-conflicts").to_string() } else { String::new() };
+    let applies = matches!(body, Body::Patch("application/apply-patch+yaml", _)) && flags.bool("server-side");
+    let force = if applies { flags.bool("force-conflicts").to_string() } else { String::new() };
     let pairs = query(&[("fieldManager", manager), ("fieldValidation", validation(cli)?), ("force", &force)]);
     let path = if pairs.is_empty() { path.to_owned() } else { format!("{path}?{pairs}") };
     let client = cli.client().await?;

@@ -180,7 +180,7 @@ impl Cli {
     /// All of standard input.
     pub async fn stdin(&self) -> String {
         let bytes = self.process.stdin.read_to_end(MAX_INPUT).await.unwrap_or_default();
-        decode(&bytes)
+        yaml::text(&bytes)
     }
 
     /// Runs another program on the machine with the same streams. Returns its exit code.
@@ -219,14 +219,4 @@ pub fn klog(process: &Process, severity: char) -> String {
     let (seconds, micros) = (process.wall_clock().div_euclid(1_000_000), process.wall_clock().rem_euclid(1_000_000));
     let moment = Moment::of(seconds);
     format!("{severity}{:02}{:02} {}.{micros:06} {:7}", moment.month, moment.day, moment.time(), process.pid())
-}
-
-/// The text in a file. A byte order mark selects UTF-16, which Windows PowerShell writes (`unicode.BOMOverride`).
-pub fn decode(bytes: &[u8]) -> String {
-    let (unit, rest): (fn([u8; 2]) -> u16, _) = match bytes {
-        [0xff, 0xfe, rest @ ..] => (u16::from_le_bytes, rest),
-        [0xfe, 0xff, rest @ ..] => (u16::from_be_bytes, rest),
-        _ => return String::from_utf8_lossy(bytes).into_owned(),
-    };
-    String::from_utf16_lossy(&rest.chunks_exact(2).map(|pair| unit([pair[0], pair[1]])).collect::<Vec<_>>())
 }

@@ -158,6 +158,7 @@ fn invalid(status: &Value) -> String {
     };
     match &causes[..] {
         [] => subject,
+        [only] if only.ends_with('\n') => format!("{subject}: {only}\n"),
         [only] => format!("{subject}: {only}"),
         all => all.iter().fold(format!("{subject}: \n"), |text, cause| text + &format!("* {cause}\n")),
     }

@@ -6,7 +6,7 @@ use json::Value;
 use net::HttpRequest;
 
 use crate::builder::Info;
-use crate::cli::{Cli, decode};
+use crate::cli::Cli;
 use crate::failure::Failure;
 use crate::generate::{known, validation};
 use go_compat::go_json;
@@ -121,7 +121,7 @@ async fn documents(cli: &Cli, is_checked: bool, failures: &mut Vec<Failure>) -> 
             url if url.starts_with("http") && url.contains("://") => (url.to_owned(), download(cli, url).await?),
             name => {
                 let bytes = cli.read(name).map_err(|why| Failure::plain(format!("open {name}: {why}")))?;
-                (name.to_owned(), decode(&bytes))
+                (name.to_owned(), yaml::text(&bytes))
             }
         };
         let (objects, why) = yaml::stream(&text);

@@ -25,6 +25,43 @@ pub fn kind_of(value: &json::Value) -> &'static str {
     }
 }
 
+/// The paths of the keys that an object in a valid JSON text has twice.
+pub fn duplicates(body: &[u8]) -> Vec<String> {
+    // For each open object its keys so far, and for each open value the step to the current part.
+    let mut open: Vec<(Option<json::Map>, String, usize)> = Vec::new();
+    let (mut found, mut at, mut text) = (Vec::new(), 0, 0..0);
+    while let Some(byte) = body.get(at) {
+        match (byte, open.last_mut()) {
+            (b'"', _) => {
+                let start = at + 1;
+                at = start;
+                while body.get(at).is_some_and(|byte| *byte != b'"') {
+                    at += if body[at] == b'\\' { 2 } else { 1 };
+                }
+                text = start..at;
+            }
+            (b':', Some((Some(keys), step, _))) => {
+                let key = String::from_utf8_lossy(body.get(text.clone()).unwrap_or_default());
+                *step = format!(".{key}");
+                if keys.insert(&key, json::Value::Null).is_some() {
+                    let path: String = open.iter().map(|(_, step, _)| step.as_str()).collect();
+                    found.push(path.trim_start_matches('.').to_owned());
+                }
+            }
+            (b',', Some((None, step, position))) => {
+                *position += 1;
+                *step = format!("[{position}]");
+            }
+            (b'{', _) => open.push((Some(json::Map::new()), String::new(), 0)),
+            (b'[', _) => open.push((None, "[0]".into(), 0)),
+            (b'}' | b']', _) => open.truncate(open.len().saturating_sub(1)),
+            _ => {}
+        }
+        at += 1;
+    }
+    found
+}
+
 fn quote(character: char) -> String {
     match character {
         '\'' => "'\\''".into(),

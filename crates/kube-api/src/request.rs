@@ -114,6 +114,8 @@ pub struct Options {
     pub field_selector: Words,
     /// The minimum version of a list, or the start of a watch. Empty requests the latest state, `0` any available one.
     pub resource_version: Words,
+    /// A list shows the state at `resource_version`, not a later one (`resourceVersionMatch=Exact`).
+    pub is_exact: bool,
     /// The watch begins with the existing objects as `ADDED` events, followed by a bookmark.
     pub send_initial_events: bool,
     /// The watch regularly gets a bookmark with the current version.

@@ -24,6 +24,7 @@ pub enum Reason {
     Timeout,
     /// The server has no reason for it and returns the message of a lower layer unchanged.
     Unknown,
+    RequestEntityTooLarge,
 }
 
 impl Reason {
@@ -38,6 +39,7 @@ impl Reason {
             Self::NotAcceptable => 406,
             Self::AlreadyExists | Self::Conflict => 409,
             Self::Gone | Self::Expired => 410,
+            Self::RequestEntityTooLarge => 413,
             Self::UnsupportedMediaType => 415,
             Self::Invalid => 422,
             Self::TooManyRequests => 429,

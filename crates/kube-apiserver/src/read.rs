@@ -22,6 +22,16 @@ pub(super) fn needs_current_revision(request: &Request) -> bool {
     }
 }
 
+/// The error for a `get` or `list` that asks for a version that the cache has not reached.
+pub(super) fn too_new(cache: &Cache, request: &Request) -> Option<Status> {
+    let (wanted, now) = (request.options.resource_version.parse::<i64>().ok()?, cache.revision());
+    (wanted > now && matches!(request.verb, Verb::Get | Verb::List)).then(|| {
+        let cause = json!({ "reason": "ResourceVersionTooLarge", "message": "Too large resource version" });
+        let message = format!("Timeout: Too large resource version: {wanted}, current: {now}");
+        Status { reason: Reason::Timeout, message, details: json!({ "causes": [cause], "retryAfterSeconds": 1 }) }
+    })
+}
+
 /// The key prefix of a list or watch.
 pub(super) fn prefix(request: &Request, resource: &Resource) -> String {
     match (resource.is_namespaced(), request.namespace.as_ref()) {
@@ -172,6 +182,7 @@ pub(super) fn select<'a>(cache: &'a Cache, request: &Request, resource: &Resourc
     let prefix = prefix(request, resource);
     let options = &request.options;
     let (after, revision) = match options.continue_token.as_ref() {
+        "" if options.is_exact => (String::new(), options.resource_version.parse().unwrap_or(cache.revision())),
         "" => (String::new(), cache.revision()),
         _ if !matches!(&*options.resource_version, "" | "0") => {
             let why = "specifying resource version is not allowed when using continue";
@@ -181,6 +192,7 @@ pub(super) fn select<'a>(cache: &'a Cache, request: &Request, resource: &Resourc
     };
     let expired = "The provided continue parameter is too old to display a consistent list result. You can start a new \
                    list without the continue parameter.";
+    let expired = if options.is_exact { "The resourceVersion for the provided list is too old." } else { expired };
     let earlier = match revision < cache.revision() {
         true => Some(cache.at(revision, &prefix).ok_or_else(|| Status::new(Reason::Expired, expired))?),
         false => None,

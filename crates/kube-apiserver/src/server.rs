@@ -236,7 +236,9 @@ impl Server {
             }
             self.counts.add(&task.request, &result);
             self.audit(number, &task, Stage::ResponseComplete, Some(&result), out);
-            self.reply(task.caller, &task.request, result, &task.warnings, out);
+            // An update or apply that has created its object gets the answer of a creation.
+            let created = task.creates.then(|| Request { verb: Verb::Create, ..(*task.request).clone() });
+            self.reply(task.caller, created.as_ref().unwrap_or(&task.request), result, &task.warnings, out);
         }
     }
 
@@ -377,12 +379,17 @@ impl Server {
     pub(super) fn process(&mut self, number: u64, out: &mut Out) {
         let Some(task) = self.tasks.get(&number) else { return };
         let (request, cause, fresh) = (Arc::clone(&task.request), task.cause, task.fresh);
+        let too_new = read::too_new(&self.cache, &request).filter(|_| matches!(task.caller, Caller::Http { .. }));
+        if too_new.is_some() && !fresh {
+            // Only the cache may be behind.
+            return self.need_revision.push(number);
+        }
         authz::cache_grants(&mut self.cache, &request.user, &request.namespace);
         let resources = Arc::clone(&self.resources);
         out.with_cause(cause, |out| {
             let found = find(&resources, &request).and_then(|resource| {
                 self.authorize(&request, resource)?;
-                Ok(resource)
+                too_new.map_or(Ok(resource), Err)
             });
             match (&request.verb, found) {
                 (_, Err(status)) => self.finish(number, Err(status), out),
@@ -491,6 +498,9 @@ impl Server {
 
     /// Sends the transaction for a change, unless the request is a dry run.
     pub(super) fn store(&mut self, number: u64, change: Change, out: &mut Out) {
+        if let Some(task) = self.tasks.get_mut(&number) {
+            task.creates = change.revision == 0 && task.request.verb != Verb::Create;
+        }
         if self.tasks.get(&number).is_some_and(|task| task.request.options.dry == Dry::All) {
             return self.finish(number, Ok(write::dry_run(change)), out);
         }

@@ -56,6 +56,8 @@ pub(super) struct Task {
     pub(super) conversions: Conversions,
     /// Whether it continues a watch whose response has already begun.
     pub(super) is_resumed: bool,
+    /// Whether an update or apply creates its object.
+    pub(super) creates: bool,
     /// Warnings for the client.
     pub(super) warnings: Vec<String>,
     /// The state of the random number generator for the created object, and its generated name ([`sim::Out::make_up`]).
@@ -78,6 +80,7 @@ impl Task {
             webhooks: WebhookState::default(),
             conversions: Conversions::default(),
             is_resumed: false,
+            creates: false,
             warnings: Vec::new(),
             made_up: None,
         }

@@ -3,9 +3,12 @@
 
 #![forbid(unsafe_code)]
 
+mod encoding;
+mod lenient;
 mod read;
 mod scalar;
 mod write;
 
+pub use encoding::text;
 pub use read::{documents, stream};
 pub use write::write;

@@ -1,8 +1,11 @@
 //! Parses YAML to JSON values, document by document. Fields keep their order.
 
+use std::borrow::Cow;
+
 use json::{Map, Value};
 use saphyr_parser::{Event, Parser, ScalarStyle, StrInput};
 
+use super::lenient::repaired;
 use super::scalar::resolve;
 
 /// The maximum nesting depth of collections, and the most values that aliases can stand for.
@@ -57,20 +60,21 @@ fn split(text: &str) -> Vec<Result<&str, String>> {
     parts
 }
 
+/// Parses a document. If the forms that only Go accepts are not its only problem, the first error counts.
 fn read(text: &str, found: &mut Vec<Value>) -> Result<(), String> {
-    let mut reader = Reader { text, parser: Parser::new_from_str(text), anchors: Vec::new(), values: 0 };
+    // The bytes that can be parsed again, which bounds the time for a long text with many such forms.
+    let mut budget: usize = 16 << 20;
+    let (mut text, mut first, before) = (Cow::Borrowed(text), None, found.len());
     loop {
-        match reader.next()? {
-            Event::StreamEnd => return Ok(()),
-            Event::DocumentStart(_) => {
-                let event = reader.next()?;
-                let value = reader.value(event, 0)?;
-                if !value.is_null() {
-                    found.push(value);
-                }
-            }
-            _ => {}
-        }
+        let parser = Parser::new_from_str(&text);
+        let mut reader = Reader { text: &text, parser, anchors: Vec::new(), values: 0, repaired: None };
+        let Err(why) = reader.documents(found) else { return Ok(()) };
+        let why = first.take().unwrap_or(why);
+        budget = budget.saturating_sub(text.len().max(16 << 10));
+        let Some(next) = reader.repaired.take().filter(|_| budget > 0) else { return Err(why) };
+        drop(reader);
+        found.truncate(before);
+        (text, first) = (Cow::Owned(next), Some(why));
     }
 }
 
@@ -79,14 +83,35 @@ struct Reader<'a> {
     parser: Parser<'a, StrInput<'a>>,
     anchors: Vec<(usize, Value)>,
     values: usize,
+    /// The text to try instead, after an error that Go does not have.
+    repaired: Option<String>,
 }
 
 impl<'a> Reader<'a> {
+    fn documents(&mut self, found: &mut Vec<Value>) -> Result<(), String> {
+        loop {
+            match self.next()? {
+                Event::StreamEnd => return Ok(()),
+                Event::DocumentStart(_) => {
+                    let event = self.next()?;
+                    let value = self.value(event, 0)?;
+                    if !value.is_null() {
+                        found.push(value);
+                    }
+                }
+                _ => {}
+            }
+        }
+    }
+
     fn next(&mut self) -> Result<Event<'a>, String> {
         match self.parser.next_event() {
             None => Ok(Event::StreamEnd),
             Some(Ok((event, _))) => Ok(event),
-            Some(Err(error)) => Err(go_words(error.info(), error.marker().line(), self.text)),
+            Some(Err(error)) => {
+                self.repaired = repaired(self.text, error.info(), error.marker().line(), error.marker().col());
+                Err(go_words(error.info(), error.marker().line(), self.text))
+            }
         }
     }
 
@@ -108,7 +133,7 @@ impl<'a> Reader<'a> {
             Event::Scalar(text, style, anchor, tag) => {
                 let is_string = tag.is_some_and(|tag| tag.suffix == "str");
                 let value = match style {
-                    ScalarStyle::Plain if !is_string => resolve(&text),
+                    ScalarStyle::Plain if !is_string => whole(resolve(&text)),
                     _ => Value::from(text),
                 };
                 Ok(self.remember(anchor, value))
@@ -166,6 +191,14 @@ impl<'a> Reader<'a> {
             self.anchors.push((anchor, value.clone()));
         }
         value
+    }
+}
+
+/// The conversion to JSON writes `20.0` as `20`.
+fn whole(value: Value) -> Value {
+    match value.as_f64() {
+        Some(number) if !value.is_i64() && number.fract() == 0.0 && number.abs() < 1e15 => (number as i64).into(),
+        _ => value,
     }
 }
 
@@ -256,6 +289,13 @@ mod tests {
         check("{\"kind\": \"Pod\", \"n\": 1.5}", &[json!({"kind": "Pod", "n": 1.5})]);
         check("{\"a\": 1}\n{\"b\": 2}{\"c\": 3}", &[json!({"a": 1}), json!({"b": 2}), json!({"c": 3})]);
         check("a: 1\nb: 3\na: 2\n", &[json!({"a": 2, "b": 3})]);
+    }
+
+    #[test]
+    fn forms_that_only_go_accepts_are_read() {
+        check("a:\n  b: [\n  1,\n2\n  ]\n", &[json!({"a": {"b": [1, 2]}})]);
+        check("a:\n  b: \"x\n  y\"\nc:\td\ne: 'f'#g\n", &[json!({"a": {"b": "x y"}, "c": "d", "e": "f"})]);
+        check("a: 20.0\nb: 1e3\n", &[json!({"a": 20, "b": 1000})]);
     }
 
     #[test]

@@ -196,7 +196,7 @@ impl Directory<'_> {
     }
 
     fn read(&self, name: &str) -> Result<String, String> {
-        self.bytes(name).map(|content| String::from_utf8_lossy(&content).into_owned())
+        self.bytes(name).map(|content| yaml::text(&content))
     }
 
     fn bytes(&self, name: &str) -> Result<Vec<u8>, String> {

@@ -25,20 +25,25 @@ pub fn check(text: &str, names: &[&str], needs_bool: bool) -> Result<(), String>
     Err(format!("must evaluate to bool but got {kind}"))
 }
 
-/// Checks that an expression only uses these fields of `variables`.
+/// Checks that an expression only uses these fields of a variable, whose name with a dot is `start`.
 ///
 /// # Errors
 /// The first other field, with its position.
-pub fn check_variables(text: &str, declared: &[&str]) -> Result<(), String> {
-    const START: &str = "variables.";
+pub fn check_fields(text: &str, start: &str, declared: &[&str]) -> Result<(), String> {
     let is_part = |c: char| c.is_alphanumeric() || c == '_';
-    for (at, _) in text.match_indices(START) {
-        let (before, after) = (&text[..at], &text[at + START.len()..]);
+    for (at, _) in text.match_indices(start) {
+        let (before, after) = (&text[..at], &text[at + start.len()..]);
         let is_quoted = ['"', '\''].into_iter().any(|quote| before.matches(quote).count() % 2 == 1);
         let name = after.split(|c| !is_part(c)).next().unwrap_or_default();
-        if !is_quoted && !before.ends_with(|c| is_part(c) || c == '.') && !name.is_empty() && !declared.contains(&name)
+        // Two underscores spell a character that a name cannot contain.
+        let is_field = !name.contains("__") && !after[name.len()..].trim_start().starts_with('(');
+        if is_field
+            && !is_quoted
+            && !before.ends_with(|c| is_part(c) || c == '.')
+            && !name.is_empty()
+            && !declared.contains(&name)
         {
-            return Err(explained(text, &Wrong { why: format!("undefined field '{name}'"), at: at + START.len() - 1 }));
+            return Err(explained(text, &Wrong { why: format!("undefined field '{name}'"), at: at + start.len() - 1 }));
         }
     }
     Ok(())

@@ -8,7 +8,7 @@ mod lexer;
 mod parser;
 mod value;
 
-pub use check::{check, check_variables};
+pub use check::{check, check_fields};
 pub use eval::{Scope, run};
 pub use parser::parse;
 pub use value::Value;

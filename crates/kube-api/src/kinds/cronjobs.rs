@@ -29,6 +29,8 @@ fn defaults(value: &mut Value) {
     set(spec, "suspend", || false.into());
     set(spec, "successfulJobsHistoryLimit", || 3.into());
     set(spec, "failedJobsHistoryLimit", || 1.into());
+    set(&mut spec["jobTemplate"], "metadata", || json!({}));
+    set(&mut spec["jobTemplate"]["spec"]["template"], "metadata", || json!({}));
     defaults::pods::spec(&mut spec["jobTemplate"]["spec"]["template"]["spec"]);
 }
 

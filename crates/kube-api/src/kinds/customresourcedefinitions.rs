@@ -32,7 +32,9 @@ fn check(definition: &Value, faults: &mut Faults) {
     let spec = &definition["spec"];
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
     let (group, plural) = (text(&spec["group"]), text(&spec["names"]["plural"]));
-    if definition["metadata"]["name"] != format!("{plural}.{group}") {
+    // An update that changes these fields gets another error.
+    let is_new = definition["status"]["acceptedNames"]["plural"].as_str().is_none_or(str::is_empty);
+    if is_new && definition["metadata"]["name"] != format!("{plural}.{group}") {
         let why = "must be spec.names.plural+\".\"+spec.group";
         faults.invalid("metadata.name", definition["metadata"]["name"].clone(), why);
     }
@@ -58,6 +60,7 @@ fn check(definition: &Value, faults: &mut Faults) {
         let common = [
             ("schema", "Schema"),
             ("subresources", "Subresources"),
+            ("selectableFields", "SelectableFields"),
             ("additionalPrinterColumns", "AdditionalPrinterColumns"),
         ];
         for (_, name) in common.into_iter().filter(|(field, _)| is_common(field)) {
@@ -107,6 +110,12 @@ fn check(definition: &Value, faults: &mut Faults) {
             faults.required(&format!("spec.versions[{at}].schema.openAPIV3Schema"), "");
         } else {
             let place = format!("{}.openAPIV3Schema", place(at, "schema", "validation"));
+            if version["subresources"]["status"].is_object()
+                && schema["type"].as_str().is_some_and(|kind| kind != "object")
+            {
+                let why = "only \"object\" is allowed as the type at the root of the schema if the status subresource is enabled";
+                faults.invalid(&format!("{place}.type"), schema["type"].clone(), why);
+            }
             structural::check(schema, &place, faults);
         }
         if !version["deprecationWarning"].is_null() && version["deprecated"] != true {
@@ -208,6 +217,14 @@ fn printer_column(column: &Value, place: &str, faults: &mut Faults) {
 fn selectable(path: &Value, schema: &Value, field: &str, faults: &mut Faults) {
     if path.as_str().is_none_or(str::is_empty) {
         return faults.required(field, "");
+    }
+    if let Some(start) = path.as_str().and_then(|path| path.split(['.', '[']).next()).filter(|start| !start.is_empty())
+    {
+        return faults.invalid(
+            field,
+            path.clone(),
+            &format!("is an invalid path: expected [ or . but got: {}", start.trim()),
+        );
     }
     let names = path.as_str().unwrap_or_default().split('.').skip(1);
     let found =

@@ -145,7 +145,12 @@ fn check_newer_change(new: &Value, old: &Value, faults: &mut Faults) {
                   reportingComponent reportingInstance";
     for field in fields.split(' ') {
         let name = if field == "reportingComponent" { "reportingController" } else { field };
-        validate::unchanged(name, &new[field], &old[field], faults);
+        match field {
+            "involvedObject" | "related" => {
+                validate::unchanged_as("ObjectReference", name, &new[field], &old[field], faults)
+            }
+            _ => validate::unchanged(name, &new[field], &old[field], faults),
+        }
     }
 }
 

@@ -116,7 +116,7 @@ fn check_policy(policy: &Value, faults: &mut Faults) {
     let known = &NAMES[..NAMES.len() - usize::from(variables.is_empty())];
     let check = |expression: &Value, field: String, needs_bool: bool, faults: &mut Faults| {
         let text = expression.as_str().unwrap_or_default();
-        match cel::check_variables(text, &declared) {
+        match cel::check_fields(text, "variables.", &declared) {
             Err(why) if !variables.is_empty() => faults.invalid(&field, text.into(), &why),
             _ => check_expression(expression, &field, known, needs_bool, faults),
         }

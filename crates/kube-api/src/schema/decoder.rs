@@ -101,8 +101,8 @@ impl Decoder {
             }
             (Some(b'[' | b'{'), _) => self.refuse(value, kind, of, place),
             (_, Value::Object(_)) => return self.object(value, stored, kind, place),
-            _ if types().get(kind).is_some() => self.refuse(value, kind, of, place),
-            _ => {}
+            _ if kind == "FieldsV1" => {}
+            _ => self.refuse(value, kind, of, place),
         }
         changed
     }

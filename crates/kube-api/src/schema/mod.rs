@@ -19,8 +19,7 @@ use decoder::Decoder;
 pub use openapi::document;
 pub use prune::prune;
 pub use rules::{check, check_lists};
-pub(crate) use types::Field;
-pub use types::{List, Place, Rules, Type, Types, is_cluster_scoped, key_of, merged, types};
+pub use types::{Field, List, Place, Rules, Type, Types, is_cluster_scoped, key_of, merged, types};
 pub use validations::check_rules;
 pub use words::describe;
 

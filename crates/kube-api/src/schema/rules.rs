@@ -52,6 +52,10 @@ pub fn check(value: &Value, old: Option<&Value>, schema: &Value, place: &str, fa
     if let Some(most) = limit("maxLength").filter(|most| length > *most) {
         faults.too_long(place, most);
     }
+    let is_no_time = |text: &&str| schema["format"] == "date-time" && calendar::rfc3339::parse(text).is_none();
+    if let Some(text) = value.as_str().filter(is_no_time) {
+        faults.invalid_type(place, text, &format!("{place} in body must be of type date-time: {text:?}"));
+    }
     let mut wrong = |why: String| faults.invalid(place, value.clone(), &format!("{place} in body {why}"));
     if let Some(number) = value.as_f64() {
         let bound = |field: &str| schema[field].as_f64();
@@ -76,10 +80,6 @@ pub fn check(value: &Value, old: Option<&Value>, schema: &Value, place: &str, fa
             && Regex::new(pattern).is_ok_and(|pattern| !pattern.is_match(text))
         {
             wrong(format!("should match '{pattern}'"));
-        }
-        let is_time = || calendar::rfc3339::parse(text).is_some();
-        if schema["format"] == "date-time" && !is_time() {
-            wrong(format!("must be of type date-time: {text:?}"));
         }
     }
     if let Some(fields) = value.as_object() {

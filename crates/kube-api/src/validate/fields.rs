@@ -199,7 +199,12 @@ fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
         "env" => return names::env_name(text, field, faults),
         "cidr" => return networking::network(value, field, faults),
         "modes" => return rules::access_modes(value, field, faults),
-        "port" if text.is_empty() && value.is_string() => vec!["must contain at least one letter (a-z)".to_owned()],
+        "port" if text.is_empty() && value.is_string() => [
+            "must contain only alpha-numeric characters (a-z, 0-9), and hyphens (-)",
+            "must contain at least one letter (a-z)",
+        ]
+        .map(str::to_owned)
+        .into(),
         "port" if value.is_string() => return pods::port_name(text, field, faults),
         "port" => return pods::port_number(number, field, faults),
         "host" if text.contains('*') => return names::wildcard(text, field, faults),
@@ -210,7 +215,7 @@ fn value(check: &str, value: &Value, field: &str, faults: &mut Faults) {
         "search" => names::subdomain_1123(&text.strip_suffix('.').unwrap_or(text).replace('_', "0")),
         "subdomain" | "host" => names::subdomain_1123(text),
         "qualified" => names::qualified(text),
-        "driver" => names::qualified(&text.to_lowercase()),
+        "driver" => return faults.name(field, &text.to_lowercase(), names::qualified),
         "value" => names::label_value(text),
         "path" => return names::domain_path(text, field, faults),
         "segment" => names::path_segment(text),

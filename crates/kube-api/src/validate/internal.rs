@@ -38,6 +38,7 @@ pub(crate) fn shown(kind: &str, value: &Value) -> Value {
         let field = known.and_then(|known| known.fields.iter().find(|field| field.name().eq_ignore_ascii_case(name)));
         let inner = match (inner, word.as_bytes().last()) {
             (Value::Null, Some(b'"')) => json!(""),
+            (Value::Null, Some(b'0')) if name == "Divisor" => json!("0"),
             (Value::Null, Some(b'0')) => json!(0),
             (Value::Null, Some(b'-')) => json!(false),
             (Value::Null, last) if last != Some(&b'{') => Value::Null,
@@ -109,9 +110,6 @@ pub(crate) fn difference(kind: &str, old: &Value, new: &Value) -> String {
         text += &format!("@@ -{} +{} @@\n", range('+'), range('-'));
         changes[start..at].iter().for_each(|(mark, line)| text += &format!("{mark}{line}\n"));
     }
-    if !text.is_empty() {
-        text.push('\n');
-    }
     text
 }
 
@@ -143,45 +141,62 @@ fn write(value: &Value, name: String, depth: usize, end: &str, lines: &mut Vec<S
 
 /// All lines, each with `-`, `+` or a space if both texts have it.
 fn compare<'a>(old: &'a [String], new: &'a [String]) -> Vec<(char, &'a str)> {
-    // The table below would not fit into memory for long texts. Their lines count as changed from the first change to
+    // The search below would take too long for long texts. Their lines count as changed from the first change to
     // the last one.
     const MOST: usize = 4_000_000;
+    let marked = |mark: char, lines: &'a [String]| lines.iter().map(move |line| (mark, line.as_str()));
     if old.len().saturating_mul(new.len()) > MOST {
         let start = old.iter().zip(new).take_while(|(a, b)| a == b).count();
         let rest = old[start..].iter().rev().zip(new[start..].iter().rev());
         let end = rest.take_while(|(a, b)| a == b).count();
         let (old_end, new_end) = (old.len() - end, new.len() - end);
-        let marked = |mark: char, lines: &'a [String]| lines.iter().map(move |line| (mark, line.as_str()));
         let changed = marked('-', &old[start..old_end]).chain(marked('+', &new[start..new_end]));
         return marked(' ', &old[..start]).chain(changed).chain(marked(' ', &old[old_end..])).collect();
     }
-    // The length of the longest common rest from each pair of lines.
-    let width = new.len() + 1;
-    let mut common = vec![0_u32; (old.len() + 1) * width];
-    for (i, a) in old.iter().enumerate().rev() {
-        for (j, b) in new.iter().enumerate().rev() {
-            let here = i * width + j;
-            common[here] =
-                if a == b { common[here + width + 1] + 1 } else { common[here + width].max(common[here + 1]) };
+    // Like `difflib`, it keeps the longest common run, and goes on before and after it. In a long text, a frequent line
+    // cannot begin a run.
+    let mut places: Vec<(&str, usize)> = new.iter().map(String::as_str).zip(0..).collect();
+    places.sort_unstable();
+    let places_of = |line: &str| {
+        let found =
+            &places[places.partition_point(|(own, _)| *own < line)..places.partition_point(|(own, _)| *own <= line)];
+        if new.len() >= 200 && found.len() > new.len() / 100 + 1 { &[][..] } else { found }
+    };
+    let (mut waiting, mut runs) = (vec![(0..old.len(), 0..new.len())], vec![(old.len(), new.len(), 0)]);
+    while let Some((left, right)) = waiting.pop() {
+        let (mut i, mut j, mut length) = (left.start, right.start, 0);
+        // For each line of `new`, the last line of `old` that matched it, and the length of the run that ends there.
+        let mut ends = vec![(usize::MAX, 0); new.len() + 1];
+        for at in left.clone() {
+            let matches = places_of(&old[at]).iter().map(|(_, other)| *other).filter(|other| right.contains(other));
+            let found: Vec<(usize, usize)> =
+                matches.map(|other| (other, if ends[other].0 == at { ends[other].1 + 1 } else { 1 })).collect();
+            for (other, run) in found {
+                ends[other + 1] = (at + 1, run);
+                if run > length {
+                    (i, j, length) = (at + 1 - run, other + 1 - run, run);
+                }
+            }
+        }
+        while i > left.start && j > right.start && old[i - 1] == new[j - 1] {
+            (i, j, length) = (i - 1, j - 1, length + 1);
+        }
+        while i + length < left.end && j + length < right.end && old[i + length] == new[j + length] {
+            length += 1;
+        }
+        if length > 0 {
+            runs.push((i, j, length));
+            waiting.extend([(left.start..i, right.start..j), (i + length..left.end, j + length..right.end)]);
         }
     }
-    let (mut i, mut j) = (0, 0);
-    let mut all = Vec::new();
-    let mut added = Vec::new();
-    while i < old.len() || j < new.len() {
-        if i < old.len() && j < new.len() && old[i] == new[j] {
-            all.append(&mut added);
-            all.push((' ', old[i].as_str()));
-            (i, j) = (i + 1, j + 1);
-        } else if j == new.len() || i < old.len() && common[(i + 1) * width + j] >= common[i * width + j + 1] {
-            all.push(('-', old[i].as_str()));
-            i += 1;
-        } else {
-            added.push(('+', new[j].as_str()));
-            j += 1;
-        }
+    runs.sort_unstable();
+    let (mut all, mut done) = (Vec::new(), (0, 0));
+    for (i, j, length) in runs {
+        all.extend(
+            marked('-', &old[done.0..i]).chain(marked('+', &new[done.1..j])).chain(marked(' ', &old[i..i + length])),
+        );
+        done = (i + length, j + length);
     }
-    all.append(&mut added);
     all
 }
 
@@ -201,7 +216,6 @@ mod tests {
   \"SecurityContext\": {
    \"HostNetwork\": false,
    \"HostPID\": false,
-
 ";
         assert_eq!(difference("PodSpec", &pod("a"), &pod("b")), expected);
         assert_eq!(difference("PodSpec", &pod("a"), &pod("a")), "");

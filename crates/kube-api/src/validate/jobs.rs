@@ -38,7 +38,8 @@ pub(crate) fn spec(spec: &Value, field: &str, faults: &mut Faults) {
         }
     } else {
         for name in ["backoffLimitPerIndex", "maxFailedIndexes", "successPolicy"] {
-            if !spec[name].is_null() {
+            // The template of a CronJob has no default mode, and a mode can be invalid.
+            if !spec[name].is_null() && (spec["completionMode"] == "NonIndexed" || name == "successPolicy") {
                 let shown = internal::shown(if name == "successPolicy" { "SuccessPolicy" } else { "" }, &spec[name]);
                 faults.invalid(&at(name), shown, "requires indexed completion mode");
             }

@@ -49,7 +49,8 @@ struct Fault {
 
 /// Formats a value as Go's errors do: strings quoted, structures as JSON.
 fn show(value: &Value) -> String {
-    value.to_string()
+    let text = value.to_string();
+    if value.is_string() { text } else { text.replace('<', "\\u003c").replace('>', "\\u003e").replace('&', "\\u0026") }
 }
 
 impl Fault {

@@ -31,6 +31,11 @@ pub(super) fn check(rule: &str, object: &Value, place: &Path, faults: &mut Fault
         "flow" => flows::rules(object, place, faults),
         "hints" => ["forZones", "forNodes"].into_iter().for_each(|name| unique(object, (name, "name"), place, faults)),
         "method" => flows::method(object, place, faults),
+        "namespaces" => {
+            for name in list(object, "namespaces").iter().filter_map(Value::as_str) {
+                faults.name(&format!("{place}.namespace"), name, names::label_1123);
+            }
+        }
         "overhead" => resources::container(&json!({ "limits": object["podFixed"] }), &place.to_string(), faults),
         "projections" => storage::projections(object, place, faults),
         "requests" => unique(object, ("requests", "name"), place, faults),

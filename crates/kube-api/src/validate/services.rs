@@ -105,6 +105,7 @@ pub(crate) fn check(spec: &Value, faults: &mut Faults) {
         faults.invalid(field, timeout.clone(), "must be greater than 0 and less than 86400");
     }
     faults.one_of("spec.type", &spec["type"], &["ClusterIP", "ExternalName", "LoadBalancer", "NodePort"]);
+    numbers(spec, faults);
     balancer(spec, faults);
     let (field, policy) = ("spec.externalTrafficPolicy", &spec["externalTrafficPolicy"]);
     if is_external(spec) {
@@ -120,7 +121,7 @@ pub(crate) fn check(spec: &Value, faults: &mut Faults) {
 
 fn ports(spec: &Value, faults: &mut Faults) {
     let (ports, all) = (list(spec, "ports"), Path::Field(&Path::Top, "spec.ports"));
-    let (mut is_repeated_name, mut is_repeated_port) = (repeats(), repeats());
+    let mut is_repeated_name = repeats();
     for (at, port) in ports.iter().enumerate() {
         let place = Path::Item(&all, at);
         let field = |name: &str| format!("{place}.{name}");
@@ -140,12 +141,20 @@ fn ports(spec: &Value, faults: &mut Faults) {
         if let Some(protocol) = port["appProtocol"].as_str() {
             faults.name(&field("appProtocol"), protocol, names::qualified);
         }
-        if spec["type"] == "ClusterIP" && !port["nodePort"].is_null() {
-            faults.forbidden(&field("nodePort"), "may not be used when `type` is 'ClusterIP'");
-        }
+    }
+}
+
+/// Checks the ports against the type of their Service and against each other.
+fn numbers(spec: &Value, faults: &mut Faults) {
+    let ports = || list(spec, "ports").iter().enumerate();
+    for (at, _) in ports().filter(|(_, port)| spec["type"] == "ClusterIP" && !port["nodePort"].is_null()) {
+        faults.forbidden(&format!("spec.ports[{at}].nodePort"), "may not be used when `type` is 'ClusterIP'");
+    }
+    let mut is_repeated = repeats();
+    for (at, port) in ports() {
         let key = json!({ "protocol": port["protocol"], "port": port["port"] });
-        if is_repeated_port(&key) {
-            faults.duplicate(&place.to_string(), internal::shown("ServicePort", &key));
+        if is_repeated(&key) {
+            faults.duplicate(&format!("spec.ports[{at}]"), internal::shown("ServicePort", &key));
         }
     }
 }

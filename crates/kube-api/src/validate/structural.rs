@@ -145,6 +145,9 @@ fn list_keys(schema: &Value, place: &str, faults: &mut Faults) {
     if keys.is_empty() {
         faults.required(&field, &format!("must not be empty if {LIST_TYPE} is map"));
     }
+    if items.is_null() {
+        faults.required(&format!("{place}.items"), &format!("must have a schema if {LIST_TYPE} is map"));
+    }
     if items.is_object() && items["type"] != "object" {
         let why = format!("must be object if parent array's {LIST_TYPE} is map");
         return faults.invalid(&format!("{place}.items.type"), json!(items["type"].as_str().unwrap_or_default()), &why);
@@ -273,8 +276,16 @@ fn rules(schema: &Value, place: &str, faults: &mut Faults) {
         let field = format!("{place}.x-kubernetes-validations[{at}].rule");
         if text.trim().is_empty() {
             faults.required(&field, "rule is not specified");
-        } else if let Err(why) = crate::cel::check(text, &["self", "oldSelf"], false) {
+        } else if let Err(why) = compile(text, schema) {
             faults.invalid(&field, super::internal::shown("ValidationRule", rule), &why);
         }
     }
+}
+
+/// Checks a rule, and that the fields of `self` that it reads are in the schema.
+fn compile(rule: &str, schema: &Value) -> Result<(), String> {
+    crate::cel::check(rule, &["self", "oldSelf"], false)?;
+    let Some(fields) = schema["properties"].as_object() else { return Ok(()) };
+    let known: Vec<&str> = fields.keys().map(|name| name.as_str()).chain(["apiVersion", "kind", "metadata"]).collect();
+    crate::cel::check_fields(rule, "self.", &known)
 }

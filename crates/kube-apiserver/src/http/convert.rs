@@ -3,7 +3,7 @@
 
 use json::{Value, json};
 
-use kube_api::{Object, Request};
+use kube_api::{Object, Reason, Request, Status};
 
 const TARGET: &str = "targetCPUUtilizationPercentage";
 const CURRENT: &str = "currentCPUUtilizationPercentage";
@@ -23,9 +23,20 @@ pub(super) fn read(request: &mut Request) {
     }
     if let Some(percent) = body.get_mut("spec").and_then(Value::as_object_mut).and_then(|spec| spec.remove(TARGET)) {
         let target = json!({ "type": "Utilization", "averageUtilization": percent });
-        body["spec"]["metrics"] = json!([{ "type": "Resource", "resource": { "name": "cpu", "target": target } }]);
+        let metrics = json!([{ "type": "Resource", "resource": { "name": "cpu", "target": target } }]);
+        body["spec"]["metrics"] = if percent.is_null() { Value::Null } else { metrics };
     }
     request.body = Some(body.into());
+}
+
+/// An error of the decoder in the terms of the version that the client has used.
+pub(super) fn error(request: &Request, status: Status) -> Status {
+    if !is_old(request) || !matches!(status.reason, Reason::BadRequest | Reason::Invalid) {
+        return status;
+    }
+    let target = format!("HorizontalPodAutoscalerSpec.spec.{TARGET}");
+    let message = status.message.replace("MetricTarget.spec.metrics.resource.target.averageUtilization", &target);
+    Status { message: message.replace("version \"v2\"", "version \"v1\"").replace("type v2.", "type v1."), ..status }
 }
 
 /// The metadata of an object, or of the objects in a list.

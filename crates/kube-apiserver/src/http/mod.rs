@@ -5,6 +5,7 @@ mod convert;
 mod discovery;
 mod health;
 mod metrics;
+mod parameters;
 mod query;
 mod route;
 #[cfg(test)]
@@ -81,7 +82,14 @@ impl Server {
                 Err(status) => status_response(&status),
             };
         }
-        health::answer(self, path, query).unwrap_or_else(not_found)
+        // A built-in group has its own answer for paths that it does not know.
+        let is_below = |known: &kube_api::Resource| {
+            let root = if known.group.is_empty() { "api" } else { "apis" };
+            !known.custom && path.starts_with(&format!("/{root}/{}/", known.api_version()))
+        };
+        let unknown =
+            || if self.resources.iter().any(is_below) { status_response(&route::nowhere()) } else { not_found() };
+        health::answer(self, path, query).unwrap_or_else(unknown)
     }
 
     /// Sends the response to an HTTP request.
@@ -103,7 +111,7 @@ impl Server {
                 let response = json_response(code, &object);
                 warnings.iter().fold(response, |response, warning| response.with("Warning", quoted(warning)))
             }
-            Err(status) => status_response(&status),
+            Err(status) => status_response(&convert::error(request, status)),
         };
         let response = if request.options.yaml { accept::to_yaml(response) } else { response };
         reply(node, id, indented(self.with_warnings(response, request), &request.agent), out);
@@ -188,7 +196,7 @@ pub(super) fn status_response(status: &Status) -> HttpResponse {
     match status.reason {
         // The filter for timeouts does not write a content type, so clients print their own message
         // (`pkg/server/filters/timeout.go`).
-        Reason::Timeout => {
+        Reason::Timeout if status.details.is_null() => {
             let message = "Timeout: request did not complete within the allotted timeout";
             let body = json!({
                 "metadata": {}, "status": "Failure", "message": message, "reason": "Timeout", "details": {}, "code": 504,

@@ -5,11 +5,11 @@ use std::sync::Arc;
 use json::Value;
 use net::HttpRequest;
 
-use super::accept;
 use super::query::{Query, decode};
+use super::{accept, parameters};
 use crate::server::Server;
 use crate::validate::Faults;
-use kube_api::{Deletion, Dry, Object, Options, Patch, Reason, Request, Status, User, Verb, Words};
+use kube_api::{Deletion, Dry, Object, Options, Patch, Reason, Request, Resource, Status, User, Verb, Words};
 
 /// The destination of a request.
 pub(super) enum Route {
@@ -67,16 +67,26 @@ pub(super) fn parse(http: &HttpRequest, user: Arc<User>, server: &Server) -> Res
     if is_stream {
         // Upgrading a connection with GET needs the same permission as with POST.
         verb = Verb::Create;
+    } else if subresource == "log" {
+        parameters::log(name, &query)?;
+    } else if subresource != "proxy" {
+        check_scope(known, &verb, namespace, name)?;
+        parameters::check(&verb, &query)?;
+        if matches!(verb, Verb::Create | Verb::Update | Verb::Delete | Verb::DeleteCollection) {
+            parameters::media_type(http)?;
+        }
     }
     let body = match verb {
         _ if subresource == "proxy" => Some(proxied_path(http, &parts)),
         _ if is_stream => Some(stream_options(&query, &http.body)),
         Verb::Create | Verb::Update if subresource.is_empty() => {
-            Some(body(http).map_err(|status| unrecognized(&known.kind, &status, &http.body))?)
+            let body = body(http).map_err(|status| unrecognized(&known.kind, &status, &http.body))?;
+            parameters::unique_keys(http, &query, known)?;
+            Some(body)
         }
         Verb::Create | Verb::Update | Verb::Patch(_) => Some(body(http)?),
         Verb::Delete | Verb::DeleteCollection => {
-            delete_options(http, &mut options)?;
+            delete_options(http, &query, &mut options)?;
             None
         }
         Verb::Get if subresource == "log" => Some(log_options(&query)),
@@ -111,8 +121,27 @@ fn proxied_path(http: &HttpRequest, parts: &[&str]) -> Object {
     json::json!({ "method": http.method, "path": format!("/{rest}{end}{query}") }).into()
 }
 
-fn nowhere() -> Status {
-    Status::new(Reason::NotFound, "the server could not find the requested resource")
+pub(super) fn nowhere() -> Status {
+    Status {
+        details: json::json!({}),
+        ..Status::new(Reason::NotFound, "the server could not find the requested resource")
+    }
+}
+
+fn not_allowed() -> Status {
+    let message = "the server does not allow this method on the requested resource";
+    Status { details: json::json!({}), ..Status::new(Reason::MethodNotAllowed, message) }
+}
+
+/// Checks that the path has a namespace if the resource needs one. Only lists and watches span all namespaces.
+fn check_scope(resource: &Resource, verb: &Verb, namespace: &str, name: &str) -> Result<(), Status> {
+    match (resource.is_namespaced(), namespace) {
+        (true, "") if !name.is_empty() => Err(nowhere()),
+        (true, "") if !matches!(verb, Verb::List | Verb::Watch) => Err(not_allowed()),
+        (false, "") if resource.is("", "namespaces") && *verb == Verb::DeleteCollection => Err(not_allowed()),
+        (false, "") | (true, _) => Ok(()),
+        (false, _) => Err(nowhere()),
+    }
 }
 
 /// The program in a user agent such as `kubectl/v1.36.4 (linux/amd64) kubernetes/bb826b1`.
@@ -151,10 +180,7 @@ fn verb(http: &HttpRequest, (name, subresource): (&str, &str), query: &Query) ->
                 }
             })
         }
-        _ => {
-            let message = "the server does not allow this method on the requested resource";
-            return Err(Status::new(Reason::MethodNotAllowed, message));
-        }
+        _ => return Err(not_allowed()),
     })
 }
 
@@ -169,7 +195,12 @@ fn options(query: &Query) -> Options {
         allow_bookmarks: query.flag("allowWatchBookmarks"),
         include_object: words("includeObject"),
         timeout_seconds: query.number("timeoutSeconds").unwrap_or(0),
-        limit: query.number("limit").unwrap_or(0),
+        is_exact: query.get("resourceVersionMatch") == "Exact",
+        // The cache answers a request for any version, and it does so in one piece.
+        limit: query
+            .number("limit")
+            .filter(|_| query.get("resourceVersion") != "0" || query.has("continue"))
+            .unwrap_or(0),
         continue_token: words("continue"),
         dry: if query.all("dryRun").any(|value| value == "All") { Dry::All } else { Dry::No },
         field_manager: words("fieldManager"),
@@ -185,6 +216,7 @@ fn options(query: &Query) -> Options {
 
 /// Parses the body as JSON, or as YAML if the client says so.
 fn body(http: &HttpRequest) -> Result<Object, Status> {
+    parameters::size(http)?;
     if http.body.is_empty() {
         return Ok(Value::Null.into());
     }
@@ -202,6 +234,9 @@ fn body(http: &HttpRequest) -> Result<Object, Status> {
 /// The error for an object that cannot be decoded (`endpoints/handlers/rest.go`: `transformDecodeError`).
 fn unrecognized(kind: &str, status: &Status, body: &[u8]) -> Status {
     const SHOWN: usize = 30;
+    if status.reason != Reason::BadRequest {
+        return status.clone();
+    }
     let begin = &body[..body.len().min(SHOWN)];
     let mut shown = match begin.first() {
         Some(b'{') => String::from_utf8_lossy(begin).into_owned(),
@@ -218,7 +253,7 @@ fn unrecognized(kind: &str, status: &Status, body: &[u8]) -> Status {
 }
 
 /// Parses `DeleteOptions` from the body or the query.
-fn delete_options(http: &HttpRequest, options: &mut Options) -> Result<(), Status> {
+fn delete_options(http: &HttpRequest, query: &Query, options: &mut Options) -> Result<(), Status> {
     let given = body(http)?;
     let deletion = &mut options.deletion;
     if let Some(seconds) = given.number("/gracePeriodSeconds") {
@@ -228,7 +263,9 @@ fn delete_options(http: &HttpRequest, options: &mut Options) -> Result<(), Statu
         deletion.propagation = Some(policy.to_owned().into());
     }
     let orphans = given.pointer("/orphanDependents").and_then(Value::as_bool);
+    let orphans = orphans.or_else(|| query.has("orphanDependents").then(|| query.flag("orphanDependents")));
     let mut faults = Faults::default();
+    parameters::dry_run(given["dryRun"].clone(), &mut faults);
     if let Some(policy) = deletion.propagation.as_deref() {
         let field = "propagationPolicy";
         if orphans.is_some() {

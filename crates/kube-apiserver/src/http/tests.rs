@@ -530,7 +530,7 @@ fn server_side_apply_tracks_field_managers_and_reports_conflicts() {
         object["spec"]["replicas"] = json!(replicas);
         object
     };
-    check(world, &as_manager("kubectl", false), &[apply], with(2), 200, "/spec/replicas", json!(2));
+    check(world, &as_manager("kubectl", false), &[apply], with(2), 201, "/spec/replicas", json!(2));
     check(world, &as_manager("kubectl", false), &[apply], with(3), 200, "/spec/replicas", json!(3));
     let merge = ("content-type", "application/merge-patch+json");
     let scale = format!("PATCH {target}/scale?fieldManager=kubectl");

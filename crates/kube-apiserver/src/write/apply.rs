@@ -8,8 +8,8 @@
 use json::{Map, Value, json};
 
 use super::Context;
-use crate::schema::{self, List, Place, Rules, key_of, types};
-use crate::{custom, patch};
+use crate::schema::{List, Place, Rules, key_of, types};
+use crate::{custom, patch, strategy};
 use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb};
 
 /// Metadata that no manager owns.
@@ -42,15 +42,28 @@ fn schema_of(object: &Value) -> Place {
 ///
 /// # Errors
 /// `Conflict` if fields of other managers would change and `force` is not set.
-pub(super) fn applied(context: &Context, request: &Request, old: Option<&Object>) -> Result<Value, Status> {
-    let config = super::body(request)?;
+pub(super) fn applied(
+    context: &Context,
+    request: &Request,
+    resource: &Resource,
+    old: Option<&Object>,
+) -> Result<Value, Status> {
+    // The status and the rest of an object are applied separately (`GetResetFields`).
+    let has_status = strategy::has_status(resource) || custom::has_subresource(context.cache, resource, "status");
+    let mut config = (**super::body(request)?).clone();
+    config.make_object().retain(|name, _| match (&*request.subresource, name.as_str()) {
+        ("status", name) => matches!(name, "apiVersion" | "kind" | "metadata" | "status"),
+        ("", "status") => !has_status,
+        _ => true,
+    });
+    let config = &config;
     if !config["metadata"]["managedFields"].is_null() {
         return Err(Status::new(Reason::BadRequest, "metadata.managedFields must be nil"));
     }
     let force = request.verb == Verb::Patch(Patch::Apply { force: true });
     let place = schema_of(config);
     let own = fields(place, config);
-    let mut value: Value = old.map_or_else(|| (**config).clone(), |old| (**old).clone());
+    let mut value: Value = old.map_or_else(|| config.clone(), |old| (**old).clone());
     let mut entries = old.map_or_else(Vec::new, entries);
     let name = manager(request).to_owned();
     let is_own = |entry: &Value| {
@@ -65,7 +78,7 @@ pub(super) fn applied(context: &Context, request: &Request, old: Option<&Object>
         patch::strategic(&mut merged, config, place).map_err(bad)?;
         let wanted = changed(place, old, &merged, "", false);
         // Fields from an earlier client-side apply cause no conflicts (`lastappliedmanager.go`).
-        let remembered = old.annotation(LAST_APPLIED).filter(|_| name == "kubectl");
+        let remembered = old.annotation(LAST_APPLIED).filter(|_| name == "kubectl" && request.subresource.is_empty());
         let mut contested = wanted.clone();
         if let Some(last) = remembered.and_then(|text| json::from_str(text).ok()) {
             subtract(&mut contested, &fields(place, &last));
@@ -101,53 +114,6 @@ pub(super) fn applied(context: &Context, request: &Request, old: Option<&Object>
     Ok(value)
 }
 
-/// Checks that a configuration contains only fields of its kind.
-///
-/// # Errors
-/// Names the other fields, in the words of `sigs.k8s.io/structured-merge-diff`.
-pub(super) fn check_fields(context: &Context, request: &Request, resource: &Resource) -> Result<(), Status> {
-    let config = super::body(request)?;
-    // A value of the wrong type is reported later.
-    let Ok((mut value, words)) = schema::decode("Warn", resource, (**config).clone(), &Value::Null) else {
-        return Ok(());
-    };
-    let mut unknown: Vec<String> = words.iter().filter_map(|word| Some(word.split('"').nth(1)?.to_owned())).collect();
-    if resource.custom {
-        unknown.extend(custom::remove_unknown(context.cache, resource, &mut value));
-    }
-    let lines: Vec<String> =
-        unknown.iter().map(|path| format!("{}: field not declared in schema", keyed(config, path))).collect();
-    let why = match lines.as_slice() {
-        [] => return Ok(()),
-        [one] => one.clone(),
-        many => format!("errors:\n  {}", many.join("\n  ")),
-    };
-    let (place, kind) = (format!("{}/{}", request.namespace, request.name), &resource.kind);
-    let (group, version) = (&resource.group, &resource.version);
-    let what = format!("failed to create typed patch object ({place}; {group}/{version}, Kind={kind})");
-    Err(Status::new(Reason::Unknown, format!("{what}: {why}")))
-}
-
-/// A path with the keys of list items instead of their positions: `.spec.containers[name="web"].image`.
-fn keyed(config: &Value, path: &str) -> String {
-    let (mut place, mut value, mut shown) = (schema_of(config), config, String::new());
-    for part in path.split('.') {
-        let (field, at) = part.split_once('[').unwrap_or((part, ""));
-        let list = place.list(field);
-        place = place.field(field);
-        value = &value[field];
-        shown = format!("{shown}.{field}");
-        if let Ok(at) = at.trim_end_matches(']').parse::<usize>() {
-            value = &value[at];
-            let mut keys: Vec<String> = list.keys().map(|key| format!("{key}={}", key_of(value, key))).collect();
-            keys.sort_unstable();
-            let key = if keys.is_empty() { at.to_string() } else { keys.join(",") };
-            shown = format!("{shown}[{key}]");
-        }
-    }
-    shown
-}
-
 /// A value with its fields sorted by name, and without the annotation that contains it.
 fn sorted(value: &Value) -> Value {
     match value {
@@ -162,7 +128,7 @@ fn sorted(value: &Value) -> Value {
 }
 
 /// Whether the request comes from a component of the cluster.
-fn is_component(request: &Request) -> bool {
+pub(super) fn is_component(request: &Request) -> bool {
     request.user.name.starts_with("system:")
 }
 

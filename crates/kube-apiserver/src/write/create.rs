@@ -13,16 +13,22 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
     finish(context, request, resource, value)
 }
 
-/// Creates an object with server-side apply.
-pub(super) fn applied(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
-    let managed = apply::applied(context, request, None)?;
+/// Creates the object that the URL names. `managed` is the result of a server-side apply, with its managers.
+pub(super) fn named(
+    context: &mut Context,
+    request: &Request,
+    resource: &Resource,
+    managed: Option<&Value>,
+) -> Result<Plan, Status> {
     let mut value = prepared(context, request, resource)?;
     if value["metadata"]["name"] != request.name.as_ref() {
         let name = value["metadata"]["name"].as_str().unwrap_or_default();
         let message = format!("the name of the object ({name}) does not match the name on the URL ({})", request.name);
         return Err(Status::new(Reason::BadRequest, message));
     }
-    value["metadata"]["managedFields"] = managed["metadata"]["managedFields"].clone();
+    if let Some(managed) = managed {
+        value["metadata"]["managedFields"] = managed["metadata"]["managedFields"].clone();
+    }
     finish(context, request, resource, value)
 }
 

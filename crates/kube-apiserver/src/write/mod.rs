@@ -7,6 +7,7 @@ mod eviction;
 mod pods;
 mod reviews;
 mod scale;
+mod typed;
 mod update;
 
 use etcd::rpc::RequestOp;

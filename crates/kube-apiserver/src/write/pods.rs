@@ -12,6 +12,9 @@ pub(super) fn bind(context: &mut Context, request: &Request, resource: &Resource
     let old = current(context, request, resource)?;
     let binding = body(request)?;
     let node = binding.text("/target/name");
+    if node.is_empty() {
+        return Err(Status::new(Reason::Unknown, "target.name: Required value"));
+    }
     let conflict = |why: String| {
         let message = format!("Operation cannot be fulfilled on pods/binding \"{}\": {why}", request.name);
         Status::of(Reason::Conflict, "pods/binding", &request.name, message)

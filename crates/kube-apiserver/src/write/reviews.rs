@@ -24,7 +24,7 @@ pub(super) fn plan(context: &Context, request: &Request, resource: &Resource) ->
         "tokenreviews" => token_review,
         _ => return None,
     };
-    Some(body(request).map(|body| {
+    Some(body(request).and_then(|body| check(resource, body).map(|()| body)).map(|body| {
         let status = answer(context, request, body);
         let mut review: Value = (**body).clone();
         review["kind"] = resource.kind.as_ref().into();
@@ -33,6 +33,25 @@ pub(super) fn plan(context: &Context, request: &Request, resource: &Resource) ->
         review["status"] = status;
         Plan::Answer(meta::order(review).into())
     }))
+}
+
+/// Checks that a review says what it asks about (`pkg/apis/authorization/validation`).
+fn check(resource: &Resource, review: &Object) -> Result<(), Status> {
+    let (spec, mut faults) = (&review["spec"], Faults::default());
+    if resource.plural == "tokenreviews" && review.text("/spec/token").is_empty() {
+        return Err(Status::new(Reason::BadRequest, "token is required for TokenReview in authentication"));
+    }
+    if resource.plural.ends_with("accessreviews") {
+        if spec["resourceAttributes"].is_null() && spec["nonResourceAttributes"].is_null() {
+            let why = "exactly one of nonResourceAttributes or resourceAttributes must be specified";
+            faults.invalid("spec.resourceAttributes", Value::Null, why);
+        }
+        let is_anonymous = review.text("/spec/user").is_empty() && review.list("/spec/groups").is_empty();
+        if is_anonymous && !resource.plural.starts_with("self") {
+            faults.invalid("spec.user", "".into(), "at least one of user or group must be specified");
+        }
+    }
+    if faults.is_empty() { Ok(()) } else { Err(faults.refusal(&format!(".{}", resource.group), "")) }
 }
 
 fn access(context: &Context, user: &User, body: &Object) -> Value {

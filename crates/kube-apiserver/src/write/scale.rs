@@ -3,7 +3,7 @@
 
 use json::{Value, json};
 
-use super::{Context, Plan, body, current, update};
+use super::{Context, Plan, apply, body, current, update};
 use crate::cache::Cache;
 use crate::task::ChangeResponse;
 use crate::{custom, patch, strategy};
@@ -59,6 +59,13 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
     let (parent, field) = paths.replicas.rsplit_once('/').unwrap_or(("", "replicas"));
     if let Some(parent) = new.pointer_mut(parent) {
         parent[field] = replicas.into();
+    }
+    if matches!(request.verb, Verb::Patch(Patch::Apply { .. })) && !body(request)?["spec"]["replicas"].is_null() {
+        // The manager of a Scale owns the replicas of its object (`managedfields/scalehandler.go`).
+        let mut config = json!({ "apiVersion": resource.api_version(), "kind": resource.kind });
+        *paths.replicas.split('/').skip(1).fold(&mut config, |value, field| &mut value[field]) = replicas.into();
+        let request = Request { body: Some(config.into()), ..request.clone() };
+        new = apply::applied(context, &request, resource, Some(&old))?;
     }
     if let Some(version) = scale["metadata"].get("resourceVersion") {
         new["metadata"]["resourceVersion"] = version.clone();

@@ -2,7 +2,7 @@
 
 use json::{Value, json};
 
-use super::{Context, Plan, apply, body, create, current};
+use super::{Context, Plan, apply, body, create, current, typed};
 use crate::schema::{Place, Rules, types};
 use crate::task::ChangeResponse;
 use crate::validate::{self, Faults};
@@ -22,13 +22,17 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
     }
     let applies = matches!(request.verb, Verb::Patch(Patch::Apply { .. }));
     if applies {
-        apply::check_fields(context, request, resource)?;
+        typed::check(context, request, resource)?;
     }
     if applies
         && subresource.is_empty()
         && context.cache.get(&resource.key(&request.namespace, &request.name)).is_none()
     {
-        return create::applied(context, request, resource);
+        let managed = apply::applied(context, request, resource, None)?;
+        return create::named(context, request, resource, Some(&managed));
+    }
+    if creates(context, request, resource) {
+        return create::named(context, request, resource, None);
     }
     if resource.custom && request.verb == Verb::Patch(Patch::Strategic) {
         let message = "the body of the request was in an unknown format - accepted media types include: application/json-patch+json, application/merge-patch+json, application/apply-patch+yaml";
@@ -36,7 +40,7 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
     }
     let old = current(context, request, resource)?;
     let new = match request.verb {
-        Verb::Patch(Patch::Apply { .. }) => apply::applied(context, request, Some(&old))?,
+        Verb::Patch(Patch::Apply { .. }) => apply::applied(context, request, resource, Some(&old))?,
         Verb::Patch(kind) => patched(&old, request, kind)?,
         _ => (**body(request)?).clone(),
     };
@@ -60,6 +64,23 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
         new["metadata"]["managedFields"] = json!([{}]);
     }
     replace(context, request, resource, &old, new, ChangeResponse::Stored)
+}
+
+/// Whether a PUT creates its object, as it can for some kinds (`AllowCreateOnUpdate`).
+fn creates(context: &Context, request: &Request, resource: &Resource) -> bool {
+    let is_allowed = || {
+        resource.group == "rbac.authorization.k8s.io"
+            || !resource.custom
+                && matches!(&*resource.plural, "endpoints" | "events" | "leases" | "limitranges" | "services")
+    };
+    let is_new = |body: &Object| body.uid().is_empty() && body.resource_version().is_empty();
+    request.verb == Verb::Update
+        && request.subresource.is_empty()
+        && !apply::is_component(request)
+        && is_allowed()
+        && request.body.as_ref().is_some_and(is_new)
+        && context.cache.get(&resource.key(&request.namespace, &request.name)).is_none()
+        && authz::decide(context.cache, &authz::Attributes { verb: "create", ..authz::Attributes::of(request) }).is_ok()
 }
 
 fn patched(old: &Object, request: &Request, kind: Patch) -> Result<Value, Status> {
@@ -141,7 +162,10 @@ fn conversion_error(message: &str, kind: &str) -> String {
         kind if kind.starts_with("map[") => format!("cannot restore map from {given}"),
         kind if kind.starts_with("[]") => format!("cannot restore slice from {given}"),
         kind if kind.ends_with("ResourceList") => format!("cannot restore map from {given}"),
-        kind if kind.contains('.') => format!("cannot restore struct from: {given}"),
+        kind if kind.split_once('.').is_some_and(|(_, name)| types().get(name).is_some()) => {
+            format!("cannot restore struct from: {given}")
+        }
+        kind if kind.contains('.') => "unrecognized type: string".into(),
         kind => format!("unrecognized type: {kind}"),
     }
 }
@@ -166,7 +190,7 @@ pub(super) fn replace(
     let key = resource.key(old.namespace(), old.name());
     let revision = old.revision();
     if is_done(&new) && old.is_terminating() && leaves_when_done(resource, &new) {
-        return Ok(Plan::remove(key, revision, new.into()));
+        return Ok(Plan::remove(key, revision, crate::cache::with_resource_version(new.into(), revision)));
     }
     if same(&new, old) && !context.cache.is_stale(&key) && !custom::is_stale(context.cache, resource, &key) {
         return Ok(Plan::Answer(match response {
