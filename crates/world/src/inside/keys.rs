@@ -139,7 +139,9 @@ fn history(store: &Store, key: &[u8], limit: usize) -> History {
 
 fn version(record: &Record) -> VersionView {
     let kv = &record.kv;
-    let shown = &kv.value[..kv.value.len().min(VALUE_MAX)];
+    let decoded = kube_api::protobuf::read(&kv.value).map(|secret| secret.to_text());
+    let value = decoded.as_ref().map_or(&kv.value[..], String::as_bytes);
+    let shown = &value[..value.len().min(VALUE_MAX)];
     VersionView {
         revision: kv.mod_revision,
         create_revision: kv.create_revision,
