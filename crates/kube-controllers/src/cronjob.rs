@@ -12,6 +12,8 @@ pub(super) static CONTROLLER: Controller =
     Controller { account: "cronjob-controller", workers: 5, seeds: &[], enqueue, sync };
 
 const VOICE: &str = "cronjob-controller";
+/// More missed start times than this cause a warning.
+const MANY_MISSED: u64 = 100;
 
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let Some(object) = change.object() else { return };
@@ -196,10 +198,15 @@ fn next_job(view: &View, cron: &Object, schedule: &Schedule, status: &mut Value,
         plan.events.push(EventSpec::warning(cron, VOICE, "InvalidSchedule", message));
         return None;
     };
+    let mut missed = 1;
     while time <= now
         && let Some(next) = schedule.next(time).filter(|next| *next <= now)
     {
-        time = next;
+        (time, missed) = (next, missed + 1);
+    }
+    if missed > MANY_MISSED {
+        let message = "too many missed start times. Set or decrease .spec.startingDeadlineSeconds or check clock skew";
+        plan.events.push(EventSpec::warning(cron, VOICE, "TooManyMissedTimes", message));
     }
     if time > now {
         let wait = (time - now) as u64 * 1_000_000 - view.now.0 % 1_000_000;

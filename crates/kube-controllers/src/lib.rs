@@ -8,6 +8,7 @@
 
 mod accounts;
 mod aggregation;
+mod attachments;
 mod autoscaler;
 mod bootstrap;
 mod controller;
@@ -32,6 +33,7 @@ mod pods;
 mod quota;
 mod replica_calculator;
 mod replicaset;
+mod resourceclaims;
 mod servicecidrs;
 mod services;
 mod signing;
@@ -39,6 +41,7 @@ mod statefulset;
 mod tokens;
 mod ttl;
 mod volumes;
+mod watches;
 mod zones;
 
 pub use manager::{Config, ControllerManager};

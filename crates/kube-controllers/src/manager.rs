@@ -2,12 +2,12 @@
 
 use crate::controller::{Call, Controller, Memory, Plan, Step, View};
 use crate::{
-    accounts, aggregation, autoscaler, bootstrap, cronjob, daemonset, deployment, disruption, endpoints, endpointslice,
-    endpointslicemirroring, eviction, garbage, job, namespace, nodes, options, pod_gc, quota, replicaset, servicecidrs,
-    signing, statefulset, tokens, ttl, volumes, zones,
+    accounts, aggregation, attachments, autoscaler, bootstrap, cronjob, daemonset, deployment, disruption, endpoints,
+    endpointslice, endpointslicemirroring, eviction, garbage, job, namespace, nodes, options, pod_gc, quota,
+    replicaset, resourceclaims, servicecidrs, signing, statefulset, tokens, ttl, volumes, watches, zones,
 };
 use json::{Value, json};
-use kube_api::{Object, RELEASE, Status, User, served};
+use kube_api::{Object, RELEASE, Status, User};
 use kube_runtime::Clock;
 use kube_runtime::Invocation;
 use kube_runtime::Log;
@@ -89,62 +89,9 @@ static CONTROLLERS: &[&Controller] = &[
     &volumes::EPHEMERAL,
     &aggregation::CONTROLLER,
     &servicecidrs::CONTROLLER,
+    &attachments::CONTROLLER,
+    &resourceclaims::CONTROLLER,
 ];
-
-/// The kinds that the controllers use.
-const WATCHED: &[Kind] = &[
-    kinds::NAMESPACES,
-    kinds::NODES,
-    kinds::PODS,
-    kinds::REPLICA_SETS,
-    kinds::DEPLOYMENTS,
-    kinds::REPLICATION_CONTROLLERS,
-    kinds::SERVICES,
-    kinds::ENDPOINTS,
-    kinds::ENDPOINT_SLICES,
-    kinds::JOBS,
-    kinds::CRON_JOBS,
-    kinds::DAEMON_SETS,
-    kinds::STATEFUL_SETS,
-    kinds::REVISIONS,
-    kinds::LEASES,
-    kinds::CONFIG_MAPS,
-    kinds::SECRETS,
-    kinds::SERVICE_ACCOUNTS,
-    kinds::CLAIMS,
-    kinds::VOLUMES,
-    kinds::DISRUPTION_BUDGETS,
-    kinds::QUOTAS,
-    kinds::LIMIT_RANGES,
-    kinds::SCALERS,
-    kinds::POD_TEMPLATES,
-    kinds::INGRESSES,
-    kinds::NETWORK_POLICIES,
-    kinds::ROLES,
-    kinds::ROLE_BINDINGS,
-    kinds::PRIORITY_CLASSES,
-    kinds::CRDS,
-    kinds::SIGNING_REQUESTS,
-    kinds::CLUSTER_ROLE_BINDINGS,
-    kinds::CLUSTER_ROLES,
-    kinds::STORAGE_CLASSES,
-    kinds::SERVICE_CIDRS,
-];
-
-/// The watched kinds. This includes all others, because their objects are deleted with their namespaces and owners.
-/// Events are last.
-fn watched(release: &str) -> Vec<Kind> {
-    let mut kinds = WATCHED.to_vec();
-    for resource in served(release)
-        .iter()
-        .filter(|resource| resource.is_namespaced() && resource.can("watch") && resource.plural != "events")
-    {
-        if !kinds.iter().any(|kind| kind.group == resource.group && kind.plural == resource.plural) {
-            kinds.push(Kind::of(resource));
-        }
-    }
-    kinds
-}
 
 /// The service accounts of the real program's controllers, which it creates at startup
 /// (`--use-service-account-credentials`, `pkg/controller/clientbuilder`).
@@ -261,7 +208,7 @@ impl ControllerManager {
                 "metadata": { "name": name, "namespace": "kube-system" } });
             self.client.call(now, kinds::SERVICE_ACCOUNTS.create(account), out);
         }
-        for kind in watched(&self.version) {
+        for kind in watches::watched(&self.version) {
             self.client.watch(now, kind, "", out);
         }
         for ((state, controller), _) in
@@ -288,6 +235,12 @@ impl ControllerManager {
             Notification::Changed(change) => {
                 if *self.client.kind(change.kind) == kinds::CRDS {
                     self.watch_custom_resource(now, &change, out);
+                }
+                let needed = change.new.as_ref().map(|new| watches::needed_for(self.client.kind(change.kind), new));
+                for kind in needed.into_iter().flatten() {
+                    if !self.client.watches(&kind) {
+                        self.client.watch(now, kind, "", out);
+                    }
                 }
                 let mut enqueued = Vec::new();
                 let all = self.states.iter_mut().zip(CONTROLLERS).zip(&self.is_on);

@@ -52,7 +52,7 @@ fn sync(view: &mut View, name: &str) -> Plan {
             remain.push((format!("{}.{}", kind.plural, kind.group), objects));
         }
     }
-    if calls.is_empty() && !remain.is_empty() {
+    if calls.is_empty() && (!remain.is_empty() || discovery_failure(view).is_some()) {
         update_conditions(view, namespace, &remain, &mut plan);
         plan.requeue_after(HELD);
         return plan;
@@ -71,6 +71,19 @@ fn sync(view: &mut View, name: &str) -> Plan {
     plan
 }
 
+/// The message if the server of an aggregated API is unavailable. The namespace may contain objects of that API.
+fn discovery_failure(view: &View) -> Option<String> {
+    let is_down =
+        |service: &&Object| crate::pods::condition(service, "Available").is_some_and(|one| one["status"] == "False");
+    let stale = |service: &Object| {
+        let name = format!("{}/{}", service.text("/spec/group"), service.text("/spec/version"));
+        format!("{name}: stale GroupVersion discovery: {name}")
+    };
+    let failing: Vec<String> = view.client.cache(&kinds::API_SERVICES).all().filter(is_down).map(stale).collect();
+    let why = format!("unable to retrieve the complete list of server APIs: {}", failing.join(", "));
+    (!failing.is_empty()).then(|| format!("Discovery failed for some groups, {} failing: {why}", failing.len()))
+}
+
 /// Reports the remaining objects in the namespace's status, as `RESOURCE.GROUP`.
 fn update_conditions(view: &View, namespace: &Object, remain: &[(String, Vec<&Object>)], plan: &mut Plan) {
     let before = namespace.list("/status/conditions");
@@ -86,12 +99,15 @@ fn update_conditions(view: &View, namespace: &Object, remain: &[(String, Vec<&Ob
     let finalizers: Vec<String> =
         finalizers.iter().map(|(name, count)| format!("{name} in {count} resource instances")).collect();
     let conditions: Vec<Value> = [
-        (
-            "NamespaceDeletionDiscoveryFailure",
-            "False",
-            "ResourcesDiscovered",
-            "All resources successfully discovered".to_owned(),
-        ),
+        match discovery_failure(view) {
+            Some(message) => ("NamespaceDeletionDiscoveryFailure", "True", "DiscoveryFailed", message),
+            None => (
+                "NamespaceDeletionDiscoveryFailure",
+                "False",
+                "ResourcesDiscovered",
+                "All resources successfully discovered".to_owned(),
+            ),
+        },
         (
             "NamespaceDeletionGroupVersionParsingFailure",
             "False",
@@ -104,12 +120,15 @@ fn update_conditions(view: &View, namespace: &Object, remain: &[(String, Vec<&Ob
             "ContentDeleted",
             "All content successfully deleted, may be waiting on finalization".into(),
         ),
-        (
-            "NamespaceContentRemaining",
-            "True",
-            "SomeResourcesRemain",
-            format!("Some resources are remaining: {}", resources.join(", ")),
-        ),
+        match resources.is_empty() {
+            true => ("NamespaceContentRemaining", "False", "ContentRemoved", "All content successfully removed".into()),
+            false => (
+                "NamespaceContentRemaining",
+                "True",
+                "SomeResourcesRemain",
+                format!("Some resources are remaining: {}", resources.join(", ")),
+            ),
+        },
         match finalizers.is_empty() {
             true => (
                 "NamespaceFinalizersRemaining",

@@ -33,13 +33,15 @@ fn allocate_pod_cidr(view: &mut View, name: &str) -> Plan {
     let nodes = view.client.cache(&kinds::NODES);
     let Some(node) = nodes.get("", name) else { return plan };
     let mut patch = json!({});
-    if node.text("/spec/podCIDR").is_empty() {
+    if let Some(count) = view.ranges.count.filter(|_| node.text("/spec/podCIDR").is_empty()) {
         let taken: SortedSet<&str> = nodes.all().map(|node| node.text("/spec/podCIDR")).collect();
-        let all = view.ranges;
-        if let Some(range) =
-            (0..=u32::from(u16::MAX)).map(|number| all.nth(number)).find(|range| !taken.contains(range.as_str()))
-        {
-            patch["spec"] = json!({ "podCIDR": range, "podCIDRs": [range] });
+        match (0..count).map(|number| view.ranges.nth(number)).find(|range| !taken.contains(range.as_str())) {
+            Some(range) => patch["spec"] = json!({ "podCIDR": range, "podCIDRs": [range] }),
+            None => {
+                let message = format!("Node {name} status is now: CIDRNotAvailable");
+                plan.events.push(EventSpec::normal(node, "cidrAllocator", "CIDRNotAvailable", message));
+                plan.failed = true;
+            }
         }
     }
     if node.annotation("node.alpha.kubernetes.io/ttl").is_none() {

@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 use std::str::FromStr;
 
 /// The names of the controllers in the order of [`super::manager`], with their former names.
-const NAMES: [&str; 33] = [
+const NAMES: [&str; 35] = [
     "serviceaccount-controller",
     "root-ca-certificate-publisher-controller root-ca-cert-publisher",
     "node-ipam-controller nodeipam",
@@ -41,12 +41,14 @@ const NAMES: [&str; 33] = [
     "ephemeral-volume-controller",
     "clusterrole-aggregation-controller",
     "service-cidr-controller",
+    "persistentvolume-attach-detach-controller attachdetach",
+    "resourceclaim-controller resource-claim-controller",
 ];
 /// Controllers that `*` does not enable.
 const OFF: [&str; 2] = ["token-cleaner-controller", "bootstrap-signer-controller"];
 /// Controllers of the real component that do not exist here.
-const OTHERS: &str = "attachdetach persistentvolume-attach-detach persistentvolume-expander csrapproving csrcleaner \
-    certificatesigningrequest-approving certificatesigningrequest-cleaner ttl resourceclaim \
+const OTHERS: &str = "persistentvolume-expander csrapproving csrcleaner \
+    certificatesigningrequest-approving certificatesigningrequest-cleaner ttl \
     legacy-serviceaccount-token-cleaner validatingadmissionpolicy-status service-lb service route node-route \
     cloud-node-lifecycle volumeattributesclass-protection storageversion-garbage-collector device-taint-eviction \
     selinux-warning storage-version-migrator podcertificaterequest-cleaner \
@@ -85,17 +87,22 @@ pub(super) fn controllers(invocation: &Invocation) -> Result<Vec<bool>, String> 
     Ok(NAMES.iter().map(|names| is_on(names)).collect())
 }
 
+/// The number of ranges in kubeadm's default, which grows with a large cluster.
+const MOST_RANGES: u32 = 1 << 16;
+
 /// The pod address range of the cluster and the size of each node's part (`--cluster-cidr`, `--node-cidr-mask-size`).
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Ranges {
     first: u32,
     /// The prefix length of a node's range.
     mask: u32,
+    /// The number of ranges; `None` if nodes get none (`--allocate-node-cidrs`).
+    pub(super) count: Option<u32>,
 }
 
 impl Default for Ranges {
     fn default() -> Self {
-        Self { first: u32::from(Ipv4Addr::new(10, 244, 0, 0)), mask: 24 }
+        Self { first: u32::from(Ipv4Addr::new(10, 244, 0, 0)), mask: 24, count: Some(MOST_RANGES) }
     }
 }
 
@@ -113,7 +120,13 @@ impl Ranges {
         if mask < whole || mask > 32 {
             return Err("the subnet mask size must be greater than or equal to the cluster CIDR mask size".into());
         }
-        Ok(Self { first, mask })
+        let is_on = invocation.arguments.is_empty()
+            || invocation
+                .arguments
+                .iter()
+                .any(|word| matches!(word.as_str(), "--allocate-node-cidrs" | "--allocate-node-cidrs=true"));
+        let count = if (first, whole) == (usual.first, 16) { MOST_RANGES } else { 1 << (mask - whole).min(16) };
+        Ok(Self { first, mask, count: is_on.then_some(count) })
     }
 
     /// The range with this number. In large clusters, the numbers can exceed the cluster's range; the addresses then

@@ -1,6 +1,7 @@
 //! The process: watches pods and nodes, schedules one pod after another, and binds them.
 
 use crate::cycle::{Outcome, find};
+use crate::devices::Allocating;
 use crate::filters::{Hint, Plugin, UnboundClaim, Volumes};
 use crate::nodes::Nodes;
 use crate::preempt::{Preemption, preempt_pods};
@@ -48,24 +49,28 @@ impl Config {
 
 /// The purpose of a call.
 #[derive(Clone, Debug)]
-enum Call {
+pub(super) enum Call {
     /// Binds a pod to a node.
     Bind(Object, String),
     /// Marks a victim of a preemption, which is deleted next.
     Evict(Object),
+    /// Writes a ResourceClaim of the pod with this uid.
+    Claim(String),
     Nothing,
 }
 
 /// kube-scheduler.
 #[derive(Clone, Debug)]
 pub struct Scheduler {
-    client: Client,
+    pub(super) client: Client,
     elector: Elector,
-    queue: Queue,
-    nodes: Nodes,
-    calls: SortedMap<u64, Call>,
+    pub(super) queue: Queue,
+    pub(super) nodes: Nodes,
+    pub(super) calls: SortedMap<u64, Call>,
     /// The uids of the pods that are being bound.
-    assumed: SortedSet<String>,
+    pub(super) assumed: SortedSet<String>,
+    /// The pods whose devices are being allocated, by uid.
+    pub(super) allocating: SortedMap<String, Allocating>,
     /// The node at which the next search begins, if not all nodes are checked.
     first: usize,
     profiles: Arc<Profiles>,
@@ -102,6 +107,7 @@ impl Scheduler {
             nodes: Nodes::default(),
             calls: SortedMap::new(),
             assumed: SortedSet::new(),
+            allocating: SortedMap::new(),
             first: 0,
             profiles: Arc::default(),
             version: kube_api::RELEASE.into(),
@@ -190,6 +196,7 @@ impl Scheduler {
                 }
                 if is_ours && !self.assumed.contains(pod.uid()) {
                     self.queue.add(now, pod, out.cause());
+                    self.claims_changed(now, change, pod, out);
                 }
             }
             _ => {
@@ -243,12 +250,16 @@ impl Scheduler {
     }
 
     fn schedule_pod(&mut self, now: Time, pod: &Object, out: &mut Out) {
-        let volumes = match self.volumes(pod) {
+        let mut volumes = match self.volumes(pod) {
             Ok(volumes) => volumes,
             Err(message) => {
                 return self.handle_failure(now, pod, message, SortedSet::from([Plugin::VolumeBinding]), None, out);
             }
         };
+        if !pod.list("/spec/resourceClaims").is_empty() {
+            let Some(devices) = self.devices(now, pod, out) else { return };
+            volumes.devices = Some(Arc::new(devices));
+        }
         let profiles = Arc::clone(&self.profiles);
         let Some(profile) = profiles.find(pod.text("/spec/schedulerName")) else { return };
         let (outcome, why) = find(pod, &self.nodes, &volumes, profile, &mut self.first, out.random());
@@ -260,7 +271,10 @@ impl Scheduler {
         }
         match outcome {
             Outcome::Fits { node } if !volumes.waiting.is_empty() => self.bind_volumes(now, pod, &node, &volumes, out),
-            Outcome::Fits { node } => self.bind(now, pod, node, out),
+            Outcome::Fits { node } => match &volumes.devices {
+                Some(devices) => self.reserve_devices(now, pod, node, devices, out),
+                None => self.bind(now, pod, node, out),
+            },
             Outcome::Unschedulable { message, by, may_preempt } => {
                 if self.nodes.len() == 0 {
                     return self.handle_failure(now, pod, message, by, None, out);
@@ -273,7 +287,12 @@ impl Scheduler {
                         self.handle_failure(now, pod, message, by, Some(node), out);
                     }
                     Preemption::None(why) => {
-                        let message = format!("{message} no new claims to deallocate, preemption: {why}");
+                        let claims = if volumes.devices.is_some() {
+                            "still not schedulable"
+                        } else {
+                            "no new claims to deallocate"
+                        };
+                        let message = format!("{message} {claims}, preemption: {why}");
                         self.handle_failure(now, pod, message, by, None, out);
                     }
                 }
@@ -337,7 +356,7 @@ impl Scheduler {
         self.queue.add_unschedulable(now, key(pod), SortedSet::from([Plugin::VolumeBinding]));
     }
 
-    fn bind(&mut self, now: Time, pod: &Object, node: String, out: &mut Out) {
+    pub(super) fn bind(&mut self, now: Time, pod: &Object, node: String, out: &mut Out) {
         let assumed = pod.edit(|pod| pod["spec"]["nodeName"] = node.as_str().into());
         self.nodes.place(&assumed, &node);
         self.queue.retry_pods(now, Hint::PodPlaced);
@@ -354,7 +373,7 @@ impl Scheduler {
         self.calls.insert(id, Call::Bind(pod.clone(), node));
     }
 
-    fn handle_failure(
+    pub(super) fn handle_failure(
         &mut self,
         now: Time,
         pod: &Object,
@@ -412,7 +431,7 @@ impl Scheduler {
         }
     }
 
-    fn handle_response(&mut self, now: Time, id: u64, result: Result<Object, Status>, out: &mut Out) {
+    pub(super) fn handle_response(&mut self, now: Time, id: u64, result: Result<Object, Status>, out: &mut Out) {
         let then = self.calls.remove(&id);
         if let Some(Call::Bind(pod, _)) = &then {
             self.assumed.remove(pod.uid());
@@ -438,6 +457,7 @@ impl Scheduler {
                 self.record_event(now, event, &pod, "Binding", out);
                 self.queue.add_backoff(now, place);
             }
+            (Some(Call::Claim(uid)), result) => self.claim_written(now, &uid, result, out),
             (Some(Call::Evict(victim)), Ok(_)) => {
                 let id = self.client.call(now, kinds::PODS.delete(&victim), out);
                 self.calls.insert(id, Call::Nothing);
@@ -486,6 +506,7 @@ impl Actor for Scheduler {
         self.nodes = Nodes::default();
         self.calls.clear();
         self.assumed.clear();
+        self.allocating.clear();
     }
 
     fn wipe(&mut self) {}

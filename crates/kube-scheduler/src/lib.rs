@@ -3,7 +3,9 @@
 #![forbid(unsafe_code)]
 
 mod actor;
+mod allocator;
 mod cycle;
+mod devices;
 mod filters;
 mod nodes;
 mod preempt;

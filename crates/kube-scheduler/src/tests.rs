@@ -422,8 +422,11 @@ fn claim_gets_the_smallest_volume_that_is_available_on_the_node() {
                 .collect::<Vec<_>>(),
         )
     };
-    let two =
-        |is_provisioned| Volumes { bound: vec![], waiting: vec![waiting(is_provisioned), waiting(is_provisioned)] };
+    let two = |is_provisioned| Volumes {
+        bound: vec![],
+        waiting: vec![waiting(is_provisioned), waiting(is_provisioned)],
+        devices: None,
+    };
     assert_eq!(chosen(&two(false), "n1"), Some(vec!["small".into(), "large".into()]));
     assert_eq!(chosen(&two(false), "n2"), None);
     assert_eq!(chosen(&two(true), "n2"), Some(vec!["far".into(), "new".into()]));

@@ -164,6 +164,16 @@ pub mod kinds {
         Kind::new("certificates.k8s.io", "certificatesigningrequests", "CertificateSigningRequest", false);
     pub const STORAGE_CLASSES: Kind = Kind::new("storage.k8s.io", "storageclasses", "StorageClass", false);
     pub const CSI_NODES: Kind = Kind::new("storage.k8s.io", "csinodes", "CSINode", false);
+    pub const CSI_DRIVERS: Kind = Kind::new("storage.k8s.io", "csidrivers", "CSIDriver", false);
+    pub const ATTACHMENTS: Kind = Kind::new("storage.k8s.io", "volumeattachments", "VolumeAttachment", false);
+    pub const DEVICE_CLASSES: Kind = Kind::new("resource.k8s.io", "deviceclasses", "DeviceClass", false);
+    pub const RESOURCE_CLAIMS: Kind = Kind::new("resource.k8s.io", "resourceclaims", "ResourceClaim", true);
+    pub const RESOURCE_CLAIM_TEMPLATES: Kind =
+        Kind::new("resource.k8s.io", "resourceclaimtemplates", "ResourceClaimTemplate", true);
+    pub const RESOURCE_SLICES: Kind = Kind::new("resource.k8s.io", "resourceslices", "ResourceSlice", false);
+    pub const TOKEN_REVIEWS: Kind = Kind::new("authentication.k8s.io", "tokenreviews", "TokenReview", false);
+    pub const ACCESS_REVIEWS: Kind =
+        Kind::new("authorization.k8s.io", "subjectaccessreviews", "SubjectAccessReview", false);
     pub const API_SERVICES: Kind = Kind::new("apiregistration.k8s.io", "apiservices", "APIService", false);
     pub const CRDS: Kind =
         Kind::new("apiextensions.k8s.io", "customresourcedefinitions", "CustomResourceDefinition", false);

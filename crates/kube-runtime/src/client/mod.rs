@@ -3,6 +3,7 @@
 
 mod cache;
 mod calls;
+pub mod devices;
 mod event;
 mod informer;
 mod kind;

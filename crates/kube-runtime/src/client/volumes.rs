@@ -23,6 +23,17 @@ pub fn class(object: &Object) -> &str {
     object.text("/spec/storageClassName")
 }
 
+/// The name of a CSI volume in the status of a node.
+pub fn unique_name(volume: &Object) -> String {
+    format!("kubernetes.io/csi/{}^{}", volume.text("/spec/csi/driver"), volume.text("/spec/csi/volumeHandle"))
+}
+
+/// Whether the volumes of a driver are attached to a node before they are mounted. This is the default, also for a
+/// driver without a CSIDriver.
+pub fn needs_attachment(driver: Option<&Object>) -> bool {
+    driver.is_none_or(|driver| driver["spec"]["attachRequired"] != false)
+}
+
 /// The capacity of a volume in bytes.
 pub fn capacity(volume: &Object) -> i64 {
     units(volume.pointer("/spec/capacity/storage").unwrap_or(&Value::Null))

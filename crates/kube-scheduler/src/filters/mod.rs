@@ -19,7 +19,7 @@ use kube_api::Object;
 pub(super) use affinity::Counts as AffinityCounts;
 pub(super) use node_affinity::{node_names, term_matches};
 pub(super) use spread::{Counts as SpreadCounts, by_default, selector};
-pub(super) use taints::tolerates;
+pub(super) use taints::{is_tolerated, tolerates};
 pub(super) use volumes::{UnboundClaim, Volumes};
 
 /// A filter plugin.
@@ -34,9 +34,10 @@ pub(super) enum Plugin {
     PodTopologySpread,
     InterPodAffinity,
     VolumeBinding,
+    DynamicResources,
 }
 
-const PLUGINS: [Plugin; 9] = [
+const PLUGINS: [Plugin; 10] = [
     Plugin::NodeUnschedulable,
     Plugin::NodeName,
     Plugin::TaintToleration,
@@ -46,6 +47,7 @@ const PLUGINS: [Plugin; 9] = [
     Plugin::PodTopologySpread,
     Plugin::InterPodAffinity,
     Plugin::VolumeBinding,
+    Plugin::DynamicResources,
 ];
 
 /// A change in the cluster that can make pods schedulable.
@@ -77,7 +79,7 @@ impl Plugin {
                 Self::NodePorts | Self::NodeResourcesFit | Self::PodTopologySpread | Self::InterPodAffinity
             ),
             Hint::PodPlaced => matches!(self, Self::PodTopologySpread | Self::InterPodAffinity),
-            Hint::Claim => self == Self::VolumeBinding,
+            Hint::Claim => matches!(self, Self::VolumeBinding | Self::DynamicResources),
         }
     }
 }
@@ -165,5 +167,7 @@ pub(super) fn run_filters(pod: &Object, node: &Node, counted: &PreFilterState) -
     on(resources::check(&counted.requests, node))?;
     on(counted.volumes.check(node))?;
     on(counted.spread.check(pod, node))?;
-    on(counted.affinity.check(pod, node))
+    on(counted.affinity.check(pod, node))?;
+    let Some(devices) = &counted.volumes.devices else { return Ok(()) };
+    on(devices.allocate(&node.object).map(drop).map_err(|why| Rejection::new(Plugin::DynamicResources, why)))
 }

@@ -18,7 +18,12 @@ pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
 
 /// Whether a pod tolerates a taint (`ToleratesTaint`).
 pub(in super::super) fn tolerates(pod: &Object, taint: &Value) -> bool {
-    pod.list("/spec/tolerations").iter().any(|toleration| {
+    is_tolerated(pod.list("/spec/tolerations"), taint)
+}
+
+/// Whether one of these tolerations matches a taint of a node or a device.
+pub(in super::super) fn is_tolerated(tolerations: &[Value], taint: &Value) -> bool {
+    tolerations.iter().any(|toleration| {
         let field = |name: &str| toleration[name].as_str().unwrap_or_default();
         let effect = field("effect");
         let key = field("key");

@@ -1,9 +1,11 @@
 //! The volumes of a pod's claims (`volumebinding`).
 
 use super::{Plugin, Rejection, term_matches};
+use crate::allocator::Devices;
 use crate::nodes::Node;
 use kube_api::Object;
 use kube_runtime::client::volumes::capacity;
+use std::sync::Arc;
 
 /// The volumes of a pod.
 #[derive(Clone, Debug, Default)]
@@ -11,6 +13,8 @@ pub(in super::super) struct Volumes {
     /// The volumes of bound claims.
     pub(in super::super) bound: Vec<Object>,
     pub(in super::super) waiting: Vec<UnboundClaim>,
+    /// Its claims for devices, if it has any.
+    pub(in super::super) devices: Option<Arc<Devices>>,
 }
 
 /// A claim that is bound when its first pod is scheduled.

@@ -119,7 +119,7 @@ fn control_plane_nodes_join_a_cluster_that_has_an_endpoint() {
     let token = "abcdef.0123456789abcdef";
     let key = "f8902e114ef118304e561c3ecd4d0b543adc226b7a07f675f56564185ffe0c07";
     let init = format!(
-        "kubeadm init --control-plane-endpoint 172.18.0.9 --upload-certs --certificate-key {key} --token {token} > log
+        "kubeadm init --control-plane-endpoint 172.18.0.9 --upload-certs --certificate-key {key} --token {token} --pod-network-cidr 10.244.0.0/16 > log
         echo $?; cp -r /etc/kubernetes/admin.conf admin; export KUBECONFIG=$PWD/admin; kubectl apply -f kube-flannel.yml > log"
     );
     assert_eq!(says(&mut world, &init), "0\n");
