@@ -96,6 +96,10 @@ pub struct Profiles {
     pub refused: Vec<String>,
     /// Whether the processes cannot get more privileges than their parent (`allowPrivilegeEscalation: false`).
     pub is_final: bool,
+    /// How readily the kernel kills the processes when memory runs out, from -1000 to 1000.
+    pub oom_score: i16,
+    /// The user on the node that is root in the container; 0 without a user namespace.
+    pub root: u32,
 }
 
 /// A volume mount.
@@ -128,6 +132,8 @@ pub enum Volume {
     Host(String),
     /// The files of an image.
     Image(String),
+    /// A pod's volume in memory, with its name as in `Named`, and its size in bytes.
+    Memory(String, Option<u64>),
 }
 
 /// A stream of a program.
@@ -166,6 +172,8 @@ pub enum Task {
     /// Checks paths on a node's disk, each with the type of its volume (`Directory`, `FileOrCreate`, …), and creates
     /// those that may be missing. `disk` is as in [`Spec`].
     CheckPaths { node: String, disk: Vec<(String, String)>, paths: Vec<(String, String)> },
+    /// Reads files in named volumes: the name of each volume, and the path in it.
+    Read(Vec<(String, String)>),
 }
 
 /// The parts of a line in the access log of ingress-nginx that are known before the upstream server responds.
@@ -230,4 +238,6 @@ pub enum Event {
     Listens(Vec<u16>),
     /// The result of [`Task::CheckPaths`]: the paths that do not have the expected type, each with the error.
     Checked(Vec<(String, String)>),
+    /// The result of [`Task::Read`]; `None` for a file that does not exist.
+    Read(Vec<Option<String>>),
 }

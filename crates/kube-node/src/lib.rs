@@ -8,6 +8,7 @@ pub mod kubelet;
 mod listeners;
 pub mod proxy;
 mod systemd;
+mod toml;
 
 pub use containerd::Containerd;
 pub use systemd::Systemd;

@@ -67,8 +67,9 @@ pub enum HostMsg {
     Stop { id: String, grace: Micros },
     /// Kubelet to host: remove the network of a pod.
     Down { uid: String },
-    /// Kubelet to host: update a file in a container, or remove it if there is no text.
-    Put { id: String, path: String, text: Option<String> },
+    /// Kubelet to host: update a file in a container, or remove it if there is no text. A token is not among the
+    /// files with which the container was started.
+    Put { id: String, path: String, text: Option<String>, is_token: bool },
     /// Kubelet to host: the new limits of a container, in bytes of memory and thousandths of a CPU.
     Limit { id: String, memory: Option<u64>, cpu: Option<u64> },
     /// Host to kubelet: a client requests the metrics of the node.
@@ -113,6 +114,16 @@ pub enum HostMsg {
     Packet(Packet),
     /// Host to host: the answer to a packet.
     Answer { flow: u64, answer: PacketAnswer },
+    /// Kubelet to host to the other hosts: the node with this address gives its pods addresses of this range.
+    Range { node: String, range: String },
+    /// Kubelet to host: it also listens on this port.
+    Listen { port: u16 },
+    /// Host to kubelet: a client connects to one of its ports. The kubelet responds with `Answer`.
+    Visit(Packet),
+    /// Kubelet to host: read these files, each in a volume of the pod: the name of the volume and the path.
+    ReadFiles { uid: String, files: Vec<(String, String)> },
+    /// Host to kubelet: their contents; `None` for a file that does not exist.
+    Files { uid: String, contents: Vec<Option<String>> },
 }
 
 /// The interface of these messages for the rest of the simulation. A wasm module that never creates a node does not
@@ -142,6 +153,9 @@ impl HostMessage for HostMsg {
             Self::Down { .. } => "remove sandbox",
             Self::Put { .. } | Self::CheckPaths { .. } | Self::CheckedPaths { .. } => "file",
             Self::Limit { .. } => "limits",
+            Self::ReadFiles { .. } | Self::Files { .. } => "file",
+            Self::Range { .. } => "route",
+            Self::Listen { .. } => "listen",
             Self::Scrape { .. } | Self::Scraped { .. } | Self::Report { .. } | Self::Measure | Self::Stats(_) => {
                 "metrics"
             }
@@ -157,7 +171,7 @@ impl HostMessage for HostMsg {
             Self::Printed { .. } => "log line",
             Self::Packet(Packet { request: PacketRequest::Query(_), .. }) => "DNS query",
             Self::Packet(Packet { request: PacketRequest::Http(_), .. }) => "HTTP request",
-            Self::Packet(_) => "connection",
+            Self::Packet(_) | Self::Visit(_) => "connection",
             Self::Answer { answer: PacketAnswer::Names(_), .. } => "DNS answer",
             Self::Answer { answer: PacketAnswer::Http(_), .. } => "HTTP answer",
             Self::Answer { .. } => "answer",
@@ -174,6 +188,7 @@ impl HostMessage for HostMsg {
                 | Self::Printed { .. }
                 | Self::Ended { .. }
                 | Self::CheckedPaths { .. }
+                | Self::Files { .. }
                 | Self::Stats(_)
                 | Self::Answer { .. }
         )
@@ -186,6 +201,10 @@ impl HostMessage for HostMsg {
             Self::Stop { id, grace } => format!("{id} {}", grace.0),
             Self::Down { uid } | Self::CheckPaths { uid, .. } | Self::CheckedPaths { uid, .. } => uid.clone(),
             Self::Put { id, path, .. } => format!("{id} {path}"),
+            Self::ReadFiles { uid, .. } | Self::Files { uid, .. } => uid.clone(),
+            Self::Range { node, range } => format!("{range} via {node}"),
+            Self::Listen { port } => port.to_string(),
+            Self::Visit(Packet { source, port, .. }) => format!("{source} to port {port}"),
             Self::Limit { id, memory, cpu } => format!("{id} {memory:?} {cpu:?}"),
             Self::Scrape { flow } | Self::Scraped { flow } => flow.to_string(),
             Self::Restore(rules) => format!("{} rules", rules.count()),

@@ -11,6 +11,7 @@ pub mod addresses;
 pub mod client;
 pub mod clock;
 mod component;
+pub mod feature_gates;
 pub mod files;
 pub mod flags;
 pub mod health;

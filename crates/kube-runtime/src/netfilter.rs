@@ -61,6 +61,20 @@ pub struct Table {
 pub struct Ruleset {
     pub nat: Table,
     pub filter: Table,
+    /// The mode of the kube-proxy that has written them.
+    pub mode: String,
+    /// Its servers for the health checks of load balancers.
+    pub health_checks: Vec<HealthCheck>,
+}
+
+/// The `healthCheckNodePort` of a Service.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HealthCheck {
+    pub port: u16,
+    pub namespace: String,
+    pub name: String,
+    /// The number of its ready endpoints on this node.
+    pub endpoints: usize,
 }
 
 /// The parts of a packet that rules examine.

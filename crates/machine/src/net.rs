@@ -29,6 +29,9 @@ use std::{
 /// when a real server's buffers are full.
 const STREAM_BACKLOG: usize = 100_000;
 
+/// The kubelet's port with TLS.
+const KUBELET_PORT: u16 = 10_250;
+
 /// A response, or the normal end of a stream (`None`).
 type Item = Result<Option<Response>, CallError>;
 
@@ -87,8 +90,8 @@ impl State {
         }
         match self.names.find(&to.host, to.port) {
             None => Err(CallError::Refused),
-            // The certificate of a server in a pod arrives with its response.
-            Some(Listener::Client(node)) if self.is_routed(to) => Ok(node),
+            // The certificate of a server in a pod, or of a kubelet, arrives with its response.
+            Some(Listener::Client(node)) if self.is_routed(to) || to.port == KUBELET_PORT => Ok(node),
             Some(Listener::Metrics(node)) => {
                 tls::handshake(to.tls.as_ref(), None, &to.host).map_err(CallError::Tls)?;
                 Ok(node)
@@ -343,7 +346,7 @@ impl Net {
             let client = to.tls.as_ref().map(|client| state.presented.timed(client));
             let identity = client.as_ref().and_then(|client| state.presented.client(client));
             request.headers.extend(identity.map(|(certificate, expiry)| tls::client(&certificate, expiry)));
-            if state.is_routed(&to) {
+            if state.is_routed(&to) || to.port == KUBELET_PORT {
                 request.headers.extend(client.iter().flat_map(|client| tls::hello(client, &to.host)));
                 request.headers.push((DESTINATION.to_owned(), format!("{}:{}", to.host, to.port)));
                 secured = client.map(|client| Secured::Later(client, to.host.clone()));

@@ -28,6 +28,12 @@ const MOST: usize = 500;
 const KERNEL: [&str; 2] = ["/proc/swaps", machine_api::firewall::PATH];
 const CONFIG: &str = "/var/lib/kubelet/config.yaml";
 
+/// Single files that affect the kubelet or containerd.
+const SETTINGS: [&str; 4] =
+    ["/etc/containerd/config.toml", "/etc/resolv.conf", "/proc/swaps", "/proc/sys/vm/nr_hugepages"];
+/// The flags and settings that are followed by the path of further settings.
+const POINTERS: [&str; 3] = ["--config", "--config-dir", "resolvConf:"];
+
 type Found = Vec<(String, Rc<Vec<u8>>)>;
 
 /// The files at the last check.
@@ -78,6 +84,21 @@ fn mounted(files: &Files) -> Vec<String> {
         .collect()
 }
 
+/// The paths of further settings that these files name.
+fn pointed_to(found: &Found) -> Vec<String> {
+    let mut paths = Vec::new();
+    for (_, content) in found {
+        let text = String::from_utf8_lossy(content);
+        let words: Vec<&str> = text
+            .split(|c: char| c.is_whitespace() || ['"', '\'', '='].contains(&c))
+            .filter(|word| !word.is_empty())
+            .collect();
+        let pairs = words.windows(2).filter(|pair| POINTERS.contains(&pair[0]) && pair[1].starts_with('/'));
+        paths.extend(pairs.map(|pair| pair[1].trim_end_matches('/').to_owned()).filter(|path| !path.is_empty()));
+    }
+    paths
+}
+
 /// The manifest directory from the kubelet's configuration.
 fn folder_of_manifests(files: &Files) -> String {
     let config = files.read(CONFIG).unwrap_or_default();
@@ -109,6 +130,8 @@ pub(crate) fn of_kubelet(files: &Files) -> Found {
     }
     KERNEL.iter().for_each(|path| add_all(files, path, &mut found));
     mounted(files).iter().for_each(|path| add_all(files, path.trim_end_matches('/'), &mut found));
+    SETTINGS.iter().for_each(|path| add_all(files, path, &mut found));
+    pointed_to(&found).iter().for_each(|path| add_all(files, path, &mut found));
     let mut named: Vec<String> = Vec::new();
     for (_, content) in &found {
         let text = String::from_utf8_lossy(content);

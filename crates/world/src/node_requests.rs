@@ -47,7 +47,7 @@ impl World {
             Request::Cri(_) if self.running(&process_name(Service::Containerd, node)).is_none() => return None,
             Request::Cri(Cri::Change(verb, name)) => self.change_runtime(node, verb, name)?,
             _ => {
-                let components = ["systemd", "kubelet", "machine"];
+                let components = ["systemd", "kubelet", "machine", "container runtime"];
                 return components.iter().find_map(|name| self.cluster.answer(&format!("{name} {node}"), &request));
             }
         }
@@ -125,6 +125,10 @@ impl World {
             if let Some(pid) = self.pid(program, node) {
                 places.iter().for_each(|(address, port)| add(address, *port, program, pid, None));
             }
+        }
+        let more = self.cluster.answer(&process_name(Service::Kubelet, node), &Request::Sockets);
+        if let (Some(pid), Some(Response::Sockets(more))) = (self.pid("kubelet", node), more) {
+            more.iter().for_each(|socket| add(&socket.address, socket.port, &socket.program, pid, None));
         }
         // The control plane's connections: watches on etcd, and those of the components to their API server.
         let mut port = 32_768;

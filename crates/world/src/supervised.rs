@@ -162,8 +162,10 @@ impl World {
             let words = unit.command.iter().flat_map(|word| [word.as_bytes(), b"\0"]).flatten().copied();
             files.push((COMMAND_LINE.to_owned(), words.collect()));
         }
-        if let Some(component) = self.cluster.component_mut(kubelet) {
-            component.on_disk("/", &files);
+        for process in [Some(kubelet), self.cluster.node(&format!("container runtime {node}"))].into_iter().flatten() {
+            if let Some(component) = self.cluster.component_mut(process) {
+                component.on_disk("/", &files);
+            }
         }
     }
 

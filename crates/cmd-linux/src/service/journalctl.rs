@@ -41,6 +41,9 @@ async fn of_node(process: &Process, node: &Services, service: Service) -> String
         let part = |from: usize, to: usize| line.get(from..to).unwrap_or_default();
         if let Ok(month) = part(1, 3).parse() {
             time = format!("{} {} {}", calendar::month_name(month), part(3, 5), part(6, 14));
+        } else if let (Ok(month), "time=") = (part(11, 13).parse(), part(0, 5)) {
+            // time="2026-01-01T00:00:05.123456Z"
+            time = format!("{} {} {}", calendar::month_name(month), part(14, 16), part(17, 25));
         }
         // Messages of systemd have no such header.
         let who = if line.starts_with(unit) { "systemd[1]".to_owned() } else { format!("{program}[{pid}]") };

@@ -303,9 +303,17 @@ fn whole_lines(text: &str) -> String {
     if text.is_empty() || text.ends_with('\n') { text.to_owned() } else { format!("{text}\n") }
 }
 
+/// The runtime of the recordings was a fake, which named an image by its digest alone, without the repository.
+fn as_of_fake_runtime(line: &str) -> String {
+    let is_image = ["Image ID:", "imageID:"].iter().any(|field| line.trim_start().starts_with(field));
+    let parts =
+        line.split_once('@').filter(|_| is_image).and_then(|(name, digest)| Some((name.rsplit_once(' ')?.0, digest)));
+    parts.map_or_else(|| line.to_owned(), |(field, digest)| format!("{field} {digest}"))
+}
+
 fn answer(job: &dyn Job) -> Answer {
     Answer {
-        stdout: String::from_utf8_lossy(&job.stdout()).into_owned(),
+        stdout: String::from_utf8_lossy(&job.stdout()).split_inclusive('\n').map(as_of_fake_runtime).collect(),
         stderr: String::from_utf8_lossy(&job.stderr()).into_owned(),
         code: job.code().unwrap_or(124),
     }

@@ -78,10 +78,13 @@ fn prepare_update(subresource: &str, new: &mut Value, old: &Value) {
             new["spec"]["ephemeralContainers"] = added;
             defaults::pods::ephemeral_containers(&mut new["spec"]);
         }
-        // Only the resources of containers change (`dropNonResizeUpdates`).
+        // Only the resources of the pod and its containers change (`dropNonResizeUpdates`).
         "resize" => {
             let given = new["spec"].take();
             *new = old.clone();
+            if given["resources"].is_object() {
+                new["spec"]["resources"] = given["resources"].clone();
+            }
             for list in ["containers", "initContainers"] {
                 for container in items(&mut new["spec"], list) {
                     let mut same = given[list].as_array().into_iter().flatten();

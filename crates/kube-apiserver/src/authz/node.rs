@@ -55,6 +55,7 @@ pub(super) fn decide(cache: &Cache, attributes: &Attributes) -> Option<Result<()
         ("", "events") if matches!(attributes.verb, "create" | "patch" | "update") => Some(Ok(())),
         ("", "services" | "persistentvolumes" | "persistentvolumeclaims") if reads => Some(Ok(())),
         ("node.k8s.io" | "storage.k8s.io", _) => Some(Ok(())),
+        ("resource.k8s.io", "resourceclaims") if attributes.verb == "get" => Some(Ok(())),
         ("", "serviceaccounts") if attributes.subresource == "token" => Some(Ok(())),
         ("authorization.k8s.io" | "authentication.k8s.io" | "certificates.k8s.io", _) => Some(Ok(())),
         _ => None,

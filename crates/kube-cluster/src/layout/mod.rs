@@ -292,7 +292,7 @@ impl ClusterContext<'_> {
         };
         let listens = hosts.iter().flat_map(|host| KUBELET_PORTS.map(|port| (host.clone(), port))).collect();
         let service = placed_at(&format!("kubelet {name}"), kubelet, Box::new(kubelet::Kubelet::new(config)));
-        let containerd = placed_at(&format!("{RUNTIME}{name}"), runtime, Box::new(Containerd));
+        let containerd = placed_at(&format!("{RUNTIME}{name}"), runtime, Box::new(Containerd::new(epoch)));
         let kernel = placed_at(&format!("{MACHINE}{name}"), system, Box::new(host::Host::new(kernel)));
         let gateway = (node == 0).then(|| (GATEWAY.0.to_owned(), GATEWAY.1)).into_iter().collect();
         let systemd = Box::new(Systemd::new(kubelet, runtime, disk));

@@ -29,6 +29,7 @@ struct Server {
     kubernetes_fall_through: Vec<String>,
     forwards: Vec<(String, String)>,
     has_log: bool,
+    has_loop: bool,
     has_reload: bool,
 }
 
@@ -192,19 +193,33 @@ impl Corefile {
         self.servers.iter().flat_map(|server| server.zones.iter().map(|zone| format!("{zone}.:{}", server.port)))
     }
 
-    fn server(&self, name: &str) -> Option<&Server> {
+    /// Whether a server block has this port.
+    pub(super) fn serves(&self, port: u16) -> bool {
+        self.servers.iter().any(|server| server.port == port)
+    }
+
+    /// The zones that the plugin `loop` tests, each with its port and the target of `forward`.
+    pub(super) fn tested_zones(&self) -> impl Iterator<Item = (&str, u16, &str)> {
+        self.servers.iter().filter(|server| server.has_loop).filter_map(|server| {
+            let zone = server.zones.first()?;
+            let (_, to) = server.forwards.iter().find(|(from, _)| is_in(zone, from))?;
+            Some((zone.as_str(), server.port, to.as_str()))
+        })
+    }
+
+    fn server(&self, name: &str, port: u16) -> Option<&Server> {
         let nearest = |server: &&Server| server.zones.iter().filter(|zone| is_in(name, zone)).map(String::len).max();
-        self.servers.iter().filter(|server| nearest(server).is_some()).max_by_key(nearest)
+        self.servers.iter().filter(|server| server.port == port && nearest(server).is_some()).max_by_key(nearest)
     }
 
     /// Whether queries for a name are logged.
-    pub(super) fn logs(&self, name: &str) -> bool {
-        self.server(name).is_some_and(|server| server.has_log)
+    pub(super) fn logs(&self, name: &str, port: u16) -> bool {
+        self.server(name, port).is_some_and(|server| server.has_log)
     }
 
     /// The plugins that answer a query for a name, in order.
-    pub(super) fn steps(&self, name: &str) -> Vec<Step> {
-        let Some(server) = self.server(name) else { return vec![Step::Refuse] };
+    pub(super) fn steps(&self, name: &str, port: u16) -> Vec<Step> {
+        let Some(server) = self.server(name, port) else { return vec![Step::Refuse] };
         let mut name = name.to_owned();
         for rewrite in &server.rewrites {
             if let Some(new) = rewrite.apply(&name) {
@@ -278,6 +293,7 @@ impl Server {
     ) -> Result<(), String> {
         match name {
             "log" => self.has_log = true,
+            "loop" => self.has_loop = true,
             "reload" => self.has_reload = true,
             "kubernetes" => {
                 let zones = if arguments.is_empty() {
@@ -368,7 +384,7 @@ mod tests {
     fn check(plugin: &str, name: &str, expected: &[Step]) {
         let text = USUAL.replace("REWRITE", plugin);
         let steps = Corefile::parse("Corefile", &text, &|_| Some("10.9.9.9 box # a comment\n".into()))
-            .map(|file| file.steps(name));
+            .map(|file| file.steps(name, 53));
         assert_eq!(steps, Ok(expected.to_vec()), "{plugin} for {name}");
     }
 
@@ -414,10 +430,10 @@ mod tests {
         let text = ". {\n forward . 10.0.0.1\n}\nsea.example:53 {\n forward . 10.0.0.2\n log\n}\n";
         let file = Corefile::parse("Corefile", text, &|_| None).expect("it is in order");
         assert_eq!(
-            file.steps("a.sea.example"),
+            file.steps("a.sea.example", 53),
             [Step::Forward { to: "10.0.0.2".into(), name: "a.sea.example".into() }]
         );
-        assert!(file.logs("a.sea.example") && !file.logs("a.example"));
+        assert!(file.logs("a.sea.example", 53) && !file.logs("a.example", 53));
         assert_eq!(file.zones().collect::<Vec<_>>(), [".:53", "sea.example.:53"]);
     }
 }

@@ -15,6 +15,8 @@ use sorted::SortedMap;
 
 /// The cluster domain, which other parts of the simulation also use.
 const DOMAIN: &str = "cluster.local";
+/// The name server of the nodes.
+const OUTSIDE: &str = "172.18.0.1";
 /// The interval in which `reload` checks the configuration.
 const RELOAD: Micros = Micros::secs(30);
 
@@ -23,6 +25,8 @@ pub(super) struct Dns {
     client: Client,
     config: Corefile,
     path: String,
+    /// The address of its pod.
+    address: String,
     /// The files in its volumes by path.
     files: SortedMap<String, String>,
     reload_at: Option<Time>,
@@ -31,8 +35,8 @@ pub(super) struct Dns {
 /// The reaction to a query.
 pub(super) enum Reply {
     Now(Answer),
-    /// Forward the query to another name server.
-    Forward(String, Query),
+    /// Forward the query to the address and port of another name server.
+    Forward((String, u16), Query),
 }
 
 impl Dns {
@@ -49,7 +53,11 @@ impl Dns {
         for mount in &container.spec.mounts {
             if let Volume::Files(all) = &mount.volume {
                 let text = |content: &[u8]| String::from_utf8_lossy(content).into_owned();
-                files.extend(all.iter().map(|file| (format!("{}/{}", mount.path, file.path), text(&file.content))));
+                let place = |file: &container_api::File| match mount.sub_path.as_str() {
+                    "" => Some(format!("{}/{}", mount.path, file.path)),
+                    part => (part == file.path).then(|| mount.path.clone()),
+                };
+                files.extend(all.iter().filter_map(|file| Some((place(file)?, text(&file.content)))));
             }
         }
         let arguments = container.spec.args.get(1..).unwrap_or_default();
@@ -62,7 +70,7 @@ impl Dns {
         lines.extend(config.has_reload().then(|| config_message(&config)));
         let version = container.spec.image.rsplit_once(":v").map_or("1.14.1", |(_, version)| version);
         lines.extend([format!("CoreDNS-{version}"), "linux/amd64, go1.25.5, 1db4568".to_owned()]);
-        let mut dns = Self { client, config, path, files, reload_at: None };
+        let mut dns = Self { client, config, path, address: container.spec.ip.clone(), files, reload_at: None };
         dns.watch(options.now, out);
         Ok((dns, lines))
     }
@@ -124,9 +132,40 @@ impl Dns {
         self.client.close(out);
     }
 
+    /// Whether it answers queries at a port.
+    pub(super) fn serves(&self, port: u16) -> bool {
+        self.config.serves(port)
+    }
+
+    /// The address and port for a target of `forward`: an address, or a file with name servers. `None` stands for the
+    /// name server outside the cluster.
+    fn upstream(&self, to: &str) -> Option<(String, u16)> {
+        let to = match to.starts_with('/') {
+            true => self.files.get(to)?.lines().find_map(|line| line.strip_prefix("nameserver"))?.trim(),
+            false => to.trim_start_matches("dns://"),
+        };
+        let (address, port) = to.split_once(':').unwrap_or((to, "53"));
+        (address != OUTSIDE).then(|| (address.to_owned(), port.parse().unwrap_or(53)))
+    }
+
+    /// The message with which it exits because it forwards queries to itself (`plugin/loop`).
+    pub(super) fn loop_error(&self) -> Option<String> {
+        self.config.tested_zones().find_map(|(zone, port, to)| {
+            let (address, _) = self.upstream(to).filter(|(_, at)| *at == port)?;
+            let source = if address.starts_with("127.") { "127.0.0.1" } else { address.as_str() };
+            let [one, other] = [self.address.as_str(), zone]
+                .map(|text| Sha512::digest(text).iter().take(7).fold(1_u64, |all, byte| all << 8 | u64::from(*byte)));
+            let query = format!("HINFO {one}.{other}.{zone}{}", if zone.is_empty() { "" } else { "." });
+            let found = format!("Loop ({source}:{} -> :{port}) detected for zone \"{zone}.\"", 32_768 + one % 28_000);
+            let help = "see https://coredns.io/plugins/loop#troubleshooting";
+            (source == "127.0.0.1" || source == self.address)
+                .then(|| format!("[FATAL] plugin/loop: {found}, {help}. Query: {query:?}"))
+        })
+    }
+
     /// Whether a query is logged.
-    pub(super) fn logs(&self, query: &Query) -> bool {
-        self.config.logs(&query.name.to_ascii_lowercase())
+    pub(super) fn logs(&self, query: &Query, port: u16) -> bool {
+        self.config.logs(&query.name.to_ascii_lowercase(), port)
     }
 
     /// The log message for a query.
@@ -142,9 +181,9 @@ impl Dns {
     }
 
     /// Answers a query.
-    pub(super) fn answer(&self, query: &Query) -> Reply {
+    pub(super) fn answer(&self, query: &Query, port: u16) -> Reply {
         let name = query.name.to_ascii_lowercase();
-        for step in self.config.steps(&name) {
+        for step in self.config.steps(&name, port) {
             let answer = match step {
                 // A file without the record of a zone cannot answer that the name does not exist.
                 Step::Hosts(addresses) if addresses.is_empty() => Answer::ServerFailure,
@@ -165,15 +204,11 @@ impl Dns {
                     .or_else(|| self.inside(rest).map(|answer| of_kind(answer, query.kind)))
                     .unwrap_or(Answer::NoSuchName)
                 }
-                // The node's own name server knows no names in this simulation.
-                Step::Forward { to, .. } if to.starts_with('/') => Answer::NoSuchName,
-                Step::Forward { to, name } => {
-                    let to = to.trim_start_matches("dns://");
-                    return Reply::Forward(
-                        to.split(':').next().unwrap_or(to).to_owned(),
-                        Query { name, kind: query.kind },
-                    );
-                }
+                Step::Forward { to, name } => match self.upstream(&to) {
+                    Some(to) => return Reply::Forward(to, Query { name, kind: query.kind }),
+                    // The nodes' name server knows no names in this simulation.
+                    None => Answer::NoSuchName,
+                },
                 Step::Refuse => Answer::ServerFailure,
             };
             if answer != Answer::NoSuchName {

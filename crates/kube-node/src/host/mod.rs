@@ -7,12 +7,14 @@
 
 mod connections;
 mod corefile;
+mod daemons;
 mod dns;
 mod kernel_log;
 mod metrics;
 mod outside;
 mod policy;
 mod process;
+mod routes;
 mod tasks;
 mod traffic;
 mod usage;
@@ -126,7 +128,9 @@ impl Running {
 
     /// Whether a program in it listens on a port.
     fn listens_on(&self, port: u16) -> bool {
-        self.spec.ports.contains(&port) || self.listens.contains(&port)
+        self.spec.ports.contains(&port)
+            || self.listens.contains(&port)
+            || self.dns.as_ref().is_some_and(|dns| dns.serves(port))
     }
 }
 
@@ -138,6 +142,10 @@ pub struct Host {
     /// The containers by id.
     containers: SortedMap<String, Running>,
     rules: Arc<Ruleset>,
+    /// The ranges of pod addresses that differ from those in the routes, by the address of their node.
+    ranges: SortedMap<String, String>,
+    /// The kubelet's `readOnlyPort`.
+    read_only_port: Option<u16>,
     plugin: Option<Plugin>,
     /// Packets that a policy has dropped, with the time at which their senders repeat them.
     repeated: SortedMap<(Time, u64), Packet>,
@@ -162,6 +170,8 @@ impl Host {
             now: Time::ZERO,
             containers: SortedMap::new(),
             rules: Arc::default(),
+            ranges: SortedMap::new(),
+            read_only_port: None,
             plugin: None,
             repeated: SortedMap::new(),
             recent: SortedMap::new(),
@@ -203,7 +213,7 @@ impl Host {
                 let forget = container_api::Task::Forget { volumes: uid };
                 out.send(SHIMS, Msg::Shim(container_api::encode(&("", forget)).into()));
             }
-            HostMsg::Put { id, path, text } => {
+            HostMsg::Put { id, path, text, is_token } => {
                 let now = self.now;
                 self.containers.entry(id.clone()).and_modify(|container| {
                     container
@@ -214,7 +224,7 @@ impl Host {
                 // A container that does not exist yet is created with all its files, except for the token, which is not
                 // accessible there.
                 let is_created = self.containers.get(&id).is_some_and(|container| container.is_created);
-                if is_created || path.ends_with("/token") {
+                if is_created || is_token {
                     self.task(&id, container_api::Task::Put { path, content: text.map(String::into_bytes) }, out);
                 }
             }
@@ -237,6 +247,9 @@ impl Host {
             HostMsg::Report { id, disk } => self.report(from, id, disk, out),
             HostMsg::Measure => self.send_stats(out),
             HostMsg::Restore(rules) => self.rules = rules,
+            HostMsg::Range { node, range } => self.learn_range(node, range, out),
+            HostMsg::Listen { port } => self.read_only_port = Some(port),
+            HostMsg::ReadFiles { uid, files } => Self::read_files(&uid, files, out),
             HostMsg::Begun if from == self.config.proxy => self.notify_proxy(out),
             HostMsg::Begun => {}
             HostMsg::Exec { id, exec } => self.exec(from, id, &exec, out),
@@ -251,6 +264,8 @@ impl Host {
             | HostMsg::Refused { .. }
             | HostMsg::Printed { .. }
             | HostMsg::Scrape { .. }
+            | HostMsg::Visit(_)
+            | HostMsg::Files { .. }
             | HostMsg::Stats(_)
             | HostMsg::CheckedPaths { .. }
             | HostMsg::Ended { .. } => {}
@@ -283,7 +298,9 @@ impl Host {
         let (mut dns, mut error) = (None, None);
         if is_dns {
             let printed = match Dns::start(&options, &spec, out) {
-                Ok((process, lines)) => {
+                Ok((process, mut lines)) => {
+                    error = process.loop_error();
+                    lines.extend(error.clone());
                     dns = Some(process);
                     lines
                 }
@@ -326,17 +343,17 @@ impl Host {
             self.send_stats(out);
         }
         if error.is_some() {
-            let ended = HostMsg::Ended {
-                id: id.clone(),
-                code: 1,
-                message: String::new(),
-                is_started: true,
-                out_of_memory: false,
-            };
-            self.notify_kubelet(ended, out);
-            self.containers.entry(id).and_modify(|container| container.end = Some(self.now));
+            self.fail(id, out);
         }
         self.notify_proxy(out);
+    }
+
+    /// Ends a container whose process the host implements, with the exit code 1.
+    fn fail(&mut self, id: String, out: &mut Out) {
+        let ended =
+            HostMsg::Ended { id: id.clone(), code: 1, message: String::new(), is_started: true, out_of_memory: false };
+        self.notify_kubelet(ended, out);
+        self.containers.entry(id).and_modify(|container| container.end = Some(self.now));
     }
 
     /// Forwards the output of a container's first process.
@@ -400,12 +417,15 @@ impl Actor for Host {
 
     fn handle(&mut self, now: Time, input: Input<Msg>, out: &mut Out) {
         self.now = now;
-        let mut printed = Vec::new();
+        let (mut printed, mut failed) = (Vec::new(), Vec::new());
         for container in self.containers.values_mut() {
             let mut lines = Vec::new();
             if let Some(dns) = &mut container.dns {
                 lines.extend(dns.input(now, &input, out));
-                lines.extend(dns.reload(now, out));
+                let reloaded = dns.reload(now, out);
+                let error = if reloaded.is_empty() { None } else { dns.loop_error() };
+                failed.extend(error.as_ref().map(|_| container.spec.id.clone()));
+                lines.extend(reloaded.into_iter().chain(error));
             }
             if let Some(metrics) = &mut container.metrics {
                 lines.extend(metrics.input(now, &input, out));
@@ -415,6 +435,7 @@ impl Actor for Host {
             }
         }
         printed.into_iter().for_each(|(id, lines)| self.print(&id, lines, out));
+        failed.into_iter().for_each(|id| self.fail(id, out));
         if let Some((id, line)) = self.plugin.as_mut().and_then(|plugin| plugin.input(now, &input, out)) {
             self.print(&id, [line], out);
         }
@@ -432,7 +453,7 @@ impl Actor for Host {
             Input::Disconnected { peer } => self.handle_server_loss(peer, out),
             Input::Refused { msg: Msg::Etcd(msg), .. } => self.handle_server_refusal(&msg, out),
             Input::Refused { msg: Msg::Host(msg), .. } => {
-                if let HostMsg::Scrape { flow } = msg.message() {
+                if let HostMsg::Scrape { flow } | HostMsg::Visit(Packet { flow, .. }) = msg.message() {
                     self.handle_answer(*flow, PacketAnswer::Refused, out);
                 }
             }
@@ -456,7 +477,8 @@ impl Actor for Host {
 
     fn crash(&mut self, _lose_unsynced: bool) {
         // The machine is switched off, which ends all processes and clears the memory.
-        *self = Self::new(self.config.clone());
+        // The network plugin restores the routes.
+        *self = Self { ranges: std::mem::take(&mut self.ranges), ..Self::new(self.config.clone()) };
     }
 
     fn wipe(&mut self) {}

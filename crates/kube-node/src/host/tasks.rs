@@ -39,6 +39,12 @@ impl Host {
         send(uid, Task::CheckPaths { node: self.config.name.clone(), disk: self.config.disk_files(), paths }, out);
     }
 
+    /// Reads files in the volumes of a pod.
+    pub(super) fn read_files(uid: &str, files: Vec<(String, String)>, out: &mut Out) {
+        let files = files.into_iter().map(|(volume, path)| (format!("{uid}/{volume}"), path));
+        send(uid, Task::Read(files.collect()), out);
+    }
+
     /// Creates the machine of a container whose first process runs a program.
     pub(super) fn create_container(&mut self, id: &str, out: &mut Out) {
         let Some(container) = self.containers.get_mut(id) else { return };
@@ -120,6 +126,9 @@ impl Host {
     /// Handles an event of a program.
     pub(super) fn handle_container_event(&mut self, bytes: &[u8], out: &mut Out) {
         let Some((id, event)) = container_api::decode::<(String, Event)>(bytes) else { return };
+        if let Event::Read(contents) = event {
+            return self.notify_kubelet(HostMsg::Files { uid: id, contents }, out);
+        }
         if let Event::Checked(errors) = event {
             return self.notify_kubelet(HostMsg::CheckedPaths { uid: id, errors }, out);
         }
@@ -195,7 +204,7 @@ impl Host {
                 }
             }
             Event::Listens(ports) => container.listens = ports,
-            Event::Checked(_) => {}
+            Event::Checked(_) | Event::Read(_) => {}
         }
     }
 

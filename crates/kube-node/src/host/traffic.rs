@@ -1,6 +1,6 @@
 //! Routes packets.
 
-use super::dns::Reply;
+use super::daemons::{KUBELET_PORT, METRICS_PATH};
 use super::outside::send_outside;
 use super::policy::Connection;
 use super::{FLOWS, Host};
@@ -31,9 +31,6 @@ const SECURE_PORT: u16 = 6443;
 const NAME_SERVER: &str = "10.96.0.10";
 /// The timeout of a proxy for its upstream server (nginx: `proxy_connect_timeout`).
 const UPSTREAM_TIMEOUT: Micros = Micros::secs(5);
-const KUBELET_PORT: u16 = 10_250;
-/// The path of the kubelet's metrics for metrics-server.
-const METRICS_PATH: &str = "/metrics/resource";
 const SCRAPE_TIMEOUT: Micros = Micros::secs(10);
 
 /// The recipient of the response to a packet.
@@ -49,6 +46,8 @@ pub(super) enum Origin {
     Server { container: String, flow: u64, proxying: Box<Proxying> },
     /// A server on this host, which resolves the name of its upstream server.
     Lookup(Box<PendingLookup>),
+    /// A name server on this host, which answers this flow with the response of another one.
+    Resolver { flow: u64 },
     /// A metrics server, which has requested the metrics of this node's kubelet.
     Scrape { container: String, node: String },
     /// An HTTP client outside of the cluster.
@@ -170,15 +169,13 @@ impl Host {
             }
             return Self::send_to_api_server(server, packet, out);
         }
-        let is_here = packet.to == self.config.ip || packet.to.starts_with(&self.config.network);
+        let is_here = packet.to == self.config.ip || self.is_for_pods(&packet.to);
         if is_here {
             let to = packet.to.clone();
             return self.deliver(&to, packet, out);
         }
-        let route =
-            self.config.routes.iter().find(|route| route.ip == packet.to || packet.to.starts_with(&route.network));
-        if let Some(route) = route {
-            out.send(route.host, Msg::from(HostMsg::Packet(packet)));
+        if let Some(host) = self.host_of(&packet.to) {
+            out.send(host, Msg::from(HostMsg::Packet(packet)));
         }
         // All other packets leave the cluster without a response.
     }
@@ -189,7 +186,7 @@ impl Host {
         let Some(plugin) = &self.plugin else { return true };
         let Packet { source, to, port, udp, .. } = packet;
         let connection = Connection { source, to, port: *port, udp: *udp };
-        let is_pod = |address: &str| address.starts_with(&self.config.network);
+        let is_pod = |address: &str| self.is_for_pods(address);
         (!is_pod(source) || plugin.allows(&connection, "Egress"))
             && (!is_pod(to) || *source == self.config.ip || plugin.allows(&connection, "Ingress"))
     }
@@ -240,25 +237,15 @@ impl Host {
             Target::Reject if on_node => return self.send_answer(flow, PacketAnswer::Refused),
             _ => {}
         }
+        if on_node && self.deliver_to_daemon(&packet, out) {
+            return;
+        }
         let is_at = |container: &super::Running| {
             if on_node { container.spec.spec.on_host_network } else { container.spec.spec.ip == address }
         };
         if !on_node && !self.containers.values().any(is_at) {
             self.delayed.insert((self.now + NO_ROUTE, flow), PacketAnswer::Unreachable);
             return;
-        }
-        if on_node && packet.port == KUBELET_PORT {
-            // The kubelet rejects clients without a certificate, except for a metrics server.
-            return match &packet.request {
-                PacketRequest::Http(request) if request.target == METRICS_PATH => {
-                    self.notify_kubelet(HostMsg::Scrape { flow }, out)
-                }
-                PacketRequest::Http(_) => {
-                    let response = HttpResponse::new(401, "text/plain; charset=utf-8", "Unauthorized");
-                    self.send_answer(flow, PacketAnswer::Http(response.into()));
-                }
-                _ => self.send_answer(flow, PacketAnswer::Connected),
-            };
         }
         let now = self.now;
         let listens = |container: &&super::Running| {
@@ -315,29 +302,7 @@ impl Host {
             |body: &str| Some(PacketAnswer::Http(HttpResponse::new(200, "text/plain; charset=utf-8", body).into()));
         match &packet.request {
             PacketRequest::Connect => Some(PacketAnswer::Connected),
-            PacketRequest::Query(query) => match &container.dns {
-                Some(dns) if packet.port == 53 => {
-                    let reply = dns.answer(query);
-                    let is_known = !matches!(reply, Reply::Now(Answer::NoSuchName));
-                    let line = dns.logs(query).then(|| dns.log(query, &packet.source, out.random(), is_known));
-                    self.print(id, line, out);
-                    match reply {
-                        Reply::Now(answer) => Some(PacketAnswer::Names(answer)),
-                        Reply::Forward(to, query) => {
-                            self.forward_upstream(
-                                id,
-                                packet.flow,
-                                (&to, 53),
-                                PacketRequest::Query(query),
-                                Proxying::default(),
-                                out,
-                            );
-                            None
-                        }
-                    }
-                }
-                _ => None,
-            },
+            PacketRequest::Query(query) => self.resolve(id, packet, query, out),
             PacketRequest::Http(_) if built_in == Some(BuiltIn::Health) => text("ok"),
             PacketRequest::Http(request) if built_in == Some(BuiltIn::Dns) => match request.target.as_str() {
                 "/health" | "/ready" => text("OK"),
@@ -435,6 +400,10 @@ impl Host {
                 }
                 self.forward_by_name(&container, flow, (hosts, port), (request, proxying), out);
             }
+            Origin::Resolver { flow } => {
+                let answer = if let PacketAnswer::Names(answer) = answer { answer } else { Answer::ServerFailure };
+                self.handle_answer(flow, PacketAnswer::Names(answer), out);
+            }
             Origin::Relay { host, flow } => out.send(host, Msg::from(HostMsg::Answer { flow, answer })),
             Origin::Outside { node, id, connects } => {
                 let answer = if connects && answer == PacketAnswer::Connected {
@@ -471,6 +440,9 @@ impl Host {
         for number in over {
             match self.flows.remove(&number).map(|flow| flow.origin) {
                 Some(Origin::Program { container, flow }) => self.deliver_answer(&container, flow, None, out),
+                Some(Origin::Resolver { flow }) => {
+                    self.handle_answer(flow, PacketAnswer::Names(Answer::ServerFailure), out)
+                }
                 Some(Origin::Lookup(lookup)) => {
                     self.handle_answer(lookup.flow, PacketAnswer::Http(page(502).into()), out)
                 }

@@ -5,14 +5,17 @@ use super::config::Source;
 use super::eviction::Evictions;
 use super::host::Streams;
 use super::logs::Follower;
+use super::machine::Config;
 use super::node::NodeAgent;
 use super::runtime::Runtime;
 use super::serving::Serving;
 use super::setup::Setup;
-use super::statics::{Program, is_mirror, is_outlived};
+use super::statics::{is_mirror, is_outlived};
 use super::status::{Place, status};
+use super::url_pods::UrlPods;
+use super::visitors::Visitors;
 use super::worker::{Lifecycle, PodWorker, Relist, Stage};
-use json::Value;
+
 use kube_api::{EventKind, Object, Reason, Status, User};
 use kube_runtime::Clock;
 use kube_runtime::Log;
@@ -31,79 +34,6 @@ const STATUS_SYNC: Micros = Micros::secs(10);
 const SECURE_PORT: u16 = 6443;
 /// An address at which nothing listens.
 const NOBODY: NodeId = NodeId(u32::MAX - 1);
-
-/// The configuration of a kubelet.
-#[derive(Clone, Debug)]
-pub struct Config {
-    pub server: NodeId,
-    /// The server's address, as in messages.
-    pub address: String,
-    /// The Unix time at which the simulation starts, in seconds.
-    pub epoch: u64,
-    /// The node's name.
-    pub name: String,
-    pub ip: String,
-    /// The first three numbers of its pods' addresses, with the dot: `10.244.1.`
-    pub network: String,
-    pub cpu: String,
-    pub memory: String,
-    /// The maximum number of pods.
-    pub max_pods: u64,
-    /// The version that its node reports: `v1.36.2`.
-    pub version: String,
-    pub labels: Vec<(String, String)>,
-    pub taints: Vec<Value>,
-    /// The static pod manifests, by file name.
-    pub manifests: SortedMap<String, Vec<u8>>,
-    /// The images that the node has initially.
-    pub images: Vec<String>,
-    /// The programs that are separate processes when a static pod runs them.
-    pub processes: Vec<Program>,
-    /// The process of the container runtime, if it can stop.
-    pub containerd: Option<NodeId>,
-    /// The process of the node's operating system, if it has one.
-    pub host: Option<NodeId>,
-    /// The servers that a kubeconfig file can contain, by name and address.
-    pub servers: Arc<[(String, NodeId)]>,
-    /// Whether the node is already set up. Otherwise, the kubelet depends on the files that it finds.
-    pub is_set_up: bool,
-    /// Whether there is a network for pods.
-    pub has_network: bool,
-    /// The number of reboots of its machine.
-    pub boots: u32,
-    /// Whether the node has too little memory, disk space or process ids.
-    pub pressure: [bool; 3],
-}
-
-impl Config {
-    /// A node with 4 CPUs and 8 GiB of memory.
-    pub fn new(server: NodeId, epoch: u64, name: &str, ip: &str, network: &str) -> Self {
-        Self {
-            server,
-            address: kube_runtime::addresses::API_SERVER_ADDRESS.into(),
-            epoch,
-            name: name.into(),
-            ip: ip.into(),
-            network: network.into(),
-            cpu: "4".into(),
-            memory: "8Gi".into(),
-            max_pods: 110,
-            version: kube_api::RELEASE.into(),
-            labels: Vec::new(),
-            taints: Vec::new(),
-            manifests: SortedMap::new(),
-            images: Vec::new(),
-            processes: Vec::new(),
-            containerd: None,
-            host: None,
-            servers: Arc::default(),
-            is_set_up: true,
-            has_network: true,
-            boots: 0,
-            pressure: [false; 3],
-        }
-    }
-}
 
 /// The purpose of a call.
 #[derive(Clone, Debug)]
@@ -144,6 +74,8 @@ pub struct Kubelet {
     pub(super) setup: Setup,
     pub(super) evictions: Evictions,
     pub(super) serving: Serving,
+    pub(super) visitors: Visitors,
+    pub(super) url_pods: UrlPods,
 }
 
 impl Kubelet {
@@ -158,7 +90,7 @@ impl Kubelet {
             clock: Clock { epoch: config.epoch },
             rate: None,
         });
-        let mut runtime = Runtime::new(config.network.clone());
+        let mut runtime = Runtime::default();
         config.images.iter().for_each(|image| drop(runtime.add_image(image)));
         let clock = Clock { epoch: config.epoch };
         Self {
@@ -179,13 +111,17 @@ impl Kubelet {
             setup: Setup::default(),
             evictions: Evictions::default(),
             serving: Serving::default(),
+            visitors: Visitors::default(),
+            url_pods: UrlPods::default(),
         }
     }
 
     /// Starts as far as the files on the node allow it.
     fn come_up(&mut self, now: Time, out: &mut Out) {
         let has_changed = !self.config.is_set_up || !self.setup.disk.is_empty();
-        if let Err(failure) = if has_changed { self.setup.disk.check() } else { Ok(()) } {
+        if let Err(failure) =
+            if has_changed { self.setup.disk.check().and_then(|()| self.check_machine()) } else { Ok(()) }
+        {
             match failure.code {
                 1 => self.log.error(now, "run.go:72", &failure.words),
                 _ => failure.words.lines().for_each(|line| self.log.raw(line.to_owned())),
@@ -197,6 +133,8 @@ impl Kubelet {
         if !self.setup.disk.is_empty() {
             self.setup.settings = self.setup.disk.settings();
             self.config.max_pods = self.setup.settings.max_pods;
+            self.open_ports(out);
+            self.url_pods.start(now, &self.setup.settings.pod_url);
         }
         if let Some(version) = self.setup.disk.version() {
             self.config.version = version;
@@ -476,7 +414,7 @@ impl Actor for Kubelet {
     type Note = Note;
 
     fn handle(&mut self, now: Time, input: Input<Msg>, out: &mut Out) {
-        if health::answer(&input, "", out) {
+        if self.visit_directly(now, &input, out) || health::answer(&input, "", out) {
             return;
         }
         match &input {
@@ -511,6 +449,7 @@ impl Actor for Kubelet {
                 Notification::Changed(change) => self.pod_changed(now, &change, out),
                 Notification::Answer { id, result } if self.token_answered(now, id, &result, out) => {}
                 Notification::Answer { id, result } if self.serving_answered(now, id, &result) => {}
+                Notification::Answer { id, result } if self.review_answered(now, id, &result, out) => {}
                 Notification::Answer { id, result } if self.setup.is_asking() => {
                     if self.bootstrap_answered(now, id, &result) {
                         self.register(now, out);
@@ -534,6 +473,7 @@ impl Actor for Kubelet {
             self.sync_mirrors(now, out);
         }
         self.check_pressure(now, out);
+        self.fetch_pods(now, out);
         self.kill_overdue(now, out);
         self.reconnect_runtime(now, out);
         if self.runtime.down.is_none() {
@@ -553,7 +493,7 @@ impl Actor for Kubelet {
             [self.client.next_wakeup(), self.node.next_wakeup(), self.follow_wakeup(), self.setup.next_wakeup()];
         others
             .into_iter()
-            .chain([workers, self.statuses_paused_until, self.evictions.look_at, self.serving.at])
+            .chain([workers, self.statuses_paused_until, self.evictions.look_at, self.serving.at, self.url_pods.at])
             .flatten()
             .min()
     }
@@ -572,12 +512,13 @@ impl Actor for Kubelet {
         (self.evictions, self.config.pressure) = Default::default();
         self.setup.crash();
         self.serving = self.serving.restarted();
+        (self.visitors, self.url_pods) = Default::default();
     }
 
     fn wipe(&mut self) {
         if !self.config.is_set_up {
             self.config.has_network = false;
         }
-        self.runtime = Runtime::new(self.config.network.clone());
+        self.runtime = Runtime::default();
     }
 }

@@ -6,6 +6,7 @@ use super::worker::{Lifecycle, PodWorker, Stage};
 use base64::Engine;
 use json::Value;
 use kube_api::{Object, Verb};
+use kube_runtime::client::devices::claim_names;
 use kube_runtime::client::volumes::claims;
 use kube_runtime::client::{EventSpec, Kind, Out, kinds};
 use sim::{Micros, Time};
@@ -17,9 +18,6 @@ pub(super) const REFRESH: Micros = Micros::secs(60);
 /// The objects that were read, by kind and name; `None` if they do not exist.
 pub(super) type Read = SortedMap<(Source, String), Option<Object>>;
 
-/// The handlers of RuntimeClasses that containerd has.
-const HANDLERS: [&str; 2] = ["", "runc"];
-
 /// The sources of a pod's files and variables, and other objects that the kubelet needs for it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Source {
@@ -28,7 +26,12 @@ pub(super) enum Source {
     /// A PersistentVolumeClaim, with its bound volume.
     Claim,
     Volume,
+    /// The CSIDriver of such a volume.
+    Driver,
     RuntimeClass,
+    ResourceClaim,
+    /// The Node, for Flannel.
+    Node,
 }
 
 impl Source {
@@ -39,26 +42,9 @@ impl Source {
             Self::Claim => kinds::CLAIMS,
             Self::Volume => kinds::VOLUMES,
             Self::RuntimeClass => kinds::RUNTIME_CLASSES,
-        }
-    }
-
-    fn word(self) -> &'static str {
-        match self {
-            Self::ConfigMap => "configmap",
-            Self::Secret => "secret",
-            Self::Claim => "persistentvolumeclaim",
-            Self::Volume => "persistentvolume",
-            Self::RuntimeClass => "runtimeclass",
-        }
-    }
-
-    fn title(self) -> &'static str {
-        match self {
-            Self::ConfigMap => "ConfigMap",
-            Self::Secret => "Secret",
-            Self::Claim => "PersistentVolumeClaim",
-            Self::Volume => "PersistentVolume",
-            Self::RuntimeClass => "RuntimeClass",
+            Self::Driver => kinds::CSI_DRIVERS,
+            Self::ResourceClaim => kinds::RESOURCE_CLAIMS,
+            Self::Node => kinds::NODES,
         }
     }
 }
@@ -148,6 +134,10 @@ pub(super) fn required_objects(pod: &Object) -> Vec<(Source, String)> {
     wanted.extend(pull_secrets.map(|name| (Source::Secret, name.to_owned())));
     let class = Some(pod.text("/spec/runtimeClassName")).filter(|class| !class.is_empty());
     wanted.extend(class.map(|class| (Source::RuntimeClass, class.to_owned())));
+    wanted.extend(claim_names(pod).map(|claim| (Source::ResourceClaim, claim.to_owned())));
+    if pod.list("/spec/containers").iter().any(super::network::is_flannel) {
+        wanted.push((Source::Node, pod.text("/spec/nodeName").to_owned()));
+    }
     wanted.sort();
     wanted.dedup();
     wanted
@@ -157,9 +147,9 @@ fn missing(read: &Read, namespace: &str, reference: &Reference) -> Option<String
     let found = read.get(&(reference.sort, reference.name.to_owned())).and_then(Option::as_ref);
     match (found, reference.key) {
         _ if reference.optional => None,
-        (None, _) => Some(format!("{} \"{}\" not found", reference.sort.word(), reference.name)),
+        (None, _) => Some(format!("{} \"{}\" not found", reference.sort.kind().kind.to_lowercase(), reference.name)),
         (Some(object), Some(key)) => {
-            let place = format!("{} {namespace}/{}", reference.sort.title(), reference.name);
+            let place = format!("{} {namespace}/{}", reference.sort.kind().kind, reference.name);
             (!has_key(object, key)).then(|| format!("couldn't find key {key} in {place}"))
         }
         (Some(object), None) => {
@@ -192,17 +182,12 @@ pub(super) fn volume_errors(read: &Read, pod: &Object) -> Vec<String> {
 }
 
 /// Why a pod's sandbox cannot be created with its RuntimeClass, if it cannot.
-pub(super) fn runtime_error(read: &Read, pod: &Object) -> Option<String> {
+pub(super) fn runtime_error(read: &Read, pod: &Object, runtime: &crate::containerd::Settings) -> Option<String> {
     let name = pod.text("/spec/runtimeClassName");
-    let why = match read.get(&(Source::RuntimeClass, name.to_owned()))? {
-        None => format!("runtimeclass.node.k8s.io {name:?} not found"),
-        Some(class) if HANDLERS.contains(&class.text("/handler")) => return None,
-        Some(class) => {
-            let why = format!("no runtime for {:?} is configured", class.text("/handler"));
-            format!("rpc error: code = Unknown desc = failed to get sandbox runtime: {why}")
-        }
+    let Some(class) = read.get(&(Source::RuntimeClass, name.to_owned()))? else {
+        return Some(format!("runtimeclass.node.k8s.io {name:?} not found"));
     };
-    Some(format!("Failed to create pod sandbox: {why}"))
+    runtime.handler_error(class.text("/handler")).map(|why| format!("rpc error: code = Unknown desc = {why}"))
 }
 
 impl Kubelet {
@@ -249,13 +234,16 @@ impl Kubelet {
         out: &mut Out,
     ) {
         let Some(worker) = self.workers.get_mut(uid) else { return };
-        // A claim refers to a volume, which contains the location of the files.
-        let volume =
-            found.as_ref().filter(|_| what.0 == Source::Claim).map(|claim| claim.text("/spec/volumeName").to_owned());
+        // A claim refers to a volume, which contains the location of the files, or the name of its driver.
+        let next = found.as_ref().and_then(|found| match what.0 {
+            Source::Claim => Some((Source::Volume, found.text("/spec/volumeName").to_owned())),
+            Source::Volume => Some((Source::Driver, found.text("/spec/csi/driver").to_owned())),
+            _ => None,
+        });
         worker.set_read(what, found);
-        if let Some(name) = volume.filter(|name| !name.is_empty()) {
-            let id = self.client.call(now, Source::Volume.kind().request(Verb::Get, "", &name), out);
-            self.calls.insert(id, Call::Read(uid.to_owned(), Source::Volume, name));
+        if let Some((sort, name)) = next.filter(|(_, name)| !name.is_empty()) {
+            let id = self.client.call(now, sort.kind().request(Verb::Get, "", &name), out);
+            self.calls.insert(id, Call::Read(uid.to_owned(), sort, name));
             return;
         }
         if let Stage::Reading(open) = worker.stage {

@@ -27,6 +27,13 @@ fn full_name(image: &str) -> String {
     }
 }
 
+/// The name that pins an image: its repository and its digest.
+pub(super) fn digest_name(name: &str) -> String {
+    let (name, digest) = name.split_once('@').map_or((name, None), |(name, digest)| (name, Some(digest)));
+    let node::Image { repository, id, .. } = image(name);
+    format!("{repository}@{}", digest.unwrap_or(&id))
+}
+
 fn pod(uid: &str, sandbox: &Sandbox) -> node::Pod {
     let (namespace, name) = sandbox.pod.clone();
     node::Pod { namespace, name, uid: uid.to_owned() }

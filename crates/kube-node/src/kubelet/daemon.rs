@@ -11,7 +11,7 @@ use kube_runtime::Log;
 use kube_runtime::Msg;
 use kube_runtime::process::number;
 use kube_runtime::{Daemon, Summary};
-use machine_api::node::{Process, Request, Response, RuntimeVerb, Service};
+use machine_api::node::{Process, Request, Response, RuntimeVerb, Service, Socket};
 use sim::{NodeId, Time};
 
 /// The maximum number of rows in a panel.
@@ -23,7 +23,10 @@ impl Daemon for Kubelet {
         let summary = Summary::of(&self.log)
             .with("Node", &self.config.name)
             .with("Address", &self.config.ip)
-            .with("Pod network", format!("{}0/24", self.config.network))
+            .with(
+                "Pod network",
+                self.runtime.announced.clone().unwrap_or_else(|| format!("{}0/24", self.config.network)),
+            )
             .with("Container runtime", runtime)
             .with("Pods on this node", self.workers.len());
         self.workers.values().take(ROWS).fold(summary, |summary, worker| summary.with(&place(&worker.pod), at(worker)))
@@ -59,6 +62,10 @@ impl Daemon for Kubelet {
             Request::Journal(Service::Kubelet) => Some(Response::Journal(self.log.lines().cloned().collect())),
             Request::Cri(request) => self.cri(request, now),
             Request::Processes => Some(Response::Processes(self.processes(now))),
+            Request::Sockets => {
+                let socket = |port| Socket { address: "*".into(), port, program: "kubelet".into(), pid: 0, peer: None };
+                Some(Response::Sockets(self.setup.settings.read_only_port.map(socket).into_iter().collect()))
+            }
             _ => None,
         }
     }

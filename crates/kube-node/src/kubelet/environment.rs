@@ -2,6 +2,7 @@
 //! `pkg/kubelet/envvars`), and the fields of its pod to which they can refer.
 
 use super::config::{Read, Source, plain};
+use super::env_files::EnvFiles;
 use super::host::Tokens;
 use super::startup::Settings;
 use json::Value;
@@ -12,6 +13,7 @@ use kube_runtime::client::{milli, units};
 pub(super) struct PodContext<'a> {
     pub(super) pod: &'a Object,
     pub(super) read: &'a Read,
+    pub(super) env_files: Option<&'a EnvFiles>,
     /// The pod's address, which can be that of the node.
     pub(super) ip: &'a str,
     pub(super) on_host_network: bool,
@@ -59,6 +61,7 @@ impl PodContext<'_> {
             let value = value
                 .or_else(|| key(Source::ConfigMap, "configMapKeyRef"))
                 .or_else(|| key(Source::Secret, "secretKeyRef"))
+                .or_else(|| self.env_files?.value(&from["fileKeyRef"]).ok()?)
                 .or_else(|| self.field(from["fieldRef"]["fieldPath"].as_str()?))
                 .or_else(|| self.resource(spec, &from["resourceFieldRef"]));
             // A variable without a value is defined, but empty.

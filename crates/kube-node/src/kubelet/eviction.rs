@@ -16,7 +16,7 @@ use sorted::SortedSet;
 use std::cmp::Reverse;
 
 /// Pods with at least this priority belong to the system, and are not evicted (`scheduling.SystemCriticalPriority`).
-const CRITICAL: i64 = 2_000_000_000;
+pub(super) const CRITICAL: i64 = 2_000_000_000;
 /// The grace period of an evicted pod, in seconds.
 const GRACE: i64 = 1;
 /// The interval for checking whether an evicted pod has ended.
@@ -261,7 +261,8 @@ impl Kubelet {
                 let name = volume["name"].as_str().unwrap_or_default();
                 let used = stats.volumes.get(&format!("{uid}/{name}")).copied().unwrap_or_default();
                 let limit = &volume["emptyDir"]["sizeLimit"];
-                let is_full = (1..used).contains(&units(limit));
+                // A volume in memory cannot grow beyond its limit.
+                let is_full = (1..used).contains(&units(limit)) && volume["emptyDir"]["medium"] != "Memory";
                 if let Some(limit) = limit.as_str().filter(|_| is_full && why.is_none()) {
                     why = Some(format!("Usage of EmptyDir volume {name:?} exceeds the limit {limit:?}. "));
                 }

@@ -2,14 +2,14 @@
 //! clients run in them (`pkg/kubelet/server`, `getExec`; `pkg/kubelet/kuberuntime`).
 
 use super::actor::Kubelet;
-use super::config;
+
 use super::environment::{PodContext, expanded};
 use super::local_probes::Pending;
 use super::runtime::{Notice, Sandbox};
 use super::security;
 use super::volumes;
 use super::worker::PodWorker;
-use container_api::{Channel, Command, Neighbour, Volume};
+use container_api::{Channel, Command, Neighbour};
 use json::{Value, json};
 use kube_api::{Object, Status, Verb};
 use kube_runtime::Msg;
@@ -107,7 +107,7 @@ impl Kubelet {
     }
 
     /// Creates the message about a container, and stores what the host knows about it.
-    fn run_of(&mut self, mut container: Container) -> HostMsg {
+    pub(super) fn run_of(&mut self, mut container: Container) -> HostMsg {
         if let Some(replica) = self.runtime.sent().find(|other| other.spec.image == container.spec.image) {
             container.spec.share(&replica.spec);
         }
@@ -116,46 +116,6 @@ impl Kubelet {
             made.sent = Some(Arc::clone(&container));
         }
         HostMsg::Run(container)
-    }
-
-    /// Updates the files in a pod's volumes that have changed since its containers were started.
-    pub(super) fn refresh_files(&mut self, uid: &str, out: &mut Out) {
-        let (Some(host), Some(worker)) = (self.config.host, self.workers.get_mut(uid)) else { return };
-        if worker.refreshed.as_ref().is_some_and(|pod| pod.is(&worker.pod)) {
-            return;
-        }
-        worker.refreshed = Some(worker.pod.clone());
-        // If a source is missing, the volume keeps its files.
-        if !config::volume_errors(&worker.read, &worker.pod).is_empty() {
-            return;
-        }
-        let containers = self.runtime.sandbox(uid).map_or(&[][..], |sandbox| &sandbox.containers);
-        let known: Vec<Arc<Container>> = containers.iter().filter_map(|container| container.sent.clone()).collect();
-        for old in known {
-            let Some(mut new) = self.container_of(uid, &old.id, &Tokens::default()) else { continue };
-            // Tokens are renewed when a program needs them.
-            keep_tokens(&old, &mut new, &self.token_files(uid, &old.id));
-            let mut changed = Vec::new();
-            for (old, new) in old.spec.mounts.iter().zip(&new.spec.mounts) {
-                // A file that is mounted with `subPath` is not updated.
-                if let (Volume::Files(old), Volume::Files(files), "") = (&old.volume, &new.volume, &*new.sub_path) {
-                    let is_new = |file: &&container_api::File| !old.contains(file);
-                    let is_gone = |old: &&container_api::File| !files.iter().any(|file| file.path == old.path);
-                    let path = |file: &container_api::File| format!("{}/{}", new.path, file.path);
-                    changed.extend(files.iter().filter(is_new).map(|file| (path(file), Some(file.content.clone()))));
-                    changed.extend(old.iter().filter(is_gone).map(|file| (path(file), None)));
-                }
-            }
-            if changed.is_empty() {
-                continue;
-            }
-            let id = old.id.clone();
-            out.send(host, Msg::from(self.run_of(new)));
-            for (path, text) in changed {
-                let text = text.map(|text: Vec<u8>| String::from_utf8_lossy(&text).into_owned());
-                out.send(host, Msg::from(HostMsg::Put { id: id.clone(), path, text }));
-            }
-        }
     }
 
     /// Sends the limits of a pod's running containers to the host, if they have changed.
@@ -195,7 +155,7 @@ impl Kubelet {
     }
 
     /// The paths of a container's token files, with the audience and lifetime of each token.
-    fn token_files(&self, uid: &str, id: &str) -> Vec<(String, (String, i64))> {
+    pub(super) fn token_files(&self, uid: &str, id: &str) -> Vec<(String, (String, i64))> {
         let worker = self.workers.get(uid);
         let spec = self.made(uid, id).and_then(|made| worker?.container(&made.name));
         let (Some(worker), Some(spec)) = (worker, spec) else { return Vec::new() };
@@ -256,7 +216,7 @@ impl Kubelet {
             user: security::user(pod, spec),
             termination: spec["terminationMessagePath"].as_str().unwrap_or("/dev/termination-log").to_owned(),
             fs_group: pod.number("/spec/securityContext/fsGroup").and_then(|group| u32::try_from(group).ok()),
-            profiles: super::profiles::of(pod, spec, &self.setup.disk).unwrap_or_default(),
+            profiles: self.profiles(pod, spec),
             read_only: spec["securityContext"]["readOnlyRootFilesystem"] == true,
             memory,
             cpu,
@@ -296,6 +256,7 @@ impl Kubelet {
         PodContext {
             pod,
             read: &worker.read,
+            env_files: worker.env_files.as_deref(),
             ip: if on_host_network { &self.config.ip } else { &sandbox.ip },
             on_host_network,
             hostname,
@@ -394,7 +355,10 @@ impl Kubelet {
                 for (path, kind) in self.token_files(&uid, &target) {
                     let text = tokens.get(&kind).filter(|token| !token.is_empty()).cloned();
                     if let (Some(host), Some(text)) = (host, text) {
-                        out.send(host, Msg::from(HostMsg::Put { id: target.clone(), path, text: Some(text) }));
+                        out.send(
+                            host,
+                            Msg::from(HostMsg::Put { id: target.clone(), path, text: Some(text), is_token: true }),
+                        );
                     }
                 }
                 self.forward_exec(number, exec, out);
@@ -476,6 +440,7 @@ impl Kubelet {
                     out.send(host, Msg::from(msg));
                 }
             }
+            HostMsg::Output { id, text, .. } if self.report_arrived(*id, text, out) => {}
             HostMsg::Output { id, text, .. } if self.streams.probes.contains_key(id) => {
                 if let Some(probing) = self.streams.probes.get_mut(id) {
                     probing.printed.push_str(text);
@@ -500,6 +465,9 @@ impl Kubelet {
             }
             HostMsg::CheckedPaths { uid, errors } => self.paths_checked(now, uid, errors, out),
             HostMsg::Stats(stats) => self.usage_measured(now, stats, out),
+            HostMsg::Files { uid, contents } => self.env_files_read(now, uid, contents, out),
+            HostMsg::Visit(packet) => self.visit_through_host(now, from, packet, out),
+            HostMsg::Answer { answer, .. } => self.pods_fetched(now, answer, out),
             HostMsg::Printed { id, line, .. } => self.runtime.log_written(id, now, line),
             HostMsg::Ended { id, code, message, is_started, out_of_memory } => {
                 let reason = match (is_started, out_of_memory) {
@@ -510,21 +478,6 @@ impl Kubelet {
                 self.runtime.container_exited(id, now, *code, message, reason);
             }
             _ => {}
-        }
-    }
-}
-
-/// Copies the contents of the files at these paths, which are unknown without a request for tokens.
-fn keep_tokens(old: &Container, new: &mut Container, tokens: &[(String, (String, i64))]) {
-    for (old, new) in old.spec.mounts.iter().zip(&mut new.spec.mounts) {
-        let (Volume::Files(old), Volume::Files(files)) = (&old.volume, &mut new.volume) else { continue };
-        for file in Arc::make_mut(files) {
-            let path = format!("{}/{}", new.path, file.path);
-            if let Some(known) = old.iter().find(|old| old.path == file.path)
-                && tokens.iter().any(|(token, _)| *token == path)
-            {
-                file.content.clone_from(&known.content);
-            }
         }
     }
 }

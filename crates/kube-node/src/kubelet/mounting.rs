@@ -29,7 +29,7 @@ fn is_directory(mount: &Mount) -> Option<bool> {
     match &mount.volume {
         // If a key does not exist, the kubelet creates a directory.
         Volume::Files(files) => Some(!files.iter().any(|file| file.path == mount.sub_path)),
-        Volume::Named(_) if mount.sub_path.is_empty() => Some(true),
+        Volume::Named(_) | Volume::Memory(..) if mount.sub_path.is_empty() => Some(true),
         _ => None,
     }
 }

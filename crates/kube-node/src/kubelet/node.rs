@@ -1,8 +1,8 @@
 //! The Node object: its registration, status and lease (`pkg/kubelet/kubelet_node_status.go`,
 //! `component-helpers/apimachinery/lease`).
 
-use super::actor::Config;
 use super::eviction::{DISK, PRESSURES};
+use super::machine::Config;
 use super::runtime::Runtime;
 use json::{Value, json};
 use kube_api::{Object, Status, Verb};
@@ -18,7 +18,7 @@ const LEASE_SECONDS: u64 = 40;
 const STATUS_EVERY: Micros = Micros::secs(10);
 const REPORT_EVERY: Micros = Micros::secs(300);
 /// The message for a node on which no network plugin has configured a network.
-const NO_NETWORK: &str = "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized";
+pub(super) const NO_NETWORK: &str = "container runtime network not ready: NetworkReady=false reason:NetworkPluginNotReady message:Network plugin returns error: cni plugin not initialized";
 /// The delay before a failed registration is repeated.
 const AGAIN: u64 = 200_000;
 
@@ -355,8 +355,9 @@ fn status(config: &Config, client: &Client, now: Time, node: Option<&Object>, ru
         0 => format!("boot {}", config.name),
         boots => format!("boot {} {boots}", config.name),
     };
+    let allocatable = config.offer(&mut capacity);
     let mut status = json!({
-        "capacity": capacity, "allocatable": capacity, "conditions": conditions,
+        "capacity": capacity, "allocatable": allocatable, "conditions": conditions,
         "addresses": [{ "type": "InternalIP", "address": config.ip }, { "type": "Hostname", "address": config.name }],
         "daemonEndpoints": { "kubeletEndpoint": { "Port": 10250 } },
         "nodeInfo": {
@@ -366,6 +367,13 @@ fn status(config: &Config, client: &Client, now: Time, node: Option<&Object>, ru
             "operatingSystem": "linux", "architecture": "amd64",
         },
     });
+    if config.resources.swap > 0 {
+        status["nodeInfo"]["swap"] = json!({ "capacity": config.resources.swap });
+    }
+    // The controller for attachments writes this.
+    if let Some(attached) = node.and_then(|node| node.pointer("/status/volumesAttached")) {
+        status["volumesAttached"] = attached.clone();
+    }
     let images: Vec<Value> =
         runtime.images().take(50).map(|image| json!({ "names": [image], "sizeBytes": 62_706_233 })).collect();
     if !images.is_empty() {

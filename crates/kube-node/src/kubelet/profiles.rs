@@ -1,11 +1,15 @@
 //! The AppArmor and seccomp profiles of containers (`pkg/kubelet/kuberuntime/security_context.go`, and
 //! `internal/cri/server` in containerd).
 
+use super::actor::Kubelet;
+use super::eviction::CRITICAL;
 use super::security::setting;
 use super::startup::Disk;
+use super::status::quality;
 use container_api::{Profiles, SECCOMP_PROFILES, SYSTEM_CALLS, apparmor_profile};
 use json::Value;
 use kube_api::Object;
+use kube_runtime::client::units;
 
 /// Before there was a field, an annotation named the AppArmor profile of a container.
 const ANNOTATION: &str = "container.apparmor.security.beta.kubernetes.io";
@@ -50,7 +54,32 @@ pub(super) fn of(pod: &Object, spec: &Value, disk: &Disk) -> Result<Profiles, St
     }
     let is_filtered = !matches!(seccomp, "" | "Unconfined");
     let is_final = spec["securityContext"]["allowPrivilegeEscalation"] == false;
-    Ok(Profiles { label, rules, is_filtered, refused, is_final })
+    Ok(Profiles { label, rules, is_filtered, refused, is_final, ..Profiles::default() })
+}
+
+impl Kubelet {
+    /// The profiles of a container that could be created, with the kubelet's defaults.
+    pub(super) fn profiles(&self, pod: &Object, spec: &Value) -> Profiles {
+        let mut profiles = of(pod, spec, &self.setup.disk).unwrap_or_default();
+        let has_none = setting(pod, spec, "seccompProfile").is_null() && spec["securityContext"]["privileged"] != true;
+        profiles.is_filtered |= self.setup.settings.seccomp_default && has_none;
+        // The more memory a container has requested, the later it is killed (`pkg/kubelet/qos/policy.go`).
+        profiles.oom_score = match quality(pod) {
+            _ if pod.number("/spec/priority").is_some_and(|priority| priority > CRITICAL) => -997,
+            "Guaranteed" => -997,
+            "BestEffort" => 1_000,
+            _ => {
+                let requested = units(&spec["resources"]["requests"]["memory"]).saturating_mul(1_000);
+                (1_000 - requested / units(&self.config.memory.as_str().into()).max(1)).clamp(3, 999) as i16
+            }
+        };
+        if pod["spec"]["hostUsers"] == false {
+            // Each pod gets its own block of 65536 users (`pkg/kubelet/userns`).
+            let block = pod.uid().get(..3).and_then(|digits| u32::from_str_radix(digits, 16).ok());
+            profiles.root = (block.unwrap_or_default() + 1) << 16;
+        }
+        profiles
+    }
 }
 
 /// The system calls that a profile refuses.

@@ -36,6 +36,9 @@ fn summary(pod: &Object, error: &str) -> String {
             summary[list] = all.into();
         }
     }
+    if pod["spec"]["resources"].is_object() {
+        summary["resources"] = resources(&pod["spec"]);
+    }
     summary["generation"] = pod.number("/metadata/generation").unwrap_or(0).into();
     if !error.is_empty() {
         summary["error"] = error.into();
@@ -46,6 +49,9 @@ fn summary(pod: &Object, error: &str) -> String {
 /// A pod with the resources that its containers had before.
 fn with_resources_of(new: &Object, old: &Object) -> Object {
     new.edit(|new| {
+        if let Some(whole) = old.pointer("/spec/resources") {
+            new["spec"]["resources"] = whole.clone();
+        }
         for container in new["spec"]["containers"].as_array_mut().into_iter().flatten() {
             let before = old.list("/spec/containers").iter().find(|before| before["name"] == container["name"]);
             if let Some(before) = before {
@@ -96,7 +102,7 @@ impl Kubelet {
         }
         let all = |pod: &Object| {
             let all = pod.list("/spec/initContainers").iter().chain(pod.list("/spec/containers"));
-            all.map(resources).collect::<Vec<_>>()
+            all.chain([&pod["spec"]]).map(resources).collect::<Vec<_>>()
         };
         let event = match &worker.resize {
             Some((reason, message)) if before.1 != worker.resize => {

@@ -27,7 +27,7 @@ pub(super) struct Container {
     pub(super) id: String,
     pub(super) name: String,
     pub(super) image: String,
-    /// The digest of the image.
+    /// The name of the image with its digest.
     pub(super) image_id: Text,
     /// The number of the attempt, starting at 0.
     pub(super) attempt: i64,
@@ -171,7 +171,7 @@ pub(super) struct Pull {
     pub(super) is_good: bool,
 }
 
-#[derive(Clone, Debug)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Runtime {
     /// By the pod's uid.
     pub(super) sandboxes: SortedMap<String, Sandbox>,
@@ -179,9 +179,14 @@ pub(super) struct Runtime {
     images: SortedMap<String, Text>,
     /// When the next pull can start, because images are pulled one at a time.
     puller_free: Time,
-    /// `10.244.1.`
-    network: String,
-    last_ip: u64,
+    /// The position of the last assigned address in its range.
+    last_ip: u32,
+    /// The range that was last sent to the hosts.
+    pub(super) announced: Option<String>,
+    /// Whether Flannel has failed at its last start.
+    pub(super) lacks_subnet: bool,
+    /// The configuration with which containerd has started.
+    pub(super) settings: crate::containerd::Settings,
     /// Changes that were not sent to the host yet.
     pub(super) news: Vec<Notice>,
     /// Set while containerd does not respond.
@@ -197,15 +202,10 @@ pub(super) struct Down {
 }
 
 impl Runtime {
-    pub(super) fn new(network: String) -> Self {
-        let (sandboxes, images) = (SortedMap::new(), SortedMap::new());
-        Self { sandboxes, images, puller_free: Time::ZERO, network, last_ip: 1, news: Vec::new(), down: None }
-    }
-
     /// Handles a reboot of the machine, after which only the images are left.
     pub(super) fn reboot(&mut self) {
         let images = std::mem::take(&mut self.images);
-        *self = Self { images, ..Self::new(self.network.clone()) };
+        *self = Self { images, announced: self.announced.take(), ..Self::default() };
     }
 
     /// Whether it has been unavailable for longer than the kubelet tolerates (`pkg/kubelet/runtime.go`).
@@ -225,9 +225,8 @@ impl Runtime {
         })
     }
 
-    /// Creates the sandbox of a pod, with its own address unless it uses the node's network.
-    pub(super) fn run_sandbox(&mut self, now: Time, pod: &Object, on_host_network: bool) {
-        let ip = if on_host_network { String::new() } else { self.free_ip() };
+    /// Creates the sandbox of a pod, with its address; empty if it uses the node's network.
+    pub(super) fn run_sandbox(&mut self, now: Time, pod: &Object, ip: String) {
         let name = (pod.namespace().to_owned(), pod.name().to_owned());
         // The containers in a sandbox that somebody has stopped count as earlier attempts.
         let containers = self.sandboxes.remove(pod.uid()).map_or(Vec::new(), |old| old.containers);
@@ -237,16 +236,17 @@ impl Runtime {
     }
 
     /// Addresses are assigned in turn, so that a released one is not reused immediately (`host-local`).
-    fn free_ip(&mut self) -> String {
-        for _ in 0..254 {
-            self.last_ip = self.last_ip % 254 + 1;
-            let ip = format!("{}{}", self.network, self.last_ip);
-            let is_taken = self.sandboxes.values().any(|sandbox| sandbox.is_ready && sandbox.ip == ip);
-            if self.last_ip > 1 && !is_taken {
-                return ip;
+    pub(super) fn free_ip(&mut self, (network, size): (u32, u32)) -> Option<String> {
+        // The first address is that of the network, the second that of the bridge, and the last is for broadcasts.
+        let usable = size.saturating_sub(3);
+        for _ in (0..usable).take(self.sandboxes.len() + 1) {
+            self.last_ip = self.last_ip % usable + 1;
+            let ip = std::net::Ipv4Addr::from(network + 1 + self.last_ip).to_string();
+            if !self.sandboxes.values().any(|sandbox| sandbox.is_ready && sandbox.ip == ip) {
+                return Some(ip);
             }
         }
-        String::new()
+        None
     }
 
     pub(super) fn has_image(&self, image: &str) -> bool {
@@ -255,7 +255,7 @@ impl Runtime {
 
     /// Adds an image, and returns its digest.
     pub(super) fn add_image(&mut self, image: &str) -> Text {
-        self.images.entry(image.to_owned()).or_insert_with(|| super::status::image_id(image).into()).clone()
+        self.images.entry(image.to_owned()).or_insert_with(|| super::cri::digest_name(image).into()).clone()
     }
 
     pub(super) fn remove_images(&mut self, is_it: impl Fn(&str) -> bool) {
@@ -327,6 +327,22 @@ impl Runtime {
                 (Some((now, 128)), Some("StartError"), why.to_owned());
             self.news.retain(|news| !matches!(news, Notice::Started { id, .. } if *id == container.id));
         }
+    }
+
+    /// Records a container whose first process has printed these lines, and ended with 1 right after its start.
+    pub(super) fn exit_at_once<'a>(
+        &mut self,
+        now: Time,
+        uid: &str,
+        name: &str,
+        lines: impl Iterator<Item = &'a String>,
+    ) {
+        let Some(id) = self.sandbox(uid).and_then(|sandbox| sandbox.last(name)).map(|last| last.id.clone()) else {
+            return;
+        };
+        lines.for_each(|line| self.log_written(&id, now, line));
+        self.container_exited(&id, now, 1, "", None);
+        self.news.retain(|news| !matches!(news, Notice::Started { id: started, .. } if *started == id));
     }
 
     /// Stops one or all containers of a pod. Returns the separate processes to stop.

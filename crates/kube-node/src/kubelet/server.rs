@@ -1,5 +1,5 @@
 //! The kubelet's own server, as far as it does not run programs in containers (`pkg/kubelet/server/server.go`). Clients
-//! reach it through the API server, at `/api/v1/nodes/NAME/proxy/`.
+//! reach it through the API server, at `/api/v1/nodes/NAME/proxy/`, or directly: see [`super::visitors`].
 
 use super::actor::Kubelet;
 use super::worker::Lifecycle;
@@ -17,16 +17,21 @@ use sorted::SortedSet;
 /// (`pkg/kubelet/apis/config/v1beta1/defaults.go`).
 const DEFAULTS: &str = include_str!("defaults.json");
 const JSON: &str = "application/json";
-const TEXT: &str = "text/plain; charset=utf-8";
+pub(super) const TEXT: &str = "text/plain; charset=utf-8";
 const METRICS: &str = "text/plain; version=0.0.4; charset=utf-8";
 /// The directory that is served at `/logs/`.
 const LOGS: &str = "/var/log/";
 
 /// A response: its status code, content type and body.
-type Reply = (u16, &'static str, String);
+pub(super) type Reply = (u16, &'static str, String);
 
-fn not_found() -> Reply {
+pub(super) fn not_found() -> Reply {
     (404, TEXT, "404 page not found\n".to_owned())
+}
+
+/// The parts of the path in a request.
+pub(super) fn parts(target: &str) -> Vec<&str> {
+    target.split('?').next().unwrap_or_default().split('/').filter(|part| !part.is_empty()).collect()
 }
 
 impl Kubelet {
@@ -37,24 +42,33 @@ impl Kubelet {
             return out.send(client, Msg::from(HostMsg::Refused { id, why }));
         }
         let target = exec.command.first().and_then(|request| request.split(' ').nth(1)).unwrap_or_default();
-        let path = target.split('?').next().unwrap_or_default();
-        let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
-        // The host knows what its containers use.
-        let report = match parts.as_slice() {
-            ["metrics", "resource"] => Some((METRICS, None)),
-            ["stats", "summary"] => Some((JSON, Some(self.disk_usage()))),
-            _ => None,
-        };
+        let parts = parts(target);
         let mut respond = |code: u16, kind: &str, body: &str| {
             let reason = if code == 200 { "OK" } else { "Not Found" };
             let text = format!("HTTP/1.1 {code} {reason}\r\nContent-Type: {kind}\r\n\r\n{body}");
             out.send(client, Msg::from(HostMsg::Output { id, channel: Channel::Out, text }));
         };
-        if let Some((kind, disk)) = report {
+        if let Some((kind, disk)) = self.report(&parts) {
             respond(200, kind, "");
             return self.forward_report(client, id, disk, out);
         }
-        let (code, kind, body) = match parts.as_slice() {
+        let (code, kind, body) = self.page(now, &parts);
+        respond(code, kind, &body);
+        out.send(client, Msg::from(HostMsg::Exited { id, result: Ok(0) }));
+    }
+
+    /// The content type of a page with the usage of containers, which the host knows, and what the host needs for it.
+    pub(super) fn report(&self, parts: &[&str]) -> Option<(&'static str, Option<(u64, u64)>)> {
+        match parts {
+            ["metrics", "resource"] => Some((METRICS, None)),
+            ["stats", "summary"] => Some((JSON, Some(self.disk_usage()))),
+            _ => None,
+        }
+    }
+
+    /// Any other page.
+    pub(super) fn page(&self, now: Time, parts: &[&str]) -> Reply {
+        match parts {
             ["healthz"] | ["healthz", "ping" | "log" | "syncloop"] => (200, TEXT, "ok".to_owned()),
             ["configz"] => (200, JSON, json!({ "kubeletconfig": self.configuration() }).to_string()),
             ["pods"] => (200, JSON, self.pod_list()),
@@ -65,9 +79,7 @@ impl Kubelet {
                 Err(why) => (404, TEXT, why + "\n"),
             },
             _ => not_found(),
-        };
-        respond(code, kind, &body);
-        out.send(client, Msg::from(HostMsg::Exited { id, result: Ok(0) }));
+        }
     }
 
     /// The configuration in use, with its defaults.
@@ -143,7 +155,7 @@ impl Kubelet {
 }
 
 /// Replaces defaults with the values of a file. A duration of zero stands for the default.
-fn merge(config: &mut Value, own: &Value) {
+pub(super) fn merge(config: &mut Value, own: &Value) {
     for (name, value) in own.as_object().into_iter().flatten() {
         // Thresholds are a map, which replaces the default one.
         let is_part = config[name].is_object() && value.is_object() && name != "evictionHard";

@@ -4,6 +4,8 @@
 
 use super::actor::Kubelet;
 use super::setup::signing_request;
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
 use json::json;
 use kube_api::{Object, Status, Verb};
 use kube_runtime::client::{Out, kinds};
@@ -17,7 +19,8 @@ const PATIENCE: Micros = Micros::secs(15 * 60);
 /// The state of the serving certificate.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Serving {
-    is_issued: bool,
+    /// The certificate in PEM, once it is issued.
+    pub(super) issued: Option<String>,
     /// The request's name, and when it was sent.
     asked: Option<(String, Time)>,
     call: Option<u64>,
@@ -27,14 +30,14 @@ pub(super) struct Serving {
 impl Serving {
     /// The state after a restart. A certificate remains on the node's disk.
     pub(super) fn restarted(&self) -> Self {
-        Self { is_issued: self.is_issued, ..Self::default() }
+        Self { issued: self.issued.clone(), ..Self::default() }
     }
 }
 
 impl Kubelet {
     /// Whether it waits for its serving certificate. Until then, clients cannot connect to it.
     pub(super) fn has_no_certificate(&self) -> bool {
-        self.setup.settings.signs_serving && !self.serving.is_issued
+        self.setup.settings.signs_serving && self.serving.issued.is_none()
     }
 
     /// Requests a certificate if one is required.
@@ -68,7 +71,8 @@ impl Kubelet {
         self.serving.call = None;
         match result {
             Ok(request) if !request.text("/status/certificate").is_empty() => {
-                self.serving.is_issued = true;
+                let pem = STANDARD.decode(request.text("/status/certificate")).unwrap_or_default();
+                self.serving.issued = Some(String::from_utf8_lossy(&pem).into_owned());
                 let text = format!("\"Certificate signing request is issued\" csr={:?}", request.name());
                 self.log.info(now, "csr.go:261", &text);
                 return true;

@@ -16,7 +16,7 @@ use std::sync::Arc;
 /// The interval at which it checks for an issued certificate, and repeats rejected requests.
 const PERIOD: Micros = Micros::secs(1);
 /// The folder for the configuration of network plugins.
-const NETWORKS: &str = "/etc/cni/net.d";
+pub(super) const NETWORKS: &str = "/etc/cni/net.d";
 /// The group of bootstrap tokens from kubeadm.
 const BOOTSTRAPPERS: &str = "system:bootstrappers:kubeadm:default-node-token";
 
@@ -139,8 +139,8 @@ impl Kubelet {
             let mounts = worker.pod.list("/spec/volumes").iter().any(|volume| volume["hostPath"]["path"] == NETWORKS);
             mounts && is_running(&self.runtime, uid, now)
         };
-        // A network can also be configured by hand.
-        if self.setup.disk.holds(NETWORKS, "conflist") || self.workers.iter().any(brings) {
+        // A network can also be configured by hand. Flannel's configuration is there even if Flannel fails.
+        if self.setup.disk.holds(NETWORKS, "conflist") || self.runtime.lacks_subnet || self.workers.iter().any(brings) {
             self.config.has_network = true;
             self.node.sync_now(now);
         }

@@ -3,6 +3,8 @@
 //! (`cmd/kubelet/app/server.go`).
 
 use super::eviction::Thresholds;
+use super::visitors::Access;
+use crate::containerd;
 use json::Value;
 use kube_runtime::files;
 use kube_runtime::flags::kubelet_flags;
@@ -47,6 +49,16 @@ pub(super) struct Settings {
     pub(super) signs_serving: bool,
     /// `allowedUnsafeSysctls`
     pub(super) sysctls: Vec<String>,
+    /// `seccompDefault`
+    pub(super) seccomp_default: bool,
+    /// `staticPodURL`
+    pub(super) pod_url: String,
+    /// `readOnlyPort`
+    pub(super) read_only_port: Option<u16>,
+    /// `authentication` and `authorization`
+    pub(super) access: Access,
+    /// The name servers for pods that do not use the cluster's (`resolvConf`).
+    pub(super) resolver: String,
 }
 
 impl Default for Settings {
@@ -54,11 +66,24 @@ impl Default for Settings {
         let (dns, domain) = (vec!["10.96.0.10".into()], "cluster.local".into());
         let authority = files::authority(files::AUTHORITY).into_bytes();
         let (thresholds, sysctls) = (Thresholds::default(), Vec::new());
-        Self { dns, domain, max_pods: 110, authority, signs_serving: false, thresholds, sysctls }
+        Self {
+            dns,
+            domain,
+            max_pods: 110,
+            authority,
+            signs_serving: false,
+            thresholds,
+            sysctls,
+            seccomp_default: false,
+            pod_url: String::new(),
+            read_only_port: None,
+            access: Access::default(),
+            resolver: "nameserver 172.18.0.1\n".to_owned(),
+        }
     }
 }
 
-fn failed(why: &str) -> Failure {
+pub(super) fn failed(why: &str) -> Failure {
     Failure { code: 1, words: format!("\"command failed\" err={why:?}") }
 }
 
@@ -84,6 +109,21 @@ impl Disk {
         self.0.get(path).map(Vec::as_slice)
     }
 
+    /// The files in a directory, by path.
+    pub(super) fn inside<'a>(&'a self, folder: &'a str) -> impl Iterator<Item = (&'a str, &'a [u8])> {
+        let is_inside =
+            |path: &str| path.strip_prefix(folder.trim_end_matches('/')).is_some_and(|rest| rest.starts_with('/'));
+        self.0
+            .iter()
+            .filter(move |(path, _)| is_inside(path))
+            .map(|(path, content)| (path.as_str(), content.as_slice()))
+    }
+
+    /// The configuration of containerd. It does not start with an invalid one.
+    pub(super) fn runtime(&self) -> containerd::Settings {
+        containerd::Settings::of(self.file(containerd::CONFIG)).unwrap_or_default()
+    }
+
     /// Adds the file or directory at `path`, mounted at `inside`, to a container's files.
     pub(super) fn beneath(&self, path: &str, inside: &str, into: &mut SortedMap<String, Vec<u8>>) {
         let of_path = |(known, content): (&String, &Vec<u8>)| {
@@ -93,7 +133,7 @@ impl Disk {
         into.extend(self.0.iter().filter_map(of_path));
     }
 
-    fn command_line(&self) -> Vec<&str> {
+    pub(super) fn command_line(&self) -> Vec<&str> {
         let line = self.0.get(COMMAND_LINE).and_then(|line| str::from_utf8(line).ok());
         line.into_iter().flat_map(|line| line.split_terminator('\0')).collect()
     }
@@ -105,10 +145,10 @@ impl Disk {
         version.map(str::to_owned)
     }
 
-    /// The configuration, if the file exists.
+    /// The configuration with its drop-ins and flags, if the file exists.
     pub(super) fn configuration(&self) -> Option<Value> {
         let path = self.flag("config", CONFIG);
-        self.document(path).ok().filter(|_| self.has(path))
+        self.document(path).ok().filter(|_| self.has(path)).map(|config| self.with_options(config))
     }
 
     /// Whether its kubeconfig can be used, which refers to a client certificate in another file.
@@ -124,7 +164,7 @@ impl Disk {
         value_of(&self.command_line(), name).unwrap_or(usual)
     }
 
-    fn document(&self, path: &str) -> Result<Value, String> {
+    pub(super) fn document(&self, path: &str) -> Result<Value, String> {
         let text = String::from_utf8_lossy(self.0.get(path).map_or(&[][..], Vec::as_slice)).into_owned();
         let documents = yaml::documents(&text)?;
         Ok(documents.into_iter().next().unwrap_or_default())
@@ -177,6 +217,8 @@ impl Disk {
             };
             return Err(wrong(&format!("failed to decode: {why}")));
         }
+        let config = self.with_options(config);
+        self.check_options(&config)?;
         let authority = &config["authentication"]["x509"]["clientCAFile"];
         if let Some(authority) = authority.as_str().filter(|path| !path.is_empty() && !self.has(path)) {
             let why = format!("open {authority}: no such file or directory");
@@ -185,7 +227,7 @@ impl Disk {
             )));
         }
         let socket = config["containerRuntimeEndpoint"].as_str().unwrap_or_default();
-        let socket = self.flag("container-runtime-endpoint", socket);
+
         if !socket.is_empty() && !socket.ends_with("/run/containerd/containerd.sock") {
             let path = socket.trim_start_matches("unix://");
             let why = format!("dial unix {path}: connect: no such file or directory");
@@ -203,18 +245,30 @@ impl Disk {
         let Some(config) = self.configuration() else { return usual };
         let servers = config["clusterDNS"].as_array().into_iter().flatten();
         let servers: Vec<String> = servers.filter_map(|server| server.as_str().map(str::to_owned)).collect();
-        let words = self.command_line();
-        let of_flag = value_of(&words, "max-pods").and_then(|pods| pods.parse().ok());
-        let sysctls = value_of(&words, "allowed-unsafe-sysctls").unwrap_or_default().split(',').map(str::to_owned);
+        let resolver =
+            self.file(config["resolvConf"].as_str().unwrap_or("/etc/resolv.conf")).map(String::from_utf8_lossy);
+        let lines = resolver.iter().flat_map(|text| text.lines());
+        let resolver: String = lines
+            .filter(|line| line.starts_with("nameserver") || line.starts_with("search"))
+            .flat_map(|line| [line, "\n"])
+            .collect();
         let configured = config["allowedUnsafeSysctls"].as_array().into_iter().flatten();
         Settings {
             dns: if servers.is_empty() { usual.dns } else { servers },
             domain: config["clusterDomain"].as_str().map_or(usual.domain, str::to_owned),
-            max_pods: of_flag.or_else(|| config["maxPods"].as_u64()).unwrap_or(usual.max_pods),
+            max_pods: config["maxPods"].as_u64().unwrap_or(usual.max_pods),
             authority: self.file(AUTHORITY).filter(|file| !file.is_empty()).map_or(usual.authority, <[u8]>::to_vec),
             thresholds: Thresholds::of(&config),
             signs_serving: config["serverTLSBootstrap"] == true,
-            sysctls: sysctls.chain(configured.filter_map(|name| name.as_str().map(str::to_owned))).collect(),
+            sysctls: configured.filter_map(|name| name.as_str().map(str::to_owned)).collect(),
+            seccomp_default: config["seccompDefault"] == true,
+            pod_url: config["staticPodURL"].as_str().unwrap_or_default().to_owned(),
+            read_only_port: config["readOnlyPort"]
+                .as_u64()
+                .and_then(|port| u16::try_from(port).ok())
+                .filter(|port| *port > 0),
+            access: Access::of(&config),
+            resolver: if resolver.is_empty() { usual.resolver } else { resolver },
         }
     }
 

@@ -2,7 +2,8 @@
 //! (`pkg/kubelet/config/file.go`, `pkg/kubelet/pod/mirror_client.go`). The control plane's static pods are separate
 //! processes. The kubelet creates mirror pods on the API server to make them visible.
 
-use super::actor::{Call, Config, Kubelet};
+use super::actor::{Call, Kubelet};
+use super::machine::Config;
 use super::runtime::Down;
 use super::worker::{Lifecycle, PodWorker, Stage};
 use json::{Value, json};
@@ -42,7 +43,7 @@ impl Kubelet {
         let mut wanted: Vec<Object> = Vec::new();
         for (file, content) in &self.config.manifests {
             match manifest(content) {
-                Ok(manifest) => wanted.push(static_pod(&manifest, &self.config, now)),
+                Ok(manifest) => wanted.push(static_pod(&manifest, "file", &self.config, now)),
                 Err(why) => {
                     let path = format!("{MANIFESTS}/{file}");
                     let text = format!("\"Could not process manifest file\" path={path:?} err={why:?}");
@@ -50,6 +51,7 @@ impl Kubelet {
                 }
             }
         }
+        wanted.extend(self.url_pods.manifests.iter().map(|manifest| static_pod(manifest, "http", &self.config, now)));
         let cause = out.cause();
         for (uid, worker) in self.workers.iter_mut().filter(|(_, worker)| worker.is_static) {
             if worker.lifecycle == Lifecycle::Active && !wanted.iter().any(|pod| pod.uid() == uid) {
@@ -71,6 +73,12 @@ impl Kubelet {
                 "kubelet.go:2537",
                 &format!("\"SyncLoop ADD\" source=\"file\" pods=[\"{}\"]", place(&pod)),
             );
+            if let Some((reason, message)) = self.rejection(now, &pod, true, out) {
+                let text =
+                    format!("\"Pod admission denied\" pod={:?} reason={reason:?} message={message:?}", place(&pod));
+                self.log.info(now, "kubelet.go:2420", &text);
+                continue;
+            }
             let mut worker = PodWorker::new(pod.clone(), now, cause);
             worker.is_static = true;
             self.workers.insert(pod.uid().to_owned(), worker);
@@ -122,6 +130,12 @@ impl Kubelet {
     pub(super) fn reconnect_runtime(&mut self, now: Time, out: &mut Out) {
         let Some(down) = self.runtime.down.as_mut().filter(|down| down.look_at <= now) else { return };
         if down.is_asked {
+            // containerd has read its configuration again.
+            self.runtime.settings = self.setup.disk.runtime();
+            if self.runtime.settings.lacks_cri {
+                (down.is_asked, down.look_at) = (false, now + LOOK_AGAIN);
+                return;
+            }
             self.runtime.down = None;
             self.workers
                 .values_mut()
@@ -315,7 +329,7 @@ pub(super) fn place(pod: &Object) -> String {
 }
 
 /// Parses a manifest.
-fn manifest(content: &[u8]) -> Result<Value, String> {
+pub(super) fn manifest(content: &[u8]) -> Result<Value, String> {
     let text = std::str::from_utf8(content).map_err(|_| "yaml: invalid leading UTF-8 octet".to_owned())?;
     let first = yaml::documents(text)?.into_iter().next().unwrap_or_default();
     match (first["kind"].as_str(), first["metadata"]["name"].as_str()) {
@@ -326,7 +340,7 @@ fn manifest(content: &[u8]) -> Result<Value, String> {
 }
 
 /// Creates the pod for a manifest on this node.
-fn static_pod(manifest: &Value, config: &Config, now: Time) -> Object {
+fn static_pod(manifest: &Value, source: &str, config: &Config, now: Time) -> Object {
     use sha2::Digest;
     let digest = sha2::Sha256::digest(manifest.to_string().as_bytes());
     let hash: String = digest.iter().take(16).map(|byte| format!("{byte:02x}")).collect();
@@ -340,7 +354,7 @@ fn static_pod(manifest: &Value, config: &Config, now: Time) -> Object {
     }
     pod["metadata"]["uid"] = hash.as_str().into();
     let seen = Clock { epoch: config.epoch }.micros(now);
-    for (key, value) in [("hash", hash.as_str()), ("seen", &seen), ("source", "file")] {
+    for (key, value) in [("hash", hash.as_str()), ("seen", &seen), ("source", source)] {
         pod["metadata"]["annotations"][format!("kubernetes.io/config.{key}")] = value.into();
     }
     pod["spec"]["nodeName"] = config.name.as_str().into();

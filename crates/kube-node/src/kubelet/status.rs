@@ -4,9 +4,11 @@ use super::admission::REJECTED;
 use super::runtime::{Container, Sandbox};
 use super::worker::{Lifecycle, PodWorker};
 use json::{Map, Text, Value, json};
+use kube_api::Object;
 use kube_api::pods::quality_of_service;
 use kube_runtime::Clock;
 use sim::Time;
+use std::sync::LazyLock;
 
 /// The common context for the statuses of a node's pods.
 pub(super) struct Place<'a> {
@@ -61,7 +63,10 @@ pub(super) fn status(place: &Place, worker: &PodWorker, sandbox: Option<&Sandbox
         status["ephemeralContainerStatuses"] = by_name(ephemeral);
     }
     status["qosClass"] = quality(pod).into();
-    status["resources"] = json!({});
+    resources(&pod["spec"], &mut status);
+    if let Some(claims) = pod.pointer("/status/resourceClaimStatuses") {
+        status["resourceClaimStatuses"] = claims.clone();
+    }
     status
 }
 
@@ -122,7 +127,7 @@ fn container_status(
     };
     let mut status = json!({ "name": name, "state": {}, "lastState": {}, "ready": false, "restartCount": 0 });
     // Room for the usual fields below.
-    status.make_object().reserve(if last.is_some() { 6 } else { 4 });
+    status.make_object().reserve(if last.is_some() { 7 } else { 4 });
     let exit = last.and_then(|last| last.exit(place.now).map(|exit| (last, exit)));
     match (last, exit, reason) {
         (None, _, reason) => {
@@ -172,7 +177,21 @@ fn container_status(
     if !mounts.is_empty() {
         status["volumeMounts"] = mounts.into();
     }
+    if last.is_some() {
+        status["user"] = user(&worker.pod, spec);
+    }
     status
+}
+
+/// The user and groups of a container's first process. Most containers run as root, and share the value.
+fn user(pod: &Object, spec: &Value) -> Value {
+    static ROOT: LazyLock<Value> = LazyLock::new(|| of(0, 0, &[0]));
+    fn of(uid: u32, gid: u32, groups: &[u32]) -> Value {
+        let groups: Vec<Value> = groups.iter().map(|group| u64::from(*group).into()).collect();
+        json!({ "linux": { "uid": u64::from(uid), "gid": u64::from(gid), "supplementalGroups": groups } })
+    }
+    let user = super::security::user(pod, spec);
+    if user.uid == 0 && user.groups == [0] { ROOT.clone() } else { of(user.uid, user.gid, &user.groups) }
 }
 
 fn resources(spec: &Value, status: &mut Value) {

@@ -4,7 +4,7 @@
 use super::actor::Kubelet;
 use super::config;
 use super::host::string_list;
-use super::runtime::{Program, Pull, Sandbox};
+use super::runtime::{Program, Pull};
 use super::statics::place;
 use super::volumes;
 use super::worker::{Lifecycle, PodWorker, Stage};
@@ -13,20 +13,14 @@ use kube_runtime::client::{EventSpec, Out};
 use kube_runtime::clock::format_duration;
 use sim::{Micros, Time};
 
-/// The interval at which the kubelet checks whether the volumes are mounted.
-const VOLUMES: Micros = Micros::millis(300);
 /// The minimum delay after a failed sync. It is extended randomly by up to a half.
-const AGAIN: Micros = Micros::secs(10);
-
-/// The delay after a failed mount. It doubles each time, up to two minutes and two seconds.
-const MOUNT_AGAIN: u64 = 500_000;
-const MOUNT_LONGEST: u64 = 122_000_000;
+pub(super) const AGAIN: Micros = Micros::secs(10);
 
 /// The beginning of the runtime's message for a container that could not be started.
 pub(super) const START_ERROR: &str = "failed to create containerd task: failed to create shim task: OCI runtime create failed: runc create failed: unable to start container process: error during container init";
 
 /// The next step for a pod.
-enum Action {
+pub(super) enum Action {
     /// Starts this container.
     Start(String),
     /// Nothing to do, or only to wait for a container to end.
@@ -92,33 +86,6 @@ impl Kubelet {
         }
     }
 
-    /// Continues after the ConfigMaps and Secrets were read: mounts the volumes, or checks the containers.
-    pub(super) fn mount_volumes(&mut self, now: Time, uid: &str, out: &mut Out) {
-        // A pod that has ended does not get a new sandbox.
-        let is_enough = |sandbox: &Sandbox| sandbox.is_ready || !matches!(self.next_action(now, uid), Action::Start(_));
-        if self.runtime.sandbox(uid).is_some_and(is_enough) {
-            return self.sync_containers(now, uid, out);
-        }
-        if self.check_paths(uid, out) {
-            return;
-        }
-        let Some(worker) = self.workers.get_mut(uid) else { return };
-        let mut errors = config::volume_errors(&worker.read, &worker.pod);
-        let wrong = worker.path_errors.take().unwrap_or_default();
-        errors.extend(volumes::path_errors(worker, &wrong));
-        if errors.is_empty() {
-            (worker.stage, worker.mount_failures) = (Stage::Volumes(now + VOLUMES), 0);
-            return;
-        }
-        let pod = worker.pod.clone();
-        worker.synced = Some(now);
-        worker.retry_at = Some(now + Micros((MOUNT_AGAIN << worker.mount_failures.min(8)).min(MOUNT_LONGEST)));
-        worker.mount_failures += 1;
-        for message in errors {
-            self.client.record_event(now, EventSpec::warning(&pod, "", "FailedMount", message), out);
-        }
-    }
-
     /// Fails a pod that exceeds its `activeDeadlineSeconds`.
     fn check_deadline(&mut self, now: Time, uid: &str, limit: i64, out: &mut Out) {
         let Some(worker) = self.workers.get_mut(uid) else { return };
@@ -135,33 +102,11 @@ impl Kubelet {
         }
     }
 
-    /// Creates the pod's network after its volumes are mounted.
-    fn create_sandbox(&mut self, now: Time, uid: &str, out: &mut Out) {
-        let Some(worker) = self.workers.get_mut(uid) else { return };
-        let on_host = worker.pod.flag("/spec/hostNetwork");
-        let pod = worker.pod.clone();
-        if config::has_files(&pod) {
-            worker.refresh_at = Some(now + config::REFRESH);
-        }
-        if self.runtime.sandbox(uid).is_some() {
-            let message = "Pod sandbox changed, it will be killed and re-created.";
-            self.client.record_event(now, EventSpec::normal(&pod, "", "SandboxChanged", message), out);
-        }
-        if let Some(why) = config::runtime_error(&worker.read, &pod) {
-            worker.synced = Some(now);
-            worker.retry_at = Some(now + AGAIN + Micros(out.random() % (AGAIN.0 / 2)));
-            let event = EventSpec::warning(&pod, "", "FailedCreatePodSandBox", why);
-            return self.client.record_event(now, event, out);
-        }
-        self.runtime.run_sandbox(now, &pod, on_host);
-        self.sync_status(now, uid, out);
-        self.sync_containers(now, uid, out);
-    }
-
     /// Starts the containers, one after another.
-    fn sync_containers(&mut self, now: Time, uid: &str, out: &mut Out) {
+    pub(super) fn sync_containers(&mut self, now: Time, uid: &str, out: &mut Out) {
         if let Some(worker) = self.workers.get_mut(uid) {
             worker.waiting.clear();
+            worker.env_files.iter_mut().for_each(|files| files.are_fresh = false);
         }
         self.check_pull_secrets(now, uid, out);
         self.update_limits(uid, out);
@@ -176,7 +121,7 @@ impl Kubelet {
         }
     }
 
-    fn start_containers(&mut self, now: Time, uid: &str, out: &mut Out) {
+    pub(super) fn start_containers(&mut self, now: Time, uid: &str, out: &mut Out) {
         loop {
             match self.next_action(now, uid) {
                 Action::Nothing => break,
@@ -186,6 +131,7 @@ impl Kubelet {
                     }
                     break;
                 }
+                Action::Start(name) if self.read_env_files(uid, &name, out) => return,
                 Action::Start(name) => match self.start_container(now, uid, &name, out) {
                     Started::Pulls => return,
                     Started::Waits(pause) => self.set_waiting(uid, &name, pause),
@@ -203,7 +149,7 @@ impl Kubelet {
         }
     }
 
-    fn next_action(&self, now: Time, uid: &str) -> Action {
+    pub(super) fn next_action(&self, now: Time, uid: &str) -> Action {
         let (Some(worker), Some(sandbox)) = (self.workers.get(uid), self.runtime.sandbox(uid)) else {
             return Action::Nothing;
         };
@@ -431,7 +377,7 @@ impl Kubelet {
         let Some(spec) = worker.container(name).cloned() else { return false };
         let (pod, at) = (worker.pod.clone(), field_path(&worker.pod, name));
         let error = config::container_error(&worker.read, &pod, &spec).or_else(|| super::security::error(&pod, &spec));
-        let error = error.or_else(|| self.sub_path_error(uid, &spec));
+        let error = error.or_else(|| self.env_file_error(uid, &spec)).or_else(|| self.sub_path_error(uid, &spec));
         let Some(worker) = self.workers.get_mut(uid) else { return false };
         if let Some(why) = error {
             self.client.record_event(now, EventSpec::warning(&pod, "", "Failed", format!("Error: {why}")).at(at), out);
@@ -474,6 +420,7 @@ impl Kubelet {
             &format!("\"SyncLoop (PLEG): container started\" pod=\"{}\" container={name:?}", place(&pod)),
         );
         self.client.record_event(now, EventSpec::normal(&pod, "", "Started", "Container started").at(at), out);
+        self.start_flannel(now, uid, name);
         self.start_probes(now, uid, name, &spec);
         self.sync_status(now, uid, out);
         true

@@ -9,8 +9,8 @@ use container_api::{File, Mount, Volume};
 use json::Value;
 use kube_api::Object;
 use kube_runtime::Msg;
-use kube_runtime::client::Out;
 use kube_runtime::client::volumes::ephemeral_claim;
+use kube_runtime::client::{Out, units};
 use kube_runtime::host::HostMsg;
 use sim::Time;
 
@@ -62,7 +62,7 @@ pub(super) fn mounts(context: &PodContext, spec: &Value, env: &[(String, String)
 /// The files of a volume, and whether it is read-only.
 fn volume(context: &PodContext, source: &Value, container: &Value) -> Option<(Volume, bool)> {
     let PodContext { pod, read, .. } = context;
-    let own = |name: &Value| Volume::Named(format!("{}/{}", pod.uid(), name.as_str().unwrap_or_default()));
+
     let kind = ["configMap", "secret", "downwardAPI", "projected"].into_iter().find(|kind| source[*kind].is_object());
     let mode = kind.and_then(|kind| bits(&source[kind]["defaultMode"])).unwrap_or(MODE);
     let files = |files: Files| Some((Volume::Files(files.into()), true));
@@ -100,7 +100,12 @@ fn volume(context: &PodContext, source: &Value, container: &Value) -> Option<(Vo
         }
         return files(all);
     }
-    Some((own(&source["name"]), false))
+    let name = format!("{}/{}", pod.uid(), source["name"].as_str().unwrap_or_default());
+    if source["emptyDir"]["medium"] == "Memory" {
+        let size = u64::try_from(units(&source["emptyDir"]["sizeLimit"])).ok().filter(|size| *size > 0);
+        return Some((Volume::Memory(name, size), false));
+    }
+    Some((Volume::Named(name), false))
 }
 
 /// The images that a container mounts, with their pull policies.
@@ -277,7 +282,7 @@ fn hosts(context: &PodContext) -> String {
 
 /// `/etc/resolv.conf` (`pkg/kubelet/network/dns/dns.go`).
 fn resolver(pod: &Object, on_host: bool, settings: &Settings) -> String {
-    let own = "nameserver 172.18.0.1\n".to_owned();
+    let own = settings.resolver.clone();
     let words = |list: &str| -> Vec<String> {
         pod.list(list).iter().filter_map(|word| word.as_str().map(str::to_owned)).collect()
     };

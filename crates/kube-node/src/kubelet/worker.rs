@@ -2,6 +2,7 @@
 
 use super::actor::Kubelet;
 use super::config::{Read, Source};
+use super::env_files::EnvFiles;
 use super::hooks::PreStop;
 use super::resize::Pending;
 use super::runtime::{Pull, Sandbox};
@@ -17,7 +18,7 @@ pub(super) enum Stage {
     Idle,
     /// Reads this number of ConfigMaps and Secrets.
     Reading(usize),
-    /// Waits for the check of its paths on the node's disk.
+    /// Waits for the check of its paths on the node's disk, or for files in its volumes.
     CheckingPaths,
     /// Waits for the volumes.
     Volumes(Time),
@@ -83,6 +84,8 @@ pub(super) struct PodWorker {
     pub(super) pre_stop: SortedMap<String, PreStop>,
     /// The ConfigMaps and Secrets that were read.
     pub(super) read: Read,
+    /// The files from which its containers get variables, if there are any.
+    pub(super) env_files: Option<Box<EnvFiles>>,
     /// The pod with which its files were last updated; `None` if an object in `read` has changed since.
     pub(super) refreshed: Option<Object>,
     /// The paths on the node's disk that do not have the type of their volume, each with the error; `None` before the
@@ -124,6 +127,7 @@ impl PodWorker {
             probes: SortedMap::new(),
             pre_stop: SortedMap::new(),
             read: Read::new(),
+            env_files: None,
             refreshed: None,
             path_errors: None,
             refresh_at: None,

@@ -1,6 +1,6 @@
 //! The process: watches Services, and updates the kernel's rules at most once per second.
 
-use super::build::build;
+use super::build::{PODS, build};
 use kube_api::User;
 use kube_runtime::Clock;
 use kube_runtime::Log;
@@ -51,6 +51,8 @@ pub struct Proxy {
     syncs: u64,
     /// `mode` of its configuration. Here, all modes have the same rules.
     mode: String,
+    /// `clusterCIDR`
+    pods: String,
     version: String,
     log: Log,
 }
@@ -71,7 +73,19 @@ impl Proxy {
         let log = Log::new(Clock { epoch: config.epoch });
         let (mode, version) = ("iptables".to_owned(), kube_api::RELEASE.to_owned());
         let (changed, synced, rules) = Default::default();
-        Self { config, client, runs: false, changed, synced, rules, syncs: 0, mode, version, log }
+        Self {
+            config,
+            client,
+            runs: false,
+            changed,
+            synced,
+            rules,
+            syncs: 0,
+            mode,
+            pods: PODS.to_owned(),
+            version,
+            log,
+        }
     }
 
     fn set_running(&mut self, now: Time, runs: bool, out: &mut Out) {
@@ -127,7 +141,8 @@ impl Proxy {
             }
         }
         let client = &self.client;
-        let rules = build(&self.config.node, client.cache(&kinds::SERVICES), client.cache(&kinds::ENDPOINT_SLICES));
+        let (services, slices) = (client.cache(&kinds::SERVICES), client.cache(&kinds::ENDPOINT_SLICES));
+        let rules = Ruleset { mode: self.mode.clone(), ..build(&self.config.node, &self.pods, services, slices) };
         self.syncs += 1;
         if rules == *self.rules {
             return;
@@ -189,6 +204,10 @@ impl Daemon for Proxy {
         let content = String::from_utf8_lossy(content.map_err(|why| format!("failed complete: {why}"))?).into_owned();
         let config = yaml::documents(&content).map_err(|why| format!("failed complete: {why}"))?;
         let mode = config.first().and_then(|config| config["mode"].as_str()).or(invocation.flag("proxy-mode"));
+        let pods = config.first().map(|config| config["clusterCIDR"].as_str().unwrap_or_default());
+        if let Some(pods) = pods.or(invocation.flag("cluster-cidr")) {
+            self.pods = pods.split(',').next().unwrap_or_default().to_owned();
+        }
         self.mode = match mode.unwrap_or_default() {
             "" => "iptables".into(),
             mode @ ("iptables" | "ipvs" | "nftables") => mode.into(),

@@ -5,11 +5,11 @@ use super::names::{of_endpoint, of_port};
 use json::Value;
 use kube_api::Object;
 use kube_runtime::client::Cache;
-use kube_runtime::netfilter::{Recent, Rule, Ruleset, Table, Target};
+use kube_runtime::netfilter::{HealthCheck, Recent, Rule, Ruleset, Table, Target};
 use sorted::SortedMap;
 
-/// The pod addresses (`clusterCIDR`). Other senders are outside the cluster.
-const PODS: &str = "10.244.0.0/16";
+/// The pod addresses in the configuration from kubeadm (`clusterCIDR`).
+pub(super) const PODS: &str = "10.244.0.0/16";
 
 /// An endpoint of a Service port.
 #[derive(Clone, Debug)]
@@ -30,11 +30,14 @@ struct Port<'a> {
     protocol: &'static str,
     number: u16,
     node_port: Option<u16>,
+    /// The range of the pods' addresses; empty if it is unknown.
+    pods: &'a str,
 }
 
-/// Builds the rules of a node.
-pub fn build(node: &str, services: &Cache, slices: &Cache) -> Ruleset {
-    let mut rules = Ruleset { nat: nat(), filter: filter() };
+/// Builds the rules of a node. Senders that are not in the range `pods` are outside the cluster; without a range, the
+/// rules do not distinguish them.
+pub fn build(node: &str, pods: &str, services: &Cache, slices: &Cache) -> Ruleset {
+    let mut rules = Ruleset { nat: nat(), filter: filter(), ..Ruleset::default() };
     let mut by_service: SortedMap<(&str, &str), Vec<&Object>> = SortedMap::new();
     for slice in slices.all() {
         if let Some(service) = slice.label("kubernetes.io/service-name") {
@@ -48,9 +51,10 @@ pub fn build(node: &str, services: &Cache, slices: &Cache) -> Ruleset {
         }
         let slices = by_service.get(&(service.namespace(), service.name())).map_or(&[][..], Vec::as_slice);
         for port in service.list("/spec/ports") {
-            let Some(port) = port_of(service, port) else { continue };
+            let Some(port) = port_of(service, port, pods) else { continue };
             add(&mut rules, &port, &endpoints(node, &port, slices));
         }
+        rules.health_checks.extend(health_check(node, service, slices));
     }
     // Packets that match no Service can still be for a node port, so this must be the last rule.
     rules.nat.add(
@@ -65,7 +69,15 @@ pub fn build(node: &str, services: &Cache, slices: &Cache) -> Ruleset {
     rules
 }
 
-fn port_of<'a>(service: &'a Object, port: &Value) -> Option<Port<'a>> {
+/// What a load balancer learns about this node (`pkg/proxy/healthcheck`).
+fn health_check(node: &str, service: &Object, slices: &[&Object]) -> Option<HealthCheck> {
+    let port = u16::try_from(service.number("/spec/healthCheckNodePort")?).ok()?;
+    let all = slices.iter().flat_map(|slice| slice.list("/endpoints"));
+    let endpoints = all.filter(|one| one["nodeName"] == node && one["conditions"]["ready"] != false).count();
+    Some(HealthCheck { port, namespace: service.namespace().to_owned(), name: service.name().to_owned(), endpoints })
+}
+
+fn port_of<'a>(service: &'a Object, port: &Value, pods: &'a str) -> Option<Port<'a>> {
     let protocol = match port["protocol"].as_str() {
         Some("UDP") => "udp",
         Some("SCTP") => "sctp",
@@ -82,6 +94,7 @@ fn port_of<'a>(service: &'a Object, port: &Value) -> Option<Port<'a>> {
         protocol,
         number: number("port")?,
         node_port: number("nodePort").filter(|port| *port > 0),
+        pods,
     })
 }
 
@@ -193,8 +206,10 @@ fn add(rules: &mut Ruleset, port: &Port, endpoints: &[Endpoint]) {
     }
     let mut used: Vec<&Endpoint> = Vec::new();
     if !anywhere.is_empty() && (!inside_local || is_external) {
-        let from_outside = Rule { source: Some((PODS.into(), true)), ..to(ip, format!("{name} cluster IP"), mark()) };
-        rules.nat.add(&cluster, from_outside);
+        if !port.pods.is_empty() {
+            let source = Some((port.pods.into(), true));
+            rules.nat.add(&cluster, Rule { source, ..to(ip, format!("{name} cluster IP"), mark()) });
+        }
         spread(&mut rules.nat, &cluster, port, &anywhere);
         used.clone_from(&anywhere);
     }
@@ -254,13 +269,10 @@ fn add_external(nat: &mut Table, port: &Port, is_local: bool, (external, cluster
         return;
     }
     let to_cluster = || Target::Jump(cluster.to_owned());
-    nat.add(
-        external,
-        Rule {
-            source: Some((PODS.into(), false)),
-            ..rule(format!("pod traffic for {name} external destinations"), to_cluster())
-        },
-    );
+    if !port.pods.is_empty() {
+        let from_pods = rule(format!("pod traffic for {name} external destinations"), to_cluster());
+        nat.add(external, Rule { source: Some((port.pods.into(), false)), ..from_pods });
+    }
     let masquerade = rule(format!("masquerade LOCAL traffic for {name} external destinations"), mark());
     nat.add(external, Rule { from_local: true, ..masquerade });
     let route = rule(format!("route LOCAL traffic for {name} external destinations"), to_cluster());
@@ -367,7 +379,7 @@ mod tests {
 
     /// Checks the rules about the Service in chains with this prefix. Hashes are omitted here and checked in `names`.
     fn check(spec: Value, endpoints: &[(&str, &str, bool)], chain: &str, expected: &[&str]) {
-        let rules = build("n1", &cache([service(spec)]), &cache([slice(endpoints)]));
+        let rules = build("n1", PODS, &cache([service(spec)]), &cache([slice(endpoints)]));
         let text = rules.to_iptables_save(None);
         let lines = text.lines().filter(|line| line.starts_with(&format!("-A {chain}")) && line.contains("dev/web"));
         let short = |line: &str| {
@@ -420,7 +432,7 @@ mod tests {
     fn session_affinity_selects_the_recent_endpoint_of_a_client() {
         let sticks = json!({ "sessionAffinity": "ClientIP" });
         let masquerade = "-A KUBE-SVC ! -s 10.244.0.0/16 -d 10.96.0.7/32 -p tcp # \"dev/web cluster IP\" -m tcp --dport 80 -j KUBE-MARK-MASQ";
-        let rules = build("n1", &cache([service(sticks.clone())]), &cache([slice(&FAR)]));
+        let rules = build("n1", PODS, &cache([service(sticks.clone())]), &cache([slice(&FAR)]));
         let chain = rules.nat.chains.keys().find(|name| name.starts_with("KUBE-SEP-")).cloned().unwrap_or_default();
         let recent =
             format!("-m recent --rcheck --seconds 10800 --reap --name {chain} --mask 255.255.255.255 --rsource");

@@ -97,8 +97,11 @@ fn mounts(spec: &Spec) -> String {
         access(spec.read_only)
     );
     let row = |mount: &container_api::Mount| {
-        let (device, kind) =
-            if matches!(mount.volume, Volume::Files(..)) { ("tmpfs", "tmpfs") } else { ("/dev/vda1", "ext4") };
+        let (device, kind) = if matches!(mount.volume, Volume::Files(..) | Volume::Memory(..)) {
+            ("tmpfs", "tmpfs")
+        } else {
+            ("/dev/vda1", "ext4")
+        };
         format!("{device} {} {kind} {},relatime 0 0\n", mount.path, access(mount.read_only))
     };
     own + &spec.mounts.iter().map(row).collect::<String>()
@@ -124,6 +127,8 @@ pub(super) fn provision(files: &Files, spec: &Spec) {
         u8::from(spec.profiles.is_final),
     );
     let label = format!("{}\n", spec.profiles.label);
+    let (root, score) = (spec.profiles.root, format!("{}\n", spec.profiles.oom_score));
+    let users = format!("{:10} {root:10} {:10}\n", 0, if root == 0 { u32::MAX } else { 1 << 16 });
     for (path, text) in [
         ("/etc/hostname", format!("{}\n", spec.hostname)),
         (&*spec.termination, String::new()),
@@ -131,6 +136,11 @@ pub(super) fn provision(files: &Files, spec: &Spec) {
         ("/proc/self/status", status),
         ("/proc/1/attr/current", label.clone()),
         ("/proc/self/attr/current", label),
+        ("/proc/1/oom_score_adj", score.clone()),
+        ("/proc/self/oom_score_adj", score),
+        ("/proc/1/uid_map", users.clone()),
+        ("/proc/self/uid_map", users.clone()),
+        ("/proc/self/gid_map", users),
         ("/proc/sys/kernel/osrelease", format!("{}\n", container_api::KERNEL)),
         ("/proc/mounts", mounts(spec)),
         ("/proc/1/cmdline", spec.args.iter().map(|word| format!("{word}\0")).collect()),

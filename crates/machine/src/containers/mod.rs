@@ -133,7 +133,8 @@ impl Containers {
         for mount in &spec.mounts {
             volumes.push(match &mount.volume {
                 Volume::Files(all) => volumes::of_files(all, spec.fs_group),
-                Volume::Named(name) => volumes::named(&mut self.volumes, name, spec.fs_group),
+                Volume::Named(name) => volumes::named(&mut self.volumes, name, None, spec.fs_group),
+                Volume::Memory(name, size) => volumes::named(&mut self.volumes, name, *size, spec.fs_group),
                 Volume::Host(_) => volumes::of_node(machines(&spec.node).files(), &spec.disk),
                 Volume::Image(image) => self.machine_of(image, &mut spec.clone()).0.files(),
             });
@@ -196,6 +197,14 @@ impl Runtime for Containers {
             Task::CheckPaths { node: name, disk, paths } => {
                 let errors = volumes::check_types(&volumes::of_node(machines(&name).files(), &disk), paths);
                 self.events.push((node, container_api::encode(&(key.1, Event::Checked(errors)))));
+            }
+            Task::Read(files) => {
+                let read = |(volume, path): &(String, String)| {
+                    let content = self.volumes.get(volume)?.read(&shell::path::resolve("/", path)).ok()?;
+                    Some(String::from_utf8_lossy(&content).into_owned())
+                };
+                let event = Event::Read(files.iter().map(read).collect());
+                self.events.push((node, container_api::encode(&(key.1, event))));
             }
             task => {
                 let Some(container) = self.all.get_mut(&key) else { return };
@@ -272,7 +281,9 @@ impl Container {
             let _ = files.mount(&mount.path, &volume, &inside, mount.read_only);
             match &mount.volume {
                 Volume::Files(..) => filled.push((mount.path.clone(), volume)),
-                Volume::Named(name) if !name.starts_with("persistent/") => own.push((name.clone(), volume)),
+                Volume::Named(name) | Volume::Memory(name, _) if !name.starts_with("persistent/") => {
+                    own.push((name.clone(), volume))
+                }
                 _ => {}
             }
         }
@@ -442,7 +453,7 @@ impl Container {
             }
             Task::Limit { memory, cpu } => self.os.set_limits(Limits { cpu, memory }),
             Task::Measure => return vec![self.measure()],
-            Task::Create(_) | Task::Delete | Task::Forget { .. } | Task::CheckPaths { .. } => {}
+            Task::Create(_) | Task::Delete | Task::Forget { .. } | Task::CheckPaths { .. } | Task::Read(_) => {}
         }
         Vec::new()
     }

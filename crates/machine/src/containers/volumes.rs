@@ -14,7 +14,11 @@ const DIRECTORY: u32 = 0o2110;
 
 /// An empty directory that every user can write to.
 pub(super) fn empty() -> Files {
-    let files = Files::of(Vfs::empty(SIZE));
+    of_size(SIZE)
+}
+
+fn of_size(size: u64) -> Files {
+    let files = Files::of(Vfs::empty(size));
     let _ = files.with(|vfs| vfs.chmod("/", 0o777));
     files
 }
@@ -50,9 +54,12 @@ pub(super) fn of_node(files: Files, disk: &[(String, String)]) -> Files {
 }
 
 /// The volume with this name, which is created if it does not exist.
-pub(super) fn named(all: &mut SortedMap<String, Files>, name: &str, group: Option<u32>) -> Files {
-    let volume = all.entry(name.to_owned()).or_insert_with(empty).clone();
-    give(&volume, "/", group, READ_WRITE);
+pub(super) fn named(all: &mut SortedMap<String, Files>, name: &str, size: Option<u64>, group: Option<u32>) -> Files {
+    // The group is set before a pod starts, so files that its containers write keep their permissions.
+    let is_new_to_pod = !all.contains_key(name) || name.starts_with("persistent/");
+    let volume =
+        all.entry(name.to_owned()).or_insert_with(|| of_size(size.map_or(SIZE, |size| size.min(SIZE)))).clone();
+    give(&volume, "/", group.filter(|_| is_new_to_pod), READ_WRITE);
     volume
 }
 

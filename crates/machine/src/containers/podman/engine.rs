@@ -386,7 +386,7 @@ impl Engine {
                 Event::Sent { flow, to, port, request, .. } => {
                     self.forward_request(state, at, flow, &to, port, request)
                 }
-                Event::Used { .. } | Event::Checked(_) => {}
+                Event::Used { .. } | Event::Checked(_) | Event::Read(_) => {}
             }
         }
         state.wakers.drain(..).for_each(Waker::wake);

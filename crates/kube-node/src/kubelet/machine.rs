@@ -1,0 +1,84 @@
+//! What a kubelet knows about its machine.
+
+use super::reserved::Resources;
+use super::statics::Program;
+use json::Value;
+use sim::NodeId;
+use sorted::SortedMap;
+use std::sync::Arc;
+
+/// The configuration of a kubelet.
+#[derive(Clone, Debug)]
+pub struct Config {
+    pub server: NodeId,
+    /// The server's address, as in messages.
+    pub address: String,
+    /// The Unix time at which the simulation starts, in seconds.
+    pub epoch: u64,
+    /// The node's name.
+    pub name: String,
+    pub ip: String,
+    /// The first three numbers of its pods' addresses unless the cluster assigns others, with the dot: `10.244.1.`
+    pub network: String,
+    pub cpu: String,
+    pub memory: String,
+    /// What the node has and keeps from its pods, according to its files when the kubelet started.
+    pub(super) resources: Resources,
+    /// The maximum number of pods.
+    pub max_pods: u64,
+    /// The version that its node reports: `v1.36.2`.
+    pub version: String,
+    pub labels: Vec<(String, String)>,
+    pub taints: Vec<Value>,
+    /// The static pod manifests, by file name.
+    pub manifests: SortedMap<String, Vec<u8>>,
+    /// The images that the node has initially.
+    pub images: Vec<String>,
+    /// The programs that are separate processes when a static pod runs them.
+    pub processes: Vec<Program>,
+    /// The process of the container runtime, if it can stop.
+    pub containerd: Option<NodeId>,
+    /// The process of the node's operating system, if it has one.
+    pub host: Option<NodeId>,
+    /// The servers that a kubeconfig file can contain, by name and address.
+    pub servers: Arc<[(String, NodeId)]>,
+    /// Whether the node is already set up. Otherwise, the kubelet depends on the files that it finds.
+    pub is_set_up: bool,
+    /// Whether there is a network for pods.
+    pub has_network: bool,
+    /// The number of reboots of its machine.
+    pub boots: u32,
+    /// Whether the node has too little memory, disk space or process ids.
+    pub pressure: [bool; 3],
+}
+
+impl Config {
+    /// A node with 4 CPUs and 8 GiB of memory.
+    pub fn new(server: NodeId, epoch: u64, name: &str, ip: &str, network: &str) -> Self {
+        Self {
+            server,
+            address: kube_runtime::addresses::API_SERVER_ADDRESS.into(),
+            epoch,
+            name: name.into(),
+            ip: ip.into(),
+            network: network.into(),
+            cpu: "4".into(),
+            memory: "8Gi".into(),
+            resources: Resources::default(),
+            max_pods: 110,
+            version: kube_api::RELEASE.into(),
+            labels: Vec::new(),
+            taints: Vec::new(),
+            manifests: SortedMap::new(),
+            images: Vec::new(),
+            processes: Vec::new(),
+            containerd: None,
+            host: None,
+            servers: Arc::default(),
+            is_set_up: true,
+            has_network: true,
+            boots: 0,
+            pressure: [false; 3],
+        }
+    }
+}
