@@ -1,5 +1,5 @@
-//! The names of the feature gates (`pkg/features`, `component-base/featuregate`). An unknown one prevents the start of a
-//! component. Setting a known one changes nothing in the simulation.
+//! The names of the feature gates (`pkg/features`, `component-base/featuregate`). An unknown one prevents the start of
+//! a component. Setting a known one changes nothing in the simulation.
 
 /// The gates that can be set: those in the help of release 1.34, and later ones from the documentation.
 const OPEN: &str = "APIResponseCompression APIServerIdentity APIServingWithRoutine AllAlpha AllBeta AllowDNSOnlyNodeCSR \

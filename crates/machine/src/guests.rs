@@ -160,6 +160,9 @@ fn lay_out(files: &Files, initial: Vec<(String, String)>) {
     }
 }
 
+/// The ports of the kubelet and of kube-proxy. The node's host knows whether they are open.
+const DAEMON_PORTS: std::ops::RangeInclusive<u16> = 10_248..=10_256;
+
 /// The network from another node's view, where `localhost` is not the learner's machine.
 struct FromNode {
     net: Net,
@@ -178,6 +181,9 @@ impl FromNode {
 
 impl Transport for FromNode {
     fn connect(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {
+        if Self::is_own(to) && DAEMON_PORTS.contains(&to.port) && !self.net.listens(&self.address, to.port) {
+            return self.dial(command, to);
+        }
         // Another node would forward the packet to the gateway. Node ports answer on every node.
         if Self::is_own(to) && !self.net.listens(&self.address, to.port) && !self.net.is_beyond(to) {
             return Box::pin(std::future::ready(Err(CallError::Refused)));
