@@ -6,7 +6,14 @@ use crate::marks::{Gap, Marks, gap, marks};
 
 /// The annotations that something acts on, by their prefix. Other annotations are notes, as on a real cluster.
 pub static ANNOTATIONS: &[Marks] = &[
-    marks("nginx.ingress.kubernetes.io", "rewrite-target use-regex ssl-redirect"),
+    marks("nginx.ingress.kubernetes.io",
+        "affinity allowlist-source-range app-root canary canary-by-cookie canary-by-header canary-by-header-pattern \
+         canary-by-header-value canary-weight canary-weight-total cors-allow-credentials cors-allow-headers \
+         cors-allow-methods cors-allow-origin cors-max-age denylist-source-range enable-cors force-ssl-redirect \
+         permanent-redirect permanent-redirect-code proxy-body-size proxy-connect-timeout proxy-read-timeout \
+         rewrite-target session-cookie-max-age session-cookie-name session-cookie-path ssl-redirect temporal-redirect \
+         temporal-redirect-code upstream-hash-by upstream-vhost use-regex whitelist-source-range x-forwarded-prefix",
+    ).gaps(&[gap("backend-protocol", "the controller uses HTTP").unless("HTTP HTTPS")]),
     marks("metallb.io", "address-pool loadBalancerIPs ip-allocated-from-pool"),
     marks("metallb.universe.tf", "address-pool loadBalancerIPs"),
     marks("cert-manager.io", ""),
@@ -16,6 +23,9 @@ pub static ANNOTATIONS: &[Marks] = &[
 ];
 
 const NO_CONTROLLER: &str = "the object is stored, but no controller acts on it";
+
+/// The kinds of the Gateway API that its controllers do not read.
+const GATEWAY_KINDS: [&str; 4] = ["BackendTLSPolicy", "TCPRoute", "TLSRoute", "UDPRoute"];
 
 /// The API groups of products that do not run here, although you can install their definitions.
 pub static GROUPS: &[Gap] = &[
@@ -37,6 +47,10 @@ pub(crate) fn of_metadata(metadata: &Value) -> impl Iterator<Item = String> {
 }
 
 pub(crate) fn of_custom_kind(group: &str, kind: &str) -> Option<String> {
+    let is_only_stored = group == "gateway.networking.k8s.io" && GATEWAY_KINDS.contains(&kind);
+    if is_only_stored {
+        return Some(format!("Kubarium does not simulate the kind {kind} of {group}: {NO_CONTROLLER}."));
+    }
     let gap = GROUPS.iter().find(|gap| gap.names.split(' ').any(|name| name == group))?;
     Some(format!("Kubarium does not simulate the kind {kind} of {group}: {}.", gap.instead))
 }

@@ -13,6 +13,8 @@ const TUNING: &str = "log-flush-frequency contention-profiling kube-api-burst ku
 /// What happens with a key or a certificate that is not the one of kubeadm.
 const FILES: &str = "the component signs with the key that kubeadm creates";
 
+const GATES: &str = "the names are checked, but no feature changes";
+
 /// The flags, by program.
 pub static FLAGS: &[Marks] = &[
     marks(
@@ -39,14 +41,14 @@ pub static FLAGS: &[Marks] = &[
     ]),
     marks(
         "kube-controller-manager",
-        "authentication-kubeconfig authorization-kubeconfig bind-address client-ca-file cluster-cidr controllers kubeconfig \
-         large-cluster-size-threshold leader-elect node-cidr-mask-size node-cidr-mask-size-ipv4 node-eviction-rate \
+        "allocate-node-cidrs authentication-kubeconfig authorization-kubeconfig bind-address client-ca-file cluster-cidr \
+         controllers kubeconfig large-cluster-size-threshold leader-elect node-cidr-mask-size node-cidr-mask-size-ipv4 node-eviction-rate \
          node-monitor-grace-period node-monitor-period requestheader-client-ca-file root-ca-file secondary-node-eviction-rate \
          secure-port service-cluster-ip-range tls-cert-file tls-private-key-file unhealthy-zone-threshold",
     )
     .inert(TUNING)
     .gaps(&[
-        fixed("allocate-node-cidrs use-service-account-credentials", "true"),
+        fixed("use-service-account-credentials", "true"),
         gap("cluster-signing-cert-file cluster-signing-key-file", FILES).unless("/etc/kubernetes/pki/ca.*"),
         gap("service-account-private-key-file", FILES).unless("/etc/kubernetes/pki/sa.key"),
         gap("profiling", "there is no /debug/pprof").unless("false"),
@@ -58,8 +60,18 @@ pub static FLAGS: &[Marks] = &[
     )
     .inert(TUNING)
     .gaps(&[gap("profiling", "there is no /debug/pprof").unless("false")]),
-    marks("kubelet", "allowed-unsafe-sysctls bootstrap-kubeconfig config container-runtime-endpoint kubeconfig max-pods")
-        .inert(TUNING),
+    marks(
+        "kubelet",
+        "allowed-unsafe-sysctls anonymous-auth authentication-token-webhook authorization-mode bootstrap-kubeconfig \
+         client-ca-file cluster-dns cluster-domain config config-dir container-runtime-endpoint eviction-hard \
+         eviction-pressure-transition-period fail-swap-on kube-reserved kubeconfig manifest-url max-pods read-only-port \
+         resolv-conf rotate-server-certificates seccomp-default system-reserved",
+    )
+    .inert(TUNING)
+    .gaps(&[
+        gap("feature-gates", GATES),
+        gap("node-labels register-with-taints", "the node registers without them; use kubectl label or kubectl taint"),
+    ]),
     marks(
         "etcd",
         "advertise-client-urls cert-file data-dir enable-v2 force-new-cluster initial-cluster initial-cluster-state key-file \
@@ -80,13 +92,16 @@ pub static FLAGS: &[Marks] = &[
 pub static SETTINGS: &[Marks] = &[
     marks(
         "KubeletConfiguration",
-        "allowedUnsafeSysctls authentication clusterDNS clusterDomain containerRuntimeEndpoint evictionHard \
-         evictionPressureTransitionPeriod maxPods serverTLSBootstrap staticPodPath",
+        "allowedUnsafeSysctls authentication authorization clusterDNS clusterDomain containerRuntimeEndpoint evictionHard \
+         evictionPressureTransitionPeriod failSwapOn kubeReserved maxPods readOnlyPort resolvConf seccompDefault \
+         serverTLSBootstrap staticPodPath staticPodURL systemReserved",
     )
     .inert("logging rotateCertificates")
     .gaps(&[
         fixed("cgroupDriver", "systemd"),
-        fixed("authorization", "{\"mode\":\"Webhook\"*"),
+        gap("featureGates", GATES),
+        gap("memorySwap", "no container uses swap"),
+        gap("evictionSoft evictionSoftGracePeriod", "pods are only evicted at the limits in evictionHard"),
         fixed("healthzBindAddress", "127.0.0.1"),
         fixed("healthzPort", "10248"),
     ]),
@@ -105,8 +120,8 @@ pub static SETTINGS: &[Marks] = &[
         fixed("imageRepository", "registry.k8s.io"),
         fixed("encryptionAlgorithm", "RSA-2048"),
     ]),
-    marks("Corefile", "forward health hosts kubernetes log ready reload rewrite")
-        .inert("cache errors loadbalance loop"),
+    marks("Corefile", "forward health hosts kubernetes log loop ready reload rewrite")
+        .inert("cache errors loadbalance"),
 ];
 
 /// The notices for the command line of a component, which starts with its program. A flag that the real program does not

@@ -1,6 +1,7 @@
 //! The marks for the fields of the API, by type. The fields inside one that is not simulated need no marks.
 
 mod control;
+mod devices;
 mod pods;
 mod workloads;
 
@@ -8,7 +9,7 @@ use crate::Marks;
 
 /// The marks of all types.
 pub fn fields() -> impl Iterator<Item = &'static Marks> {
-    pods::TYPES.iter().chain(workloads::TYPES).chain(control::TYPES)
+    pods::TYPES.iter().chain(workloads::TYPES).chain(devices::TYPES).chain(control::TYPES)
 }
 
 /// Whether a field needs no mark: the API server handles the metadata of all kinds, and components write the status.

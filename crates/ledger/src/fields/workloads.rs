@@ -139,17 +139,14 @@ pub(super) static TYPES: &[Marks] = &[
     marks("Overhead", "podFixed"),
     marks("Scheduling", "nodeSelector tolerations"),
     marks("PodDisruptionBudget", "spec"),
-    marks("PodDisruptionBudgetSpec", "maxUnavailable minAvailable selector").gaps(&[gap(
-        "unhealthyPodEvictionPolicy",
-        "pods are evicted as with IfHealthyBudget",
-    )
-    .only("AlwaysAllow")]),
-    marks("DeviceClass", "").gaps(&[gap("spec", "no device is allocated")]),
-    marks("resource.ResourceClaim", "").gaps(&[gap("spec", "no device is allocated")]),
-    marks("ResourceClaimTemplate", "").gaps(&[gap("spec", "no claim is created from it")]),
-    marks("ResourceSlice", "").gaps(&[gap("spec", "no device is allocated")]),
+    marks("PodDisruptionBudgetSpec", "maxUnavailable minAvailable selector unhealthyPodEvictionPolicy"),
     marks("PriorityClass", "description globalDefault preemptionPolicy value"),
-    marks("CSIDriver", "").gaps(&[gap("spec", "no CSI driver runs here; use local-path-provisioner")]),
+    marks("CSIDriver", "spec"),
+    marks("CSIDriverSpec", "attachRequired").inert(
+        "fsGroupPolicy nodeAllocatableUpdatePeriodSeconds podInfoOnMount requiresRepublish seLinuxMount \
+         serviceAccountTokenInSecrets tokenRequests volumeLifecycleModes",
+    )
+    .gaps(&[gap("preventPodSchedulingIfMissing storageCapacity", "the scheduler does not check it")]),
     marks("CSINode", "").gaps(&[gap("spec", "no CSI driver runs here; use local-path-provisioner")]),
     marks("CSIStorageCapacity", "").gaps(&[gap(
         "capacity maximumVolumeSize nodeTopology storageClassName",
@@ -164,6 +161,6 @@ pub(super) static TYPES: &[Marks] = &[
         )
         .unless("kubernetes.io/no-provisioner rancher.io/local-path"),
     ]),
-    marks("VolumeAttachment", "").gaps(&[gap("spec", "no CSI driver attaches the volume")]),
+    marks("VolumeAttachment", "").gaps(&[gap("spec", "no CSI driver runs here; set status.attached in its place")]),
     marks("VolumeAttributesClass", "").gaps(&[gap("driverName parameters", "no CSI driver changes volumes")]),
 ];
