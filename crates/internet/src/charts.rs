@@ -32,7 +32,7 @@ const NAMESPACE: &str = "namespace: {{ .Release.Namespace }}";
 const KINDS_BEGIN: &str = "{{- if or .Values.crds.install .Values.crds.enabled .Values.installCRDs }}\n";
 const KINDS_END: &str = "{{- end }}\n";
 
-static CHARTS: [Published; 11] = [
+static CHARTS: [Published; 12] = [
     Published {
         repository: "argoproj.github.io/argo-helm",
         registry: "ghcr.io/argoproj/argo-helm",
@@ -52,6 +52,10 @@ static CHARTS: [Published; 11] = [
             &[KINDS_BEGIN, manifests::ARGO_CD_KINDS, KINDS_END, manifests::ARGO_CD],
             &[
                 ("namespace: argocd", NAMESPACE),
+                (
+                    "\n  labels: {",
+                    "\n  labels: {helm.sh/chart: CHART-{{ .Chart.Version }}, app.kubernetes.io/managed-by: Helm, ",
+                ),
                 ("name: argocd-cm", "name: argocd-CM"),
                 ("name: argocd-secret", "name: argocd-SECRET"),
                 ("name: argocd-", "name: {{ include \"CHART.fullname\" . }}-"),
@@ -93,6 +97,37 @@ static CHARTS: [Published; 11] = [
                 (":VERSION", ":{{ .Chart.AppVersion }}"),
             ],
             "",
+        ),
+    },
+    Published {
+        repository: "",
+        registry: "ghcr.io/nginx/charts",
+        name: "nginx-gateway-fabric",
+        description: "NGINX Gateway Fabric",
+        versions: &[("2.2.1", "2.2.1"), ("2.2.0", "2.2.0"), ("2.1.4", "2.1.4"), ("2.1.0", "2.1.0"), ("2.0.2", "2.0.2")],
+        made: Made::Manifest(
+            &[manifests::NGINX_GATEWAY],
+            &[
+                ("apiVersion: v1\nkind: Namespace\nmetadata:\n  name: nginx-gateway\n---\n", ""),
+                ("namespace: nginx-gateway", NAMESPACE),
+                ("io/instance: nginx-gateway", "io/instance: {{ .Release.Name }}"),
+                ("io/name: nginx-gateway", "io/name: CHART"),
+                ("name: nginx-gateway-proxy-config", "name: {{ .Release.Name }}-proxy-config"),
+                ("ServiceAccount, name: nginx-gateway", "ServiceAccount, name: FULLNAME"),
+                ("ClusterRole, name: nginx-gateway", "ClusterRole, name: FULLNAME "),
+                ("  name: nginx-gateway\n", "  name: FULLNAME\n"),
+                ("serviceAccountName: nginx-gateway", "serviceAccountName: FULLNAME"),
+                ("--service=nginx-gateway", "--service=FULLNAME"),
+                ("--gatewayclass=nginx", "--gatewayclass={{ .Values.nginxGateway.gatewayClassName }}"),
+                ("  name: nginx\n", "  name: {{ .Values.nginxGateway.gatewayClassName }}\n"),
+                ("      replicas: 1\n", "      replicas: {{ .Values.nginx.replicas }}\n"),
+                (
+                    "type: SERVICE",
+                    "type: {{ .Values.nginx.service.type }}\n      nodePorts: {{ toJson .Values.nginx.service.nodePorts }}",
+                ),
+                ("NUMBER", "{{ .Chart.AppVersion }} "),
+            ],
+            "nginxGateway:\n  gatewayClassName: nginx\nnginx:\n  replicas: 1\n  service:\n    type: LoadBalancer\n    nodePorts: []\n",
         ),
     },
     Published {
@@ -186,10 +221,12 @@ static CHARTS: [Published; 11] = [
                 ("app.kubernetes.io/name: {{ include \"CHART.fullname\" . }}", "app.kubernetes.io/name: ingress-nginx"),
                 ("serviceAccountName: ingress-nginx", "serviceAccountName: {{ include \"CHART.fullname\" . }}"),
                 ("type: SERVICE", "type: {{ .Values.controller.service.type }}"),
+                ("data: {}", "data: {{ toJson .Values.controller.config }}"),
+                ("/ingress-nginx-controller\n", "/FULLNAME-controller\n"),
                 ("  minReadySeconds: 0\n", "  replicas: {{ .Values.controller.replicaCount }}\n  minReadySeconds: 0\n"),
                 ("controller:VERSION", "controller:v{{ .Chart.AppVersion }}"),
             ],
-            "controller:\n  replicaCount: 1\n  service:\n    type: LoadBalancer\n",
+            "controller:\n  config: {}\n  replicaCount: 1\n  service:\n    type: LoadBalancer\n",
         ),
     },
     Published {
@@ -246,6 +283,9 @@ impl Published {
         };
         if self.name == "gateway-helm" {
             files.push(("crds/gateway-api.yaml".to_owned(), manifests::GATEWAY_API.replace("VERSION", "v1.4.0")));
+        }
+        if self.name == "nginx-gateway-fabric" {
+            files.push(("crds/kinds.yaml".to_owned(), manifests::NGINX_GATEWAY_KINDS.to_owned()));
         }
         files.push(("Chart.yaml".to_owned(), yaml::write(&self.about(version))));
         files.into_iter().map(|(path, text)| (path, text.into_bytes())).collect()

@@ -34,16 +34,21 @@ static MANIFESTS: [Manifest; 21] = [
     manifest("", "cert-manager.crds.yaml", &[CERT_MANAGER_KINDS], CERT_MANAGER_RELEASE),
     manifest("", "components.yaml", &[METRICS_SERVER], "v0.8.0"),
     manifest("", "high-availability.yaml", &[METRICS_SERVER], "v0.8.0"),
-    manifest("nginx-gateway-fabric", "deploy.yaml", &[include_str!("manifests/nginx-gateway.yaml")], GATEWAY_RELEASE),
+    manifest("nginx-gateway-fabric", "deploy.yaml", &[NGINX_GATEWAY], GATEWAY_RELEASE),
     manifest("", "deploy.yaml", &[INGRESS_NGINX], "v1.14.0"),
     manifest("", "deploy-ingress-nginx.yaml", &[INGRESS_NGINX], "v1.14.0"),
-    manifest("", "crds.yaml", &[include_str!("manifests/nginx-gateway-kinds.yaml")], GATEWAY_RELEASE),
+    manifest("", "crds.yaml", &[NGINX_GATEWAY_KINDS], GATEWAY_RELEASE),
     manifest("envoyproxy", "install.yaml", &[GATEWAY_API, "---\n", ENVOY_GATEWAY], "v1.6.0"),
     manifest("", "kube-flannel.yml", &[FLANNEL], "v0.28.1"),
     manifest("", "local-path-storage.yaml", &[include_str!("manifests/local-path.yaml")], "v0.0.32"),
     manifest("", "metallb-native.yaml", &[METALLB], "v0.15.2"),
     manifest("", "standard-install.yaml", &[GATEWAY_API], "v1.4.0"),
-    manifest("", "experimental-install.yaml", &[GATEWAY_API], "v1.4.0"),
+    manifest(
+        "",
+        "experimental-install.yaml",
+        &[GATEWAY_API, include_str!("manifests/gateway-api-routes.yaml")],
+        "v1.4.0",
+    ),
     manifest("", "weave-daemonset-k8s.yaml", &[WEAVE], "v2.8.1"),
     manifest("", "weave-daemonset-k8s-1.11.yaml", &[WEAVE], "v2.8.1"),
 ];
@@ -59,6 +64,8 @@ pub(super) const CERT_MANAGER: &str = include_str!("manifests/cert-manager.yaml"
 pub(super) const CERT_MANAGER_KINDS: &str = include_str!("manifests/cert-manager-kinds.yaml");
 pub(super) const ENVOY_GATEWAY: &str = include_str!("manifests/envoy-gateway.yaml");
 pub(super) const GATEWAY_API: &str = include_str!("manifests/gateway-api.yaml");
+pub(super) const NGINX_GATEWAY: &str = include_str!("manifests/nginx-gateway.yaml");
+pub(super) const NGINX_GATEWAY_KINDS: &str = include_str!("manifests/nginx-gateway-kinds.yaml");
 pub(super) const METALLB: &str = include_str!("manifests/metallb.yaml");
 pub(super) const METRICS_SERVER: &str = include_str!("manifests/metrics-server.yaml");
 pub(super) const INGRESS_NGINX: &str = include_str!("manifests/ingress-nginx.yaml");
@@ -75,6 +82,9 @@ pub(super) fn find(path: &str) -> Option<String> {
     };
     let text = if name == "operator-crds.yaml" { kinds(text.concat()) } else { text.concat() };
     let version = path.split('/').find_map(version_in).unwrap_or(latest);
+    let is_recent = !["v0.", "v1.0.", "v1.1.", "v1.2.", "v1.3."].iter().any(|old| version.starts_with(old));
+    let has_policy = name.ends_with("-install.yaml") && is_recent;
+    let text = if has_policy { text + include_str!("manifests/gateway-api-tls.yaml") } else { text };
     // On bare metal, nothing provides load balancers.
     let service = if path.contains("/baremetal/") || path.contains("/nodeport/") { "NodePort" } else { "LoadBalancer" };
     let text = text.replace("VERSION", version).replace("NUMBER", version.trim_start_matches('v'));
