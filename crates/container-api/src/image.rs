@@ -18,8 +18,8 @@ const COREUTILS: &str = "[ awk base64 basename cat chgrp chmod chown chroot clea
     pwd readlink realpath rm rmdir sed seq sh sha256sum sleep sort stat tac tail tar tee test timeout touch tr true \
     truncate uname uniq wc which whoami xargs yes";
 const OF_BUSYBOX: &str = "ash free hexdump ip kill less more nc netstat nslookup pgrep ping pkill ps rev top vi watch \
-    wget xxd";
-const OF_DEBIAN: &str = "apt apt-get bash comm dpkg getent join rev";
+    wget xxd lsof nsenter sha1sum sha512sum strings";
+const OF_DEBIAN: &str = "apt apt-get bash comm dpkg getent join nsenter rev sha1sum sha512sum";
 
 impl Base {
     /// Whether the base includes a tool.
@@ -246,6 +246,11 @@ impl Image {
         self.role != Role::Tool
     }
 
+    /// Whether its server opens its ports itself if it runs as a process.
+    pub fn binds(&self) -> bool {
+        self.role == Role::IdleServer && self.built_in.is_none()
+    }
+
     /// The names of its programs, apart from those of the base.
     pub fn programs(&self) -> impl Iterator<Item = &'static str> + use<> {
         let own = Some(self.entry).filter(|entry| !entry.is_empty()).or(self.args.first().copied()).map(base_name);
@@ -330,8 +335,8 @@ impl Command<'_> {
         let number = |text: Option<&str>, otherwise: u16| {
             text.and_then(|text| text.trim_start_matches(':').parse().ok()).unwrap_or(otherwise)
         };
-        if matches!(program, "python" | "python3") && arguments.iter().any(|word| word == "http.server") {
-            return vec![number(arguments.last().map(String::as_str), 8000)];
+        if let Some((port, _)) = crate::file_server(&words) {
+            return vec![port];
         }
         // An unknown image may be a copy of a known one.
         let is_copy = image.is_unknown() && !image.has(program);
@@ -395,8 +400,7 @@ pub fn rest(image: &str, words: &[String], is_confined: bool) -> Option<Rest> {
         ("tail", [flag, path]) if flag == "-f" && path == "/dev/null" && known.has(program) => Some(Rest::Forever),
         ("python" | "python3", _) if arguments.iter().any(|word| word == "http.server") => Some(Rest::Forever),
         _ if known.base.has(name) => None,
-        ("nginx", _) if is_confined => None,
-        ("nginx", [flag]) if flag != "-g" => None,
+        _ if crate::start::must_run(name, arguments, is_confined) => None,
         _ if known.role == Role::IdleServer && known.is_served_by(name) => Some(Rest::Forever),
         ("pause", _) => Some(Rest::Forever),
         // The programs of unknown images are only known to the machine with their files.

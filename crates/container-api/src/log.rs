@@ -1,12 +1,13 @@
 //! Log lines that both a node and the programs in its containers write.
 
-use crate::image::{base_name, find};
+use crate::image::{Command, base_name, find};
 
 /// The lines that a container's server logs when it starts, for a server that is not simulated as a process. `host` is
 /// the container's host name, `date` the time in RFC 3339.
 ///
 /// The lines in the table of images can contain `{host}`, `{day}` (`2026-01-01`), `{slashed}` (`2026/01/01`), `{time}`,
-/// `{klog}` for the start of a line of klog, and `{nginx}` for the release of nginx.
+/// `{klog}` for the start of a line of klog, `{nginx}` for the release of nginx, and `{port}`. A line with `{port}` is left
+/// out if the server has no port.
 pub fn first_lines(image: &str, words: &[String], host: &str, date: &str) -> Vec<String> {
     let known = find(image);
     if words.first().is_none_or(|word| base_name(word) != known.server()) {
@@ -14,6 +15,7 @@ pub fn first_lines(image: &str, words: &[String], host: &str, date: &str) -> Vec
     }
     let (day, time) = date.trim_end_matches('Z').split_once('T').unwrap_or((date, ""));
     let klog = format!("I{} {time}.000000       1", day.get(5..).unwrap_or_default().replace('-', ""));
+    let port = Command { image, command: words, args: &[], env: &[] }.ports().first().map(u16::to_string);
     let values = [
         ("{day}", day),
         ("{slashed}", &day.replace('-', "/")),
@@ -21,9 +23,10 @@ pub fn first_lines(image: &str, words: &[String], host: &str, date: &str) -> Vec
         ("{klog}", &klog),
         ("{nginx}", &crate::nginx::version(image)),
         ("{host}", host),
+        ("{port}", port.as_deref().unwrap_or_default()),
     ];
     let fill = |line: &&str| values.iter().fold((*line).to_owned(), |line, (name, value)| line.replace(name, value));
-    known.log.iter().map(fill).collect()
+    known.log.iter().filter(|line| port.is_some() || !line.contains("{port}")).map(fill).collect()
 }
 
 /// An error in klog's format. `time` is in RFC 3339 with microseconds, and `place` is the location in the real source.

@@ -1,6 +1,7 @@
 //! Parses nginx' configuration (`src/core/ngx_conf_file.c`), to determine a container's ports, error messages for
 //! mistakes, and the server's responses.
 
+use crate::nginx_directives::mistake;
 use crate::{File, Spec, Volume};
 use net::HttpResponse;
 
@@ -8,10 +9,8 @@ use net::HttpResponse;
 pub const CONFIG: &str = "/etc/nginx/nginx.conf";
 /// The image's directory for sites.
 pub const SITES: &str = "/etc/nginx/conf.d";
-/// The content of the image's own files.
+/// The part of the image's main file that matters for the ports.
 const USUAL: &str = "events {}\nhttp {\n include /etc/nginx/conf.d/*.conf;\n}\n";
-const USUAL_SITE: &str =
-    "server {\n listen 80;\n location / {\n root /usr/share/nginx/html;\n index index.html index.htm;\n }\n}\n";
 /// The maximum nesting depth of blocks and of included files.
 const DEEPEST: usize = 20;
 
@@ -35,11 +34,15 @@ fn reason(status: u16) -> &'static str {
     match status {
         301 => "Moved Permanently",
         302 => "Found",
+        307 => "Temporary Redirect",
         308 => "Permanent Redirect",
         400 => "Bad Request",
         401 => "Authorization Required",
         403 => "Forbidden",
         404 => "Not Found",
+        405 => "Not Allowed",
+        413 => "Request Entity Too Large",
+        429 => "Too Many Requests",
         500 => "Internal Server Error",
         502 => "Bad Gateway",
         503 => "Service Temporarily Unavailable",
@@ -60,26 +63,6 @@ pub fn version(image: &str) -> String {
     }
 }
 
-/// The known directives.
-const KNOWN: &str = "absolute_redirect accept_mutex access_log add_header alias allow auth_basic auth_basic_user_file auth_request \
-    autoindex break charset client_body_buffer_size client_body_timeout client_header_buffer_size client_header_timeout \
-    client_max_body_size daemon default_type deny env error_log error_page etag events expires fastcgi_index fastcgi_param fastcgi_pass \
-    fastcgi_split_path_info geo gzip gzip_comp_level gzip_disable gzip_http_version gzip_min_length gzip_proxied gzip_static gzip_types \
-    gzip_vary hash http http2 if if_modified_since include index internal ip_hash keepalive keepalive_requests keepalive_timeout \
-    large_client_header_buffers least_conn limit_conn limit_conn_zone limit_except limit_rate limit_req limit_req_zone listen load_module \
-    location log_format log_not_found map master_process merge_slashes mirror multi_accept open_file_cache pid port_in_redirect \
-    proxy_buffer_size proxy_buffering proxy_buffers proxy_busy_buffers_size proxy_cache proxy_cache_bypass proxy_cache_path \
-    proxy_cache_valid proxy_connect_timeout proxy_hide_header proxy_http_version proxy_intercept_errors proxy_max_temp_file_size \
-    proxy_next_upstream proxy_pass proxy_pass_header proxy_pass_request_headers proxy_read_timeout proxy_redirect proxy_request_buffering \
-    proxy_send_timeout proxy_set_header proxy_ssl_name proxy_ssl_server_name proxy_ssl_verify random real_ip_header recursive_error_pages \
-    reset_timedout_connection resolver resolver_timeout return rewrite root satisfy send_timeout sendfile server server_name \
-    server_name_in_redirect server_names_hash_bucket_size server_names_hash_max_size server_tokens set set_real_ip_from split_clients \
-    ssl_buffer_size ssl_certificate ssl_certificate_key ssl_ciphers ssl_client_certificate ssl_dhparam ssl_ecdh_curve ssl_password_file \
-    ssl_prefer_server_ciphers ssl_protocols ssl_reject_handshake ssl_session_cache ssl_session_tickets ssl_session_timeout ssl_stapling \
-    ssl_stapling_verify ssl_trusted_certificate ssl_verify_client ssl_verify_depth stream stub_status sub_filter sub_filter_once \
-    sub_filter_types tcp_nodelay tcp_nopush thread_pool try_files types types_hash_bucket_size types_hash_max_size underscores_in_headers \
-    upstream use user uwsgi_pass valid_referers worker_connections worker_cpu_affinity worker_processes worker_rlimit_nofile \
-    worker_shutdown_timeout zone";
 /// Blocks that contain pairs instead of directives.
 const PAIRS: [&str; 5] = ["types", "map", "geo", "split_clients", "upstream"];
 
@@ -89,6 +72,8 @@ pub struct Directive {
     pub name: String,
     pub args: Vec<String>,
     pub block: Vec<Directive>,
+    /// Its file and line, as in error messages.
+    pub place: String,
 }
 
 impl Directive {
@@ -104,6 +89,11 @@ impl Directive {
 
     pub fn has(&self, arg: &str) -> bool {
         self.args.iter().any(|one| one == arg)
+    }
+
+    /// The directives in its block and in all blocks inside it.
+    pub fn descendants(&self) -> Vec<&Directive> {
+        self.block.iter().flat_map(|one| std::iter::once(one).chain(one.descendants())).collect()
     }
 
     /// The port of a `listen`.
@@ -123,17 +113,18 @@ pub struct Files<'a> {
 ///
 /// # Errors
 /// nginx' message for the first mistake.
-pub fn parse(files: &Files) -> Result<Directive, String> {
+pub fn parse(files: &Files, path: &str) -> Result<Directive, String> {
+    let text = (files.read)(path).ok_or_else(|| missing(path))?;
     let mut root = Directive::default();
-    read(files, CONFIG, &mut root.block)?;
+    Reader { text: text.as_bytes(), at: 0, line: 1, path, files, included: 0 }.block(&mut root.block, 0, "main")?;
+    if root.all("events").next().is_none() {
+        return Err("no \"events\" section in configuration".to_owned());
+    }
     Ok(root)
 }
 
-fn read(files: &Files, path: &str, into: &mut Vec<Directive>) -> Result<(), String> {
-    let Some(text) = (files.read)(path) else {
-        return Err(format!("open() \"{path}\" failed (2: No such file or directory)"));
-    };
-    Reader { text: text.as_bytes(), at: 0, line: 1, path, files, included: 0 }.block(into, 0, false)
+fn missing(path: &str) -> String {
+    format!("open() \"{path}\" failed (2: No such file or directory)")
 }
 
 struct Reader<'a> {
@@ -208,19 +199,18 @@ impl Reader<'_> {
     }
 
     /// Adds the directives of an included file.
-    fn include(&self, path: &str, into: &mut Vec<Directive>) -> Result<(), String> {
+    fn include(&self, path: &str, into: &mut Vec<Directive>, inside: &str) -> Result<(), String> {
         if self.included >= DEEPEST {
             return Err(self.fault("too many nested includes"));
         }
-        let text = (self.files.read)(path);
-        let missing = || self.fault(&format!("open() \"{path}\" failed (2: No such file or directory)"));
-        let text = text.ok_or_else(missing)?;
+        let text = (self.files.read)(path).ok_or_else(|| self.fault(&missing(path)))?;
         let mut reader =
             Reader { text: text.as_bytes(), at: 0, line: 1, path, files: self.files, included: self.included + 1 };
-        reader.block(into, 0, false)
+        reader.block(into, 0, inside)
     }
 
-    fn block(&mut self, into: &mut Vec<Directive>, depth: usize, is_pairs: bool) -> Result<(), String> {
+    /// Reads the directives of the block with the name `inside`.
+    fn block(&mut self, into: &mut Vec<Directive>, depth: usize, inside: &str) -> Result<(), String> {
         if depth > DEEPEST {
             return Err(self.fault("too many nested blocks"));
         }
@@ -236,27 +226,31 @@ impl Reader<'_> {
             }
             let name = String::from_utf8_lossy(&name).into_owned();
             let mut one = Directive { name: name.clone(), ..Directive::default() };
-            loop {
+            let has_block = loop {
                 match self.word() {
                     None => return Err(self.fault("unexpected end of file, expecting \";\" or \"}\"")),
                     Some((word, true)) => one.args.push(String::from_utf8_lossy(&word).into_owned()),
-                    Some((sign, false)) if sign == b";" => break,
-                    Some((sign, false)) if sign == b"{" => {
-                        self.block(&mut one.block, depth + 1, PAIRS.contains(&name.as_str()))?;
-                        break;
-                    }
+                    Some((sign, false)) if sign != b"}" => break sign == b"{",
                     _ => return Err(self.fault("unexpected \"}\"")),
                 }
+            };
+            one.place = format!("{}:{}", self.path, self.line);
+            if !PAIRS.contains(&inside)
+                && let Some(why) = mistake(&one, has_block, inside, into)
+            {
+                return Err(self.fault(&why));
             }
-            if !is_pairs && !KNOWN.split_ascii_whitespace().any(|known| known == name) {
-                return Err(self.fault(&format!("unknown directive \"{name}\"")));
+            if has_block {
+                // The blocks inside `stream` have their own rules, which are not checked.
+                let keeps = inside == "stream" && !PAIRS.contains(&name.as_str());
+                self.block(&mut one.block, depth + 1, if keeps { inside } else { &name })?;
             }
             if name == "include" {
                 let pattern = one.args.first().cloned().unwrap_or_default();
                 let pattern = if pattern.starts_with('/') { pattern } else { format!("/etc/nginx/{pattern}") };
                 let paths = if pattern.contains('*') { (self.files.list)(&pattern) } else { vec![pattern] };
-                for path in paths.iter().filter(|path| !path.ends_with("/mime.types") && !path.ends_with("_params")) {
-                    self.include(path, into)?;
+                for path in &paths {
+                    self.include(path, into, inside)?;
                 }
                 continue;
             }
@@ -270,49 +264,61 @@ pub fn servers(config: &Directive) -> impl Iterator<Item = &Directive> {
     config.all("http").flat_map(|http| http.all("server"))
 }
 
-/// The ports in the configuration from a container's volumes; `None` if the image's own configuration applies.
-///
-/// # Errors
-/// nginx' error message before it exits.
-pub fn ports(spec: &Spec) -> Result<Option<Vec<u16>>, String> {
+/// The ports of an nginx that only waits, by the configuration in its container's volumes. `None` if its process has to
+/// run: to report a mistake, to resolve names, or to open files.
+pub fn ports(spec: &Spec) -> Option<Vec<u16>> {
+    const AT_START: [&str; 7] =
+        ["daemon", "fastcgi_pass", "proxy_pass", "ssl_certificate", "upstream", "user", "log_format"];
     let mut mounted: Vec<(String, String)> = Vec::new();
     let mut hides_sites = false;
-    for mount in spec.mounts.iter().filter(|mount| mount.path.starts_with("/etc/nginx")) {
-        let Volume::Files(files) = &mount.volume else { return Ok(None) };
-        hides_sites |= matches!(mount.path.trim_end_matches('/'), "/etc/nginx" | SITES);
+    for mount in spec.mounts.iter().filter(|mount| crate::start::is_settings(&spec.image, &mount.path)) {
+        let path = mount.path.trim_end_matches('/');
+        let Volume::Files(files) = &mount.volume else { return None };
+        if spec.user.uid != 0 || path != CONFIG && !path.starts_with(SITES) {
+            return None;
+        }
+        hides_sites |= path == SITES;
         for File { path: name, content, .. } in files.iter() {
             let text = String::from_utf8_lossy(content).into_owned();
             if mount.sub_path.is_empty() {
-                mounted.push((format!("{}/{name}", mount.path.trim_end_matches('/')), text));
+                mounted.push((format!("{path}/{name}"), text));
             } else if *name == mount.sub_path {
-                mounted.push((mount.path.clone(), text));
+                mounted.push((path.to_owned(), text));
             }
         }
     }
-    if mounted.is_empty() {
-        return Ok(None);
-    }
-    for (path, text) in [(CONFIG.to_owned(), USUAL), (format!("{SITES}/default.conf"), USUAL_SITE)] {
-        if !(mounted.iter().any(|(known, _)| *known == path) || hides_sites && path.starts_with(SITES)) {
-            mounted.push((path, text.to_owned()));
+    let site = format!("{SITES}/default.conf");
+    for (path, text) in [(CONFIG, USUAL), (&site, "server {}"), ("/etc/nginx/mime.types", "")] {
+        if !(mounted.iter().any(|(known, _)| known == path) || hides_sites && path == site) {
+            mounted.push((path.to_owned(), text.to_owned()));
         }
     }
-    mounted.sort();
     let read = |path: &str| mounted.iter().find(|(known, _)| known == path).map(|(_, text)| text.clone());
     let list = |pattern: &str| {
         let (start, end) = pattern.split_once('*').unwrap_or((pattern, ""));
         let fits = |path: &&String| path.starts_with(start) && path.ends_with(end);
         mounted.iter().map(|(path, _)| path).filter(fits).cloned().collect()
     };
-    let config = parse(&Files { read: &read, list: &list })?;
-    let mut ports: Vec<u16> = Vec::new();
-    for server in servers(&config) {
-        let own: Vec<u16> = server.all("listen").filter_map(Directive::port).collect();
-        ports.extend(if own.is_empty() { vec![80] } else { own });
+    let config = parse(&Files { read: &read, list: &list }, CONFIG).ok()?;
+    let works = |one: &&Directive| AT_START.contains(&one.name.as_str()) || one.name.ends_with("_log");
+    let sockets = sockets(&config);
+    if config.descendants().iter().any(works) || sockets.iter().any(|(_, is_local)| *is_local) {
+        return None;
     }
-    ports.sort_unstable();
-    ports.dedup();
-    Ok(Some(ports))
+    Some(sockets.into_iter().map(|(port, _)| port).collect())
+}
+
+/// The ports of a configuration, each with whether it is only open on the loopback address.
+pub fn sockets(config: &Directive) -> Vec<(u16, bool)> {
+    let is_local = |one: &Directive| one.args.first().is_some_and(|address| crate::is_loopback(address));
+    let mut all = Vec::new();
+    for server in servers(config) {
+        let own: Vec<_> = server.all("listen").filter_map(|one| Some((one.port()?, is_local(one)))).collect();
+        all.extend(if own.is_empty() { vec![(80, false)] } else { own });
+    }
+    all.sort_unstable();
+    all.dedup_by_key(|(port, _)| *port);
+    all
 }
 
 #[cfg(test)]
@@ -320,32 +326,33 @@ mod tests {
     use super::*;
     use crate::Mount;
 
-    #[track_caller]
-    fn check(site: &str, expected: Result<Option<Vec<u16>>, &str>) {
+    fn ports_of(site: &str) -> Option<Vec<u16>> {
         let file = File { path: "default.conf".into(), content: site.as_bytes().to_vec(), mode: 0o644 };
         let volume = Volume::Files([file].into());
         let mount = Mount { path: SITES.into(), volume, sub_path: String::new(), read_only: false };
-        let spec = Spec { mounts: vec![mount], ..Spec::default() };
-        assert_eq!(ports(&spec), expected.map_err(str::to_owned), "{site}");
+        ports(&Spec { image: "nginx".into(), mounts: vec![mount], ..Spec::default() })
     }
 
     #[test]
-    fn nginx_listens_on_the_configured_ports() {
-        check(
-            "server { listen 8080; }\nserver { listen 127.0.0.1:443 ssl; listen [::]:443 ssl; }",
-            Ok(Some(vec![443, 8080])),
-        );
-        check("server { location / { return 200 \"a\\n\"; } }", Ok(Some(vec![80])));
-        assert_eq!(ports(&Spec::default()), Ok(None));
+    fn nginx_rests_on_the_configured_ports_unless_its_start_can_fail() {
+        assert_eq!(ports_of("server { listen 8080; }\nserver { listen 81; listen [::]:81; }"), Some(vec![81, 8080]));
+        assert_eq!(ports_of("server { location / { return 200 \"a\\n\"; } }"), Some(vec![80]));
+        assert_eq!(ports_of("server { location / { proxy_pass http://shop; } }"), None);
+        assert_eq!(ports_of("server {"), None);
     }
 
     #[test]
     fn configuration_errors_have_nginx_messages() {
-        check("server {\n  lissten 80;\n}", Err("unknown directive \"lissten\" in /etc/nginx/conf.d/default.conf:2"));
-        check(
-            "server {\n  listen 80;\n",
-            Err("unexpected end of file, expecting \"}\" in /etc/nginx/conf.d/default.conf:3"),
-        );
-        check("}", Err("unexpected \"}\" in /etc/nginx/conf.d/default.conf:1"));
+        for (text, expected) in [
+            ("http {\n  lissten 80;\n}", "unknown directive \"lissten\" in /a:2"),
+            ("http { server {\n  listen 80;\n", "unexpected end of file, expecting \"}\" in /a:3"),
+            ("}", "unexpected \"}\" in /a:1"),
+            ("server {}", "\"server\" directive is not allowed here in /a:1"),
+            ("http { root /a\nindex b; }", "invalid number of arguments in \"root\" directive in /a:2"),
+            ("http {}", "no \"events\" section in configuration"),
+        ] {
+            let files = Files { read: &|_| Some(text.to_owned()), list: &|_| Vec::new() };
+            assert_eq!(parse(&files, "/a"), Err(expected.to_owned()));
+        }
     }
 }

@@ -67,12 +67,14 @@ table! {
 
     // Servers for tests and tutorials.
     agnhost: image("agnhost", Busybox).entry("agnhost").args(&["pause"]).rests(&[]).port(Modes(AGNHOST_MODES))
-        .tools("bash curl dig host"),
+        .tools("bash curl dig host").log(&["{klog} log.go:245] Started HTTP server on port {port}"]),
     echoserver: image("echoserver", Debian).entry("echoserver").rests(&[8080]).tools("curl"),
     echoserver: image("echo-server", Bare).entry("echo-server").rests(&[80]),
-    whoami: image("whoami", Bare).entry("whoami").rests(&[80]).port(Flag("port")),
-    http_echo: image("http-echo", Bare).entry("http-echo").rests(&[5678]).port(Flag("listen")).user(65_532, 65_532),
-    podinfo: image("podinfo", Busybox).args(&["podinfo"]).rests(&[9898, 9999]).tools("curl"),
+    whoami: image("whoami", Bare).entry("whoami").rests(&[80]).port(Flag("port"))
+        .log(&["{slashed} {time} Starting up on port {port}"]),
+    http_echo: image("http-echo", Bare).entry("http-echo").rests(&[5678]).port(Flag("listen")).user(65_532, 65_532)
+        .log(&["{slashed} {time} [INFO] server is listening on :{port}"]),
+    podinfo: image("podinfo", Busybox).args(&["podinfo"]).rests(&[9898, 9999]).tools("curl podcli"),
     serve_hostname: image("serve_hostname", Bare).args(&["serve_hostname"]).rests(&[9376]),
     hello_app: image("hello-app", Busybox).args(&["/hello-app"]).rests(&[8080]).port(Variable("PORT"))
         .log(&["{slashed} {time} Server listening on port 8080"]),
@@ -84,6 +86,7 @@ table! {
         .log(&["Kubernetes Bootcamp App Started At: {day}T{time}Z | Running On:  {host} "]),
 
     // Applications that courses use.
+    greeting: image("hello-world", Bare).args(&["/hello"]),
     simpleapp: NODE_APP.named("dgkanatsios/simpleapp").log(&["Listening on port 8080"]),
     hello_world: NODE_APP.named("nodejs-hello-world").args(&["node", "index.js"]).rests(&[3000])
         .log(&["Listening on port 3000"]),
@@ -96,11 +99,11 @@ table! {
     // Databases and queues.
     redis: REDIS.script(BeforeFlags),
     redis: REDIS.named("valkey").args(&["valkey-server"]).tools("redis-cli valkey-cli").script(BeforeFlags),
-    redis: REDIS.named("gb-redis-follower"),
+    redis: REDIS.named("gb-redis-follower").args(&["redis-server", "--replicaof", "redis-leader", "6379"]),
     mysql: MYSQL,
-    mysql: MYSQL.named("mariadb").args(&["mariadbd"]).tools("mariadb mariadb-admin mysql"),
-    postgres: image("postgres", Debian).args(&["postgres"]).rests(&[5432]).script(BeforeFlags).idle(1, 26_000)
-        .log(&["{day} {time}.000 UTC [1] LOG:  database system is ready to accept connections"]),
+    mysql: MYSQL.named("mariadb").args(&["mariadbd"]).tools("mariadb mariadb-admin mysql mysqladmin"),
+    postgres: image("postgres", Debian).args(&["postgres"]).serves(&[5432]).port(Variable("PGPORT"))
+        .tools("createdb pg_dump pg_isready psql").script(BeforeFlags).idle(1, 26_000),
     plain: image("memcached", Debian).args(&["memcached"]).rests(&[11211]).script(BeforeFlags),
     plain: image("mongo", Debian).args(&["mongod"]).rests(&[27017]).script(BeforeFlags).idle(5, 120_000),
     plain: image("rabbitmq", Debian).args(&["rabbitmq-server"]).rests(&[5672]).script(BeforeFlags).idle(4, 110_000),
@@ -132,7 +135,7 @@ table! {
 const NGINX: Image = image("nginx", Debian)
     .args(&["nginx", "-g", "daemon off;"])
     .rests(&[80])
-    .tools("curl")
+    .tools("curl envsubst nginx-debug")
     .paths(
         "/etc/nginx /etc/nginx/conf.d /usr/share/nginx/html",
         "/etc/nginx/conf.d/default.conf /etc/nginx/nginx.conf /usr/share/nginx/html/index.html",
@@ -144,7 +147,7 @@ const NGINX: Image = image("nginx", Debian)
         "{slashed} {time} [notice] 1#1: start worker processes",
         "{slashed} {time} [notice] 1#1: start worker process 29",
     ]);
-const HTTPD: Image = image("httpd", Debian).args(&["httpd-foreground"]).rests(&[80]).tools("httpd").log(&[
+const HTTPD: Image = image("httpd", Debian).args(&["httpd-foreground"]).rests(&[80]).tools("apachectl httpd").log(&[
     "[{day} {time}] [mpm_event:notice] [pid 1:tid 1] AH00489: Apache/2.4.66 (Unix) configured -- resuming normal operations",
     "[{day} {time}] [core:notice] [pid 1:tid 1] AH00094: Command line: 'httpd -D FOREGROUND'",
 ]);
@@ -158,6 +161,7 @@ const REDIS: Image =
 const MYSQL: Image = image("mysql", Debian)
     .args(&["mysqld"])
     .serves(&[3306])
+    .port(Flag("port"))
     .tools("curl mysql mysqladmin")
     .script(BeforeFlags)
     .idle(6, 390_000);

@@ -240,4 +240,16 @@ pub enum Event {
     Checked(Vec<(String, String)>),
     /// The result of [`Task::Read`]; `None` for a file that does not exist.
     Read(Vec<Option<String>>),
+    /// A program opens a port, possibly only on the loopback address. The answer is `Refused` if the port is in use.
+    Binds {
+        flow: u64,
+        port: u16,
+        is_local: bool,
+    },
+    /// The response to a request, which the server sends after this many microseconds.
+    Delayed {
+        flow: u64,
+        answer: PacketAnswer,
+        delay: u64,
+    },
 }

@@ -3,7 +3,7 @@
 use crate::net::PodNet;
 use crate::server::Server;
 use program::transport::LocalBoxFuture;
-use shell::{Files, Os, Process, Program, Signal};
+use shell::{Files, FsError, Os, Process, Program, Signal};
 use std::rc::Rc;
 
 /// A program of an image. It returns its exit code.
@@ -28,6 +28,8 @@ pub struct Behaviour {
     /// Adds its own files to those of its base. Gets the image's reference.
     pub files: fn(&str, &Files),
     pub login: Option<Login>,
+    /// The default working directory.
+    pub directory: &'static str,
     /// The command lines that other containers see for a first process with this one.
     pub titles: fn(&[String]) -> Vec<Vec<String>>,
     /// Creates the server of a new container, which answers the requests that no program takes.
@@ -96,9 +98,80 @@ pub(crate) async fn listen(process: Process, net: PodNet) -> i32 {
         process.notice(format!("Kubarium cannot run programs in {name}: the command fails; use a shell script."));
         return 1;
     }
-    let _listening = net.listen(ports);
-    process.catch(TERMINATION).await;
+    let stop = process.catch(TERMINATION);
+    // In a fork, the program starts again and still has its ports.
+    if !(net.is_copy() && ports.iter().all(|port| net.is_bound(*port))) {
+        let is_local = container_api::file_server(&words).is_some_and(|(_, is_local)| is_local);
+        for port in &ports {
+            if !net.bind(*port, is_local).await {
+                let time = crate::server::stamp(process.wall_clock() / 1_000_000);
+                process.eprint(format!("{time} listen tcp :{port}: bind: address already in use\n"));
+                return 1;
+            }
+        }
+        log_start(&process, &net, &words);
+        if !ports.is_empty() {
+            net.load(Launch { args: words, directory: process.cwd.clone() });
+        }
+    }
+    let _running = Running { net, ports: Some(ports) };
+    stop.await;
     0
+}
+
+/// How a server without a program of its own was started.
+pub(crate) struct Launch {
+    pub(crate) args: Vec<String>,
+    pub(crate) directory: String,
+}
+
+/// Closes the ports of a server when its process ends, even if it is killed.
+pub(crate) struct Running {
+    net: PodNet,
+    /// Its ports if the container can have several such servers.
+    ports: Option<Vec<u16>>,
+}
+
+impl Running {
+    pub(crate) fn new(net: &PodNet) -> Self {
+        Self { net: net.clone(), ports: None }
+    }
+}
+
+impl Drop for Running {
+    fn drop(&mut self) {
+        match &self.ports {
+            Some(ports) => self.net.unbind(|port| ports.contains(&port)),
+            None => self.net.unload(),
+        }
+    }
+}
+
+/// Writes the lines that the image's server logs when it starts with this command line.
+pub(crate) fn log_start(process: &Process, net: &PodNet, words: &[String]) {
+    let date = calendar::rfc3339::seconds(process.wall_clock() / 1_000_000);
+    for line in container_api::first_lines(net.image(), words, process.var("HOSTNAME").unwrap_or_default(), &date) {
+        process.stderr.put(line + "\n");
+    }
+}
+
+/// An error of the file system as C programs log it: `13: Permission denied`.
+pub(crate) fn errno(why: FsError) -> String {
+    let number = match why {
+        FsError::NotPermitted => 1,
+        FsError::NotFound => 2,
+        FsError::NotADirectory => 20,
+        FsError::IsADirectory => 21,
+        FsError::NoSpace => 28,
+        FsError::ReadOnly => 30,
+        _ => 13,
+    };
+    format!("{number}: {why}")
+}
+
+/// The text of a file; `None` if it cannot be read.
+pub(crate) fn read_text(files: &Files, path: &str) -> Option<String> {
+    files.read(path).ok().map(|text| String::from_utf8_lossy(&text).into_owned())
 }
 
 /// Writes a file of an image.

@@ -9,6 +9,7 @@ mod behaviour;
 mod catalog;
 pub mod net;
 mod pages;
+mod relay;
 mod server;
 mod stand_in;
 

@@ -1,7 +1,7 @@
 //! The network for programs in containers: names are resolved as by the C library, and packets pass through the rules
 //! of the node.
 
-use container_api::{Answer, CERTIFICATE, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec, StandIn};
+use container_api::{Answer, CERTIFICATE, Channel, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec, StandIn};
 use net::{HttpRequest, HttpResponse};
 use program::resolver::{Found, resolve};
 use program::transport::{Call, CallError, CallStream, Endpoint, Heard, LocalBoxFuture, Transport};
@@ -9,6 +9,7 @@ use program::transport::{Request, Response};
 use program::web::Web;
 use shell::Files;
 use sorted::SortedMap;
+use std::any::Any;
 use std::cell::RefCell;
 use std::collections::VecDeque;
 use std::future::poll_fn;
@@ -26,6 +27,12 @@ type Typed = (u64, String, bool);
 /// The pending requests to a port, and the program that waits for the next one.
 type Requests = (VecDeque<(u64, HttpRequest)>, Option<Waker>);
 
+/// What a server without a process does with the response to its packet, or without one.
+type Callback = Box<dyn FnOnce(&PodNet, Option<PacketAnswer>)>;
+
+/// The most packets of a server that wait for a response, as with the usual `worker_connections` of nginx.
+const CALLS: usize = 1_024;
+
 #[derive(Default)]
 struct State {
     last: u64,
@@ -37,6 +44,18 @@ struct State {
     requests: SortedMap<u16, Requests>,
     /// The responses to packets, and the programs that wait for them.
     open: SortedMap<u64, (Option<Option<PacketAnswer>>, Option<Waker>)>,
+    callbacks: SortedMap<u64, Callback>,
+    /// The ports that the image's server has opened with [`PodNet::bind`].
+    bound: Vec<u16>,
+    /// What the image's server has loaded at its start, and whether that was in the original of this copy.
+    loaded: Option<Rc<dyn Any>>,
+    is_inherited: bool,
+}
+
+impl State {
+    fn report_ports(&mut self) {
+        self.sent.push(Event::Listens([&self.listens[..], &self.bound].concat()));
+    }
 }
 
 /// The network of the node on which a container runs.
@@ -52,8 +71,6 @@ pub struct PodNet {
     files: Files,
     image: Rc<str>,
     stand_in: Rc<StandIn>,
-    /// Whether its first process is a server that runs no program here.
-    rests: bool,
     /// The node's own network, if the container uses it.
     node: Option<Rc<dyn NodeNetwork>>,
     /// The web servers outside of the cluster.
@@ -65,13 +82,15 @@ impl PodNet {
         let (web, node) = (node.web(), spec.on_host_network.then(|| Rc::new(node.clone()) as Rc<dyn NodeNetwork>));
         let image = spec.image.as_str().into();
         let stand_in = Rc::new(spec.stand_in.as_deref().cloned().unwrap_or_default());
-        Self { state: Rc::default(), files: files.clone(), image, stand_in, rests: spec.rests, node, web }
+        Self { state: Rc::default(), files: files.clone(), image, stand_in, node, web }
     }
 
     /// The network for a copy of the container. It ignores responses to requests of the original.
     pub fn copy(&self, spec: &Spec, files: &Files, node: &(impl NodeNetwork + Clone + 'static)) -> Self {
         let copy = Self::new(spec, files, node);
-        copy.state.borrow_mut().last = self.state.borrow().last;
+        let State { last, bound, loaded, .. } = &*self.state.borrow();
+        let (bound, loaded, is_inherited) = (bound.clone(), loaded.clone(), loaded.is_some());
+        copy.state.replace(State { last: *last, bound, loaded, is_inherited, ..State::default() });
         copy
     }
 
@@ -89,9 +108,85 @@ impl PodNet {
     pub fn listen(&self, ports: Vec<u16>) -> Listening {
         let mut state = self.state.borrow_mut();
         state.listens.extend(ports.iter().copied());
-        let all = state.listens.clone();
-        state.sent.push(Event::Listens(all));
+        state.report_ports();
         Listening { net: self.clone(), ports }
+    }
+
+    /// Opens a port for the image's server until [`Self::unbind`]. Returns `false` if the port is in use in the pod.
+    pub(crate) async fn bind(&self, port: u16, is_local: bool) -> bool {
+        let is_own = self.is_bound(port) || self.state.borrow().listens.contains(&port);
+        let is_free =
+            !is_own && self.ask(|flow| Event::Binds { flow, port, is_local }).await == Some(PacketAnswer::Connected);
+        let mut state = self.state.borrow_mut();
+        state.bound.extend(is_free.then_some(port));
+        state.report_ports();
+        is_free
+    }
+
+    pub(crate) fn is_bound(&self, port: u16) -> bool {
+        self.state.borrow().bound.contains(&port)
+    }
+
+    /// Closes ports of the image's server.
+    pub(crate) fn unbind(&self, closes: impl Fn(u16) -> bool) {
+        let mut state = self.state.borrow_mut();
+        state.bound.retain(|port| !closes(*port));
+        state.report_ports();
+    }
+
+    /// Stores the settings or the data that a server has loaded, for its programs and for the answers to requests.
+    pub(crate) fn load<T: Any>(&self, value: T) -> Rc<T> {
+        let value = Rc::new(value);
+        self.state.borrow_mut().loaded = Some(value.clone());
+        value
+    }
+
+    pub(crate) fn loaded<T: Any>(&self) -> Option<Rc<T>> {
+        self.state.borrow().loaded.clone()?.downcast().ok()
+    }
+
+    /// What a server that starts again in a fork had loaded in the original. It still has its ports.
+    pub(crate) fn inherited<T: Any>(&self) -> Option<Rc<T>> {
+        let is_inherited = std::mem::take(&mut self.state.borrow_mut().is_inherited);
+        self.loaded().filter(|_| is_inherited)
+    }
+
+    /// Whether the container is a copy in a fork, in which its server was running.
+    pub(crate) fn is_copy(&self) -> bool {
+        self.state.borrow().is_inherited
+    }
+
+    /// Forgets a server that has ended, and closes its ports.
+    pub(crate) fn unload(&self) {
+        self.state.borrow_mut().loaded = None;
+        self.unbind(|_| true);
+    }
+
+    /// Writes a line to the container's log.
+    pub(crate) fn log(&self, line: &str) {
+        self.report(Event::Wrote { id: 0, channel: Channel::Out, text: format!("{line}\n") });
+    }
+
+    pub(crate) fn report(&self, event: Event) {
+        self.state.borrow_mut().sent.push(event);
+    }
+
+    /// Sends a packet for a server that has no process to wait for the response.
+    pub(crate) fn send_then(
+        &self,
+        (to, port): (&str, u16),
+        request: PacketRequest,
+        timeout: u64,
+        then: impl FnOnce(&PodNet, Option<PacketAnswer>) + 'static,
+    ) {
+        if self.state.borrow().callbacks.len() >= CALLS {
+            return then(self, Some(PacketAnswer::Refused));
+        }
+        let mut state = self.state.borrow_mut();
+        state.last += 1;
+        let (flow, udp) = (state.last, matches!(request, PacketRequest::Query(_)));
+        state.callbacks.insert(flow, Box::new(then));
+        state.sent.push(Event::Sent { flow, to: to.to_owned(), port, udp, request, timeout });
     }
 
     /// Passes received text to the program that listens on the port; `false` if there is none.
@@ -158,11 +253,6 @@ impl PodNet {
         Heard { text, answer: Box::new(answer) }
     }
 
-    /// Whether a program of the container listens on any port.
-    pub fn is_listening(&self) -> bool {
-        !self.state.borrow().listens.is_empty() || self.rests
-    }
-
     /// The rules of the node's kernel.
     pub async fn rules(&self, table: Option<&str>) -> String {
         match self.send("", 0, false, PacketRequest::Rules(table.map(str::to_owned)), PATIENCE).await {
@@ -190,6 +280,10 @@ impl PodNet {
 
     /// Handles the response to a packet; `None` if there was none.
     pub fn deliver_answer(&self, flow: u64, answer: Option<PacketAnswer>) {
+        let callback = self.state.borrow_mut().callbacks.remove(&flow);
+        if let Some(callback) = callback {
+            return callback(self, answer);
+        }
         if let Some((arrived, waker)) = self.state.borrow_mut().open.get_mut(&flow) {
             *arrived = Some(answer);
             waker.take().into_iter().for_each(Waker::wake);
@@ -198,12 +292,17 @@ impl PodNet {
 
     /// Sends a packet and waits for the response; `None` if there is none.
     async fn send(&self, to: &str, port: u16, udp: bool, request: PacketRequest, timeout: u64) -> Option<PacketAnswer> {
+        self.ask(|flow| Event::Sent { flow, to: to.to_owned(), port, udp, request, timeout }).await
+    }
+
+    /// Reports an event with a new flow, and waits for the node's answer.
+    async fn ask(&self, event: impl FnOnce(u64) -> Event) -> Option<PacketAnswer> {
         let flow = {
             let mut state = self.state.borrow_mut();
             state.last += 1;
             let flow = state.last;
             state.open.insert(flow, (None, None));
-            state.sent.push(Event::Sent { flow, to: to.to_owned(), port, udp, request, timeout });
+            state.sent.push(event(flow));
             flow
         };
         let _open = PendingPacket { net: self, flow };
@@ -292,8 +391,7 @@ impl Drop for Listening {
     fn drop(&mut self) {
         let mut state = self.net.state.borrow_mut();
         state.listens.retain(|port| !self.ports.contains(port));
-        let all = state.listens.clone();
-        state.sent.push(Event::Listens(all));
+        state.report_ports();
     }
 }
 

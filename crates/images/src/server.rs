@@ -1,10 +1,12 @@
 //! The server of a container: what answers requests to its ports, with or without a running process.
 
+use crate::behaviour::Launch;
 use crate::net::{PodNet, format_request};
+use crate::relay::{Pass, relay};
 use calendar::Moment;
-use container_api::{AccessLog, Event, PacketAnswer, PacketRequest, Reply, Spec, wire};
+use container_api::{Event, PacketAnswer, PacketRequest, Reply, Spec, wire};
 use net::{HttpRequest, HttpResponse};
-use shell::Os;
+use shell::{Files, Os};
 
 /// A connection to a container.
 pub struct Context<'a> {
@@ -19,9 +21,10 @@ pub struct Context<'a> {
 }
 
 impl Context<'_> {
-    /// The arguments of the first process.
-    pub(crate) fn arguments(&self) -> &[String] {
-        self.spec.args.get(1..).unwrap_or_default()
+    /// The arguments of the server: those of the program that listens, or else those of the first process.
+    pub(crate) fn arguments(&self) -> Vec<String> {
+        let launch = self.net.loaded::<Launch>();
+        launch.as_ref().map_or(&self.spec.args, |launch| &launch.args).get(1..).unwrap_or_default().to_vec()
     }
 
     /// The tag of the image.
@@ -40,6 +43,16 @@ impl Context<'_> {
         format!("{:02}/{}/{}:{} +0000", moment.day, moment.month_name(), moment.year, moment.time())
     }
 
+    /// The current time as nginx and Go write it to their logs: `2026/01/01 00:00:05`.
+    pub(crate) fn stamp(&self) -> String {
+        stamp(self.os.wall_clock())
+    }
+
+    /// The client's address with its port.
+    pub(crate) fn client(&self) -> String {
+        format!("{}:{}", self.from, 32_768 + self.chance() % 28_000)
+    }
+
     /// The start of a line in the Common Log Format, up to the status.
     pub(crate) fn log_line(&self, method: &str, target: &str) -> String {
         format!("{} - - [{}] \"{method} {target} HTTP/1.1\"", self.from, self.clock())
@@ -55,8 +68,12 @@ impl Context<'_> {
 pub enum Outcome {
     /// The response, and the line for the log.
     Answer(HttpResponse, Option<String>),
-    /// Forwards the request to the first of these hosts that exists. The headers are added to its response.
-    Pass { hosts: Vec<String>, port: u16, request: HttpRequest, headers: Vec<(String, String)>, log: Option<AccessLog> },
+    /// The response, which is sent after this many microseconds.
+    Delayed(HttpResponse, u64),
+    /// Forwards the request to another server.
+    Pass(Box<Pass>),
+    /// Refuses the connection, because the server has closed a port that its row in the table has.
+    Refuse,
     /// Closes the connection, because the server does not speak HTTP.
     Close,
 }
@@ -69,6 +86,9 @@ impl From<HttpResponse> for Outcome {
 
 /// The server of one container, with its state.
 pub trait Server {
+    /// Reads the settings in a new container whose first process only waits.
+    fn begin(&mut self, _spec: &Spec, _files: &Files, _net: &PodNet) {}
+
     /// Handles an HTTP request.
     fn http(&mut self, _context: &Context, _request: &HttpRequest) -> Outcome {
         Outcome::Close
@@ -111,7 +131,7 @@ pub(crate) fn stateless(answer: fn(&Context, &HttpRequest) -> Outcome) -> Box<dy
 }
 
 /// Passes a request to the program that listens on the port, or else to the server. Returns the server's reaction;
-/// `None` if a program has taken the request.
+/// `None` if the response comes later.
 pub fn serve(server: &mut dyn Server, context: &Context, request: PacketRequest) -> Option<Event> {
     let Context { net, flow, port, .. } = *context;
     let (answer, line) = match request {
@@ -123,10 +143,17 @@ pub fn serve(server: &mut dyn Server, context: &Context, request: PacketRequest)
             }
             match server.http(context, &request) {
                 Outcome::Answer(response, line) => (PacketAnswer::Http(response.into()), line),
-                Outcome::Pass { hosts, port, request, headers, log } => {
-                    let request = PacketRequest::Http(request.into());
-                    return Some(Event::Passed { flow, hosts, port, request, headers, log });
+                Outcome::Delayed(response, delay) => {
+                    return Some(Event::Delayed { flow, answer: PacketAnswer::Http(response.into()), delay });
                 }
+                Outcome::Pass(pass) => {
+                    let resolver =
+                        String::from_utf8_lossy(&context.read("/etc/resolv.conf").unwrap_or_default()).into_owned();
+                    let resolver = resolver.lines().find_map(|line| line.strip_prefix("nameserver "));
+                    relay(net, flow, resolver.unwrap_or("127.0.0.1").trim().to_owned(), pass);
+                    return None;
+                }
+                Outcome::Refuse => (PacketAnswer::Refused, None),
                 Outcome::Close => (PacketAnswer::Connected, None),
             }
         }
@@ -153,4 +180,42 @@ pub(crate) fn path(request: &HttpRequest) -> &str {
 /// The user agent of a request, as servers log it.
 pub(crate) fn agent(request: &HttpRequest) -> &str {
     request.header("user-agent").unwrap_or("-")
+}
+
+/// A time in seconds as nginx and Go write it to their logs.
+pub(crate) fn stamp(seconds: i64) -> String {
+    let moment = Moment::of(seconds);
+    format!("{}/{:02}/{:02} {}", moment.year, moment.month, moment.day, moment.time())
+}
+
+/// The headers of a request as Go lists them: sorted, capitalized, and without the host. Those that stand for the TLS
+/// handshake are left out.
+pub(crate) fn headers(request: &HttpRequest) -> Vec<(String, &str)> {
+    let word = |word: &str| {
+        word.chars()
+            .enumerate()
+            .map(|(at, c)| if at == 0 { c.to_ascii_uppercase() } else { c.to_ascii_lowercase() })
+            .collect::<String>()
+    };
+    let all = request
+        .headers
+        .iter()
+        .map(|(name, value)| (name.split('-').map(word).collect::<Vec<_>>().join("-"), value.as_str()));
+    let is_sent = |name: &str| {
+        name != "Host" && !name.starts_with("X-Tls-") && !name.eq_ignore_ascii_case(container_api::DESTINATION)
+    };
+    let mut all: Vec<_> = all.filter(|(name, _)| is_sent(name)).collect();
+    all.sort();
+    all
+}
+
+/// The value of a parameter in the query of a request.
+pub(crate) fn parameter<'a>(request: &'a HttpRequest, name: &str) -> Option<&'a str> {
+    let (_, query) = request.target.split_once('?')?;
+    query.split('&').find_map(|pair| pair.strip_prefix(name)?.strip_prefix('='))
+}
+
+/// The value of a cookie.
+pub(crate) fn cookie<'a>(request: &'a HttpRequest, name: &str) -> Option<&'a str> {
+    request.header("cookie")?.split(';').find_map(|pair| pair.trim().strip_prefix(name)?.strip_prefix('='))
 }

@@ -55,7 +55,9 @@ impl Published {
         if spec.cwd.is_empty() {
             spec.cwd = self.cwd;
         }
-        spec.rests = container_api::rest(&self.base, &spec.args, false) == Some(container_api::Rest::Forever);
+        // The image may have changed the settings of its server.
+        spec.rests = !container_api::has_settings(&self.base)
+            && container_api::rest(&self.base, &spec.args, false) == Some(container_api::Rest::Forever);
         spec.image = self.base;
         self.os.fork_idle()
     }

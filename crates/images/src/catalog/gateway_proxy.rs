@@ -3,7 +3,8 @@
 use super::plain::BEHAVIOUR as PLAIN;
 use crate::behaviour::Behaviour;
 use crate::net::{Listening, PodNet};
-use crate::server::{Context, Outcome, Server};
+use crate::relay::{Finish, Pass, duration};
+use crate::server::{Context, Outcome, Server, agent};
 use container_api::nginx::page;
 use container_api::{CERTIFICATE, SECURED};
 use json::Value;
@@ -15,6 +16,9 @@ pub(super) const BEHAVIOUR: Behaviour = Behaviour { server: || Box::<Proxy>::def
 /// The port and path to which the controller sends the configuration.
 pub(super) const CONFIGURE: (u16, &str) = (8_443, "/configuration");
 
+/// The timeouts for a connection to a backend and for its response, in microseconds.
+const TIMEOUTS: (u64, u64) = (5_000_000, 60_000_000);
+
 #[derive(Default)]
 struct Proxy {
     config: Value,
@@ -24,7 +28,8 @@ struct Proxy {
 impl Server for Proxy {
     fn http(&mut self, context: &Context, request: &HttpRequest) -> Outcome {
         if (context.port, request.target.as_str()) != CONFIGURE {
-            return answer(&self.config, request, (context.from, context.port), context.chance());
+            let log = (context.log_line(&request.method, &request.target), format!("\"-\" \"{}\"", agent(request)));
+            return answer(&self.config, request, (context.from, context.port), context.chance(), log);
         }
         self.config = json::from_slice(&request.body).unwrap_or_default();
         // The old ports are closed before the new ones are opened. Otherwise, ports that are in both sets would be
@@ -132,7 +137,21 @@ fn best<'a>(listener: &'a Value, host: &str, request: &HttpRequest) -> Option<Hi
 }
 
 /// Answers a request or selects its backend. `chance` is the random number that selects the backend and its pod.
-fn answer(config: &Value, request: &HttpRequest, (from, port): (&str, u16), mut chance: u64) -> Outcome {
+/// `log` has the parts of the line in the access log before the status and after the length.
+fn answer(
+    config: &Value,
+    request: &HttpRequest,
+    (from, port): (&str, u16),
+    mut chance: u64,
+    log: (String, String),
+) -> Outcome {
+    let line =
+        move |response: &HttpResponse| format!("{} {} {} {}", log.0, response.status, response.body.len(), log.1);
+    let respond = |status: u16, headers: Vec<(String, String)>| {
+        let response = headers.iter().fold(page(status), |response, (name, value)| response.with(name, value));
+        let line = line(&response);
+        Outcome::Answer(response.with("Server", "nginx"), Some(line))
+    };
     let authority = request.header("host").unwrap_or_default();
     let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host).to_ascii_lowercase();
     let is_secured = request.header(SECURED).is_some();
@@ -169,20 +188,32 @@ fn answer(config: &Value, request: &HttpRequest, (from, port): (&str, u16), mut 
     let Some(addresses) = backend.and_then(|backend| backend["addresses"].as_array()) else {
         return respond(500, headers);
     };
-    if addresses.is_empty() {
-        return respond(503, headers);
-    }
     chance /= weights;
-    let address = addresses[(chance % addresses.len() as u64) as usize].as_str().unwrap_or_default();
-    let (to, to_port) = address.rsplit_once(':').unwrap_or((address, "80"));
+    let pick = |addresses: &[Value]| {
+        let address = addresses.get(chance as usize % addresses.len().max(1))?.as_str()?;
+        address.rsplit_once(':').and_then(|(host, port)| Some((host.to_owned(), port.parse().ok()?)))
+    };
+    let Some((to, to_port)) = pick(addresses) else { return respond(503, headers) };
+    let is_mirrored = |mirror: &&Value| (chance >> 4) % 100 < mirror["percent"].as_u64().unwrap_or(100);
+    let mirrors =
+        list(rule, "mirrors").filter(is_mirrored).filter_map(|mirror| pick(mirror["addresses"].as_array()?)).collect();
     let request = hit.changed(request, &host, (from, port), &mut headers);
     headers.push(("Server".to_owned(), "nginx".to_owned()));
-    Outcome::Pass { hosts: vec![to.to_owned()], port: to_port.parse().unwrap_or(80), request, headers, log: None }
-}
-
-fn respond(status: u16, headers: Vec<(String, String)>) -> Outcome {
-    let response = headers.iter().fold(page(status), |response, (name, value)| response.with(name, value));
-    Outcome::Answer(response.with("Server", "nginx"), None)
+    let changes = || list(rule, "filters").map(|filter| &filter["responseHeaderModifier"]);
+    let replaced = changes().flat_map(|changes| list(changes, "set")).map(|header| &header["name"]);
+    let removed = replaced.chain(changes().flat_map(|changes| list(changes, "remove"))).filter_map(Value::as_str);
+    let removed: Vec<String> = removed.chain(["server"]).map(str::to_lowercase).collect();
+    let limits = ["request", "backendRequest"].iter().filter_map(|name| duration(text(&rule["timeouts"], name)));
+    let reading = limits.filter(|limit| *limit > 0).min().unwrap_or(TIMEOUTS.1);
+    let finish: Finish = Box::new(move |net, result| {
+        let mut response = result.unwrap_or_else(|failure| page(failure.status()));
+        response.headers.retain(|(name, _)| !removed.contains(&name.to_lowercase()));
+        response.headers.extend(headers);
+        net.log(&line(&response));
+        response
+    });
+    let timeouts = (TIMEOUTS.0, reading);
+    Outcome::Pass(Box::new(Pass { hosts: vec![to], port: to_port, request, timeouts, mirrors, finish }))
 }
 
 impl Hit<'_> {
@@ -270,12 +301,12 @@ mod tests {
         let mut headers = vec![("host".to_owned(), host.to_owned())];
         headers.extend(header.map(|(name, value)| (name.to_owned(), value.to_owned())));
         let request = HttpRequest { method: "GET".into(), target: target.into(), headers, ..HttpRequest::default() };
-        match answer(&config, &request, ("10.0.0.1", 80), 0) {
+        match answer(&config, &request, ("10.0.0.1", 80), 0, Default::default()) {
             Outcome::Answer(response, _) => {
                 format!("{} {}", response.status, response.header("location").unwrap_or_default())
             }
-            Outcome::Pass { hosts, request, .. } => format!("{} {}", hosts[0], request.target),
-            Outcome::Close => "closed".to_owned(),
+            Outcome::Pass(pass) => format!("{} {}", pass.hosts[0], pass.request.target),
+            _ => "closed".to_owned(),
         }
     }
 

@@ -1,22 +1,29 @@
-//! The Redis server and `redis-cli`.
+//! Redis: its values, and the commands for them. The server around them is in `redis_server.rs`.
 
 use super::plain::BEHAVIOUR as PLAIN;
+use super::redis_cli::cli;
+use super::redis_server::{Redis, run};
 use crate::behaviour::{Behaviour, Login};
-use crate::net::PodNet;
-use crate::server::{Context, Server};
-use container_api::{PacketAnswer, PacketRequest, Reply, Spec};
-use shell::{Files, Process};
+use container_api::Reply;
 use sorted::SortedMap;
 use std::collections::VecDeque;
 
 pub(super) const BEHAVIOUR: Behaviour = Behaviour {
-    programs: &[("redis-cli", |process, net| Box::pin(cli(process, net)))],
+    programs: &[
+        ("redis-cli", |process, net| Box::pin(cli(process, net))),
+        ("redis-server", |process, net| Box::pin(run(process, net))),
+        ("valkey-cli", |process, net| Box::pin(cli(process, net))),
+        ("valkey-server", |process, net| Box::pin(run(process, net))),
+    ],
+    // A new file system has enough space for a folder.
+    files: |_, files| files.mkdir_all("/data").unwrap_or_default(),
+    directory: "/data",
     login: Some(Login { name: "redis", uid: 999, gid: 999, home: "/home/redis" }),
-    server: || Box::<Store>::default(),
+    server: || Box::new(Redis),
     ..PLAIN
 };
 
-const PORT: u16 = 6379;
+pub(super) const PORT: u16 = 6379;
 /// The maximum number of keys.
 const KEYS: usize = 100_000;
 
@@ -30,15 +37,15 @@ enum Value {
 
 /// The data of a server: values with their expiry times in microseconds.
 #[derive(Clone, Default)]
-struct Store {
+pub(super) struct Store {
     values: SortedMap<String, (Value, Option<u64>)>,
 }
 
-fn text(text: impl Into<String>) -> Reply {
+pub(super) fn text(text: impl Into<String>) -> Reply {
     Reply::Text(Some(text.into()))
 }
 
-fn ok() -> Reply {
+pub(super) fn ok() -> Reply {
     Reply::Status("OK".into())
 }
 
@@ -46,25 +53,9 @@ fn wrong_type() -> Reply {
     Reply::Error("WRONGTYPE Operation against a key holding the wrong kind of value".into())
 }
 
-impl Server for Store {
-    fn command(&mut self, context: &Context, words: &[String]) -> Option<Reply> {
-        Some(self.perform(words, context.spec, &context.os.files(), context.os.now()))
-    }
-
-    fn text(&mut self, context: &Context, text: &str) -> String {
-        let words = |line: &str| line.split_whitespace().map(str::to_owned).collect::<Vec<_>>();
-        let commands = text.lines().map(words).filter(|words| !words.is_empty());
-        commands.filter_map(|words| self.command(context, &words)).map(|reply| encode_reply(&reply)).collect()
-    }
-
-    fn fork(&self, _net: &PodNet) -> Box<dyn Server> {
-        Box::new(self.clone())
-    }
-}
-
 impl Store {
     /// Runs a client's command. `now` is the current time in microseconds.
-    fn perform(&mut self, words: &[String], spec: &Spec, files: &Files, now: u64) -> Reply {
+    pub(super) fn perform(&mut self, words: &[String], now: u64) -> Reply {
         self.values.retain(|_, (_, until)| until.is_none_or(|until| until > now));
         let Some((command, arguments)) = words.split_first() else { return Reply::Error("ERR empty command".into()) };
         let name = command.to_ascii_uppercase();
@@ -75,7 +66,17 @@ impl Store {
         match (name.as_str(), arguments.as_slice()) {
             ("PING", []) => Reply::Status("PONG".into()),
             ("PING" | "ECHO", [words]) => text(*words),
-            ("AUTH" | "SELECT" | "SAVE" | "BGSAVE", _) => ok(),
+            ("SELECT", _) => ok(),
+            ("TYPE", [key]) => Reply::Status(
+                match self.values.get(*key) {
+                    None => "none",
+                    Some((Value::Text(_), _)) => "string",
+                    Some((Value::List(_), _)) => "list",
+                    Some((Value::Hash(_), _)) => "hash",
+                    Some((Value::Set(_), _)) => "set",
+                }
+                .into(),
+            ),
             ("SET", [key, value, rest @ ..]) => {
                 let seconds = rest.iter().position(|word| word.eq_ignore_ascii_case("EX"));
                 let seconds = seconds.and_then(|at| rest.get(at + 1)?.parse::<u64>().ok());
@@ -123,20 +124,33 @@ impl Store {
             ("LPUSH" | "RPUSH" | "LPOP" | "RPOP" | "LLEN" | "LRANGE", [key, rest @ ..]) => self.list(&name, key, rest),
             ("HSET" | "HGET" | "HGETALL" | "HDEL", [key, rest @ ..]) => self.hash(&name, key, rest),
             ("SADD" | "SMEMBERS" | "SISMEMBER" | "SCARD", [key, rest @ ..]) => self.set(&name, key, rest),
-            ("CONFIG", [get, key]) if get.eq_ignore_ascii_case("GET") => {
-                let value = setting(spec, files, key);
-                Reply::List(value.into_iter().flat_map(|value| [text(*key), text(value)]).collect())
-            }
-            ("INFO", _) => text(format!(
-                "# Server\r\nredis_version:7.4.2\r\nredis_mode:standalone\r\nuptime_in_seconds:{}\r\n\r\n# Keyspace\r\ndb0:keys={}\r\n",
-                now.saturating_sub(spec.started) / 1_000_000,
-                self.values.len()
-            )),
             ("GET" | "SET" | "KEYS" | "EXPIRE" | "TTL" | "CONFIG" | "ECHO", _) => {
                 Reply::Error(format!("ERR wrong number of arguments for '{}' command", command.to_lowercase()))
             }
             _ => Reply::Error(format!("ERR unknown command '{command}', with args beginning with: ")),
         }
+    }
+
+    pub(super) fn keys(&self) -> usize {
+        self.values.len()
+    }
+
+    /// The commands that create the values again, each with the time at which it has to run.
+    pub(super) fn commands(&self) -> Vec<(u64, Vec<String>)> {
+        let mut all = Vec::new();
+        for (key, (value, until)) in self.values.iter() {
+            let (name, items): (&str, Vec<&String>) = match value {
+                Value::Text(text) => ("SET", vec![text]),
+                Value::List(list) => ("RPUSH", list.iter().collect()),
+                Value::Hash(hash) => ("HSET", hash.iter().flat_map(|(field, value)| [field, value]).collect()),
+                Value::Set(set) => ("SADD", set.keys().collect()),
+            };
+            all.push((0, [name.to_owned(), key.clone()].into_iter().chain(items.into_iter().cloned()).collect()));
+            all.extend(
+                until.map(|until| (0, vec!["EXPIRE".into(), key.clone(), until.div_ceil(1_000_000).to_string()])),
+            );
+        }
+        all
     }
 
     fn count(&mut self, key: &str, by: i64) -> Reply {
@@ -222,7 +236,7 @@ impl Store {
 }
 
 /// Whether a key matches a pattern with `*`.
-fn matches(pattern: &str, key: &str) -> bool {
+pub(super) fn matches(pattern: &str, key: &str) -> bool {
     match pattern.split_once('*') {
         None => pattern == key,
         Some((start, rest)) => key.strip_prefix(start).is_some_and(|key| {
@@ -232,91 +246,8 @@ fn matches(pattern: &str, key: &str) -> bool {
     }
 }
 
-/// A setting of the server from its arguments, its configuration file, or the defaults.
-fn setting(spec: &Spec, files: &Files, key: &str) -> Option<String> {
-    let words = spec.args.get(1..).unwrap_or_default();
-    let flag = container_api::flag(words, key).map(str::to_owned);
-    let file = words.first().filter(|word| !word.starts_with('-')).and_then(|path| files.read(path).ok());
-    let file = String::from_utf8_lossy(&file.unwrap_or_default()).into_owned();
-    let line = file.lines().find_map(|line| line.trim().strip_prefix(key)?.strip_prefix(' ')).map(str::trim);
-    let value = flag.or_else(|| line.map(str::to_owned));
-    let by_default = match key {
-        "maxmemory" => "0",
-        "maxmemory-policy" => "noeviction",
-        "port" => "6379",
-        "appendonly" => "no",
-        "dir" => "/data",
-        _ => "",
-    };
-    let value = value.or_else(|| (!by_default.is_empty()).then(|| by_default.to_owned()))?;
-    let value = value.trim_matches('"').to_owned();
-    let lower = value.to_lowercase();
-    let units = [("kb", 1 << 10), ("mb", 1 << 20), ("gb", 1_u64 << 30)];
-    let bytes = units.iter().find_map(|(unit, by)| lower.strip_suffix(unit)?.parse::<u64>().ok()?.checked_mul(*by));
-    Some(bytes.filter(|_| key == "maxmemory").map_or(value, |bytes| bytes.to_string()))
-}
-
-/// `redis-cli [-h HOST] [-p PORT] [-a PASSWORD] [COMMAND …]`
-async fn cli(process: Process, net: PodNet) -> i32 {
-    let (mut host, mut port, mut raw, mut words) = ("127.0.0.1".to_owned(), PORT, false, Vec::new());
-    let mut rest = process.args[1..].iter();
-    while let Some(word) = rest.next() {
-        let mut value = || rest.next().cloned().unwrap_or_default();
-        match word.as_str() {
-            "-h" if words.is_empty() => host = value(),
-            "-p" if words.is_empty() => port = value().parse().unwrap_or(PORT),
-            "-a" | "-n" | "-u" if words.is_empty() => drop(value()),
-            "--raw" if words.is_empty() => raw = true,
-            "--no-auth-warning" if words.is_empty() => {}
-            _ => words.push(word.clone()),
-        }
-    }
-    let for_people = process.stdout_is_terminal() && !raw;
-    if !words.is_empty() {
-        return run_command(&process, &net, (&host, port), words, for_people).await;
-    }
-    loop {
-        if process.stdin_is_terminal() {
-            process.print(format!("{host}:{port}> ")).await;
-        }
-        let Ok(Some(line)) = process.stdin.read_line(1 << 16).await else { return 0 };
-        process.stdin.echo(&line);
-        let line = String::from_utf8_lossy(&line).into_owned();
-        let words: Vec<String> = line.split_whitespace().map(|word| word.trim_matches('"').to_owned()).collect();
-        match words.first().map(|word| word.to_lowercase()).as_deref() {
-            None => {}
-            Some("exit" | "quit") => return 0,
-            Some(_) => drop(run_command(&process, &net, (&host, port), words, for_people).await),
-        }
-    }
-}
-
-async fn run_command(
-    process: &Process,
-    net: &PodNet,
-    (host, port): (&str, u16),
-    words: Vec<String>,
-    for_people: bool,
-) -> i32 {
-    let answer = match net.address_of(host).await {
-        Some(address) => net.send_request(&address, port, PacketRequest::Command(words)).await,
-        None => {
-            process.eprint(format!("Could not connect to Redis at {host}:{port}: Name or service not known\n"));
-            return 1;
-        }
-    };
-    let Some(PacketAnswer::Reply(reply)) = answer else {
-        process.eprint(format!("Could not connect to Redis at {host}:{port}: Connection refused\n"));
-        return 1;
-    };
-    let mut out = String::new();
-    write(&reply, for_people, "", &mut out);
-    process.print(out).await;
-    i32::from(matches!(reply, Reply::Error(_)))
-}
-
 /// Encodes a reply in the Redis protocol (RESP).
-fn encode_reply(reply: &Reply) -> String {
+pub(super) fn encode_reply(reply: &Reply) -> String {
     match reply {
         Reply::Status(words) => format!("+{words}\r\n"),
         Reply::Error(words) => format!("-{words}\r\n"),
@@ -327,7 +258,8 @@ fn encode_reply(reply: &Reply) -> String {
     }
 }
 
-fn write(reply: &Reply, for_people: bool, indent: &str, out: &mut String) {
+/// Formats a reply as `redis-cli` does.
+pub(super) fn write(reply: &Reply, for_people: bool, indent: &str, out: &mut String) {
     match reply {
         Reply::Status(words) => out.push_str(&format!("{words}\n")),
         Reply::Error(words) if for_people => out.push_str(&format!("(error) {words}\n")),
@@ -352,16 +284,14 @@ fn write(reply: &Reply, for_people: bool, indent: &str, out: &mut String) {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use shell::Vfs;
 
     #[test]
     fn redis_stores_values_lists_and_counters() {
         let mut store = Store::default();
-        let (spec, files) = (Spec::default(), Files::of(Vfs::empty(1 << 20)));
         let mut check = |line: &str, expected: &str| {
             let words: Vec<String> = line.split(' ').map(str::to_owned).collect();
             let mut out = String::new();
-            write(&store.perform(&words, &spec, &files, 0), true, "", &mut out);
+            write(&store.perform(&words, 0), true, "", &mut out);
             assert_eq!(out.trim_end(), expected, "{line}");
         };
         check("ping", "PONG");
@@ -374,6 +304,5 @@ mod tests {
         check("LRANGE tasks 0 -1", "1) \"y\"\n2) \"z\"");
         check("GET tasks", "(error) WRONGTYPE Operation against a key holding the wrong kind of value");
         check("KEYS t*", "1) \"tasks\"");
-        check("CONFIG GET maxmemory-policy", "1) \"maxmemory-policy\"\n2) \"noeviction\"");
     }
 }

@@ -115,6 +115,8 @@ struct Running {
     partial: String,
     /// The ports of programs other than the first process.
     listens: Vec<u16>,
+    /// The ports that are only open on the loopback address.
+    local: Vec<u16>,
     /// Whether the kubelet knows that it has ended.
     is_reported: bool,
     /// Whether its end was handled.
@@ -274,7 +276,11 @@ impl Host {
 
     fn start_container(&mut self, spec: Arc<Container>, out: &mut Out) {
         if let Some(known) = self.containers.get_mut(&spec.id) {
-            if !known.is_created {
+            let container_api::Spec { image, mounts, .. } = &known.spec.spec;
+            if !known.is_created && mounts.iter().any(|mount| container_api::is_settings(image, &mount.path)) {
+                // Its server keeps the settings that it has read at its start.
+                self.create_container(&spec.id, out);
+            } else if !known.is_created {
                 known.spec = spec;
             }
             return;
@@ -311,12 +317,7 @@ impl Host {
             };
             self.print(&id, printed, out);
         }
-        if spec.spec.args.first().is_some_and(|word| container_api::base_name(word) == "nginx")
-            && let Err(why) = container_api::nginx::ports(&spec.spec)
-        {
-            self.print(&id, [format!("nginx: [emerg] {why}")], out);
-            error = Some(why);
-        }
+        let local = container_api::file_server(&spec.spec.args).filter(|(_, is_local)| *is_local).map(|(port, _)| port);
         let rests = spec.spec.rests;
         let is_large = !spec.spec.on_host_network && container_api::find(&spec.spec.image).idle.1 >= LARGE;
         let is_reported = rests;
@@ -332,6 +333,7 @@ impl Host {
                 attached: Vec::new(),
                 partial: String::new(),
                 listens: Vec::new(),
+                local: local.into_iter().collect(),
                 is_reported,
                 has_ended: false,
             },

@@ -204,8 +204,29 @@ impl Host {
                 }
             }
             Event::Listens(ports) => container.listens = ports,
+            Event::Binds { flow, port, is_local } => self.bind(&id, flow, (port, is_local), out),
+            Event::Delayed { flow, answer, delay } => self.send_answer_after(Micros(delay), flow, answer),
             Event::Checked(_) | Event::Read(_) => {}
         }
+    }
+
+    /// Opens a port for a program, unless another process in the pod's network has it.
+    fn bind(&mut self, id: &str, flow: u64, (port, is_local): (u16, bool), out: &mut Out) {
+        let Some(own) = self.containers.get(id).map(|container| Arc::clone(&container.spec)) else { return };
+        let has_it = |other: &Running| {
+            other.spec.id != id
+                && other.spec.spec.ip == own.spec.ip
+                && other.is_running(self.now)
+                && other.listens_on(port)
+        };
+        let is_taken = own.spec.rests && own.ports.contains(&port) || self.containers.values().any(has_it);
+        if let Some(container) = self.containers.get_mut(id).filter(|_| !is_taken) {
+            container.listens.push(port);
+            container.local.retain(|known| *known != port);
+            container.local.extend(is_local.then_some(port));
+        }
+        let answer = if is_taken { PacketAnswer::Refused } else { PacketAnswer::Connected };
+        self.deliver_answer(id, flow, Some(answer), out);
     }
 
     /// Delivers the response to a program's packet, or a timeout.
@@ -216,8 +237,11 @@ impl Host {
     /// Sends a forwarded request to a port of the pod.
     fn forward(&mut self, from: NodeId, id: u64, (spec, port): (&Container, u16), request: &str, out: &mut Out) {
         let now = self.now;
+        // Port forwarding connects to the loopback address, and the kubelet's probes to the pod's address.
+        let is_probe = request.contains("User-Agent: kube-probe/");
         let hears = |container: &&Running| {
-            container.spec.uid == spec.uid && container.is_running(now) && container.listens_on(port)
+            let is_open = container.listens_on(port) && !(is_probe && container.local.contains(&port));
+            container.spec.uid == spec.uid && container.is_running(now) && is_open
         };
         let listener = self.containers.values().find(hears).map(|container| container.spec.id.clone());
         let Some(listener) = listener else {

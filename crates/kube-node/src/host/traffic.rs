@@ -249,7 +249,8 @@ impl Host {
         }
         let now = self.now;
         let listens = |container: &&super::Running| {
-            is_at(container) && container.is_running(now) && container.listens_on(packet.port)
+            let is_reached = packet.to.starts_with("127.") || !container.local.contains(&packet.port);
+            is_at(container) && container.is_running(now) && container.listens_on(packet.port) && is_reached
         };
         let Some(id) = self.containers.values().find(listens).map(|container| container.spec.id.clone()) else {
             return self.send_answer(flow, PacketAnswer::Refused);

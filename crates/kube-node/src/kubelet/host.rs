@@ -229,9 +229,12 @@ impl Kubelet {
             stand_in: super::stand_in::may_need(spec).then(|| super::stand_in::of(pod, spec).into()),
             env: env.into(),
         };
-        // With an invalid configuration, the server ends, and the host reports it.
-        let configured = container_api::nginx::ports(&inner).ok().flatten().filter(|_| !usual.is_empty());
-        let ports = configured.unwrap_or(usual);
+        let has_settings = inner.mounts.iter().any(|mount| container_api::is_settings(&made.image, &mount.path));
+        let ports = match inner.rests {
+            false if container_api::find(&made.image).binds() => Vec::new(),
+            true if has_settings && !usual.is_empty() => container_api::nginx::ports(&inner).unwrap_or(usual),
+            _ => usual,
+        };
         Some(Container {
             id: id.to_owned(),
             namespace: pod.namespace().to_owned(),

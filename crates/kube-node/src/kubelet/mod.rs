@@ -32,6 +32,7 @@ mod runtime;
 mod sandbox;
 mod security;
 mod server;
+mod servers;
 mod serving;
 mod setup;
 mod stand_in;

@@ -33,7 +33,7 @@ pub(super) struct Container {
     pub(super) attempt: i64,
     pub(super) started: Time,
     /// Whether its first process only waits.
-    rest: Option<Rest>,
+    pub(super) rest: Option<Rest>,
     /// Whether it ends after SIGTERM. Most programs ignore it as process 1.
     minds_term: bool,
     end: Option<(Time, i64)>,

@@ -56,10 +56,14 @@ pub(super) fn user(pod: &Object, spec: &Value) -> User {
     User { uid: uid.unwrap_or(own_user.0), gid, groups, capabilities }
 }
 
-/// Whether a container runs as another user than its image specifies, or with a read-only root file system.
+/// Whether a container runs as another user than its image specifies, with a read-only root file system, or without
+/// the capabilities with which root hands over to another user.
 pub(super) fn is_confined(pod: &Object, spec: &Value) -> bool {
     let own = user_of_image(pod, spec).0;
-    user(pod, spec).uid != own || spec["securityContext"]["readOnlyRootFilesystem"] == true
+    let (user, needed) = (user(pod, spec), bit("CHOWN") | bit("SETGID") | bit("SETUID"));
+    user.uid != own
+        || own == 0 && user.capabilities & needed != needed
+        || spec["securityContext"]["readOnlyRootFilesystem"] == true
 }
 
 /// The error for a container that violates `runAsNonRoot` (`pkg/kubelet/kuberuntime/security_context.go`).

@@ -405,6 +405,7 @@ impl Kubelet {
         let program =
             process.map_or(Program::Command(command, super::security::is_confined(&pod, &spec)), Program::Process);
         self.runtime.start(now, uid, name, image, program, chance);
+        self.wake_server(uid, name, &spec);
         if let Some(process) = process {
             self.launch(process, self.invocation(uid, &spec, &argv), out);
         }

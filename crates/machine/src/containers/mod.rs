@@ -144,7 +144,7 @@ impl Containers {
         let mut container = Container::new(os, spec, volumes, &neighbours, environment);
         chroot::install(&container.os, &container.spec, |name| Some(machines(name)));
         let mut events = container.start_first();
-        if is_published {
+        if is_published && container.spec.rests {
             // The node does not know the ports of a pushed image.
             let Spec { image, args, env, .. } = &container.spec;
             events.push(Event::Listens(container_api::Command { image, command: args, args: &[], env }.ports()));
@@ -304,7 +304,10 @@ impl Container {
         }
         // The runtime itself also writes a little.
         let (base, reported) = (files.with(|files| files.used()) + 200, Default::default());
-        let (programs, server) = (SortedMap::new(), (images::behaviour(&spec.image).server)());
+        let (programs, mut server) = (SortedMap::new(), (images::behaviour(&spec.image).server)());
+        if spec.rests {
+            server.begin(&spec, &files, &net);
+        }
         Self { spec, os, net, programs, tools, server, volumes: filled, own, base, reported }
     }
 
@@ -377,7 +380,7 @@ impl Container {
     }
 
     fn session(&self) -> Session {
-        let cwd = if self.spec.cwd.is_empty() { "/" } else { &self.spec.cwd };
+        let cwd = if self.spec.cwd.is_empty() { images::behaviour(&self.spec.image).directory } else { &self.spec.cwd };
         let mut session = Session::of_program(cwd);
         let home = ("HOME".to_owned(), files::home(&self.os.files(), self.spec.user.uid));
         let host = ("HOSTNAME".to_owned(), self.spec.hostname.clone());
@@ -402,8 +405,16 @@ impl Container {
                 self.programs.insert(id, Running { pty, child });
                 Vec::new()
             }
+            // The runtime has already started the container when the kernel refuses the file.
+            Err(error @ (shell::SpawnError::NoInterpreter | shell::SpawnError::ExecFormat)) => {
+                let is_format = error == shell::SpawnError::ExecFormat;
+                let why = if is_format { "exec format error" } else { "no such file or directory" };
+                let wrote = Event::Wrote { id, channel: Channel::Err, text: format!("exec {program}: {why}\n") };
+                vec![wrote, Event::Exited { id, result: Ok(255), message: String::new(), out_of_memory: false }]
+            }
             Err(error) => {
                 let why = match error {
+                    shell::SpawnError::Denied => "permission denied".to_owned(),
                     shell::SpawnError::NotFound => "executable file not found in $PATH".to_owned(),
                     error if program.contains('/') => format!("stat {program}: {}", error.to_string().to_lowercase()),
                     error => error.to_string().to_lowercase(),
@@ -437,7 +448,11 @@ impl Container {
                 // The server may have opened ports.
                 return self.net.take_sent().into_iter().chain(served).collect();
             }
-            Task::Answer { flow, answer } => self.net.deliver_answer(flow, answer),
+            Task::Answer { flow, answer } => {
+                self.net.deliver_answer(flow, answer);
+                // A proxy passes the response on.
+                return self.net.take_sent();
+            }
             Task::Put { path, content } => {
                 // This is allowed even if the container's mount is read-only.
                 let inside = |(at, files): &(String, Files)| {

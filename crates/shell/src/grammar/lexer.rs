@@ -66,7 +66,7 @@ impl Parser {
     pub(super) fn skip_blanks(&mut self) {
         loop {
             match self.at(0) {
-                Some(' ' | '\t' | '\r') => self.pos += 1,
+                Some(' ' | '\t') => self.pos += 1,
                 Some('\\') if self.at(1) == Some('\n') => {
                     self.pos += 2;
                     self.line += 1;

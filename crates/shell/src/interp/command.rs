@@ -352,6 +352,9 @@ impl Shell {
     fn not_started(&self, name: &str, error: SpawnError, io: &Io) -> i32 {
         crate::os::loader::explain(self.kernel(), self.process.command_id(), name, &error);
         let is_known = self.dialect() == Dialect::Bash || error != SpawnError::NotFound;
+        // bash makes control characters visible, such as the carriage return of a line from Windows.
+        let is_quoted = self.dialect() == Dialect::Bash && name.contains(char::is_control);
+        let name = if is_quoted { super::slice::protect(name) } else { name.to_owned() };
         self.complain(io, &if is_known { format!("{name}: {error}") } else { format!("{name}: not found") });
         error.code()
     }

@@ -105,9 +105,12 @@ fn load(kernel: &Kernel, file: &str, levels: u32) -> Result<Rc<dyn Program>, Spa
     if data.iter().take(128).any(|b| *b == 0) {
         return Err(SpawnError::ExecFormat);
     }
+    // The carriage return of a line from Windows is part of the last word.
+    const BLANKS: [char; 2] = [' ', '\t'];
     let first = data.strip_prefix(b"#!").unwrap_or_default().split(|b| *b == b'\n').next().unwrap_or_default();
     let first = String::from_utf8_lossy(first).into_owned();
-    let interpreter: Vec<String> = first.trim().splitn(2, ' ').map(|word| word.trim().to_owned()).collect();
+    let interpreter: Vec<String> =
+        first.trim_matches(BLANKS).splitn(2, BLANKS).map(|word| word.trim_matches(BLANKS).to_owned()).collect();
     let interpreter: Vec<String> = interpreter.into_iter().filter(|word| !word.is_empty()).collect();
     if interpreter.first().is_some_and(|path| kernel.files.borrow().metadata(path).is_err()) {
         return Err(SpawnError::NoInterpreter);

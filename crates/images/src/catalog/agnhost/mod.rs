@@ -4,7 +4,7 @@ mod webhook;
 
 use super::plain::BEHAVIOUR as PLAIN;
 use crate::behaviour::Behaviour;
-use crate::server::{Context, Outcome, path, stateless, text};
+use crate::server::{Context, Outcome, parameter, path, stateless, text};
 use container_api::flag;
 use net::HttpRequest;
 
@@ -13,10 +13,12 @@ pub(super) const BEHAVIOUR: Behaviour = Behaviour { server: || stateless(answer)
 fn answer(context: &Context, request: &HttpRequest) -> Outcome {
     let host = context.spec.hostname.as_str();
     let started = context.spec.started;
-    let response = match (context.arguments().first().map(String::as_str), path(request)) {
+    let arguments = context.arguments();
+    let mode = arguments.first().map(String::as_str);
+    let response = match (mode, path(request)) {
         (Some("serve-hostname"), _) => text(200, host),
         (Some(command @ ("webhook" | "crd-conversion-webhook")), path) => {
-            let certificate = flag(context.arguments(), "tls-cert-file").and_then(|path| context.read(path));
+            let certificate = flag(&arguments, "tls-cert-file").and_then(|path| context.read(path));
             webhook::answer(request, command, path, certificate)
         }
         // The server is healthy for the first ten seconds.
@@ -26,9 +28,21 @@ fn answer(context: &Context, request: &HttpRequest) -> Outcome {
         },
         (_, "/hostname" | "/hostName") => text(200, host),
         (_, "/clientip") => text(200, format!("{}:{}", context.from, 32_768 + started % 28_000)),
+        (_, "/echo") => {
+            let status = parameter(request, "code").and_then(|code| code.parse().ok());
+            text(status.unwrap_or(200), parameter(request, "msg").unwrap_or_default().replace("%20", " "))
+        }
+        (_, "/header") => text(200, parameter(request, "key").and_then(|key| request.header(key)).unwrap_or_default()),
+        (_, "/serverport") => text(200, context.port.to_string()),
         (_, "/healthz") => text(200, ""),
         (_, "/") => text(200, format!("NOW: {}", context.clock())),
         _ => text(404, "404 page not found\n"),
     };
-    response.into()
+    let event = match mode {
+        Some("netexec") => Some(format!("{} {}", request.method, request.target)),
+        Some("serve-hostname") => Some(format!("HTTP request from {}", context.client())),
+        _ => None,
+    };
+    let time = context.stamp().get(5..).unwrap_or_default().replace('/', "");
+    Outcome::Answer(response, event.map(|event| format!("I{time}.000000       1 log.go:245] {event}")))
 }

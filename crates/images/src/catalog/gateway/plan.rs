@@ -334,9 +334,17 @@ impl<'a> Planner<'a> {
             };
             json!({ "weight": weight, "addresses": addresses })
         };
+        let mirror = |filter: &Value| {
+            let mirror = Some(&filter["requestMirror"]).filter(|mirror| mirror.is_object())?;
+            Some(json!({ "addresses": backend(&mirror["backendRef"])["addresses"], "percent": mirror["percent"] }))
+        };
         let rule = |rule: &Value| {
             let backends: Vec<Value> = list(rule, "backendRefs").iter().map(backend).collect();
-            json!({ "matches": rule["matches"], "filters": rule["filters"], "backends": backends })
+            let mirrors: Vec<Value> = list(rule, "filters").iter().filter_map(mirror).collect();
+            // NGINX Gateway Fabric does not support timeouts.
+            let timeouts = if self.controller.is_envoy() { &rule["timeouts"] } else { &Value::Null };
+            json!({ "matches": rule["matches"], "filters": rule["filters"], "backends": backends, "mirrors": mirrors,
+                "timeouts": timeouts })
         };
         list(&route["spec"], "rules").iter().map(rule).collect()
     }

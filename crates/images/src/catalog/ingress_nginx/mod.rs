@@ -1,6 +1,7 @@
 //! The controller of ingress-nginx, which watches Ingresses and configures the nginx in its container
 //! (`internal/ingress/controller`).
 
+mod annotations;
 mod proxy;
 
 use super::plain::BEHAVIOUR as PLAIN;
@@ -26,6 +27,7 @@ const CONTROLLER: &str = "k8s.io/ingress-nginx";
 const VOICE: &str = "nginx-ingress-controller";
 const INGRESSES: Kind = Kind::new("networking.k8s.io/v1", "ingresses", "Ingress");
 const CLASSES: Kind = Kind::new("networking.k8s.io/v1", "ingressclasses", "IngressClass");
+const CONFIG_MAPS: Kind = Kind::new("v1", "configmaps", "ConfigMap");
 const PODS: Kind = Kind::new("v1", "pods", "Pod");
 
 async fn run(process: Process, net: PodNet) -> i32 {
@@ -33,20 +35,37 @@ async fn run(process: Process, net: PodNet) -> i32 {
     let namespace = api.namespace();
     let takes_unclassed = flag(&process.args, "watch-ingress-without-class") == Some("true");
     let default = flag(&process.args, "default-backend-service");
-    // The uids and generations of the Ingresses that nginx knows.
-    let mut synced = SortedSet::new();
-    let kinds = [INGRESSES, CLASSES, Kind::SERVICES, Kind::ENDPOINT_SLICES, Kind::SECRETS, PODS.within(&namespace)];
-    api.run(kinds, async |[ingresses, classes, services, slices, secrets, pods]| {
-        let ours: Vec<&Object> =
-            ingresses.iter().filter(|ingress| is_ours(ingress, classes, takes_unclassed)).collect();
+    let settings = flag(&process.args, "configmap").and_then(|name| name.split_once('/')).unwrap_or((&namespace, ""));
+    let log = |level: char, place: &str, text: String| {
+        let line = container_api::error_line(&calendar::rfc3339::micros(process.wall_clock()), place, &text);
+        process.eprint(format!("{level}{}\n", &line[1..]));
+    };
+    log('I', "nginx.go:273", "\"Starting NGINX Ingress controller\"".to_owned());
+    // The uids and generations of the Ingresses that nginx knows, and the problems that are in the log.
+    let (mut synced, mut reported) = (SortedSet::new(), Vec::new());
+    let (pods, maps) = (PODS.within(&namespace), CONFIG_MAPS.within(settings.0));
+    let kinds = [INGRESSES, CLASSES, Kind::SERVICES, Kind::ENDPOINT_SLICES, Kind::SECRETS, pods, maps];
+    api.run(kinds, async |[ingresses, classes, services, slices, secrets, pods, maps]| {
+        let (ours, others): (Vec<&Object>, Vec<&Object>) =
+            ingresses.iter().partition(|ingress| is_ours(ingress, classes, takes_unclassed));
+        let ignored = others.iter().filter(|ingress| !ingress.is_terminating()).map(|ingress| ignored(ingress));
+        let problems: Vec<_> =
+            ignored.chain(ours.iter().flat_map(|it| problems(it, services, slices, secrets))).collect();
+        for (level, place, text) in problems.iter().filter(|problem| !reported.contains(*problem)) {
+            log(*level, place, text.clone());
+        }
+        reported = problems;
+        let settings = maps.iter().find(|map| map.name() == settings.1).map(|map| map["data"].clone());
         let certificates = secrets.iter().filter(|secret| secret["data"]["tls.crt"].is_string());
         let config = json!({ "ingresses": values(ours.iter().copied()), "services": values(services),
-            "slices": values(slices), "secrets": values(certificates), "default": default });
+            "slices": values(slices), "secrets": values(certificates), "default": default, "settings": settings });
         configure(&api, &config).await;
         let version = |ingress: &Object| (ingress.uid().to_owned(), ingress.number("/metadata/generation"));
         let addresses = addresses(&namespace, services, pods);
         for ingress in &ours {
             if !synced.contains(&version(ingress)) {
+                let name = format!("{}/{}", ingress.namespace(), ingress.name());
+                log('I', "controller.go:228", format!("\"Backend successfully reloaded\" ingress={name:?}"));
                 api.record(ingress, VOICE, ("Normal", "Sync"), "Scheduled for sync").await;
             }
             if ingress.list("/status/loadBalancer/ingress") != addresses {
@@ -57,6 +76,53 @@ async fn run(process: Process, net: PodNet) -> i32 {
         synced = ours.into_iter().map(version).collect();
     })
     .await
+}
+
+/// A line in the controller's log: its level, its place in the real source, and its text.
+type Problem = (char, &'static str, String);
+
+fn ignored(ingress: &Object) -> Problem {
+    let why = match ingress.text("/spec/ingressClassName") {
+        "" => "ingress does not contain a valid IngressClass".to_owned(),
+        class => format!("no object matching key {class:?} in local store"),
+    };
+    let name = format!("{}/{}", ingress.namespace(), ingress.name());
+    let text =
+        format!("\"Ignoring ingress because of error while validating ingress class\" ingress={name:?} error={why:?}");
+    ('I', "store.go:439", text)
+}
+
+/// The Services, endpoints and certificates that an Ingress lacks.
+fn problems(ingress: &Object, services: &[Object], slices: &[Object], secrets: &[Object]) -> Vec<Problem> {
+    let namespace = ingress.namespace();
+    let exists = |all: &[Object], name: &str| all.iter().any(|one| one.namespace() == namespace && one.name() == name);
+    let paths =
+        ingress.list("/spec/rules").iter().flat_map(|rule| rule["http"]["paths"].as_array().into_iter().flatten());
+    let mut found = Vec::new();
+    for name in paths.filter_map(|path| path["backend"]["service"]["name"].as_str()) {
+        let key = format!("{namespace}/{name}");
+        let own = slices
+            .iter()
+            .filter(|it| it.namespace() == namespace && it.label("kubernetes.io/service-name") == Some(name));
+        if !exists(services, name) {
+            let text =
+                format!("Error obtaining Endpoints for Service {key:?}: no object matching key {key:?} in local store");
+            found.push(('W', "controller.go:1126", text));
+        } else if own
+            .flat_map(|slice| slice.list("/endpoints"))
+            .all(|endpoint| endpoint["conditions"]["ready"] == false)
+        {
+            found.push(('W', "controller.go:1232", format!("Service {key:?} does not have any active Endpoint.")));
+        }
+    }
+    for name in ingress.list("/spec/tls").iter().filter_map(|entry| entry["secretName"].as_str()) {
+        let key = format!("{namespace}/{name}");
+        if !exists(secrets, name) {
+            let why = format!("local SSL certificate {key} was not found. Using default certificate");
+            found.push(('W', "controller.go:1455", format!("Error getting SSL certificate {key:?}: {why}")));
+        }
+    }
+    found
 }
 
 fn values<'a>(objects: impl IntoIterator<Item = &'a Object>) -> Vec<Value> {

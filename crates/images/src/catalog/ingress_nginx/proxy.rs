@@ -1,12 +1,14 @@
 //! The nginx of ingress-nginx, which routes requests by the configuration from its controller
 //! (`rootfs/etc/nginx/template/nginx.tmpl`).
 
+use super::annotations::Notes;
 use crate::net::PodNet;
+use crate::relay::{Finish, Pass, exceeds, set_header};
 use crate::server::{Context, Outcome, Server, agent, text};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use container_api::nginx::page;
-use container_api::{AccessLog, CERTIFICATE, SECURED};
+use container_api::{CERTIFICATE, SECURED};
 use json::{Value, json};
 use kube_api::Object;
 use kube_api::kubeadm::authority;
@@ -18,7 +20,6 @@ pub(super) const CONFIGURE: (u16, &str) = (10_246, "/configuration");
 const HEALTH: (u16, &str) = (10_254, "/healthz");
 /// The subject of the default certificate.
 const FAKE: &str = "Kubernetes Ingress Controller Fake Certificate";
-const NOTE: &str = "nginx.ingress.kubernetes.io";
 
 #[derive(Clone, Default)]
 pub(super) struct Proxy {
@@ -29,33 +30,57 @@ pub(super) struct Proxy {
     secrets: Vec<Object>,
     /// The namespace and name of the Service for requests that match no rule (`--default-backend-service`).
     default: Option<(String, String)>,
+    /// The data of the controller's ConfigMap.
+    settings: Value,
+    /// The number of requests that it has passed on.
+    passed: usize,
 }
 
 impl Server for Proxy {
     fn http(&mut self, context: &Context, request: &HttpRequest) -> Outcome {
         match (context.port, request.target.as_str()) {
             CONFIGURE if context.from == context.spec.ip => {
-                *self = Self::of(&json::from_slice(&request.body).unwrap_or_default());
+                *self = Self { passed: self.passed, ..Self::of(&json::from_slice(&request.body).unwrap_or_default()) };
                 return text(200, "").into();
             }
             HEALTH if self.is_configured => return text(200, "ok").into(),
             HEALTH => return text(500, "healthz check failed\n").into(),
             _ => {}
         }
-        let headers: Vec<_> = self.certificate_header(request).into_iter().collect();
-        match self.route(context, request) {
-            Route::Answer(mut response) => {
+        let mut headers: Vec<_> = self.certificate_header(request).into_iter().collect();
+        let route = self.route(context, request, &mut headers);
+        let (start, length) = (context.log_line(&request.method, &request.target), 60 + request.target.len());
+        let about = format!("\"{}\" \"{}\" {length} 0.001", request.header("referer").unwrap_or("-"), agent(request));
+        let id = request_id(context);
+        match route {
+            Route::Answer(mut response, upstream) => {
                 response.headers.extend(headers);
-                (*response).into()
+                let (status, length) = (response.status, response.body.len());
+                // The default backend has no access log.
+                let line =
+                    upstream.map(|upstream| format!("{start} {status} {length} {about} [{upstream}] [] - - - - {id}"));
+                Outcome::Answer(*response, line)
             }
-            Route::Pass { mut to, request: passed, upstream } => {
-                let (address, port) = to.swap_remove((context.chance() % to.len() as u64) as usize);
-                let (agent, length) = (agent(request), 60 + request.target.len());
-                let log = Some(AccessLog {
-                    request: context.log_line(&request.method, &request.target),
-                    upstream: format!("\"-\" \"{agent}\" {length} 0.001 [{upstream}] [] {address}:{port}"),
+            Route::Pass { to: (address, port), request: passed, upstream, timeouts } => {
+                self.passed = self.passed.wrapping_add(1);
+                let place = format!("{address}:{port}");
+                let (before, after) =
+                    error_frame(context, request, &format!(", upstream: \"http://{place}{}\"", passed.target));
+                let finish: Finish = Box::new(move |net, result| {
+                    let mut response = result.unwrap_or_else(|failure| {
+                        net.log(&format!("{before}{}{after}", failure.text()));
+                        page(failure.status())
+                    });
+                    response.headers.retain(|(name, _)| name != CERTIFICATE);
+                    response.headers.extend(headers);
+                    let (status, length) = (response.status, response.body.len());
+                    net.log(&format!(
+                        "{start} {status} {length} {about} {upstream} {place} {length} 0.001 {status} {id}"
+                    ));
+                    response
                 });
-                Outcome::Pass { hosts: vec![address], port, request: *passed, headers, log }
+                let (hosts, mirrors) = (vec![address], Vec::new());
+                Outcome::Pass(Box::new(Pass { hosts, port, request: *passed, timeouts, mirrors, finish }))
             }
         }
     }
@@ -63,6 +88,20 @@ impl Server for Proxy {
     fn fork(&self, _net: &PodNet) -> Box<dyn Server> {
         Box::new(self.clone())
     }
+}
+
+fn request_id(context: &Context) -> String {
+    [0x9e37_79b9_7f4a_7c15, 0xc2b2_ae3d_27d4_eb4f]
+        .map(|factor| format!("{:016x}", context.flow.wrapping_mul(factor)))
+        .concat()
+}
+
+/// The texts before and after a message in the error log.
+fn error_frame(context: &Context, request: &HttpRequest, upstream: &str) -> (String, String) {
+    let (HttpRequest { method, target, .. }, host) = (request, request.header("host").unwrap_or_default());
+    let client = format!(", client: {}, server: {}", context.from, host.split(':').next().unwrap_or(host));
+    let after = format!("{client}, request: \"{method} {target} HTTP/1.1\"{upstream}, host: \"{host}\"");
+    (format!("{} [error] 38#38: *1 ", context.stamp()), after)
 }
 
 fn find<'a>(objects: &'a [Object], namespace: &str, name: &str) -> Option<&'a Object> {
@@ -79,10 +118,10 @@ fn fits(name: &Value, host: &str) -> bool {
 /// The action for a request.
 #[derive(Clone, Debug)]
 enum Route {
-    /// nginx responds itself.
-    Answer(Box<HttpResponse>),
-    /// nginx forwards the request to one of these addresses. `upstream` is the name of the upstream.
-    Pass { to: Vec<(String, u16)>, request: Box<HttpRequest>, upstream: String },
+    /// nginx responds itself. If a rule matches, this has the name of its upstream.
+    Answer(Box<HttpResponse>, Option<String>),
+    /// nginx forwards the request to this address. `upstream` has the names of the upstream and of its canary.
+    Pass { to: (String, u16), request: Box<HttpRequest>, upstream: String, timeouts: (u64, u64) },
 }
 
 /// A path of a host with its backend.
@@ -99,14 +138,27 @@ impl Proxy {
         let [ingresses, services, slices, secrets] = ["ingresses", "services", "slices", "secrets"].map(objects);
         let default = config["default"].as_str().and_then(|service| service.split_once('/'));
         let default = default.map(|(namespace, name)| (namespace.to_owned(), name.to_owned()));
-        Self { is_configured: true, ingresses, services, slices, secrets, default }
+        Self {
+            is_configured: true,
+            ingresses,
+            services,
+            slices,
+            secrets,
+            default,
+            settings: config["settings"].clone(),
+            passed: 0,
+        }
     }
 
-    /// The locations of a host, including the default backend.
-    fn locations(&self, host: &str) -> Vec<Location<'_>> {
+    fn notes<'a>(&'a self, ingress: &'a Object) -> Notes<'a> {
+        Notes { ingress: Some(ingress), settings: &self.settings }
+    }
+
+    /// The locations of a host, including the default backend: those of canary Ingresses, or those of the others.
+    fn locations(&self, host: &str, of_canaries: bool) -> Vec<Location<'_>> {
         let rules = |wanted: &str| {
             let mut found = Vec::new();
-            for ingress in &self.ingresses {
+            for ingress in self.ingresses.iter().filter(|ingress| self.notes(ingress).is("canary") == of_canaries) {
                 for rule in ingress
                     .list("/spec/rules")
                     .iter()
@@ -155,67 +207,89 @@ impl Proxy {
         Some((CERTIFICATE.to_owned(), pem.replace('\n', " ")))
     }
 
-    /// Routes a request.
-    fn route(&self, context: &Context, request: &HttpRequest) -> Route {
+    /// Routes a request, and adds to the headers of its response.
+    fn route(&self, context: &Context, request: &HttpRequest, headers: &mut Vec<(String, String)>) -> Route {
         let authority = request.header("host").unwrap_or_default();
         let host = authority.rsplit_once(':').map_or(authority, |(host, _)| host).to_ascii_lowercase();
         let (path, query) =
             request.target.split_once('?').map_or((request.target.as_str(), None), |(path, query)| (path, Some(query)));
         let mut found: Vec<(usize, Location, Option<String>)> = Vec::new();
-        for location in self.locations(&host) {
-            let note = |name: &str| location.ingress.annotation(&format!("{NOTE}/{name}")).map(str::to_owned);
-            let target = note("rewrite-target");
-            let uses_regex =
-                note("use-regex").as_deref() == Some("true") || target.as_ref().is_some_and(|to| to.contains('$'));
+        for location in self.locations(&host, false) {
+            let notes = self.notes(location.ingress);
+            let target = notes.get("rewrite-target");
+            let uses_regex = notes.is("use-regex") || target.is_some_and(|to| to.contains('$'));
             let Some(rank) = location.fits(path, uses_regex) else { continue };
-            let new = target.map(|to| rewritten(location.path, path, &to, uses_regex));
+            let new = target.map(|to| rewritten(location.path, path, to, uses_regex));
             found.push((rank, location, new));
         }
-        let Some((_, location, new)) = found.into_iter().max_by_key(|(rank, ..)| *rank) else {
+        // Of equal rules, that of the oldest Ingress applies.
+        let age =
+            |location: &Location| std::cmp::Reverse(location.ingress.text("/metadata/creationTimestamp").to_owned());
+        let Some((_, location, new)) = found.into_iter().max_by_key(|(rank, location, _)| (*rank, age(location)))
+        else {
             return self.default_route(request);
         };
-        let tls =
+        let notes = self.notes(location.ingress);
+        let own = |response: HttpResponse| Route::Answer(response.into(), Some(location.upstream()));
+        let refuse = |status: u16, why: &str| {
+            let (before, after) = error_frame(context, request, "");
+            context.net.log(&format!("{before}{why}{after}"));
+            own(page(status))
+        };
+        let mut tls =
             location.ingress.list("/spec/tls").iter().flat_map(|entry| entry["hosts"].as_array().into_iter().flatten());
-        let is_secured = tls.into_iter().any(|known| known == host.as_str());
-        let redirects = location.ingress.annotation(&format!("{NOTE}/ssl-redirect")) != Some("false");
-        if is_secured && redirects && context.port == 80 {
-            let to = format!("https://{host}{}", request.target);
-            return Route::Answer(page(308).with("Location", to).into());
+        let is_secured = tls.any(|known| fits(known, &host)) && notes.setting("ssl-redirect") != Some("false");
+        if context.port == 80 && (is_secured || notes.setting("force-ssl-redirect") == Some("true")) {
+            return own(page(308).with("Location", format!("https://{host}{}", request.target)));
         }
-        let namespace = location.ingress.namespace();
-        let service = &location.backend["service"];
-        let name = service["name"].as_str().unwrap_or_default();
-        let to = self.endpoints(namespace, name, &service["port"]);
-        if to.is_empty() {
-            return Route::Answer(page(503).into());
+        if exceeds(request, notes.setting("proxy-body-size").unwrap_or("1m")) {
+            return refuse(413, &format!("client intended to send too large body: {} bytes", request.body.len()));
         }
-        let mut request = request.clone();
+        if let Some(redirect) = notes.redirect(request) {
+            return own(redirect);
+        }
+        let forwarded = request.header("x-forwarded-for").filter(|_| self.settings["use-forwarded-headers"] == "true");
+        let client = forwarded.and_then(|all| all.split(',').next()).map_or(context.from, str::trim);
+        if !notes.admits(client) {
+            return refuse(403, "access forbidden by rule");
+        }
+        headers.extend(notes.cors(request));
+        if notes.is("enable-cors") && request.method == "OPTIONS" {
+            return own(HttpResponse::new(204, "text/plain charset=UTF-8", ""));
+        }
+        let canaries = self.locations(&host, true);
+        let canary = canaries.iter().find(|canary| (canary.path, canary.kind) == (location.path, location.kind));
+        let canary = canary.filter(|canary| {
+            self.notes(canary.ingress).selects(request, context.chance()) && !self.endpoints_of(canary).is_empty()
+        });
+        let all = self.endpoints_of(canary.unwrap_or(&location));
+        let Some(to) = notes.choose(&all, (request, client), self.passed, headers) else { return own(page(503)) };
+        let mut passed = forwarded_request(context, request, client);
         if let Some(new) = new {
-            request.target = query.map_or_else(|| new.clone(), |query| format!("{new}?{query}"));
+            passed.target = query.map_or_else(|| new.clone(), |query| format!("{new}?{query}"));
         }
-        let own = ["x-real-ip", "x-forwarded-for", "x-forwarded-host", "x-forwarded-port", "x-forwarded-proto"];
-        // TLS ends at the controller.
-        request.headers.retain(|(name, _)| name != SECURED && !own.contains(&name.to_ascii_lowercase().as_str()));
-        let scheme = if context.port == 443 { "https" } else { "http" };
-        let values = [context.from, context.from, authority, &context.port.to_string(), scheme].map(str::to_owned);
-        request.headers.extend(own.map(str::to_owned).into_iter().zip(values));
-        let port = service["port"]["number"]
-            .as_u64()
-            .map_or_else(|| service["port"]["name"].as_str().unwrap_or_default().to_owned(), |port| port.to_string());
-        Route::Pass { to, request: request.into(), upstream: format!("{namespace}-{name}-{port}") }
+        notes.change(&mut passed);
+        let upstream = format!("[{}] [{}]", location.upstream(), canary.map(Location::upstream).unwrap_or_default());
+        Route::Pass { to, request: passed.into(), upstream, timeouts: notes.timeouts() }
     }
 
     /// Routes a request that matches no rule.
     fn default_route(&self, request: &HttpRequest) -> Route {
-        let to = self.default.as_ref().map_or_else(Vec::new, |(namespace, name)| {
+        let all = self.default.as_ref().map_or_else(Vec::new, |(namespace, name)| {
             let service = find(&self.services, namespace, name);
             let port = service.and_then(|service| service.list("/spec/ports").first()).map(|port| &port["port"]);
             port.map_or_else(Vec::new, |port| self.endpoints(namespace, name, &json!({ "number": port })))
         });
-        match to.is_empty() {
-            true => Route::Answer(page(404).into()),
-            false => Route::Pass { to, request: request.clone().into(), upstream: "upstream-default-backend".into() },
-        }
+        let Some(to) = all.get(self.passed % all.len().max(1)).cloned() else {
+            return Route::Answer(page(404).into(), None);
+        };
+        let timeouts = Notes { ingress: None, settings: &self.settings }.timeouts();
+        Route::Pass { to, request: request.clone().into(), upstream: "[upstream-default-backend] []".into(), timeouts }
+    }
+
+    fn endpoints_of(&self, location: &Location) -> Vec<(String, u16)> {
+        let service = &location.backend["service"];
+        self.endpoints(location.ingress.namespace(), service["name"].as_str().unwrap_or_default(), &service["port"])
     }
 
     /// The ready endpoints of a Service port.
@@ -240,7 +314,37 @@ impl Proxy {
     }
 }
 
+/// The request for a backend, with the headers that describe the client. TLS ends at the controller.
+fn forwarded_request(context: &Context, request: &HttpRequest, client: &str) -> HttpRequest {
+    let mut passed = request.clone();
+    passed.headers.retain(|(name, _)| !name.starts_with("x-tls-"));
+    let (id, port) = (request_id(context), context.port.to_string());
+    let scheme = if context.port == 443 { "https" } else { "http" };
+    for (name, value) in [
+        ("X-Request-ID", request.header("x-request-id").or(Some(&id))),
+        ("X-Real-IP", Some(client)),
+        ("X-Forwarded-For", Some(client)),
+        ("X-Forwarded-Host", request.header("host")),
+        ("X-Forwarded-Port", Some(&port)),
+        ("X-Forwarded-Proto", Some(scheme)),
+        ("X-Forwarded-Scheme", Some(scheme)),
+        ("X-Scheme", Some(scheme)),
+        ("X-Original-Forwarded-For", request.header("x-forwarded-for")),
+    ] {
+        set_header(&mut passed, name, value);
+    }
+    passed
+}
+
 impl Location<'_> {
+    /// The name of its backend in the log.
+    fn upstream(&self) -> String {
+        let service = &self.backend["service"];
+        let port =
+            service["port"]["name"].as_str().map_or_else(|| service["port"]["number"].to_string(), str::to_owned);
+        format!("{}-{}-{port}", self.ingress.namespace(), service["name"].as_str().unwrap_or_default())
+    }
+
     /// Ranks the match with a path; `None` if it does not match. Exact matches precede prefixes, and longer prefixes
     /// shorter ones.
     fn fits(&self, path: &str, uses_regex: bool) -> Option<usize> {

@@ -17,14 +17,26 @@ struct Options {
     statement: Option<String>,
     no_names: bool,
     batch: bool,
+    is_silent: bool,
     table: bool,
     operands: Vec<String>,
+}
+
+/// Splits options without a value from the start of a word: `-Nse` is `-N -s -e`.
+fn unbundled(word: &str) -> Vec<String> {
+    let Some(letters) = word.strip_prefix('-').filter(|letters| !letters.is_empty()) else {
+        return vec![word.to_owned()];
+    };
+    let rest = letters.trim_start_matches(['A', 'B', 'N', 'f', 'r', 's', 't', 'v']);
+    let switches = letters[..letters.len() - rest.len()].chars().map(|letter| format!("-{letter}"));
+    switches.chain((!rest.is_empty()).then(|| format!("-{rest}"))).collect()
 }
 
 fn read(process: &Process) -> Result<Options, String> {
     let password = process.var("MYSQL_PWD").map(str::to_owned);
     let mut options = Options { port: PORT, user: "root".into(), password, ..Options::default() };
-    let mut words = process.args[1..].iter();
+    let words: Vec<String> = process.args[1..].iter().flat_map(|word| unbundled(word)).collect();
+    let mut words = words.iter();
     while let Some(word) = words.next() {
         let (name, given) = match word.strip_prefix("--") {
             Some(long) => long.split_once('=').map_or((long, None), |(name, value)| (name, Some(value.to_owned()))),
@@ -50,14 +62,15 @@ fn read(process: &Process) -> Result<Options, String> {
             "N" | "skip-column-names" => options.no_names = true,
             "B" | "batch" => options.batch = true,
             "s" | "silent" => {
-                options.batch = true;
-                options.no_names |= given.is_some_and(|more| more.contains('s'));
+                options.no_names |= options.is_silent;
+                (options.batch, options.is_silent) = (true, true);
             }
             "t" | "table" => options.table = true,
             "protocol" | "connect-timeout" | "default-character-set" | "defaults-file" | "S" | "socket" => {
                 value();
             }
-            "A" | "no-auto-rehash" | "v" | "verbose" | "w" | "wait" | "f" | "force" | "ssl-mode" | "skip-ssl" => {}
+            "A" | "no-auto-rehash" | "r" | "raw" | "v" | "verbose" | "w" | "wait" | "f" | "force" | "ssl-mode"
+            | "skip-ssl" => {}
             _ => return Err(format!("unknown option '{word}'")),
         }
     }
@@ -173,9 +186,18 @@ impl Connection<'_> {
 }
 
 /// Splits text into statements without their semicolons, and the incomplete rest.
-fn split(text: &str) -> (Vec<String>, String) {
+pub(crate) fn split(text: &str) -> (Vec<String>, String) {
     let (mut all, mut one, mut quote, mut is_escaped) = (Vec::new(), String::new(), None, false);
-    for c in text.chars() {
+    let mut rest = text.chars();
+    while let Some(c) = rest.next() {
+        if c == '-'
+            && quote.is_none()
+            && rest.as_str().strip_prefix('-').is_some_and(|it| it.starts_with(char::is_whitespace))
+        {
+            // A comment ends with its line.
+            one.extend(rest.find(|c| *c == '\n'));
+            continue;
+        }
         let is_plain = is_escaped;
         is_escaped = !is_plain && c == '\\' && quote.is_some();
         match (c, quote) {
@@ -192,6 +214,13 @@ fn split(text: &str) -> (Vec<String>, String) {
     }
     all.retain(|statement| !statement.is_empty());
     (all, one)
+}
+
+/// All statements of a text, of which the last needs no semicolon.
+pub(crate) fn statements(text: &str) -> Vec<String> {
+    let (mut all, last) = split(text);
+    all.extend(Some(last.trim().to_owned()).filter(|last| !last.is_empty()));
+    all
 }
 
 async fn connect(process: &Process, net: PodNet, mut options: Options) -> Result<Connection<'_>, i32> {
@@ -238,9 +267,7 @@ pub(crate) async fn client(process: Process, net: PodNet) -> i32 {
         return 1;
     }
     if let Some(text) = connection.options.statement.take() {
-        let (mut all, last) = split(&text);
-        all.extend(Some(last.trim().to_owned()).filter(|last| !last.is_empty()));
-        for statement in all {
+        for statement in statements(&text) {
             if !connection.run(&statement, false).await {
                 return 1;
             }

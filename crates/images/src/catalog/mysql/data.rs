@@ -3,9 +3,32 @@
 use json::{Value as Json, json};
 use shell::{Files, FsError};
 
+/// The data directory of MySQL.
 const DIRECTORY: &str = "/var/lib/mysql";
 /// The system databases.
 pub(super) const OWN: [&str; 4] = ["information_schema", "mysql", "performance_schema", "sys"];
+
+/// Where a server keeps its data.
+pub(super) struct Disk {
+    pub(super) files: Files,
+    pub(super) root: String,
+    /// The folder for its users, which is no database of theirs.
+    pub(super) system: &'static str,
+}
+
+impl Disk {
+    pub(super) fn of_mysql(files: Files) -> Self {
+        Self { files, root: DIRECTORY.to_owned(), system: "mysql" }
+    }
+
+    fn path(&self, folder: &str) -> String {
+        format!("{}/{folder}", self.root)
+    }
+
+    fn table(&self, database: &str, table: &str) -> String {
+        self.path(&format!("{database}/{table}.json"))
+    }
+}
 
 /// A user account.
 #[derive(Clone)]
@@ -44,12 +67,12 @@ impl Data {
     }
 
     /// Whether the data directory has been initialized.
-    pub(super) fn exists(files: &Files) -> bool {
-        files.exists(&format!("{DIRECTORY}/mysql/users.json"))
+    pub(super) fn exists(disk: &Disk) -> bool {
+        disk.files.exists(&disk.table(disk.system, "users"))
     }
 
-    pub(super) fn load(files: &Files) -> Self {
-        let content = files.read(&format!("{DIRECTORY}/mysql/users.json")).unwrap_or_default();
+    pub(super) fn load(disk: &Disk) -> Self {
+        let content = disk.files.read(&disk.table(disk.system, "users")).unwrap_or_default();
         let content: Json = json::from_slice(&content).unwrap_or_default();
         let text = |value: &Json| value.as_str().unwrap_or_default().to_owned();
         let user = |user: &Json| User {
@@ -59,19 +82,20 @@ impl Data {
             grants: user["grants"].as_array().into_iter().flatten().map(text).collect(),
         };
         let users = content.as_array().into_iter().flatten().map(user).collect();
-        let found = files.list(DIRECTORY).unwrap_or_default().into_iter();
+        let found = disk.files.list(&disk.root).unwrap_or_default().into_iter();
         let databases = found.filter(|(_, meta)| meta.kind == shell::Kind::Dir).map(|(name, _)| name);
         let databases = databases.filter(|name| !OWN.contains(&name.as_str()) && !name.starts_with(['.', '#']));
-        Self { users, databases: databases.filter(|name| name != "lost+found").collect() }
+        Self { users, databases: databases.filter(|name| name != "lost+found" && name != disk.system).collect() }
     }
 
-    pub(super) fn save(&self, files: &Files) -> Result<(), FsError> {
-        for database in OWN[1..].iter().copied().chain(self.databases.iter().map(String::as_str)) {
-            files.mkdir_all(&format!("{DIRECTORY}/{database}"))?;
+    pub(super) fn save(&self, disk: &Disk) -> Result<(), FsError> {
+        let own = if disk.system == OWN[1] { &OWN[1..] } else { &[disk.system][..] };
+        for database in own.iter().copied().chain(self.databases.iter().map(String::as_str)) {
+            disk.files.mkdir_all(&disk.path(database))?;
         }
         let user = |User { name, host, password, grants }: &User| json!({ "name": name, "host": host, "password": password, "grants": grants });
         let users: Json = self.users.iter().map(user).collect();
-        files.write(&format!("{DIRECTORY}/mysql/users.json"), users.to_string())
+        disk.files.write(&disk.table(disk.system, "users"), users.to_string())
     }
 }
 
@@ -94,13 +118,9 @@ pub(super) struct Table {
     pub(super) rows: Vec<Vec<Option<String>>>,
 }
 
-fn path(database: &str, table: &str) -> String {
-    format!("{DIRECTORY}/{database}/{table}.json")
-}
-
 impl Table {
-    pub(super) fn load(files: &Files, database: &str, table: &str) -> Option<Self> {
-        let content: Json = json::from_slice(&files.read(&path(database, table)).ok()?).ok()?;
+    pub(super) fn load(disk: &Disk, database: &str, table: &str) -> Option<Self> {
+        let content: Json = json::from_slice(&disk.files.read(&disk.table(database, table)).ok()?).ok()?;
         let text = |value: &Json| value.as_str().map(str::to_owned);
         let column = |column: &Json| Column {
             name: text(&column["name"]).unwrap_or_default(),
@@ -117,13 +137,13 @@ impl Table {
         })
     }
 
-    pub(super) fn save(&self, files: &Files, database: &str, table: &str) -> Result<(), FsError> {
+    pub(super) fn save(&self, disk: &Disk, database: &str, table: &str) -> Result<(), FsError> {
         let column = |column: &Column| {
             json!({ "name": column.name, "kind": column.kind, "required": column.is_required, "key": column.is_key,
                 "default": column.default, "counts": column.counts })
         };
         let columns: Json = self.columns.iter().map(column).collect();
-        files.write(&path(database, table), json!({ "columns": columns, "rows": self.rows }).to_string())
+        disk.files.write(&disk.table(database, table), json!({ "columns": columns, "rows": self.rows }).to_string())
     }
 
     pub(super) fn column(&self, name: &str) -> Option<usize> {
@@ -132,19 +152,19 @@ impl Table {
 }
 
 /// The names of the tables in a database.
-pub(super) fn tables(files: &Files, database: &str) -> Vec<String> {
-    let found = files.list(&format!("{DIRECTORY}/{database}")).unwrap_or_default().into_iter();
+pub(super) fn tables(disk: &Disk, database: &str) -> Vec<String> {
+    let found = disk.files.list(&disk.path(database)).unwrap_or_default().into_iter();
     let names = found.filter_map(|(name, _)| name.strip_suffix(".json").map(str::to_owned));
     names.filter(|_| database != "mysql").collect()
 }
 
-pub(super) fn drop_table(files: &Files, database: &str, table: &str) -> bool {
-    files.remove_file(&path(database, table)).is_ok()
+pub(super) fn drop_table(disk: &Disk, database: &str, table: &str) -> bool {
+    disk.files.remove_file(&disk.table(database, table)).is_ok()
 }
 
-pub(super) fn drop_database(files: &Files, database: &str) {
-    for table in tables(files, database) {
-        drop_table(files, database, &table);
+pub(super) fn drop_database(disk: &Disk, database: &str) {
+    for table in tables(disk, database) {
+        drop_table(disk, database, &table);
     }
-    let _ = files.with(|vfs| vfs.remove_dir(&format!("{DIRECTORY}/{database}")));
+    let _ = disk.files.with(|vfs| vfs.remove_dir(&disk.path(database)));
 }

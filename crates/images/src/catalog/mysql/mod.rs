@@ -1,7 +1,8 @@
 //! MySQL and MariaDB: a server with users, databases and tables in its data directory, and the clients.
 
-mod client;
+pub(super) mod client;
 mod data;
+pub(super) mod dialect;
 mod expression;
 mod query;
 mod statement;
@@ -11,7 +12,7 @@ use crate::behaviour::{Behaviour, Login, TERMINATION};
 use crate::net::PodNet;
 use crate::server::{Context, Server};
 use container_api::{Reply, Spec};
-use data::Data;
+use data::{Data, Disk};
 use shell::{Files, Process};
 
 pub(super) const BEHAVIOUR: Behaviour = Behaviour {
@@ -64,14 +65,14 @@ fn setting<'a>(env: &'a [(String, String)], name: &str) -> Option<&'a str> {
 
 /// `mysqld` and `mariadbd` in a container: initialize the data directory if it is new, and listen.
 async fn server(process: Process, net: PodNet) -> i32 {
-    let files = process.fs();
+    let disk = Disk::of_mysql(process.fs());
     let env: Vec<(String, String)> = process.env.iter().map(|(name, value)| (name.clone(), value.clone())).collect();
     let is_maria = process.args.first().is_some_and(|name| name.contains("mariadb"));
     let (name, prefix) = if is_maria { ("MariaDB", "MARIADB") } else { ("MySQL", "MYSQL") };
     let stamp = calendar::Moment::of(process.wall_clock() / 1_000_000);
     let time = format!("{:04}-{:02}-{:02} {}+00:00", stamp.year, stamp.month, stamp.day, stamp.time());
     process.eprint(format!("{time} [Note] [Entrypoint]: Entrypoint script for {name} Server started.\n"));
-    if !Data::exists(&files) {
+    if !Data::exists(&disk) {
         let password = setting(&env, "ROOT_PASSWORD");
         let is_open = ["ALLOW_EMPTY_PASSWORD", "ALLOW_EMPTY_ROOT_PASSWORD", "RANDOM_ROOT_PASSWORD"];
         if password.is_none() && !is_open.iter().any(|open| setting(&env, open).is_some()) {
@@ -82,6 +83,11 @@ async fn server(process: Process, net: PodNet) -> i32 {
             ));
             return 1;
         }
+        if setting(&env, "USER") == Some("root") && !is_maria {
+            let why = "MYSQL_USER=\"root\", MYSQL_USER and MYSQL_PASSWORD are for configuring a regular user and cannot be used for the root user";
+            process.eprint(format!("{time} [ERROR] [Entrypoint]: {why}\n"));
+            return 1;
+        }
         let mut data = Data::new(password.unwrap_or_default());
         if let Some(database) = setting(&env, "DATABASE") {
             data.databases.push(database.to_owned());
@@ -90,19 +96,48 @@ async fn server(process: Process, net: PodNet) -> i32 {
             let database = setting(&env, "DATABASE").unwrap_or_default();
             data.users.push(data::User::new(user, "%", password, database));
         }
-        if let Err(why) = data.save(&files) {
+        if let Err(why) = data.save(&disk) {
             process.eprint(format!("{time} [ERROR] [Server] Can't create the data directory: {why}\n"));
             return 1;
         }
+        let spec = Spec { image: net.image().to_owned(), ..Spec::default() };
+        let mut database = setting(&env, "DATABASE").unwrap_or_default().to_owned();
+        for (file, statements) in first_scripts(&disk.files) {
+            process.eprint(format!("{time} [Note] [Entrypoint]: running {file}\n"));
+            for text in statements {
+                let words = ["root", password.unwrap_or_default(), &database, &text].map(str::to_owned);
+                match perform(&words, &spec, &disk.files, "127.0.0.1", process.wall_clock() / 1_000_000) {
+                    Reply::Status(name) => database = name,
+                    Reply::Error(why) => {
+                        process.eprint(format!("ERROR {why}\n"));
+                        return 1;
+                    }
+                    _ => {}
+                }
+            }
+        }
     }
+    let port = container_api::flag(&process.args, "port").and_then(|port| port.parse().ok()).unwrap_or(PORT);
     let version = version(net.image());
     process.eprint(format!(
-        "{time} 0 [System] [Server] {}: ready for connections. Version: '{version}'  socket: '/var/run/mysqld/mysqld.sock'  port: {PORT}\n",
+        "{time} 0 [System] [Server] {}: ready for connections. Version: '{version}'  socket: '/var/run/mysqld/mysqld.sock'  port: {port}\n",
         process.args[0]
     ));
-    let _listening = net.listen(vec![PORT]);
+    let _listening = net.listen(vec![port]);
     process.catch(TERMINATION).await;
     0
+}
+
+/// The SQL files that a database's image runs after it has created the data directory, with their statements.
+pub(super) fn first_scripts(files: &Files) -> Vec<(String, Vec<String>)> {
+    const FOLDER: &str = "/docker-entrypoint-initdb.d";
+    let names = files.list(FOLDER).unwrap_or_default().into_iter().filter(|(name, _)| name.ends_with(".sql"));
+    let read = |(name, _)| {
+        let file = format!("{FOLDER}/{name}");
+        let statements = client::statements(&crate::behaviour::read_text(files, &file).unwrap_or_default());
+        (file, statements)
+    };
+    names.map(read).collect()
 }
 
 /// The server's version for an image's tag.
@@ -123,7 +158,7 @@ fn perform(words: &[String], spec: &Spec, files: &Files, from: &str, now: i64) -
     let [user, password, database, text] = words else { return Reply::Error(String::new()) };
     let from = if from == spec.ip || from.starts_with("127.") { "localhost" } else { from };
     let session = Session { user, password, database, from };
-    match statement::run(&session, text, spec, files, now) {
+    match statement::run(&session, text, spec, &Disk::of_mysql(files.clone()), now) {
         Ok(reply) => reply,
         Err(Error(number, state, words)) => Reply::Error(format!("{number} ({state}): {words}")),
     }
@@ -150,7 +185,7 @@ mod tests {
         let mut data = Data::new("secret");
         data.databases.push("shop".into());
         data.users.push(data::User::new("clerk", "%", "other", "shop"));
-        data.save(&files).expect("room");
+        data.save(&Disk::of_mysql(files.clone())).expect("room");
         let check = |user: &str, database: &str, text: &str, expected: &str| {
             assert_eq!(ask(&files, user, database, text), expected, "{text}");
         };

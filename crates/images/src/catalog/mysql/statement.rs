@@ -1,11 +1,10 @@
 //! Runs the statements of a MySQL server.
 
-use super::data::{self, Column, Data, OWN, Table, User};
+use super::data::{self, Column, Data, Disk, OWN, Table, User};
 use super::expression::{Fault, NameResolver, Reader, Token, Value, like, tokens};
 use super::{Error, Session, version};
 use calendar::Moment;
 use container_api::{Reply, Spec};
-use shell::Files;
 use std::cell::Cell;
 
 /// The maximum number of rows in a table.
@@ -21,14 +20,14 @@ pub(super) struct Server<'a> {
     user: User,
     data: Data,
     spec: &'a Spec,
-    files: &'a Files,
+    disk: &'a Disk,
     now: i64,
     /// The number of steps so far.
     steps: Cell<usize>,
 }
 
-pub(super) fn run(session: &Session, text: &str, spec: &Spec, files: &Files, now: i64) -> Done {
-    let data = Data::load(files);
+pub(super) fn run(session: &Session, text: &str, spec: &Spec, disk: &Disk, now: i64) -> Done {
+    let data = Data::load(disk);
     let fits = |user: &&User| {
         let is_from = match user.host.as_str() {
             "localhost" | "127.0.0.1" => session.from == "localhost",
@@ -42,7 +41,7 @@ pub(super) fn run(session: &Session, text: &str, spec: &Spec, files: &Files, now
         let words = format!("Access denied for user '{user}'@'{from}' (using password: {has})");
         return Err(Error(1045, "28000", words));
     };
-    let server = Server { session, user, data, spec, files, now, steps: Cell::new(0) };
+    let server = Server { session, user, data, spec, disk, now, steps: Cell::new(0) };
     if !session.database.is_empty() {
         server.enter(session.database)?;
     }
@@ -104,7 +103,8 @@ impl NameResolver for Row<'_> {
         let (table, row) = self.table?;
         let at = table.column(name)?;
         let kind = table.columns[at].kind.to_lowercase();
-        let is_number = ["int", "dec", "float", "double", "numeric"].iter().any(|one| kind.contains(one));
+        let is_number =
+            ["int", "serial", "real", "dec", "float", "double", "numeric"].iter().any(|one| kind.contains(one));
         Some(match row.get(at)? {
             None => Value::Null,
             Some(text) if is_number => Value::Number(text.parse().unwrap_or(0.0)),
@@ -184,15 +184,15 @@ impl Server<'_> {
 
     pub(super) fn table(&self, (database, table): &(String, String)) -> Result<Table, Error> {
         let missing = || Error(1146, "42S02", format!("Table '{database}.{table}' doesn't exist"));
-        Table::load(self.files, database, table).ok_or_else(missing)
+        Table::load(self.disk, database, table).ok_or_else(missing)
     }
 
     pub(super) fn store(&self, table: &Table, (database, name): &(String, String)) -> Result<(), Error> {
-        table.save(self.files, database, name).map_err(|_| full(name))
+        table.save(self.disk, database, name).map_err(|_| full(name))
     }
 
     fn save(&self, data: &Data) -> Done {
-        data.save(self.files).map_err(|_| full("user"))?;
+        data.save(self.disk).map_err(|_| full("user"))?;
         Ok(Reply::Integer(0))
     }
 
@@ -267,7 +267,7 @@ impl Server<'_> {
                 return Err(Error(1046, "3D000", "No database selected".to_owned()));
             }
             self.enter(&database)?;
-            return Ok(column(&format!("Tables_in_{database}"), data::tables(self.files, &database)));
+            return Ok(column(&format!("Tables_in_{database}"), data::tables(self.disk, &database)));
         }
         if reader.skip("columns from") || reader.skip("fields from") {
             let place = self.place(reader)?;
@@ -330,7 +330,7 @@ impl Server<'_> {
         while reader.peek().is_some_and(|token| *token != Token::Symbol(";")) {
             reader.at += 1;
         }
-        if Table::load(self.files, &place.0, &place.1).is_none() {
+        if Table::load(self.disk, &place.0, &place.1).is_none() {
             self.store(&Table { columns, rows: Vec::new() }, &place)?;
         } else if !may_be {
             return Err(Error(1050, "42S01", format!("Table '{}' already exists", place.1)));
@@ -349,7 +349,7 @@ impl Server<'_> {
                     return Err(Error(1008, "HY000", format!("Can't drop database '{name}'; database doesn't exist")));
                 }
                 Err(why) => return Err(why),
-                Ok(()) => data::drop_database(self.files, &name),
+                Ok(()) => data::drop_database(self.disk, &name),
             }
             return Ok(Reply::Integer(0));
         }
@@ -365,7 +365,7 @@ impl Server<'_> {
         }
         let may_miss = reader.skip("if exists");
         let (database, table) = self.place(reader)?;
-        if !data::drop_table(self.files, &database, &table) && !may_miss {
+        if !data::drop_table(self.disk, &database, &table) && !may_miss {
             return Err(Error(1051, "42S02", format!("Unknown table '{database}.{table}'")));
         }
         Ok(Reply::Integer(0))
@@ -461,6 +461,7 @@ fn columns(reader: &mut Reader) -> Result<Vec<Column>, Fault> {
                     &format!("({})", reader.text[start..reader.place()].split(')').next().unwrap_or_default());
             }
             column.is_required = reader.skip("not null");
+            column.counts = column.kind.ends_with("serial");
             columns.push(column);
         }
         let column = columns.last_mut();

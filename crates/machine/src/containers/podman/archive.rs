@@ -1,4 +1,4 @@
-//! Image archives in the format of `docker save`.
+//! Image archives in the format of `docker save`. `oci.rs` converts them to and from the OCI layout.
 
 use super::engine::Engine;
 use super::image::{Config, Image, Layer, changes, digest, own_name};
@@ -18,8 +18,8 @@ impl Engine {
         files::of_image(name, &self.setup, self.code)
     }
 
-    /// Creates an archive in the format of `docker save`.
-    pub(super) fn pack(&self, images: &[(Image, Vec<String>)]) -> Vec<u8> {
+    /// The files of an archive in the format of `docker save`.
+    fn entries(&self, images: &[(Image, Vec<String>)]) -> Vec<Entry> {
         let (mut entries, mut manifest) = (Vec::new(), Vec::new());
         for (image, names) in images {
             let files = image.os.files();
@@ -51,13 +51,19 @@ impl Engine {
             entries.push(Entry::new(blob, PLAIN, tar::pack(&layer)));
         }
         entries.push(Entry::new("manifest.json", PLAIN, Value::from(manifest).to_string().into_bytes()));
-        tar::pack(&entries)
+        entries
+    }
+
+    /// Creates an archive in the format of `docker save`.
+    pub(super) fn pack(&self, images: &[(Image, Vec<String>)]) -> Vec<u8> {
+        tar::pack(&self.entries(images))
     }
 
     /// Reads the images of an archive; `None` if it is not an image archive.
     pub(super) fn unpack(&self, bytes: &[u8]) -> Option<Vec<Image>> {
         let plain = if bytes.starts_with(&[0x1f, 0x8b]) { shell::gunzip(bytes)? } else { bytes.to_vec() };
         let entries = tar::unpack(&plain)?;
+        let entries = super::oci::read(&entries).unwrap_or(entries);
         let content =
             |name: &str| entries.iter().find(|entry| entry.name == name).map(|entry| entry.content.as_slice());
         let manifest: Value = json::from_slice(content("manifest.json")?).ok()?;
@@ -148,7 +154,12 @@ pub(super) async fn save(engine: &Engine, process: &Process, options: Options) -
         let names = image.names.iter().filter(|known| names.contains(known)).cloned().collect();
         images.push((image, names));
     }
-    let archive = engine.pack(&images);
+    let archive = match options.value("--format").unwrap_or("docker-archive") {
+        "docker-archive" => engine.pack(&images),
+        "oci-archive" => tar::pack(&super::oci::layout(&engine.entries(&images))),
+        format @ ("docker-dir" | "oci-dir") => return fail(125, format!("the format {format} is not simulated")),
+        _ => return fail(125, "format value must be one of docker-archive oci-archive oci-dir docker-dir"),
+    };
     match options.value("-o --output") {
         Some(file) => {
             process.fs().write(&process.path(file), archive).map_err(|why| Failure(125, format!("{file}: {why}")))

@@ -16,6 +16,10 @@ use std::task::{Context, Poll, Waker};
 
 /// The maximum size of a container's log in bytes.
 const LOG: usize = 1 << 20;
+/// The network of the machine itself.
+const HOST: &str = "host";
+/// The most proxies that one request passes, which ends a loop.
+const HOPS: u32 = 16;
 
 /// Output of a program, or its end.
 #[derive(Clone)]
@@ -105,6 +109,8 @@ pub(super) struct State {
     flows: SortedMap<u64, Origin>,
     outside: Vec<Outside>,
     last: u64,
+    /// The number of containers that handle the current request.
+    hops: u32,
     wakers: Vec<Waker>,
 }
 
@@ -181,9 +187,31 @@ impl Engine {
         if is_attached {
             record.output.insert(FIRST, VecDeque::new());
         }
+        self.share_ports(record);
         let events = record.inner.start_first();
         self.handle_events(&mut state, at, events);
         Ok(())
+    }
+
+    /// Opens the ports of a container in the machine's own network on the machine.
+    fn share_ports(&self, record: &mut Record) {
+        let spec = &record.inner.spec;
+        let command = container_api::Command { image: &spec.image, command: &spec.args, args: &[], env: &spec.env };
+        for port in [command.ports(), record.exposed.clone(), record.listens.clone()].concat() {
+            if record.network == HOST && record.listens_on(port) {
+                self.open_on_machine(record, port);
+            }
+        }
+    }
+
+    /// Opens a port of the machine for a container; `false` if another program has it.
+    fn open_on_machine(&self, record: &mut Record, port: u16) -> bool {
+        if record.open.iter().all(|(known, _)| *known != port) {
+            let Some(open) = self.net.listen(port) else { return false };
+            self.net.publish(port);
+            record.open.push((port, open));
+        }
+        true
     }
 
     /// Starts another program in a container and returns its number.
@@ -313,14 +341,16 @@ impl Engine {
 
     /// Passes a request to a container.
     fn serve(&self, state: &mut State, at: usize, source: &str, port: u16, request: PacketRequest, origin: Origin) {
-        if !state.records[at].listens_on(port) {
+        if !state.records[at].listens_on(port) || state.hops >= HOPS {
             return self.answer(state, &origin, Some(PacketAnswer::Refused));
         }
         state.last += 1;
         let flow = state.last;
         state.flows.insert(flow, origin);
         let events = state.records[at].inner.perform(Task::Serve { flow, source: source.to_owned(), port, request });
+        state.hops += 1;
         self.handle_events(state, at, events);
+        state.hops -= 1;
     }
 
     fn answer(&self, state: &mut State, origin: &Origin, answer: Option<PacketAnswer>) {
@@ -366,7 +396,10 @@ impl Engine {
                     }
                     record.output.get_mut(&id).into_iter().for_each(|all| all.push_back(Piece::Ended(result.clone())));
                 }
-                Event::Listens(ports) => record.listens = ports,
+                Event::Listens(ports) => {
+                    record.listens = ports;
+                    self.share_ports(record);
+                }
                 Event::Served { flow, answer, line } => {
                     if let Some(line) = line {
                         record.keep(Channel::Out, format!("{line}\n"));
@@ -385,6 +418,18 @@ impl Engine {
                 }
                 Event::Sent { flow, to, port, request, .. } => {
                     self.forward_request(state, at, flow, &to, port, request)
+                }
+                Event::Binds { flow, port, .. } => {
+                    let is_free = record.network != HOST || self.open_on_machine(record, port);
+                    let origin = Origin::Inside { id: record.id.clone(), flow };
+                    self.answer(
+                        state,
+                        &origin,
+                        Some(if is_free { PacketAnswer::Connected } else { PacketAnswer::Refused }),
+                    );
+                }
+                Event::Delayed { flow, answer, .. } => {
+                    self.handle_events(state, at, vec![Event::Served { flow, answer, line: None }]);
                 }
                 Event::Used { .. } | Event::Checked(_) | Event::Read(_) => {}
             }
@@ -405,7 +450,12 @@ impl Engine {
             let answer = found.map_or(Answer::NoSuchName, |ip| Answer::Addresses(vec![ip]));
             return self.answer(state, &origin, Some(PacketAnswer::Names(answer)));
         }
-        let target = match to.starts_with("127.") {
+        let is_loopback = to.starts_with("127.");
+        if network == "none" && !is_loopback {
+            return self.answer(state, &origin, Some(PacketAnswer::Unreachable));
+        }
+        let target = match is_loopback {
+            true if network == HOST => Some(at).filter(|at| state.records[*at].listens_on(port)),
             true => Some(at),
             false => state.records.iter().position(|record| record.inner.spec.ip == to),
         };
@@ -500,7 +550,8 @@ impl Engine {
         spec.hostname = if spec.hostname.is_empty() { id[..12].to_owned() } else { spec.hostname };
         spec.ip = format!("10.88.0.{}", 2 + self.state.borrow().last % 250);
         spec.image.clone_from(&image.base);
-        spec.rests = container_api::rest(&image.base, &spec.args, false) == Some(container_api::Rest::Forever);
+        spec.rests = !container_api::has_settings(&image.base)
+            && container_api::rest(&image.base, &spec.args, false) == Some(container_api::Rest::Forever);
         let os = image.os.fork_idle();
         os.reseed(self.setup.seed ^ u64::from_str_radix(&id[..15], 16).unwrap_or_default());
         let files = os.files();

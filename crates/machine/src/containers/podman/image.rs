@@ -51,7 +51,9 @@ impl Image {
         let entry = if known.entry.is_empty() { Vec::new() } else { owned(&[known.entry]) };
         let command = container_api::Command { image: name, command: &[], args: &[], env: &[] };
         let env = vec![("PATH".to_owned(), super::super::files::PATH.to_owned())];
-        let config = Config { entry, command: owned(known.args), env, ports: command.ports(), ..Config::default() };
+        let cwd = Some(images::behaviour(name).directory).filter(|path| *path != "/").unwrap_or_default().to_owned();
+        let config =
+            Config { entry, command: owned(known.args), env, cwd, ports: command.ports(), ..Config::default() };
         let id = digest(&[name.as_bytes()]);
         // The image was published some time ago.
         let created = now - 7 * 86_400;

@@ -31,9 +31,9 @@ const COMMANDS: [(&[&str], Spec); 16] = [
     (&["inspect"], Spec::new("-f --format TEMPLATE").inert("-t --type TYPE").unsupported("-s --size, -l --latest")),
     (
         &["save", "export"],
-        Spec::new("-o --output FILE")
+        Spec::new("-o --output FILE, --format FORMAT")
             .inert("-q --quiet")
-            .unsupported("--format FORMAT, -m --multi-image-archive, --compress"),
+            .unsupported("-m --multi-image-archive, --compress"),
     ),
     (&["load"], Spec::new("-i --input FILE").inert("-q --quiet")),
     (

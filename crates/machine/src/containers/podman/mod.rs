@@ -7,6 +7,7 @@ mod engine;
 mod image;
 mod images;
 mod line;
+mod oci;
 mod registries;
 mod run;
 
