@@ -176,15 +176,6 @@ pub enum Task {
     Read(Vec<(String, String)>),
 }
 
-/// The parts of a line in the access log of ingress-nginx that are known before the upstream server responds.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct AccessLog {
-    /// Everything before the status.
-    pub request: String,
-    /// Everything from the referrer to the address of the upstream server.
-    pub upstream: String,
-}
-
 /// An event of a program for others.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Event {
@@ -214,16 +205,6 @@ pub enum Event {
         flow: u64,
         answer: PacketAnswer,
         line: Option<String>,
-    },
-    /// The server forwards the request to another one, which may have any of these names, and returns its response.
-    Passed {
-        flow: u64,
-        hosts: Vec<String>,
-        port: u16,
-        request: PacketRequest,
-        /// Headers that it adds to the response.
-        headers: Vec<(String, String)>,
-        log: Option<AccessLog>,
     },
     /// The resource usage of its programs, in addition to that of the image's server: microseconds of processor time
     /// since the start, and the current bytes of memory, of its own disk, and of each volume with the lifetime of the

@@ -1,7 +1,7 @@
 //! Programs in containers. They run on their own machines (`crates/machine/src/containers`). The node's runtime starts
 //! and ends them and forwards their output, like the shims of containerd.
 
-use super::traffic::{Origin, Proxying};
+use super::traffic::Origin;
 use super::{Host, Running};
 use container_api::{Event, Packet, PacketAnswer, PacketRequest, Task};
 use kube_runtime::Msg;
@@ -191,9 +191,6 @@ impl Host {
                     .get_mut(&container)
                     .map_or(Micros::ZERO, |container| container.count_response(self.now));
                 self.send_answer_after(delay, flow, answer);
-            }
-            Event::Passed { flow, hosts, port, request, headers, log } => {
-                self.forward_by_name(&id, flow, (hosts, port), (request, Proxying { headers, log }), out);
             }
             Event::Used { cpu, memory, disk, volumes } => {
                 let measured = &mut container.measured;

@@ -4,8 +4,7 @@ use super::daemons::{KUBELET_PORT, METRICS_PATH};
 use super::outside::send_outside;
 use super::policy::Connection;
 use super::{FLOWS, Host};
-use container_api::nginx::page;
-use container_api::{AccessLog, Answer, BuiltIn, Channel, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Task};
+use container_api::{Answer, BuiltIn, Channel, Packet, PacketAnswer, PacketRequest, Task};
 use etcd::rpc::{Request, Response};
 use etcd::server::Msg as EtcdMsg;
 use kube_runtime::Msg;
@@ -27,10 +26,6 @@ const LOCAL_LATENCY: Micros = Micros(60);
 /// The interval after which an unanswered connection attempt is repeated (RFC 6298).
 const RETRANSMISSION: Micros = Micros::secs(1);
 const SECURE_PORT: u16 = 6443;
-/// The address of the cluster's name server.
-const NAME_SERVER: &str = "10.96.0.10";
-/// The timeout of a proxy for its upstream server (nginx: `proxy_connect_timeout`).
-const UPSTREAM_TIMEOUT: Micros = Micros::secs(5);
 const SCRAPE_TIMEOUT: Micros = Micros::secs(10);
 
 /// The recipient of the response to a packet.
@@ -42,36 +37,12 @@ pub(super) enum Origin {
     Forward { node: NodeId, id: u64 },
     /// Another host.
     Relay { host: NodeId, flow: u64 },
-    /// A server on this host, which answers this flow with the response of its upstream server.
-    Server { container: String, flow: u64, proxying: Box<Proxying> },
-    /// A server on this host, which resolves the name of its upstream server.
-    Lookup(Box<PendingLookup>),
     /// A name server on this host, which answers this flow with the response of another one.
     Resolver { flow: u64 },
     /// A metrics server, which has requested the metrics of this node's kubelet.
     Scrape { container: String, node: String },
     /// An HTTP client outside of the cluster.
     Outside { node: NodeId, id: u64, connects: bool },
-}
-
-/// What a container's server adds to the response of its upstream server.
-#[derive(Clone, Debug, Default)]
-pub(super) struct Proxying {
-    pub(super) headers: Vec<(String, String)>,
-    /// The line for the container's log.
-    pub(super) log: Option<AccessLog>,
-}
-
-/// A request that is forwarded once the server's name is resolved.
-#[derive(Clone, Debug)]
-pub(super) struct PendingLookup {
-    container: String,
-    flow: u64,
-    /// Other names to try.
-    hosts: Vec<String>,
-    port: u16,
-    request: PacketRequest,
-    proxying: Proxying,
 }
 
 /// A packet that waits for its response.
@@ -321,47 +292,6 @@ impl Host {
         }
     }
 
-    /// Forwards a request to a server with a name, which is resolved first.
-    pub(super) fn forward_by_name(
-        &mut self,
-        id: &str,
-        flow: u64,
-        (mut hosts, port): (Vec<String>, u16),
-        (request, proxying): (PacketRequest, Proxying),
-        out: &mut Out,
-    ) {
-        if hosts.is_empty() {
-            return self.handle_answer(flow, PacketAnswer::Http(page(502).into()), out);
-        }
-        let host = hosts.remove(0);
-        if host == "localhost" || kube_runtime::netfilter::number(&host).is_some() {
-            let host = if host == "localhost" { "127.0.0.1" } else { &host };
-            return self.forward_upstream(id, flow, (host, port), request, proxying, out);
-        }
-        let Some(source) = self.containers.get(id).map(|container| container.spec.spec.ip.clone()) else { return };
-        let query = PacketRequest::Query(Query { name: host, kind: QueryKind::A });
-        let packet = Packet { flow: 0, source, to: NAME_SERVER.into(), port: 53, udp: true, request: query };
-        let lookup = PendingLookup { container: id.to_owned(), flow, hosts, port, request, proxying };
-        self.send_packet(Origin::Lookup(lookup.into()), UPSTREAM_TIMEOUT, packet, out);
-    }
-
-    /// Forwards a request from a container's server to its upstream server.
-    fn forward_upstream(
-        &mut self,
-        id: &str,
-        flow: u64,
-        (to, port): (&str, u16),
-        request: PacketRequest,
-        proxying: Proxying,
-        out: &mut Out,
-    ) {
-        let Some(source) = self.containers.get(id).map(|container| container.spec.spec.ip.clone()) else { return };
-        let udp = matches!(request, PacketRequest::Query(_));
-        let packet = Packet { flow: 0, source, to: to.to_owned(), port, udp, request };
-        let origin = Origin::Server { container: id.to_owned(), flow, proxying: proxying.into() };
-        self.send_packet(origin, UPSTREAM_TIMEOUT, packet, out);
-    }
-
     /// Handles the response to a packet.
     pub(super) fn handle_answer(&mut self, flow: u64, answer: PacketAnswer, out: &mut Out) {
         // If the sender has timed out, the response is ignored.
@@ -374,32 +304,6 @@ impl Host {
                     out.send(node, Msg::from(HostMsg::Output { id, channel: Channel::Out, text }));
                 }
                 out.send(node, Msg::from(HostMsg::Exited { id, result: Ok(0) }));
-            }
-            Origin::Server { container, flow, proxying } => {
-                let Proxying { headers, log } = *proxying;
-                let mut answer = match answer {
-                    PacketAnswer::Refused | PacketAnswer::Unreachable | PacketAnswer::Connected => {
-                        PacketAnswer::Http(page(502).into())
-                    }
-                    answer => answer,
-                };
-                if let PacketAnswer::Http(response) = &mut answer {
-                    Arc::make_mut(response).headers.extend(headers);
-                }
-                if let (Some(AccessLog { request, upstream }), PacketAnswer::Http(response)) = (log, &answer) {
-                    let (status, length) = (response.status, response.body.len());
-                    let id = format!("{:016x}{:016x}", out.random(), out.random());
-                    let line = format!("{request} {status} {length} {upstream} {length} 0.001 {status} {id}");
-                    self.print(&container, [line], out);
-                }
-                self.handle_answer(flow, answer, out);
-            }
-            Origin::Lookup(lookup) => {
-                let PendingLookup { container, flow, mut hosts, port, request, proxying } = *lookup;
-                if let PacketAnswer::Names(Answer::Addresses(found) | Answer::Alias(_, found)) = answer {
-                    hosts = found;
-                }
-                self.forward_by_name(&container, flow, (hosts, port), (request, proxying), out);
             }
             Origin::Resolver { flow } => {
                 let answer = if let PacketAnswer::Names(answer) = answer { answer } else { Answer::ServerFailure };
@@ -441,15 +345,7 @@ impl Host {
         for number in over {
             match self.flows.remove(&number).map(|flow| flow.origin) {
                 Some(Origin::Program { container, flow }) => self.deliver_answer(&container, flow, None, out),
-                Some(Origin::Resolver { flow }) => {
-                    self.handle_answer(flow, PacketAnswer::Names(Answer::ServerFailure), out)
-                }
-                Some(Origin::Lookup(lookup)) => {
-                    self.handle_answer(lookup.flow, PacketAnswer::Http(page(502).into()), out)
-                }
-                Some(Origin::Server { flow, .. }) => {
-                    self.handle_answer(flow, PacketAnswer::Http(page(504).into()), out)
-                }
+                Some(Origin::Resolver { flow }) => self.handle_answer(flow, PacketAnswer::Names(Answer::ServerFailure), out),
                 _ => {}
             }
         }

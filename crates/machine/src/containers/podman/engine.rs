@@ -408,14 +408,6 @@ impl Engine {
                         self.answer(state, &origin, Some(answer));
                     }
                 }
-                // No other server can be reached through nginx here.
-                Event::Passed { flow, .. } => {
-                    let answer =
-                        PacketAnswer::Http(HttpResponse::new(502, "text/html", "<h1>502 Bad Gateway</h1>\n").into());
-                    if let Some(origin) = state.flows.remove(&flow) {
-                        self.answer(state, &origin, Some(answer));
-                    }
-                }
                 Event::Sent { flow, to, port, request, .. } => {
                     self.forward_request(state, at, flow, &to, port, request)
                 }
