@@ -174,6 +174,12 @@ pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, code: C
         }
         install_own(os, spec, name, program);
     }
+    if image.base == Base::Busybox {
+        for name in ["addgroup", "adduser"] {
+            // There is enough space, see above.
+            let _ = os.install(name, Rc::new(super::accounts::Accounts));
+        }
+    }
     let minor = spec.image.split_once("busybox:1.").and_then(|(_, rest)| rest.split(['.', '-', '@']).next());
     if minor.and_then(|minor| minor.parse::<u8>().ok()).is_some_and(|minor| minor < 29) {
         // The file is there already.

@@ -4,6 +4,7 @@
 //! A container is only created when it has to run a program, or someone accesses its files. Until then, a container
 //! whose first process only waits, as servers do, is just an entry in its node's table.
 
+mod accounts;
 mod chroot;
 mod files;
 mod guard;
