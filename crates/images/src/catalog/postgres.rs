@@ -63,10 +63,12 @@ struct Postgres;
 
 impl Server for Postgres {
     fn command(&mut self, context: &Context, words: &[String]) -> Option<Reply> {
-        let ([user, password, database, text], Some(started)) = (words, context.net.loaded::<Started>()) else {
+        let ([user, password, database, text, address], Some(started)) = (words, context.net.loaded::<Started>())
+        else {
             return None;
         };
-        let is_trusted = started.trusts || context.from == context.spec.ip || context.from.starts_with("127.");
+        // The last word is the address to which the client has connected.
+        let is_trusted = started.trusts || container_api::is_loopback(address);
         let login = dialect::Login { user, database, password: (!is_trusted).then_some(password.as_str()) };
         let cluster = Cluster::new(context.os.files(), &started.directory, release(&context.spec.image));
         let reply = cluster.perform(&login, text, context.os.wall_clock());

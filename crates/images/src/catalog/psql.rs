@@ -86,8 +86,10 @@ impl<'a> Connection<'a> {
         let unknown = || format!("could not translate host name \"{host}\" to address: Name or service not known");
         let address =
             self.net.address_of(if self.is_local() { "localhost" } else { host }).await.ok_or_else(unknown)?;
-        let words =
-            [&self.user, &self.password, &self.database].map(String::clone).into_iter().chain([text.to_owned()]);
+        let words = [&self.user, &self.password, &self.database]
+            .map(String::clone)
+            .into_iter()
+            .chain([text.to_owned(), address.clone()]);
         let why = match self.net.send_request(&address, *port, PacketRequest::Command(words.collect())).await {
             Some(PacketAnswer::Reply(Reply::Error(why))) if why.starts_with("FATAL") || why.starts_with("fe_") => why,
             Some(PacketAnswer::Reply(reply)) => return Ok(reply),

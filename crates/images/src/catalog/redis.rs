@@ -15,8 +15,10 @@ pub(super) const BEHAVIOUR: Behaviour = Behaviour {
         ("valkey-cli", |process, net| Box::pin(cli(process, net))),
         ("valkey-server", |process, net| Box::pin(run(process, net))),
     ],
-    // A new file system has enough space for a folder.
-    files: |_, files| files.mkdir_all("/data").unwrap_or_default(),
+    files: |_, files| {
+        // A new file system has enough space for a folder.
+        let _ = files.mkdir_all("/data").and_then(|()| files.with(|vfs| vfs.chown("/data", Some(999), Some(999))));
+    },
     directory: "/data",
     login: Some(Login { name: "redis", uid: 999, gid: 999, home: "/home/redis" }),
     server: || Box::new(Redis),

@@ -251,8 +251,11 @@ impl Replay {
     }
 
     fn run(&mut self, step: &Step, cmd: &str) -> Answer {
+        // The fake runtime of the recordings ran PostgreSQL without a password, with which the real one ends.
+        let startable = "image: 'postgres:17', env: [{name: POSTGRES_PASSWORD, value: any}]";
+        let stdin = step.stdin.as_ref().map(|text| text.replace("image: 'postgres:17'", startable));
         // The input of a step is passed to the whole command line, including the end of a pipe.
-        let script = match &step.stdin {
+        let script = match &stdin {
             Some(text) => format!("{{ {cmd}\n}} <<'END-OF-INPUT'\n{}END-OF-INPUT", whole_lines(text)),
             None => format!("{{ {cmd}\n}} </dev/null"),
         };

@@ -458,7 +458,7 @@ fn columns(reader: &mut Reader) -> Result<Vec<Column>, Fault> {
                     reader.at += 1;
                 }
                 column.kind +=
-                    &format!("({})", reader.text[start..reader.place()].split(')').next().unwrap_or_default());
+                    &format!("({})", reader.text[start..reader.place()].split(')').next().unwrap_or_default().trim());
             }
             column.is_required = reader.skip("not null");
             column.counts = column.kind.ends_with("serial");
