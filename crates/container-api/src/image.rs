@@ -264,7 +264,8 @@ impl Image {
         let fits = matches!(place, "" | "/" | "/bin/" | "/usr/bin/" | "/usr/local/bin/" | "/sbin/" | "/usr/sbin/");
         // Alpine's package manager.
         let is_apk = name == "apk" && self.base == Base::Busybox && !self.name.starts_with("busybox");
-        fits && (self.base.has(name) || self.programs().any(|own| own == name) || is_apk)
+        path == self.entry && !path.is_empty()
+            || fits && (self.base.has(name) || self.programs().any(|own| own == name) || is_apk)
     }
 
     /// Whether a path in the image is a directory; `None` if the image does not have the path. Only knows the paths on

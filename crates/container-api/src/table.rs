@@ -34,6 +34,12 @@ table! {
     local_path: image("local-path-provisioner", Busybox).args(&["local-path-provisioner"]),
     tigera_operator: image("tigera/operator", Bare).entry("operator"),
     plain: image("calico/node", Debian),
+    plain: image("calico/kube-controllers", Bare).entry("kube-controllers"),
+    plain: image("calico/typha", Bare).entry("calico-typha"),
+    plain: image("flannel", Busybox).entry("/opt/bin/flanneld").rests(&[]),
+    plain: image("weave-kube", Busybox).entry("/home/weave/launch.sh").rests(&[]),
+    plain: image("weave-npc", Busybox).args(&["weave-npc"]),
+    plain: image("metallb/speaker", Bare).entry("/speaker").ports(&[7472]),
     plain: image("metrics-server", Bare).entry("/metrics-server").rests(&[443]).port(Flag("secure-port"))
         .built_in(Metrics).user(1_000, 1_000).idle(4, 18_432).log(METRICS_SERVER_LOG),
     plain: image("kube-state-metrics", Bare).entry("kube-state-metrics").rests(&[8080, 8081]).built_in(Health),

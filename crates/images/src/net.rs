@@ -1,7 +1,9 @@
 //! The network for programs in containers: names are resolved as by the C library, and packets pass through the rules
 //! of the node.
 
-use container_api::{Answer, CERTIFICATE, Channel, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec, StandIn};
+use container_api::{
+    Answer, CERTIFICATE, Channel, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec, StandIn,
+};
 use net::{HttpRequest, HttpResponse};
 use program::resolver::{Found, resolve};
 use program::transport::{Call, CallError, CallStream, Endpoint, Heard, LocalBoxFuture, Transport};

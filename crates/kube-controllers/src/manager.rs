@@ -510,18 +510,3 @@ impl Daemon for ControllerManager {
         summary
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn controllers_watch_only_resources_that_the_api_serves() {
-        let all = kube_api::built_in();
-        for kind in WATCHED {
-            assert!(all.iter().any(|resource| Kind::of(resource) == *kind), "{kind:?}");
-        }
-        let claims = watched(RELEASE).into_iter().filter(|kind| kind.plural == "resourceclaims").count();
-        assert_eq!(claims, 1, "they go with their namespace although no controller looks at them");
-    }
-}

@@ -68,3 +68,19 @@ pub(super) fn needed_for(kind: &Kind, object: &Object) -> Vec<Kind> {
         Vec::new()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use kube_api::RELEASE;
+
+    #[test]
+    fn controllers_watch_only_resources_that_the_api_serves() {
+        let all = kube_api::built_in();
+        for kind in WATCHED {
+            assert!(all.iter().any(|resource| Kind::of(resource) == *kind), "{kind:?}");
+        }
+        let claims = watched(RELEASE).into_iter().filter(|kind| kind.plural == "resourceclaims").count();
+        assert_eq!(claims, 1, "they go with their namespace although no controller looks at them");
+    }
+}

@@ -6,14 +6,16 @@ use crate::marks::{Gap, Marks, gap, marks};
 
 /// The annotations that something acts on, by their prefix. Other annotations are notes, as on a real cluster.
 pub static ANNOTATIONS: &[Marks] = &[
-    marks("nginx.ingress.kubernetes.io",
+    marks(
+        "nginx.ingress.kubernetes.io",
         "affinity allowlist-source-range app-root canary canary-by-cookie canary-by-header canary-by-header-pattern \
          canary-by-header-value canary-weight canary-weight-total cors-allow-credentials cors-allow-headers \
          cors-allow-methods cors-allow-origin cors-max-age denylist-source-range enable-cors force-ssl-redirect \
          permanent-redirect permanent-redirect-code proxy-body-size proxy-connect-timeout proxy-read-timeout \
          rewrite-target session-cookie-max-age session-cookie-name session-cookie-path ssl-redirect temporal-redirect \
          temporal-redirect-code upstream-hash-by upstream-vhost use-regex whitelist-source-range x-forwarded-prefix",
-    ).gaps(&[gap("backend-protocol", "the controller uses HTTP").unless("HTTP HTTPS")]),
+    )
+    .gaps(&[gap("backend-protocol", "the controller uses HTTP").unless("HTTP HTTPS")]),
     marks("metallb.io", "address-pool loadBalancerIPs ip-allocated-from-pool"),
     marks("metallb.universe.tf", "address-pool loadBalancerIPs"),
     marks("cert-manager.io", ""),

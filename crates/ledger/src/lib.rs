@@ -7,12 +7,14 @@
 
 mod annotations;
 mod fields;
+mod images;
 mod marks;
 mod objects;
 mod settings;
 
 pub use annotations::{ANNOTATIONS, GROUPS};
 pub use fields::fields;
+pub use images::{IMAGES, NGINX};
 pub use marks::{Gap, Mark, Marks, When};
 pub use objects::{of_manifest, of_object};
 pub use settings::{FLAGS, SETTINGS, of_command_line, of_settings};

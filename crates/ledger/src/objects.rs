@@ -4,7 +4,7 @@ use json::Value;
 use kube_api::schema::types;
 
 use crate::marks::{Mark, Marks};
-use crate::{annotations, fields, settings};
+use crate::{annotations, fields, images, settings};
 
 /// The notices for an object that the API server has stored, without repetitions.
 pub fn of_object(object: &Value) -> Vec<String> {
@@ -22,6 +22,9 @@ pub fn of_object(object: &Value) -> Vec<String> {
     }
     if kind == "ConfigMap" && object["metadata"]["namespace"] == "kube-system" {
         found.extend(settings::of_config_map(object));
+    }
+    if kind == "ConfigMap" {
+        found.extend(images::of_config_map(object));
     }
     let mut unique = Vec::new();
     for notice in found {
@@ -50,6 +53,9 @@ fn walk(name: &str, value: &Value, found: &mut Vec<String>) {
     let (Some(known), Some(marks)) = (types().get(name), marks_of(name)) else { return };
     if let Some(items) = value.as_array() {
         return items.iter().for_each(|item| walk(name, item, found));
+    }
+    if name == "Container" {
+        found.extend(value["image"].as_str().and_then(images::of_image));
     }
     for field in known.fields.iter().filter(|field| !fields::is_common(field.name())) {
         let Some(inside) = value.get(field.name()) else { continue };

@@ -4,7 +4,7 @@
 //! replays the stored session, the world may generate different words. The typed word is then replaced with the one
 //! that the same commands have shown in this world.
 
-use protocol::{ConsoleChunk};
+use protocol::ConsoleChunk;
 use sorted::SortedMap;
 use std::collections::VecDeque;
 

@@ -345,7 +345,9 @@ impl Host {
         for number in over {
             match self.flows.remove(&number).map(|flow| flow.origin) {
                 Some(Origin::Program { container, flow }) => self.deliver_answer(&container, flow, None, out),
-                Some(Origin::Resolver { flow }) => self.handle_answer(flow, PacketAnswer::Names(Answer::ServerFailure), out),
+                Some(Origin::Resolver { flow }) => {
+                    self.handle_answer(flow, PacketAnswer::Names(Answer::ServerFailure), out)
+                }
                 _ => {}
             }
         }

@@ -30,8 +30,10 @@ pub(super) static TYPES: &[Marks] = &[
         gap("allowMultipleAllocations consumesCounters nodeAllocatableResourceMappings", WHOLE),
         gap("bindingConditions bindingFailureConditions bindsToNode", "the pod is bound at once"),
     ]),
-    marks("DeviceAttribute", "bool int string")
-        .gaps(&[gap("version", "selectors see it as a string"), gap("bools ints strings versions", "selectors do not see it")]),
+    marks("DeviceAttribute", "bool int string").gaps(&[
+        gap("version", "selectors see it as a string"),
+        gap("bools ints strings versions", "selectors do not see it"),
+    ]),
     marks("DeviceCapacity", "value").gaps(&[gap("requestPolicy", WHOLE)]),
     marks("DeviceTaint", "effect key timeAdded value"),
     marks("ResourcePool", "generation name resourceSliceCount"),

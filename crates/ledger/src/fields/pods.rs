@@ -5,7 +5,8 @@ use crate::marks::{Marks, gap, marks};
 /// The volumes that need a storage system or its driver.
 const DRIVERS: &str = "awsElasticBlockStore azureDisk azureFile cephfs cinder fc flexVolume flocker gcePersistentDisk \
          glusterfs iscsi nfs photonPersistentDisk portworxVolume quobyte rbd scaleIO storageos vsphereVolume";
-const NO_CSI: &str = "no CSI driver runs here, so the pod waits for its volume; use hostPath, local or local-path-provisioner";
+const NO_CSI: &str =
+    "no CSI driver runs here, so the pod waits for its volume; use hostPath, local or local-path-provisioner";
 const NO_DRIVER: &str = "no server or driver provides the volume, so it is at most an empty directory; use hostPath, local or \
          local-path-provisioner";
 
@@ -22,7 +23,8 @@ pub(super) static TYPES: &[Marks] = &[
     )
     .gaps(&[
         gap("hostPID hostIPC", "the container sees only its own processes; to see those of the node, use ssh"),
-        gap("hostUsers", "/proc/self/uid_map shows the namespace, but processes and files keep their users").only("false"),
+        gap("hostUsers", "/proc/self/uid_map shows the namespace, but processes and files keep their users")
+            .only("false"),
         gap("hostnameOverride", "the host name is that of the pod; use hostname"),
         gap("schedulingGroup", "each pod is scheduled by itself"),
     ]),
@@ -128,7 +130,11 @@ pub(super) static TYPES: &[Marks] = &[
         "Volume",
         "configMap downwardAPI emptyDir ephemeral hostPath image name persistentVolumeClaim projected secret",
     )
-    .gaps(&[gap(DRIVERS, NO_DRIVER), gap("csi", NO_CSI), gap("gitRepo", "the volume is empty; clone in an init container")]),
+    .gaps(&[
+        gap(DRIVERS, NO_DRIVER),
+        gap("csi", NO_CSI),
+        gap("gitRepo", "the volume is empty; clone in an init container"),
+    ]),
     marks("ConfigMapVolumeSource", "defaultMode items name optional"),
     marks("KeyToPath", "key mode path"),
     marks("DownwardAPIVolumeSource", "defaultMode items"),
@@ -160,7 +166,8 @@ pub(super) static TYPES: &[Marks] = &[
          storageClassName",
     )
     .gaps(&[
-        gap(DRIVERS, NO_DRIVER), gap("csi", NO_CSI),
+        gap(DRIVERS, NO_DRIVER),
+        gap("csi", NO_CSI),
         gap("mountOptions", "the volume is mounted without them"),
         gap("volumeMode", "the volume is a directory").only("Block"),
         gap("volumeAttributesClassName", "no driver changes the volume"),

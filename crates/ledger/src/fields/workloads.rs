@@ -142,11 +142,12 @@ pub(super) static TYPES: &[Marks] = &[
     marks("PodDisruptionBudgetSpec", "maxUnavailable minAvailable selector unhealthyPodEvictionPolicy"),
     marks("PriorityClass", "description globalDefault preemptionPolicy value"),
     marks("CSIDriver", "spec"),
-    marks("CSIDriverSpec", "attachRequired").inert(
-        "fsGroupPolicy nodeAllocatableUpdatePeriodSeconds podInfoOnMount requiresRepublish seLinuxMount \
+    marks("CSIDriverSpec", "attachRequired")
+        .inert(
+            "fsGroupPolicy nodeAllocatableUpdatePeriodSeconds podInfoOnMount requiresRepublish seLinuxMount \
          serviceAccountTokenInSecrets tokenRequests volumeLifecycleModes",
-    )
-    .gaps(&[gap("preventPodSchedulingIfMissing storageCapacity", "the scheduler does not check it")]),
+        )
+        .gaps(&[gap("preventPodSchedulingIfMissing storageCapacity", "the scheduler does not check it")]),
     marks("CSINode", "").gaps(&[gap("spec", "no CSI driver runs here; use local-path-provisioner")]),
     marks("CSIStorageCapacity", "").gaps(&[gap(
         "capacity maximumVolumeSize nodeTopology storageClassName",

@@ -60,10 +60,10 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             let digits = arg.strip_prefix('-').filter(|d| !d.is_empty() && d.chars().all(|c| c.is_ascii_digit()));
             digits.map_or(arg.clone(), |digits| format!("-C{digits}"))
         };
-        process.args = process.args.iter().map(context_digits).collect();
+        let options_end = process.args.iter().position(|word| word == "--").unwrap_or(process.args.len());
+        process.args[..options_end].iter_mut().for_each(|arg| *arg = context_digits(arg));
         // A last `--color` without a value means `auto`, like in the usual alias.
         let is_color = |word: &&String| word.starts_with("--color") || word.starts_with("--colour");
-        let options_end = process.args.iter().position(|word| word == "--").unwrap_or(process.args.len());
         let color = match process.args[..options_end]
             .iter()
             .rfind(is_color)

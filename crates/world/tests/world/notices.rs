@@ -112,7 +112,9 @@ fn generated() -> String {
     let listings = machine::Code::LINKED.packages.iter().flat_map(|package| package.listings);
     let downloaded = listings.filter(|listing| listing.directory.is_none()).flat_map(|listing| listing.names).copied();
     let images = container_api::images().map(|image| image.name);
-    let fields: String = ledger::fields().map(|marks| gaps(marks, &format!("{}: ", marks.subject.rsplit('.').next().unwrap_or_default()))).collect();
+    let fields: String = ledger::fields()
+        .map(|marks| gaps(marks, &format!("{}: ", marks.subject.rsplit('.').next().unwrap_or_default())))
+        .collect();
     let inert = ledger::fields().flat_map(|marks| marks.inert.split_whitespace());
     let [flags, settings] = [ledger::FLAGS, ledger::SETTINGS].map(|all| all.iter().map(section).collect::<String>());
     let annotation = |marks: &Marks| format!("- `{}/`: {}\n", marks.subject, codes(marks.simulated.split_whitespace()));
@@ -120,7 +122,8 @@ fn generated() -> String {
     format!(
         "{GENERATED}\nNodes have these programs, with their common options: {}.\n\nYou can download these: {}.\n\n\
          ## Images\n\nKubarium knows these images by the end of their names: {}.\n\nNone contains the real program. Their \
-         servers start, listen and answer common requests, and some, such as `mongo` and `rabbitmq`, only accept connections.\n\n\
+         servers start, listen and answer common requests. The SQL of `mysql` and `postgres` has no transactions, and compares \
+         text without regard to case.\n\n{}\n\
          ## Fields\n\nThe API server stores every field. These are not simulated:\n\n{fields}\n\
          These have no effect that you could see on a real cluster of this kind either: {}.\n\n\
          ## Flags of components\n{flags}\n## Settings\n{settings}\n\
@@ -129,6 +132,7 @@ fn generated() -> String {
         codes(installed),
         codes(downloaded),
         codes(images),
+        ledger::IMAGES.iter().chain([&ledger::NGINX]).map(group).collect::<String>(),
         codes(inert),
         ledger::ANNOTATIONS.iter().map(annotation).collect::<String>(),
         ledger::GROUPS.iter().map(group).collect::<String>(),

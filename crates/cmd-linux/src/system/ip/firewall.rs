@@ -88,7 +88,10 @@ fn change(process: &Process, table: &str) -> i32 {
     let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
     let names = ["-A", "--append", "-I", "--insert", "-D", "--delete", "-C", "--check", "-F", "--flush"];
     let Some(at) = words.iter().position(|word| names.contains(word)) else {
-        return unsupported(process, "iptables: this command is not supported here; rules can be listed with -L and -S");
+        return unsupported(
+            process,
+            "iptables: this command is not supported here; rules can be listed with -L and -S",
+        );
     };
     if !process.user().can(NET_ADMIN) {
         return refused(process, "iptables: Permission denied (you must be root)");

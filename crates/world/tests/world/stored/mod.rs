@@ -2,9 +2,7 @@
 
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use json::Value;
-use protocol::{
-    CommandState, CommandView, Ended, FromWorld, Input, Inside, Logged, Session, TerminalId, ToWorld,
-};
+use protocol::{CommandState, CommandView, Ended, FromWorld, Input, Inside, Logged, Session, TerminalId, ToWorld};
 use sim::Drift;
 use world::{Driver, Kubernetes};
 

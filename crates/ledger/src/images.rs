@@ -1,0 +1,73 @@
+//! The marks for known images whose servers do less than the real ones, and for their settings in ConfigMaps.
+
+use json::Value;
+
+use crate::marks::{Gap, Marks, gap, marks};
+
+/// Images by their names in `container_api`.
+pub static IMAGES: &[Gap] = &[
+    gap(
+        "memcached mongo rabbitmq",
+        "it only accepts connections; for a server that stores data, use redis or postgres",
+    ),
+    gap("tomcat", "it serves a fixed page and runs no Java"),
+];
+
+/// The directives that nginx accepts and ignores.
+pub static NGINX: Gap = gap(
+    "auth_basic auth_request expires fastcgi_pass geo grpc_pass limit_conn limit_rate limit_req mirror proxy_cache \
+     split_clients stream sub_filter uwsgi_pass",
+    "nginx answers as without it",
+);
+
+/// The keys in the ConfigMap of ingress-nginx.
+pub(crate) const INGRESS_NGINX: Marks = marks(
+    "ingress-nginx-controller",
+    "denylist-source-range force-ssl-redirect proxy-body-size proxy-connect-timeout proxy-read-timeout ssl-redirect \
+     use-forwarded-headers whitelist-source-range",
+)
+.gaps(&[gap("allow-snippet-annotations", "snippets have no effect").only("true")]);
+
+pub(crate) fn of_image(reference: &str) -> Option<String> {
+    let name = container_api::find(reference).name;
+    let gap = IMAGES.iter().find(|gap| gap.names.split(' ').any(|known| known == name))?;
+    Some(format!("Kubarium does not simulate the server of the image {name}: {}.", gap.instead))
+}
+
+pub(crate) fn of_config_map(object: &Value) -> Vec<String> {
+    let mut found = Vec::new();
+    for (key, value) in object["data"].as_object().into_iter().flatten() {
+        if object["metadata"]["name"] == INGRESS_NGINX.subject {
+            found.extend(INGRESS_NGINX.notice(key, value, &|| format!("the setting {key} of ingress-nginx")));
+        }
+        let text = value.as_str().filter(|text| text.contains("location ") || text.contains("server {"));
+        let lines = text.unwrap_or_default().lines().filter_map(|line| line.split('#').next());
+        let directives =
+            lines.flat_map(|line| line.split([';', '{', '}'])).filter_map(|it| it.split_whitespace().next());
+        let ignored = directives.filter(|name| NGINX.names.split(' ').any(|known| known == *name));
+        found
+            .extend(ignored.map(|name| format!("Kubarium does not simulate the directive {name}: {}.", NGINX.instead)));
+    }
+    found
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use json::json;
+
+    #[test]
+    fn only_a_shallow_server_gives_a_notice() {
+        assert_eq!(
+            ["docker.io/library/mongo:8", "redis", "shop"].map(|it| of_image(it).is_some()),
+            [true, false, false]
+        );
+    }
+
+    #[test]
+    fn an_ignored_directive_gives_a_notice() {
+        let file = "server { # expires 1h;\n location / { auth_basic on; } }";
+        let found = of_config_map(&json!({ "data": { "default.conf": file, "note": "expires today" } }));
+        assert!(matches!(&found[..], [one] if one.contains("auth_basic")), "{found:?}");
+    }
+}
