@@ -31,3 +31,6 @@ const loader = (part) => (callback, data) => {
 
 // Fetches parts before they are needed. Failures are ignored, because a part is fetched again when it is needed.
 export const prefetch = (names, options) => Promise.allSettled(names.flatMap((name) => parts[name]).map((name) => file(name, options)));
+
+// Fetches all parts, or fails.
+export const fetchAll = () => Promise.all(Object.values(parts).flat().map((name) => file(name)));

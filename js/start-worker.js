@@ -1,39 +1,148 @@
-// Starts the wasm modules of the Web Worker: first the cluster's, then the one with the learner's machine. The worker's
-// name selects the cluster: `etcd` or `kubernetes`. The page receives errors from a worker, but not rejected promises, so
-// errors while loading are thrown again outside of the promise.
-const failed = (error) => setTimeout(() => { throw error; });
+// Runs the wasm modules of the Web Worker: it loads first the cluster's, then the one with the learner's machine. The
+// worker's name selects the cluster: `etcd` or `kubernetes`.
 
+/**
+ * The exports of crates/wasm-cluster, and of fetch-rest.js, which builds for development do not have.
+ * @typedef {object} Cluster
+ * @property {(message: Uint8Array) => void} receive
+ * @property {() => boolean} pump
+ * @property {() => boolean} wants_checkpoint
+ * @property {() => string} checkpoint
+ * @property {(message: Uint8Array) => boolean} may_resume
+ * @property {(message: Uint8Array, label: string) => number | undefined} fit
+ * @property {(message: Uint8Array) => void} resume
+ * @property {() => Promise<void>} [fetchRest]
+ */
+
+/** The pause between pumps in milliseconds: about one frame of the page. */
+const FRAME = 16;
+/** The memory of both modules together, in bytes. Beyond it, the page opens the session without its last command. */
+const BUDGET = 768 << 20;
 // The parts of the machine that the first commands need, and those that are fetched later, one after another
 // (crates/wasm-machine/src/parts.rs). A part that is needed earlier is fetched at once.
 const [FIRST, LATER] = self.name === 'kubernetes'
   ? [['interpreter', 'kubectl'], ['utilities', 'editors', 'etcd', 'linux']]
   : [['interpreter', 'etcd'], ['utilities', 'editors', 'linux']];
 
-// Fetches the script and the module with this name at the same time.
+/**
+ * The page receives errors from a worker, but not rejected promises.
+ * @param {unknown} error
+ */
+const failed = (error) => setTimeout(() => { throw error; });
+
+/** @param {string} name A script that the build writes. */
+const script = (name) => import(`./${name}.js`);
+
+/** @type {WebAssembly.Memory[]} */
+const memories = [];
+/**
+ * Fetches the script and the module with this name at the same time.
+ * @param {string} name
+ */
 const load = async (name) => {
-  const [script, module_or_path] = await Promise.all([import(`./${name}.js`), fetch(`${name}_bg.wasm`)]);
-  await script.default({ module_or_path });
-  return script;
+  const [module, module_or_path] = await Promise.all([script(name), fetch(`${name}_bg.wasm`)]);
+  const exports = Object.values(await module.default({ module_or_path }));
+  memories.push(...exports.filter((value) => value instanceof WebAssembly.Memory));
+  return module;
 };
 
 // The world's calls to the machine. They return nothing until the machine is loaded (crates/wasm-cluster, `ask_machine`).
+/** @type {{ answer: (question: Uint8Array) => Uint8Array } | undefined} */
 let machine;
-globalThis.askMachine = (question) => machine?.answer(question);
+Object.assign(globalThis, { askMachine: (/** @type {Uint8Array} */ question) => machine?.answer(question) });
 
-// The page says when the remaining code may use the network (src/world_link/worker.rs).
-const mayPrefetch = new Promise((done) => addEventListener('message', ({ data }) => data === 'prefetch' && done()));
+// The page says when the remaining code may use the network, and whether the browser may store checkpoints
+// (src/world_link/worker.rs).
+const mayPrefetch = new Promise((done) => addEventListener('message', ({ data }) => data === 'prefetch' && done(true)));
+let hasCheckpoints = false;
+addEventListener('message', ({ data }) => (hasCheckpoints ||= data === 'checkpoints'));
 
-const start = async () => {
-  // Builds for development have no `fetchRest` (fetch-rest.js). After a failure, the code is fetched when it is needed.
-  const { fetchRest } = await load(`kubarium-cluster-${self.name}`);
-  const rest = mayPrefetch.then(() => (globalThis.comingRest = fetchRest?.().catch(() => {})));
+/** @type {Promise<Cluster>} */
+const clusterLoaded = load(`kubarium-cluster-${self.name}`);
+// After a failure, the code is fetched when it is needed.
+const restLoaded = Promise.all([clusterLoaded, mayPrefetch]).then(([{ fetchRest }]) => {
+  const comingRest = fetchRest?.().catch(() => {});
+  Object.assign(globalThis, { comingRest });
+  return comingRest;
+});
+const machineLoaded = clusterLoaded.then(async () => {
   machine = await load('kubarium-machine');
-  const { prefetch } = await import('./kubarium-machine_parts.js');
-  await prefetch(FIRST);
+  return script('kubarium-machine_parts');
+});
+
+const prefetch = async () => {
+  const parts = await machineLoaded;
+  await parts.prefetch(FIRST);
   postMessage('can answer');
-  await rest;
-  if (navigator.connection?.saveData) return;
-  for (const name of LATER) await prefetch([name], { priority: 'low' });
+  await restLoaded;
+  if (/** @type {{ connection?: { saveData: boolean } }} */ (navigator).connection?.saveData) return;
+  for (const name of LATER) await parts.prefetch([name], { priority: 'low' });
 };
 
-start().catch(failed);
+// Loading a part writes its data into the memory, so all of them are loaded before a checkpoint is stored or restored.
+const allLoaded = async () => {
+  await Promise.all([restLoaded, (await machineLoaded).fetchAll()]);
+  // Programs that wait for a part hear of it before the next task.
+  await new Promise((done) => setTimeout(done));
+};
+
+/** @param {Cluster} cluster */
+const run = (cluster) => {
+  /** @type {Promise<void> | undefined} While a checkpoint is being restored, the world and later messages wait. */
+  let restoring;
+  /** @type {Promise<unknown> | undefined} */
+  let preparing;
+  /** @type {typeof import('./checkpoints.js') | undefined} Set once a checkpoint can be stored. */
+  let checkpoints;
+
+  /** @param {Uint8Array} message */
+  const restore = async (message) => {
+    const write = await import('./checkpoints.js')
+      .then(({ find }) => find((label) => cluster.fit(message, label)))
+      .then(async (found) => found && (await allLoaded(), found))
+      .catch(() => undefined);
+    if (!write) return cluster.receive(message);
+    write(memories);
+    cluster.resume(message);
+  };
+
+  /** @param {Uint8Array} message */
+  const handle = (message) => {
+    if (restoring) return void restoring.then(() => handle(message)).catch(failed);
+    if (!hasCheckpoints || !cluster.may_resume(message)) return cluster.receive(message);
+    restoring = restore(message).then(() => (restoring = undefined));
+    restoring.catch(failed);
+  };
+
+  const store = () => {
+    if (!cluster.wants_checkpoint()) return;
+    if (checkpoints) return void checkpoints.store(cluster.checkpoint(), memories).catch(() => {});
+    // Without a network, this session has no checkpoints.
+    preparing ??= Promise.all([import('./checkpoints.js'), allLoaded()]).then(([loaded]) => (checkpoints = loaded), () => {});
+  };
+
+  const pump = () => {
+    const isBusy = !restoring && withinBudget(cluster.pump);
+    if (hasCheckpoints && !restoring) store();
+    setTimeout(pump, isBusy ? 0 : FRAME);
+  };
+
+  addEventListener('message', ({ data }) => data instanceof Uint8Array && handle(data));
+  pump();
+};
+
+/** @param {() => boolean} pump */
+const withinBudget = (pump) => {
+  const check = () => {
+    if (memories.reduce((sum, { buffer }) => sum + buffer.byteLength, 0) > BUDGET) throw new RangeError('out of memory');
+  };
+  try {
+    return pump();
+  } finally {
+    // A module traps when its memory cannot grow.
+    check();
+  }
+};
+
+clusterLoaded.then(run).catch(failed);
+prefetch().catch(failed);

@@ -144,6 +144,13 @@ pub fn focus(id: &str) {
     }
 }
 
+/// Moves the focus to the first element that matches a selector.
+pub fn focus_first(selector: &str) {
+    if let Some(element) = document().and_then(|document| document.query_selector(selector).ok().flatten()) {
+        focus_element(&element);
+    }
+}
+
 /// Whether no element has the focus, or only a skip link.
 pub fn nobody_has_focus() -> bool {
     let focused = document().and_then(|page| page.active_element());

@@ -66,11 +66,12 @@ pub fn start(router: Router, world: WorldLink) {
         let opened = setup_of(name, parameter(&query, "workers")).and_then(|setup| {
             let session = Session::fresh(random_seed(), setup);
             session.check()?;
-            world.open_session(session)
+            world.open_session(session);
+            Ok(())
         });
         if let Err(reason) = opened {
             let text = format!("This is not the cluster that the page requested: {reason}.");
-            world.notice.set(Some(Notice { text, kept: None }));
+            world.notice.set(Some(Notice { text, offer: None }));
         }
     }
     tell(router, Event::Loaded);

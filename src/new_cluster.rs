@@ -8,7 +8,7 @@ use crate::{
     world_link::WorldLink,
 };
 use leptos::prelude::*;
-use protocol::{Nodes, Setup, WORKERS_MAX};
+use protocol::{Nodes, Session, Setup, WORKERS_MAX};
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlDialogElement, HtmlInputElement, MouseEvent};
 
@@ -57,7 +57,7 @@ const FORM: &str = "<form method=dialog><h2 id=new-cluster>New cluster</h2><div 
     <label><input type=radio name=world value=9><span><strong>Bare control plane of three</strong>\
     <span class=quiet>The same, behind a load balancer.</span></span></label></fieldset></div>\
     <p class=workers><label>Workers <input type=number name=workers min=1 max=100 required></label></p>\
-    <p class=quiet>This ends your current cluster. You can bring it back or download it later.</p>\
+    <p class=quiet>Your current cluster stays in Your clusters, where you can open it again.</p>\
     <div class=actions><button class='button primary' value=start>Start</button>\
     <button class=button value=''>Cancel</button></div></form>";
 
@@ -74,10 +74,16 @@ fn words(setup: Setup) -> &'static str {
     }
 }
 
+/// The first name of a session in the library.
+pub fn name(session: &Session) -> String {
+    session.lab.as_ref().map_or_else(|| words(session.setup).to_owned(), |lab| lab.name.clone())
+}
+
 /// Shows the current world in the header, with a button to change it.
 #[component]
 pub fn World() -> impl IntoView {
     let world: WorldLink = expect_context();
+    let parts: Parts = expect_context();
     let words = move || {
         // A new world begins with a new phase.
         world.phase.track();
@@ -87,6 +93,12 @@ pub fn World() -> impl IntoView {
         <div class="world">
             <span class="world-name">{live_text(words)}</span>
             <NewCluster />
+            <button type="button" class="icon-button new-cluster" aria-label="Your clusters" title="Your clusters" on:click=on(move |_: MouseEvent| parts.dialog.set(Some(Dialog::Clusters)))>
+                <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
+                    <path d="M3 8h14v9H3zM5 5.5h10M7 3h6" fill="none" stroke="currentColor" stroke-width="1.6" />
+                </svg>
+                <span>"Your clusters"</span>
+            </button>
         </div>
     }
 }

@@ -10,7 +10,7 @@ use crate::{
     console::{FullScreen, ScreenOutput},
     diagram,
     key_view::KeyView,
-    new_cluster,
+    library, new_cluster,
     notes::search,
     panel, practice,
     raft_view::RaftView,
@@ -53,6 +53,7 @@ pub enum Dialog {
     Search,
     NewCluster,
     Share,
+    Clusters,
     Back,
 }
 
@@ -77,6 +78,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Progress => view! { <practice::Taken /> }.into_any(),
         View::Dialog(Dialog::Search) => view! { <search::Search /> }.into_any(),
         View::Dialog(Dialog::Share) => view! { <share::Share /> }.into_any(),
+        View::Dialog(Dialog::Clusters) => view! { <library::Clusters /> }.into_any(),
         View::Dialog(Dialog::Back) => view! { <timeline::Back /> }.into_any(),
         View::Dialog(Dialog::NewCluster) => {
             new_cluster::ask();

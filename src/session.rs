@@ -4,21 +4,7 @@ use base64::{
     Engine,
     engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
 };
-use protocol::{CommandState, CommandView, Ended, LabSetup, Logged, MadeUp, SESSION_LIMITS, Session, Setup};
-
-/// The storage key for the session of the learner's own cluster.
-pub const KEY: &str = "kubarium.session";
-/// The storage key for the session of the current lab. While there is one, the learner's own session stays under
-/// [`KEY`].
-pub const KEY_LAB: &str = "kubarium.session.lab";
-/// The storage key for a session that was replaced or could not be read, for its owner to open or download. Its value
-/// must not change, because browsers have sessions under it.
-pub const KEY_ASIDE: &str = "kubarium.session.damaged";
-/// The storage key for the last session that could not be opened, for its reader to download.
-pub const KEY_UNREAD: &str = "kubarium.session.unread";
-/// The maximum size of a stored session. Browsers allow a site about five million characters, and two fifths leave room
-/// for everything else.
-const STORED_BYTES: usize = 1_500_000;
+use protocol::{CommandState, CommandView, Ended, Logged, MadeUp, SESSION_LIMITS, Session, Setup};
 
 /// The prefix of the part after `#` in an address with a session.
 pub const LINK: &str = "s=";
@@ -100,16 +86,6 @@ impl Record {
         Self { opened_at: session.now, session, bytes, full: false }
     }
 
-    /// A world without inputs.
-    pub fn fresh(seed: u64, setup: Setup) -> Self {
-        Self::of(Session::fresh(seed, setup))
-    }
-
-    /// The initial world of a lab.
-    pub fn of_lab(seed: u64, lab: LabSetup) -> Self {
-        Self::of(Session::of_lab(seed, lab))
-    }
-
     /// Removes the last input: the session then ends at the time before it. Does nothing if there are no inputs.
     pub fn undo(&mut self) {
         if let Some(last) = self.session.log.pop() {
@@ -124,6 +100,11 @@ impl Record {
         &self.session
     }
 
+    /// Whether later inputs are missing, because a limit was reached.
+    pub fn is_full(&self) -> bool {
+        self.full
+    }
+
     /// Adds an input. Once a limit is reached, nothing more is added, because a log with a gap would replay
     /// differently. Returns whether this call has reached the limit.
     pub fn add(&mut self, logged: Logged) -> bool {
@@ -131,7 +112,7 @@ impl Record {
             return false;
         }
         let cost = cost(&logged);
-        if self.bytes + cost > STORED_BYTES
+        if self.bytes + cost > SESSION_LIMITS.bytes
             || self.session.log.len() >= SESSION_LIMITS.inputs
             || logged.at > SESSION_LIMITS.now
         {
@@ -192,7 +173,7 @@ fn cost(logged: &Logged) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::{Input, Nodes, TerminalId};
+    use protocol::{Input, LabSetup, Nodes, TerminalId};
 
     fn submit(at: u64, text: &str) -> Logged {
         Logged { at, input: Input::Submit { terminal: TerminalId(0), text: text.into() } }
@@ -200,7 +181,7 @@ mod tests {
 
     #[test]
     fn a_session_can_be_stored_and_read() {
-        let mut record = Record::fresh(7, Setup::Bare);
+        let mut record = Record::of(Session::fresh(7, Setup::Bare));
         assert!(!record.add(submit(5, "etcdctl put a b")));
         record.advance(9);
         let text = to_text(record.session()).expect("plain data can be written");
@@ -209,7 +190,7 @@ mod tests {
 
     #[test]
     fn a_session_can_be_shared_as_a_link() {
-        let mut record = Record::fresh(u64::MAX, Setup::default());
+        let mut record = Record::of(Session::fresh(u64::MAX, Setup::default()));
         record.add(submit(5, "etcdctl put greeting '¿?~ÿ>'"));
         let link = to_link(record.session()).expect("it is short");
         assert!(link.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"=-_".contains(&byte)), "{link}");
@@ -244,8 +225,8 @@ mod tests {
 
     #[test]
     fn a_full_record_reports_its_limit_once() {
-        let mut record = Record::fresh(1, Setup::default());
-        let long = "x".repeat(STORED_BYTES / 2);
+        let mut record = Record::of(Session::fresh(1, Setup::default()));
+        let long = "x".repeat(SESSION_LIMITS.bytes / 2);
         assert!(!record.add(submit(1, &long)));
         assert!(record.add(submit(2, &long)));
         assert!(!record.add(submit(3, "small")), "a gap would replay another story");
@@ -257,7 +238,8 @@ mod tests {
 
     #[test]
     fn undo_restores_the_previous_session() {
-        let mut record = Record::of_lab(1, LabSetup { name: "first".into(), members: 3, ..LabSetup::default() });
+        let mut record =
+            Record::of(Session::of_lab(1, LabSetup { name: "first".into(), members: 3, ..LabSetup::default() }));
         record.add(submit(5, "etcdctl put a b"));
         let before = Session { now: 9, ..record.session().clone() };
         record.add(submit(9, "etcdctl del a"));
@@ -278,7 +260,7 @@ mod tests {
             state: CommandState::Ended { code: 1, at, digest: 7 },
             started_at: 3,
         };
-        let mut record = Record::fresh(1, Setup::default());
+        let mut record = Record::of(Session::fresh(1, Setup::default()));
         record.add(submit(5, "etcdctl get a"));
         record.end(&command(6));
         let name = MadeUp { owner: "web-".into(), ordinal: 2, name: "x8k2p".into() };
@@ -315,7 +297,7 @@ mod tests {
 
     #[test]
     fn the_clock_of_a_record_stays_within_the_limit() {
-        let mut record = Record::fresh(1, Setup::default());
+        let mut record = Record::of(Session::fresh(1, Setup::default()));
         record.advance(u64::MAX);
         assert_eq!(record.session().check(), Ok(()));
     }

@@ -6,7 +6,7 @@ use crate::{
     parts::{Dialog, Parts, opened_dialog},
     router::Router,
     session, storage,
-    world_link::{WorldLink, aside},
+    world_link::WorldLink,
 };
 use leptos::prelude::*;
 use protocol::SESSION_LIMITS;
@@ -69,6 +69,22 @@ fn LinkField(link: String, said: RwSignal<String>) -> impl IntoView {
     }
 }
 
+/// The text of the file that was chosen in an input, if it has at most `limit` bytes.
+pub fn chosen_text(event: &Event, limit: usize) -> impl Future<Output = Result<String, String>> + use<> {
+    let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
+    let file = input.as_ref().and_then(|input| input.files()?.get(0));
+    // Allows the same file to be selected again.
+    input.iter().for_each(|input| input.set_value(""));
+    async move {
+        let file = file.ok_or("no file was chosen")?;
+        if file.size() > limit as f64 {
+            return Err(format!("the file is larger than {} MiB", limit >> 20));
+        }
+        let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
+        text.ok_or_else(|| "the browser cannot read the file".to_owned())
+    }
+}
+
 /// The dialog, which opens when it is created.
 #[component]
 pub fn Share() -> impl IntoView {
@@ -83,21 +99,14 @@ pub fn Share() -> impl IntoView {
     };
     let said = RwSignal::new(String::new());
     let link = session::to_link(&world.session()).map(|text| router.with_fragment(&world.moment(), &text));
-    let open = move |found: Result<protocol::Session, String>| match found.and_then(|found| world.open_session(found)) {
+    let opened = move |result: Result<(), String>| match result {
         Ok(()) => close(),
         Err(reason) => said.set(format!("The session could not be opened: {reason}.")),
     };
     let choose = move |event: Event| {
-        let Some(input) = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok()) else { return };
-        let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
-        // Allows the same file to be selected again.
-        input.set_value("");
-        if file.size() > (SESSION_LIMITS.bytes * 2) as f64 {
-            return said.set(format!("This file was not opened: it is larger than {} MB.", SESSION_LIMITS.bytes >> 19));
-        }
+        let text = chosen_text(&event, SESSION_LIMITS.bytes / 2 * 3);
         spawn_local(async move {
-            let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string()).unwrap_or_default();
-            open(session::from_text(&text));
+            opened(text.await.and_then(|text| session::from_text(&text)).map(|session| world.open_session(session)));
         });
     };
     let keep = move || match session::to_text(&world.session()) {
@@ -111,8 +120,9 @@ pub fn Share() -> impl IntoView {
                 .into_any()
         }
     };
-    let put_aside = aside().map(|aside| {
-        let words = match aside.log.len() {
+    let put_aside = world.aside().map(|aside| {
+        let text = aside.text.clone();
+        let words = match aside.entry.inputs {
             1 => "It holds one input.".to_owned(),
             count => format!("It holds {count} inputs."),
         };
@@ -120,11 +130,11 @@ pub fn Share() -> impl IntoView {
             <h3>"The session that was put aside"</h3>
             <p class="quiet">{words}</p>
             <div class="actions">
-                <button type="button" class="button" on:click=on(move |_| open(Ok(aside.clone())))>"Bring it back"</button>
+                <button type="button" class="button" on:click=on(move |_| opened(world.open_stored(aside.clone())))>"Bring it back"</button>
                 <button
                     type="button"
                     class="button"
-                    on:click=on(move |_| dom::download(FILE, &storage::read(session::KEY_ASIDE).unwrap_or_default()))
+                    on:click=on(move |_| dom::download(FILE, &text))
                 >
                     "Download it"
                 </button>
@@ -138,6 +148,7 @@ pub fn Share() -> impl IntoView {
             <p class="quiet">
                 "A session contains a random seed and everything that you typed and did. Anyone who opens it gets exactly this cluster, down to the last message."
             </p>
+            {world.is_cut().then(|| view! { <p role="alert">"This session has reached its limit, so your latest inputs are missing from the link and the file."</p> })}
             {link}
             {world.playback.story.with_untracked(Option::is_some).then(|| {
                 view! { <p class="quiet">"The link opens the replay at the step that is shown now, with diagram and caption on the whole page."</p> }
@@ -151,6 +162,9 @@ pub fn Share() -> impl IntoView {
             {put_aside}
             <p role="status">{live_text(move || said.get())}</p>
             <div class="actions">
+                {storage::is_lasting().then(|| view! {
+                    <button type="button" class="button" on:click=on(move |_| parts.dialog.set(Some(Dialog::Clusters)))>"Your clusters"</button>
+                })}
                 <button type="button" class="button" on:click=on(move |_| close())>"Close"</button>
             </div>
         </dialog>

@@ -52,3 +52,35 @@ pub fn remove(key: &str) {
         }
     });
 }
+
+/// The keys that begin with a prefix.
+pub fn keys(prefix: &str) -> Vec<String> {
+    let Some(storage) = local().filter(|_| is_lasting()) else { return Vec::new() };
+    let all = (0..storage.length().unwrap_or(0)).filter_map(|at| storage.key(at).ok().flatten());
+    all.filter(|key| key.starts_with(prefix)).collect()
+}
+
+/// Whether anything outlasts the page.
+pub fn is_lasting() -> bool {
+    MEMORY.with_borrow(Option::is_none)
+}
+
+fn of_tab() -> Option<web_sys::Storage> {
+    dom::window().filter(|_| is_lasting())?.session_storage().ok().flatten()
+}
+
+/// The value of a key for this tab, or else the one that any tab has stored last.
+pub fn read_for_tab(key: &str) -> Option<String> {
+    of_tab().and_then(|storage| storage.get_item(key).ok().flatten()).or_else(|| read(key))
+}
+
+/// Stores or removes a value for this tab, and for tabs that open later.
+pub fn set_for_tab(key: &str, value: Option<&str>) {
+    // Without the value, the tab uses that of other tabs.
+    let _ =
+        of_tab().map(|storage| value.map_or_else(|| storage.remove_item(key), |value| storage.set_item(key, value)));
+    match value {
+        Some(value) => _ = write(key, value),
+        None => remove(key),
+    }
+}

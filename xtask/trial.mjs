@@ -18,26 +18,27 @@ const READY = 2;
 
 // A clock that advances by the same amount with each look at it, so that each trial has the same result.
 let now = 0;
-const due = [];
 Object.defineProperty(globalThis, "performance", { value: { now: () => (now += 5) } });
-globalThis.setTimeout = (call, pause) => due.push({ call, at: now + pause });
 const pass = async (time) => {
   for (const end = now + time; now < end; now += 16) {
-    for (const { call } of due.splice(0)) call();
+    cluster.pump();
+    cluster.wants_checkpoint();
     // Lets the parts of the machine load.
     await new Promise(setImmediate);
   }
 };
 
-globalThis.self = globalThis;
-globalThis.DedicatedWorkerGlobalScope = { [Symbol.hasInstance]: (scope) => scope === globalThis };
 let isReady = false;
 let hasAnswered = false;
 globalThis.postMessage = (message) => {
   isReady ||= message[0] === READY;
   hasAnswered ||= Buffer.from(message).includes(answer);
 };
-const say = (hex) => globalThis.onmessage({ data: Uint8Array.from(Buffer.from(hex, "hex")) });
+const say = (hex) => {
+  const message = Uint8Array.from(Buffer.from(hex, "hex"));
+  cluster.may_resume(message);
+  cluster.receive(message);
+};
 let machine;
 let isHere = false;
 globalThis.askMachine = (question) => (isHere ? machine.answer(question) : undefined);
@@ -49,7 +50,7 @@ const load = async (path, wasm) => {
   return [script, await script.default({ module_or_path: readFileSync(wasm) })];
 };
 
-const [, counts] = await load(module, `${module}.wasm`);
+const [cluster, counts] = await load(module, `${module}.wasm`);
 [machine] = await load(machines, `${machines}_bg.wasm`);
 // The machine arrives when the world has been ready for a while, and in a second world while that is being prepared.
 for (const early of [false, true]) {

@@ -92,7 +92,9 @@ fn follow_size(root: &Element, world: WorldLink, drawn: ScreenOutput, sheet: Rc<
     measure.set_text_content(Some(&"0".repeat(MEASURED)));
     let room = root.clone();
     // The session may have been recorded with a different size.
-    let mut told = None;
+    let told = Rc::new(Cell::new(None));
+    let forgotten = told.clone();
+    world.on_reset(move || forgotten.set(None));
     let callback = Closure::<dyn FnMut()>::new(move || {
         let cell = measure.get_bounding_client_rect();
         if cell.width() <= 0.0 || !drawn.is_on.get_untracked() {
@@ -103,7 +105,7 @@ fn follow_size(root: &Element, world: WorldLink, drawn: ScreenOutput, sheet: Rc<
         let size = |many: f64, least: f64| NonZeroU16::new(many.clamp(least, 500.0) as u16).unwrap_or(NonZeroU16::MIN);
         let (rows, columns) = (size(rows, 4.0), size(columns, 20.0));
         if let Some(sheet) = &mut *sheet.borrow_mut()
-            && told.replace((rows, columns)) != Some((rows, columns))
+            && told.replace(Some((rows, columns))) != Some((rows, columns))
         {
             sheet.parser.screen_mut().set_size(rows, columns);
             world.resize(drawn.terminal, rows.get(), columns.get());

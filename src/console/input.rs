@@ -67,6 +67,13 @@ pub fn InputLine() -> impl IntoView {
         }
     });
     Effect::new(move |_| {
+        world.restored.track();
+        let lines = world.past_lines(world.terminals.active.get_untracked());
+        if !lines.is_empty() {
+            keys.history.set_value(History::of(lines));
+        }
+    });
+    Effect::new(move |_| {
         let open = world.terminals.open.get();
         keys.kept.update_value(|kept| kept.retain(|(terminal, ..)| open.contains(terminal)));
     });

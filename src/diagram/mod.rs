@@ -14,7 +14,7 @@ mod schedule;
 mod svg;
 mod watches;
 
-use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_view, on};
+use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on};
 use crate::{
     dom, key_view,
     new_cluster::NewCluster,
@@ -148,19 +148,26 @@ fn trouble(known: &Known) -> String {
 #[component]
 fn Starting() -> impl IntoView {
     let world: WorldLink = expect_context();
+    let percent = Memo::new(move |_| if let Phase::Replaying(percent) = world.phase.get() { percent } else { 0 });
+    // The button has to outlast the progress reports.
+    let phase = Memo::new(move |_| match world.phase.get() {
+        Phase::Replaying(_) => Phase::Replaying(0),
+        phase => phase,
+    });
     view! {
         <div class="starting" role="status">
-            {live_view(move || match world.phase.get() {
+            {live_view(move || match phase.get() {
                 Phase::Waiting | Phase::Loading => {
                     Some(view! { <p><span class="spinner" aria-hidden="true"></span>"Starting the cluster…"</p> })
                         .into_any()
                 }
-                Phase::Replaying(percent) => {
+                Phase::Replaying(_) => {
                     view! {
                         <p>
                             <span class="spinner" aria-hidden="true"></span>
                             "Restoring your session… "
-                            <span aria-hidden="true">{format!("{percent} %")}</span>
+                            <span aria-hidden="true">{live_text(move || format!("{} %", percent.get()))}</span>
+                            <button type="button" class="button small" on:click=on(move |_| world.cancel())>"Cancel"</button>
                         </p>
                     }
                         .into_any()

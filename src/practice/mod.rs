@@ -15,6 +15,7 @@ use crate::{
     console::type_on_after_click,
     dom,
     embed::{self, Event},
+    library::{Entry, Origin},
     notes::{Body, catalog::Catalog},
     parts::{View, late},
     route::Route,
@@ -75,7 +76,7 @@ fn state_text(phase: &Phase, active: bool, lab: Option<String>, catalog: Catalog
         }
         (_, false, Some(other)) => {
             let title = catalog.lab_title(&other).unwrap_or(other);
-            format!("You are working on the lab “{title}”. If you start this one, the other one ends.")
+            format!("You are working on the lab “{title}”. Its cluster is kept if you start this one.")
         }
     }
 }
@@ -119,11 +120,14 @@ pub fn LabControls() -> impl IntoView {
     let ready = Memo::new(move |_| world.phase.get() == Phase::Ready);
     // Disabling the button while the world is prepared would lose the focus.
     let busy = Memo::new(move |_| matches!(world.phase.get(), Phase::Waiting | Phase::Loading | Phase::Replaying(_)));
-    // A confirmation is required if work would be lost.
+    // Starting over needs a confirmation.
     let asking = RwSignal::new(false);
     Effect::new(move |_| {
         if world.verdict.with(reached) && active.get() {
-            slug.with_value(|slug| progress.note(slug, true));
+            // A link may contain the solution.
+            if world.entry().origin != Origin::Opened {
+                slug.with_value(|slug| progress.note(slug, true));
+            }
             embed::tell(router, Event::Solved);
         }
     });
@@ -134,7 +138,12 @@ pub fn LabControls() -> impl IntoView {
     let begin = move || {
         if let Some(lab) = lab() {
             progress.note(&lab.name, false);
-            world.start_lab(lab);
+            let title = catalog.lab_title(&lab.name).unwrap_or_else(|| lab.name.clone());
+            let entry = match sitting {
+                Some(sitting) => Entry::new(Some(sitting.id()), title, Origin::Exam),
+                None => Entry::new(Some(format!("lab/{}", lab.name)), title, Origin::Lab),
+            };
+            world.start_lab(lab, entry);
             type_on_after_click();
         }
     };
@@ -142,9 +151,8 @@ pub fn LabControls() -> impl IntoView {
         if busy.get_untracked() {
             return;
         }
-        // Once the goal is reached, nothing is lost.
-        let gives_up_work =
-            world.is_touched() && world.lab.get_untracked().is_some() && !world.verdict.with_untracked(reached);
+        // Once the goal is reached, there is nothing to give up.
+        let gives_up_work = world.is_touched() && active.get_untracked() && !world.verdict.with_untracked(reached);
         if gives_up_work && !asking.get_untracked() {
             return asking.set(true);
         }
@@ -157,7 +165,9 @@ pub fn LabControls() -> impl IntoView {
         (false, false) => "Start the lab",
     };
     let state = move || state_text(&world.phase.get(), active.get(), world.lab.get(), catalog);
-    let question = move || asking.get().then(|| view! { <p>"What you did in the lab's cluster will be lost."</p> });
+    let question = move || {
+        asking.get().then(|| view! { <p>"The lab starts from the beginning. This attempt stays in Your clusters."</p> })
+    };
     let verdict = move || verdict_line(&if active.get() { world.verdict.get() } else { CheckState::Nothing });
     let after = move || {
         if !active.get() || !world.verdict.with(reached) {
@@ -187,7 +197,7 @@ pub fn LabControls() -> impl IntoView {
     // In an exam, the task begins by itself, because the clock is running.
     let waits = Cell::new(sitting.is_some());
     Effect::new(move |_| {
-        if active.get() {
+        if active.get() && sitting.is_none_or(|sitting| sitting.id() == world.entry().id) {
             waits.set(false);
         } else if !busy.get() && waits.replace(false) {
             dom::after(0, begin);

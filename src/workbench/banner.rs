@@ -4,10 +4,8 @@ use crate::reactive::{live_view, on};
 use crate::{
     dom,
     practice::AwayFromLab,
-    session,
     share::FILE,
-    storage,
-    world_link::{Notice, Phase, Stage, WorldLink, aside},
+    world_link::{Notice, Offer, Phase, Stage, WorldLink},
 };
 use leptos::prelude::*;
 
@@ -40,6 +38,18 @@ pub fn Banner() -> impl IntoView {
             _ => None,
         })}
         {live_view(move || {
+            let reason = world.unsaved.get()?;
+            let download = move |_| world.unsaved_texts().iter().for_each(|text| dom::download(FILE, text));
+            Some(view! {
+                <section class="banner failed" role="alert" aria-label="Your work is not stored">
+                    <p>{format!("The browser cannot store this session: {reason}. You may lose it when you close this tab.")}</p>
+                    <div class="actions">
+                        <button type="button" class="button" on:click=on(download)>"Download what is not stored"</button>
+                    </div>
+                </section>
+            })
+        })}
+        {live_view(move || {
             world.notice
                 .get()
                 .map(|notice| {
@@ -47,18 +57,7 @@ pub fn Banner() -> impl IntoView {
                         <section class="banner" role="status" aria-label="About your session">
                             <p>{notice.text}</p>
                             <div class="actions">
-                                {notice
-                                    .kept
-                                    .map(|key| {
-                                        let is_aside = key == session::KEY_ASIDE;
-                                        let words = if is_aside { "Download the old session" } else { "Download it" };
-                                        view! {
-                                            <button type="button" class="button" on:click=on(move |_| download(key))>
-                                                {words}
-                                            </button>
-                                            {(is_aside && aside().is_some()).then(|| bring_back(world))}
-                                        }
-                                    })}
+                                {notice.offer.map(|offer| offered(world, offer))}
                                 <button type="button" class="button" on:click=on(move |_| world.notice.set(None))>
                                     "Dismiss"
                                 </button>
@@ -70,15 +69,27 @@ pub fn Banner() -> impl IntoView {
     }
 }
 
-/// The button that restores the saved session, if that is valid.
-fn bring_back(world: WorldLink) -> impl IntoView {
-    let act = move |_| {
-        if let Err(reason) = world.bring_back() {
-            let text = format!("The old session was not opened: {reason}.");
-            world.notice.set(Some(Notice { text, kept: Some(session::KEY_ASIDE) }));
-        }
+/// The buttons for the session that a notice offers.
+fn offered(world: WorldLink, offer: Offer) -> AnyView {
+    let download = |words: &'static str, text: std::sync::Arc<str>| {
+        view! { <button type="button" class="button" on:click=on(move |_| dom::download(FILE, &text))>{words}</button> }
     };
-    view! { <button type="button" class="button" on:click=on(act)>"Bring it back"</button> }
+    match (offer, world.aside()) {
+        (Offer::File(text), _) => download("Download it", text).into_any(),
+        (Offer::Aside, Some(aside)) => {
+            let file = download("Download the old session", aside.text.clone());
+            let bring_back = move |_| {
+                if let Err(reason) = world.open_stored(aside.clone()) {
+                    world
+                        .notice
+                        .set(Some(Notice { text: format!("The old session was not opened: {reason}."), offer: None }));
+                }
+            };
+            view! { {file}<button type="button" class="button" on:click=on(bring_back)>"Bring it back"</button> }
+                .into_any()
+        }
+        (Offer::Aside, None) => ().into_any(),
+    }
 }
 
 fn words(during: Stage) -> (&'static str, &'static str) {
@@ -95,12 +106,5 @@ fn words(during: Stage) -> (&'static str, &'static str) {
             "The cluster could not be started",
             "You can read the notes without it, and what you typed earlier is kept.",
         ),
-    }
-}
-
-/// Downloads a stored value unchanged.
-fn download(key: &str) {
-    if let Some(text) = storage::read(key) {
-        dom::download(FILE, &text);
     }
 }

@@ -1,58 +1,27 @@
-//! Replaces the current session with another one: a shared session, a saved one, or an earlier state of the same one.
-//! The current session is saved before that, and can be restored.
+//! Replaces the current session with another one: a new one, a lab's, a shared one, a stored one, or an earlier state of
+//! the same one. The current session stays in the library.
 
-use super::{Keeper, Notice, Phase, WorldLink};
-use crate::{dom, session, storage};
+use super::keeper::{Keeper, Standing, random_seed};
+use super::{Inner, Notice, Offer, Phase, WorldLink};
+use crate::library::{Draft, Entry, Origin, heads};
+use crate::session;
 use leptos::prelude::{UpdateValue, WithValue};
-use protocol::{ClockControl, CommandView, Logged, Session, ToWorld};
+use protocol::{ClockControl, CommandView, LabSetup, Logged, SESSION_VERSION, Session, Setup, ToWorld};
 
-/// How long an opened session may take to become ready, in milliseconds.
-const PATIENCE: i32 = 120_000;
-
-impl Keeper {
-    /// Replaces this session. Returns whether this one was saved for that. If the new one is for a lab, the learner's
-    /// own session stays stored, as when a lab is started.
-    ///
-    /// # Errors
-    /// While the learner works on a lab, because there would be two sessions to save.
-    fn take_over(&mut self, session: Session) -> Result<bool, String> {
-        if let Some(here) = self.lab()
-            && session.lab.as_ref().is_none_or(|lab| lab.name != here)
+impl Inner {
+    /// Keeps the current session as an entry of its own, unless the one that was put aside continues it.
+    fn put_copy_aside(&mut self, suffix: &str) {
+        let (session, entry) = (self.keeper.record.session(), &self.keeper.entry);
+        let aside = self.aside.as_ref().and_then(|aside| session::from_text(&aside.text).ok());
+        if !self.keeper.is_touched()
+            || aside.is_some_and(|aside| aside.digest_at(session.log.len()) == Some(session.digest()))
         {
-            return Err("you are working on a lab; leave the lab first".to_owned());
+            return;
         }
-        self.store();
-        let aside = session.lab.is_none() == self.lab().is_none() && self.put_aside_present();
-        self.replace(session);
-        Ok(aside)
+        self.aside =
+            Draft::of(&Entry::new(None, format!("{} ({suffix})", entry.name), entry.origin), session, None).ok();
+        self.aside.iter().for_each(|aside| self.outbox.add(aside.clone()));
     }
-
-    /// Saves this session, unless it is unchanged or the saved one is a continuation of it.
-    fn put_aside_present(&self) -> bool {
-        let worth = self.is_touched() && aside().is_none_or(|aside| !begins(&self.session(), &aside));
-        worth && session::to_text(&self.session()).is_ok_and(|text| storage::write(session::KEY_ASIDE, &text))
-    }
-
-    /// Goes back to the time before an input, by its index in the log.
-    fn rewind(&mut self, input: usize) {
-        let whole = self.session();
-        let Some(first) = whole.log.get(input) else { return };
-        let (mut earlier, at) = (whole.clone(), first.at);
-        earlier.cut(input, at);
-        self.put_aside_present();
-        self.replace(earlier);
-    }
-}
-
-/// The saved session, if it is valid.
-pub fn aside() -> Option<Session> {
-    storage::read(session::KEY_ASIDE).and_then(|text| session::from_text(&text).ok())
-}
-
-/// Whether `whole` is a continuation of `session`.
-fn begins(session: &Session, whole: &Session) -> bool {
-    let same = session.seed == whole.seed && session.setup == whole.setup && session.lab == whole.lab;
-    same && whole.log.starts_with(&session.log)
 }
 
 impl WorldLink {
@@ -66,105 +35,47 @@ impl WorldLink {
         self.inner.with_value(|inner| inner.keeper.session())
     }
 
+    /// The entry of the current session in the library.
+    pub fn entry(self) -> Entry {
+        self.inner.with_value(|inner| inner.keeper.entry.clone())
+    }
+
+    /// Whether the latest inputs are missing in the session, because it has reached its limit.
+    pub fn is_cut(self) -> bool {
+        self.inner.with_value(|inner| inner.keeper.record.is_full())
+    }
+
+    /// The session that this page has put aside last.
+    pub fn aside(self) -> Option<Draft> {
+        self.inner.with_value(|inner| inner.aside.clone())
+    }
+
     /// The address at which this session can be continued on a page of its own; without the session if it is too long
     /// for a link.
     pub fn address(self) -> String {
         self.router.with_fragment("", &session::to_link(&self.session()).unwrap_or_default())
     }
 
-    /// Continues with the replayed session if it differs from the stored one, which was written by another release.
-    /// Names the first command with a different result.
-    pub(super) fn retold(self, session: Session, differ: &[CommandView]) {
-        self.inner.update_value(|inner| inner.keeper.replace(session));
-        let Some(first) = differ.first() else { return };
-        let more = match differ.len() {
-            1 => String::new(),
-            2 => " Another command also differs.".to_owned(),
-            count => format!(" {} other commands also differ.", count - 1),
-        };
-        let text = format!("In this version of the site, the command \"{}\" has a different result.{more}", first.text);
-        self.notice.update(|notice| match notice {
-            Some(notice) => notice.text = format!("{} {text}", notice.text),
-            None => *notice = Some(Notice { text, kept: None }),
+    /// Continues with another session. Returns whether the current one was put aside, which needs inputs.
+    fn switch(self, keeper: Keeper) -> bool {
+        let was_touched = self.inner.try_update_value(|inner| {
+            inner.post();
+            let aside = inner.keeper.draft().filter(|draft| draft.entry.inputs > 0);
+            let was_touched = aside.is_some();
+            inner.aside = aside.or(inner.aside.take());
+            inner.keeper = keeper;
+            was_touched
         });
+        self.begin_changed();
+        was_touched == Some(true)
     }
 
-    /// Goes back to the time before an input, and pauses there. The later inputs are saved.
-    pub fn rewind(self, input: usize) {
-        self.inner.update_value(|inner| inner.keeper.rewind(input));
-        let text =
-            "The cluster is back at this moment, and its clock is paused. Your later inputs were put aside.".to_owned();
-        self.notice.set(Some(Notice { text, kept: Some(session::KEY_ASIDE) }));
-        self.begin_here();
-        // Sent after the session, whose replay continues although the clock is paused.
-        self.send(&ToWorld::Clock(ClockControl::Pause));
-    }
-
-    /// Opens a session from a link or a file.
-    ///
-    /// # Errors
-    /// If it cannot replace the current one, which is then kept.
-    pub fn open_session(self, session: Session) -> Result<(), String> {
-        let before = self.session();
-        let aside = self
-            .inner
-            .try_update_value(|inner| inner.keeper.take_over(session))
-            .unwrap_or_else(|| Err("the page is closing".to_owned()))?;
-        let text = match aside {
-            true => "Another session was opened. Your previous one was put aside.",
-            false => "Another session was opened.",
-        };
-        // The first session of an embedded page was chosen by its author, and needs no notice.
-        let told = aside || !self.router.embedded;
-        self.notice.set(told.then(|| Notice { text: text.to_owned(), kept: aside.then_some(session::KEY_ASIDE) }));
-        self.begin_here();
-        let begun = self.inner.with_value(|inner| inner.begun);
-        dom::after(PATIENCE, move || self.give_up(begun, before));
-        Ok(())
-    }
-
-    /// Returns to the previous session if the opened one is still not ready.
-    fn give_up(self, begun: u64, before: Session) {
-        let is_there = self.phase.with_untracked(|phase| !matches!(phase, Phase::Replaying(_)));
-        if is_there || self.inner.with_value(|inner| inner.begun != begun) {
-            return;
-        }
-        let unread = session::to_text(&self.session()).unwrap_or_default();
-        self.inner.update_value(|inner| {
-            storage::remove(inner.keeper.key());
-            inner.keeper.replace(before);
-        });
-        self.refuse(&unread, "its replay takes longer than two minutes");
-        self.load();
-    }
-
-    /// Explains why a session was not opened, and keeps it for download.
-    fn refuse(self, unread: &str, reason: &str) {
-        let kept = storage::write(session::KEY_UNREAD, unread).then_some(session::KEY_UNREAD);
-        self.notice.set(Some(Notice { text: format!("The session was not opened: {reason}."), kept }));
-    }
-
-    /// Opens the session in a link, given the part of the address after `#`; `false` if that contains no session.
-    pub fn open_link(self, fragment: &str) -> bool {
-        let Some(text) = fragment.strip_prefix(session::LINK) else { return false };
-        if let Err(reason) = session::from_link(text).and_then(|session| self.open_session(session)) {
-            self.refuse(text, &reason);
-        }
-        true
-    }
-
-    /// Restores the saved session.
-    ///
-    /// # Errors
-    /// If it is invalid or cannot replace the current one.
-    pub fn bring_back(self) -> Result<(), String> {
-        let text = storage::read(session::KEY_ASIDE).unwrap_or_default();
-        self.open_session(session::from_text(&text)?)
-    }
-
-    /// Starts the keeper's session as soon as there is a worker for it.
-    fn begin_here(self) {
+    /// Stores the keeper's session, and starts it as soon as there is a worker for it.
+    fn begin_changed(self) {
+        self.inner.with_value(|inner| inner.keeper.write_head(inner.first));
+        self.store_soon();
         self.selected.set(None);
+        self.notice.set(None);
         match self.phase.get_untracked() {
             // The worker has not been requested yet, and will get this session.
             Phase::Waiting => self.forget_world(),
@@ -173,34 +84,151 @@ impl WorldLink {
             _ => self.load(),
         }
     }
-}
 
-#[cfg(test)]
-mod tests {
-    use super::begins;
-    use protocol::{Input, Logged, Session, Setup, TerminalId};
-
-    fn story(seed: u64, lines: &[&str]) -> Session {
-        let mut session = Session::fresh(seed, Setup::default());
-        for (at, line) in lines.iter().enumerate() {
-            let input = Input::Submit { terminal: TerminalId(0), text: (*line).to_owned() };
-            session.log.push(Logged { at: at as u64, input });
-        }
-        session
+    fn tell(self, text: &str, has_aside: bool) {
+        self.notice.set(Some(Notice { text: text.to_owned(), offer: has_aside.then_some(Offer::Aside) }));
     }
 
-    #[test]
-    fn a_continuation_begins_with_the_whole_session() {
-        let whole = story(1, &["etcdctl put a b", "etcdctl del a"]);
-        for (other, expected) in [
-            (story(1, &[]), true),
-            (story(1, &["etcdctl put a b"]), true),
-            (whole.clone(), true),
-            (story(1, &["etcdctl put a c"]), false),
-            (story(1, &["etcdctl put a b", "etcdctl del a", "etcdctl get a"]), false),
-            (story(2, &["etcdctl put a b"]), false),
-        ] {
-            assert_eq!(begins(&other, &whole), expected, "{other:?}");
+    /// Starts another session with a new seed and this world, or starts the lab over.
+    pub fn start_fresh(self, setup: Setup) {
+        if let Some(lab) = self.session().lab {
+            return self.start_over(lab);
         }
+        if self.switch(Keeper::unstored(Session::fresh(random_seed(), setup), Origin::Own)) {
+            self.tell("A new cluster was started. What you did in the one before was put aside.", true);
+        }
+    }
+
+    /// Continues the session of a lab with this entry, or starts it.
+    pub fn start_lab(self, lab: LabSetup, entry: Entry) {
+        if self.entry().id == entry.id {
+            return self.start_over(lab);
+        }
+        self.switch(Keeper::new(entry, Session::of_lab(random_seed(), lab), Standing::Awaited));
+    }
+
+    fn start_over(self, lab: LabSetup) {
+        self.inner.update_value(|inner| {
+            inner.put_copy_aside("earlier attempt");
+            inner.keeper.replace(Session::of_lab(random_seed(), lab));
+            inner.keeper.standing = Standing::Current;
+        });
+        self.begin_changed();
+    }
+
+    /// Leaves the lab and returns to the learner's own cluster.
+    pub fn leave_lab(self) {
+        self.switch(Keeper::of_head(heads::OWN, self.inner.with_value(|inner| inner.first)));
+    }
+
+    /// Stops a replay: a session from a link gives way to the previous one, and a stored one to a new cluster.
+    pub fn cancel(self) {
+        match self.inner.with_value(|inner| (inner.keeper.standing, inner.first)) {
+            (Standing::OnTrial, first) => _ = self.switch(Keeper::of_head(heads::CURRENT, first)),
+            _ => self.start_fresh(self.setup()),
+        }
+    }
+
+    /// Goes back to the time before the last input.
+    pub fn undo(self) {
+        self.inner.update_value(|inner| inner.keeper.record.undo());
+        self.begin_changed();
+    }
+
+    /// Goes back to the time before an input, by its index in the log, and pauses there. The later inputs are saved.
+    pub fn rewind(self, input: usize) {
+        let mut earlier = self.session();
+        let Some(at) = earlier.log.get(input).map(|first| first.at) else { return };
+        earlier.cut(input, at);
+        self.inner.update_value(|inner| {
+            inner.put_copy_aside("before you went back");
+            inner.keeper.replace(earlier);
+        });
+        self.begin_changed();
+        self.tell(
+            "The cluster is back at this moment, and its clock is paused. Your later inputs were put aside.",
+            true,
+        );
+        // Sent after the session, whose replay continues although the clock is paused.
+        self.send(&ToWorld::Clock(ClockControl::Pause));
+    }
+
+    /// Opens a session from a link or a file.
+    pub fn open_session(self, session: Session) {
+        if self.switch(Keeper::unstored(session, Origin::Opened)) {
+            self.tell("Another session was opened. Your previous one was put aside.", true);
+        } else if !self.router.embedded {
+            // The first session of an embedded page was chosen by its author, and needs no notice.
+            self.tell("Another session was opened.", false);
+        }
+    }
+
+    /// Opens the session in a link, given the part of the address after `#`; `false` if that contains no session.
+    pub fn open_link(self, fragment: &str) -> bool {
+        let Some(text) = fragment.strip_prefix(session::LINK) else { return false };
+        match session::from_link(text) {
+            Ok(session) => self.open_session(session),
+            Err(reason) => {
+                let offer = Some(Offer::File(text.into()));
+                self.notice.set(Some(Notice { text: format!("The session was not opened: {reason}."), offer }));
+            }
+        }
+        true
+    }
+
+    /// Opens a session of the library.
+    ///
+    /// # Errors
+    /// If it is invalid; the current one then stays.
+    pub fn open_stored(self, draft: Draft) -> Result<(), String> {
+        // Another tab may have continued it, so it is read again.
+        self.switch(Keeper::new(draft.entry, session::from_text(&draft.text)?, Standing::Awaited));
+        Ok(())
+    }
+
+    /// Stores a session from a link or a file, now that it has opened.
+    pub(super) fn accept(self) {
+        if self.inner.with_value(|inner| inner.keeper.standing == Standing::OnTrial) {
+            self.inner.update_value(|inner| {
+                inner.keeper.standing = Standing::Current;
+                inner.keeper.write_head(inner.first);
+            });
+            self.store_soon();
+        }
+    }
+
+    /// Continues with the replayed session if it differs from the stored one, which was written by another release.
+    /// Names the first command with a different result.
+    pub(super) fn retold(self, session: Session, differ: &[CommandView]) {
+        let has_results = self.inner.with_value(|inner| inner.keeper.record.session().version == SESSION_VERSION);
+        self.inner.update_value(|inner| inner.keeper.replace(session));
+        self.store_soon();
+        let first = |command: &CommandView| {
+            format!("In this version of the site, the command \"{}\" has a different result.", command.text)
+        };
+        let text = match differ {
+            [] if has_results => return,
+            [] => "It comes from the first version of the site, which stored no results, so the cluster may differ in details.".to_owned(),
+            [one] => first(one),
+            [one, _] => format!("{} Another command also differs.", first(one)),
+            [one, others @ ..] => format!("{} {} other commands also differ.", first(one), others.len()),
+        };
+        self.notice.update(|notice| match notice {
+            Some(notice) => notice.text = format!("{} {text}", notice.text),
+            None => *notice = Some(Notice { text: format!("Your session was replayed. {text}"), offer: None }),
+        });
+    }
+
+    /// Explains why the simulation does not accept a session, and continues with another one.
+    pub(super) fn session_refused(self, reason: &str) {
+        let offer = session::to_text(&self.session()).ok().map(|text| Offer::File(text.into()));
+        let text = if self.lab.get_untracked().is_some() {
+            self.leave_lab();
+            format!("The lab could not be started: {reason}. Your own cluster is back.")
+        } else {
+            self.start_fresh(Setup::default());
+            format!("The stored session could not be replayed: {reason}. A fresh cluster was started.")
+        };
+        self.notice.set(Some(Notice { text, offer }));
     }
 }

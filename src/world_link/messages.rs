@@ -1,9 +1,9 @@
 //! Handles the messages from the worker.
 
+use super::keeper::Standing;
 use super::{CheckState, Clock, Completion, Followed, Inner, Notice, Phase, WorldLink};
-use crate::session;
 use leptos::prelude::{UpdateValue, WithValue};
-use protocol::{Frame, FromWorld, Logged, ToWorld, Verdict};
+use protocol::{CommandState, Frame, FromWorld, Logged, ToWorld, Verdict};
 
 impl WorldLink {
     pub(super) fn handle_message(self, message: FromWorld) {
@@ -27,11 +27,12 @@ impl WorldLink {
             }
             FromWorld::Ready => {
                 self.phase.set(Phase::Ready);
+                self.accept();
                 self.run_queued();
             }
             FromWorld::SessionRefused { reason } => self.session_refused(&reason),
             FromWorld::Retold { session, differ } => self.retold(session, &differ),
-            FromWorld::MadeUp(name) => self.inner.update_value(|inner| inner.keeper.name(name)),
+            FromWorld::MadeUp(name) => self.inner.update_value(|inner| inner.keeper.record.name(name)),
             FromWorld::Logged(logged) => self.add_input(logged),
             FromWorld::Frame(frame) => self.show(&frame),
             FromWorld::Completion { id, start, candidates } => {
@@ -53,46 +54,37 @@ impl WorldLink {
     }
 
     /// Sends the session to a worker that has just loaded, and what the page currently shows.
-    fn start_session(self) {
+    pub(super) fn start_session(self) {
+        if self.inner.with_value(|inner| inner.keeper.standing == Standing::Awaited) {
+            return self.inner.update_value(|inner| inner.waits_for_session = true);
+        }
         // Earlier inputs went to the previous world, or to none.
         self.inner.update_value(|inner| inner.sent.clear());
         let session = self.inner.with_value(|inner| inner.keeper.session());
         // Only a new world runs without the rest of the code.
-        if session.lab.is_some() || !session.log.is_empty() {
+        if session.lab.is_some() || !session.log.is_empty() || session.now > 0 {
             self.prefetch();
         }
         self.send(&ToWorld::Start(session));
+        self.tell_visibility();
         self.send(&ToWorld::Inspect(self.selected.get_untracked()));
         self.send(&ToWorld::Subscribe(self.inside.subscription.get_untracked()));
-    }
-
-    /// Explains why the simulation continues with another world than that of the session.
-    fn session_refused(self, reason: &str) {
-        self.inner.update_value(|inner| inner.keeper.put_aside_refused());
-        let text = if self.lab.get_untracked().is_some() {
-            // The learner's own cluster still exists.
-            self.leave_lab();
-            format!("The lab could not be started: {reason}. Your own cluster is back.")
-        } else {
-            format!("The stored session could not be replayed: {reason}. A fresh cluster was started.")
-        };
-        self.notice.set(Some(Notice { text, kept: Some(session::KEY_ASIDE) }));
     }
 
     /// Adds an input that has taken effect to the session.
     fn add_input(self, logged: Logged) {
         let add = |inner: &mut Inner| {
             inner.sent.pop_front();
-            inner.keeper.add(logged)
+            inner.heard += 1;
+            inner.keeper.record.add(logged)
         };
         let is_full = self.inner.try_update_value(add).unwrap_or(false);
         if is_full {
-            let text =
-                "This session is too long for the browser's storage. You can go on, but a reload only restores it \
-                        up to this moment."
-                    .to_owned();
-            self.notice.set(Some(Notice { text, kept: None }));
+            let text = "This session has reached its limit. You can go on, but later inputs are not stored or shared.";
+            self.notice.set(Some(Notice { text: text.to_owned(), offer: None }));
         }
+        // A new tab opens the session with the latest input.
+        self.inner.with_value(|inner| inner.keeper.write_head(inner.first));
         self.store_soon();
     }
 
@@ -110,6 +102,9 @@ impl WorldLink {
 
     fn show(self, frame: &Frame) {
         self.inner.update_value(|inner| inner.keeper.advance(frame));
+        if frame.commands.iter().any(|command| matches!(command.state, CommandState::Ended { .. })) {
+            self.store_soon();
+        }
         self.show_clock(Clock { now: frame.now, playing: frame.playing, speed: frame.speed });
         if self.members.with_untracked(|members| *members != frame.members) {
             self.members.set(frame.members.clone());

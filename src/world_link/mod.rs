@@ -7,23 +7,25 @@ mod kubernetes;
 mod messages;
 mod queue;
 mod recovery;
+mod saving;
 mod story;
 mod terminals;
 mod worker;
 
+use crate::library::{Draft, heads};
 use crate::reactive::{Effect, RwSignal};
 use crate::{dom, router::Router, session};
-pub use branch::aside;
 use inside::InsideSignals;
 use keeper::Keeper;
 pub use keeper::random_seed;
 pub use kubernetes::Known;
 use leptos::prelude::*;
 use protocol::{
-    Candidate, ClockControl, CommandView, Details, Fault, Frame, FromWorld, Input, LabSetup, MemberView, Nodes,
-    PromptView, Setup, TerminalId, ToWorld, Verdict, Waterfall,
+    Candidate, ClockControl, CommandView, Details, Fault, Frame, FromWorld, Input, MemberView, Nodes, PromptView,
+    Setup, TerminalId, ToWorld, Verdict, Waterfall,
 };
-use recovery::{Recovery, is_panic};
+use recovery::{Failure, Recovery, is_panic};
+use saving::Outbox;
 use std::collections::VecDeque;
 use std::rc::Rc;
 use story::Playback;
@@ -60,8 +62,16 @@ pub enum Stage {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Notice {
     pub text: String,
-    /// The storage key of a session that can be downloaded.
-    pub kept: Option<&'static str>,
+    pub offer: Option<Offer>,
+}
+
+/// A session that a notice offers.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Offer {
+    /// The one that was put aside, to download or to bring back.
+    Aside,
+    /// One that cannot be opened, to download.
+    File(std::sync::Arc<str>),
 }
 
 /// The world time, and the state of the clock.
@@ -104,6 +114,13 @@ type ResetListener = Rc<dyn Fn()>;
 struct Inner {
     worker: Option<WorldWorker>,
     keeper: Keeper,
+    /// The world to start if no session is stored.
+    first: Setup,
+    outbox: Outbox,
+    /// The session that this page has put aside last.
+    aside: Option<Draft>,
+    /// Whether the worker has loaded before the library has answered.
+    waits_for_session: bool,
     on_frame: Vec<FrameListener>,
     on_reset: Vec<ResetListener>,
     queue: VecDeque<String>,
@@ -121,6 +138,8 @@ struct Inner {
     next_check: u64,
     /// The number of sessions started on this page.
     begun: u64,
+    /// The number of inputs that the worker has confirmed.
+    heard: u64,
 }
 
 /// The world as known to the page; a handle that can be copied.
@@ -129,6 +148,10 @@ pub struct WorldLink {
     router: Router,
     pub phase: RwSignal<Phase>,
     pub notice: RwSignal<Option<Notice>>,
+    /// Why the last write to the library failed.
+    pub unsaved: RwSignal<Option<String>>,
+    /// Incremented when a session has been read from the library.
+    pub restored: RwSignal<u32>,
     pub clock: RwSignal<Clock>,
     pub members: RwSignal<Vec<MemberView>>,
     pub kubernetes: RwSignal<Known>,
@@ -165,12 +188,15 @@ pub struct WorldLink {
 impl WorldLink {
     /// Restores the stored session, or starts one with the world `first`. [`Self::load`] starts the worker.
     pub fn new(router: Router, first: Setup) -> Self {
-        let (keeper, trouble) = Keeper::restore(first);
+        let old = heads::old();
+        let keeper = Keeper::of_head(heads::CURRENT, first);
         let lab = keeper.lab();
         let world = Self {
             router,
             phase: RwSignal::new(Phase::Waiting),
-            notice: RwSignal::new(trouble.map(|text| Notice { text, kept: Some(session::KEY_ASIDE) })),
+            notice: RwSignal::default(),
+            unsaved: RwSignal::default(),
+            restored: RwSignal::default(),
             clock: RwSignal::new(Clock { now: 0, playing: true, speed: 1000 }),
             members: RwSignal::new(Vec::new()),
             kubernetes: RwSignal::default(),
@@ -194,6 +220,10 @@ impl WorldLink {
             inner: StoredValue::new_local(Inner {
                 worker: None,
                 keeper,
+                first,
+                outbox: Outbox::default(),
+                aside: None,
+                waits_for_session: false,
                 on_frame: Vec::new(),
                 on_reset: Vec::new(),
                 queue: VecDeque::new(),
@@ -205,11 +235,12 @@ impl WorldLink {
                 next_completion: 0,
                 next_check: 0,
                 begun: 0,
+                heard: 0,
             }),
         };
-        if let Some(window) = dom::window() {
-            // The last opportunity to store what was typed.
-            dom::listen(&window, "pagehide", move |_: web_sys::Event| world.store_now());
+        world.restore(old);
+        if let Some(page) = dom::document() {
+            dom::listen(&page, "visibilitychange", move |_: web_sys::Event| world.tell_visibility());
         }
         Effect::new(move |_| world.send(&ToWorld::Subscribe(world.inside.subscription.get())));
         // The frames contain the facts for the component with an open panel.
@@ -263,6 +294,7 @@ impl WorldLink {
         self.playback.forget();
         self.inner.update_value(|inner| {
             inner.begun += 1;
+            inner.waits_for_session = false;
             // A pending verdict is about the old world.
             inner.next_check += 1;
             inner.sent.clear();
@@ -292,23 +324,8 @@ impl WorldLink {
         self.handle_message(FromWorld::Loaded);
     }
 
-    /// Replaces the current world with the prepared world of a lab.
-    pub fn start_lab(self, lab: LabSetup) {
-        self.inner.update_value(|inner| inner.keeper.start_lab(lab));
-        self.begin();
-    }
-
-    /// Leaves the lab and returns to the learner's own cluster.
-    pub fn leave_lab(self) {
-        let trouble = self.inner.try_update_value(|inner| inner.keeper.leave_lab()).flatten();
-        self.notice.set(trouble.map(|text| Notice { text, kept: Some(session::KEY_ASIDE) }));
-        self.begin();
-    }
-
-    /// Goes back to the time before the last input.
-    pub fn undo(self) {
-        self.inner.update_value(|inner| inner.keeper.undo());
-        self.begin();
+    fn tell_visibility(self) {
+        self.send(&ToWorld::Hidden(dom::document().is_some_and(|page| page.hidden())));
     }
 
     /// Whether the current world has any inputs.
@@ -333,16 +350,6 @@ impl WorldLink {
         self.send(&ToWorld::Check { id, script });
     }
 
-    /// Starts another session with a new seed and this world.
-    pub fn start_fresh(self, setup: Setup) {
-        let aside = self.inner.try_update_value(|inner| inner.keeper.start_fresh(setup)).unwrap_or(false);
-        let text = "A new cluster was started. What you did in the one before was put aside.".to_owned();
-        self.notice.set(aside.then_some(Notice { text, kept: Some(session::KEY_ASIDE) }));
-        self.selected.set(None);
-        // A worker that is busy with the old world would continue to report on it.
-        if self.phase.with_untracked(|phase| *phase == Phase::Ready) { self.begin() } else { self.load() }
-    }
-
     /// The world that the learner has chosen.
     pub fn setup(self) -> Setup {
         self.inner.with_value(|inner| inner.keeper.setup())
@@ -365,7 +372,7 @@ impl WorldLink {
 
     /// The initial number of members in the world.
     pub fn members_at_first(self) -> u8 {
-        self.inner.with_value(|inner| inner.keeper.members_at_first())
+        self.inner.with_value(|inner| session::members_at_first(inner.keeper.record.session()))
     }
 
     /// Sends a message. Does nothing while there is no worker.
@@ -455,25 +462,8 @@ impl WorldLink {
         match report {
             Report::Message(message) => self.handle_message(*message),
             Report::CanAnswer => self.can_answer.set(true),
-            Report::Died(reason) if is_panic(&reason) && self.recover() => {}
+            Report::Died(reason) if is_panic(&reason) && self.recover(Failure::of(&reason)) => {}
             Report::Died(reason) => self.fail(reason),
-        }
-    }
-
-    /// Stores the session soon. Writing the whole log takes some time, so inputs in quick succession are stored
-    /// together.
-    fn store_soon(self) {
-        let first = self.inner.try_update_value(|inner| inner.keeper.mark()).unwrap_or(false);
-        if first {
-            dom::after(400, move || self.store_now());
-        }
-    }
-
-    fn store_now(self) {
-        let kept = self.inner.try_update_value(|inner| inner.keeper.store()).unwrap_or(true);
-        if !kept && self.notice.with_untracked(Option::is_none) {
-            let text = "The browser cannot store this session, so a reload starts a fresh cluster. To keep it, share it as a file.".to_owned();
-            self.notice.set(Some(Notice { text, kept: None }));
         }
     }
 }

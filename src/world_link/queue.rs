@@ -49,6 +49,7 @@ impl WorldLink {
         self.inner.update_value(|inner| inner.queue.clear());
         self.count_queued(None);
         self.send(&ToWorld::Input(Input::Interrupt { terminal: self.terminal() }));
+        self.watch_interrupt();
     }
 
     /// Clears the queue for a new world.

@@ -1,10 +1,11 @@
-//! Opens a session again after a panic of the simulation, without the command that caused it.
+//! Opens a session again after the simulation has failed or hung, without the command that caused it.
 //!
 //! To find that command, the session is replayed without one suspect at a time, the most likely first, until the world
 //! continues to work.
 
 use super::{Notice, Phase, WorldLink};
-use leptos::prelude::UpdateValue;
+use crate::dom;
+use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{Input, Logged, REPLAY_REPORT_INTERVAL, Session, TerminalId};
 
 /// The most sessions to try before the page asks the learner.
@@ -18,6 +19,32 @@ const AHEAD: u64 = 2 * REPLAY_REPORT_INTERVAL;
 /// errors.
 pub fn is_panic(reason: &str) -> bool {
     ["RuntimeError", "RangeError", "InternalError"].iter().any(|name| reason.contains(name))
+}
+
+/// How long Ctrl-C may stay unanswered before the worker is replaced, in milliseconds.
+const PATIENCE: i32 = 5_000;
+
+/// Why the worker is replaced.
+#[derive(Clone, Copy)]
+pub enum Failure {
+    Panic,
+    /// It has exceeded its budget (`js/start-worker.js`).
+    Memory,
+    Hang,
+}
+
+impl Failure {
+    pub fn of(reason: &str) -> Self {
+        if reason.contains("out of memory") { Self::Memory } else { Self::Panic }
+    }
+
+    fn words(self) -> &'static str {
+        match self {
+            Self::Panic => "made the simulation fail",
+            Self::Memory => "needed more than the 768 MiB of memory that a cluster may use",
+            Self::Hang => "did not stop for Ctrl-C",
+        }
+    }
 }
 
 /// The search for the input to omit.
@@ -84,8 +111,23 @@ fn name(input: &Input) -> String {
 }
 
 impl WorldLink {
-    /// Opens the session again without the input that caused the panic; `false` if that was not found.
-    pub(super) fn recover(self) -> bool {
+    /// Replaces the worker if it does not take the Ctrl-C that was just sent. This ends any loop, even one that never
+    /// gives way to the clock.
+    pub(super) fn watch_interrupt(self) {
+        let state = move || self.inner.with_value(|inner| (inner.begun, inner.heard));
+        let before = state();
+        dom::after(PATIENCE, move || {
+            let is_silent = state() == before && self.inner.with_value(|inner| !inner.sent.is_empty());
+            let may_work = self.can_answer.get_untracked() && !self.fetching.get_untracked();
+            if is_silent && may_work && self.phase.get_untracked() == Phase::Ready {
+                self.inner.update_value(|inner| inner.sent.retain(|input| !matches!(input, Input::Interrupt { .. })));
+                self.recover(Failure::Hang);
+            }
+        });
+    }
+
+    /// Opens the session again without the input that caused the failure; `false` if that was not found.
+    pub(super) fn recover(self, failure: Failure) -> bool {
         let is_ready = self.phase.get_untracked() == Phase::Ready;
         let next = self.inner.try_update_value(|inner| {
             let session = inner.keeper.session();
@@ -108,8 +150,9 @@ impl WorldLink {
             self.notice.set(None);
             return false;
         };
-        let text = format!("{name} made the simulation fail. Your session was opened again without it.");
-        self.notice.set(Some(Notice { text, kept: None }));
+        let text = format!("{name} {}. Your session was opened again without it.", failure.words());
+        self.notice.set(Some(Notice { text, offer: None }));
+        self.store_soon();
         self.load();
         true
     }

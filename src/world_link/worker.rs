@@ -10,6 +10,8 @@ use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType
 /// The words that the page and the worker's script exchange about downloads (`js/start-worker.js`).
 const CAN_ANSWER: &str = "can answer";
 const PREFETCH: &str = "prefetch";
+/// Allows the worker to store checkpoints.
+const CHECKPOINTS: &str = "checkpoints";
 
 /// A report from the worker.
 pub enum Report {
@@ -75,6 +77,10 @@ impl WorldWorker {
         };
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
+        if crate::storage::is_lasting() {
+            // Without them, a replay only takes longer.
+            let _ = worker.post_message(&CHECKPOINTS.into());
+        }
         Ok(Self { worker, modules, alive, _on_message: on_message, _on_error: on_error })
     }
 

@@ -10,7 +10,8 @@ use crate::{sh, styles};
 const START: &str = "start.js";
 
 /// Files that keep their names, by their paths in the project.
-const COPIED: [&str; 3] = ["style/favicon.svg", "style/manifest.webmanifest", "js/start-worker.js"];
+const COPIED: [&str; 4] =
+    ["style/favicon.svg", "style/manifest.webmanifest", "js/start-worker.js", "js/checkpoints.js"];
 
 /// Writes the page for a site under the path `base` to `out`.
 pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {

@@ -31,7 +31,8 @@ fn is_before_first_answer(file: &Path) -> bool {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     let is_later = name.starts_with(worker::ETCD)
         || name == worker::rest(worker::KUBERNETES)
-        || name == format!("{}_views.wasm", site::MODULE)
+        || name == worker::CHECKPOINTS
+        || ["views", "library"].iter().any(|part| name == format!("{}_{part}.wasm", site::MODULE))
         || LATER_PARTS.iter().any(|part| name == format!("{}_{part}.wasm", worker::MACHINE));
     !is_later && (is_first_load(file) || styles::is_later(file) || site::is_part(file) || worker::owns(file))
 }

@@ -65,6 +65,7 @@ impl Visit {
         let terminal = TerminalId(0);
         let own = [
             ToWorld::Start(Session::fresh(1, self.setup)),
+            ToWorld::Hidden(false),
             ToWorld::Inspect(None),
             ToWorld::Subscribe(Subscription::Nothing),
             ToWorld::Input(Input::Resize { terminal, rows: 24, columns: 80 }),

@@ -4,6 +4,8 @@ use std::path::Path;
 
 /// The script that the page starts. It loads the modules beside it by these names.
 pub const START: &str = "start-worker.js";
+/// The script that it loads for a long session.
+pub const CHECKPOINTS: &str = "checkpoints.js";
 
 /// The module with the world, for worlds of etcd alone.
 pub const ETCD: &str = "kubarium-cluster-etcd";
@@ -25,7 +27,7 @@ pub fn rest(module: &str) -> String {
 /// Whether a file in the build output belongs to the worker.
 pub fn is_built(file: &Path) -> bool {
     let name = file.file_name().map(|name| name.to_string_lossy()).unwrap_or_default();
-    name == START || [ETCD, KUBERNETES, MACHINE].iter().any(|module| name.starts_with(module))
+    name == START || name == CHECKPOINTS || [ETCD, KUBERNETES, MACHINE].iter().any(|module| name.starts_with(module))
 }
 
 /// Whether a file in the finished folder belongs to the worker.

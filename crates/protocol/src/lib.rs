@@ -23,7 +23,7 @@ pub use inside::{
 pub use kubernetes::{ComponentView, KubernetesNews, NodeView, PodPhase, PodView, ServiceView};
 pub use lab::{LabSetup, Preparation, Verdict};
 pub use nodes::{Nodes, WORKERS_MAX};
-pub use session::{Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
+pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
 pub use story::{STEPS_MAX, Story, StoryStep};
 pub use view::{
     CommandState, CommandView, ConsoleChunk, Details, Fact, Frame, LogEntry, MemberView, PeerView, Power, PromptState,
@@ -57,6 +57,8 @@ pub enum ToWorld {
     Check { id: u64, script: String },
     /// Requests the story of one command, by [`CommandView::id`]; answered by [`FromWorld::Story`].
     Replay(u64),
+    /// Whether the page is hidden. Time soon stops in a world that nobody sees, because a replay has to simulate it again.
+    Hidden(bool),
 }
 
 /// Controls of the world's clock.

@@ -22,7 +22,7 @@ pub struct SessionLimits {
     pub bytes: usize,
     /// The number of inputs in the log.
     pub inputs: usize,
-    /// The world time in microseconds: a week.
+    /// The world time in microseconds: twenty years.
     pub now: u64,
     /// The number of etcd members.
     pub members: u8,
@@ -30,7 +30,7 @@ pub struct SessionLimits {
 
 /// The limits that the world accepts.
 pub const SESSION_LIMITS: SessionLimits =
-    SessionLimits { bytes: 4 << 20, inputs: 10_000, now: 7 * 24 * 3600 * 1_000_000, members: 7 };
+    SessionLimits { bytes: 64 << 20, inputs: 1_000_000, now: 20 * 365 * 24 * 3600 * 1_000_000, members: 7 };
 
 /// Everything that determines a world.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -117,7 +117,39 @@ pub struct Logged {
     pub input: Input,
 }
 
+/// Identifies the beginning of a session: its world, and its inputs up to some point. Every release computes the same.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Digest(pub u64);
+
+impl Digest {
+    /// The digest after one more input.
+    #[must_use]
+    pub fn with(self, input: &Logged) -> Self {
+        self.add(&crate::encode(input).unwrap_or_default())
+    }
+
+    /// FNV-1a.
+    fn add(self, bytes: &[u8]) -> Self {
+        Self(bytes.iter().fold(self.0, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3)))
+    }
+}
+
 impl Session {
+    /// The digest of its world and its first inputs; `None` if it has fewer.
+    pub fn digest_at(&self, inputs: usize) -> Option<Digest> {
+        (inputs <= self.log.len()).then(|| self.digest_of(&self.log[..inputs]))
+    }
+
+    /// The digest of its world and all its inputs.
+    pub fn digest(&self) -> Digest {
+        self.digest_of(&self.log)
+    }
+
+    fn digest_of(&self, log: &[Logged]) -> Digest {
+        let world = crate::encode(&(self.seed, self.setup, &self.lab)).unwrap_or_default();
+        log.iter().fold(Digest(0xcbf2_9ce4_8422_2325).add(&world), Digest::with)
+    }
+
     /// A world without any inputs.
     pub fn fresh(seed: u64, setup: Setup) -> Self {
         Self {
@@ -194,7 +226,7 @@ impl Session {
             Setup::Bare | Setup::ControlPlane => {}
         }
         if self.now > limits.now {
-            return Err("its clock is past a week".into());
+            return Err("its clock is past twenty years".into());
         }
         if !self.log.is_sorted_by_key(|entry| entry.at) || self.log.last().is_some_and(|entry| entry.at > self.now) {
             return Err("its inputs are out of order".into());
@@ -259,9 +291,9 @@ mod tests {
         check(|session| session.setup = Setup::BareNodes(Nodes::FEW), Ok(()));
         check(|session| session.setup = Setup::AtWork(Nodes::FEW), Ok(()));
         check(|session| session.setup = Setup::AtWork(Nodes { workers: 0, ..Nodes::FEW }), Err("1 to 100 workers"));
-        check(|session| session.now = u64::MAX, Err("past a week"));
+        check(|session| session.now = u64::MAX, Err("past twenty years"));
         check(|session| session.now = 4, Err("out of order"));
-        check(|session| session.log = vec![session.log[0].clone(); 10_001], Err("more than 10000"));
+        check(|session| session.log = vec![session.log[0].clone(); 1_000_001], Err("more than 1000000"));
         let lab = |members| LabSetup { name: "first-steps".into(), members, ..LabSetup::default() };
         check(|session| session.lab = Some(lab(3)), Ok(()));
         check(|session| session.lab = Some(lab(4)), Err("1, 3, 5 or 7 members"));

@@ -4,17 +4,19 @@
 use crate::{
     World, WorldSetup,
     check::Check,
+    checkpoint::{Checkpoint, Progress},
     clock_step::ClockStep,
     inside::{self, Observer},
     kubernetes::{Kubernetes, Reporter},
     preparation::Preparation,
     replay::Replay,
+    scrollback::Scrollback,
     wire,
 };
 use machine_api::{Maker, Named};
 use protocol::{
     Candidate, ClockControl, CommandView, ConsoleChunk, Details, Frame, FromWorld, Input, Inside, Logged, MemberView,
-    PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, TerminalId, ToWorld, Verdict,
+    PromptState, PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, TerminalId, ToWorld, Verdict,
 };
 use sim::Drift;
 use std::collections::VecDeque;
@@ -34,6 +36,8 @@ pub const CONSOLE_MAX: usize = 64 * 1024;
 const FRAME_MIN_WALL: u64 = 32_000;
 /// How long code may take to load before the page is informed, in microseconds of wall time.
 const FETCH_SILENT_WALL: u64 = 300_000;
+/// How long time passes in a hidden page, in microseconds of wall time: without a running command, and with one.
+const HIDDEN_WALL: (u64, u64) = (60_000_000, 1_800_000_000);
 
 /// A world and its clock, controlled through the protocol.
 pub struct Driver {
@@ -50,7 +54,12 @@ pub struct Driver {
     /// The replay progress last reported to the page.
     replayed: u64,
     /// Output from the replay that is still to be shown.
-    printed: VecDeque<ConsoleChunk>,
+    printed: Scrollback,
+    /// Output that the page has, for the next page after a checkpoint.
+    shown: Scrollback,
+    progress: Progress,
+    /// How long the page has been hidden, in microseconds of wall time.
+    hidden: Option<u64>,
     /// Inputs that wait for the end of the current instant. A replay applies an input after everything else that
     /// happened at the same time, so the live world must do so, too.
     waiting: VecDeque<Input>,
@@ -127,10 +136,41 @@ impl Driver {
         if let Some(kubernetes) = kubernetes.filter(|_| setup.kubernetes) {
             (kubernetes.give_names)(&mut world, &mut session);
         }
-        let replay = Replay::new(session, preparation, setup.kubelet, kubernetes.filter(|_| setup.kubernetes));
+        let (progress, of) = (Progress::of(&session), kubernetes.filter(|_| setup.kubernetes));
+        let replay = Replay::new(session, preparation, setup.kubelet, of);
+        Self::replaying(world, replay, progress, (machines.clone(), kubernetes), of.map(Kubernetes::observer))
+    }
+
+    /// Whether a checkpoint is due, and can be stored before the next pump.
+    pub fn wants_checkpoint(&self) -> bool {
+        self.is_ready() && !self.behind && self.check.is_none() && self.progress.is_due(self.world.now())
+    }
+
+    /// Notes that a checkpoint of a ready driver is stored now.
+    pub fn checkpoint(&mut self) -> Checkpoint {
+        self.progress.checkpoint(self.world.now())
+    }
+
+    /// Continues a driver that was stored at a checkpoint with a session that it [fits](Checkpoint::fits). The page sees
+    /// the same as after a replay from the beginning.
+    #[must_use]
+    pub fn resume(mut self, session: Session) -> Self {
+        self.shown.extend(std::iter::from_fn(|| self.printed.pop()));
+        let replay = Replay::resumed(session, self.progress.inputs(), self.shown);
+        let reporter = self.reporter.and(self.kubernetes).map(Kubernetes::observer);
+        Self::replaying(self.world, replay, self.progress, (self.machines, self.kubernetes), reporter)
+    }
+
+    fn replaying(
+        world: World,
+        replay: Replay,
+        progress: Progress,
+        (machines, kubernetes): (Maker, Option<Kubernetes>),
+        reporter: Option<Box<dyn Reporter>>,
+    ) -> Self {
         Self {
             world,
-            machines: machines.clone(),
+            machines,
             kubernetes,
             playing: true,
             speed: SPEED_ONE,
@@ -138,7 +178,10 @@ impl Driver {
             inspected: None,
             replay: Some(replay),
             replayed: 0,
-            printed: VecDeque::new(),
+            printed: Scrollback::default(),
+            shown: Scrollback::default(),
+            progress,
+            hidden: None,
             waiting: VecDeque::new(),
             clock_step: None,
             check: None,
@@ -149,7 +192,7 @@ impl Driver {
             since_frame: FRAME_MIN_WALL,
             last_sent: SentState::default(),
             observer: Observer::default(),
-            reporter: kubernetes.filter(|_| setup.kubernetes).map(Kubernetes::observer),
+            reporter,
         }
     }
 
@@ -174,6 +217,7 @@ impl Driver {
             ToWorld::Start(session) => *self = Self::open(session, &self.machines.clone(), self.kubernetes, out),
             ToWorld::Input(input) => self.waiting.push_back(input),
             ToWorld::Clock(control) => self.clock(control),
+            ToWorld::Hidden(is_hidden) => self.hidden = is_hidden.then_some(0),
             ToWorld::Inspect(component) => {
                 self.inspected = component;
                 self.last_sent.details = None;
@@ -258,6 +302,8 @@ impl Driver {
     /// Runs the world for `wall` microseconds of wall time at its speed, as long as `in_time` returns true, and reports
     /// what changed.
     pub fn pump(&mut self, wall: u64, in_time: &mut dyn FnMut() -> bool, out: &mut Vec<FromWorld>) {
+        self.progress.pass(wall, self.is_behind());
+        self.hidden = self.hidden.map(|time| time.saturating_add(wall));
         if self.replay.is_some() {
             self.pump_replay(in_time, out);
             return;
@@ -265,7 +311,7 @@ impl Driver {
         self.complete(out);
         self.continue_check(out);
         self.behind = !(self.continue_step(in_time) && self.take_inputs(in_time, out));
-        if self.playing && !self.behind {
+        if self.playing && !self.behind && !self.is_abandoned() {
             let pending_time = self.pending_time.saturating_add(wall.saturating_mul(u64::from(self.speed)));
             self.pending_time = pending_time.min(PENDING_MAX_WALL * u64::from(self.speed));
             let target = self.world.now() + self.pending_time / 1000;
@@ -279,6 +325,12 @@ impl Driver {
             self.frame(out);
         }
         self.report_fetching(wall, out);
+    }
+
+    /// Whether the page has been hidden for so long that time stops.
+    fn is_abandoned(&self) -> bool {
+        let is_running = || self.world.prompts().iter().any(|prompt| prompt.state == PromptState::Running);
+        self.hidden.is_some_and(|time| time > HIDDEN_WALL.1 || time > HIDDEN_WALL.0 && !is_running())
     }
 
     /// Informs the page when code takes long to load, and when it has loaded.
@@ -316,7 +368,9 @@ impl Driver {
             if let Input::Submit { terminal, .. } = &input {
                 self.last_sent.prompts.retain(|prompt| prompt.terminal != *terminal);
             }
-            out.push(FromWorld::Logged(Logged { at: self.world.now(), input }));
+            let logged = Logged { at: self.world.now(), input };
+            self.progress.add(&logged);
+            out.push(FromWorld::Logged(logged));
         }
     }
 
@@ -331,6 +385,7 @@ impl Driver {
             out.extend(
                 replay.recorded_session(&self.world).map(|(session, differ)| FromWorld::Retold { session, differ }),
             );
+            self.progress.replayed(&replay.recorded);
             out.push(FromWorld::Ready);
             self.behind = false;
             // Messages from before the learner's arrival are not reported.
@@ -353,13 +408,14 @@ impl Driver {
     fn console(&mut self) -> Vec<ConsoleChunk> {
         let (mut console, mut budget) = (Vec::new(), CONSOLE_MAX);
         while budget > 0 {
-            let Some(chunk) = self.printed.pop_front() else {
+            let Some(chunk) = self.printed.pop() else {
                 console.extend(self.world.take_console(budget));
                 break;
             };
             budget = budget.saturating_sub(chunk.text.len());
             console.push(chunk);
         }
+        self.shown.extend(console.iter().cloned());
         console
     }
 

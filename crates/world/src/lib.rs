@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 mod check;
+mod checkpoint;
 mod clock_step;
 mod cluster;
 mod condition;
@@ -24,6 +25,7 @@ mod pipe;
 mod preparation;
 mod quiet;
 mod replay;
+mod scrollback;
 mod setup;
 mod story;
 mod supervised;
@@ -32,6 +34,7 @@ mod waterfall;
 mod wire;
 mod world;
 
+pub use checkpoint::Checkpoint;
 pub use driver::{CONSOLE_MAX, Driver};
 pub use kubernetes::{Components, Kubernetes};
 pub use machine_api::{HOME, Job, Maker, SessionId};

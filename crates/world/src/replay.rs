@@ -8,12 +8,12 @@ use crate::{
     inside::{message, redirect},
     kubernetes::Kubernetes,
     preparation::Preparation,
+    scrollback::Scrollback,
 };
 use protocol::{
-    CommandState, CommandView, ConsoleChunk, Ended, Input, Logged, PromptState, PromptView, SESSION_VERSION, Session,
-    TERMINALS_MAX, TerminalId,
+    CommandState, CommandView, Ended, Input, Logged, PromptState, PromptView, SESSION_VERSION, Session, TERMINALS_MAX,
+    TerminalId,
 };
-use std::collections::VecDeque;
 
 const SECOND: u64 = 1_000_000;
 /// How often to check whether an input has waited long enough.
@@ -31,8 +31,6 @@ const REST: u64 = SECOND;
 const CATCH: u64 = SECOND / 2;
 /// Before this version, typing a line did not start a new shell after the old one had ended.
 const NEW_SHELLS: u32 = 6;
-/// The most output to keep for the page, in bytes.
-const OUTPUT_MAX: usize = 1 << 20;
 /// A terminal only reports its latest commands, so they are read after this many.
 const COMMANDS_ASKED: u32 = 100;
 
@@ -45,7 +43,7 @@ pub(crate) struct Replay {
     /// The stored session. Its log contains the remaining inputs, latest first.
     stored: Session,
     /// The session as it takes place here.
-    recorded: Session,
+    pub recorded: Session,
     /// How much later than in the stored session events happen.
     delay: u64,
     /// When to check again whether the next input is due.
@@ -64,7 +62,11 @@ pub(crate) struct Replay {
     last_write: Option<fn(&World, &mut u64) -> Option<u64>>,
     record: u64,
     last_write_at: u64,
-    pub printed: VecDeque<ConsoleChunk>,
+    /// Whether it continues from a checkpoint, which this build has stored.
+    is_exact: bool,
+    /// The stored ends of the commands in each terminal, since it was last opened.
+    ends: [Vec<Ended>; TERMINALS_MAX as usize],
+    pub printed: Scrollback,
 }
 
 /// The replay state of a terminal.
@@ -86,7 +88,10 @@ impl Replay {
         recorded.log.reserve(stored.log.len());
         let mut stored = stored;
         stored.log.reverse();
+        let ends_in = |at| stored.ended.iter().filter(|ended| ended.terminal.0 as usize == at).copied().collect();
         Self {
+            is_exact: false,
+            ends: std::array::from_fn(ends_in),
             preparation,
             has_kubelet,
             has_diverged: stored.version < SESSION_VERSION,
@@ -102,8 +107,16 @@ impl Replay {
             last_write: of.map(|of| of.last_write),
             record: 0,
             last_write_at: 0,
-            printed: VecDeque::new(),
+            printed: Scrollback::default(),
         }
+    }
+
+    /// Replays the rest of a session in a world that has had its first inputs, and has printed this.
+    pub fn resumed(mut stored: Session, inputs: usize, printed: Scrollback) -> Self {
+        let done = stored.log.drain(..inputs).collect();
+        let mut replay = Self { is_exact: true, printed, ..Self::new(stored, None, true, None) };
+        replay.recorded.log = done;
+        replay
     }
 
     /// Whether a remaining input requires the learner's machine to be loaded.
@@ -137,7 +150,7 @@ impl Replay {
                 self.check_at = world.now() + BLINK;
                 continue;
             }
-            if self.is_early(world) {
+            if !self.is_exact && self.is_early(world) {
                 self.check_at = world.now() + STRIDE;
                 continue;
             }
@@ -170,9 +183,9 @@ impl Replay {
                 let gap = at - typed.at.0;
                 if is_interrupt { 2 * gap } else { STRETCH * gap + SLACK }
             } else {
-                let ends = || self.stored.ended.iter().filter(|ended| ended.terminal == prompt.terminal);
-                let last = (prompt.ended as usize).checked_sub(1).and_then(|last| ends().nth(last));
-                let missing = ends().filter(|ended| ended.at < at).count() > prompt.ended as usize;
+                let ends = &self.ends[prompt.terminal.0 as usize];
+                let last = (prompt.ended as usize).checked_sub(1).and_then(|last| ends.get(last));
+                let missing = ends.get(prompt.ended as usize).is_some_and(|next| next.at < at);
                 self.has_diverged |= missing || last.is_some_and(|last| last.at != prompt.ended_at);
                 typed.endless &= missing;
                 if !missing {
@@ -223,8 +236,8 @@ impl Replay {
             }
             Input::CloseTerminal { terminal } => {
                 self.record_ended(world);
-                self.stored.ended.retain(|ended| ended.terminal != *terminal || ended.at >= at);
                 if let Some(typed) = self.terminals.get_mut(terminal.0 as usize) {
+                    self.ends[terminal.0 as usize].retain(|ended| ended.at >= at);
                     *typed = TerminalState::default();
                 }
             }
@@ -250,12 +263,6 @@ impl Replay {
         let chunks = world.take_console(usize::MAX);
         translator.read(&chunks);
         self.printed.extend(chunks);
-        let mut bytes: usize = self.printed.iter().map(|chunk| chunk.text.len()).sum();
-        while bytes > OUTPUT_MAX
-            && let Some(oldest) = self.printed.pop_front()
-        {
-            bytes -= oldest.text.len();
-        }
         let is_behind = |prompt: &PromptView| {
             let typed = self.terminals.get(prompt.terminal.0 as usize);
             typed.is_some_and(|typed| prompt.ended >= typed.ended + COMMANDS_ASKED)
@@ -279,7 +286,7 @@ impl Replay {
 
     /// The session as it took place here, and the commands with different results; `None` if it equals the stored one.
     pub fn recorded_session(&mut self, world: &World) -> Option<(Session, Vec<CommandView>)> {
-        if !self.has_diverged {
+        if self.is_exact {
             return None;
         }
         self.record_ended(world);
@@ -296,7 +303,7 @@ impl Replay {
                 differ.extend(commands.iter().find(same).cloned());
             }
         }
-        Some((self.recorded.clone(), differ))
+        (self.has_diverged || !differ.is_empty()).then(|| (self.recorded.clone(), differ))
     }
 }
 

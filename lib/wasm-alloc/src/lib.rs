@@ -23,14 +23,26 @@ pub struct Headroom {
     known: usize,
 }
 
+/// The size of the memory in bytes.
+#[cfg(target_arch = "wasm32")]
+fn size() -> usize {
+    core::arch::wasm32::memory_size::<0>() * (64 << 10)
+}
+
 impl Headroom {
+    /// Call this after the memory's content was replaced, so that its size does not count as growth.
+    pub fn accept(&mut self) {
+        #[cfg(target_arch = "wasm32")]
+        {
+            self.known = size();
+        }
+    }
+
     /// Call this from time to time. Enlarges the memory if it had to grow since the last call. Does nothing outside of
     /// wasm, or if no more memory is available.
     pub fn keep(&mut self) {
         #[cfg(target_arch = "wasm32")]
         {
-            const PAGE: usize = 64 << 10;
-            let size = || core::arch::wasm32::memory_size::<0>() * PAGE;
             if size() != self.known {
                 let (part, least, most) = AHEAD;
                 // The allocator keeps the memory that it gets for this allocation after it is freed.

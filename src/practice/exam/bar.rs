@@ -23,6 +23,11 @@ impl Sitting {
         Some(Sitting { exam: RwSignal::new(exam), at })
     }
 
+    /// The id of the task's session in the library.
+    pub fn id(self) -> String {
+        self.exam.with_untracked(|exam| format!("exam/{}/{}", exam.ends_at, exam.tasks[self.at].lab))
+    }
+
     /// Records for each goal of the task whether it is reached.
     pub fn record(self, marks: &[bool]) {
         self.exam.update(|exam| {

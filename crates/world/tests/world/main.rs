@@ -3,6 +3,7 @@
 mod at_work;
 mod bare_nodes;
 mod basics;
+mod checkpoints;
 mod decisions;
 mod deployment;
 mod drills;

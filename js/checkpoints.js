@@ -1,0 +1,114 @@
+// Stores copies of the worker's memories in IndexedDB, so that a long session opens without its whole replay
+// (crates/world/src/checkpoint.rs). They are a cache: each belongs to one build, and any failure only costs time.
+
+/**
+ * A memory without its empty pages.
+ * @typedef {{ pages: number[], count: number, data: Blob }} Image
+ */
+/**
+ * When it was stored, by which build, and its label.
+ * @typedef {[number, string, string]} Key
+ */
+
+const PAGE = 64 << 10;
+/** How many are kept. Going back needs the ones before the latest. */
+const KEPT = 4;
+/** Also named in src/library/database.rs, which deletes it when the storage is full. */
+const NAME = 'kubarium-checkpoints';
+/** The worker's folder has a hash of its files in its name. */
+const BUILD = `${import.meta.url} ${self.name}`;
+
+/**
+ * @template T
+ * @param {IDBRequest<T>} request
+ * @returns {Promise<T>}
+ */
+const result = (request) =>
+  new Promise((resolve, reject) => {
+    request.onsuccess = () => resolve(request.result);
+    request.onerror = () => reject(request.error);
+  });
+
+/**
+ * @template T
+ * @param {IDBTransactionMode} mode
+ * @param {(store: IDBObjectStore) => Promise<T>} work
+ */
+const withStore = async (mode, work) => {
+  const opening = indexedDB.open(NAME, 1);
+  opening.onupgradeneeded = () => opening.result.createObjectStore('memories');
+  const database = await result(opening);
+  try {
+    return await work(database.transaction('memories', mode).objectStore('memories'));
+  } finally {
+    database.close();
+  }
+};
+
+/**
+ * The keys, oldest first.
+ * @param {IDBObjectStore} store
+ */
+const keysOf = async (store) => /** @type {Key[]} */ (await result(store.getAllKeys()));
+
+/**
+ * @param {WebAssembly.Memory} memory
+ * @returns {Image}
+ */
+const copy = ({ buffer }) => {
+  const count = buffer.byteLength / PAGE;
+  const words = new Int32Array(buffer);
+  const pages = [];
+  for (let page = 0; page < count; page++) {
+    const end = ((page + 1) * PAGE) / 4;
+    let at = end - PAGE / 4;
+    while (at < end && words[at] === 0) at++;
+    if (at < end) pages.push(page);
+  }
+  return { pages, count, data: new Blob(pages.map((page) => new Uint8Array(buffer, page * PAGE, PAGE))) };
+};
+
+/**
+ * Copies the memories at once, and stores them if that leaves room for the sessions.
+ * @param {string} label
+ * @param {WebAssembly.Memory[]} memories
+ */
+export const store = async (label, memories) => {
+  const images = memories.map(copy);
+  const size = images.reduce((sum, { data }) => sum + data.size, 0);
+  // A page without HTTPS cannot ask.
+  const { quota = Infinity, usage = 0 } = (await navigator.storage?.estimate()) ?? {};
+  if (quota - usage < 4 * size) return;
+  await withStore('readwrite', async (store) => {
+    for (const key of (await keysOf(store)).slice(0, 1 - KEPT)) store.delete(key);
+    await result(store.put(images, [Date.now(), BUILD, label]));
+  });
+};
+
+/**
+ * Reads the latest checkpoint of a session. Returns the function that writes it into the memories.
+ * @param {(label: string) => number | undefined} fit The world time of a checkpoint that belongs to the session.
+ * @returns {Promise<((memories: WebAssembly.Memory[]) => void) | undefined>}
+ */
+export const find = async (fit) => {
+  /** @type {Image[] | undefined} */
+  const images = await withStore('readonly', async (store) => {
+    const own = (await keysOf(store)).filter(([, build]) => build === BUILD);
+    const times = own.map(([, , label]) => fit(label) ?? -1);
+    const best = own[times.indexOf(Math.max(0, ...times))];
+    return best && result(store.get(best));
+  });
+  if (!images) return undefined;
+  const contents = await Promise.all(images.map(({ data }) => data.arrayBuffer()));
+  if (images.some(({ pages }, at) => contents[at].byteLength !== pages.length * PAGE)) return undefined;
+  return (memories) => {
+    for (const [at, { pages, count }] of images.entries()) {
+      const memory = memories[at];
+      // New pages are empty, and touching them would only take time and memory.
+      new Uint8Array(memory.buffer).fill(0);
+      memory.grow(Math.max(0, count - memory.buffer.byteLength / PAGE));
+      const bytes = new Uint8Array(memory.buffer);
+      pages.forEach((page, place) => bytes.set(new Uint8Array(contents[at], place * PAGE, PAGE), page * PAGE));
+    }
+  };
+};
