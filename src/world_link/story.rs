@@ -115,7 +115,7 @@ impl WorldLink {
     pub(super) fn show_story(self, story: Option<Story>) {
         if story.is_none() {
             let text = "Only the latest commands that reached the cluster can be replayed. Run the command again to replay it.";
-            self.notice.set(Some(Notice { text: text.to_owned(), kept: None }));
+            self.notice.set(Some(Notice { text: text.to_owned(), offer: None }));
         }
         let linked = self.playback.linked.get_untracked().filter(|_| story.is_some());
         self.playback.linked.set(None);

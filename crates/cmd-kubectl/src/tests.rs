@@ -98,7 +98,7 @@ fn a_container_without_a_configuration_uses_its_service_account() {
 #[test]
 fn unknown_commands_and_flags_are_refused() {
     check("kubectl gett", "", "error: unknown command \"gett\" for \"kubectl\"\n\nDid you mean this?\n\tset\n\tget\n");
-    check("kubectl convert -f a.yaml", "", "error: unknown command \"convert\" for \"kubectl\"\n");
+    check("kubectl frobnicate -f a.yaml", "", "error: unknown command \"frobnicate\" for \"kubectl\"\n");
     check("kubectl version --short", "", "error: unknown flag: --short\nSee 'kubectl version --help' for usage.\n");
 }
 

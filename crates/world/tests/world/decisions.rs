@@ -151,7 +151,7 @@ fn controller_manager_lists_a_controller_only_while_it_has_work() {
     let mut page = cluster();
     let idle = [
         "Election: leader, active",
-        "Controllers: 33",
+        "Controllers: 35",
         "Objects in the queues: 0",
         "Objects being processed: 0",
         "Requests in flight: 0",
