@@ -60,8 +60,8 @@ addEventListener('message', ({ data }) => (hasCheckpoints ||= data === 'checkpoi
 /** @type {Promise<Cluster>} */
 const clusterLoaded = load(`kubarium-cluster-${self.name}`);
 // After a failure, the code is fetched when it is needed.
-const restLoaded = Promise.all([clusterLoaded, mayPrefetch]).then(([{ fetchRest }]) => {
-  const comingRest = fetchRest?.().catch(() => {});
+const restLoaded = mayPrefetch.then(() => {
+  const comingRest = clusterLoaded.then(({ fetchRest }) => fetchRest?.()).catch(() => {});
   Object.assign(globalThis, { comingRest });
   return comingRest;
 });
@@ -144,5 +144,4 @@ const withinBudget = (pump) => {
   }
 };
 
-clusterLoaded.then(run).catch(failed);
-prefetch().catch(failed);
+Promise.all([clusterLoaded.then(run), prefetch()]).catch(failed);

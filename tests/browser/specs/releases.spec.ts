@@ -1,18 +1,15 @@
 // Links from earlier releases still open, and show the same content.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { button, expect, test } from '../support/site';
 
-const OWN = fileURLToPath(new URL('../../../crates/world/testdata/sessions', import.meta.url));
-const FOLDER = process.env.SESSIONS ?? OWN;
+const FOLDER = fileURLToPath(new URL('../../../crates/world/testdata/sessions', import.meta.url));
 // The tests of crates/world open all sessions. These are one for each kind of world, and those with several terminals.
-const NAMES = process.env.SESSIONS
-  ? readdirSync(FOLDER).filter((name) => name.endsWith('.json'))
-  : ['batch.json', 'five-members.json', 'highly-available.json', 'join.json', 'by-hand.json', 'two-terminals.json'];
+const NAMES = ['batch', 'five-members', 'highly-available', 'join', 'by-hand', 'two-terminals', '0d361ef-work'].map((name) => `${name}.json`);
 
 for (const name of NAMES) {
-  test(`a link of the first release opens: ${name}`, async ({ site, page }) => {
+  test(`a link of an earlier release opens: ${name}`, async ({ site, page }) => {
     const { fragment, see, seen } = JSON.parse(readFileSync(join(FOLDER, name), 'utf8'));
     await site.open(fragment);
     await expect(page.getByRole('status', { name: 'About your session' })).toContainText('Another session was opened');
@@ -24,7 +21,7 @@ for (const name of NAMES) {
 test('a link of a later format, and one cut short, leave the session alone and can be kept', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine kept');
-  const { fragment } = JSON.parse(readFileSync(join(OWN, 'leases.json'), 'utf8'));
+  const { fragment } = JSON.parse(readFileSync(join(FOLDER, 'leases.json'), 'utf8'));
   const about = page.getByRole('status', { name: 'About your session' });
   for (const [bad, words] of [
     [`#s=Y${fragment.slice(4)}`, 'another version'],

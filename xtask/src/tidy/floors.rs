@@ -53,8 +53,16 @@ const FLOORS: &[&[(&[&str], May)]] = &[
 
 /// Crates that are only useful in a browser, and the crates that can depend on them. Tests and examples of any crate
 /// can use them.
-const BROWSER: [&str; 7] =
-    ["console_error_panic_hook", "gloo-timers", "js-sys", "leptos", "wasm-bindgen", "wasm-bindgen-futures", "web-sys"];
+const BROWSER: [&str; 8] = [
+    "console_error_panic_hook",
+    "gloo-timers",
+    "idb",
+    "js-sys",
+    "leptos",
+    "wasm-bindgen",
+    "wasm-bindgen-futures",
+    "web-sys",
+];
 const IN_BROWSER: [&str; 4] = ["kubarium-site", "kubarium-wasm-cluster", "kubarium-wasm-machine", "kubarium-bench"];
 
 pub fn lower_floors_only() -> Result<Vec<String>, String> {
