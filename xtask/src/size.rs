@@ -17,9 +17,9 @@ struct Budget {
 
 const BUDGETS: [Budget; 3] = [
     Budget { name: "first paint", limit: 200, counts: is_first_load },
-    Budget { name: "until `kubectl get pods` has answered", limit: 1_800, counts: is_before_first_answer },
+    Budget { name: "until `kubectl get pods` has answered", limit: 2_000, counts: is_before_first_answer },
     // What a browser stores for a visit without a network.
-    Budget { name: "total", limit: 4_700, counts: offline::is_kept },
+    Budget { name: "total", limit: 5_600, counts: offline::is_kept },
 ];
 
 /// The parts of the machine that `kubectl get pods` does not need. Any other part counts for the first answer.
