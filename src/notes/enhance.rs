@@ -16,6 +16,7 @@ use crate::{
 use leptos::prelude::*;
 use protocol::Setup;
 use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent};
 
 /// A page. `html` comes from the site's build, which escapes all strings of the content.
@@ -67,6 +68,12 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             if suits(world, layout, &run) {
                 start(world, layout, &run);
             }
+        } else if let Ok(Some(button)) = target.closest(".clean-button") {
+            let Some(run) = button.closest(".run").ok().flatten() else { return };
+            let _ = run.class_list().remove_1(USED);
+            run_in_console(world, layout, text(&run, CLEAN_UP));
+        } else if let Ok(Some(button)) = target.closest(".copy-button") {
+            copy(button);
         } else if let Ok(Some(button)) = target.closest(".put-button") {
             let typed = button.parent_element().and_then(|typed| typed.query_selector("code").ok().flatten());
             layout.reveal(Pane::Console);
@@ -107,9 +114,37 @@ const SETTLED: i32 = 200;
 /// The hints below waiting blocks.
 const WAITING: &str = ".run-hint.waits";
 
+/// The commands that remove what a block has created.
+const CLEAN_UP: &str = ".clean-up code";
+/// The class of a block that has run and has not been cleaned up since.
+const USED: &str = "used";
+
+fn text(block: &Element, selector: &str) -> String {
+    dom::query(block, selector).and_then(|code| code.text_content()).unwrap_or_default()
+}
+
+/// Copies the commands beside a button, which then shows the result for a moment.
+fn copy(button: Element) {
+    let (Some(window), Some(block)) = (dom::window(), button.parent_element()) else { return };
+    let clipboard = window.navigator().clipboard();
+    // A page that is served without HTTPS has no clipboard.
+    let copying = (!clipboard.is_undefined()).then(|| JsFuture::from(clipboard.write_text(&text(&block, "code"))));
+    spawn_local(async move {
+        let is_copied = if let Some(copying) = copying { copying.await.is_ok() } else { false };
+        button.set_text_content(Some(if is_copied { "Copied" } else { "Not allowed" }));
+        dom::after(2000, move || button.set_text_content(Some("Copy")));
+    });
+}
+
 /// Runs a block as soon as the cluster is ready for it.
 fn start(world: WorldLink, layout: Layout, run: &Element) {
-    let Some(script) = dom::query(run, "code").and_then(|code| code.text_content()) else { return };
+    let mut script = text(run, "code");
+    // The objects of the previous run would be in the way.
+    let clean_up = text(run, CLEAN_UP);
+    if run.class_list().contains(USED) && !clean_up.is_empty() {
+        script = [&clean_up, "\n", &script].concat();
+    }
+    let _ = run.class_list().add_1(USED);
     if worlds::of_block(run).nodes().is_some()
         && let Some(hint) = dom::query(run, ".run-hint")
     {
@@ -123,10 +158,17 @@ fn start(world: WorldLink, layout: Layout, run: &Element) {
 
 /// Adds the elements that only work with the page's script.
 fn enliven(body: &Element) {
-    for run in all(body, ".run") {
-        if let Some(button) = dom::html(&run, "button", "run-button") {
-            dom::set(&button, "type", "button");
-            button.set_text_content(Some("Run in console"));
+    for (selector, class, words) in [
+        (".run", "run-button", "Run in console"),
+        (".run, .commands", "button small copy-button", "Copy"),
+        (".clean-up", "button small clean-button", "Clean up"),
+        (".typed", "button small put-button", "Put into the console"),
+    ] {
+        for block in all(body, selector) {
+            if let Some(button) = dom::html(&block, "button", class) {
+                dom::set(&button, "type", "button");
+                button.set_text_content(Some(words));
+            }
         }
     }
     for link in all(body, "a[data-component]") {
@@ -146,10 +188,6 @@ fn enliven(body: &Element) {
         // While it is collapsed, it has no width, so it is unknown whether it will scroll.
         if let Ok(Some(code)) = typed.query_selector("pre") {
             dom::set(&code, "tabindex", "0");
-        }
-        if let Some(button) = dom::html(&typed, "button", "button small put-button") {
-            dom::set(&button, "type", "button");
-            button.set_text_content(Some("Put into the console"));
         }
     }
     for section in all(body, ".hints") {

@@ -43,7 +43,7 @@ fn note(context: &Context<'_>, note: &Note, index: &Index) -> String {
         }
         page.push_str("</ul></details>");
     }
-    let _ = write!(page, "<div class=\"prose\">{}</div><footer class=\"note-footer\">", blocks(context, &note.body));
+    let _ = write!(page, "{}<footer class=\"note-footer\">", lesson::html::body(context, note));
     if !note.since.is_empty() {
         let _ = write!(page, "<p class=\"since\">Checked against {}</p>", escape(&note.since));
     }

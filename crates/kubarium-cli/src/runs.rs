@@ -126,8 +126,16 @@ fn open(seed: u64, setup: Setup) -> Result<World, String> {
     Ok(world)
 }
 
-/// Types a block in the console like its button does, and compares the output.
+/// Runs a block, and then the commands that clean up after it, which must not fail.
 fn hold(world: &mut World, run: &Run) -> Result<(), String> {
+    let outcome = enter(world, run);
+    let Some(script) = run.clean_up.clone() else { return outcome };
+    let cleaned = enter(world, &Run { script, expect: None, ..run.clone() });
+    outcome.and(cleaned.map_err(|problem| format!("while it cleans up: {problem}")))
+}
+
+/// Types a script in the console like its button does, and compares the output.
+fn enter(world: &mut World, run: &Run) -> Result<(), String> {
     let before = world.commands().last().map_or(0, |command| command.id);
     world.apply(&Input::Submit { terminal: TERMINAL, text: run.script.clone() });
     let limit = world.now() + BLOCK_LIMIT;
@@ -176,8 +184,14 @@ mod tests {
     use std::path::Path;
 
     fn check(script: &str, expect: Option<&str>, expected: Result<(), &str>) {
-        let run =
-            Run { line: 1, script: script.into(), expect: expect.map(Into::into), kubernetes: None, with_pods: false };
+        let run = Run {
+            line: 1,
+            script: script.into(),
+            expect: expect.map(Into::into),
+            kubernetes: None,
+            with_pods: false,
+            clean_up: None,
+        };
         let found = prove_alone(&run);
         match expected {
             Ok(()) => assert!(found.is_ok(), "{script}: {found:?}"),
@@ -202,10 +216,32 @@ mod tests {
     }
 
     #[test]
+    fn run_block_cleans_up_before_it_runs_again() {
+        let run = |clean_up: &str| Run {
+            line: 1,
+            script: "mkdir made".into(),
+            expect: None,
+            kubernetes: None,
+            with_pods: false,
+            clean_up: Some(clean_up.into()),
+        };
+        assert_eq!(prove_alone(&run("rm -r made")), Ok(()));
+        assert!(prove_alone(&run("true")).is_err_and(|problem| problem.contains("when it is run again")));
+        assert!(prove_alone(&run("rm -r other")).is_err_and(|problem| problem.contains("while it cleans up")));
+    }
+
+    #[test]
     fn run_block_uses_the_kind_of_cluster_that_it_requires() {
         let script = "kubectl get node worker1 -o name";
         let expect = || Some("node/worker1".into());
-        let run = |kubernetes| Run { line: 1, script: script.into(), expect: expect(), kubernetes, with_pods: false };
+        let run = |kubernetes| Run {
+            line: 1,
+            script: script.into(),
+            expect: expect(),
+            kubernetes,
+            with_pods: false,
+            clean_up: None,
+        };
         assert_eq!(prove_alone(&run(Some(Nodes::FEW))), Ok(()));
         assert!(prove_alone(&run(None)).is_err_and(|problem| problem.contains("command not found")));
     }
@@ -218,6 +254,7 @@ mod tests {
             expect: Some(expect.into()),
             kubernetes: None,
             with_pods: false,
+            clean_up: None,
         };
         let (first, second) = (run("etcdctl put k 1; cd /tmp", "OK"), run("etcdctl get k; pwd", "/root"));
         let problems = prove_together(&[("a.md", &first), ("b.md", &second)]);

@@ -3,6 +3,8 @@
 use protocol::Nodes;
 use serde::{Deserialize, Serialize};
 
+use crate::figure::Figure;
+
 /// One block of a page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Block {
@@ -37,6 +39,7 @@ pub enum Block {
     },
     Quote(Vec<Block>),
     Rule,
+    Figure(Figure),
 }
 
 /// A span inside a paragraph, heading or table cell.
@@ -120,6 +123,8 @@ pub struct Run {
     pub kubernetes: Option<Nodes>,
     /// Whether it needs the three pods of the tour's cluster.
     pub with_pods: bool,
+    /// The commands that remove what the script has created. They have a button of their own.
+    pub clean_up: Option<String>,
 }
 
 /// A question with choices. If several choices are right, all of them have to be selected.

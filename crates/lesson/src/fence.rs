@@ -1,12 +1,19 @@
-//! The two custom fenced blocks: `run` and `quiz`.
+//! The fenced blocks `run` and `quiz`.
 
 use crate::block::{Choice, Inline, Quiz, Run};
 use crate::error::ParseError;
 use protocol::Nodes;
 
 /// Parses the text of a `run` fence, which begins at line `line` of the file: commands, then a line `---` and their
-/// expected output.
+/// expected output, then a line `--- clean up` and more commands.
 pub(crate) fn run(text: &str, line: u32, kubernetes: Option<Nodes>) -> Result<Run, ParseError> {
+    let (text, clean_up) = match text.split_once("\n--- clean up\n") {
+        Some((text, commands)) => (text, Some(commands.trim().to_owned())),
+        None => (text, None),
+    };
+    if clean_up.as_deref() == Some("") {
+        return Err(ParseError::new(line, "nothing follows `--- clean up`: leave the line out, or add commands"));
+    }
     let mut script = String::new();
     let mut expect: Option<String> = None;
     for l in text.lines() {
@@ -24,7 +31,7 @@ pub(crate) fn run(text: &str, line: u32, kubernetes: Option<Nodes>) -> Result<Ru
     if expect.as_deref() == Some("") {
         return Err(ParseError::new(line, "nothing follows `---`: leave the line out, or say what is printed"));
     }
-    Ok(Run { line, script, expect, kubernetes, with_pods: false })
+    Ok(Run { line, script, expect, kubernetes, with_pods: false, clean_up })
 }
 
 /// Parses the text of a `quiz` fence: the question, choices as `- [ ]` and `- [x]`, then the explanation. `inlines`

@@ -6,6 +6,7 @@ use std::fmt;
 use std::fs;
 use std::path::Path;
 
+use crate::anchors;
 use crate::block::{Reference, Run, Target};
 use crate::component::{Components, parse_components};
 use crate::error::ParseError;
@@ -39,13 +40,18 @@ impl fmt::Display for Problem {
     }
 }
 
-/// Reads and parses the folder: `notes/**/*.md`, `labs/**/*.md`, `tour.md`, `glossary.md`, `components.md`.
+/// Reads and parses the folder: `notes/**/*.md`, `labs/**/*.md`, `tour.md`, `glossary.md`, `components.md`, and
+/// `anchors.txt` if it exists.
 ///
 /// # Errors
 /// All files that cannot be read or parsed.
 pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let mut problems = Vec::new();
-    let notes = pages(root, "notes", parse_note, &mut problems);
+    let mut notes = pages(root, "notes", parse_note, &mut problems);
+    // A note that cannot be parsed would also be reported as missing.
+    if problems.is_empty() && root.join("anchors.txt").exists() {
+        single(root, "anchors.txt", |text| anchors::add(text, &mut notes), &mut problems);
+    }
     let mut labs = pages(root, "labs", parse_lab, &mut problems);
     for (path, lab) in &mut labs {
         let Some(name) = &lab.data else { continue };

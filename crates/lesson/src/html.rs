@@ -1,7 +1,10 @@
-//! Renders blocks as static HTML for the prerendered pages. Every string is escaped; all tags come from this file.
+//! Renders blocks as static HTML for the prerendered pages. Every string is escaped; all tags come from this file
+//! and from the renderer of figures.
 
 use crate::block::{Align, Block, Choice, Inline, Quiz, Run, Target};
+use crate::figure;
 use crate::glossary::Glossary;
+use crate::note::Note;
 
 /// The parts of the site's configuration that the renderer needs.
 pub struct Context<'a> {
@@ -17,6 +20,24 @@ pub fn blocks(context: &Context<'_>, blocks: &[Block]) -> String {
         write_block(context, &mut out, block);
     }
     out
+}
+
+/// Renders the body of a note. An empty element stands where each of its former ids leads.
+pub fn body(context: &Context<'_>, note: &Note) -> String {
+    let former = |heading: Option<&String>| -> String {
+        let ids = note.former_ids.iter().filter(|former| former.heading.as_ref() == heading);
+        ids.map(|former| format!("<span id=\"{}\"></span>", escape(&former.id))).collect()
+    };
+    let mut out = former(None) + "<div class=\"prose\">";
+    for block in &note.body {
+        match block {
+            Block::Heading { level, id, text } => {
+                write_heading(&mut out, *level, id, &(former(Some(id)) + &inlines(context, text)));
+            }
+            block => write_block(context, &mut out, block),
+        }
+    }
+    out + "</div>"
 }
 
 /// Renders spans.
@@ -57,15 +78,13 @@ pub fn href(base: &str, target: &Target) -> String {
 
 fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
     match block {
-        Block::Heading { level, id, text } => {
-            let level = level.clamp(&1, &6);
-            out.push_str(&format!("<h{level} id=\"{}\">", escape(id)));
-            write_inlines(context, out, text);
-            out.push_str(&format!("</h{level}>\n"));
-        }
+        Block::Heading { level, id, text } => write_heading(out, *level, id, &inlines(context, text)),
         Block::Paragraph(spans) => wrap(out, "p", |out| write_inlines(context, out, spans)),
         Block::List { start, items } => write_list(context, out, *start, items),
         Block::Table { align, head, rows } => write_table(context, out, align, head, rows),
+        Block::Code { language, text } if language == "sh" => {
+            out.push_str(&format!("<div class=\"commands\">{}</div>\n", commands(text)));
+        }
         Block::Code { language, text } => {
             out.push_str(&format!("<pre class=\"code\" data-language=\"{}\"><code>", escape(language)));
             out.push_str(&escape(text));
@@ -81,7 +100,22 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
         }
         Block::Quote(body) => wrap(out, "blockquote", |out| out.push_str(&blocks(context, body))),
         Block::Rule => out.push_str("<hr>\n"),
+        Block::Figure(drawing) => {
+            let captions: Vec<String> = drawing.captions.iter().map(|caption| inlines(context, caption)).collect();
+            figure::write(out, drawing, &captions);
+        }
     }
+}
+
+fn write_heading(out: &mut String, level: u8, id: &str, html: &str) {
+    let level = level.clamp(1, 6);
+    out.push_str(&format!("<h{level} id=\"{}\">{html}</h{level}>\n", escape(id)));
+}
+
+/// Each line is an element, so that a long one can wrap with an indent.
+fn commands(script: &str) -> String {
+    let lines: String = script.split_inclusive('\n').map(|line| format!("<span>{}</span>", escape(line))).collect();
+    format!("<pre class=\"script\"><code>{lines}</code></pre>")
 }
 
 fn write_list(context: &Context<'_>, out: &mut String, start: Option<u64>, items: &[Vec<Block>]) {
@@ -141,13 +175,14 @@ fn write_run(out: &mut String, run: &Run) {
         Some(nodes) if nodes.is_highly_available() => " data-world=\"ha\"",
         Some(_) => " data-world=\"kubernetes\"",
     };
-    out.push_str(&format!("<figure class=\"run\"{world}><pre><code>"));
-    out.push_str(&escape(&run.script));
-    out.push_str("</code></pre>");
+    out.push_str(&format!("<figure class=\"run\"{world}>{}", commands(&run.script)));
     if let Some(expect) = &run.expect {
         out.push_str("<figcaption>It prints</figcaption><pre class=\"expect\"><samp>");
         out.push_str(&escape(expect));
         out.push_str("</samp></pre>");
+    }
+    if let Some(clean_up) = &run.clean_up {
+        out.push_str(&format!("<div class=\"clean-up\">{}</div>", commands(clean_up)));
     }
     out.push_str("</figure>\n");
 }

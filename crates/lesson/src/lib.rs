@@ -1,4 +1,4 @@
-//! The content format: notes, run blocks, quizzes, labs, the glossary and the component descriptions.
+//! The content format: notes, run blocks, figures, quizzes, labs, the glossary and the component descriptions.
 //!
 //! Authors write Markdown. This crate parses each file into plain values ([`Note`], [`Lab`], [`Glossary`],
 //! [`Components`], [`Tour`]), which the site displays, the prerenderer converts to HTML, and the tests check. It uses
@@ -9,11 +9,14 @@
 
 #![forbid(unsafe_code)]
 
+#[cfg(not(target_family = "wasm"))]
+mod anchors;
 mod block;
 mod component;
 mod error;
 pub mod exam;
 mod fence;
+mod figure;
 #[cfg(not(target_family = "wasm"))]
 pub mod folder;
 mod front;
@@ -32,10 +35,11 @@ mod tour;
 pub use block::{Align, Block, Callout, Choice, Inline, Quiz, Reference, Run, Target};
 pub use component::{Component, Components, parse_components};
 pub use error::ParseError;
+pub use figure::Figure;
 pub use glossary::{Glossary, Term, parse_glossary};
 pub use index::{Index, IndexEntry, IndexSection};
 pub use lab::{Lab, Move, parse_lab};
-pub use note::{Note, parse_note, slug_from_path};
+pub use note::{FormerId, Note, parse_note, slug_from_path};
 pub use text::{block_text, inline_text, plain_text, slugify};
 pub use tour::{Step, Tour, parse_tour};
 

@@ -11,7 +11,7 @@ use protocol::Nodes;
 
 use crate::block::{Align, Block, Callout, Inline, Reference, Run, Target};
 use crate::error::ParseError;
-use crate::{fence, text};
+use crate::{fence, figure, text};
 
 /// The maximum nesting depth of quotes, lists and styles. Limits the recursion here and in all code that traverses the
 /// result.
@@ -180,6 +180,11 @@ impl<'a, 'i> Reader<'a, 'i> {
                 let quiz = fence::quiz(&code, line, |words, line| self.fragment(words, line))?;
                 Ok(Block::Quiz(quiz))
             }
+            "figure" => {
+                let figure = figure::parse(&code, line, |words, line| self.fragment(words, line))?;
+                self.warnings.extend(figure::problems(&figure));
+                Ok(Block::Figure(figure))
+            }
             info => {
                 let language = info.split_whitespace().next().unwrap_or("").to_string();
                 Ok(Block::Code { language, text: code.trim_end_matches('\n').to_string() })
@@ -251,7 +256,7 @@ impl<'a, 'i> Reader<'a, 'i> {
                     out.push(Inline::Link { target, text });
                 }
                 Some(Event::Start(Tag::Image { .. })) => {
-                    return self.error("images are not part of the format: the diagram is the picture");
+                    return self.error("images are not part of the format: draw a `figure` instead");
                 }
                 Some(Event::Start(_)) => out.extend(self.spans_to_end()?),
                 _ => {}

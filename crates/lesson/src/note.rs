@@ -29,6 +29,16 @@ pub struct Note {
     pub references: Vec<Reference>,
     /// Mistakes for the author to fix that do not prevent the page from being read.
     pub warnings: Vec<ParseError>,
+    /// The ids that its headings had in earlier releases, from `anchors.txt`.
+    pub former_ids: Vec<FormerId>,
+}
+
+/// An id that links from outside may still use.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FormerId {
+    pub id: String,
+    /// The id of the heading that it leads to; `None` for the text before the first heading.
+    pub heading: Option<String>,
 }
 
 impl Note {
@@ -99,6 +109,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         body: body.blocks,
         references: body.references,
         warnings: body.warnings,
+        former_ids: Vec::new(),
     })
 }
 

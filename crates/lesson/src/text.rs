@@ -75,6 +75,12 @@ fn push_block(out: &mut String, block: &Block) {
         // The answers are omitted, so that a search does not reveal them.
         Block::Quiz(quiz) => push_inlines(out, &quiz.question),
         Block::Callout { body, .. } | Block::Quote(body) => push_blocks(out, body),
+        Block::Figure(figure) => {
+            for caption in &figure.captions {
+                push_inlines(out, caption);
+                out.push('\n');
+            }
+        }
         Block::Rule => {}
     }
 }

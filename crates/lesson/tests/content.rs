@@ -84,6 +84,7 @@ fn words_of_blocks(blocks: &[Block], out: &mut String) {
             Block::Table { head, rows, .. } => std::iter::once(head).chain(rows).flatten().for_each(|c| words(c, out)),
             Block::Callout { body, .. } | Block::Quote(body) => words_of_blocks(body, out),
             Block::Quiz(quiz) => [&quiz.question, &quiz.explanation].into_iter().for_each(|spans| words(spans, out)),
+            Block::Figure(figure) => figure.captions.iter().for_each(|spans| words(spans, out)),
             Block::Code { .. } | Block::Run(_) | Block::Rule => {}
         }
         out.push('\n');

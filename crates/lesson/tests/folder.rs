@@ -57,3 +57,21 @@ fn warnings_and_parse_errors_are_reported_with_their_file() {
     );
     check("run", "```run\n```", "notes/sub/02-second.md:8: a `run` block needs at least one command");
 }
+
+#[test]
+fn a_former_id_needs_a_heading_to_lead_to() {
+    for (line, expected) in [
+        ("first#old here", None),
+        ("first#old -", None),
+        ("first#old there", Some("the note `first` has no heading `there`")),
+        ("first#here here", Some("the note `first` already has the id `here`")),
+        ("third#old here", Some("there is no note `third`")),
+        ("first old here", Some("write `NOTE#OLD-ID NEW-ID`")),
+    ] {
+        let root = content_with("anchors", "");
+        fs::write(root.join("anchors.txt"), format!("# A comment\n{line}\n")).unwrap();
+        let problem = folder::read(&root).err().map(|problems| problems[0].to_string());
+        fs::remove_dir_all(&root).unwrap();
+        assert_eq!(problem, expected.map(|what| format!("anchors.txt:2: {what}")));
+    }
+}

@@ -120,10 +120,27 @@ fn a_run_block_holds_commands_and_what_they_print() {
 }
 
 #[test]
+fn a_run_block_can_end_with_commands_that_clean_up() {
+    for (text, expect) in [("touch a\n---\nOK\n", Some("OK")), ("touch a\n", None)] {
+        let blocks = body(&format!("```run\n{text}--- clean up\nrm a\n```\n"));
+        let [Block::Run(run)] = &blocks[..] else { panic!("{blocks:?}") };
+        assert_eq!((&*run.script, run.expect.as_deref(), run.clean_up.as_deref()), ("touch a", expect, Some("rm a")));
+    }
+    assert!(parse_note("notes/01-t.md", &format!("{HEADER}```run\nls\n--- clean up\n```\n")).is_err());
+}
+
+#[test]
 fn an_expectation_leaves_room_where_it_has_an_ellipsis() {
     let fits = |expect: &str, output: &str| {
-        Run { line: 1, script: "x".into(), expect: Some(expect.into()), kubernetes: None, with_pods: false }
-            .fits(output)
+        Run {
+            line: 1,
+            script: "x".into(),
+            expect: Some(expect.into()),
+            kubernetes: None,
+            with_pods: false,
+            clean_up: None,
+        }
+        .fits(output)
     };
     let given = [
         ("OK\na", "OK\na\n", true),
@@ -140,7 +157,10 @@ fn an_expectation_leaves_room_where_it_has_an_ellipsis() {
     for (expect, output, expected) in given {
         assert_eq!(fits(expect, output), expected, "{expect:?} {output:?}");
     }
-    assert!(Run { line: 1, script: "x".into(), expect: None, kubernetes: None, with_pods: false }.fits("anything"));
+    assert!(
+        Run { line: 1, script: "x".into(), expect: None, kubernetes: None, with_pods: false, clean_up: None }
+            .fits("anything")
+    );
 }
 
 #[test]
@@ -183,7 +203,8 @@ fn blocks_become_html() {
     );
     check_html(
         "```run\na && b\n---\n<ok>\n```",
-        "<figure class=\"run\"><pre><code>a &amp;&amp; b</code></pre><figcaption>It prints</figcaption>\
+        "<figure class=\"run\"><pre class=\"script\"><code><span>a &amp;&amp; b</span></code></pre>\
+         <figcaption>It prints</figcaption>\
          <pre class=\"expect\"><samp>&lt;ok&gt;</samp></pre></figure>",
     );
     let callout = body("> [!WARNING]\n> x");

@@ -1,6 +1,6 @@
 //! Content written for the first release keeps working: addresses that courses link to, and pages in its format.
 
-use lesson::{folder, parse_lab, parse_note};
+use lesson::{folder, html, parse_lab, parse_note};
 use std::path::Path;
 
 fn read(name: &str) -> String {
@@ -30,4 +30,25 @@ fn pages_written_for_the_first_release_are_read_whole() {
         (5, true, 2, 2)
     );
     assert_eq!(lab.lab_setup.check(), Ok(()));
+}
+
+/// `anchors.txt` lists the ids of all headings that a release had.
+#[test]
+fn every_anchor_of_a_release_is_on_its_page_once() {
+    let content = folder::read(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../../content"));
+    let content = content.unwrap_or_else(|problems| panic!("{problems:#?}"));
+    let context = html::Context { base: "/", glossary: &content.glossary };
+    let page = |slug: &str| {
+        let (_, note) = content.notes.iter().find(|(_, note)| note.slug == slug).expect("the note exists");
+        html::body(&context, note)
+    };
+    let promised = read("anchors.txt");
+    let mut lost = Vec::new();
+    for (slug, ids) in promised.lines().filter_map(|line| line.split_once(": ")) {
+        let page = page(slug);
+        let is_lost = |id: &&str| page.matches(&format!(" id=\"{id}\"")).count() != 1;
+        lost.extend(ids.split(' ').filter(is_lost).map(|id| format!("{slug}#{id}")));
+    }
+    assert!(lost.is_empty(), "add these to content/anchors.txt: {lost:#?}");
+    assert!(page("probes").contains("<h2 id=\"three-kinds-of-probes\"><span id=\"three-questions\"></span>"));
 }

@@ -1,0 +1,50 @@
+// What a note has besides its text: figures, the buttons of its blocks, and the anchors of earlier releases.
+import { expect, test } from '../support/site';
+
+test('a figure changes with its steps, by keyboard and by pointer', async ({ site, page }) => {
+  await site.ready('notes/pods');
+  const figure = page.locator('.drawing').first();
+  await expect(figure.getByRole('img', { name: /^A node holds two pods/ })).toBeVisible();
+  await expect(figure.getByText('helper')).toBeHidden();
+  await figure.getByRole('radio', { name: 'Step 1 of 3' }).press('ArrowRight');
+  await expect(figure.getByText('helper')).toBeVisible();
+  await expect(figure.getByRole('radio', { checked: true })).toHaveAccessibleDescription(/^A pod wraps containers/);
+  await figure.getByText('Next step').filter({ visible: true }).click();
+  await expect(figure.getByText('redis')).toBeVisible();
+});
+
+test('what a block creates stays until it is cleaned up, and its commands can be copied', async ({ site, page, context }) => {
+  await context.grantPermissions(['clipboard-read', 'clipboard-write']);
+  await site.ready('notes/settings-and-secrets');
+  const block = page.locator('.run').filter({ hasText: 'create secret generic safe' });
+  await block.getByRole('button', { name: 'Copy' }).click();
+  await expect.poll(() => page.evaluate(() => navigator.clipboard.readText())).toMatch(/^kubectl create secret.*\n.*\n.*; echo$/);
+  await block.getByRole('button', { name: 'Run in console' }).click();
+  await expect(site.log).toContainText('NDcxMQ==', { timeout: 60_000 });
+  expect(await site.outputOf('kubectl get secrets -o name')).toEqual(['secret/safe']);
+  await block.getByRole('button', { name: 'Run in console' }).click();
+  await expect(site.log).toContainText(/"safe" deleted.*secret\/safe created/s);
+  await block.getByRole('button', { name: 'Clean up' }).click();
+  await expect(site.log).toContainText(/"safe" deleted.*"safe" deleted/s);
+});
+
+test('the anchor of a renamed heading leads to its section', async ({ site, page }) => {
+  await site.ready('notes/probes#dead-is-restarted');
+  await expect(page.getByRole('heading', { name: /^Liveness/ })).toBeInViewport();
+  await page.evaluate(() => {
+    const link = Object.assign(document.createElement('a'), { href: 'notes/storage#on-demand' });
+    link.href = new URL(link.href).pathname + link.hash;
+    document.querySelector('.note')?.append(link);
+    link.click();
+  });
+  await expect(page.getByRole('heading', { name: 'Create volumes on demand' })).toBeInViewport();
+});
+
+test('on a phone, commands are not cut off and figures have readable text', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await site.open('notes/quorum-and-raft');
+  const sizes = await page.locator('.drawing text').evaluateAll((all) => all.map((text) => parseFloat(getComputedStyle(text).fontSize)));
+  expect(sizes.length).toBeGreaterThan(0);
+  expect(Math.min(...sizes)).toBeGreaterThanOrEqual(11);
+  expect(await page.locator('.script').evaluateAll((all) => all.filter((pre) => pre.scrollWidth > pre.clientWidth).length)).toBe(0);
+});
