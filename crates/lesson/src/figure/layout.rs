@@ -6,8 +6,8 @@ use super::{Area, Figure, Part, Point, SQUARE, Shape, measure};
 const LINE: i32 = 16;
 /// The space between the left edge of a part and text that is aligned to it.
 const INDENT: i32 = 8;
-/// The space between an arrow and its label.
-const BESIDE: i32 = 7;
+/// The space between an arrow and its label, which leaves room for the mark of a failure.
+const BESIDE: i32 = 9;
 /// The space between an arrow and the parts that it connects.
 const GAP: i32 = 2;
 
@@ -139,7 +139,7 @@ fn beside(route: Route, flipped: bool, half: i32) -> (Point, Anchor) {
     let (x, y) = route.middle();
     let (dx, dy) = (route.to.0 - route.from.0, route.to.1 - route.from.1);
     let side = if flipped { -1 } else { 1 };
-    let up = y - side * (half + BESIDE + 5);
+    let up = y - side * (half + BESIDE + 3);
     let to_the = |right: i32, y: i32| ((x + right * BESIDE, y), if right > 0 { Anchor::Start } else { Anchor::End });
     match (dx, dy) {
         (0, _) => to_the(side, y),
