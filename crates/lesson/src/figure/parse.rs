@@ -72,7 +72,7 @@ pub(crate) fn parse(
             [verb, names @ ..] if CHANGES.contains(verb) => {
                 if !has_steps || names.is_empty() {
                     Err(format!("`{verb}` belongs below a `step:`, and needs the names of parts"))
-                } else if (*verb == "set") != !text.is_empty() {
+                } else if (*verb == "set") == text.is_empty() {
                     Err("only `set` has a text, and needs one: `set NAME: text`".into())
                 } else {
                     names.iter().try_for_each(|name| steps.apply(&mut figure.parts, verb, name, &text))
