@@ -45,6 +45,7 @@ impl WorldLink {
             }
             FromWorld::Inside(inside) => self.inside.take(inside),
             FromWorld::Story(story) => self.show_story(story),
+            FromWorld::Why(_) => {}
             FromWorld::Verdict { id, verdict } => self.show_verdict(id, verdict),
             FromWorld::Fetching(fetching) => self.fetching.set(fetching),
             FromWorld::Waterfall(found) => {

@@ -7,6 +7,7 @@ mod busybox;
 mod curl;
 mod service;
 mod system;
+mod why;
 
 use program::{Services, Tool};
 
@@ -86,6 +87,7 @@ pub static TOOLS: &[Tool] = &[
     Tool::instant(&["update-ca-certificates"], trust::run),
     Tool::instant(&["uptime", "w", "who"], resources::uptime),
     Tool::new(&["wget"], |process, _| Box::pin(async move { wget::run(&process).await })),
+    Tool::new(&["why"], |process, env| Box::pin(why::run(process, Services::of(&env)))).completing(why::complete),
     Tool::new(&["yq"], |process, _| Box::pin(async move { yq::run(&process).await })),
     // Images have other versions of these.
     Tool::new(&["dig"], |process, env| Box::pin(busybox::names::dig(process, env.transport.clone())))

@@ -19,6 +19,7 @@ mod question;
 pub mod release;
 mod server;
 mod unit;
+pub mod why;
 
 pub use candidate::Named;
 pub use certificate::{Certificate, ServerTls, Validity, key_of, of_kubeadm, short_key};

@@ -3,6 +3,7 @@
 //!
 //! Times are in microseconds since the start of the world.
 
+use crate::why;
 use serde::{Deserialize, Serialize};
 
 /// A request of a tool. The variant of [`Response`] with the same name answers it, or else [`Response::Done`].
@@ -28,6 +29,15 @@ pub enum Request {
     Connections,
     /// Ends a process outside the node's shell.
     Kill(u32),
+    /// A question of the tool `why`, which the world answers.
+    Why(why::Question),
+    /// What the kernel would do with a connection.
+    Route(why::Connection),
+    /// What the name server in the pod with this address would answer.
+    Lookup {
+        server: String,
+        name: String,
+    },
 }
 
 /// A request to the container runtime.
@@ -74,6 +84,9 @@ pub enum Response {
     Resolve(Result<(), String>),
     Connections(Vec<Connection>),
     Tasks(Vec<Task>),
+    Why(Result<Vec<why::Why>, String>),
+    Route(why::Route),
+    Lookup(why::Lookup),
 }
 
 /// A service that every Kubernetes node has.

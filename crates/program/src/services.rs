@@ -6,6 +6,7 @@ use machine_api::node::{
     Connection, Container, Cri, Image, KernelLine, LogFile, Process, Request, Response, RuntimeVerb, Sandbox, Service,
     Socket, Status, Table, Task, UnitVerb, Usage,
 };
+use machine_api::why::{Question, Why};
 
 use crate::Environment;
 use crate::host::Host;
@@ -123,5 +124,7 @@ impl Services {
         fn log_files() -> LogFiles(Vec<LogFile>) = Request::Cri(Cri::LogFiles);
         /// Checks whether a registry has an image. The error is the runtime's message.
         fn resolve(image: &str) -> Resolve(Result<(), String>) = Request::Cri(Cri::Resolve(image.to_owned()));
+        /// The answers of Kubarium's own tool `why`, or what is wrong with the question.
+        fn why(question: Question) -> Why(Result<Vec<Why>, String>) = Request::Why(question);
     }
 }

@@ -14,6 +14,7 @@ mod session;
 mod story;
 mod view;
 mod waterfall;
+mod why;
 
 pub use input::{Fault, Input, TERMINALS_MAX, TerminalId};
 pub use inside::{
@@ -30,6 +31,7 @@ pub use view::{
     PromptView, Role, Stream, WireFate, WireKind, WireMessage,
 };
 pub use waterfall::{Waterfall, WaterfallSpan};
+pub use why::{Step, Subject, Why};
 
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
@@ -59,6 +61,8 @@ pub enum ToWorld {
     Replay(u64),
     /// Whether the page is hidden. Time soon stops in a world that nobody sees, because a replay has to simulate it again.
     Hidden(bool),
+    /// Requests the causes of an object's state; answered by [`FromWorld::Why`].
+    Why(Subject),
 }
 
 /// Controls of the world's clock.
@@ -114,6 +118,8 @@ pub enum FromWorld {
     /// The answer to [`ToWorld::Replay`]; `None` if the trace no longer contains that command, or the command reached no
     /// component.
     Story(Option<Story>),
+    /// The answer to [`ToWorld::Why`].
+    Why(Why),
 }
 
 /// A completion candidate.

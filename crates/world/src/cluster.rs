@@ -12,7 +12,7 @@ use sorted::SortedMap;
 /// The name of the learner's machine on the diagram.
 pub(crate) const LEARNER_NAME: &str = "learner";
 /// The only member of the second cluster.
-const MIRROR: &str = "mirror";
+pub(crate) const MIRROR: &str = "mirror";
 
 /// The names and the address of the Service `kubernetes`, which the API server's certificate contains in addition to
 /// those of its node.

@@ -225,6 +225,7 @@ impl Driver {
             ToWorld::Subscribe(look) => self.observer.set_view(look),
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
+            ToWorld::Why(subject) => out.push(FromWorld::Why(self.world.why_of(subject))),
             ToWorld::Complete { id, terminal, line, cursor } => {
                 self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
                 self.complete(out);

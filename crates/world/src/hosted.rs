@@ -62,6 +62,10 @@ impl World {
                         self.operate(&crate::Operation::Stop(name));
                     }
                 }
+                MachineRequest::Ask { program, request: Request::Why(question), .. } => {
+                    let answer = Response::Why(self.why(&question));
+                    self.machine.notify(program, Event::Answer(Some(answer)));
+                }
                 request => match (self.supervision, request) {
                     (Some(supervision), request) => (supervision.execute_order)(self, request),
                     (None, MachineRequest::Ask { program, request, .. }) => {

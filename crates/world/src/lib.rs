@@ -25,6 +25,7 @@ mod pipe;
 mod preparation;
 mod quiet;
 mod replay;
+mod scene;
 mod scrollback;
 mod setup;
 mod story;

@@ -4,7 +4,7 @@
 use crate::{World, hosted, supervised::HERE};
 use kube_runtime::Msg;
 use kube_runtime::process::number;
-use machine_api::node::{Cri, Process, Request, Response, RuntimeVerb, Service, Socket};
+use machine_api::node::{Cri, Process, Request, Response, RuntimeVerb, Service, Socket, UnitVerb};
 use sim::NodeId;
 
 /// The kubelet's command line in the kubeadm package.
@@ -37,6 +37,8 @@ impl World {
     pub(crate) fn answer(&mut self, node: &str, request: Request) -> Option<Response> {
         match request {
             Request::Control(service, verb) => {
+                let fault = if verb == UnitVerb::Stop { protocol::Fault::Stop } else { protocol::Fault::Restart };
+                self.journal.control(self.now(), &process_name(service, node), fault);
                 self.systemctl(&process_name(service, node), verb);
             }
             Request::Reboot => self.reboot(node),

@@ -25,6 +25,7 @@ impl World {
 
     /// Gives the notices for the object in the response to such a call.
     pub(crate) fn review_write(&mut self, arrival: &Arrival) {
+        self.note_response(arrival);
         let (Arrival::Answer { id, result: Ok(Response::Http(response)) }
         | Arrival::Item { id, response: Response::Http(response) }) = arrival
         else {

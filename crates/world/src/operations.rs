@@ -94,6 +94,7 @@ impl World {
     /// Handles a button on the diagram.
     pub(crate) fn press(&mut self, component: &str, fault: Press) {
         let name = component.to_string();
+        self.journal.press(self.now(), component, fault);
         match fault {
             Press::Kill => {
                 self.cluster.run_until(self.now());

@@ -139,7 +139,10 @@ impl Preparation {
             self.finish_step(world);
             match self.remaining.pop_front() {
                 Some(task) => self.start(task, world),
-                None => return true,
+                None => {
+                    world.journal.end_setup();
+                    return true;
+                }
             }
         }
     }
@@ -150,6 +153,9 @@ impl Preparation {
     }
 
     fn start(&mut self, task: Task, world: &mut World) {
+        if let Task::Operate(operation) = &task {
+            world.note_operation(operation);
+        }
         let (wait, limit) = match task {
             Task::Settle => (Wait::Leader, SETTLE_LIMIT),
             Task::Pass(time) => {

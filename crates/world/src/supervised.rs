@@ -6,6 +6,7 @@
 use crate::World;
 use kube_runtime::Msg;
 use machine_api::node::{Service, UnitVerb};
+use machine_api::why::{Question, Why};
 use machine_api::{Certificate, Disk, Event, MANIFESTS, MachineRequest, Unit, firewall};
 use sim::NodeId;
 
@@ -19,7 +20,9 @@ const COMMAND_LINE: &str = "/proc/self/cmdline";
 const SERVED: &str = "/etc/kubernetes/pki/apiserver.crt";
 
 /// Files of a machine: path and content.
-struct OnDisk<'a>(&'a [(String, Vec<u8>)]);
+type Files = [(String, Vec<u8>)];
+
+struct OnDisk<'a>(&'a Files);
 
 impl Disk for OnDisk<'_> {
     fn read(&self, path: &str) -> Option<String> {
@@ -48,6 +51,10 @@ pub(crate) struct Supervision {
     pub execute_request: fn(&mut World, NodeId, &Msg),
     /// Gives the notices for an object that a program has stored.
     pub review: fn(&mut World, &machine_api::Arrival),
+    /// Answers "Why?".
+    pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
+    /// Notes the manifests of a node after a button has moved one.
+    note_manifests: fn(&mut World, &str, &Files),
 }
 
 impl Supervision {
@@ -55,6 +62,8 @@ impl Supervision {
         execute_order: World::execute_on_node,
         execute_request: World::execute_request,
         review: World::review_write,
+        explain: |world, question| why::of_kubernetes(world, question),
+        note_manifests: |world, node, files| world.note_manifests(None, node, files),
     };
 }
 
@@ -69,9 +78,13 @@ impl World {
                 files
                     .iter()
                     .for_each(|(_, text)| self.give_notices(ledger::of_manifest(&String::from_utf8_lossy(text))));
+                self.note_manifests(Some(self.now()), &node, &files);
                 self.manifests_changed(&node, files);
             }
-            MachineRequest::Disk { node, files } => self.disk_changed(&node, &files),
+            MachineRequest::Disk { node, files } => {
+                self.note_disk(&node, &files);
+                self.disk_changed(&node, &files);
+            }
             MachineRequest::Kubelet { node, runs } => self.control_kubelet(&node, runs),
             MachineRequest::Launch { .. } | MachineRequest::Terminate { .. } | MachineRequest::Abandon { .. } => {}
         }
@@ -126,7 +139,10 @@ impl World {
             let paths = self.machine.paths();
             let names = paths.iter().filter_map(|path| path.strip_prefix(&folder));
             let read = |name: &str| Some((name.to_owned(), self.machine.read(&format!("{folder}{name}"))?));
-            let files = names.filter_map(read).collect();
+            let files: Vec<_> = names.filter_map(read).collect();
+            if let Some(supervision) = self.supervision {
+                (supervision.note_manifests)(self, &node, &files);
+            }
             self.manifests_changed(&node, files);
         }
     }

@@ -36,6 +36,8 @@ pub struct World {
     pub(crate) supervision: Option<Supervision>,
     /// The calls of programs that store an object and wait for the response.
     pub(crate) writes: Vec<u64>,
+    /// What was done to the world, for "Why?".
+    pub(crate) journal: why::Journal,
     now: u64,
 }
 
@@ -55,6 +57,7 @@ impl World {
             cause: Cause::default(),
             supervision: None,
             writes: Vec::new(),
+            journal: why::Journal::default(),
             now: 0,
         };
         world.create_data_dirs();
@@ -279,6 +282,7 @@ impl World {
         self.cluster.run_until(self.now);
         for sending in sendings {
             self.note_write(&sending.message);
+            self.note_request(&sending);
             self.cluster.inject(sending);
         }
     }
@@ -341,6 +345,7 @@ impl World {
             cause: Cause::default(),
             supervision: self.supervision,
             writes: Vec::new(),
+            journal: self.journal.clone(),
             now: self.now,
         }
     }

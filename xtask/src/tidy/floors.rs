@@ -31,7 +31,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["container-api", "machine-api"], CLUSTER)],
     &[(&["kube-runtime"], CLUSTER), (&["program"], PROGRAMS)],
     &[
-        (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler", "ledger"], CLUSTER),
+        (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler", "ledger", "why"], CLUSTER),
         (&["cmd-etcd", "cmd-kubectl", "cmd-linux", "cmd-openssl", "images"], PROGRAMS),
     ],
     &[(&["cmd-helm", "cmd-kubeadm"], PROGRAMS)],

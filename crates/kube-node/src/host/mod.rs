@@ -9,6 +9,7 @@ mod connections;
 mod corefile;
 mod daemons;
 mod dns;
+mod inspection;
 mod kernel_log;
 mod metrics;
 mod outside;
@@ -510,6 +511,8 @@ impl Daemon for Host {
             Request::Connections => Some(Response::Connections(self.connections.list(now, &self.config.ip))),
             Request::KernelLog => Some(Response::KernelLog(self.kernel_log.lines())),
             Request::Stats => Some(Response::Stats(self.usage(now))),
+            Request::Route(connection) => Some(Response::Route(self.inspect_route(connection, now))),
+            Request::Lookup { server, name } => self.inspect_name(server, name).map(Response::Lookup),
             _ => None,
         }
     }

@@ -18,7 +18,7 @@ use crate::{
 };
 use protocol::{ComponentView, Details, Fact, KubernetesNews, MadeUp, Nodes, Power, Session};
 use registry::Registry;
-pub(crate) use registry::{stored, stored_revision};
+pub(crate) use registry::{store, stored, stored_revision};
 use sorted::SortedMap;
 
 /// Adds the components of a cluster with these nodes to a world that already has their etcd members.

@@ -43,7 +43,7 @@ pub(super) struct Registry {
 }
 
 /// The store of the most advanced member.
-pub(super) fn store(cluster: &Cluster) -> Option<&Store> {
+pub(crate) fn store(cluster: &Cluster) -> Option<&Store> {
     let inside = |member: &crate::cluster::Member| cluster.server(member.node).and_then(Server::inside);
     let stores = cluster.members().iter().filter_map(inside).map(|inside| inside.store);
     stores.max_by_key(|store| store.revision())

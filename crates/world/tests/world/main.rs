@@ -21,3 +21,4 @@ mod sessions;
 mod stored;
 mod story;
 mod trace_hash;
+mod why;

@@ -1,0 +1,273 @@
+//! What you and the setup of a lab have done to the world. The trace forgets a command within minutes, and etcd compacts
+//! old versions, but a cause can be much older than its symptom. Nothing in the world depends on the journal.
+
+use etcd::Bytes;
+use etcd::store::Store;
+use machine_api::{MANIFESTS, firewall};
+use protocol::{Fault, Nodes};
+use sorted::SortedMap;
+use std::collections::VecDeque;
+
+/// The most deeds, and the most bytes in them.
+const DEEDS_MAX: usize = 500;
+const BYTES_MAX: usize = 2 << 20;
+/// The most writes that wait for their response. A client that has gone leaves its call behind.
+const WRITES_MAX: usize = 64;
+/// The most versions that an object gets while a request for it is on its way.
+const VERSIONS_MAX: usize = 16;
+/// The beginnings of the paths that matter to a node's components, besides the manifests.
+const SETTINGS: [&str; 11] = [
+    "/etc/cni/net.d/",
+    "/etc/containerd/config.toml",
+    "/etc/default/kubelet",
+    "/etc/kubernetes/",
+    "/etc/systemd/system/kubelet.service",
+    "/lib/systemd/system/kubelet.service",
+    "/var/lib/kubelet/config.yaml",
+    "/var/lib/kubelet/kubeadm-flags.env",
+    "/proc/swaps",
+    "/usr/bin/kubelet",
+    firewall::PATH,
+];
+
+/// The latest changes from outside of the cluster, the oldest first.
+#[derive(Clone, Debug, Default)]
+pub struct Journal {
+    deeds: VecDeque<Deed>,
+    bytes: usize,
+    writes: Vec<Write>,
+    /// The settings of the nodes that have reported any, by node and whether they are its manifests.
+    files: SortedMap<(String, bool), SortedMap<String, Bytes>>,
+}
+
+/// One change.
+#[derive(Clone, Debug)]
+pub(crate) struct Deed {
+    pub at: u64,
+    pub by: By,
+    pub what: What,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum By {
+    Setup,
+    Button,
+    Command(u64),
+    /// A program on a node. The world does not learn which one.
+    Program,
+}
+
+#[derive(Clone, Debug)]
+pub(crate) enum What {
+    /// An object by its key in etcd. A missing version means that it did not exist.
+    Object {
+        key: String,
+        before: Option<Bytes>,
+        after: Option<Bytes>,
+    },
+    File {
+        node: String,
+        path: String,
+        before: Option<Bytes>,
+        after: Option<Bytes>,
+    },
+    Fault {
+        process: String,
+        fault: Fault,
+    },
+    /// The data directory of a member was removed.
+    Wipe {
+        member: String,
+    },
+}
+
+/// A request to the API server that waits for its response.
+#[derive(Clone, Debug)]
+struct Write {
+    call: u64,
+    command: u64,
+    target: String,
+    /// etcd's revision when it was sent.
+    revision: i64,
+}
+
+impl What {
+    fn size(&self) -> usize {
+        match self {
+            Self::Object { before, after, .. } | Self::File { before, after, .. } => {
+                before.iter().chain(after).map(|version| version.len()).sum()
+            }
+            Self::Fault { .. } | Self::Wipe { .. } => 0,
+        }
+    }
+}
+
+impl Journal {
+    /// The deeds with their positions, the latest first.
+    pub(crate) fn latest(&self) -> impl Iterator<Item = (usize, &Deed)> {
+        self.deeds.iter().enumerate().rev()
+    }
+
+    /// The content of a file that a node has reported; `None` if it does not exist or is not known.
+    pub(crate) fn file(&self, node: &str, path: &str) -> Option<&Bytes> {
+        self.files.get(&(node.to_owned(), path.starts_with(MANIFESTS)))?.get(path)
+    }
+
+    /// Whether a node has reported its manifests, and this one is not among them.
+    pub(crate) fn lacks_manifest(&self, node: &str, path: &str) -> bool {
+        self.files.get(&(node.to_owned(), true)).is_some_and(|files| !files.contains_key(path))
+    }
+
+    fn add(&mut self, at: u64, by: By, what: What) {
+        self.bytes += what.size();
+        self.deeds.push_back(Deed { at, by, what });
+        while self.deeds.len() > DEEDS_MAX || self.bytes > BYTES_MAX {
+            let Some(oldest) = self.deeds.pop_front() else { break };
+            self.bytes -= oldest.what.size();
+        }
+    }
+
+    /// Attributes everything so far to the preparation of the world.
+    pub fn end_setup(&mut self) {
+        self.deeds.iter_mut().for_each(|deed| deed.by = By::Setup);
+    }
+
+    /// Notes a fault that a button has imposed on a process, or has lifted.
+    pub fn press(&mut self, at: u64, process: &str, fault: Fault) {
+        self.add(at, By::Button, What::Fault { process: process.to_owned(), fault });
+    }
+
+    /// Notes that a program has stopped or started a service.
+    pub fn control(&mut self, at: u64, process: &str, fault: Fault) {
+        self.add(at, By::Program, What::Fault { process: process.to_owned(), fault });
+    }
+
+    /// Notes the loss of a member's disk.
+    pub fn wipe(&mut self, at: u64, member: &str) {
+        self.add(at, By::Setup, What::Wipe { member: member.to_owned() });
+    }
+
+    /// Notes a request of a command that may change an object. `revision` is etcd's current one.
+    pub fn request(&mut self, call: u64, command: u64, target: &str, revision: i64) {
+        self.writes.push(Write { call, command, target: target.to_owned(), revision });
+        if self.writes.len() > WRITES_MAX {
+            self.writes.remove(0);
+        }
+    }
+
+    /// Notes what such a request has changed, given the body of a successful response.
+    pub fn response<'a>(&mut self, at: u64, call: u64, body: &[u8], store: impl FnOnce() -> Option<&'a Store>) {
+        let Some(index) = self.writes.iter().position(|write| write.call == call) else { return };
+        let write = self.writes.remove(index);
+        let answer = kube_api::Object::from(json::from_slice(body).unwrap_or_default());
+        let (Some(key), Some(store)) = (key_of(&write.target, answer.name()), store()) else { return };
+        let (versions, _) = store.history(key.as_bytes(), VERSIONS_MAX);
+        let new = versions.iter().take_while(|version| version.kv.mod_revision > write.revision).count();
+        // The response to an eviction or a deletion does not have the revision of its write.
+        let exact = versions[..new].iter().position(|version| version.kv.mod_revision == answer.revision());
+        let Some(own) = exact.or(new.checked_sub(1)) else { return };
+        let value = |index: usize| versions.get(index).filter(|it| !it.tombstone);
+        let [after, before] = [own, own + 1].map(|index| value(index).map(|version| version.kv.value.clone()));
+        self.add(at, By::Command(write.command), What::Object { key, before, after });
+    }
+
+    /// Notes the changes in a node's manifests, by their names. Without a time, they are the effect of a button that is
+    /// already noted. `nodes` is the layout of a cluster that began with its manifests.
+    pub fn manifests(&mut self, at: Option<u64>, nodes: Option<Nodes>, node: &str, files: &[(String, Vec<u8>)]) {
+        let entry = |name: &str, content: &[u8]| (format!("{MANIFESTS}/{name}"), Bytes::from(content.to_vec()));
+        let place = nodes.and_then(|nodes| Some((nodes, nodes.index(node)?)));
+        let place = place.filter(|(nodes, index)| *index < u32::from(nodes.control_planes));
+        let initial = || {
+            let all = place.into_iter().flat_map(|(nodes, index)| kube_runtime::files::manifests(nodes, index));
+            all.map(|(name, text)| entry(name, text.as_bytes())).collect()
+        };
+        let before = self.files.remove(&(node.to_owned(), true)).unwrap_or_else(initial);
+        let now = files.iter().filter(|(name, _)| !name.starts_with('.'));
+        let now = now.map(|(name, content)| entry(name, content)).collect();
+        if let Some(at) = at {
+            self.compare(at, node, &before, &now);
+        }
+        self.files.insert((node.to_owned(), true), now);
+    }
+
+    /// Notes the changes in the other files that a node's components read. `initial` lists the files of a new node.
+    pub fn disk(
+        &mut self,
+        at: u64,
+        node: &str,
+        files: &[(String, Vec<u8>)],
+        initial: &dyn Fn() -> Vec<(String, String)>,
+    ) {
+        let matters = |path: &str| SETTINGS.iter().any(|start| path.starts_with(start)) && !path.starts_with(MANIFESTS);
+        let now = files.iter().filter(|(path, _)| matters(path));
+        let now: SortedMap<_, _> = now.map(|(path, content)| (path.clone(), Bytes::from(content.clone()))).collect();
+        let before = self.files.remove(&(node.to_owned(), false)).unwrap_or_else(|| {
+            // The machine creates its credentials and programs itself, so their first content is not known here.
+            let is_own = |path: &str| ["/etc/kubernetes/", "/proc/", "/usr/"].iter().any(|own| path.starts_with(own));
+            let own = now.iter().filter(|(path, _)| is_own(path)).map(|(path, text)| (path.clone(), text.clone()));
+            let known = initial().into_iter().filter(|(path, _)| matters(path));
+            own.chain(known.map(|(path, text)| (path, Bytes::from(text.as_str())))).collect()
+        });
+        self.compare(at, node, &before, &now);
+        self.files.insert((node.to_owned(), false), now);
+    }
+
+    fn compare(&mut self, at: u64, node: &str, before: &SortedMap<String, Bytes>, now: &SortedMap<String, Bytes>) {
+        for path in before.keys().chain(now.keys().filter(|path| !before.contains_key(*path))) {
+            let (before, after) = (before.get(path).cloned(), now.get(path).cloned());
+            if before != after {
+                self.add(at, By::Program, What::File { node: node.to_owned(), path: path.clone(), before, after });
+            }
+        }
+    }
+}
+
+/// The key in etcd that a request's path refers to. A request that creates an object has no name in its path.
+fn key_of(target: &str, created: &str) -> Option<String> {
+    let path: Vec<&str> = target.split('?').next()?.split('/').collect();
+    let (group, rest) = match path.as_slice() {
+        ["", "api", _, rest @ ..] => ("", rest),
+        ["", "apis", group, _, rest @ ..] => (*group, rest),
+        _ => return None,
+    };
+    let (namespace, rest) = match rest {
+        ["namespaces", _] | ["namespaces", _, "status" | "finalize"] => ("", rest),
+        ["namespaces", namespace, rest @ ..] => (*namespace, rest),
+        _ => ("", rest),
+    };
+    let (plural, name) = (*rest.first()?, rest.get(1).copied().unwrap_or(created));
+    let built_in = kube_api::built_in().into_iter().find(|resource| resource.is(group, plural));
+    let prefix = built_in.map_or_else(|| format!("/registry/{group}/{plural}"), |resource| resource.prefix);
+    Some(if namespace.is_empty() { format!("{prefix}/{name}") } else { format!("{prefix}/{namespace}/{name}") })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_request_names_the_key_of_its_object() {
+        for (target, key) in [
+            ("/api/v1/namespaces/shop/pods?fieldManager=kubectl-run", Some("/registry/pods/shop/new")),
+            ("/apis/apps/v1/namespaces/shop/deployments/web/scale", Some("/registry/deployments/shop/web")),
+            ("/api/v1/namespaces/shop/finalize", Some("/registry/namespaces/shop")),
+            ("/api/v1/nodes/worker1", Some("/registry/minions/worker1")),
+            ("/apis/example.com/v1/namespaces/shop/cakes/plum", Some("/registry/example.com/cakes/shop/plum")),
+            ("/v3/kv/put", None),
+        ] {
+            assert_eq!(key_of(target, "new").as_deref(), key, "{target}");
+        }
+    }
+
+    #[test]
+    fn the_oldest_deeds_are_dropped_at_either_limit() {
+        let mut journal = Journal::default();
+        (0..2 * DEEDS_MAX as u64).for_each(|at| journal.press(at, "etcd-0", Fault::Kill));
+        assert_eq!(journal.latest().last().map(|(_, deed)| deed.at), Some(DEEDS_MAX as u64));
+        for size in 1..10 {
+            let file = ("/etc/default/kubelet".to_owned(), vec![b'x'; size * 100_000]);
+            journal.disk(0, "worker1", &[file], &Vec::new);
+        }
+        assert!(journal.bytes <= BYTES_MAX && journal.deeds.len() == 1);
+    }
+}

@@ -1,0 +1,66 @@
+//! What the rules can see of a world.
+
+use crate::Journal;
+use etcd::server::View;
+use etcd::store::Store;
+use machine_api::node::{Request, Response};
+use protocol::{CommandView, Nodes, Power};
+
+/// A world at one moment. Looking at it changes nothing.
+pub trait Scene {
+    /// The world time in microseconds.
+    fn now(&self) -> u64;
+
+    /// The calendar time when the world began, in seconds since 1970.
+    fn epoch(&self) -> u64;
+
+    /// The nodes of its Kubernetes cluster, if it has one.
+    fn nodes(&self) -> Option<Nodes>;
+
+    /// The store of the most advanced etcd member that runs.
+    fn store(&self) -> Option<&Store>;
+
+    /// The members of the etcd cluster, whether they run or not.
+    fn members(&self) -> Vec<Member>;
+
+    /// A process by its name on the diagram.
+    fn process(&self, name: &str) -> Option<Process>;
+
+    /// The answer of a node's services, even of those that are down.
+    fn ask(&self, node: &str, request: &Request) -> Option<Response>;
+
+    /// The latest commands of all terminals.
+    fn commands(&self) -> Vec<CommandView>;
+
+    /// What was done to the world.
+    fn journal(&self) -> &Journal;
+}
+
+/// A process, and the faults that are imposed on it.
+#[derive(Clone, Copy, Debug)]
+pub struct Process {
+    pub power: Power,
+    pub cut_outgoing: bool,
+    pub cut_incoming: bool,
+    pub slow_disk: bool,
+    pub stopped_clock: bool,
+}
+
+impl Process {
+    /// Whether it runs and can talk to others.
+    pub(crate) fn works(self) -> bool {
+        self.power == Power::Running && !(self.cut_outgoing || self.cut_incoming || self.stopped_clock)
+    }
+}
+
+/// An etcd member.
+#[derive(Clone, Debug)]
+pub struct Member {
+    /// The name of its process.
+    pub name: String,
+    pub view: View,
+    pub client_url: String,
+    pub data_dir: String,
+    /// The limit of its database in bytes.
+    pub quota: i64,
+}

@@ -1,0 +1,136 @@
+//! Connects the rules of "Why?" to the world: shows them the scene, and keeps their journal.
+
+use crate::{Operation, World, cluster::MIRROR, kubernetes, view};
+use etcd::rpc::{Request as Call, Response as Reply};
+use etcd::store::Store;
+use machine_api::node::{Request, Response};
+use machine_api::why::Question;
+use machine_api::{Arrival, Message, Sending};
+use protocol::{CommandView, Fault, Nodes, Step, Subject, Why};
+use why::{Journal, Member, Process, Scene};
+
+impl World {
+    /// Explains the state of an object, a failed request, or whatever is wrong. It changes nothing.
+    ///
+    /// # Errors
+    /// If the question names something that this world does not know.
+    pub fn why(&self, question: &Question) -> Result<Vec<Why>, String> {
+        match self.supervision {
+            Some(supervision) => (supervision.explain)(self, question),
+            None => why::of_etcd(self, question),
+        }
+    }
+
+    /// The answer for the page, which has the error as its only step if there is one.
+    pub(crate) fn why_of(&self, subject: Subject) -> Why {
+        let answers = self.why(&Question::Object(subject.clone()));
+        let steps =
+            |error: &String| vec![Step { text: format!("Kubarium cannot answer: {error}."), ..Step::default() }];
+        let failure =
+            Why { subject, question: "Why?".into(), steps: answers.as_ref().err().map(steps).unwrap_or_default() };
+        answers.ok().and_then(|mut answers| answers.pop()).unwrap_or(failure)
+    }
+
+    /// Notes a request that may change an object.
+    pub(crate) fn note_request(&mut self, sending: &Sending) {
+        let Message::Call { id, request: Call::Http(request), .. } = &sending.message else { return };
+        if request.method != "GET" && request.target.starts_with("/api") && !request.target.contains("dryRun=") {
+            let revision = self.stored_revision();
+            self.journal.request(*id, sending.command, &request.target, revision);
+        }
+    }
+
+    /// Notes what such a request has changed.
+    pub(crate) fn note_response(&mut self, arrival: &Arrival) {
+        if let Arrival::Answer { id, result: Ok(Reply::Http(response)) }
+        | Arrival::Item { id, response: Reply::Http(response) } = arrival
+            && (200..300).contains(&response.status)
+        {
+            let now = self.now();
+            self.journal.response(now, *id, &response.body, || kubernetes::store(&self.cluster));
+        }
+    }
+
+    /// Notes a node's manifests: as a change by a program at this time, or else as the effect of a button.
+    pub(crate) fn note_manifests(&mut self, at: Option<u64>, node: &str, files: &[(String, Vec<u8>)]) {
+        let setup = self.cluster.setup();
+        self.journal.manifests(at, (!setup.bare).then_some(setup.nodes), node, files);
+    }
+
+    /// Notes the other files that a node's components read.
+    pub(crate) fn note_disk(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
+        let initial = || match self.cluster.answer(&format!("systemd {node}"), &Request::Disk) {
+            Some(Response::Disk(files)) => files,
+            _ => Vec::new(),
+        };
+        let now = self.now();
+        self.journal.disk(now, node, files, &initial);
+    }
+
+    /// Notes an operation of a lab's setup.
+    pub(crate) fn note_operation(&mut self, operation: &Operation) {
+        let now = self.now();
+        match operation {
+            Operation::Stop(name) | Operation::Terminate(name) => self.journal.press(now, name, Fault::Stop),
+            Operation::Start(name) => self.journal.press(now, name, Fault::Restart),
+            Operation::Pause(name) => self.journal.press(now, name, Fault::Pause),
+            Operation::Wipe(name) => self.journal.wipe(now, name),
+            _ => {}
+        }
+    }
+}
+
+impl Scene for World {
+    fn now(&self) -> u64 {
+        World::now(self)
+    }
+
+    fn epoch(&self) -> u64 {
+        self.cluster.epoch()
+    }
+
+    fn nodes(&self) -> Option<Nodes> {
+        self.supervision.map(|_| self.cluster.setup().nodes)
+    }
+
+    fn store(&self) -> Option<&Store> {
+        kubernetes::store(&self.cluster)
+    }
+
+    fn members(&self) -> Vec<Member> {
+        let members = self.cluster.members().iter().filter(|member| member.name != MIRROR);
+        let member = |member: &crate::cluster::Member| Member {
+            name: member.name.clone(),
+            view: view::server_view(&self.cluster, member),
+            client_url: self.cluster.url(&member.host, member.client_port),
+            data_dir: member.data_dir.clone(),
+            quota: self.cluster.server(member.node).map_or(0, |server| server.config().quota()),
+        };
+        members.map(member).collect()
+    }
+
+    fn process(&self, name: &str) -> Option<Process> {
+        let node = self.cluster.node(name)?;
+        let (_, condition) = self.cluster.conditions().find(|(of, _)| *of == node)?;
+        Some(Process {
+            power: view::power(&self.cluster, node),
+            cut_outgoing: condition.cut_outgoing,
+            cut_incoming: condition.cut_incoming,
+            slow_disk: condition.slow_disk,
+            stopped_clock: condition.stopped_clock,
+        })
+    }
+
+    fn ask(&self, node: &str, request: &Request) -> Option<Response> {
+        let components = ["systemd", "kubelet", "machine", "container runtime"];
+        components.iter().find_map(|name| self.cluster.answer(&format!("{name} {node}"), request))
+    }
+
+    fn commands(&self) -> Vec<CommandView> {
+        World::commands(self)
+    }
+
+    fn journal(&self) -> &Journal {
+        &self.journal
+    }
+}
