@@ -199,15 +199,24 @@ impl Journal {
         initial: &dyn Fn() -> Vec<(String, String)>,
     ) {
         let matters = |path: &str| SETTINGS.iter().any(|start| path.starts_with(start)) && !path.starts_with(MANIFESTS);
-        let now = files.iter().filter(|(path, _)| matters(path));
+        let now = files.iter().filter(|(path, _)| matters(path) && !path.ends_with('/'));
         let now: SortedMap<_, _> = now.map(|(path, content)| (path.clone(), Bytes::from(content.clone()))).collect();
-        let before = self.files.remove(&(node.to_owned(), false)).unwrap_or_else(|| {
-            // The machine creates its credentials and programs itself, so their first content is not known here.
-            let is_own = |path: &str| ["/etc/kubernetes/", "/proc/", "/usr/"].iter().any(|own| path.starts_with(own));
-            let own = now.iter().filter(|(path, _)| is_own(path)).map(|(path, text)| (path.clone(), text.clone()));
-            let known = initial().into_iter().filter(|(path, _)| matters(path));
-            own.chain(known.map(|(path, text)| (path, Bytes::from(text.as_str())))).collect()
-        });
+        let before = match self.files.remove(&(node.to_owned(), false)) {
+            Some(before) => before,
+            None => {
+                let mut known = initial();
+                known.retain(|(path, _)| matters(path));
+                // A node's machine is created on first use, and reports its disk before the initial files are on it.
+                if !known.is_empty() && known.iter().all(|(path, _)| !now.contains_key(path)) {
+                    return;
+                }
+                // The machine creates its credentials and programs itself, so their first content is not known here.
+                let is_own =
+                    |path: &str| ["/etc/kubernetes/", "/proc/", "/usr/"].iter().any(|own| path.starts_with(own));
+                let own = now.iter().filter(|(path, _)| is_own(path)).map(|(path, text)| (path.clone(), text.clone()));
+                own.chain(known.into_iter().map(|(path, text)| (path, Bytes::from(text)))).collect()
+            }
+        };
         self.compare(at, node, &before, &now);
         self.files.insert((node.to_owned(), false), now);
     }

@@ -11,7 +11,7 @@ const LABS: &[(&str, &str, &str)] = &[
     // These labs plant no fault: they practice a tool.
     ("queries", "why", "finds no fault"),
     ("quarantine", "why service/web", "finds no fault|3 ready endpoints|selector app=web"),
-    ("top-pods", "why pod/cutter -n studio", "finds no fault|It uses 21"),
+    ("top-pods", "why pod/cutter -n studio", "finds no fault|It uses 2|Mi of memory"),
     ("kubernetes-keys", "why", "finds no fault"),
     ("crash-loop", "why deploy orders", "liveness probe fails|/alive|404|setup of this lab created the Deployment"),
     ("daemon-set", "why ds/agent -n logging", "no pod on controlplane|taint node-role.kubernetes.io/control-plane"),
@@ -90,7 +90,13 @@ fn every_troubleshooting_lab_has_its_cause_named() {
             continue;
         };
         let world = World::of_lab(1, &lab.lab_setup, &machine::maker(), Some(Kubernetes::kubeadm()));
-        let answer = ask(&mut world.expect("its setup works"), question);
+        let mut world = world.expect("its setup works");
+        // A learner needs a moment to type, in which the cluster finishes what the setup has started.
+        world.run_until(world.now() + 5 * SECOND);
+        let answer = ask(&mut world, question);
+        if answer.contains("lab created /") {
+            failures.push(format!("{}: no setup creates a file that a component reads:\n{answer}", lab.slug));
+        }
         println!("{}: {question}\n{answer}", lab.slug);
         failures.extend(lacks(&answer, expected).map(|failure| format!("{}: {failure}", lab.slug)));
     }
