@@ -3,38 +3,46 @@
 use base64::Engine;
 use json::{Map, Value, json};
 
-use super::{Directory, Item, list, text};
+use super::{Built, Directory, Item, list, text};
 use crate::failure::Failure;
 
-/// Adds the generated objects of a kustomization.
-pub(super) fn all(at: &Directory, kustomization: &Value, items: &mut Vec<Item>) -> Result<(), Failure> {
-    let common = &kustomization["generatorOptions"];
+/// Adds the generated objects of a kustomization and of its `generators`.
+pub(super) fn all(at: &Directory, kustomization: &Value, plugins: &[Value], built: &mut Built) -> Result<(), Failure> {
     for (field, kind) in [("configMapGenerator", "ConfigMap"), ("secretGenerator", "Secret")] {
         for source in list(&kustomization[field]) {
-            let item = one(at, source, common, kind)?;
-            let there = items.iter().position(|one| one.kind() == kind && one.first_name == item.first_name);
-            match (text(source, "behavior"), there) {
-                ("merge" | "replace", None) => {
-                    let words = format!("id resid.ResId {} does not exist; cannot merge or replace", item.id());
-                    return Err(Failure::plain(words));
-                }
-                ("merge", Some(at)) => {
-                    let old = &mut items[at].object;
-                    for field in ["data", "binaryData"] {
-                        for (key, value) in item.object[field].as_object().into_iter().flatten() {
-                            old[field][key] = value.clone();
-                        }
-                    }
-                }
-                ("replace", Some(at)) => items[at] = item,
-                (_, Some(_)) => {
-                    let words = format!("may not add resource with an already registered id: {}", item.id());
-                    return Err(Failure::plain(words));
-                }
-                (_, None) => items.push(item),
-            }
+            absorb(one(at, source, &kustomization["generatorOptions"], kind)?, text(source, "behavior"), built)?;
         }
     }
+    for plugin in plugins {
+        let kind =
+            text(plugin, "kind").strip_suffix("Generator").filter(|kind| matches!(*kind, "ConfigMap" | "Secret"));
+        let (kind, mut source) = (kind.ok_or_else(|| at.unsupported(text(plugin, "kind")))?, plugin.clone());
+        for field in ["name", "namespace"].into_iter().filter(|field| plugin[*field].is_null()) {
+            source[field] = plugin["metadata"][field].clone();
+        }
+        absorb(one(at, &source, &Value::Null, kind)?, text(plugin, "behavior"), built)?;
+    }
+    Ok(())
+}
+
+/// Adds a generated object, or puts its content into the one with the same id (`appendReplaceOrMerge`).
+fn absorb(item: Item, behavior: &str, built: &mut Built) -> Result<(), Failure> {
+    let changes = matches!(behavior, "merge" | "replace");
+    let old = match built.items.iter_mut().find(|one| one.was(&item.object)) {
+        Some(old) if changes => old,
+        None if !changes => return built.add(item).map_err(Failure::plain),
+        found => {
+            let words = match found {
+                Some(_) => "exists; behavior must be merge or replace",
+                None => "does not exist; cannot merge or replace",
+            };
+            return Err(Failure::plain(format!("merging from generator: id resid.ResId {} {words}", item.id())));
+        }
+    };
+    let mut new = item.object;
+    new["metadata"].make_object().retain(|field, _| field == "labels" || field == "annotations");
+    old.object.make_object().retain(|field, _| field == "metadata" || behavior == "merge");
+    old.object = crate::merge::merge(old.object.take(), &new);
     Ok(())
 }
 
@@ -91,7 +99,8 @@ fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Ite
             let words = format!("loading KV pairs: literal sources: invalid literal source {pair}, expected key=value");
             return Err(Failure::plain(words));
         };
-        put(key, value.trim_matches(['"', '\'']).as_bytes())?;
+        let inner = ['"', '\''].into_iter().find_map(|mark| value.strip_prefix(mark)?.strip_suffix(mark));
+        put(key, inner.unwrap_or(value).as_bytes())?;
     }
     let files: Vec<&str> = list(&source["files"]).iter().filter_map(Value::as_str).collect();
     for file in &files {

@@ -4,51 +4,35 @@
 //! are applied, and names, namespaces, labels and images are set. Finally, all references to renamed objects are
 //! updated.
 
+mod fields;
 mod generate;
+mod item;
+mod order;
 mod patch;
+mod references;
 mod replace;
 mod transform;
 
-use std::cell::RefCell;
+use std::cell::Cell;
 
 use json::{Map, Value};
 use shell::{Process, path};
 
 use crate::failure::Failure;
+use fields::Field;
+use item::{Id, Item};
 
 const NAMES: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
-/// The supported fields.
-const FIELDS: [&str; 26] = [
-    "apiVersion",
-    "kind",
-    "metadata",
-    "resources",
-    "bases",
-    "components",
-    "configMapGenerator",
-    "secretGenerator",
-    "generatorOptions",
-    "namespace",
-    "namePrefix",
-    "nameSuffix",
-    "commonLabels",
-    "labels",
-    "commonAnnotations",
-    "images",
-    "replicas",
-    "patches",
-    "patchesStrategicMerge",
-    "patchesJson6902",
-    "replacements",
-    "vars",
-    "sortOptions",
-    "buildMetadata",
-    "crds",
-    "openapi",
-];
-/// Fields of kustomize that are not supported here.
-const OTHERS: [&str; 4] = ["generators", "transformers", "validators", "configurations"];
+/// The fields of a kustomization.
+const FIELDS: &str = "apiVersion kind metadata resources bases components configMapGenerator secretGenerator generatorOptions \
+    namespace namePrefix nameSuffix commonLabels labels commonAnnotations images replicas patches patchesStrategicMerge \
+    patchesJson6902 replacements vars sortOptions buildMetadata crds openapi generators transformers validators configurations \
+    helmCharts helmGlobals";
+/// Fields that have no effect here.
+const IGNORED: [&str; 3] = ["buildMetadata", "crds", "openapi"];
+/// The most directories that one build reads. Overlays can include the same base again and again.
+const MOST: usize = 1_000;
 /// Deprecated fields with their warnings.
 const OLD: [(&str, &str); 5] = [
     ("bases", "'resources' instead. Run"),
@@ -58,68 +42,28 @@ const OLD: [(&str, &str); 5] = [
     ("vars", "'replacements' instead. [EXPERIMENTAL] Run"),
 ];
 
-/// The kinds that come first and last (`legacyOrder`).
-const FIRST: [&str; 22] = [
-    "Namespace",
-    "ResourceQuota",
-    "StorageClass",
-    "CustomResourceDefinition",
-    "ServiceAccount",
-    "PodSecurityPolicy",
-    "Role",
-    "ClusterRole",
-    "RoleBinding",
-    "ClusterRoleBinding",
-    "ConfigMap",
-    "Secret",
-    "Endpoints",
-    "Service",
-    "LimitRange",
-    "PriorityClass",
-    "PersistentVolume",
-    "PersistentVolumeClaim",
-    "Deployment",
-    "StatefulSet",
-    "CronJob",
-    "PodDisruptionBudget",
-];
-const LAST: [&str; 2] = ["MutatingWebhookConfiguration", "ValidatingWebhookConfiguration"];
-
-/// An object with its original name.
-struct Item {
-    object: Value,
-    first_name: String,
-    /// Whether the hash of its content still has to be appended to the name.
-    is_hashed: bool,
+/// What a directory and those below it have produced (`api/internal/accumulator`).
+#[derive(Default)]
+struct Built {
+    items: Vec<Item>,
+    /// The fields from `configurations`.
+    fields: Vec<Field>,
+    variables: Vec<Value>,
 }
 
-impl Item {
-    fn new(object: Value) -> Self {
-        Self { first_name: text(&object["metadata"], "name").to_owned(), object, is_hashed: false }
+impl Built {
+    fn add(&mut self, item: Item) -> Result<(), String> {
+        let is_twin = |one: &Item| {
+            one.name() == item.name()
+                && one.api_version() == item.api_version()
+                && Id::of(&one.object) == Id::of(&item.object)
+        };
+        if self.items.iter().any(is_twin) {
+            return Err(format!("may not add resource with an already registered id: {}", item.id()));
+        }
+        self.items.push(item);
+        Ok(())
     }
-
-    fn kind(&self) -> &str {
-        text(&self.object, "kind")
-    }
-
-    fn name(&self) -> &str {
-        text(&self.object["metadata"], "name")
-    }
-
-    fn namespace(&self) -> &str {
-        text(&self.object["metadata"], "namespace")
-    }
-
-    /// `Deployment.v1.apps/web.dev`
-    fn id(&self) -> String {
-        id(text(&self.object, "apiVersion"), self.kind(), self.name(), self.namespace())
-    }
-}
-
-fn id(api_version: &str, kind: &str, name: &str, namespace: &str) -> String {
-    let (group, version) = api_version.split_once('/').unwrap_or(("[noGrp]", api_version));
-    let namespace = if namespace.is_empty() { "[noNs]" } else { namespace };
-    format!("{kind}.{version}.{group}/{name}.{namespace}")
 }
 
 fn text<'a>(value: &'a Value, field: &str) -> &'a str {
@@ -162,19 +106,28 @@ pub fn build_with(process: &Process, directory: &str, leave: Leave) -> Result<Ve
     }
     // Upstream shows the resolved path, except for the current directory.
     let shown = if directory == "." { "." } else { &at };
-    let (mut items, variables) = (Vec::new(), RefCell::default());
-    Directory { process, at: at.clone(), leave, parents: None, variables: &variables }.build(shown, &mut items)?;
+    let (fields, count) = (&fields::built_in(), &Cell::new(0));
+    let root = Directory { process, at: at.clone(), leave, parents: None, fields, count };
+    let (kustomization, mut built) = (root.kustomization(shown)?, Built::default());
+    root.build(&kustomization, &mut built)?;
+    let (fields, mut items) = (root.fields_with(&built), built.items);
     transform::hash_names(&mut items);
-    replace::variables(&variables.into_inner(), &mut items)?;
-    let rank = |item: &Item| match FIRST.iter().position(|kind| *kind == item.kind()) {
-        Some(at) => at,
-        None => FIRST.len() + usize::from(LAST.contains(&item.kind())),
-    };
-    items.sort_by(|one, other| {
-        let key = |item: &Item| (rank(item), item.id());
-        key(one).cmp(&key(other))
-    });
+    references::follow(&fields, &mut items)?;
+    replace::variables(&built.variables, &fields, &mut items)?;
+    items.iter_mut().for_each(|item| tidy_annotations(&mut item.object));
+    let local = "config.kubernetes.io/local-config";
+    items.retain(|item| item.object["metadata"]["annotations"].get(local).is_none_or(|value| value == "false"));
+    order::sort(&kustomization["sortOptions"], &mut items);
     Ok(items.into_iter().map(|item| item.object).collect())
+}
+
+/// kustomize keeps its own records in the annotations, and writes them back as strings.
+fn tidy_annotations(object: &mut Value) {
+    let about = object["metadata"].make_object();
+    match about.get_mut("annotations").and_then(Value::as_object_mut).filter(|all| !all.is_empty()) {
+        Some(all) => all.values_mut().for_each(|one| *one = replace::scalar(one).unwrap_or_default().into()),
+        None => drop(about.remove("annotations")),
+    }
 }
 
 pub use transform::hashed_name;
@@ -186,8 +139,10 @@ struct Directory<'a> {
     leave: Leave,
     /// The directory that has this one as a resource.
     parents: Option<&'a Directory<'a>>,
-    /// The `vars` of all directories.
-    variables: &'a RefCell<Vec<Value>>,
+    /// The built-in field specifications.
+    fields: &'a [Field],
+    /// How many directories the build has read.
+    count: &'a Cell<usize>,
 }
 
 impl Directory<'_> {
@@ -214,33 +169,78 @@ impl Directory<'_> {
             .map_err(|error| format!("open {full}: {}", error.to_string().to_lowercase()))
     }
 
-    /// Adds the objects of this directory to `items`.
-    fn build(&self, shown: &str, items: &mut Vec<Item>) -> Result<(), Failure> {
-        let kustomization = self.kustomization(shown)?;
-        let is_component = kustomization["kind"] == "Component";
-        let mut own = if is_component { std::mem::take(items) } else { Vec::new() };
-        for field in ["resources", "bases"] {
-            for resource in list(&kustomization[field]).iter().filter_map(Value::as_str) {
-                self.resource(resource, &mut own)?;
-            }
+    fn fields_with(&self, built: &Built) -> Vec<Field> {
+        let mut all = self.fields.to_vec();
+        fields::add(&mut all, built.fields.clone());
+        all
+    }
+
+    /// Adds the objects of this directory, and changes all of them (`api/internal/target/kusttarget.go`).
+    fn build(&self, kustomization: &Value, built: &mut Built) -> Result<(), Failure> {
+        let names = |field: &str| list(&kustomization[field]).iter().filter_map(Value::as_str);
+        names("resources").chain(names("bases")).try_for_each(|name| self.resource(name, built))?;
+        for name in names("configurations") {
+            let files = self.read(name).and_then(|text| yaml::documents(&text)).map_err(Failure::plain)?;
+            files.iter().for_each(|file| fields::add(&mut built.fields, fields::configured(file)));
         }
-        for component in list(&kustomization["components"]).iter().filter_map(Value::as_str) {
-            self.below(component).build(component, &mut own)?;
+        generate::all(self, kustomization, &self.plugins(names("generators"))?, built)?;
+        for name in names("components") {
+            let (below, full) = (self.below(name), self.path(name));
+            let component = below.enter(true).and_then(|component| below.build(&component, built));
+            component.map_err(|why| {
+                why.because(format_args!("accumulating components: recursed accumulation of path '{full}': "))
+            })?;
         }
-        generate::all(self, &kustomization, &mut own)?;
-        patch::all(self, &kustomization, &mut own)?;
-        transform::all(&kustomization, &mut own)?;
-        replace::all(self, &kustomization, &mut own)?;
-        self.variables.borrow_mut().extend_from_slice(list(&kustomization["vars"]));
-        for item in own {
-            let twin = items.iter().find(|one| one.id() == item.id());
-            if let Some(twin) = twin {
-                let words = format!("may not add resource with an already registered id: {}", twin.id());
-                return Err(Failure::plain(words));
-            }
-            items.push(item);
+        let fields = self.fields_with(built);
+        transform::all(self, kustomization, &fields, &mut built.items)?;
+        for plugin in self.plugins(names("transformers").chain(names("validators")))? {
+            let own = fields::listed("", &plugin["fieldSpecs"]);
+            transform::run(self, text(&plugin, "kind"), &plugin, &own, &mut built.items)?;
         }
+        built.variables.extend_from_slice(list(&kustomization["vars"]));
         Ok(())
+    }
+
+    /// The settings of generators or transformers, from files, directories or the kustomization itself.
+    fn plugins<'a>(&self, entries: impl Iterator<Item = &'a str>) -> Result<Vec<Value>, Failure> {
+        let mut built = Built::default();
+        for entry in entries {
+            match entry.contains('\n') {
+                true => built.items.extend(yaml::documents(entry).map_err(Failure::plain)?.into_iter().map(Item::new)),
+                false => self.resource(entry, &mut built)?,
+            }
+        }
+        match built.items.iter().find(|item| item.api_version() != "builtin") {
+            Some(item) => Err(self.unsupported(item.kind())),
+            None => Ok(built.items.into_iter().map(|item| item.object).collect()),
+        }
+    }
+
+    fn unsupported(&self, plugin: &str) -> Failure {
+        self.process.notice(format!("Kubarium's kustomize lacks the plugin {plugin}: the build fails; use a patch."));
+        Failure::plain(format!("unable to load plugin {plugin}"))
+    }
+
+    /// The kustomization of a base or a component.
+    fn enter(&self, is_component: bool) -> Result<Value, Failure> {
+        let full = &self.at;
+        let visited = || std::iter::successors(self.parents, |directory| directory.parents);
+        if let Some(root) = visited().find(|root| format!("{}/", root.at).starts_with(&format!("{full}/"))) {
+            let words = "cycle detected: candidate root";
+            return Err(Failure::plain(format!("{words} '{full}' contains visited root '{}'", root.at)));
+        }
+        if self.count.replace(self.count.get() + 1) > MOST || visited().nth(100).is_some() {
+            self.process.notice(format!("Kubarium's kustomize reads at most {MOST} directories: the build fails."));
+            return Err(Failure::plain("too many directories"));
+        }
+        let kustomization = self.kustomization(full)?;
+        match (kustomization["kind"] == "Component", is_component) {
+            (true, false) => Err(Failure::plain(format!("expected kind != 'Component' for path '{full}'"))),
+            (false, true) => {
+                Err(Failure::plain(format!("expected kind 'Component' for path '{full}' but got 'Kustomization'")))
+            }
+            _ => Ok(kustomization),
+        }
     }
 
     fn below(&self, name: &str) -> Directory<'_> {
@@ -265,6 +265,11 @@ impl Directory<'_> {
         let parsed = yaml::documents(&text)
             .map_err(|why| Failure::plain(format!("invalid Kustomization: error converting YAML to JSON: {why}")))?;
         let kustomization = parsed.into_iter().next().unwrap_or(Value::Object(Map::new()));
+        // Go's decoder ignores the case of names.
+        let known = |name: &str| FIELDS.split(' ').find(|field| field.eq_ignore_ascii_case(name));
+        let spelled =
+            |fields: &Map| fields.iter().map(|(name, one)| (known(name).unwrap_or(name), one.clone())).collect();
+        let kustomization = kustomization.as_object().map_or(Value::Null, |fields| Value::Object(spelled(fields)));
         let Some(fields) = kustomization.as_object() else {
             return Err(Failure::plain("invalid Kustomization: it is no map of fields"));
         };
@@ -274,7 +279,10 @@ impl Directory<'_> {
         if let Some(chart) = list(&kustomization["helmCharts"]).first() {
             let words = "trouble configuring builtin HelmChartInflationGenerator with config";
             let why = match self.leave.helm {
-                true => "charts of helm are not built here",
+                true => {
+                    self.process.notice("Kubarium's kustomize does not render helmCharts: use helm template.");
+                    "charts of helm are not built here"
+                }
                 false => "must specify --enable-helm",
             };
             return Err(Failure::plain(format!("{words}: `\n{}`: {why}", yaml::write(chart))));
@@ -286,31 +294,38 @@ impl Directory<'_> {
             ));
         }
         for field in fields.keys() {
-            if OTHERS.contains(&field.as_str()) {
-                return Err(Failure::plain(format!("the field {field} of a kustomization is not built here")));
+            if IGNORED.contains(&field.as_str()) {
+                self.process.notice(format!("Kubarium's kustomize ignores the field {field} of a kustomization."));
             }
-            if !FIELDS.contains(&field.as_str()) {
+            if known(field).is_none() {
                 let words = format!("invalid Kustomization: json: unknown field {}", go_compat::quote(field));
                 return Err(Failure::plain(words));
             }
         }
+        check(&kustomization, &self.at).map_err(Failure::plain)?;
         Ok(kustomization)
     }
 
     /// Adds the objects of a file or of another directory.
-    fn resource(&self, name: &str, items: &mut Vec<Item>) -> Result<(), Failure> {
+    fn resource(&self, name: &str, built: &mut Built) -> Result<(), Failure> {
         let full = self.path(name);
         let accumulating = "accumulating resources: accumulation err='accumulating resources from ";
         if self.process.fs().is_dir(&full) {
             let must = format!("{accumulating}'{name}': '{full}' must resolve to a file'");
-            let mut visited = std::iter::successors(Some(self), |directory| directory.parents);
-            if let Some(root) = visited.find(|root| format!("{}/", root.at).starts_with(&format!("{full}/"))) {
-                let words = "cycle detected: candidate root";
-                return Err(Failure::plain(format!("{must}: {words} '{full}' contains visited root '{}'", root.at)));
-            }
-            let built = self.below(name).build(&full, items);
-            return built
-                .map_err(|failure| failure.because(format_args!("{must}: recursed accumulation of path '{full}': ")));
+            let (below, mut own) = (self.below(name), Built::default());
+            let result = below.enter(false).and_then(|kustomization| below.build(&kustomization, &mut own));
+            result.map_err(|failure| match failure.text().starts_with("cycle") {
+                true => failure.because(format_args!("{must}: ")),
+                false => failure.because(format_args!("{must}: recursed accumulation of path '{full}': ")),
+            })?;
+            fields::add(&mut built.fields, own.fields);
+            built.variables.extend(own.variables);
+            let added = own.items.into_iter().try_for_each(|item| built.add(item));
+            return added.map_err(|why| Failure::plain(format!("{must}: recursed merging from path '{full}': {why}")));
+        }
+        if name.contains("://") || name.starts_with("github.com/") {
+            self.process
+                .notice("Kubarium's kustomize fetches nothing: the build fails; download the files with curl or git.");
         }
         let documents = self.documents(name).map_err(|why| {
             let instead = match self.process.fs().exists(&full) {
@@ -319,8 +334,10 @@ impl Directory<'_> {
             };
             Failure::plain(format!("{accumulating}'{name}': {why}': must build at directory: {instead}"))
         })?;
-        items.extend(documents.into_iter().map(Item::new));
-        Ok(())
+        documents.into_iter().try_for_each(|object| built.add(Item::new(object))).map_err(|why| {
+            let instead = format!("must build at directory: '{full}': file is not directory");
+            Failure::plain(format!("{accumulating}'{name}': merging resources from '{name}': {why}': {instead}"))
+        })
     }
 
     /// The objects in a file.
@@ -328,9 +345,10 @@ impl Directory<'_> {
         let text = self.read(name)?;
         let mut found = Vec::new();
         for document in yaml::documents(&text).map_err(|why| format!("MalformedYAMLError: {why} in File: {name}"))? {
-            match list(&document["items"]) {
-                [] => found.push(document),
-                items => found.extend(items.iter().cloned()),
+            match document.get("items").filter(|_| self::text(&document, "kind").ends_with("List")) {
+                Some(items) => found.extend_from_slice(list(items)),
+                None if document == json::json!({}) => {}
+                None => found.push(document),
             }
         }
         for object in &found {
@@ -341,5 +359,27 @@ impl Directory<'_> {
             }
         }
         Ok(found)
+    }
+}
+
+/// Checks the kind of a kustomization, and the strings that are easily written as numbers (`api/types/kustomization.go`).
+fn check(kustomization: &Value, at: &str) -> Result<(), String> {
+    let values = |map: &Value| map.as_object().into_iter().flat_map(Map::values).cloned().collect::<Vec<_>>();
+    for (place, all) in [
+        ("Image.images.newTag", list(&kustomization["images"]).iter().map(|one| one["newTag"].clone()).collect()),
+        ("Label.labels.pairs", list(&kustomization["labels"]).iter().flat_map(|one| values(&one["pairs"])).collect()),
+        ("Kustomization.commonLabels", values(&kustomization["commonLabels"])),
+        ("Kustomization.commonAnnotations", values(&kustomization["commonAnnotations"])),
+    ] {
+        if let Some(wrong) = all.iter().find(|one| one.is_number() || one.is_boolean()) {
+            let found = if wrong.is_number() { "number" } else { "bool" };
+            return Err(format!(
+                "invalid Kustomization: json: cannot unmarshal {found} into Go struct field {place} of type string"
+            ));
+        }
+    }
+    match text(kustomization, "kind") {
+        "" | "Kustomization" | "Component" => Ok(()),
+        _ => Err(format!("Failed to read kustomization file under {at}:\nkind should be Kustomization or Component")),
     }
 }

@@ -1,156 +1,112 @@
 //! Strategic merge patches and JSON patches (`api/internal/builtins/PatchTransformer.go`).
 
 use json::Value;
+use kube_api::schema::{List, Place, Rules, merged};
 
-use super::{Directory, Item, id, list, text};
+use super::{Directory, Item, list, text};
 use crate::failure::Failure;
 use crate::merge;
 
-/// Applies the patches of a kustomization.
-pub(super) fn all(at: &Directory, kustomization: &Value, items: &mut Vec<Item>) -> Result<(), Failure> {
-    for patch in list(&kustomization["patchesStrategicMerge"]).iter().filter_map(Value::as_str) {
-        // The name of a file, or the patch itself.
-        let text = if patch.contains('\n') { patch.to_owned() } else { at.read(patch).map_err(Failure::plain)? };
-        apply(&text, &Value::Null, items)?;
-    }
-    for field in ["patches", "patchesJson6902"] {
-        for patch in list(&kustomization[field]) {
-            let (inline, path) = (text(patch, "patch"), text(patch, "path"));
-            let text = match (inline.is_empty(), path.is_empty()) {
-                (false, true) => inline.to_owned(),
-                (true, false) => at.read(path).map_err(|why| {
-                    let words = "trouble configuring builtin PatchTransformer with config";
-                    let config = yaml::write(patch);
-                    Failure::plain(format!(
-                        "{words}: `\n{config}`: failed to get the patch file from path({path}): {why}"
-                    ))
-                })?,
-                _ => return Err(Failure::plain("must specify one of patch and path in a patch")),
-            };
-            apply(&text, &patch["target"], items)?;
-        }
-    }
-    Ok(())
+/// Applies an entry of `patchesStrategicMerge`: the name of a file, or the patch itself.
+pub(super) fn named(at: &Directory, patch: &str, items: &mut Vec<Item>) -> Result<(), Failure> {
+    let text = if patch.contains('\n') { patch.to_owned() } else { at.read(patch).map_err(Failure::plain)? };
+    apply(&text, &Value::Null, items)
 }
 
-fn apply(patch: &str, target: &Value, items: &mut Vec<Item>) -> Result<(), Failure> {
+/// Applies an entry of `patches` or `patchesJson6902`.
+pub(super) fn entry(at: &Directory, entry: &Value, items: &mut Vec<Item>) -> Result<(), Failure> {
+    let (inline, path) = ([text(entry, "patch"), text(entry, "jsonOp")].concat(), text(entry, "path"));
+    let text = match (inline.is_empty(), path.is_empty()) {
+        (false, true) => inline,
+        (true, false) => at.read(path).map_err(|why| {
+            let (words, config) = ("trouble configuring builtin PatchTransformer with config", yaml::write(entry));
+            Failure::plain(format!("{words}: `\n{config}`: failed to get the patch file from path({path}): {why}"))
+        })?,
+        _ => return Err(Failure::plain("must specify one of patch and path in a patch")),
+    };
+    apply(&text, entry, items)
+}
+
+/// Applies a patch with the `target` and the `options` of its entry.
+pub(super) fn apply(patch: &str, entry: &Value, items: &mut Vec<Item>) -> Result<(), Failure> {
     let wrong = |why: String| Failure::plain(format!("unable to parse SM or JSON patch from [{patch}]: {why}"));
+    let (target, allows) = (&entry["target"], |what: &str| entry["options"][what] == true);
     for document in yaml::documents(patch).map_err(wrong)? {
-        if document.is_array() {
-            if target.is_null() {
-                return Err(Failure::plain("must specify a target for JSON patch"));
-            }
-            for item in items.iter_mut() {
-                if selects(target, item) {
-                    item.object = merge::json_patch(item.object.take(), &document).map_err(Failure::plain)?;
-                }
-            }
-            continue;
+        if target.is_null() && document.is_array() {
+            return Err(Failure::plain("must specify a target for JSON patch"));
         }
-        let (kind, name) = (text(&document, "kind").to_owned(), text(&document["metadata"], "name").to_owned());
-        let (version, namespace) = (text(&document, "apiVersion"), text(&document["metadata"], "namespace"));
-        let mut changed = false;
-        for item in items.iter_mut() {
-            let fits = match target.is_null() {
-                false => selects(target, item),
-                true => {
-                    item.kind() == kind
-                        && (item.name() == name || item.first_name == name)
-                        && text(&item.object, "apiVersion") == version
-                        && (namespace.is_empty() || item.namespace() == namespace)
-                }
-            };
-            if !fits {
-                continue;
+        let is_meant =
+            |item: &Item| if target.is_null() { item.was(&document) } else { item.is_selected(target, fits) };
+        if target.is_null() && !items.iter().any(is_meant) {
+            let id = Item::new(document).id();
+            return Err(Failure::plain(format!("no matches for Id {id}; failed to find unique target for patch {id}")));
+        }
+        for item in items.iter_mut().filter(|item| is_meant(item)) {
+            if document.is_array() || allows("allowNameChange") || allows("allowKindChange") {
+                item.remember();
             }
-            changed = true;
-            if document["$patch"] == "delete" {
-                item.object = Value::Null;
+            if document.is_array() {
+                // kustomize has its own annotations on the object, so a patch can always add one.
+                item.object["metadata"]["annotations"].make_object();
+                item.object = merge::json_patch(item.object.take(), &document).map_err(Failure::plain)?;
                 continue;
             }
             let mut part = document.clone();
-            // If the patch has a target, its own name and namespace do not matter.
-            for field in ["name", "namespace"] {
-                match item.object["metadata"].get(field) {
-                    Some(value) => part["metadata"][field] = value.clone(),
-                    None => {
-                        part["metadata"].as_object_mut().and_then(|fields| fields.remove(field));
-                    }
-                }
-            }
-            for field in ["kind", "apiVersion"] {
-                part[field] = item.object[field].clone();
-            }
-            item.object = merge::strategic(item.object.take(), &part).map_err(Failure::plain)?;
+            part.make_object()
+                .retain(|field, _| field != "apiVersion" && (field != "kind" || allows("allowKindChange")));
+            let about = part["metadata"].make_object();
+            about.retain(|field, _| field != "namespace" && (field != "name" || allows("allowNameChange")));
+            let place = Place::of_object(merged(), Rules::Patch, &item.object);
+            item.object = strategic(item.object.take(), &part, place).unwrap_or_default();
         }
-        if !changed && target.is_null() {
-            let id = id(version, &kind, &name, namespace);
-            let words = format!("no matches for Id {id}; failed to find unique target for patch {id}");
-            return Err(Failure::plain(words));
-        }
-        items.retain(|item| !item.object.is_null());
+        items.retain(|item| item.object.is_object());
     }
     Ok(())
 }
 
-/// Whether a target selects an object.
-fn selects(target: &Value, item: &Item) -> bool {
-    let (group, version) = match text(&item.object, "apiVersion").split_once('/') {
-        Some((group, version)) => (group, version),
-        None => ("", text(&item.object, "apiVersion")),
-    };
-    let names = [item.name(), item.first_name.as_str()];
-    for (field, values) in [
-        ("group", &[group][..]),
-        ("version", &[version][..]),
-        ("kind", &[item.kind()][..]),
-        ("name", &names[..]),
-        ("namespace", &[item.namespace()][..]),
-    ] {
-        let wanted = text(target, field);
-        if wanted.is_empty() {
-            continue;
-        }
-        if !wanted.split('|').any(|pattern| values.iter().any(|value| fits(pattern, value))) {
-            return false;
-        }
+/// Merges a patch into a value; `None` if it deletes the value (`kyaml/yaml/merge2`).
+fn strategic(mut value: Value, patch: &Value, place: Place) -> Option<Value> {
+    let Value::Object(changes) = patch else { return Some(patch.clone()).filter(|new| !new.is_null()) };
+    match text(patch, "$patch") {
+        "delete" => return None,
+        "replace" => value = Value::Null,
+        _ => {}
     }
-    for (field, place) in [("labelSelector", "labels"), ("annotationSelector", "annotations")] {
-        let pairs = text(target, field).split(',').filter(|pair| !pair.is_empty());
-        for pair in pairs {
-            let (key, value) = pair.split_once('=').unwrap_or((pair, ""));
-            let value = value.trim_start_matches('=');
-            let is = item.object["metadata"][place][key.trim()].as_str();
-            if is.is_none() || (pair.contains('=') && is != Some(value.trim())) {
-                return false;
+    let fields = value.make_object();
+    for (name, change) in changes.iter().filter(|(name, _)| *name != "$patch") {
+        let old = fields.remove(name).unwrap_or_default();
+        let new = match (change, place.list(name)) {
+            (Value::Array(_), how @ (List::Set | List::By(_))) => {
+                merge_items(list(&old), list(change), how, place.field(name))
             }
-        }
+            _ => strategic(old, change, place.field(name)),
+        };
+        fields.extend(new.map(|new| (name, new)));
     }
-    true
+    Some(value)
 }
 
-/// Whether a text matches a simple regular expression with letters, `.`, `*` and `+`, which is sufficient for names.
-fn fits(pattern: &str, text: &str) -> bool {
-    let pattern = pattern.trim_start_matches(['^', '(']).trim_end_matches(['$', ')']);
-    let mut signs = pattern.chars();
-    let Some(sign) = signs.next() else { return text.is_empty() };
-    let is_it = |c: char| sign == '.' || c == sign;
-    let rest = signs.as_str();
-    let Some(after) = rest.strip_prefix(['*', '+']) else {
-        return text.chars().next().is_some_and(is_it)
-            && fits(rest, &text[text.chars().next().map_or(0, char::len_utf8)..]);
+/// Unlike in the API server, the items of the patch come first.
+fn merge_items(old: &[Value], changes: &[Value], how: List, place: Place) -> Option<Value> {
+    let is_directive =
+        |one: &&Value| one.as_object().is_some_and(|fields| fields.len() == 1 && fields.contains_key("$patch"));
+    let old = match changes.iter().find(is_directive).map(|one| text(one, "$patch")) {
+        Some("delete") => return None,
+        Some("replace") => &[],
+        _ => old,
     };
-    let least = usize::from(rest.starts_with('+'));
-    let mut at = text;
-    let mut count = 0;
-    loop {
-        if count >= least && fits(after, at) {
-            return true;
-        }
-        let Some(next) = at.chars().next().filter(|c| is_it(*c)) else { return false };
-        at = &at[next.len_utf8()..];
-        count += 1;
-    }
+    let changed = changes.iter().filter(|one| !is_directive(one)).filter_map(|change| {
+        strategic(old.iter().find(|one| how.is_same(one, change)).cloned().unwrap_or_default(), change, place)
+    });
+    let others = old.iter().filter(|one| !changes.iter().any(|change| how.is_same(one, change)));
+    Some(changed.chain(others.cloned()).collect())
+}
+
+/// Whether a regular expression matches a whole text.
+pub(super) fn fits(pattern: &str, text: &str) -> bool {
+    let is_plain = pattern.chars().all(|c| c.is_alphanumeric() || c == '-');
+    pattern == text
+        || !is_plain && regex_lite::Regex::new(&format!("^(?:{pattern})$")).is_ok_and(|one| one.is_match(text))
 }
 
 #[cfg(test)]

@@ -3,12 +3,9 @@
 
 use json::{Map, Value};
 
+use super::fields::Field;
 use super::{Directory, Item, list, text};
 use crate::failure::Failure;
-
-/// Fields in which variables are replaced, including nested ones (`api/konfig/builtinpluginconsts/varreference.go`).
-const WITH_VARIABLES: [&str; 10] =
-    ["annotations", "args", "command", "host", "hosts", "labels", "mountPath", "port", "server", "value"];
 
 /// A step in the path to a field.
 enum Step {
@@ -56,7 +53,8 @@ fn each(value: &mut Value, path: &[Step], create: bool, change: &mut dyn FnMut(&
         return 1;
     };
     if create && value.is_null() {
-        *value = Value::Object(Map::new());
+        let is_list = matches!(step, Step::Where(..)) || matches!(step, Step::Name(name) if name == "0");
+        *value = if is_list { Value::Array(Vec::new()) } else { Value::Object(Map::new()) };
     }
     match (step, value) {
         (Step::Name(name), Value::Object(fields)) => {
@@ -66,12 +64,21 @@ fn each(value: &mut Value, path: &[Step], create: bool, change: &mut dyn FnMut(&
             fields.get_mut(name).map_or(0, |inner| each(inner, rest, create, change))
         }
         (Step::Name(name), Value::Array(all)) => {
+            if create && name.parse::<usize>() == Ok(all.len()) {
+                all.push(Value::Null);
+            }
             let inner = name.parse::<usize>().ok().and_then(|at| all.get_mut(at));
             inner.map_or(0, |inner| each(inner, rest, create, change))
         }
         (Step::Where(field, wanted), Value::Array(all)) => {
-            let fits = |one: &&mut Value| scalar(&one[field.as_str()]).as_ref() == Some(wanted);
-            all.iter_mut().filter(fits).map(|inner| each(inner, rest, create, change)).sum()
+            let fits = |one: &Value| {
+                let own = scalar(if field.is_empty() { one } else { &one[field.as_str()] });
+                own.is_some_and(|own| super::patch::fits(wanted, &own))
+            };
+            if create && !all.iter().any(fits) {
+                all.push(Value::Object([(field, wanted.as_str().into())].into_iter().collect()));
+            }
+            all.iter_mut().filter(|one| fits(one)).map(|inner| each(inner, rest, create, change)).sum()
         }
         (Step::Every, Value::Array(all)) => all.iter_mut().map(|inner| each(inner, rest, create, change)).sum(),
         (Step::Every, Value::Object(fields)) => {
@@ -82,7 +89,7 @@ fn each(value: &mut Value, path: &[Step], create: bool, change: &mut dyn FnMut(&
 }
 
 /// A scalar value as text.
-fn scalar(value: &Value) -> Option<String> {
+pub(super) fn scalar(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.to_string()),
         Value::Number(_) | Value::Bool(_) => Some(value.to_string()),
@@ -92,17 +99,7 @@ fn scalar(value: &Value) -> Option<String> {
 
 /// Whether a selector matches an object, by its current or original name.
 fn is_selected(item: &Item, selector: &Value) -> bool {
-    let (group, version) =
-        text(&item.object, "apiVersion").split_once('/').unwrap_or(("", text(&item.object, "apiVersion")));
-    let fits = |field: &str, own: &[&str]| match text(selector, field) {
-        "" => true,
-        wanted => own.contains(&wanted),
-    };
-    fits("group", &[group])
-        && fits("version", &[version])
-        && fits("kind", &[item.kind()])
-        && fits("name", &[item.name(), &item.first_name])
-        && fits("namespace", &[item.namespace()])
+    item.is_selected(selector, |wanted, own| wanted == own)
 }
 
 /// Formats a selector as `Deployment.v1.apps/web.dev`, with placeholders for missing parts.
@@ -203,11 +200,13 @@ fn put(field: &mut Value, value: &Value, options: &Value) {
 }
 
 /// Replaces `$(NAME)` with the values of variables.
-pub(super) fn variables(variables: &[Value], items: &mut [Item]) -> Result<(), Failure> {
+pub(super) fn variables(variables: &[Value], fields: &[Field], items: &mut [Item]) -> Result<(), Failure> {
     let mut values = Vec::new();
     for variable in variables {
         let (name, object) = (text(variable, "name"), &variable["objref"]);
-        let path = text(&variable["fieldref"], "fieldpath");
+        // Go's decoder ignores the case of names.
+        let reference = variable.get("fieldref").unwrap_or(&variable["fieldRef"]);
+        let path = reference["fieldPath"].as_str().unwrap_or(text(reference, "fieldpath"));
         let path = if path.is_empty() { "metadata.name".to_owned() } else { path.replace('[', ".").replace(']', "") };
         let fits = |item: &&mut Item| {
             let version = text(object, "apiVersion");
@@ -215,7 +214,7 @@ pub(super) fn variables(variables: &[Value], items: &mut [Item]) -> Result<(), F
         };
         let mut value = None;
         if let Some(item) = items.iter_mut().find(fits) {
-            each(&mut item.object, &steps(&path), false, &mut |field| value = scalar(field));
+            each(&mut item.object, &steps(&path), false, &mut |field| value = Some(field.clone()));
         }
         let Some(value) = value else {
             let (group, version) =
@@ -226,25 +225,27 @@ pub(super) fn variables(variables: &[Value], items: &mut [Item]) -> Result<(), F
         };
         values.push((format!("$({name})"), value));
     }
-    if !values.is_empty() {
-        items.iter_mut().for_each(|item| fill_in(&mut item.object, false, &values));
+    for field in fields.iter().filter(|field| field.section == "varReference" && !values.is_empty()) {
+        let field = Field { creates: false, ..field.clone() };
+        items.iter_mut().for_each(|item| field.change(&mut item.object, &mut |value| fill_in(value, &values)));
     }
     Ok(())
 }
 
-fn fill_in(value: &mut Value, here: bool, values: &[(String, String)]) {
+fn fill_in(value: &mut Value, values: &[(String, Value)]) {
     match value {
-        Value::String(text) if here && text.contains("$(") => {
-            for (name, value) in values {
-                *text = text.replace(name, value).into();
-            }
+        Value::String(text) => {
+            // A variable that stands alone keeps its type, and `$$` is one dollar sign.
+            let alone = values.iter().find(|(name, _)| name == text.as_str()).map(|(_, value)| value.clone());
+            let replaced = |part: &str| {
+                values
+                    .iter()
+                    .fold(part.to_owned(), |part, (name, one)| part.replace(name, &scalar(one).unwrap_or_default()))
+            };
+            *value = alone.unwrap_or_else(|| text.split("$$").map(replaced).collect::<Vec<_>>().join("$").into());
         }
-        Value::Array(all) => all.iter_mut().for_each(|one| fill_in(one, here, values)),
-        Value::Object(fields) => {
-            for (name, inner) in fields.iter_mut() {
-                fill_in(inner, here || WITH_VARIABLES.contains(&name.as_str()), values);
-            }
-        }
+        Value::Array(all) => all.iter_mut().for_each(|one| fill_in(one, values)),
+        Value::Object(fields) => fields.values_mut().for_each(|one| fill_in(one, values)),
         _ => {}
     }
 }

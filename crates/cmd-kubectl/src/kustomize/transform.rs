@@ -1,159 +1,185 @@
-//! Sets names, namespaces, labels, images and replicas (`api/internal/builtins`), and updates references to renamed
-//! objects (`api/internal/accumulator/namereferencetransformer.go`).
+//! Sets names, namespaces, labels, images and replicas (`api/internal/builtins`).
 
 use json::{Value, json};
 use kube_api::schema::is_cluster_scoped;
 use sha2::{Digest, Sha256};
 
-use super::{Item, list, text};
-use crate::change::pod_spec;
+use super::fields::{self, Field};
+use super::{Directory, Item, list, patch, replace, text};
 use crate::failure::Failure;
 
 /// Kinds whose names are never changed.
 const NAMED: [&str; 3] = ["Namespace", "CustomResourceDefinition", "APIService"];
-const WITH_REPLICAS: [&str; 4] = ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
 
-/// Fields that refer to other objects: the enclosing field, the field itself, and the kind of the referenced object.
-const REFERENCES: [(&str, &str, &str); 13] = [
-    ("configMap", "name", "ConfigMap"),
-    ("configMapRef", "name", "ConfigMap"),
-    ("configMapKeyRef", "name", "ConfigMap"),
-    ("secret", "secretName", "Secret"),
-    ("secret", "name", "Secret"),
-    ("secretRef", "name", "Secret"),
-    ("secretKeyRef", "name", "Secret"),
-    ("imagePullSecrets", "name", "Secret"),
-    ("tls", "secretName", "Secret"),
-    ("persistentVolumeClaim", "claimName", "PersistentVolumeClaim"),
-    ("service", "name", "Service"),
-    ("", "serviceName", "Service"),
-    ("", "serviceAccountName", "ServiceAccount"),
-];
+/// Runs the transformers that the fields of a kustomization stand for (`api/internal/target/kusttarget_configplugin.go`).
+pub(super) fn all(at: &Directory, own: &Value, known: &[Field], items: &mut Vec<Item>) -> Result<(), Failure> {
+    let of = |section: &str| known.iter().filter(|field| field.section == section).cloned().collect::<Vec<_>>();
+    let mut step = |kind: &str, settings: &Value, fields: &[Field]| run(at, kind, settings, fields, items);
+    step("PatchStrategicMergeTransformer", &json!({"paths": own["patchesStrategicMerge"]}), &[])?;
+    list(&own["patches"]).iter().try_for_each(|entry| step("PatchTransformer", entry, &[]))?;
+    step("NamespaceTransformer", &json!({"metadata": {"namespace": own["namespace"]}}), &of("namespace"))?;
+    step("PrefixTransformer", &json!({"prefix": own["namePrefix"]}), &of("namePrefix"))?;
+    step("SuffixTransformer", &json!({"suffix": own["nameSuffix"]}), &of("nameSuffix"))?;
+    for set in list(&own["labels"]) {
+        let more = match (set["includeSelectors"] == true, set["includeTemplates"] == true) {
+            (true, _) => of("commonLabels"),
+            (_, true) => of("templateLabels"),
+            _ => fields::listed("", &json!([{"path": "metadata/labels", "create": true}])),
+        };
+        let fields = [fields::listed("", &set["fields"]), of("labels"), more].concat();
+        step("LabelTransformer", &json!({"labels": set["pairs"]}), &fields)?;
+    }
+    step("LabelTransformer", &json!({"labels": own["commonLabels"]}), &of("commonLabels"))?;
+    step("AnnotationsTransformer", &json!({"annotations": own["commonAnnotations"]}), &of("commonAnnotations"))?;
+    list(&own["patchesJson6902"]).iter().try_for_each(|entry| step("PatchTransformer", entry, &[]))?;
+    for (field, kind, key) in
+        [("replicas", "ReplicaCountTransformer", "replica"), ("images", "ImageTagTransformer", "imageTag")]
+    {
+        for one in list(&own[field]) {
+            step(kind, &Value::Object([(key, one.clone())].into_iter().collect()), &of(field))?;
+        }
+    }
+    step("ReplacementTransformer", own, &[])
+}
 
-/// Applies all settings of a kustomization that affect every object.
-pub(super) fn all(kustomization: &Value, items: &mut [Item]) -> Result<(), Failure> {
-    let before: Vec<(String, String)> =
-        items.iter().map(|item| (item.kind().to_owned(), item.name().to_owned())).collect();
-    let namespace = text(kustomization, "namespace");
-    let (prefix, suffix) = (text(kustomization, "namePrefix"), text(kustomization, "nameSuffix"));
-    for item in items.iter_mut() {
-        if !namespace.is_empty() && !is_cluster_scoped(item.kind()) {
-            item.object["metadata"]["namespace"] = namespace.into();
+/// Runs a built-in transformer.
+pub(super) fn run(
+    at: &Directory,
+    kind: &str,
+    settings: &Value,
+    fields: &[Field],
+    items: &mut Vec<Item>,
+) -> Result<(), Failure> {
+    match kind {
+        "PatchTransformer" | "PatchJson6902Transformer" => patch::entry(at, settings, items)?,
+        "PatchStrategicMergeTransformer" => {
+            list(&settings["paths"])
+                .iter()
+                .filter_map(Value::as_str)
+                .try_for_each(|one| patch::named(at, one, items))?;
+            patch::apply(text(settings, "patches"), &Value::Null, items)?;
         }
-        if !namespace.is_empty() && item.kind() == "Namespace" {
-            item.object["metadata"]["name"] = namespace.into();
+        "NamespaceTransformer" => items.iter_mut().for_each(|item| set_namespace(item, settings, fields)),
+        "PrefixTransformer" | "SuffixTransformer" | "PrefixSuffixTransformer" => {
+            items
+                .iter_mut()
+                .for_each(|item| rename(item, [text(settings, "prefix"), text(settings, "suffix")], fields));
         }
-        if !namespace.is_empty() {
-            for subject in item.object.get_mut("subjects").and_then(Value::as_array_mut).into_iter().flatten() {
-                if subject["kind"] == "ServiceAccount" {
-                    subject["namespace"] = namespace.into();
+        "LabelTransformer" | "AnnotationsTransformer" => {
+            let pairs = &settings[if kind == "LabelTransformer" { "labels" } else { "annotations" }];
+            for (key, value) in pairs.as_object().into_iter().flatten() {
+                let value = replace::scalar(value).unwrap_or_default();
+                let mut add = |map: &mut Value| drop(map.make_object().insert(key, value.as_str().into()));
+                items
+                    .iter_mut()
+                    .for_each(|item| fields.iter().for_each(|field| field.change(&mut item.object, &mut add)));
+            }
+        }
+        "ReplicaCountTransformer" => set_replicas(&settings["replica"], fields, items)?,
+        "ImageTagTransformer" => {
+            for item in items.iter_mut().filter(|item| item.kind() != "CustomResourceDefinition") {
+                let wanted = &settings["imageTag"];
+                set_images(&mut item.object, wanted);
+                for field in fields {
+                    Field { creates: false, ..field.clone() }
+                        .change(&mut item.object, &mut |one| set_image(one, wanted));
                 }
             }
         }
-        if !NAMED.contains(&item.kind()) {
-            item.object["metadata"]["name"] = format!("{prefix}{}{suffix}", item.name()).into();
-        }
+        "ReplacementTransformer" => replace::all(at, settings, items)?,
+        other => return Err(at.unsupported(other)),
     }
-    labels(kustomization, items);
-    for item in items.iter_mut() {
-        for (key, value) in kustomization["commonAnnotations"].as_object().into_iter().flatten() {
-            item.object["metadata"]["annotations"][key] = value.clone();
-            if let Some(template) = template(item) {
-                template["metadata"]["annotations"][key] = value.clone();
-            }
-        }
-    }
-    replicas(kustomization, items)?;
-    for image in list(&kustomization["images"]) {
-        items.iter_mut().for_each(|item| set_image(&mut item.object, image));
-    }
-    let renamed: Vec<(String, String, String)> = before
-        .into_iter()
-        .zip(items.iter())
-        .map(|((kind, old), item)| (kind, old, item.name().to_owned()))
-        .filter(|(_, old, new)| old != new)
-        .collect();
-    items.iter_mut().for_each(|item| follow(&mut item.object, "", &renamed));
     Ok(())
 }
 
-/// The pod template of an object, if it has one.
-fn template(item: &mut Item) -> Option<&mut Value> {
-    let pointer = pod_spec(item.kind()).filter(|pointer| pointer.contains("template"))?;
-    item.object.pointer_mut(pointer.trim_end_matches("/spec"))
+/// `api/filters/namespace`. A subject other than `default` follows its ServiceAccount later, as a reference.
+fn set_namespace(item: &mut Item, settings: &Value, fields: &[Field]) {
+    let namespace = text(&settings["metadata"], "namespace");
+    if namespace.is_empty() {
+        return;
+    }
+    let mut set = |value: &mut Value| {
+        if settings["unsetOnly"] != true || value.as_str().is_none_or(str::is_empty) {
+            *value = namespace.into();
+        }
+    };
+    item.remember();
+    if !is_cluster_scoped(item.kind()) {
+        set(&mut item.object["metadata"]["namespace"]);
+    }
+    let is_binding = matches!(item.kind(), "RoleBinding" | "ClusterRoleBinding");
+    for subject in
+        item.object.get_mut("subjects").filter(|_| is_binding).and_then(Value::as_array_mut).into_iter().flatten()
+    {
+        let is_meant = match text(settings, "setRoleBindingSubjects") {
+            "none" => false,
+            "allServiceAccounts" => subject["kind"] == "ServiceAccount",
+            _ => subject["name"] == "default",
+        };
+        if is_meant {
+            set(&mut subject["namespace"]);
+        }
+    }
+    let is_core = item.api_version() == "v1";
+    let is_done = |path: &str| {
+        path == "metadata/namespace"
+            || is_binding && path == "subjects/namespace"
+            || !is_core && path == "metadata/name"
+    };
+    fields.iter().filter(|field| !is_done(&field.path)).for_each(|field| field.change(&mut item.object, &mut set));
 }
 
-fn labels(kustomization: &Value, items: &mut [Item]) {
-    let mut sets: Vec<(&Value, bool, bool)> = list(&kustomization["labels"])
-        .iter()
-        .map(|set| (&set["pairs"], set["includeSelectors"] == true, set["includeTemplates"] == true))
-        .collect();
-    sets.push((&kustomization["commonLabels"], true, true));
-    for (pairs, selectors, templates) in sets {
-        for (key, value) in pairs.as_object().into_iter().flatten() {
-            for item in items.iter_mut() {
-                item.object["metadata"]["labels"][key] = value.clone();
-                if selectors {
-                    select(item, key, value);
-                }
-                if let (true, Some(template)) = (selectors || templates, template(item)) {
-                    template["metadata"]["labels"][key] = value.clone();
-                }
-            }
+fn rename(item: &mut Item, affixes: [&str; 2], fields: &[Field]) {
+    let [prefix, suffix] = affixes;
+    if affixes == ["", ""] || NAMED.contains(&item.kind()) {
+        return;
+    }
+    for field in fields {
+        if field.path == "metadata/name" && field.is_of(&item.object) {
+            item.remember();
+            let added = item.affixes.iter_mut().zip(affixes).filter(|(_, text)| !text.is_empty());
+            added.for_each(|(all, text)| all.push(text.to_owned()));
         }
+        field.change(&mut item.object, &mut |name| {
+            *name = format!("{prefix}{}{suffix}", name.as_str().unwrap_or_default()).into();
+        });
     }
 }
 
-fn select(item: &mut Item, key: &str, value: &Value) {
-    match item.kind() {
-        "Service" if item.object["spec"]["selector"].is_object() => {
-            item.object["spec"]["selector"][key] = value.clone();
-        }
-        "ReplicationController" => item.object["spec"]["selector"][key] = value.clone(),
-        "Deployment" | "ReplicaSet" | "DaemonSet" | "StatefulSet" => {
-            item.object["spec"]["selector"]["matchLabels"][key] = value.clone();
-        }
-        "NetworkPolicy" => item.object["spec"]["podSelector"]["matchLabels"][key] = value.clone(),
-        "PodDisruptionBudget" => item.object["spec"]["selector"]["matchLabels"][key] = value.clone(),
-        _ => {}
-    }
-}
-
-fn replicas(kustomization: &Value, items: &mut [Item]) -> Result<(), Failure> {
-    for wanted in list(&kustomization["replicas"]) {
-        let name = text(wanted, "name");
-        let fits = |item: &&mut Item| item.first_name == name && WITH_REPLICAS.contains(&item.kind());
-        let mut found = false;
-        for item in items.iter_mut().filter(fits) {
-            item.object["spec"]["replicas"] = wanted["count"].clone();
-            found = true;
-        }
-        if !found {
-            let words = format!("resource with name {name} does not match a config with the following GVK");
-            return Err(Failure::plain(words));
+fn set_replicas(wanted: &Value, fields: &[Field], items: &mut [Item]) -> Result<(), Failure> {
+    let (name, mut is_found) = (text(wanted, "name"), false);
+    for item in items.iter_mut().filter(|item| item.ids().any(|id| id.name == name)) {
+        for field in fields {
+            is_found |= field.is_of(&item.object);
+            field.change(&mut item.object, &mut |count| *count = wanted["count"].as_i64().unwrap_or(0).into());
         }
     }
-    Ok(())
+    let words = || format!("resource with name {name} does not match a config with the following GVK");
+    if is_found { Ok(()) } else { Err(Failure::plain(words())) }
 }
 
 /// Sets the name, tag or digest of an image in all containers that use it.
-fn set_image(value: &mut Value, wanted: &Value) {
+fn set_images(value: &mut Value, wanted: &Value) {
     match value {
-        Value::Array(items) => items.iter_mut().for_each(|item| set_image(item, wanted)),
+        Value::Array(items) => items.iter_mut().for_each(|item| set_images(item, wanted)),
         Value::Object(fields) => {
             for (field, inner) in fields.iter_mut() {
                 if !matches!(field.as_str(), "containers" | "initContainers") {
-                    set_image(inner, wanted);
+                    set_images(inner, wanted);
                     continue;
                 }
                 for container in inner.as_array_mut().into_iter().flatten() {
-                    if let Some(image) = container["image"].as_str().and_then(|image| other_image(image, wanted)) {
-                        container["image"] = image.into();
-                    }
+                    container.get_mut("image").into_iter().for_each(|image| set_image(image, wanted));
                 }
             }
         }
         _ => {}
+    }
+}
+
+fn set_image(image: &mut Value, wanted: &Value) {
+    if let Some(other) = image.as_str().and_then(|image| other_image(image, wanted)) {
+        *image = other.into();
     }
 }
 
@@ -164,70 +190,28 @@ fn other_image(image: &str, wanted: &Value) -> Option<String> {
         Some(at) => (&bare[..folder + at], Some(&bare[folder + at + 1..])),
         None => (bare, None),
     };
-    if name != text(wanted, "name") {
+    if !patch::fits(text(wanted, "name"), name) {
         return None;
     }
     let given = |field: &str| Some(text(wanted, field)).filter(|value| !value.is_empty());
     let name = given("newName").unwrap_or(name);
-    Some(match (given("digest"), given("newTag")) {
-        (Some(digest), _) => format!("{name}@{digest}"),
-        (_, Some(tag)) => format!("{name}:{tag}"),
-        _ => match (digest, tag) {
-            (Some(digest), _) => format!("{name}@{digest}"),
-            (_, Some(tag)) => format!("{name}:{tag}"),
-            _ => name.to_owned(),
-        },
-    })
-}
-
-/// Updates all references to renamed objects in a value.
-fn follow(value: &mut Value, under: &str, renamed: &[(String, String, String)]) {
-    let new = |kind: &str, old: &str| {
-        renamed.iter().find(|(of, name, _)| of == kind && name == old).map(|(.., new)| Value::from(new.as_str()))
+    let (tag, digest) = match (given("newTag"), given("digest")) {
+        (None, None) => (tag, digest),
+        new => new,
     };
-    match value {
-        Value::Array(items) => items.iter_mut().for_each(|item| follow(item, under, renamed)),
-        Value::Object(fields) => {
-            // These references contain the kind of the object.
-            if matches!(under, "scaleTargetRef" | "roleRef" | "subjects") {
-                let name = new(
-                    fields.get("kind").and_then(Value::as_str).unwrap_or_default(),
-                    fields.get("name").and_then(Value::as_str).unwrap_or_default(),
-                );
-                if let Some(name) = name {
-                    fields.insert("name", name);
-                }
-            }
-            for (field, inner) in fields.iter_mut() {
-                let fits = |(before, named, _): &&(&str, &str, &str)| {
-                    named == field && (before.is_empty() || *before == under)
-                };
-                let kind = REFERENCES.iter().find(fits).map(|(.., kind)| *kind);
-                match (kind, inner.as_str()) {
-                    (Some(kind), Some(old)) => {
-                        if let Some(name) = new(kind, old) {
-                            *inner = name;
-                        }
-                    }
-                    _ => follow(inner, field, renamed),
-                }
-            }
-        }
-        _ => {}
-    }
+    let part = |sign: char, text: Option<&str>| text.map_or(String::new(), |text| format!("{sign}{text}"));
+    Some(format!("{name}{}{}", part(':', tag), part('@', digest)))
 }
 
 /// Appends a hash of the content to generated names, so that workloads restart when it changes
 /// (`api/hasher/hasher.go`).
 pub(super) fn hash_names(items: &mut [Item]) {
-    let mut renamed = Vec::new();
     for item in items.iter_mut().filter(|item| item.is_hashed) {
         // This hash does not include the name.
         let new = format!("{}-{}", item.name(), hash(&item.object, ""));
-        renamed.push((item.kind().to_owned(), item.name().to_owned(), new.clone()));
+        item.remember();
         item.object["metadata"]["name"] = new.into();
     }
-    items.iter_mut().for_each(|item| follow(&mut item.object, "", &renamed));
 }
 
 /// The name of an object with a hash of its name and content (`kubectl create --append-hash`).
