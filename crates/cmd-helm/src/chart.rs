@@ -1,10 +1,12 @@
 //! Loads charts from directories, archives and repositories (`pkg/chart/loader`).
 
+use std::rc::Rc;
+
 use json::{Value, json};
 use shell::{Process, path};
 
-use crate::functions::merged;
-use crate::repository;
+use crate::functions::is_like;
+use crate::{repository, values, version};
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::failure::Failure;
 
@@ -18,7 +20,7 @@ pub struct Chart {
     pub metadata: Value,
     pub values: Value,
     /// All files with their paths, including those of subcharts.
-    pub files: Vec<(String, Vec<u8>)>,
+    pub files: Rc<[(String, Vec<u8>)]>,
     /// The subcharts.
     pub charts: Vec<Chart>,
 }
@@ -33,27 +35,33 @@ impl Chart {
     }
 
     fn at_depth(files: Vec<(String, Vec<u8>)>, depth: usize) -> Result<Self, String> {
-        let text = |name: &str| {
-            let file = files.iter().find(|(path, _)| path == name);
-            file.map(|(_, content)| String::from_utf8_lossy(content).into_owned())
-        };
-        let parsed = |name: &str| -> Result<Value, String> {
-            let documents = yaml::documents(&text(name).unwrap_or_default())
-                .map_err(|why| format!("cannot load {name}: error converting YAML to JSON: {why}"))?;
-            Ok(documents.into_iter().next().unwrap_or_else(|| json!({})))
+        let text = |name: &str| files.iter().find(|(path, _)| path == name).map(|(_, content)| yaml::text(content));
+        let parsed = |name: &str| match values::parse(&text(name).unwrap_or_default()) {
+            Ok(Value::Null) => Ok(json!({})),
+            Ok(fields @ Value::Object(_)) => Ok(fields),
+            Ok(other) => Err(format!(
+                "cannot load {name}: error unmarshaling JSON: while decoding JSON: json: cannot unmarshal {} into Go value \
+                 of type map[string]interface {{}}",
+                crate::schema::type_name(&other)
+            )),
+            Err(why) => Err(format!("cannot load {name}: {why}")),
         };
         if text("Chart.yaml").is_none() {
             return Err("Chart.yaml file is missing".to_owned());
         }
-        let (metadata, values) = (parsed("Chart.yaml")?, parsed("values.yaml")?);
-        for field in ["name", "version", "apiVersion"] {
-            if metadata[field].as_str().is_none_or(str::is_empty) {
-                return Err(format!("validation: chart.metadata.{field} is required"));
-            }
+        let (mut metadata, values) = (parsed("Chart.yaml")?, parsed("values.yaml")?);
+        // Charts for Helm 2 list their dependencies in a file of their own.
+        if let Some(all) = parsed("requirements.yaml")?.get("dependencies") {
+            metadata["dependencies"] = all.clone();
         }
+        let metadata = checked(metadata).map_err(|why| format!("validation: chart.metadata.{why}"))?;
         let mut charts = Vec::new();
         for (path, content) in &files {
-            let Some(rest) = path.strip_prefix("charts/").filter(|_| depth < DEEPEST) else { continue };
+            let Some(rest) =
+                path.strip_prefix("charts/").filter(|rest| depth < DEEPEST && !rest.starts_with(['_', '.']))
+            else {
+                continue;
+            };
             let below = match rest.split_once('/') {
                 Some((folder, "Chart.yaml")) => {
                     let prefix = format!("charts/{folder}/");
@@ -69,7 +77,7 @@ impl Chart {
             };
             charts.push(Self::at_depth(below, depth + 1)?);
         }
-        Ok(Self { metadata, values, files, charts })
+        Ok(Self { metadata, values, files: files.into(), charts })
     }
 
     pub fn text(&self, field: &str) -> &str {
@@ -97,34 +105,6 @@ impl Chart {
         all.map(|(path, content)| (path.as_str(), String::from_utf8_lossy(content).into_owned()))
     }
 
-    /// The default values merged with `set`, including the values of subcharts under their names.
-    pub fn values_with(&self, set: &Value) -> Value {
-        let mut values = without_nulls(merged(&self.values, set));
-        let global = values["global"].clone();
-        let wanted: Vec<&Chart> = self.charts.iter().filter(|chart| self.wants(chart, &values)).collect();
-        for chart in wanted {
-            let own = if values[chart.name()].is_object() { values[chart.name()].clone() } else { json!({}) };
-            let mut own = chart.values_with(&own);
-            if global.is_object() {
-                own["global"] = merged(&own["global"], &global);
-            }
-            values[chart.name()] = own;
-        }
-        values
-    }
-
-    /// Whether a subchart is enabled by its `condition`.
-    pub fn wants(&self, chart: &Chart, values: &Value) -> bool {
-        let all = self.metadata["dependencies"].as_array().into_iter().flatten();
-        let condition = all.filter(|one| one["name"] == chart.name()).find_map(|one| one["condition"].as_str());
-        condition.is_none_or(|condition| {
-            let found = condition
-                .split(',')
-                .find_map(|path| path.trim().split('.').try_fold(values, |value, key| value.get(key))?.as_bool());
-            found.unwrap_or(true)
-        })
-    }
-
     /// An archive with all files in a directory with the chart's name.
     pub fn packed(&self) -> Vec<u8> {
         packed(self.name(), &self.files)
@@ -145,39 +125,70 @@ pub fn unpacked(archive: &[u8]) -> Option<Vec<(String, Vec<u8>)>> {
     Some(files.filter_map(|entry| Some((entry.name.split_once('/')?.1.to_owned(), entry.content))).collect())
 }
 
-/// A value of null removes the default.
-fn without_nulls(value: Value) -> Value {
+/// Turns numbers into the strings that the fields of `Chart.yaml` hold.
+fn as_texts(value: &mut Value) {
     match value {
-        Value::Object(fields) => {
-            let kept = fields.into_iter().filter(|(_, value)| !value.is_null());
-            Value::Object(kept.map(|(key, value)| (key, without_nulls(value))).collect())
-        }
-        other => other,
+        Value::Number(_) => *value = values::with_whole_numbers(value).to_string().into(),
+        Value::Array(items) => items.iter_mut().for_each(as_texts),
+        Value::Object(fields) => fields.values_mut().for_each(as_texts),
+        _ => {}
     }
+}
+
+/// The content of `Chart.yaml` if it is valid (`pkg/chart/metadata.go`).
+fn checked(mut metadata: Value) -> Result<Value, String> {
+    as_texts(&mut metadata);
+    if !metadata["apiVersion"].is_string() {
+        metadata["apiVersion"] = "v1".into();
+    }
+    let [name, version, kind] = ["name", "version", "type"].map(|field| metadata[field].as_str().unwrap_or_default());
+    for (field, text, is_valid) in
+        [("name", name, !name.contains('/')), ("version", version, version::numbers(version).is_some())]
+    {
+        if text.is_empty() {
+            return Err(format!("{field} is required"));
+        }
+        if !is_valid {
+            return Err(format!("{field} {} is invalid", go_compat::quote(text)));
+        }
+    }
+    if !matches!(kind, "" | "application" | "library") {
+        return Err("type must be application or library".to_owned());
+    }
+    if metadata["dependencies"].as_array().is_some_and(|all| !all.iter().all(Value::is_object)) {
+        return Err("dependencies must not contain empty or null nodes".to_owned());
+    }
+    Ok(metadata)
 }
 
 /// All files in a directory with their relative paths, except those that `.helmignore` excludes.
 pub fn directory(process: &Process, at: &str) -> Vec<(String, Vec<u8>)> {
     let ignored =
         process.fs().read(&path::join(at, ".helmignore")).map(|text| String::from_utf8_lossy(&text).into_owned());
-    let ignored: Vec<String> =
-        ignored.unwrap_or_default().lines().map(|line| line.trim().trim_end_matches('/').to_owned()).collect();
-    let is_ignored = |name: &str| {
-        ignored.iter().any(|pattern| match pattern.strip_prefix('*') {
-            Some(ending) => !ending.is_empty() && name.ends_with(ending),
-            None => pattern == name,
+    let ignored = ignored.unwrap_or_default() + "\ntemplates/.?*";
+    let lines = ignored.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
+    let rules: Vec<_> = lines.map(|line| (line, is_like(line.trim_start_matches('!').trim_matches('/')))).collect();
+    // A pattern with a slash is for the whole path, and one with `!` ignores all that it does not match (`pkg/ignore`).
+    let is_ignored = |path: &str, is_folder: bool| {
+        rules.iter().any(|(line, fits)| {
+            let part = if line.trim_end_matches('/').contains('/') { path } else { path::file_name(path) };
+            ((is_folder || !line.ends_with('/')) && fits(part)) != line.starts_with('!')
         })
     };
     let (mut files, mut folders) = (Vec::new(), vec![String::new()]);
     while let Some(folder) = folders.pop() {
         let Ok(entries) = process.fs().list(&path::resolve(at, &folder)) else { continue };
-        for (name, _) in entries.into_iter().filter(|(name, _)| !is_ignored(name)) {
+        for (name, _) in entries {
             let inner = if folder.is_empty() { name } else { format!("{folder}/{name}") };
             let full = path::resolve(at, &inner);
-            if process.fs().is_dir(&full) {
+            let is_folder = process.fs().is_dir(&full);
+            if is_ignored(&inner, is_folder) {
+                continue;
+            }
+            if is_folder {
                 folders.push(inner);
             } else if let Ok(content) = process.fs().read(&full) {
-                files.push((inner, content.to_vec()));
+                files.push((inner, content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&content).to_vec()));
             }
         }
     }

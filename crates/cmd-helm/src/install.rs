@@ -3,21 +3,44 @@
 use json::{Value, json};
 
 use crate::chart::{self, Chart};
-use crate::functions::merged;
 use crate::objects::Owner;
 use crate::release::{Release, Store, stored};
-use crate::render::{Part, Place, Rendered, render};
-use crate::{manage, repository, values};
+use crate::render::{Part, Place, Rendered, checked_values, render};
+use crate::subcharts::fill_in;
+use crate::values::{with_floats, with_whole_numbers};
+use crate::{dependency, hooks, manage, repository, spelling, values};
 use calendar::rfc3339;
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::client::Body;
 use cmd_kubectl::cmdline::{Command, Flag, Kind};
 use cmd_kubectl::failure::Failure;
 
-static OPTIONS: [Flag; 16] = [
+/// The version of Kubernetes and the API groups that Helm assumes without a cluster.
+const KUBERNETES: &str = "v1.34.0";
+const GROUPS: &str = "admissionregistration.k8s.io:v1,v1alpha1,v1beta1 internal.apiserver.k8s.io:v1alpha1 apps:v1,v1beta1,v1beta2 \
+    authentication.k8s.io:v1,v1alpha1,v1beta1 authorization.k8s.io:v1,v1beta1 autoscaling:v1,v2,v2beta1,v2beta2 batch:v1,v1beta1 \
+    certificates.k8s.io:v1,v1beta1,v1alpha1 coordination.k8s.io:v1alpha2,v1beta1,v1 discovery.k8s.io:v1,v1beta1 \
+    events.k8s.io:v1,v1beta1 extensions:v1beta1 flowcontrol.apiserver.k8s.io:v1,v1beta1,v1beta2,v1beta3 \
+    networking.k8s.io:v1,v1beta1 node.k8s.io:v1,v1alpha1,v1beta1 policy:v1,v1beta1 rbac.authorization.k8s.io:v1,v1beta1,v1alpha1 \
+    resource.k8s.io:v1,v1beta2,v1beta1,v1alpha3 scheduling.k8s.io:v1alpha1,v1beta1,v1 storage.k8s.io:v1beta1,v1,v1alpha1 \
+    storagemigration.k8s.io:v1alpha1 apiextensions.k8s.io:v1beta1,v1";
+
+static OPTIONS: [Flag; 28] = [
+    Flag::switch("disable-openapi-validation", "do not check objects before they are sent").inert(),
+    Flag::switch("enable-dns", "let templates resolve host names").unsupported(),
+    Flag::switch("force-conflicts", "with --server-side: take fields over from others (Helm 4)").unsupported(),
+    Flag::switch("hide-notes", "do not show the chart's notes"),
+    Flag::switch("hide-secret", "with --dry-run: do not show Secrets"),
+    Flag::pairs("labels", "labels of the release").short('l').unsupported(),
+    Flag::text("name-template", "template for the name of the release").unsupported(),
+    Flag::text("post-renderer", "program that changes the manifest").unsupported(),
+    Flag::array("post-renderer-args", "arguments of that program").unsupported(),
+    Flag::switch("render-subchart-notes", "show the notes of subcharts too"),
+    Flag::text("server-side", "apply objects on the server (Helm 4)").bare("true").unsupported(),
+    Flag::switch("skip-schema-validation", "do not check the values against the chart's schema"),
     Flag::switch("atomic", "undo everything when it fails; waits"),
     Flag::switch("create-namespace", "create the release's namespace when it is missing"),
-    Flag::switch("dependency-update", "fetch missing dependencies first").unsupported(),
+    Flag::switch("dependency-update", "fetch missing dependencies first"),
     Flag::text("description", "description of this revision"),
     Flag::text("dry-run", "only show what would be installed").bare("client").default("none"),
     Flag::switch("force", "replace objects that cannot be changed"),
@@ -33,15 +56,17 @@ static OPTIONS: [Flag; 16] = [
     Flag::switch("take-ownership", "take objects over that are there"),
 ];
 static UPGRADE_FLAGS: [Flag; 6] = [
-    Flag::switch("cleanup-on-fail", "delete new objects when it fails").unsupported(),
+    Flag::switch("cleanup-on-fail", "delete new objects when it fails"),
     Flag::int("history-max", "10", "how many revisions are kept; 0 is all"),
     Flag::switch("install", "install the release when there is none").short('i'),
     Flag::switch("reset-then-reuse-values", "the chart's new values, then those set before"),
     Flag::switch("reset-values", "forget the values that were set before"),
     Flag::switch("reuse-values", "keep the values that were set before"),
 ];
-static TEMPLATE_FLAGS: [Flag; 6] = [
-    Flag::array("api-versions", "API versions that the cluster is said to have").short('a'),
+static TEMPLATE_FLAGS: [Flag; 8] = [
+    Flag::switch("skip-tests", "do not show tests"),
+    Flag::switch("validate", "ask the cluster for its version and kinds"),
+    Flag::list("api-versions", "API versions that the cluster is said to have").short('a'),
     Flag::switch("include-crds", "show custom resource definitions too"),
     Flag::switch("is-upgrade", "as for an upgrade"),
     Flag::text("kube-version", "release that the cluster is said to have"),
@@ -107,7 +132,7 @@ fn is_name(name: &str) -> bool {
 /// The cluster's properties for templates.
 async fn place<'a>(cli: &Cli, name: &'a str, namespace: &'a str, revision: u64) -> Result<Place<'a>, Failure> {
     let mut place = local(cli, name, namespace);
-    (place.revision, place.is_upgrade) = (revision, revision > 1);
+    (place.revision, place.versions) = (revision, Vec::new());
     let version = cli.client().await?.get("/version").await?;
     place.kubernetes = version["gitVersion"].as_str().unwrap_or_default().to_owned();
     for one in cli.discovery().await?.all() {
@@ -122,14 +147,24 @@ async fn place<'a>(cli: &Cli, name: &'a str, namespace: &'a str, revision: u64) 
 
 /// The properties without a connection to a cluster.
 pub fn local<'a>(cli: &Cli, name: &'a str, namespace: &'a str) -> Place<'a> {
-    let versions = "v1 apps/v1 autoscaling/v2 batch/v1 networking.k8s.io/v1 policy/v1 rbac.authorization.k8s.io/v1 storage.k8s.io/v1";
-    let versions = versions.split(' ').map(str::to_owned).chain(cli.flags.list("api-versions")).collect();
+    let groups = GROUPS.split_whitespace().filter_map(|group| group.split_once(':'));
+    let versions = groups.flat_map(|(group, all)| all.split(',').map(move |version| format!("{group}/{version}")));
+    let versions = ["v1".to_owned()].into_iter().chain(versions).chain(cli.flags.list("api-versions")).collect();
     let kubernetes = match cli.flags.text("kube-version") {
-        "" => cmd_kubectl::VERSION.to_owned(),
-        given => format!("v{}", given.trim_start_matches('v')),
+        "" => KUBERNETES.to_owned(),
+        given => crate::version::Version::parse(given).map_or(given.to_owned(), |version| format!("v{version}")),
     };
     let is_upgrade = cli.flags.bool("is-upgrade");
-    Place { name, namespace, revision: 1, is_upgrade, is_lenient: false, kubernetes, versions, now: cli.now() }
+    let is_connected = match cli.flags.text("dry-run") {
+        "none" | "false" => cli.command.name != "template",
+        mode => mode == "server",
+    };
+    Place { name, namespace, revision: 1, is_upgrade, is_lenient: false, kubernetes, versions, is_connected }
+}
+
+/// Whether the command only shows what it would do.
+pub fn is_dry(cli: &Cli) -> bool {
+    !matches!(cli.flags.text("dry-run"), "none" | "false" | "")
 }
 
 fn check(chart: &Chart, place: &Place) -> Result<(), Failure> {
@@ -139,13 +174,23 @@ fn check(chart: &Chart, place: &Place) -> Result<(), Failure> {
             format!("chart requires kubeVersion: {range} which is incompatible with Kubernetes {}", place.kubernetes);
         return Err(Failure::plain(words));
     }
-    let missing: Vec<&str> = chart.metadata["dependencies"]
-        .as_array()
-        .into_iter()
-        .flatten()
-        .filter_map(|one| one["name"].as_str())
-        .filter(|name| !chart.charts.iter().any(|below| below.name() == *name))
-        .collect();
+    Ok(())
+}
+
+/// The dependencies that are not in the directory `charts`.
+pub fn missing(chart: &Chart) -> Vec<&str> {
+    let names = chart.dependencies().iter().filter_map(|one| one["name"].as_str());
+    names.filter(|name| !chart.charts.iter().any(|below| below.name() == *name)).collect()
+}
+
+/// Loads a chart that can be installed.
+async fn load(cli: &Cli, name: &str) -> Result<Chart, Failure> {
+    let mut chart = chart::load(cli, name).await?;
+    if cli.flags.bool("dependency-update") && !missing(&chart).is_empty() {
+        dependency::fetch(cli, name, false).await?;
+        chart = chart::load(cli, name).await?;
+    }
+    let missing = missing(&chart);
     if !missing.is_empty() {
         let words = "An error occurred while checking for chart dependencies. You may need to run `helm dependency build` to fetch missing dependencies: found in Chart.yaml, but missing in charts/ directory:";
         return Err(Failure::plain(format!("{words} {}", missing.join(", "))));
@@ -153,7 +198,10 @@ fn check(chart: &Chart, place: &Place) -> Result<(), Failure> {
     if chart.text("type") == "library" {
         return Err(Failure::plain("library charts are not installable"));
     }
-    Ok(())
+    if chart.metadata["deprecated"] == true {
+        cli.eprintln("WARNING: This chart is deprecated");
+    }
+    Ok(chart)
 }
 
 /// The manifest of a release: documents with the names of their templates.
@@ -165,10 +213,10 @@ fn made(chart: &Chart, set: &Value, place: &Place, rendered: &Rendered, first: O
     let now = rfc3339::micros(cli.process.wall_clock());
     let hook = |part: &Part| {
         let notes = &part.object["metadata"]["annotations"];
-        let events: Vec<&str> = part.hook().unwrap_or_default().split(',').map(str::trim).collect();
+        let weight = &notes["helm.sh/hook-weight"];
         json!({
-            "name": part.name(), "kind": part.kind(), "path": part.source, "manifest": part.text, "events": events,
-            "weight": notes["helm.sh/hook-weight"].as_str().and_then(|text| text.parse::<i64>().ok()).unwrap_or(0),
+            "name": part.name(), "kind": part.kind(), "path": part.source, "manifest": part.text, "events": part.events(),
+            "weight": weight.as_str().map_or(weight.as_i64(), |text| text.parse().ok()).unwrap_or(0),
             "delete_policies": notes["helm.sh/hook-delete-policy"].as_str().map(|text| text.split(',').map(str::trim).collect::<Vec<_>>()),
         })
     };
@@ -180,7 +228,7 @@ fn made(chart: &Chart, set: &Value, place: &Place, rendered: &Rendered, first: O
             "description": "", "status": "unknown", "notes": rendered.notes,
         },
         "chart": stored(chart),
-        "config": set,
+        "config": with_whole_numbers(set),
         "manifest": manifest(rendered.parts.iter().filter(|part| part.hook().is_none())),
         "hooks": hooks,
         "version": place.revision,
@@ -208,7 +256,7 @@ async fn upgrade(cli: &Cli) -> Result<(), Failure> {
     if history.last().is_some_and(|last| last.status().starts_with("pending")) {
         return Err(Failure::plain("another operation (install/upgrade/rollback) is in progress"));
     }
-    put(cli, &name, &chart, history).await
+    put(cli, &name, &chart, if is_there { history } else { Vec::new() }).await
 }
 
 /// Installs a chart, or upgrades the release with this history.
@@ -217,32 +265,55 @@ async fn put(cli: &Cli, name: &str, chart: &str, history: Vec<Release>) -> Resul
         let rule = "must match regex ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$ and the length must not be longer than 53";
         return Err(Failure::plain(format!("release name {}: invalid release name, {rule}", go_compat::quote(name))));
     }
-    let chart = chart::load(cli, chart).await?;
+    let mut chart = load(cli, chart).await?;
     let mut set = values::given(cli).await?;
     let store = Store::open(cli).await?;
     let namespace = cli.namespace()?;
-    let old = history.iter().rev().find(|one| one.status() == "deployed").or(history.last());
-    if history.is_empty()
-        && let Some(last) = store.list(&namespace, &format!("name={name}")).await?.last()
-        && !(cli.flags.bool("replace") && matches!(last.status(), "uninstalled" | "failed"))
+    let is_upgrade = !history.is_empty();
+    let history =
+        if is_upgrade || is_dry(cli) { history } else { store.list(&namespace, &format!("name={name}")).await? };
+    let replaces = cli.flags.bool("replace") || cli.command.name == "upgrade";
+    if !is_upgrade && history.last().is_some_and(|last| !replaces || !matches!(last.status(), "uninstalled" | "failed"))
     {
         return Err(Failure::plain("cannot re-use a name that is still in use"));
     }
-    if let Some(old) = old {
-        let reuses = cli.flags.bool("reuse-values") || cli.flags.bool("reset-then-reuse-values");
-        if reuses || !cli.flags.bool("reset-values") && set == json!({}) {
-            set = merged(&old.config(), &set);
+    let old = history.iter().rev().find(|one| one.status() == "deployed").or(history.last()).filter(|_| is_upgrade);
+    if let Some(old) = old.filter(|_| !cli.flags.bool("reset-values")) {
+        // This flag also keeps the defaults of the old chart, so that new ones are missing (`reuseValues`).
+        if cli.flags.bool("reuse-values") {
+            chart.values = with_floats(old.computed());
+        }
+        if cli.flags.bool("reuse-values") || cli.flags.bool("reset-then-reuse-values") || set == json!({}) {
+            fill_in(&mut set, &with_floats(old.config()), false);
         }
     }
+    let chart = chart.resolved(&set).map_err(Failure::plain)?;
+    let owner = Owner { cli, name, namespace: &namespace };
+    if !cli.flags.bool("skip-crds") && !is_upgrade && !is_dry(cli) {
+        define(&owner, &chart).await?;
+    }
     let revision = history.last().map_or(1, |last| last.revision() + 1);
-    let place = place(cli, name, &namespace, revision).await?;
+    let place = Place { is_upgrade, ..place(cli, name, &namespace, revision).await? };
+    let values = checked_values(cli, &chart, &set)?;
     check(&chart, &place)?;
-    let rendered = render(&chart, &set, &place).map_err(Failure::plain)?;
+    let mut rendered = render(cli, &chart, &values, &place).await?;
+    if is_dry(cli) && cli.flags.bool("hide-secret") {
+        let secrets = rendered.parts.iter_mut().filter(|part| part.kind() == "Secret");
+        secrets.for_each(|part| "# HIDDEN: The Secret output has been suppressed".clone_into(&mut part.text));
+    }
     let first = history.first().map(|first| first.text("/info/first_deployed"));
     let mut release = made(&chart, &set, &place, &rendered, first, cli);
-    let is_upgrade = !history.is_empty();
-    if !matches!(cli.flags.text("dry-run"), "none" | "false") {
-        release.set_status(if is_upgrade { "pending-upgrade" } else { "pending-install" }, "Dry run complete");
+    let before = old.map(Release::objects).unwrap_or_default();
+    let mut added = release.objects();
+    added.retain(|one| !before.iter().any(|other| owner.is_same(one, other)));
+    let words = if is_upgrade { "Unable to continue with update: " } else { "Unable to continue with install: " };
+    let adopts = owner.check(&added).await.map_err(|failure| match failure {
+        Failure::Plain(text) if text.contains("cannot be imported") => Failure::Plain(format!("{words}{text}")),
+        other => other,
+    })?;
+    let (pending, verb) = if is_upgrade { ("pending-upgrade", "upgrade") } else { ("pending-install", "install") };
+    if is_dry(cli) {
+        release.set_status(pending, "Dry run complete");
         return manage::show(cli, &release, true);
     }
     if cli.flags.bool("create-namespace") {
@@ -252,143 +323,101 @@ async fn put(cli: &Cli, name: &str, chart: &str, history: Vec<Release>) -> Resul
             _ => {}
         }
     }
-    let owner = Owner { cli, name, namespace: &namespace };
-    if !cli.flags.bool("skip-crds") && !is_upgrade {
-        let all: Vec<Value> = chart.below("crds/").flat_map(|(_, text)| super::release::objects(&text)).collect();
-        for object in &all {
-            match owner.create(object).await {
-                Err(failure) if failure.reason() != "AlreadyExists" => return Err(failure),
-                _ => {}
-            }
-        }
-        owner.wait(&all, cli.process.now() + 60_000_000, false, false).await?;
-        if !all.is_empty() {
-            cli.discovery().await?.refresh().await?;
-        }
-    }
-    let (new, before) = (release.objects(), old.map(Release::objects).unwrap_or_default());
-    if !cli.flags.bool("take-ownership") {
-        let unknown: Vec<Value> = new
-            .iter()
-            .filter(|one| {
-                !before
-                    .iter()
-                    .any(|other| other["kind"] == one["kind"] && other["metadata"]["name"] == one["metadata"]["name"])
-            })
-            .cloned()
-            .collect();
-        let words = if is_upgrade { "Unable to continue with update: " } else { "Unable to continue with install: " };
-        owner.check(&unknown).await.map_err(|failure| match failure {
-            Failure::Plain(text) if text.contains("cannot be imported") => Failure::Plain(format!("{words}{text}")),
-            other => other,
-        })?;
-    }
-    let (pending, verb) = if is_upgrade { ("pending-upgrade", "upgrade") } else { ("pending-install", "install") };
     release.set_status(pending, if is_upgrade { "Preparing upgrade" } else { "Initial install underway" });
     store.create(&release).await?;
-    let done = carry_out(cli, &owner, &release, &before, verb).await;
-    match done {
-        Ok(()) => {
-            for mut one in history.into_iter().filter(|one| one.status() == "deployed") {
-                one.set_status("superseded", "");
-                store.update(&one).await?;
-            }
-            let given = cli.flags.text("description");
-            let usual = if is_upgrade { "Upgrade complete" } else { "Install complete" };
-            release.set_status("deployed", if given.is_empty() { usual } else { given });
-            store.update(&release).await?;
-            prune(cli, &store, &release).await?;
+    if let Err(failure) = carry_out(&owner, &mut release, (is_upgrade || adopts).then_some(&before[..]), verb).await {
+        let what = if is_upgrade { "Upgrade" } else { "Release" };
+        release.set_status("failed", &format!("{what} {} failed: {}", go_compat::quote(name), failure.text()));
+        store.update(&release).await?;
+        if cli.flags.bool("cleanup-on-fail") {
+            owner.delete(&added).await?;
         }
-        Err(failure) => {
-            let words = if is_upgrade {
-                format!("Upgrade {} failed: ", go_compat::quote(name))
-            } else {
-                format!("Release {} failed: ", go_compat::quote(name))
-            };
-            release.set_status("failed", &format!("{words}{}", failure.text()));
-            store.update(&release).await?;
-            if !cli.flags.bool("atomic") {
-                return Err(failure);
-            }
-            if is_upgrade {
-                owner.update(&new, &before).await?;
-                return Err(failure
-                    .because(format!("release {name} failed, and has been rolled back due to atomic being set: ")));
-            }
-            owner.delete(&new).await?;
-            store.delete(&release).await?;
-            return Err(
-                failure.because(format!("release {name} failed, and has been uninstalled due to atomic being set: "))
-            );
-        }
+        return Err(if cli.flags.bool("atomic") { undo(&owner, &store, is_upgrade, failure).await? } else { failure });
     }
+    for mut one in history.iter().filter(|one| one.status() == "deployed").cloned() {
+        one.set_status("superseded", "");
+        store.update(&one).await?;
+    }
+    let given = cli.flags.text("description");
+    let usual = if is_upgrade { "Upgrade complete" } else { "Install complete" };
+    release.set_status("deployed", if given.is_empty() { usual } else { given });
+    store.update(&release).await?;
+    prune(cli, &store, &release).await?;
     if is_upgrade && cli.flags.text("output") == "table" {
         cli.println(format_args!("Release {} has been upgraded. Happy Helming!", go_compat::quote(name)));
     }
-    manage::show(cli, &release, false)
+    manage::show(cli, &release, spelling::is_debugging(&cli.process))
 }
 
-/// Runs the hooks and applies the objects of a revision.
+/// Creates the definitions in `crds` that do not exist, before templates can ask for them.
+async fn define(owner: &Owner<'_>, chart: &Chart) -> Result<(), Failure> {
+    let mut all = Vec::new();
+    for (path, text) in chart.definitions() {
+        for object in super::release::objects(&text) {
+            match owner.post(&object).await {
+                Err(failure) if failure.reason() == "AlreadyExists" => {}
+                Err(failure) => return Err(failure.because(format!("failed to install CRD {path}: "))),
+                Ok(()) => all.push(object),
+            }
+        }
+    }
+    if !all.is_empty() {
+        owner.wait(&all).await?;
+        owner.cli.discovery().await?.refresh().await?;
+    }
+    Ok(())
+}
+
+/// Carries out `--atomic` after a failure, and returns the error to report.
+async fn undo(owner: &Owner<'_>, store: &Store, is_upgrade: bool, failure: Failure) -> Result<Failure, Failure> {
+    let (name, original) = (owner.name, failure.text());
+    let history = store.history(owner.namespace, name).await?;
+    let good = history.iter().rev().find(|one| matches!(one.status(), "deployed" | "superseded"));
+    let done = match good.filter(|_| is_upgrade) {
+        Some(good) => {
+            let words =
+                format!("an error occurred while rolling back the release. original upgrade error: {original}: ");
+            manage::roll_back(owner, store, &history, good).await.map_err(|why| why.because(words))?;
+            "rolled back"
+        }
+        None if is_upgrade => {
+            let words = "unable to find a previously successful release when attempting to rollback.";
+            return Err(Failure::plain(format!("{words} original upgrade error: {original}")));
+        }
+        None => {
+            manage::remove(owner, store, &history).await?;
+            "uninstalled"
+        }
+    };
+    Ok(failure.because(format!("release {name} failed, and has been {done} due to atomic being set: ")))
+}
+
+/// Runs the hooks and applies the objects of a revision. Without objects from `before`, none of its own exists yet.
 pub async fn carry_out(
-    cli: &Cli,
     owner: &Owner<'_>,
-    release: &Release,
-    before: &[Value],
+    release: &mut Release,
+    before: Option<&[Value]>,
     verb: &str,
 ) -> Result<(), Failure> {
-    let deadline = cli.process.now() + (cli.flags.duration("timeout").max(0) / 1_000).cast_unsigned();
-    let with_hooks = !cli.flags.bool("no-hooks");
-    let new = release.objects();
-    if with_hooks {
-        hooks(owner, release, &format!("pre-{verb}"), deadline).await?;
+    let (flags, new) = (&owner.cli.flags, release.objects());
+    let failed = |when: &str, failure: Failure| match verb {
+        "install" => failure.because(format!("failed {when}-install: ")),
+        "upgrade" => failure.because(format!("{when}-upgrade hooks failed: ")),
+        _ => failure,
+    };
+    hooks::run(owner, release, &format!("pre-{verb}")).await.map_err(|failure| failed("pre", failure))?;
+    match before {
+        None => owner.create(&new.iter().map(|one| owner.marked(one)).collect::<Vec<_>>()).await?,
+        Some(before) => owner.update(before, &new).await?,
     }
-    if before.is_empty() {
-        for object in &new {
-            owner.create(object).await?;
-        }
-    } else {
-        owner.update(before, &new).await?;
+    if flags.bool("wait") || flags.bool("atomic") {
+        owner.wait(&new).await?;
     }
-    if cli.flags.bool("wait") || cli.flags.bool("atomic") || cli.flags.bool("wait-for-jobs") {
-        owner.wait(&new, deadline, cli.flags.bool("wait-for-jobs"), false).await?;
-    }
-    if with_hooks {
-        hooks(owner, release, &format!("post-{verb}"), deadline).await?;
-    }
-    Ok(())
-}
-
-/// Runs the hooks of an event one after the other, by their weights.
-pub async fn hooks(owner: &Owner<'_>, release: &Release, event: &str, deadline: u64) -> Result<(), Failure> {
-    let all = release.0["hooks"].as_array().into_iter().flatten();
-    let mut all: Vec<&Value> = all
-        .filter(|hook| hook["events"].as_array().is_some_and(|events| events.iter().any(|one| one == event)))
-        .collect();
-    all.sort_by_key(|hook| hook["weight"].as_i64());
-    for hook in all {
-        let objects = super::release::objects(hook["manifest"].as_str().unwrap_or_default());
-        let has = |policy: &str| match hook["delete_policies"].as_array() {
-            Some(all) => all.iter().any(|one| one == policy),
-            None => policy == "before-hook-creation",
-        };
-        if has("before-hook-creation") {
-            owner.delete(&objects).await?;
-            owner.wait(&objects, deadline, false, true).await?;
-        }
-        for object in &objects {
-            owner.create(object).await?;
-        }
-        let ended = owner.ended(&objects, deadline).await;
-        if ended.is_ok() && has("hook-succeeded") || ended.is_err() && has("hook-failed") {
-            owner.delete(&objects).await?;
-        }
-        ended.map_err(|failure| failure.because(format!("{event} hooks failed: ")))?;
-    }
-    Ok(())
+    hooks::run(owner, release, &format!("post-{verb}")).await.map_err(|failure| failed("post", failure))
 }
 
 /// Deletes revisions beyond `--history-max`.
-async fn prune(cli: &Cli, store: &Store, release: &Release) -> Result<(), Failure> {
+pub async fn prune(cli: &Cli, store: &Store, release: &Release) -> Result<(), Failure> {
     let keep = cli.flags.int("history-max");
     if keep > 0 {
         let all = store.history(release.namespace(), release.name()).await?;
@@ -402,30 +431,43 @@ async fn prune(cli: &Cli, store: &Store, release: &Release) -> Result<(), Failur
 
 async fn template(cli: &Cli) -> Result<(), Failure> {
     let (name, chart) = names(cli)?;
-    let chart = chart::load(cli, &chart).await?;
+    let chart = load(cli, &chart).await?;
     let set = values::given(cli).await?;
+    let chart = chart.resolved(&set).map_err(Failure::plain)?;
     let namespace = cli.namespace()?;
-    let place = local(cli, &name, &namespace);
-    check(&chart, &place)?;
-    let rendered = render(&chart, &set, &place).map_err(Failure::plain)?;
-    let only = cli.flags.list("show-only");
-    let is_shown = |part: &&Part| only.is_empty() || only.iter().any(|path| part.source.ends_with(&format!("/{path}")));
-    if let Some(missing) =
-        only.iter().find(|path| !rendered.parts.iter().any(|part| part.source.ends_with(&format!("/{path}"))))
-    {
-        return Err(Failure::plain(format!("could not find template {missing} in chart")));
+    let place = if cli.flags.bool("validate") {
+        place(cli, &name, &namespace, 1).await?
+    } else {
+        local(cli, &name, &namespace)
+    };
+    let values = checked_values(cli, &chart, &set)?;
+    let hint = |failure: Failure| match spelling::is_debugging(&cli.process) {
+        true => failure,
+        false => Failure::plain(format!("{}\n\nUse --debug flag to render out invalid YAML", failure.text())),
+    };
+    check(&chart, &place).map_err(hint)?;
+    let rendered = render(cli, &chart, &values, &place).await.map_err(hint)?;
+    let (own, mut hooks): (Vec<Part>, Vec<Part>) = rendered.parts.into_iter().partition(|part| part.hook().is_none());
+    if cli.flags.bool("validate") {
+        let objects: Vec<Value> = own.iter().flat_map(|part| super::release::objects(&part.text)).collect();
+        Owner { cli, name: &name, namespace: &namespace }.check(&objects).await?;
     }
-    if cli.flags.bool("include-crds") {
-        for (path, text) in chart.below("crds/") {
-            cli.print(format!("---\n# Source: {}/{path}\n{}\n", chart.name(), text.trim_end()));
+    let is_test = |part: &Part| part.events().iter().any(|event| event.starts_with("test"));
+    hooks.retain(|part| !(cli.flags.bool("no-hooks") || cli.flags.bool("skip-tests") && is_test(part)));
+    let definitions = chart.definitions().into_iter().filter(|_| cli.flags.bool("include-crds"));
+    let definitions = definitions.map(|(source, text)| Part { source, text, object: Value::Null });
+    let parts: Vec<Part> = definitions.chain(own).chain(hooks).collect();
+    let only = cli.flags.list("show-only");
+    let mut all: Vec<&Part> = parts.iter().filter(|_| only.is_empty()).collect();
+    for pattern in &only {
+        let (fits, count) = (crate::functions::is_like(pattern), all.len());
+        all.extend(parts.iter().filter(|part| part.source.split_once('/').is_some_and(|(_, path)| fits(path))));
+        if all.len() == count {
+            return Err(Failure::plain(format!("could not find template {pattern} in chart")));
         }
     }
-    let hooks = !cli.flags.bool("no-hooks");
-    let (own, others): (Vec<&Part>, Vec<&Part>) =
-        rendered.parts.iter().filter(is_shown).partition(|part| part.hook().is_none());
-    let all = own.into_iter().chain(others.into_iter().filter(|_| hooks));
     match cli.flags.text("output-dir") {
-        "" => cli.print(manifest(all)),
+        "" => cli.print(manifest(all.into_iter())),
         folder => {
             for part in all {
                 let path = cli.process.path(&format!("{folder}/{}", part.source));

@@ -4,15 +4,24 @@
 
 mod chart;
 mod create;
+mod dependency;
 mod functions;
+mod hooks;
 mod install;
 mod manage;
 mod objects;
+mod pattern;
+mod ready;
 mod release;
 mod render;
 mod repository;
+mod schema;
+mod scope;
 mod show;
+mod spelling;
 mod standalone;
+mod subcharts;
+mod template;
 #[cfg(test)]
 mod tests;
 mod values;
@@ -35,6 +44,8 @@ pub use create::scaffold;
 
 /// The emulated version.
 const VERSION: &str = program::versions::HELM;
+const COMMIT: &str = "7cfb6e486dac026202556836bb910c37d847793e";
+const GO: &str = "go1.24.11";
 
 /// The root command of Helm.
 static ROOT: Command = Command::group(
@@ -43,7 +54,7 @@ static ROOT: Command = Command::group(
     "The Kubernetes package manager",
     &[
         &create::CREATE,
-        &show::DEPENDENCY,
+        &dependency::DEPENDENCY,
         &show::ENV,
         &manage::GET,
         &manage::HISTORY,
@@ -98,12 +109,7 @@ fn complete(words: &[String]) -> Vec<Candidate> {
 }
 
 async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
-    // Helm has another name for this flag than kubectl.
-    let own = |word: &String| match word.strip_prefix("--kube-context") {
-        Some(rest) => format!("--context{rest}"),
-        None => word.clone(),
-    };
-    let words: Vec<String> = process.args.iter().skip(1).filter(|word| *word != "--debug").map(own).collect();
+    let words = spelling::words(&process);
     let wants_help = words.first().is_some_and(|word| word == "help");
     let found = find(&ROOT, &words[usize::from(wants_help)..]);
     let command = found.command();

@@ -3,13 +3,13 @@
 use calendar::rfc3339;
 use json::{Value, json};
 
-use crate::Table;
-use crate::chart::Chart;
-use crate::functions::{merged, to_yaml};
-use crate::install::{carry_out, hooks};
+use crate::install::{carry_out, is_dry, prune};
 use crate::objects::Owner;
-use crate::release::{Release, Store, files_of};
+use crate::release::{Release, Store};
+use crate::values::to_yaml;
+use crate::{Table, hooks, spelling};
 use cmd_kubectl::cli::Cli;
+use cmd_kubectl::client::Body;
 use cmd_kubectl::cmdline::{Command, Flag, Kind};
 use cmd_kubectl::failure::Failure;
 
@@ -69,8 +69,11 @@ static UNINSTALL_FLAGS: [Flag; 8] = [
     Flag::switch("ignore-not-found", "it is no error when there is none"),
     Flag::switch("keep-history", "keep what is known of the release"),
 ];
-static TEST_FLAGS: [Flag; 3] =
-    [TIMEOUT, Flag::array("filter", "only these tests"), Flag::switch("logs", "show what the tests wrote")];
+static TEST_FLAGS: [Flag; 3] = [
+    TIMEOUT,
+    Flag::list("filter", "only these tests: name=NAME or !name=NAME"),
+    Flag::switch("logs", "show what the tests wrote"),
+];
 
 pub static LIST: Command =
     Command::leaf("list", "", "list releases", &[&LIST_FLAGS], |cli| Box::pin(async move { list(&cli).await }))
@@ -156,7 +159,7 @@ pub fn show(cli: &Cli, release: &Release, with_manifest: bool) -> Result<(), Fai
             out.push_str(&format!("DESCRIPTION: {}\n", release.text("/info/description")));
         }
         let all = release.0["hooks"].as_array().into_iter().flatten();
-        let tests: Vec<&Value> = all.filter(|hook| is_test(hook)).collect();
+        let tests: Vec<&Value> = all.filter(|hook| hooks::is_for(hook, "test")).collect();
         if tests.is_empty() {
             out.push_str("TEST SUITE: None\n");
         }
@@ -174,6 +177,10 @@ pub fn show(cli: &Cli, release: &Release, with_manifest: bool) -> Result<(), Fai
                 run["phase"].as_str().unwrap_or_default()
             ));
         }
+        if spelling::is_debugging(&cli.process) {
+            let (set, all) = (to_yaml(&release.config()), to_yaml(&release.computed()));
+            out.push_str(&format!("USER-SUPPLIED VALUES:\n{set}\n\nCOMPUTED VALUES:\n{all}\n\n"));
+        }
         if with_manifest {
             let all = release.0["hooks"].as_array().into_iter().flatten();
             let hooks = all.map(|hook| {
@@ -186,15 +193,11 @@ pub fn show(cli: &Cli, release: &Release, with_manifest: bool) -> Result<(), Fai
             out.push_str(&format!("HOOKS:\n{}MANIFEST:\n{}\n", hooks.collect::<String>(), release.text("/manifest")));
         }
         let notes = release.text("/info/notes").trim();
-        if !notes.is_empty() {
+        if !notes.is_empty() && !cli.flags.bool("hide-notes") {
             out.push_str(&format!("NOTES:\n{notes}\n"));
         }
         out
     })
-}
-
-fn is_test(hook: &Value) -> bool {
-    hook["events"].as_array().is_some_and(|all| all.iter().any(|one| one == "test" || one == "test-success"))
 }
 
 /// `Thu Jan  1 00:00:10 2026` (Go: `time.ANSIC`)
@@ -310,10 +313,6 @@ async fn get(cli: &Cli, what: &str) -> Result<(), Failure> {
         let text = |hook: &Value, field: &str| hook[field].as_str().unwrap_or_default().to_owned();
         all.map(|hook| format!("---\n# Source: {}\n{}\n", text(hook, "path"), text(hook, "manifest"))).collect()
     };
-    let computed = || -> Result<Value, Failure> {
-        let chart = Chart::of(files_of(&release)).map_err(Failure::plain)?;
-        Ok(merged(&chart.values, &release.config()))
-    };
     match what {
         "hooks" => cli.print(hooks()),
         "manifest" => cli.println(release.text("/manifest")),
@@ -330,13 +329,15 @@ async fn get(cli: &Cli, what: &str) -> Result<(), Failure> {
                 names
                     .iter()
                     .zip(about.as_object().into_iter().flatten())
-                    .map(|(name, (_, value))| format!("{name}: {}\n", go_compat::template::shown(value)))
+                    .map(|(name, (_, value))| {
+                        format!("{name}: {}\n", value.as_str().map_or(value.to_string(), str::to_owned))
+                    })
                     .collect()
             };
             return super::print(cli, &about, lines);
         }
         "values" => {
-            let values = if cli.flags.bool("all") { computed()? } else { release.config() };
+            let values = if cli.flags.bool("all") { release.computed() } else { release.config() };
             let is_empty = values == json!({});
             let title = if cli.flags.bool("all") { "COMPUTED VALUES:" } else { "USER-SUPPLIED VALUES:" };
             return super::print(cli, &values, || {
@@ -354,7 +355,7 @@ async fn get(cli: &Cli, what: &str) -> Result<(), Failure> {
                 release.revision(),
                 release.text("/chart/metadata/name"),
                 to_yaml(&values),
-                to_yaml(&computed()?),
+                to_yaml(&release.computed()),
                 hooks(),
                 release.text("/manifest"),
                 release.text("/info/notes").trim_end(),
@@ -399,30 +400,32 @@ async fn rollback(cli: &Cli) -> Result<(), Failure> {
             format!("release has no {wanted} version")
         }));
     };
-    if !matches!(cli.flags.text("dry-run"), "none" | "false") {
-        cli.println("Rollback was a success! Happy Helming!");
-        return Ok(());
+    if !is_dry(cli) {
+        roll_back(&Owner { cli, name, namespace: &namespace }, &store, &all, old).await?;
     }
-    let mut release = old.clone();
+    cli.println("Rollback was a success! Happy Helming!");
+    Ok(())
+}
+
+/// Adds a revision to a history that is a copy of an old one (`pkg/action/rollback.go`).
+pub async fn roll_back(owner: &Owner<'_>, store: &Store, history: &[Release], old: &Release) -> Result<(), Failure> {
+    let (last, mut release) = (history.last().unwrap_or(old), old.clone());
     release.0["version"] = (last.revision() + 1).into();
-    release.0["info"]["last_deployed"] = rfc3339::micros(cli.process.wall_clock()).into();
-    release.set_status("pending-rollback", &format!("Rollback to {wanted}"));
+    release.0["info"]["last_deployed"] = rfc3339::micros(owner.cli.process.wall_clock()).into();
+    release.set_status("pending-rollback", &format!("Rollback to {}", old.revision()));
     store.create(&release).await?;
-    let current = all.iter().rev().find(|one| one.status() == "deployed").unwrap_or(last);
-    let owner = Owner { cli, name, namespace: &namespace };
-    if let Err(failure) = carry_out(cli, &owner, &release, &current.objects(), "rollback").await {
-        release.set_status("failed", &format!("Rollback {} failed: {}", go_compat::quote(name), failure.text()));
+    if let Err(failure) = carry_out(owner, &mut release, Some(&last.objects()), "rollback").await {
+        release.set_status("failed", &format!("Rollback {} failed: {}", go_compat::quote(owner.name), failure.text()));
         store.update(&release).await?;
         return Err(failure);
     }
-    for mut one in all.iter().filter(|one| one.status() == "deployed").cloned() {
+    for mut one in history.iter().filter(|one| one.status() == "deployed").cloned() {
         one.set_status("superseded", "");
         store.update(&one).await?;
     }
     release.set_status("deployed", "");
     store.update(&release).await?;
-    cli.println("Rollback was a success! Happy Helming!");
-    Ok(())
+    prune(owner.cli, store, &release).await
 }
 
 async fn uninstall(cli: &Cli) -> Result<(), Failure> {
@@ -441,39 +444,39 @@ async fn uninstall(cli: &Cli) -> Result<(), Failure> {
             Err(failure) => return Err(failure.because(format!("uninstall: Release not loaded: {name}: "))),
             Ok(all) => all,
         };
-        let Some(mut last) = all.last().cloned() else { continue };
-        if matches!(cli.flags.text("dry-run"), "none" | "false") {
-            if last.status() == "uninstalled" {
-                return Err(Failure::plain(format!("the release named {} is already deleted", go_compat::quote(name))));
-            }
-            let deadline = cli.process.now() + (cli.flags.duration("timeout").max(0) / 1_000).cast_unsigned();
-            let owner = Owner { cli, name, namespace: &namespace };
-            let runs_hooks = !cli.flags.bool("no-hooks");
-            if runs_hooks {
-                hooks(&owner, &last, "pre-delete", deadline).await?;
-            }
-            let objects = last.objects();
-            let kept = owner.delete(&objects).await?;
-            if cli.flags.bool("wait") {
-                owner.wait(&objects, deadline, false, true).await?;
-            }
-            if runs_hooks {
-                hooks(&owner, &last, "post-delete", deadline).await?;
-            }
-            if !kept.is_empty() {
-                let list = kept.join("\n");
-                cli.println(format_args!("These resources were kept due to the resource policy:\n{list}\n"));
-            }
-            if cli.flags.bool("keep-history") {
-                last.set_status("uninstalled", "Uninstallation complete");
-                store.update(&last).await?;
-            } else {
-                for one in &all {
-                    store.delete(one).await?;
-                }
-            }
+        if !is_dry(cli) {
+            remove(&Owner { cli, name, namespace: &namespace }, &store, &all).await?;
         }
         cli.println(format_args!("release {} uninstalled", go_compat::quote(name)));
+    }
+    Ok(())
+}
+
+/// Deletes the objects of a release, and its history unless `--keep-history` is set (`pkg/action/uninstall.go`).
+pub async fn remove(owner: &Owner<'_>, store: &Store, history: &[Release]) -> Result<(), Failure> {
+    let (cli, keeps) = (owner.cli, owner.cli.flags.bool("keep-history"));
+    let Some(mut last) = history.last().cloned() else { return Ok(()) };
+    if last.status() != "uninstalled" {
+        hooks::run(owner, &mut last, "pre-delete").await?;
+        let objects = last.objects();
+        let kept = owner.delete(&objects).await?;
+        if cli.flags.bool("wait") {
+            owner.wait_until_gone(&objects).await?;
+        }
+        hooks::run(owner, &mut last, "post-delete").await?;
+        if !kept.is_empty() {
+            cli.println(format_args!("These resources were kept due to the resource policy:\n{}\n", kept.join("\n")));
+        }
+    } else if keeps {
+        return Err(Failure::plain(format!("the release named {} is already deleted", go_compat::quote(owner.name))));
+    }
+    if keeps {
+        let given = cli.flags.text("description");
+        last.set_status("uninstalled", if given.is_empty() { "Uninstallation complete" } else { given });
+        return store.update(&last).await;
+    }
+    for one in history {
+        store.delete(one).await?;
     }
     Ok(())
 }
@@ -481,16 +484,22 @@ async fn uninstall(cli: &Cli) -> Result<(), Failure> {
 async fn test(cli: &Cli) -> Result<(), Failure> {
     let mut release = named(cli, "test").await?;
     let (name, namespace) = (release.name().to_owned(), release.namespace().to_owned());
-    let owner = Owner { cli, name: &name, namespace: &namespace };
-    let deadline = cli.process.now() + (cli.flags.duration("timeout").max(0) / 1_000).cast_unsigned();
-    let began = rfc3339::micros(cli.process.wall_clock());
-    let ended = hooks(&owner, &release, "test", deadline).await;
-    let phase = if ended.is_ok() { "Succeeded" } else { "Failed" };
-    let run = json!({ "started_at": began, "completed_at": rfc3339::micros(cli.process.wall_clock()), "phase": phase });
-    for hook in release.0["hooks"].as_array_mut().into_iter().flatten().filter(|hook| is_test(hook)) {
-        hook["last_run"] = run.clone();
-    }
-    Store::open(cli).await?.update(&release).await?;
+    let ended = hooks::run(&Owner { cli, name: &name, namespace: &namespace }, &mut release, "test").await;
+    let store = Store::open(cli).await?;
+    store.update(&release).await?;
     show(cli, &release, false)?;
+    if cli.flags.bool("logs") {
+        cli.println("");
+        let all = release.0["hooks"].as_array().into_iter().flatten();
+        for pod in
+            all.filter(|hook| hooks::is_for(hook, "test") && hook["kind"] == "Pod" && hook["last_run"].is_object())
+        {
+            let name = pod["name"].as_str().unwrap_or_default();
+            let path = format!("/api/v1/namespaces/{namespace}/pods/{name}/log");
+            let log = store.client.call("GET", &path, "*/*", Body::None).await;
+            let log = log.map_err(|failure| failure.because(format!("unable to get pod logs for {name}: ")))?;
+            cli.println(format_args!("POD LOGS: {name}\n{}", String::from_utf8_lossy(&log)));
+        }
+    }
     ended
 }

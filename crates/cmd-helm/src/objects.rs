@@ -1,4 +1,4 @@
-//! The objects of a release in the cluster (`pkg/kube/client.go`, `pkg/kube/ready.go`).
+//! The objects of a release in the cluster (`pkg/kube/client.go`).
 
 use std::rc::Rc;
 
@@ -8,9 +8,6 @@ use cmd_kubectl::cli::Cli;
 use cmd_kubectl::client::{Body, Resource};
 use cmd_kubectl::failure::Failure;
 use cmd_kubectl::merge;
-
-/// The polling interval in microseconds.
-const LOOK: u64 = 500_000;
 
 const MANAGED: &str = "app.kubernetes.io/managed-by";
 const NAME: &str = "meta.helm.sh/release-name";
@@ -30,9 +27,34 @@ fn identity(object: &Value) -> [&str; 4] {
         .map(|one| one.as_str().unwrap_or_default())
 }
 
+/// Whether Helm leaves an object behind instead of deleting it.
+pub fn is_kept(object: &Value) -> bool {
+    object["metadata"]["annotations"]["helm.sh/resource-policy"] == "keep"
+}
+
+/// Several failures as one (`github.com/hashicorp/go-multierror`).
+pub fn listed(failures: &[Failure]) -> Failure {
+    let lines: String = failures.iter().map(|failure| format!("\t* {}\n", failure.text())).collect();
+    Failure::plain(format!(
+        "{} error{} occurred:\n{lines}\n",
+        failures.len(),
+        if failures.len() > 1 { "s" } else { "" }
+    ))
+}
+
 impl Owner<'_> {
     async fn resource(&self, object: &Value) -> Result<Rc<Resource>, Failure> {
         let [api_version, kind, _, name] = identity(object);
+        let unset: Vec<&str> = [("apiVersion not set", api_version), ("kind not set", kind)]
+            .into_iter()
+            .filter_map(|(words, text)| text.is_empty().then_some(words))
+            .collect();
+        if !unset.is_empty() {
+            let words = if unset.len() > 1 { format!("[{}]", unset.join(", ")) } else { unset.concat() };
+            return Err(Failure::plain(format!(
+                "unable to build kubernetes objects from release manifest: error validating \"\": error validating data: {words}"
+            )));
+        }
         let found = self.cli.discovery().await?.of_kind(api_version, kind).await?;
         found.ok_or_else(|| {
             Failure::plain(format!(
@@ -51,11 +73,37 @@ impl Owner<'_> {
 
     async fn path(&self, object: &Value) -> Result<String, Failure> {
         let [.., name] = identity(object);
-        Ok(self.resource(object).await?.at(self.namespace_of(object), name))
+        let resource = self.resource(object).await?;
+        // Without a name, the path would mean all objects of the kind.
+        if name.is_empty() {
+            return Err(Failure::plain("resource name may not be empty"));
+        }
+        Ok(resource.at(self.namespace_of(object), name))
+    }
+
+    /// Whether two manifests mean the same object, possibly in different versions of its API.
+    pub fn is_same(&self, one: &Value, other: &Value) -> bool {
+        let key = |object| {
+            let [api_version, kind, _, name] = identity(object);
+            (api_version.split_once('/').map(|(group, _)| group), kind, name, self.namespace_of(object))
+        };
+        key(one) == key(other)
+    }
+
+    /// The object in the cluster, if it exists.
+    ///
+    /// # Errors
+    /// The server rejects the request.
+    pub async fn live(&self, object: &Value) -> Result<Option<Value>, Failure> {
+        let path = self.path(object).await?;
+        match self.cli.client().await?.get(&path).await {
+            Err(failure) if failure.is_not_found() => Ok(None),
+            found => found.map(Some),
+        }
     }
 
     /// The object with the labels and annotations of its release.
-    fn marked(&self, object: &Value) -> Value {
+    pub fn marked(&self, object: &Value) -> Value {
         let mut object = object.clone();
         object["metadata"]["labels"][MANAGED] = "Helm".into();
         object["metadata"]["annotations"][NAME] = self.name.into();
@@ -63,18 +111,16 @@ impl Owner<'_> {
         object
     }
 
-    /// Checks that all kinds are known, and that no object belongs to another owner.
+    /// Checks that all kinds are known, and that no object belongs to another owner. Returns whether any exists already,
+    /// so that the release adopts it (`pkg/action/validate.go`).
     ///
     /// # Errors
     /// Helm's message for the first problem.
-    pub async fn check(&self, objects: &[Value]) -> Result<(), Failure> {
+    pub async fn check(&self, objects: &[Value]) -> Result<bool, Failure> {
+        let mut adopts = false;
         for object in objects {
-            let path = self.path(object).await?;
-            let found = match self.cli.client().await?.get(&path).await {
-                Ok(found) => found,
-                Err(failure) if failure.is_not_found() => continue,
-                Err(failure) => return Err(failure),
-            };
+            let Some(found) = self.live(object).await? else { continue };
+            adopts = true;
             let about = &found["metadata"];
             let mut faults = Vec::new();
             let mut look = |sort: &str, at: &Value, key: &str, wanted: &str| {
@@ -95,7 +141,7 @@ impl Owner<'_> {
             look("label", &about["labels"], MANAGED, "Helm");
             look("annotation", &about["annotations"], NAME, self.name);
             look("annotation", &about["annotations"], NAMESPACE, self.namespace);
-            if !faults.is_empty() {
+            if !faults.is_empty() && !self.cli.flags.bool("take-ownership") {
                 let [_, kind, _, name] = identity(object);
                 let place = about["namespace"].as_str().unwrap_or_default();
                 return Err(Failure::plain(format!(
@@ -106,16 +152,28 @@ impl Owner<'_> {
                 )));
             }
         }
-        Ok(())
+        Ok(adopts)
     }
 
-    /// Creates an object.
+    /// Creates an object as it is.
     ///
     /// # Errors
     /// The server rejects the request.
-    pub async fn create(&self, object: &Value) -> Result<(), Failure> {
+    pub async fn post(&self, object: &Value) -> Result<(), Failure> {
         let path = self.resource(object).await?.path(self.namespace_of(object));
-        self.cli.client().await?.send("POST", &path, Body::Json(&self.marked(object))).await.map(|_| ())
+        self.cli.client().await?.send("POST", &path, Body::Json(object)).await.map(|_| ())
+    }
+
+    /// Creates objects, and goes on after one that fails.
+    ///
+    /// # Errors
+    /// All requests that the server has rejected.
+    pub async fn create(&self, objects: &[Value]) -> Result<(), Failure> {
+        let mut failures = Vec::new();
+        for object in objects {
+            failures.extend(self.post(object).await.err());
+        }
+        if failures.is_empty() { Ok(()) } else { Err(listed(&failures)) }
     }
 
     /// Changes the cluster's objects from those of the old manifest to those of the new one.
@@ -127,19 +185,21 @@ impl Owner<'_> {
         for object in new {
             let resource = self.resource(object).await?;
             let path = self.path(object).await?;
-            let live = match client.get(&path).await {
-                Err(failure) if failure.is_not_found() => {
-                    self.create(object).await?;
-                    continue;
-                }
-                live => live?,
+            let mut wanted = self.marked(object);
+            let Some(live) = self.live(object).await? else {
+                self.post(&wanted).await.map_err(|failure| failure.because("failed to create resource: "))?;
+                continue;
             };
-            let before = old
-                .iter()
-                .find(|one| identity(one) == identity(object))
-                .map_or_else(|| json!({}), |one| self.marked(one));
+            if self.cli.flags.bool("force") {
+                wanted["metadata"]["resourceVersion"] = live["metadata"]["resourceVersion"].clone();
+                let replaced = client.send("PUT", &path, Body::Json(&wanted)).await;
+                replaced.map_err(|failure| failure.because("failed to replace object: "))?;
+                continue;
+            }
+            let before =
+                old.iter().find(|one| self.is_same(one, object)).map_or_else(|| json!({}), |one| self.marked(one));
             let is_built_in = cmd_kubectl::is_built_in(&resource);
-            let patch = merge::three_way(&before, &self.marked(object), &live, is_built_in);
+            let patch = merge::three_way(&before, &wanted, &live, is_built_in);
             if patch != json!({}) {
                 let kind =
                     if is_built_in { "application/strategic-merge-patch+json" } else { "application/merge-patch+json" };
@@ -151,7 +211,7 @@ impl Owner<'_> {
             }
         }
         let gone: Vec<Value> =
-            old.iter().filter(|one| !new.iter().any(|other| identity(other) == identity(one))).cloned().collect();
+            old.iter().filter(|one| !new.iter().any(|other| self.is_same(other, one))).cloned().collect();
         self.delete(&gone).await.map(|_| ())
     }
 
@@ -162,102 +222,22 @@ impl Owner<'_> {
     pub async fn delete(&self, objects: &[Value]) -> Result<Vec<String>, Failure> {
         let mut kept = Vec::new();
         for object in objects.iter().rev() {
-            if object["metadata"]["annotations"]["helm.sh/resource-policy"] == "keep" {
+            if is_kept(object) {
                 let [_, kind, _, name] = identity(object);
                 kept.push(format!("[{kind}] {name}"));
                 continue;
             }
-            let policy = json!({ "propagationPolicy": "Background" });
+            let policy = match self.cli.flags.text("cascade") {
+                "orphan" => "Orphan",
+                "foreground" => "Foreground",
+                _ => "Background",
+            };
+            let policy = json!({ "propagationPolicy": policy });
             match self.cli.client().await?.send("DELETE", &self.path(object).await?, Body::Json(&policy)).await {
                 Err(failure) if failure.is_not_found() => {}
                 result => result.map(|_| ())?,
             }
         }
         Ok(kept)
-    }
-
-    /// Waits until all objects are ready or deleted.
-    ///
-    /// # Errors
-    /// The deadline has passed.
-    pub async fn wait(&self, objects: &[Value], deadline: u64, for_jobs: bool, are_gone: bool) -> Result<(), Failure> {
-        let client = self.cli.client().await?;
-        for object in objects {
-            let path = self.path(object).await?;
-            loop {
-                match client.get(&path).await {
-                    Err(failure) if failure.is_not_found() && are_gone => break,
-                    Ok(live) if !are_gone && is_ready(&live, for_jobs)? => break,
-                    Err(failure) if !failure.is_not_found() => return Err(failure),
-                    _ => {}
-                }
-                if self.cli.process.now() >= deadline {
-                    return Err(Failure::plain("context deadline exceeded"));
-                }
-                self.cli.process.sleep(LOOK).await;
-            }
-        }
-        Ok(())
-    }
-}
-
-/// Whether an object is ready for `--wait`.
-fn is_ready(live: &Value, for_jobs: bool) -> Result<bool, Failure> {
-    let (spec, status) = (&live["spec"], &live["status"]);
-    let number = |value: &Value, otherwise: i64| value.as_i64().unwrap_or(otherwise);
-    let is_seen = number(&status["observedGeneration"], 0) >= number(&live["metadata"]["generation"], 0);
-    let has = |kind: &str| {
-        let mut all = status["conditions"].as_array().into_iter().flatten();
-        all.any(|one| one["type"] == kind && one["status"] == "True")
-    };
-    let wanted = number(&spec["replicas"], 1);
-    Ok(match live["kind"].as_str().unwrap_or_default() {
-        "Pod" => has("Ready"),
-        "Deployment" => {
-            let (updated, ready) = (number(&status["updatedReplicas"], 0), number(&status["readyReplicas"], 0));
-            is_seen && updated >= wanted && ready >= wanted.min(updated)
-        }
-        "StatefulSet" => is_seen && number(&status["readyReplicas"], 0) >= wanted,
-        "DaemonSet" => is_seen && number(&status["numberReady"], 0) >= number(&status["desiredNumberScheduled"], 0),
-        "Job" if has("Failed") => return Err(Failure::plain(format!("job {} failed", live["metadata"]["name"]))),
-        "Job" => !for_jobs || has("Complete"),
-        "PersistentVolumeClaim" => status["phase"] == "Bound",
-        "Service" => spec["type"] != "LoadBalancer" || status["loadBalancer"]["ingress"].is_array(),
-        "CustomResourceDefinition" => has("Established"),
-        _ => true,
-    })
-}
-
-impl Owner<'_> {
-    /// Waits until the pods and Jobs have succeeded.
-    ///
-    /// # Errors
-    /// One of them has failed, or the deadline has passed.
-    pub async fn ended(&self, objects: &[Value], deadline: u64) -> Result<(), Failure> {
-        for object in objects.iter().filter(|object| matches!(object["kind"].as_str(), Some("Pod" | "Job"))) {
-            let path = self.path(object).await?;
-            let name = &object["metadata"]["name"];
-            loop {
-                let status = self.cli.client().await?.get(&path).await?["status"].take();
-                let has = |kind: &str| {
-                    let mut all = status["conditions"].as_array().into_iter().flatten();
-                    all.any(|one| one["type"] == kind && one["status"] == "True")
-                };
-                if status["phase"] == "Succeeded" || has("Complete") {
-                    break;
-                }
-                if status["phase"] == "Failed" {
-                    return Err(Failure::plain(format!("pod {} failed", name.as_str().unwrap_or_default())));
-                }
-                if has("Failed") {
-                    return Err(Failure::plain("job failed: BackoffLimitExceeded"));
-                }
-                if self.cli.process.now() >= deadline {
-                    return Err(Failure::plain("timed out waiting for the condition"));
-                }
-                self.cli.process.sleep(LOOK).await;
-            }
-        }
-        Ok(())
     }
 }

@@ -9,6 +9,8 @@ use json::{Value, json};
 
 use crate::chart::Chart;
 use crate::render::documents;
+use crate::subcharts::fill_in;
+use crate::values::with_whole_numbers;
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::client::{Body, Client, query};
 use cmd_kubectl::failure::Failure;
@@ -46,6 +48,13 @@ impl Release {
     /// The values that the user has set.
     pub fn config(&self) -> Value {
         if self.0["config"].is_object() { self.0["config"].clone() } else { json!({}) }
+    }
+
+    /// The values that the user has set, with the defaults of the chart.
+    pub fn computed(&self) -> Value {
+        let mut values = self.config();
+        fill_in(&mut values, &self.0["chart"]["values"], false);
+        values
     }
 
     /// The objects of its manifest.
@@ -94,30 +103,26 @@ impl Release {
 /// The objects in a manifest.
 pub fn objects(manifest: &str) -> Vec<Value> {
     let all = documents(manifest).into_iter().filter_map(|text| yaml::documents(&text).ok()).flatten();
-    all.filter(Value::is_object).collect()
+    let items = |mut one: Value| match one["kind"].as_str().is_some_and(|kind| kind.ends_with("List"))
+        && one["items"].is_array()
+    {
+        true => one["items"].take().into_items(),
+        false => vec![one],
+    };
+    all.filter(Value::is_object).flat_map(items).filter(Value::is_object).collect()
 }
 
-/// The stored form of a chart.
+/// The stored form of a chart, which lacks its subcharts.
 pub fn stored(chart: &Chart) -> Value {
     let files = |folder: &str, is_below: bool| -> Value {
-        let all = chart.files.iter().filter(|(path, _)| path.starts_with(folder) == is_below);
+        let own = chart.files.iter().filter(|(path, _)| !path.starts_with("charts/") && path != "values.yaml");
+        let all = own.filter(|(path, _)| path.starts_with(folder) == is_below);
         all.map(|(name, content)| json!({ "name": name, "data": STANDARD.encode(content) })).collect()
     };
     json!({
-        "metadata": chart.metadata, "lock": null, "templates": files("templates/", true), "values": chart.values,
+        "metadata": chart.metadata, "lock": null, "templates": files("templates/", true), "values": with_whole_numbers(&chart.values),
         "schema": null, "files": files("templates/", false),
     })
-}
-
-/// The files of a stored chart.
-pub fn files_of(release: &Release) -> Vec<(String, Vec<u8>)> {
-    let all =
-        ["templates", "files"].into_iter().flat_map(|part| release.0["chart"][part].as_array().into_iter().flatten());
-    all.filter_map(|file| {
-        let content = STANDARD.decode(file["data"].as_str()?).ok()?;
-        Some((file["name"].as_str()?.to_owned(), content))
-    })
-    .collect()
 }
 
 /// The storage of releases.

@@ -2,7 +2,8 @@
 
 use json::{Value, json};
 
-use crate::functions::{by_version, to_yaml};
+use crate::values::to_yaml;
+use crate::version::by_version;
 use crate::{Table, chart, version};
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::cmdline::{Command, Flag};
@@ -29,7 +30,13 @@ static ADD: [Flag; 4] = [
     Flag::text("password", "password"),
 ];
 /// The flags that select a chart of a repository.
-pub static FROM: [Flag; 3] = [
+pub static FROM: [Flag; 9] = [
+    Flag::text("ca-file", "authorities that the repository's certificate is checked against").unsupported(),
+    Flag::text("cert-file", "certificate that identifies you to the repository").unsupported(),
+    Flag::text("key-file", "key of that certificate").unsupported(),
+    Flag::text("keyring", "public keys for --verify").unsupported(),
+    Flag::switch("pass-credentials", "send the password to every domain").inert(),
+    Flag::switch("plain-http", "reach a registry without TLS").unsupported(),
     Flag::text("repo", "address of the chart's repository"),
     Flag::text("version", "version of the chart, or a range"),
     Flag::switch("devel", "take versions before a release too").unsupported(),
@@ -82,7 +89,8 @@ fn read(cli: &Cli, path: &str) -> Option<Value> {
     yaml::documents(&String::from_utf8_lossy(&text)).ok()?.into_iter().next()
 }
 
-fn write(cli: &Cli, path: &str, text: impl AsRef<[u8]>) -> Result<(), Failure> {
+/// Writes a file, and creates its directory.
+pub fn write(cli: &Cli, path: &str, text: impl AsRef<[u8]>) -> Result<(), Failure> {
     let files = cli.process.fs();
     let written = files.mkdir_all(shell::path::parent(path)).and_then(|()| files.write(path, text.as_ref()));
     written.map_err(|why| Failure::plain(format!("open {path}: {why}")))
@@ -384,7 +392,7 @@ pub async fn pull(cli: &Cli) -> Result<(), Failure> {
                 "failed to untar: a file or directory with the name {at} already exists"
             )));
         }
-        for (path, content) in &chart.files {
+        for (path, content) in chart.files.iter() {
             write(cli, &format!("{at}/{path}"), content)?;
         }
     }

@@ -1,14 +1,16 @@
-//! Commands for charts: `show`, `lint`, `package`, `pull`, `dependency`, and for Helm itself.
+//! Commands for charts: `show`, `lint`, `package`, `pull`, and for Helm itself.
 
 use crate::chart::{Chart, directory, load};
-use crate::install::local;
-use crate::render::render;
-use crate::{Table, VERSION, repository, values};
+use crate::install::{local, missing};
+use crate::render::{Place, Rendered, checked_values, render};
+use crate::{COMMIT, GO, VERSION, dependency, repository, values};
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::cmdline::{Command, Flag};
 use cmd_kubectl::failure::Failure;
 
-static LINT_FLAGS: [Flag; 3] = [
+static LINT_FLAGS: [Flag; 5] = [
+    Flag::text("kube-version", "release that the cluster is said to have"),
+    Flag::switch("skip-schema-validation", "do not check the values against the chart's schema"),
     Flag::switch("strict", "warnings are errors"),
     Flag::switch("quiet", "print only warnings and errors"),
     Flag::switch("with-subcharts", "check the charts below it too").unsupported(),
@@ -17,7 +19,7 @@ static PACKAGE_FLAGS: [Flag; 4] = [
     Flag::text("app-version", "version of the application instead of the chart's"),
     Flag::text("destination", "folder for the archive").default(".").short('d'),
     Flag::text("version", "version instead of the chart's"),
-    Flag::switch("dependency-update", "fetch dependencies first").unsupported().short('u'),
+    Flag::switch("dependency-update", "fetch dependencies first").short('u'),
 ];
 static PULL_FLAGS: [Flag; 3] = [
     Flag::text("destination", "folder for the chart").default(".").short('d'),
@@ -44,7 +46,7 @@ pub static PACKAGE: Command = Command::leaf(
     "[CHART_PATH] [...]",
     "package a chart directory into a chart archive",
     &[&PACKAGE_FLAGS],
-    |cli| Box::pin(async move { package(&cli) }),
+    |cli| Box::pin(async move { package(&cli).await }),
 );
 pub static SHOW: Command = Command::group(
     "show",
@@ -69,25 +71,6 @@ pub static SHOW: Command = Command::group(
     ],
 )
 .aliases(&["inspect"]);
-pub static DEPENDENCY: Command = Command::group(
-    "dependency",
-    "",
-    "manage a chart's dependencies",
-    &[
-        &Command::leaf("build", "CHART", "rebuild the charts/ directory based on the Chart.lock file", &[], |cli| {
-            Box::pin(async move { fetch(&cli).await })
-        }),
-        &Command::leaf("list", "CHART", "list the dependencies for the given chart", &[], |cli| {
-            Box::pin(async move { dependencies(&cli) })
-        })
-        .aliases(&["ls"]),
-        &Command::leaf("update", "CHART", "update charts/ based on the contents of Chart.yaml", &[], |cli| {
-            Box::pin(async move { fetch(&cli).await })
-        })
-        .aliases(&["up"]),
-    ],
-)
-.aliases(&["dep", "dependencies"]);
 pub static ENV: Command = Command::leaf("env", "", "helm client environment information", &[], |cli| {
     Box::pin(async move {
         let home = cli.process.var("HOME").unwrap_or("/root");
@@ -111,11 +94,10 @@ pub static VERSION_COMMAND: Command = Command::leaf(
     &[&VERSION_FLAGS],
     |cli| {
         Box::pin(async move {
-            let commit = "7cfb6e486dac026202556836bb910c37d847793e";
             match (cli.flags.bool("short"), cli.flags.text("template")) {
-                (true, _) => cli.println(format_args!("{VERSION}+g{}", &commit[..7])),
+                (true, _) => cli.println(format_args!("{VERSION}+g{}", &COMMIT[..7])),
                 (_, "") => cli.println(format_args!(
-                    "version.BuildInfo{{Version:\"{VERSION}\", GitCommit:\"{commit}\", GitTreeState:\"clean\", GoVersion:\"go1.24.11\"}}"
+                    "version.BuildInfo{{Version:\"{VERSION}\", GitCommit:\"{COMMIT}\", GitTreeState:\"clean\", GoVersion:\"{GO}\"}}"
                 )),
                 (_, template) => cli.print(template.replace("{{.Version}}", VERSION).replace("{{ .Version }}", VERSION)),
             }
@@ -136,6 +118,8 @@ async fn show(cli: &Cli, files: &[&str]) -> Result<(), Failure> {
         }
         if file.ends_with('/') {
             chart.below(file).for_each(|(_, text)| cli.println(text.trim_end_matches('\n')));
+        } else if *file == "Chart.yaml" {
+            cli.println(yaml::write(&chart.metadata));
         } else if let Some(text) = chart.file(file) {
             cli.println(text.trim_end_matches('\n'));
         }
@@ -144,7 +128,7 @@ async fn show(cli: &Cli, files: &[&str]) -> Result<(), Failure> {
 }
 
 /// The findings of `lint`, with whether each is an error.
-fn findings(cli: &Cli, at: &str, set: &json::Value) -> Vec<(&'static str, String)> {
+async fn findings(cli: &Cli, at: &str, set: &json::Value) -> Vec<(&'static str, String)> {
     let files = directory(&cli.process, at);
     let mut found = Vec::new();
     let chart = match Chart::of(files) {
@@ -154,25 +138,24 @@ fn findings(cli: &Cli, at: &str, set: &json::Value) -> Vec<(&'static str, String
     if chart.text("icon").is_empty() {
         found.push(("INFO", "Chart.yaml: icon is recommended".to_owned()));
     }
-    if super::version::numbers(chart.text("version")).is_none() {
-        found.push(("ERROR", format!("Chart.yaml: version '{}' is not a valid SemVer", chart.text("version"))));
-    }
     if chart.file("values.yaml").is_none() {
         found.push(("INFO", "values.yaml: file does not exist".to_owned()));
     }
     if chart.below("templates/").next().is_none() {
         found.push(("WARNING", "templates/: directory not found".to_owned()));
     }
-    let mut place = local(cli, "test-release", "default");
-    place.is_lenient = true;
-    match render(&chart, set, &place) {
-        Err(why) => found.push(("ERROR", format!("templates/: {why}"))),
+    if !missing(&chart).is_empty() {
+        let names = missing(&chart).join(",");
+        found.push(("WARNING", format!("{at}: chart directory is missing these dependencies: {names}")));
+    }
+    match tried(cli, chart, set).await {
+        Err(why) => found.push(("ERROR", format!("templates/: {}", why.text()))),
         Ok(rendered) => {
             for part in rendered.parts {
                 let path = part.source.split_once('/').map_or("", |(_, path)| path);
-                if part.name().is_empty() {
+                if part.object.is_object() && part.name().is_empty() {
                     found.push((
-                        "ERROR",
+                        "WARNING",
                         format!("{path}: object name does not conform to Kubernetes naming requirements: \"\""),
                     ));
                 }
@@ -182,13 +165,20 @@ fn findings(cli: &Cli, at: &str, set: &json::Value) -> Vec<(&'static str, String
     found
 }
 
+/// Renders a chart as `lint` does, for which no value is required.
+async fn tried(cli: &Cli, chart: Chart, set: &json::Value) -> Result<Rendered, Failure> {
+    let chart = chart.resolved(set).map_err(Failure::plain)?;
+    let place = Place { is_lenient: true, ..local(cli, "test-release", "default") };
+    render(cli, &chart, &checked_values(cli, &chart, set)?, &place).await
+}
+
 async fn lint(cli: &Cli) -> Result<(), Failure> {
     let here = [".".to_owned()];
     let paths = if cli.args().is_empty() { &here[..] } else { cli.args() };
     let set = values::given(cli).await?;
     let mut failed = 0;
     for path in paths {
-        let found = findings(cli, &cli.process.path(path), &set);
+        let found = findings(cli, &cli.process.path(path), &set).await;
         let is_bad = |(level, _): &(&str, String)| *level == "ERROR" || *level == "WARNING" && cli.flags.bool("strict");
         let fails = found.iter().any(is_bad);
         failed += usize::from(fails);
@@ -214,11 +204,14 @@ async fn lint(cli: &Cli) -> Result<(), Failure> {
     Ok(())
 }
 
-fn package(cli: &Cli) -> Result<(), Failure> {
+async fn package(cli: &Cli) -> Result<(), Failure> {
     if cli.args().is_empty() {
         return Err(Failure::plain("need at least one argument, the path to the chart"));
     }
     for path in cli.args() {
+        if cli.flags.bool("dependency-update") {
+            dependency::fetch(cli, path, false).await?;
+        }
         let mut files = directory(&cli.process, &cli.process.path(path));
         for (flag, field) in [("version", "version"), ("app-version", "appVersion")] {
             let given = cli.flags.text(flag);
@@ -233,62 +226,14 @@ fn package(cli: &Cli) -> Result<(), Failure> {
             }
         }
         let chart = Chart::of(files).map_err(Failure::plain)?;
+        if !missing(&chart).is_empty() {
+            let names = missing(&chart).join(", ");
+            return Err(Failure::plain(format!("found in Chart.yaml, but missing in charts/ directory: {names}")));
+        }
         let at =
             shell::path::resolve(&cli.process.path(cli.flags.text("destination")), &format!("{}.tgz", chart.title()));
-        cli.process.fs().write(&at, chart.packed()).map_err(|why| Failure::plain(format!("open {at}: {why}")))?;
+        repository::write(cli, &at, chart.packed())?;
         cli.println(format_args!("Successfully packaged chart and saved it to: {at}"));
     }
-    Ok(())
-}
-
-fn chart_here(cli: &Cli) -> Result<(String, Chart), Failure> {
-    let at = cli.process.path(cli.args().first().map_or(".", String::as_str));
-    let chart = Chart::of(directory(&cli.process, &at)).map_err(Failure::plain)?;
-    Ok((at, chart))
-}
-
-fn dependencies(cli: &Cli) -> Result<(), Failure> {
-    let (_, chart) = chart_here(cli)?;
-    let all = chart.metadata["dependencies"].as_array().cloned().unwrap_or_default();
-    if all.is_empty() {
-        cli.eprintln("WARNING: no dependencies at charts");
-        return Ok(());
-    }
-    let mut table = Table::new(&["NAME", "VERSION", "REPOSITORY", "STATUS"], 80);
-    for one in &all {
-        let text = |field: &str| one[field].as_str().unwrap_or_default();
-        let is_there = chart.charts.iter().any(|below| below.name() == text("name"));
-        table.row(&[text("name"), text("version"), text("repository"), if is_there { "ok" } else { "missing" }]);
-    }
-    cli.println(table.text());
-    Ok(())
-}
-
-/// Downloads the dependencies of a chart to its directory `charts`.
-async fn fetch(cli: &Cli) -> Result<(), Failure> {
-    let (at, chart) = chart_here(cli)?;
-    let all = chart.metadata["dependencies"].as_array().cloned().unwrap_or_default();
-    if all.is_empty() {
-        return Ok(());
-    }
-    cli.println(format_args!("Saving {} charts", all.len()));
-    for one in &all {
-        let text = |field: &str| one[field].as_str().unwrap_or_default();
-        let (name, from) = (text("name"), text("repository"));
-        let files = match from.strip_prefix("file://") {
-            Some(path) => directory(&cli.process, &shell::path::resolve(&at, path)),
-            None => {
-                cli.println(format_args!("Downloading {name} from repo {from}"));
-                let archive = repository::of(cli, from, name, text("version")).await?;
-                super::chart::unpacked(&archive).ok_or_else(|| Failure::plain(format!("{name} is no chart")))?
-            }
-        };
-        let below = Chart::of(files).map_err(|why| Failure::plain(format!("{name}: {why}")))?;
-        let path = format!("{at}/charts/{}.tgz", below.title());
-        let files = cli.process.fs();
-        let written = files.mkdir_all(&format!("{at}/charts")).and_then(|()| files.write(&path, below.packed()));
-        written.map_err(|why| Failure::plain(format!("open {path}: {why}")))?;
-    }
-    cli.println("Deleting outdated charts");
     Ok(())
 }

@@ -3,11 +3,11 @@
 use json::{Value, json};
 use shell::Process;
 
+use cmd_kubectl::kustomize::{Leave, build_with};
 use shell::options::{self, Spec, Style};
 
-const BUILD: Spec = Spec::new("-o --output PATH")
-    .inert("--load-restrictor RULE")
-    .unsupported("-e --env PAIR, --enable-helm, --enable-alpha-plugins, --reorder ORDER")
+const BUILD: Spec = Spec::new("-o --output PATH, --load-restrictor RULE, --enable-helm")
+    .unsupported("-e --env PAIR, --enable-alpha-plugins, --reorder ORDER")
     .style(Style::Pflag);
 const CREATE: Spec =
     Spec::new("--resources LIST, --namespace NAME, --nameprefix TEXT, --namesuffix TEXT, --autodetect")
@@ -54,7 +54,10 @@ pub(super) fn run(process: &Process) -> i32 {
             process.stdout.put(HELP);
             Ok(())
         }
-        Some((other, _)) => Err(format!("unknown command {} for \"kustomize\"", go_compat::quote(other))),
+        Some((other, _)) => {
+            options::unknown(process, other);
+            Err(format!("unknown command {} for \"kustomize\"", go_compat::quote(other)))
+        }
     };
     match result {
         Ok(()) => 0,
@@ -68,7 +71,9 @@ pub(super) fn run(process: &Process) -> i32 {
 fn build(process: &Process, words: &[String]) -> Result<(), String> {
     let options = options::parse(process, &BUILD, words).map_err(|why| why.to_string())?;
     let directory = options.operands.first().map_or(".", String::as_str);
-    let objects = cmd_kubectl::kustomize::build(process, directory).map_err(|failure| failure.text())?;
+    let anywhere = options.value("--load-restrictor") == Some("LoadRestrictionsNone");
+    let leave = Leave { anywhere, helm: options.has("--enable-helm") };
+    let objects = build_with(process, directory, leave).map_err(|failure| failure.text())?;
     let texts: Vec<String> = objects.iter().map(yaml::write).collect();
     match options.value("-o --output") {
         None => process.stdout.put(texts.join("---\n")),
@@ -148,6 +153,7 @@ fn edit(process: &Process, words: &[String]) -> Result<(), String> {
     let mut file = yaml::documents(&String::from_utf8_lossy(&text))?.into_iter().next().unwrap_or_else(|| json!({}));
     let options = options::parse(process, &EDIT, words).map_err(|why| why.to_string())?;
     let Some((action, [what, rest @ ..])) = options.operands.split_first() else {
+        options::unknown(process, &format!("edit {}", options.operands.join(" ")));
         return Err("specify what to edit: add, set or remove, and a field".to_owned());
     };
     let first = || rest.first().cloned().ok_or_else(|| format!("must specify a value for {what}"));
@@ -227,7 +233,10 @@ fn edit(process: &Process, words: &[String]) -> Result<(), String> {
             let field = if what == "configmap" { "configMapGenerator" } else { "secretGenerator" };
             put(&mut file[field], "name", entry);
         }
-        _ => return Err(format!("unknown command {} for \"kustomize edit {action}\"", go_compat::quote(what))),
+        _ => {
+            options::unknown(process, &format!("edit {action} {what}"));
+            return Err(format!("unknown command {} for \"kustomize edit {action}\"", go_compat::quote(what)));
+        }
     }
     if let Some(fields) = file.as_object_mut() {
         fields.retain(|_, value| !value.is_null());

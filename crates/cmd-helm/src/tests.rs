@@ -36,7 +36,8 @@ fn errors_have_helms_messages() {
     let broken = "helm create kite > /dev/null; echo '{{ .Values.a.b }}' > kite/templates/x.yaml; helm template kite";
     check(
         broken,
-        "Error: template: kite/templates/x.yaml: executing \"kite/templates/x.yaml\": nil pointer evaluating interface {}.b\n",
+        "Error: template: kite/templates/x.yaml:1:10: executing \"kite/templates/x.yaml\" at <.Values.a.b>: nil pointer \
+         evaluating interface {}.b\n\nUse --debug flag to render out invalid YAML\n",
     );
 }
 

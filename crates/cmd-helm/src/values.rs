@@ -2,21 +2,23 @@
 
 use json::{Value, json};
 
-use crate::functions::merged;
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::cmdline::Flag;
 use cmd_kubectl::failure::Failure;
 
-pub static FLAGS: [Flag; 5] = [
+pub static FLAGS: [Flag; 6] = [
     Flag::list("values", "files with values; the last one wins").short('f'),
     Flag::array("set", "values as KEY1=VALUE1,KEY2=VALUE2"),
     Flag::array("set-file", "values from files, as KEY=FILE"),
     Flag::array("set-json", "values as JSON, as KEY=JSON or as one object"),
+    Flag::array("set-literal", "one value that stays as it is typed, as KEY=VALUE"),
     Flag::array("set-string", "values that stay texts, as KEY1=VALUE1,KEY2=VALUE2"),
 ];
 
 /// The maximum index in a list.
 const MAX_INDEX: usize = 65_536;
+/// The most steps in a path.
+const DEEPEST: usize = 30;
 
 /// The values of a command line.
 ///
@@ -35,7 +37,7 @@ pub async fn given(cli: &Cli) -> Result<Value, Failure> {
         };
         let parsed = yaml::documents(&text)
             .map_err(|why| Failure::plain(format!("failed to parse {name}: error converting YAML to JSON: {why}")))?;
-        for one in parsed {
+        for one in parsed.into_iter().map(with_floats) {
             if !one.is_object() {
                 return Err(Failure::plain(format!("failed to parse {name}: it is no map of values")));
             }
@@ -47,9 +49,9 @@ pub async fn given(cli: &Cli) -> Result<Value, Failure> {
         match text.split_once('=').filter(|_| !text.trim_start().starts_with('{')) {
             Some((key, value)) => {
                 let value: Value = json::from_str(value).map_err(wrong)?;
-                put(&mut values, &keys(key), value).map_err(Failure::plain)?;
+                put(&mut values, &keys(key), with_floats(value)).map_err(Failure::plain)?;
             }
-            None => values = merged(&values, &json::from_str(&text).map_err(wrong)?),
+            None => values = merged(&values, &with_floats(json::from_str(&text).map_err(wrong)?)),
         }
     }
     for (flag, is_text) in [("set", false), ("set-string", true)] {
@@ -65,7 +67,60 @@ pub async fn given(cli: &Cli) -> Result<Value, Failure> {
             .map_err(|why| Failure::plain(format!("failed parsing --set-file data: open {name}: {why}")))?;
         put(&mut values, &keys(key), String::from_utf8_lossy(&bytes).into_owned().into()).map_err(Failure::plain)?;
     }
+    for text in cli.flags.list("set-literal") {
+        let missing = || format!("failed parsing --set-literal data: key {} has no value", go_compat::quote(&text));
+        let (key, value) = text.split_once('=').ok_or_else(|| Failure::plain(missing()))?;
+        put(&mut values, &keys(key), value.into()).map_err(Failure::plain)?;
+    }
     Ok(values)
+}
+
+/// The first document of a YAML text.
+///
+/// # Errors
+/// The message of `sigs.k8s.io/yaml`.
+pub fn parse(text: &str) -> Result<Value, String> {
+    let documents = yaml::documents(text).map_err(|why| format!("error converting YAML to JSON: {why}"))?;
+    Ok(documents.into_iter().next().map(with_floats).unwrap_or_default())
+}
+
+fn with_numbers(mut value: Value, convert: fn(&Value) -> Value) -> Value {
+    match &mut value {
+        Value::Number(_) => return convert(&value),
+        Value::Array(items) => items.iter_mut().for_each(|one| *one = with_numbers(one.take(), convert)),
+        Value::Object(fields) => fields.values_mut().for_each(|one| *one = with_numbers(one.take(), convert)),
+        _ => {}
+    }
+    value
+}
+
+/// Go reads every number of a file as a `float64`. Only `--set` makes integers.
+pub fn with_floats(value: Value) -> Value {
+    with_numbers(value, |number| number.as_f64().into())
+}
+
+/// Go writes a whole `float64` without a fraction.
+pub fn with_whole_numbers(value: &Value) -> Value {
+    with_numbers(value.clone(), |one| one.as_i64().map_or_else(|| number(one.as_f64().unwrap_or(0.0)), Value::from))
+}
+
+/// A `float64` as Go writes it.
+pub fn number(number: f64) -> Value {
+    if number.fract() == 0.0 && number.abs() < 9e18 { (number as i64).into() } else { number.into() }
+}
+
+/// Formats a value as YAML, without a line break at the end.
+pub fn to_yaml(value: &Value) -> String {
+    let mut text = yaml::write(value);
+    text.pop();
+    text
+}
+
+/// Merges two values. `other` takes precedence, for each field of a map.
+pub fn merged(one: &Value, other: &Value) -> Value {
+    let mut all = other.clone();
+    crate::subcharts::fill_in(&mut all, one, true);
+    all
 }
 
 /// Splits a text at separators that are neither escaped nor inside braces.
@@ -119,7 +174,7 @@ fn set(values: &mut Value, text: &str, is_text: bool) -> Result<(), String> {
 }
 
 fn typed(text: &str, is_text: bool) -> Value {
-    match text {
+    match text.to_lowercase().as_str() {
         _ if is_text => text.into(),
         "true" => true.into(),
         "false" => false.into(),
@@ -151,6 +206,9 @@ fn keys(text: &str) -> Vec<Step> {
 }
 
 fn put(values: &mut Value, steps: &[Step], value: Value) -> Result<(), String> {
+    if steps.len() > DEEPEST {
+        return Err(format!("value name nested level is greater than maximum supported nested level of {DEEPEST}"));
+    }
     let mut here = values;
     for step in steps {
         here = match step {

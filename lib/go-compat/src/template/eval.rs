@@ -1,32 +1,23 @@
 //! Evaluates Go templates.
 
-use std::cell::RefCell;
 use std::cmp::Ordering;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use json::Value;
 
-use super::{Node, Pipeline, Templates, Term, knows, parse};
+use super::{Node, Pipeline, Term};
 
 /// The output of a template, or an error.
 pub fn run(nodes: &[Node], object: &Value, is_strict: bool) -> Result<String, String> {
-    Machine { is_strict, ..Machine::new(None, object, 0) }.finish(nodes, object)
+    let variables = vec![("$".to_owned(), object.clone())];
+    let mut machine = Machine { out: String::new(), variables, leaving: None, is_strict };
+    machine.nodes(nodes, object)?;
+    Ok(machine.out)
 }
 
-/// The maximum depth of nested templates.
-const DEEPEST: usize = 60;
 /// The maximum size of the output in bytes.
 const LONGEST: usize = 16 << 20;
-
-/// The output of the template with this name.
-pub fn called(templates: &Templates, name: &str, object: &Value, depth: usize) -> Result<String, String> {
-    let nodes = templates.defined.0.get(name).ok_or_else(|| format!("template {name:?} not defined"))?;
-    if depth > DEEPEST {
-        return Err(format!("rendering template has a nested reference name: {name}: unable to execute template"));
-    }
-    Machine::new(Some(templates), object, depth).finish(nodes, object)
-}
 
 /// `break` or `continue`.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -35,28 +26,15 @@ enum Leaving {
     Round,
 }
 
-struct Machine<'a> {
+struct Machine {
     out: String,
-    variables: RefCell<Vec<(String, Value)>>,
-    /// The templates that this one can call.
-    templates: Option<&'a Templates<'a>>,
-    depth: usize,
+    variables: Vec<(String, Value)>,
     leaving: Option<Leaving>,
     /// Whether a missing field is an error.
     is_strict: bool,
 }
 
-impl<'a> Machine<'a> {
-    fn new(templates: Option<&'a Templates<'a>>, object: &Value, depth: usize) -> Self {
-        let variables = RefCell::new(vec![("$".to_owned(), object.clone())]);
-        Self { out: String::new(), variables, templates, depth, leaving: None, is_strict: false }
-    }
-
-    fn finish(mut self, nodes: &[Node], object: &Value) -> Result<String, String> {
-        self.nodes(nodes, object)?;
-        Ok(self.out)
-    }
-
+impl Machine {
     fn nodes(&mut self, nodes: &[Node], dot: &Value) -> Result<(), String> {
         for node in nodes {
             if self.leaving.is_some() {
@@ -69,22 +47,17 @@ impl<'a> Machine<'a> {
                 Node::Text(text) => self.out.push_str(text),
                 Node::Print(pipeline) => {
                     let value = self.pipeline(pipeline, dot)?;
-                    let missing = if self.templates.is_some() { "" } else { "<no value>" };
                     let value = value.filter(|value| !value.is_null());
-                    self.out.push_str(&value.as_ref().map_or(missing.to_owned(), shown));
+                    self.out.push_str(&value.as_ref().map_or("<no value>".to_owned(), shown));
                 }
                 Node::Assign(name, pipeline, is_new) => {
                     let value = self.pipeline(pipeline, dot)?.unwrap_or_default();
-                    match self.variables.get_mut().iter_mut().rev().find(|(known, _)| known == name && !is_new) {
+                    match self.variables.iter_mut().rev().find(|(known, _)| known == name && !is_new) {
                         Some((_, known)) => *known = value,
-                        None => self.variables.get_mut().push((name.clone(), value)),
+                        None => self.variables.push((name.clone(), value)),
                     }
                 }
-                Node::Template(name, pipeline) => {
-                    let argument = self.pipeline(pipeline, dot)?.unwrap_or_default();
-                    let text = self.include(name, &argument)?;
-                    self.out.push_str(&text);
-                }
+                Node::Template(name) => return Err(format!("template {name:?} not defined")),
                 Node::Break => self.leaving = Some(Leaving::Loop),
                 Node::Continue => self.leaving = Some(Leaving::Round),
                 Node::If(condition, then, otherwise) => {
@@ -105,9 +78,9 @@ impl<'a> Machine<'a> {
     }
 
     fn scoped(&mut self, nodes: &[Node], dot: &Value) -> Result<(), String> {
-        let depth = self.variables.get_mut().len();
+        let depth = self.variables.len();
         self.nodes(nodes, dot)?;
-        self.variables.get_mut().truncate(depth);
+        self.variables.truncate(depth);
         Ok(())
     }
 
@@ -133,17 +106,17 @@ impl<'a> Machine<'a> {
             return self.scoped(otherwise, dot);
         }
         for (key, item) in pairs {
-            let depth = self.variables.get_mut().len();
+            let depth = self.variables.len();
             match names {
-                [one] => self.variables.get_mut().push((one.clone(), item.clone())),
+                [one] => self.variables.push((one.clone(), item.clone())),
                 [first, second, ..] => {
-                    self.variables.get_mut().push((first.clone(), key));
-                    self.variables.get_mut().push((second.clone(), item.clone()));
+                    self.variables.push((first.clone(), key));
+                    self.variables.push((second.clone(), item.clone()));
                 }
                 [] => {}
             }
             self.nodes(body, &item)?;
-            self.variables.get_mut().truncate(depth);
+            self.variables.truncate(depth);
             if self.leaving.take() == Some(Leaving::Loop) {
                 break;
             }
@@ -151,59 +124,15 @@ impl<'a> Machine<'a> {
         Ok(())
     }
 
-    fn include(&self, name: &str, argument: &Value) -> Result<String, String> {
-        let templates = self.templates.ok_or_else(|| format!("template {name:?} not defined"))?;
-        called(templates, name, argument, self.depth + 1)
-    }
-
-    /// Calls a function of the language or the library, or one that evaluates another template.
-    fn function(&self, name: &str, arguments: &[Value]) -> Result<Value, String> {
-        let Some(templates) = self.templates else { return function(name, arguments) };
-        match (name, arguments) {
-            ("include", [Value::String(name), rest @ ..]) => {
-                let text = self.include(name, rest.first().unwrap_or(&Value::Null));
-                text.map(Value::from).map_err(|why| format!("error calling include: {why}"))
+    /// Follows a path of fields.
+    fn follow(&self, value: &Value, names: &[String]) -> Result<Option<Value>, String> {
+        match (follow(value, names)?, names.last()) {
+            (None, Some(last)) if self.is_strict => {
+                let last = crate::quote(last);
+                Err(format!("executing \"output\" at <.{}>: map has no entry for key {last}", names.join(".")))
             }
-            ("tpl", [text, object]) => {
-                let mut own = templates.defined.clone();
-                let nodes = parse::template(&shown(text), &|name| knows(templates.library, name), &mut own.0)
-                    .map_err(|why| format!("error calling tpl: cannot parse template: {why}"))?;
-                own.0.insert("gotpl".to_owned(), nodes);
-                let inner = Templates { library: templates.library, defined: own };
-                called(&inner, "gotpl", object, self.depth + 1).map(Value::from)
-            }
-            _ if templates.library.has(name) => {
-                templates.library.call(name, arguments).map_err(|why| format!("error calling {name}: {why}"))
-            }
-            _ => function(name, arguments),
+            (found, _) => Ok(found),
         }
-    }
-
-    /// Follows a path of fields. The last name can be a method.
-    fn follow(&self, value: &Value, names: &[String], arguments: &[Value]) -> Result<Option<Value>, String> {
-        let Some(templates) = self.templates else {
-            return match (follow(value, names)?, names.last()) {
-                (None, Some(last)) if self.is_strict => {
-                    let last = crate::quote(last);
-                    Err(format!("executing \"output\" at <.{}>: map has no entry for key {last}", names.join(".")))
-                }
-                (found, _) => Ok(found),
-            };
-        };
-        let mut here = value;
-        for (at, name) in names.iter().enumerate() {
-            let is_last = at + 1 == names.len();
-            here = match here.get(name) {
-                Some(next) => next,
-                None if is_last => return templates.library.method(here, name, arguments).transpose(),
-                None if here.is_null() => return Err(format!("nil pointer evaluating interface {{}}.{name}")),
-                None => &Value::Null,
-            };
-            if here.is_null() && !is_last {
-                return Err(format!("nil pointer evaluating interface {{}}.{}", names[at + 1]));
-            }
-        }
-        Ok((!here.is_null()).then(|| here.clone()))
     }
 
     /// Evaluates a pipeline; `None` stands for a missing field.
@@ -219,7 +148,7 @@ impl<'a> Machine<'a> {
             };
             let mut arguments = Vec::new();
             for term in rest {
-                let value = self.term(term, dot, &[])?.unwrap_or_default();
+                let value = self.term(term, dot)?.unwrap_or_default();
                 let is_decided = decides == Some(truth(&value));
                 arguments.push(value);
                 if is_decided {
@@ -229,49 +158,34 @@ impl<'a> Machine<'a> {
             arguments.extend(last.take().map(Option::unwrap_or_default));
             last = Some(match first {
                 Term::Function(name) => {
-                    let value = self.function(name, &arguments)?;
+                    let value = function(name, &arguments)?;
                     if value.as_str().is_some_and(|text| text.len() > LONGEST) {
                         return Err(format!("error calling {name}: the text would be too long"));
                     }
-                    // These functions modify the map in their argument.
-                    if let ("set" | "unset", Some(Term::Variable(variable, names))) = (name.as_str(), rest.first()) {
-                        self.replace(variable, names, &value);
-                    }
                     Some(value)
                 }
-                term => self.term(term, dot, &arguments)?,
+                term => self.term(term, dot)?,
             });
         }
         Ok(last.flatten())
     }
 
-    /// Replaces the value of a variable or of one of its fields.
-    fn replace(&self, name: &str, names: &[String], value: &Value) {
-        let mut variables = self.variables.borrow_mut();
-        let found = variables.iter_mut().rev().find(|(known, _)| known == name).map(|(_, value)| value);
-        let place = names.iter().try_fold(found, |here, name| Some(here.and_then(|here| here.get_mut(name))));
-        if let Some(Some(place)) = place {
-            place.clone_from(value);
-        }
-    }
-
-    fn term(&self, term: &Term, dot: &Value, arguments: &[Value]) -> Result<Option<Value>, String> {
+    fn term(&self, term: &Term, dot: &Value) -> Result<Option<Value>, String> {
         match term {
-            Term::Field(names) => self.follow(dot, names, arguments),
+            Term::Field(names) => self.follow(dot, names),
             Term::Variable(name, names) => {
-                let variables = self.variables.borrow();
-                let found = variables.iter().rev().find(|(known, _)| known == name);
+                let found = self.variables.iter().rev().find(|(known, _)| known == name);
                 let (_, value) = found.ok_or_else(|| format!("undefined variable {name:?}"))?;
-                self.follow(value, names, arguments)
+                self.follow(value, names)
             }
             Term::Literal(value) => Ok(Some(value.clone())),
-            Term::Function(name) => self.function(name, &[]).map(Some),
+            Term::Function(name) => function(name, &[]).map(Some),
             Term::Group(pipeline, names) => {
                 let value = self.pipeline(pipeline, dot)?;
-                if value.is_none() && self.templates.is_none() {
+                if value.is_none() {
                     return Ok(None);
                 }
-                self.follow(&value.unwrap_or_default(), names, arguments)
+                self.follow(&value.unwrap_or_default(), names)
             }
         }
     }
@@ -295,7 +209,7 @@ fn follow(value: &Value, names: &[String]) -> Result<Option<Value>, String> {
     Ok(Some(here.clone()).filter(|found| !found.is_null()))
 }
 
-pub fn truth(value: &Value) -> bool {
+fn truth(value: &Value) -> bool {
     match value {
         Value::Null => false,
         Value::Bool(b) => *b,

@@ -1,16 +1,12 @@
 //! Go templates for `-o go-template` (Go: text/template): fields, variables, pipelines, `if`, `with`, `range`, and the
-//! functions that make sense for JSON.
+//! functions that make sense for JSON. Helm needs more, and has its own engine.
 
 mod eval;
 mod parse;
 
-use std::collections::BTreeMap;
-
 use json::Value;
 
 use crate::go_json;
-
-pub use eval::{shown, truth};
 
 /// A part of a template.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,61 +20,10 @@ enum Node {
     With(Pipeline, Vec<Node>, Vec<Node>),
     /// The variables for key and value, the pipeline, the body, and the `else` branch.
     Range(Vec<String>, Pipeline, Vec<Node>, Vec<Node>),
-    /// `{{ template "name" pipeline }}`
-    Template(String, Pipeline),
+    /// `{{ template "name" }}`, which fails: there are no named templates.
+    Template(String),
     Break,
     Continue,
-}
-
-/// The named templates.
-#[derive(Clone, Debug, Default)]
-pub struct Defined(BTreeMap<String, Vec<Node>>);
-
-/// Additional functions of a program.
-pub trait Library {
-    /// Whether there is a function with this name.
-    fn has(&self, name: &str) -> bool;
-
-    /// Calls a function.
-    ///
-    /// # Errors
-    /// The arguments are invalid.
-    fn call(&self, name: &str, arguments: &[Value]) -> Result<Value, String>;
-
-    /// Calls a method of a value; `None` if it does not exist.
-    fn method(&self, of: &Value, name: &str, arguments: &[Value]) -> Option<Result<Value, String>>;
-}
-
-/// Templates for Helm: with additional functions and named templates. Missing values are empty.
-pub struct Templates<'a> {
-    pub library: &'a dyn Library,
-    pub defined: Defined,
-}
-
-/// Whether the library has a function with this name, in addition to those of the language.
-fn knows(library: &dyn Library, name: &str) -> bool {
-    matches!(name, "include" | "tpl") || library.has(name)
-}
-
-impl Templates<'_> {
-    /// Parses a template and adds its definitions.
-    ///
-    /// # Errors
-    /// Go's message for a syntax error.
-    pub fn add(&mut self, name: &str, source: &str) -> Result<(), String> {
-        let library = self.library;
-        let nodes = parse::template(source, &|name| knows(library, name), &mut self.defined.0)?;
-        self.defined.0.insert(name.to_owned(), nodes);
-        Ok(())
-    }
-
-    /// The output of the template with this name.
-    ///
-    /// # Errors
-    /// Go's message for the first failed function.
-    pub fn fill_in(&self, name: &str, object: &Value) -> Result<String, String> {
-        eval::called(self, name, object, 0)
-    }
 }
 
 /// The commands of a pipeline. The result of each is the last argument of the next one.
@@ -106,7 +51,7 @@ impl Template {
     /// # Errors
     /// A syntax error, with Go's message for the common ones.
     pub fn parse(source: &str) -> Result<Self, String> {
-        let nodes = parse::template(source, &|_| false, &mut BTreeMap::new())
+        let nodes = parse::template(source)
             .map_err(|why| format!("error parsing template {source}, template: output:1: {why}"))?;
         Ok(Self { source: source.to_owned(), nodes })
     }

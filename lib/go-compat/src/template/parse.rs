@@ -1,7 +1,5 @@
 //! Parses Go templates.
 
-use std::collections::BTreeMap;
-
 use json::Value;
 
 use super::{Node, Pipeline, Term};
@@ -35,13 +33,9 @@ enum Piece {
     Action(String),
 }
 
-/// Parses a template. `known` contains additional functions, and `defined` receives the template's definitions.
-pub fn template(
-    source: &str,
-    known: &dyn Fn(&str) -> bool,
-    defined: &mut BTreeMap<String, Vec<Node>>,
-) -> Result<Vec<Node>, String> {
-    let mut parser = Parser { pieces: pieces(source)?, at: 0, known, defined };
+/// Parses a template.
+pub fn template(source: &str) -> Result<Vec<Node>, String> {
+    let mut parser = Parser { pieces: pieces(source)?, at: 0 };
     let (nodes, end) = parser.nodes(0)?;
     match end {
         None => Ok(nodes),
@@ -107,14 +101,12 @@ fn closing(text: &str) -> Option<usize> {
 /// The maximum nesting depth of blocks.
 const DEEPEST: usize = 100;
 
-struct Parser<'a> {
+struct Parser {
     pieces: Vec<Piece>,
     at: usize,
-    known: &'a dyn Fn(&str) -> bool,
-    defined: &'a mut BTreeMap<String, Vec<Node>>,
 }
 
-impl Parser<'_> {
+impl Parser {
     /// The nodes up to an `end` or `else`, and the text of that action.
     fn nodes(&mut self, depth: usize) -> Result<(Vec<Node>, Option<String>), String> {
         if depth > DEEPEST {
@@ -136,20 +128,16 @@ impl Parser<'_> {
                 "end" | "else" => return Ok((all, Some(action))),
                 "if" | "with" | "range" => all.push(self.block(word, rest.trim(), depth)?),
                 "define" | "block" => {
-                    let (name, argument) = self.name(rest)?;
-                    let (body, end) = self.nodes(depth + 1)?;
+                    let name = self.name(rest)?;
+                    let (_, end) = self.nodes(depth + 1)?;
                     if end.as_deref() != Some("end") {
                         return Err("unexpected EOF".to_owned());
                     }
-                    self.defined.insert(name.clone(), body);
                     if word == "block" {
-                        all.push(Node::Template(name, argument));
+                        all.push(Node::Template(name));
                     }
                 }
-                "template" => {
-                    let (name, argument) = self.name(rest)?;
-                    all.push(Node::Template(name, argument));
-                }
+                "template" => all.push(Node::Template(self.name(rest)?)),
                 "break" if rest.is_empty() => all.push(Node::Break),
                 "continue" if rest.is_empty() => all.push(Node::Continue),
                 _ => all.push(self.statement(&action)?),
@@ -158,13 +146,12 @@ impl Parser<'_> {
         Ok((all, None))
     }
 
-    /// The quoted name of a template, and the pipeline for its argument.
-    fn name(&self, text: &str) -> Result<(String, Pipeline), String> {
+    /// The quoted name of a template.
+    fn name(&self, text: &str) -> Result<String, String> {
         let text = text.trim();
         let quoted = text.get(1..).and_then(|rest| rest.find('"')).map(|end| text.split_at(end + 2));
-        let (name, rest) = quoted.ok_or("missing name of a template")?;
-        let name = name.trim_matches('"').to_owned();
-        Ok((name, if rest.trim().is_empty() { Vec::new() } else { self.pipeline(rest)? }))
+        let (name, _) = quoted.ok_or("missing name of a template")?;
+        Ok(name.trim_matches('"').to_owned())
     }
 
     fn block(&mut self, word: &str, head: &str, depth: usize) -> Result<Node, String> {
@@ -221,7 +208,7 @@ impl Parser<'_> {
     }
 
     fn pipeline(&self, text: &str) -> Result<Pipeline, String> {
-        let mut reader = Reader { chars: text.trim().chars().collect(), at: 0, depth: 0, known: self.known };
+        let mut reader = Reader { chars: text.trim().chars().collect(), at: 0, depth: 0 };
         let found = reader.pipeline()?;
         match reader.at < reader.chars.len() {
             true => Err(format!("unexpected {:?} in command", reader.chars[reader.at])),
@@ -230,14 +217,13 @@ impl Parser<'_> {
     }
 }
 
-struct Reader<'a> {
+struct Reader {
     chars: Vec<char>,
     at: usize,
     depth: usize,
-    known: &'a dyn Fn(&str) -> bool,
 }
 
-impl Reader<'_> {
+impl Reader {
     fn peek(&self) -> Option<char> {
         self.chars.get(self.at).copied()
     }
@@ -347,7 +333,7 @@ impl Reader<'_> {
                 "false" => Ok(Term::Literal(Value::Bool(false))),
                 "nil" => Ok(Term::Literal(Value::Null)),
                 "" => Err(format!("unexpected {:?} in command", self.peek().unwrap_or(' '))),
-                name if FUNCTIONS.contains(&name) || (self.known)(name) => Ok(Term::Function(name.to_owned())),
+                name if FUNCTIONS.contains(&name) => Ok(Term::Function(name.to_owned())),
                 name => Err(format!("function {name:?} not defined")),
             },
         }
