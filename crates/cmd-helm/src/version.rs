@@ -60,8 +60,7 @@ impl Version {
             "" | "=" => order.is_ge() && is_within,
             _ => return None,
         };
-        // A pre-release only matches a range that contains a pre-release.
-        Some(holds && (self.early.is_empty() || !low.early.is_empty() || operator == "!=" && given == 3))
+        Some(holds)
     }
 }
 
@@ -92,7 +91,8 @@ pub(super) fn fits(version: &str, range: &str) -> Option<bool> {
     for part in range.split("||") {
         let mut words = part.split([' ', ',', '\t']).filter(|word| !word.is_empty()).peekable();
         words.peek()?;
-        let mut all = true;
+        // A pre-release only matches a range that contains a pre-release.
+        let mut all = version.early.is_empty() || words.clone().any(|word| word != "-" && word.contains('-'));
         while let Some(word) = words.next() {
             let (operator, wanted) = word.split_at(word.find(|c: char| !"<>=!^~".contains(c)).unwrap_or(word.len()));
             // A blank can follow an operator.

@@ -13,6 +13,8 @@ use crate::functions::{self, Call, Function};
 
 /// What Go prints for nil, and Helm removes from the finished text.
 pub const NO_VALUE: &str = "<no value>";
+/// How many levels of nesting parentheses or the call of a template count as, for the stack that they take.
+const CALL: usize = 4;
 
 /// Appends the output of a template.
 pub fn run(engine: &Engine, tree: &Tree, dot: &Value, out: &mut String) -> Result<(), Error> {
@@ -23,7 +25,7 @@ pub fn run(engine: &Engine, tree: &Tree, dot: &Value, out: &mut String) -> Resul
         );
     }
     let mut machine = Machine { engine, tree, variables: vec![("$", dot.clone())], out };
-    machine.nested(|machine| machine.nodes(&tree.nodes, dot)).map(|_| ())
+    machine.nested(CALL, |machine| machine.nodes(&tree.nodes, dot)).map(|_| ())
 }
 
 /// How a list of nodes has ended.
@@ -58,9 +60,9 @@ impl<'a> Machine<'a> {
         Error::Failed(format!("template: {place}: executing {name} at <{}>: {why}", text.trim_end()))
     }
 
-    fn nested<T>(&mut self, inner: impl FnOnce(&mut Self) -> T) -> T {
+    fn nested<T>(&mut self, levels: usize, inner: impl FnOnce(&mut Self) -> T) -> T {
         let depth = self.engine.depth.get();
-        self.engine.depth.set(depth + 1);
+        self.engine.depth.set(depth + levels);
         let result = inner(self);
         self.engine.depth.set(depth);
         result
@@ -87,7 +89,7 @@ impl<'a> Machine<'a> {
                 Node::Continue => return Ok(Flow::Continue),
                 Node::If(block) | Node::With(block) | Node::Range(block) => {
                     let known = self.variables.len();
-                    let flow = self.nested(|machine| machine.block(node, block, dot))?;
+                    let flow = self.nested(1, |machine| machine.block(node, block, dot))?;
                     self.variables.truncate(known);
                     if flow != Flow::Done {
                         return Ok(flow);
@@ -218,7 +220,10 @@ impl<'a> Machine<'a> {
             Base::Dot => Some(dot.clone()),
             Base::Variable(name) => Some(self.variable(name, &term.span)?.clone()),
             Base::Literal(value) => Some(value.clone()),
-            Base::Group(pipeline) => self.nested(|machine| machine.pipeline(pipeline, dot))?,
+            Base::Group(_) if self.engine.depth.get() >= DEEPEST + CALL => {
+                return Err(self.error(&term.span, "the nesting is too deep"));
+            }
+            Base::Group(pipeline) => self.nested(CALL, |machine| machine.pipeline(pipeline, dot))?,
         };
         let Some(mut here) = start.filter(|value| !value.is_nil()) else { return Ok(None) };
         for (at, name) in term.fields.iter().enumerate() {

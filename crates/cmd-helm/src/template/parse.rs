@@ -427,7 +427,12 @@ impl<'a> Parser<'a> {
         {}
         let text = &self.text[start..self.at];
         let float = || text.parse().ok().filter(|_| text.contains(['.', 'e', 'E'])).map(Value::Float);
-        let parsed = go_compat::parse_int(text, 0).ok().map(Value::Int).or_else(float);
+        // `0x1p60` is a power of two.
+        let binary = || {
+            let (digits, exponent) = text.split_once(['p', 'P'])?;
+            Some(Value::Float(go_compat::parse_int(digits, 0).ok()? as f64 * 2_f64.powi(exponent.parse().ok()?)))
+        };
+        let parsed = go_compat::parse_int(text, 0).ok().map(Value::Int).or_else(float).or_else(binary);
         parsed.ok_or_else(|| format!("bad number syntax: {}", quote(text)))
     }
 }

@@ -109,7 +109,7 @@ fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Ite
     }
     let mut object = json!({"apiVersion": "v1", "kind": kind, "metadata": {"name": name}});
     for (field, mut content) in [("data", data), ("binaryData", binary)] {
-        if !content.is_empty() {
+        if !content.is_empty() || (kind, field) == ("Secret", "data") {
             content.sort_keys();
             object[field] = content.into();
         }
