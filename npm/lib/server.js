@@ -76,7 +76,8 @@ async function find(folder, path) {
 
 /** The file, or its precompressed version if the browser accepts that. */
 async function encoded(file, accepted) {
-  const codings = accepted.split(',').map((part) => part.split(';')[0].trim());
+  const wanted = accepted.split(',').filter((part) => !/;\s*q=0(\.0*)?\s*$/.test(part));
+  const codings = wanted.map((part) => part.split(';')[0].trim());
   for (const [coding, ending] of [['br', '.br'], ['gzip', '.gz']]) {
     const size = codings.includes(coding) ? await sizeOf(file + ending) : undefined;
     if (size !== undefined) return { file: file + ending, size, coding };

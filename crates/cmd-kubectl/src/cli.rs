@@ -63,6 +63,7 @@ impl Cli {
         path: String,
     ) -> Self {
         flags.unsupported().for_each(|name| shell::options::ignored(&process, &format!("--{name}")));
+        program::web::ignore_proxy(&process);
         let (client, discovery, dry) = (RefCell::new(None), OnceCell::new(), OnceCell::new());
         Self {
             process,

@@ -130,6 +130,11 @@ async fn run_command(process: Rc<Process>, transport: Rc<dyn Transport>) -> i32 
     }
     let command = found.command();
     let path = found.path();
+    // Without this variable, the real kubectl does not know the flag either.
+    if process.var("KUBECTL_APPLYSET") == Some("true") && found.unknown_flag() == Some("--applyset") {
+        process
+            .notice("Kubarium's kubectl has no ApplySets: it rejects --applyset; use --prune with a label selector.");
+    }
     let flags = match found.flags() {
         Ok(flags) => flags,
         // The name of the command is checked first.

@@ -57,7 +57,13 @@ pub(super) async fn run(tool: &Tool<'_>, options: &Options) -> Result<(), String
     let is_new = options.has("--new --newkey --x509");
     if !is_new {
         let pem = tool.input(options.value("--in")).await?;
-        let request = certificate::read_request(&pem).ok_or("Unable to load X509 request")?;
+        let request = certificate::read_request(&pem).ok_or_else(|| {
+            // In base64, the JSON of a kubelet's request begins with these letters.
+            if String::from_utf8_lossy(&pem).contains("REQUEST-----\neyJ") {
+                tool.process.notice("Kubarium's kubelets have no key files, and send requests that openssl cannot read; to see the names in one, decode its middle line with base64 -d.");
+            }
+            "Unable to load X509 request"
+        })?;
         if options.has("--verify") {
             tool.process.eprint("Certificate request self-signature verify OK\n");
         }

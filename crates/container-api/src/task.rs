@@ -100,6 +100,8 @@ pub struct Profiles {
     pub oom_score: i16,
     /// The user on the node that is root in the container; 0 without a user namespace.
     pub root: u32,
+    /// Whether its pod asks for the processes of the node (`hostPID`).
+    pub has_host_processes: bool,
 }
 
 /// A volume mount.

@@ -88,6 +88,22 @@ fn editor_receives_keys_and_the_prompt_returns_afterwards() {
 }
 
 #[test]
+fn console_survives_a_byte_that_is_not_utf8_and_ends_at_sigterm() {
+    let home = Home::new("signals");
+    let mut console = home.console(&["--bare-machine"]);
+    let mut terminal = console.process().get_file_handle().unwrap();
+    std::io::Write::write_all(&mut terminal, b"\xff").unwrap();
+    console.exp_string("not UTF-8").unwrap();
+    console.exp_regex(PROMPT).unwrap();
+    console.send_line("vi note").unwrap();
+    console.exp_string("\"note\" [New]").unwrap();
+    console.process_mut().signal(rexpect::process::Signal::SIGTERM).unwrap();
+    assert!(matches!(console.process().wait(), Ok(WaitStatus::Exited(_, 143))));
+    let modes = nix::sys::termios::tcgetattr(&terminal).unwrap().local_flags;
+    assert!(modes.contains(nix::sys::termios::LocalFlags::ICANON));
+}
+
+#[test]
 fn tab_completes_commands_and_the_history_survives_a_restart() {
     let home = Home::new("history");
     let mut console = home.console(&["--bare-machine"]);

@@ -56,6 +56,12 @@ impl Settings {
     }
 }
 
+/// The configuration of containerd among the files of a node, if it is valid.
+pub fn containerd_config(files: &[(String, Vec<u8>)]) -> Option<Value> {
+    let (_, content) = files.iter().find(|(path, _)| path == CONFIG)?;
+    toml::parse(&String::from_utf8_lossy(content)).ok()
+}
+
 /// The process.
 #[derive(Clone, Debug)]
 pub struct Containerd {

@@ -10,5 +10,8 @@ pub mod proxy;
 mod systemd;
 mod toml;
 
-pub use containerd::Containerd;
+pub use containerd::{Containerd, containerd_config};
 pub use systemd::Systemd;
+
+/// The number of lines that the log of a container keeps.
+const LOG_LINES: usize = 500;

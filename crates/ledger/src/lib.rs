@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 mod annotations;
+mod cases;
 mod fields;
 mod images;
 mod marks;
@@ -17,4 +18,4 @@ pub use fields::fields;
 pub use images::{IMAGES, NGINX};
 pub use marks::{Gap, Mark, Marks, When};
 pub use objects::{of_manifest, of_object};
-pub use settings::{FLAGS, SETTINGS, of_command_line, of_settings};
+pub use settings::{FLAGS, SETTINGS, of_command_line, of_containerd, of_encryption, of_settings};

@@ -4,7 +4,7 @@ use json::Value;
 use kube_api::schema::types;
 
 use crate::marks::{Mark, Marks};
-use crate::{annotations, fields, images, settings};
+use crate::{annotations, cases, fields, images, settings};
 
 /// The notices for an object that the API server has stored, without repetitions.
 pub fn of_object(object: &Value) -> Vec<String> {
@@ -26,9 +26,10 @@ pub fn of_object(object: &Value) -> Vec<String> {
     if kind == "ConfigMap" {
         found.extend(images::of_config_map(object));
     }
+    found.extend(cases::of_object(object));
     let mut unique = Vec::new();
     for notice in found {
-        if !unique.contains(&notice) {
+        if !unique.contains(&notice) && !cases::is_generated(object, &notice) {
             unique.push(notice);
         }
     }
@@ -56,6 +57,7 @@ fn walk(name: &str, value: &Value, found: &mut Vec<String>) {
     }
     if name == "Container" {
         found.extend(value["image"].as_str().and_then(images::of_image));
+        found.extend(cases::of_container(value));
     }
     for field in known.fields.iter().filter(|field| !fields::is_common(field.name())) {
         let Some(inside) = value.get(field.name()) else { continue };

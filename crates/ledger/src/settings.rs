@@ -13,6 +13,10 @@ const TUNING: &str = "log-flush-frequency contention-profiling kube-api-burst ku
 /// What happens with a key or a certificate that is not the one of kubeadm.
 const FILES: &str = "the component signs with the key that kubeadm creates";
 
+const USUAL: &str = "containerd works as with its default";
+/// The most notices for containerd's configuration, of which people paste long ones.
+const MOST: usize = 3;
+
 const GATES: &str = "the names are checked, but no feature changes";
 
 /// The flags, by program.
@@ -120,6 +124,17 @@ pub static SETTINGS: &[Marks] = &[
         fixed("imageRepository", "registry.k8s.io"),
         fixed("encryptionAlgorithm", "RSA-2048"),
     ]),
+    marks("containerd", "disabled_plugins runtime_type version").inert("SystemdCgroup").gaps(&[
+        gap("root", USUAL).unless("/var/lib/containerd"),
+        gap("state", USUAL).unless("/run/containerd"),
+        gap("address", USUAL).unless("/run/containerd/containerd.sock"),
+        gap("snapshotter", USUAL).unless("overlayfs"),
+        gap("sandbox sandbox_image", USUAL).unless("registry.k8s.io/pause:*"),
+        gap("default_runtime_name", USUAL).unless("runc"),
+        gap("bin_dir bin_dirs", USUAL).unless("/opt/cni/bin"),
+        gap("conf_dir", USUAL).unless("/etc/cni/net.d"),
+        gap("config_path endpoint", "images come from their own registries, and never from a mirror"),
+    ]),
     marks("Corefile", "forward health hosts kubernetes log loop ready reload rewrite")
         .inert("cache errors loadbalance"),
 ];
@@ -152,6 +167,25 @@ pub fn of_settings(text: &str) -> Vec<String> {
         }
     }
     found
+}
+
+/// The notices for the configuration of containerd. A key has the same mark in every table.
+pub fn of_containerd(config: &Value) -> Vec<String> {
+    let Some(marks) = SETTINGS.iter().find(|marks| marks.subject == "containerd") else { return Vec::new() };
+    let of_key = |(name, value): (&json::Key, &Value)| match value.is_object() {
+        true => of_containerd(value),
+        false => marks.notice(name, value, &|| format!("the setting {name} of containerd")).into_iter().collect(),
+    };
+    config.as_object().into_iter().flatten().flat_map(of_key).take(MOST).collect()
+}
+
+/// The notice for a file that is an EncryptionConfiguration with a KMS provider.
+pub fn of_encryption(text: &str) -> Option<String> {
+    let file = text.contains("EncryptionConfiguration").then(|| yaml::documents(text).ok())??.into_iter().next()?;
+    let mut providers = file["resources"].as_array()?.iter().filter_map(|one| one["providers"].as_array()).flatten();
+    let text = "Kubarium does not simulate KMS providers: the API server does not start with this EncryptionConfiguration; use \
+        aescbc, aesgcm or secretbox.";
+    providers.any(|provider| provider.get("kms").is_some()).then(|| text.to_owned())
 }
 
 /// The notices for a ConfigMap in `kube-system`, where kubeadm keeps the settings of components.

@@ -194,6 +194,8 @@ pub struct Task {
     pub mounts: Vec<(String, Option<String>, bool)>,
     /// The ports on which it listens.
     pub ports: Vec<u16>,
+    /// Its seccomp filter in JSON.
+    pub seccomp: Option<String>,
 }
 
 /// An entry in the kernel's connection table.

@@ -126,6 +126,16 @@ impl State {
         Some(self.presented.server(self.tls.get(&node)?, to))
     }
 
+    /// The API server's side of a handshake, if the endpoint is the Service `kubernetes`, whose address is in its
+    /// certificate.
+    fn behind_service(&self, to: &Endpoint) -> Option<ServerTls> {
+        let direct = Endpoint { host: protocol::Nodes::address(0), port: API_PORT, tls: None };
+        let Some(Listener::Client(node)) = self.names.find(&direct.host, direct.port) else { return None };
+        let is_it =
+            |server: &ServerTls| to.port == 443 && !is_own(&to.host) && server.certificate.hosts.contains(&to.host);
+        self.shown(node, &direct).filter(is_it)
+    }
+
     /// The destination of a forwarded port, and the proxy's entry for the member list.
     fn forwarded(&self, to: &Endpoint) -> Option<(Endpoint, Option<Member>)> {
         let is_own = matches!(to.host.as_str(), "localhost" | "127.0.0.1");
@@ -349,7 +359,10 @@ impl Net {
             if state.is_routed(&to) || to.port == KUBELET_PORT {
                 request.headers.extend(client.iter().flat_map(|client| tls::hello(client, &to.host)));
                 request.headers.push((DESTINATION.to_owned(), format!("{}:{}", to.host, to.port)));
-                secured = client.map(|client| Secured::Later(client, to.host.clone()));
+                secured = client.map(|client| match state.behind_service(&to) {
+                    Some(server) => Secured::Known(tls::handshake(Some(&client), Some(&server), &to.host)),
+                    None => Secured::Later(client, to.host.clone()),
+                });
             } else if let Some(client) = client.filter(|client| client.versions.is_some() || client.keeps_certificate) {
                 request.headers.extend(tls::hello(&client, &to.host));
                 let server = state.resolve(&to).ok().and_then(|node| state.shown(node, &to));
@@ -396,6 +409,8 @@ struct OpenCall {
 enum Secured {
     /// The certificate of this host arrives with its response.
     Later(Tls, String),
+    /// The result, if a response arrives at all.
+    Known(Result<(), String>),
     /// Only the version of TLS is open. Contains the server's certificate if the client wants to see it.
     Done(Option<Certificate>),
 }
@@ -408,6 +423,7 @@ impl OpenCall {
         {
             match secured {
                 Secured::Later(tls, host) => tls::shown(&tls, &host, response).map_err(CallError::Tls)?,
+                Secured::Known(result) => result.map_err(CallError::Tls)?,
                 Secured::Done(_) if response.header(TLS_ALERT).is_some() => {
                     return Err(CallError::Tls(tls::NO_VERSION.into()));
                 }

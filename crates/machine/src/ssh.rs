@@ -106,6 +106,9 @@ async fn ssh(process: Process, reach: &MachinesHandle) -> i32 {
     // Options can also follow the destination.
     let (more, command) = options(rest, SSH_VALUES);
     letters.push_str(&more);
+    if letters.contains(['D', 'L', 'R', 'W']) {
+        process.notice("Kubarium's ssh forwards no ports: it ignores -D, -L, -R and -W; connect to the node's address, or use kubectl port-forward.");
+    }
     let Some(os) = reached(&process, reach, destination).await else { return 255 };
     let mut args = vec!["bash".to_owned()];
     let at_terminal = process.stdin_is_terminal();

@@ -4,7 +4,7 @@
 use crate::hosting::Hosting;
 use machine_api::node::{Process, Task};
 use program::Services;
-use shell::{Files, LocalBoxFuture, Os, Outside, Signal};
+use shell::{Files, LocalBoxFuture, Os, Outside, Signal, Vfs};
 use std::rc::Rc;
 
 /// The size of a node's disk in bytes, which its kubelet reports as `ephemeral-storage`.
@@ -56,9 +56,14 @@ pub(crate) fn lay_out(files: &Files, is_node: bool) {
             let _ = files.refresh(path, content.to_owned()).and_then(|()| files.chmod(path, mode));
         }
         if is_node {
-            files.set_disk(NODE_DISK, NODE_DISK / 10);
+            put_on_node_disk(files);
         }
     });
+}
+
+/// Gives a file system the size of a node's disk.
+pub(crate) fn put_on_node_disk(files: &mut Vfs) {
+    files.set_disk(NODE_DISK, NODE_DISK / 10);
 }
 
 /// Connects the shell of a node to the processes and connections of its services.

@@ -61,6 +61,7 @@ pub const REPOSITORIES: [&str; 2] =
 
 /// Requests a page from one of these servers; `None` if it is another host.
 pub async fn ask(process: &Process, transport: &dyn Transport, host: &str, path: &str) -> Option<HttpResponse> {
+    ignore_proxy(process);
     let web = transport.web().filter(|_| HOSTS.contains(&host))?;
     let serve = process.load(web).await;
     let response = serve(host, path);
@@ -68,6 +69,14 @@ pub async fn ask(process: &Process, transport: &dyn Transport, host: &str, path:
         unreachable(process, &format!("{host}{path}"));
     }
     response
+}
+
+/// Gives a notice if the environment names a proxy.
+pub fn ignore_proxy(process: &Process) {
+    let names = ["HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy", "ALL_PROXY", "all_proxy"];
+    if let Some(name) = names.into_iter().find(|name| process.var(name).is_some_and(|value| !value.is_empty())) {
+        process.notice(format!("Kubarium does not simulate the variable {name}: programs connect without a proxy."));
+    }
 }
 
 /// Gives a notice if a name that cannot be resolved may exist on the Internet.

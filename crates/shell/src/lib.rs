@@ -38,4 +38,4 @@ pub use tools::owners::login;
 pub use tools::regex::Regex;
 pub use tools::tar::archive;
 pub use tools::{EDITORS, Toolbox};
-pub use vfs::{Files, FsError, Guard, Kind, Metadata, User, Vfs, path};
+pub use vfs::{Files, FsError, Guard, Kind, Metadata, Pool, User, Vfs, path};

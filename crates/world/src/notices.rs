@@ -2,7 +2,9 @@
 //! world only looks at them, so a notice never changes what happens.
 
 use crate::World;
+use etcd::apply::MEMORY_QUOTA;
 use etcd::rpc::{Request, Response};
+use etcd::server::Server;
 use machine_api::{Arrival, Message};
 
 /// The most writes that wait for their response. A client that has gone leaves its call behind.
@@ -11,7 +13,9 @@ const WRITES_MAX: usize = 64;
 /// The id of a call that stores an object.
 fn write_of(message: &Message) -> Option<u64> {
     let Message::Call { id, request: Request::Http(request), .. } = message else { return None };
-    (matches!(request.method.as_str(), "POST" | "PUT" | "PATCH") && !request.target.contains("dryRun=")).then_some(*id)
+    // A dry run is the usual way to ask Pod Security about a namespace.
+    let counts = !request.target.contains("dryRun=") || request.target.contains("/namespaces/kube-system?");
+    (matches!(request.method.as_str(), "POST" | "PUT" | "PATCH") && counts).then_some(*id)
 }
 
 impl World {
@@ -35,6 +39,31 @@ impl World {
         self.writes.remove(at);
         if let Ok(object) = json::from_slice(&response.body) {
             self.give_notices(ledger::of_object(&object));
+        }
+    }
+
+    /// Gives the notices for the settings of a node, other than those of its kubelet.
+    pub(crate) fn review_files(&mut self, files: &[(String, Vec<u8>)]) {
+        self.give_notices(kube_node::containerd_config(files).iter().flat_map(ledger::of_containerd).collect());
+        let texts = files.iter().filter_map(|(_, content)| str::from_utf8(content).ok());
+        self.give_notices(texts.filter_map(ledger::of_encryption).collect());
+    }
+
+    /// Gives a notice if etcd refuses a write although its quota would allow it.
+    pub(crate) fn review_refusal(&mut self, arrival: &Arrival) {
+        let why = match arrival {
+            Arrival::Answer { result: Err(status), .. } => status.message.as_str(),
+            Arrival::Answer { result: Ok(Response::Http(response)), .. } if response.status >= 429 => {
+                str::from_utf8(&response.body).unwrap_or_default()
+            }
+            _ => return,
+        };
+        let mut servers = self.cluster.members().iter().filter_map(|member| self.cluster.server(member.node));
+        let has_more = |server: &Server| !(0..=MEMORY_QUOTA).contains(&server.config().quota());
+        if why.contains("database space exceeded") && servers.all(has_more) {
+            let text = "Kubarium's etcd raises NOSPACE when you write a large value to a database of 128 MiB, even if its quota \
+                is higher; compact, defragment and disarm the alarm, as on a real cluster.";
+            self.machine.notice(text.to_owned());
         }
     }
 

@@ -168,6 +168,7 @@ impl World {
             self.refresh_network();
         }
         self.reload_files(node, files);
+        self.review_files(files);
         let Some(kubelet) = self.cluster.node(&format!("kubelet {node}")) else { return };
         let mut files = files.to_vec();
         if let Some(unit) = Unit::load(&OnDisk(&files), Service::Kubelet.unit()) {

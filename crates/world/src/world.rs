@@ -210,6 +210,7 @@ impl World {
                     if let Some(supervision) = self.supervision {
                         (supervision.review)(self, &arrival);
                     }
+                    self.review_refusal(&arrival);
                     self.machine.deliver(arrival);
                 }
             }

@@ -17,8 +17,8 @@ use std::sync::Arc;
 use std::sync::mpsc::{Receiver, Sender, channel};
 use std::time::Duration;
 
-/// The maximum size of a request's header in bytes.
-const MAX_HEAD: u64 = 16 * 1024;
+/// The maximum size of a request's header in bytes. A browser sends the cookies of all programs on `localhost`.
+const MAX_HEAD: u64 = 256 * 1024;
 
 /// Serves a folder under a path.
 pub struct Server {
@@ -120,10 +120,13 @@ impl Files {
             for (name, value) in &reply.headers {
                 head.push_str(&format!("{name}: {value}\r\n"));
             }
-            head.push_str("\r\n");
+            head.push_str(if request.is_last { "Connection: close\r\n\r\n" } else { "\r\n" });
             writer.write_all(head.as_bytes())?;
             if request.method != "HEAD" {
                 writer.write_all(&reply.body)?;
+            }
+            if request.is_last {
+                break;
             }
         }
         Ok(())
@@ -145,10 +148,10 @@ impl Files {
             return Reply::plain("200 OK", "heard");
         }
         match self.find(path) {
-            Some(file) => self.send(&file, path, request),
-            // An address of the site's router has no dot in its last segment. Other missing files must give an error.
+            Some(file) => self.send("200 OK", &file, path, request),
+            // An address of the site's router has no dot in its last segment, and gets a page that explains the error.
             None if !path.rsplit('/').next().unwrap_or_default().contains('.') => {
-                self.send(&self.dir.join("404.html"), path, request)
+                self.send("404 Not Found", &self.dir.join("404.html"), path, request)
             }
             None => Reply::plain("404 Not Found", "no such file"),
         }
@@ -168,8 +171,7 @@ impl Files {
     }
 
     /// Responds with a file for the requested path.
-    fn send(&self, file: &Path, path: &str, request: &Request) -> Reply {
-        let status = "200 OK";
+    fn send(&self, status: &'static str, file: &Path, path: &str, request: &Request) -> Reply {
         let mut headers = vec![
             ("Content-Type", mime(file).to_string()),
             ("Content-Security-Policy", format!("{}; {}", self.policy, ancestors(path))),
@@ -212,36 +214,43 @@ struct Request {
     target: String,
     /// The Accept-Encoding header in lower case.
     codings: String,
+    /// Whether the client expects the connection to end after the response.
+    is_last: bool,
 }
 
 impl Request {
     /// Reads the next request of a connection; `None` if the browser has closed it or the request is invalid.
     fn read(reader: &mut impl BufRead) -> std::io::Result<Option<Request>> {
         let mut head = reader.take(MAX_HEAD);
-        let mut line = String::new();
-        if head.read_line(&mut line)? == 0 {
-            return Ok(None);
-        }
+        // A cookie can contain any bytes.
+        let mut next_line = || {
+            let mut line = Vec::new();
+            head.read_until(b'\n', &mut line)
+                .map(|length| (length > 0).then(|| String::from_utf8_lossy(&line).into_owned()))
+        };
+        let line = next_line()?.unwrap_or_default();
         let mut words = line.split_whitespace().map(str::to_string);
         let (Some(method), Some(target)) = (words.next(), words.next()) else { return Ok(None) };
-        let mut codings = String::new();
-        loop {
-            let mut header = String::new();
-            if head.read_line(&mut header)? == 0 {
-                return Ok(None);
-            }
+        let is_last = words.next().is_none_or(|version| version == "HTTP/1.0");
+        let mut request = Request { method, target, codings: String::new(), is_last };
+        while let Some(header) = next_line()? {
             let header = header.trim().to_ascii_lowercase();
-            if header.is_empty() {
-                return Ok(Some(Request { method, target, codings }));
-            }
-            if let Some(value) = header.strip_prefix("accept-encoding:") {
-                codings = value.trim().to_string();
+            match header.split_once(':') {
+                None if header.is_empty() => return Ok(Some(request)),
+                Some(("accept-encoding", value)) => request.codings = value.to_string(),
+                Some(("connection", value)) => request.is_last |= value.split(',').any(|word| word.trim() == "close"),
+                _ => {}
             }
         }
+        Ok(None)
     }
 
     fn accepts(&self, coding: &str) -> bool {
-        self.codings.split(',').any(|part| part.split(';').next().is_some_and(|name| name.trim() == coding))
+        self.codings.split(',').any(|part| {
+            let (name, weight) = part.split_once(';').unwrap_or((part, ""));
+            name.trim() == coding
+                && weight.trim().strip_prefix("q=").and_then(|weight| weight.parse().ok()) != Some(0.0)
+        })
     }
 }
 
@@ -314,17 +323,28 @@ mod tests {
         check("/x/", ("200 OK", "index"));
         check("/x/a.js?v=1", ("200 OK", "a"));
         check("/x/a.js gzip,br;q=1", ("200 OK", "A"));
+        check("/x/a.js br;q=0", ("200 OK", "a"));
         check("/x/cluster", ("200 OK", "cluster"));
-        check("/x/notes/etcd", ("200 OK", "router"));
+        check("/x/notes/etcd", ("404 Not Found", "router"));
         check("/x/none.js", ("404 Not Found", "no such file"));
         check("/", ("302 Found", "the site is elsewhere"));
     }
 
     #[test]
+    fn a_client_can_end_its_connection_and_send_any_cookie() {
+        let is_last = |version: &str, header: &[u8]| {
+            let text = [format!("GET / {version}\r\n").as_bytes(), header, b"\r\n\r\n"].concat();
+            Request::read(&mut &text[..]).unwrap().unwrap().is_last
+        };
+        assert!(is_last("HTTP/1.0", b"Host: a") && is_last("HTTP/1.1", b"Connection: Close"));
+        assert!(!is_last("HTTP/1.1", &[&b"Cookie: a="[..], &[0xff; 20_000]].concat()));
+    }
+
+    #[test]
     fn no_path_leads_out_of_the_folder() {
         check("/x/../secret.", ("404 Not Found", "no such file"));
-        check("/x/%2e%2e/secret", ("200 OK", "router"));
+        check("/x/%2e%2e/secret", ("404 Not Found", "router"));
         check("/x/%2e%2e%2fsecret.", ("404 Not Found", "no such file"));
-        check("/x//etc/passwd", ("200 OK", "router"));
+        check("/x//etc/passwd", ("404 Not Found", "router"));
     }
 }

@@ -2,7 +2,7 @@
 import { Site } from '../support/site';
 import { expect, test, type FrameLocator, type Page } from '@playwright/test';
 import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -176,6 +176,9 @@ test('the command says what it cannot do', () => {
   expect(kubarium('--port', 'many').says).toContain('--port takes a number up to 65535, not “many”');
   expect(kubarium('--prot', '1').says).toContain('usage: kubarium');
   expect(kubarium('copy', 'node_modules').says).toContain('node_modules holds other files');
+  mkdirSync(join(project, 'own'));
+  writeFileSync(join(project, 'own/elements.js'), '// Uses <kubarium-cluster>.');
+  expect(kubarium('copy', 'own').says).toContain('own holds other files');
   expect(kubarium('copy', 'static files/kubarium').status).toBe(0);
   expect(existsSync(join(project, 'static files/kubarium/embed.htm'))).toBe(true);
   // A second copy replaces the first.

@@ -191,7 +191,9 @@ export const test = base.extend<Fixtures>({
     const complaints: string[] = [];
     page.on('pageerror', (error) => complaints.push(`uncaught: ${error.message}`));
     page.on('console', (message) => {
-      if (message.type() === 'error') complaints.push(`console: ${message.text()}`);
+      // The page for an unknown address comes with the status 404, as on static hosts. Files have an extension.
+      const isPage = message.text().includes('status of 404') && !/\.\w+$/.test(message.location().url.split(/[?#]/)[0]);
+      if (message.type() === 'error' && !isPage) complaints.push(`console: ${message.text()}`);
     });
     page.on('request', (request) => {
       const there = new URL(request.url());

@@ -35,3 +35,8 @@ fn every_line_of_the_console_ends() {
 fn a_cluster_lives_on_with_any_manifest() {
     check("manifest");
 }
+
+#[test]
+fn input_that_grows_by_itself_ends() {
+    ["feedback", "cycles", "doubling"].into_iter().for_each(check);
+}

@@ -258,6 +258,13 @@ impl Run {
         let wal = self.process.path(&settings.wal_dir());
         let initialized = disk::has_log(&self.process, &wal);
         let members = if initialized { Vec::new() } else { settings.members().map_err(Ending::Failed)? };
+        let is_elsewhere = |url: &str| {
+            let host = url.rsplit("//").next().and_then(|place| place.split(':').next()).unwrap_or_default();
+            !machine_api::is_own(host)
+        };
+        if members.len() > 1 && members.iter().any(|(_, url)| is_elsewhere(url)) {
+            self.process.notice("Kubarium runs the etcd members that you start only on this machine: those at other addresses never answer; give each member its own ports on 127.0.0.1.");
+        }
         if !settings.values.text("discovery").is_empty() || !settings.values.text("discovery-srv").is_empty() {
             return Err(Ending::Failed("this world has no discovery service; use --initial-cluster".into()));
         }

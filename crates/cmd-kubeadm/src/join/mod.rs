@@ -129,6 +129,7 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     let mut joining = None;
     if settings.controls {
         if !node.can_control() {
+            cli.process.notice("Kubarium cannot turn a worker into a control plane node: the command fails; start a cluster with three control plane nodes, where you can reset one and join it again.");
             let why = "the programs of a control plane are on the nodes of worlds with a control plane of three only";
             return Err(of_preflight(Failure::plain(why)));
         }

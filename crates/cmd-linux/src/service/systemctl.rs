@@ -93,7 +93,11 @@ pub async fn run(process: Process, node: Services) -> i32 {
     for name in names {
         let name = full_name(name);
         let Some(unit) = load(&process, &name) else {
-            code = missing(&process, command, &name, line.quiet).await;
+            let done = matches!(command, "start" | "restart").then(|| crate::system::kernel::run_unit(&process, &name));
+            code = match done.flatten() {
+                Some(code) => code,
+                None => missing(&process, command, &name, line.quiet).await,
+            };
             continue;
         };
         let Some(result) = carry_out(&process, &node, &line, command, &unit).await else {
@@ -177,6 +181,12 @@ async fn change(process: &Process, node: &Services, verb: UnitVerb, unit: &Unit)
 }
 
 async fn missing(process: &Process, command: &str, name: &str, is_quiet: bool) -> i32 {
+    let usual = ["apparmor.service", "cron.service", "rsyslog.service", "ssh.service", "sshd.service"];
+    if name.starts_with("systemd-") || usual.contains(&name) {
+        process.notice(format!(
+            "Kubarium has no unit {name}, even if a real node has one; systemctl list-unit-files lists the units."
+        ));
+    }
     if matches!(command, "is-active" | "is-failed") {
         process.print(if is_quiet { "" } else { "inactive\n" }).await;
         return NO_SUCH_UNIT;

@@ -1,4 +1,4 @@
-//! `df`: the space on the machine's disk. On a node, it shows what the kubelet compares with its thresholds.
+//! `df`: the space on the machine's disk and its volumes. On a node, it shows what the kubelet compares with its thresholds.
 
 use shell::options::Spec;
 use shell::{Process, read_options};
@@ -35,41 +35,60 @@ pub fn run(process: &Process) -> i32 {
         _ => format!("1{}-blocks", letter.to_uppercase()),
     };
     let given = options.value("--output").filter(|fields| !fields.is_empty() && !fields.starts_with('/'));
-    let (size, used) = process.fs().with(|files| files.disk());
-    let percent = format!("{}%", (used * 100).div_ceil(size.max(1)));
-    // The name, the heading, the value, and the least width. Text is on the left.
+    // The name, the heading and the least width of each column.
     let columns = [
-        ("source", "Filesystem", "/dev/vda1".to_owned(), 14),
-        ("fstype", "Type", "ext4".to_owned(), 4),
-        ("size", blocks.as_str(), amount(size), 5),
-        ("used", "Used", amount(used), 5),
-        (
-            "avail",
-            if is_human || given.is_some() { "Avail" } else { "Available" },
-            amount(size.saturating_sub(used)),
-            5,
-        ),
-        ("pcent", if is_portable && !is_human { "Capacity" } else { "Use%" }, percent, 4),
-        ("target", "Mounted on", "/".to_owned(), 0),
+        ("source", "Filesystem", 14),
+        ("fstype", "Type", 4),
+        ("size", blocks.as_str(), 5),
+        ("used", "Used", 5),
+        ("avail", if is_human || given.is_some() { "Avail" } else { "Available" }, 5),
+        ("pcent", if is_portable && !is_human { "Capacity" } else { "Use%" }, 4),
+        ("target", "Mounted on", 0),
     ];
+    let row = |[source, kind, target]: [String; 3]| {
+        let (size, used) = process.fs().with(|files| files.disk_of(&target));
+        let percent = format!("{}%", (u128::from(used) * 100).div_ceil(size.max(1).into()));
+        [source, kind, amount(size), amount(used), amount(size.saturating_sub(used)), percent, target]
+    };
+    let rows: Vec<[String; 7]> = mounts(process, &options.operands).into_iter().map(row).collect();
     let usual = if options.has('T') {
         "source,fstype,size,used,avail,pcent,target"
     } else {
         "source,size,used,avail,pcent,target"
     };
-    let mut lines = [String::new(), String::new()];
+    let mut lines = vec![String::new(); rows.len() + 1];
     for field in given.unwrap_or(usual).split(',') {
-        let Some((_, heading, value, least)) = columns.iter().find(|(name, ..)| *name == field) else {
+        let Some((at, (_, heading, least))) = columns.iter().enumerate().find(|(_, (name, ..))| *name == field) else {
             process.eprint(format!("df: option --output: field '{field}' unknown\n"));
             return 1;
         };
-        let width = heading.len().max(value.len()).max(*least);
-        for (line, cell) in lines.iter_mut().zip([*heading, value.as_str()]) {
+        let cells = || std::iter::once(*heading).chain(rows.iter().map(|row| row[at].as_str()));
+        let width = cells().map(str::len).fold(*least, usize::max);
+        for (line, cell) in lines.iter_mut().zip(cells()) {
             let is_text = matches!(field, "source" | "fstype" | "target");
             line.push_str(&if is_text { format!("{cell:<width$} ") } else { format!("{cell:>width$} ") });
         }
     }
-    let [head, row] = lines.map(|line| format!("{}\n", line.trim_end()));
-    process.stdout.put(head + &row.repeat(options.operands.len().max(1)));
+    process.stdout.put(lines.iter().map(|line| format!("{}\n", line.trim_end())).collect::<String>());
     0
+}
+
+/// The device, the type and the mount point for each path; without paths, for all file systems.
+fn mounts(process: &Process, paths: &[String]) -> Vec<[String; 3]> {
+    let listed = super::text(process, "/proc/mounts");
+    let mount = |line: &str| {
+        let mut words = line.split(' ').map(str::to_owned);
+        let (source, target, kind) = (words.next()?, words.next()?, words.next()?);
+        (kind != "proc").then_some([source, kind, target])
+    };
+    let mut all: Vec<[String; 3]> = listed.lines().filter_map(mount).collect();
+    if all.is_empty() {
+        all.push(["/dev/vda1", "ext4", "/"].map(str::to_owned));
+    }
+    let containing = |path: &String| {
+        let path = shell::path::join(&process.path(path), "");
+        let above = all.iter().filter(|[.., target]| path.starts_with(&shell::path::join(target, "")));
+        above.max_by_key(|[.., target]| target.len()).cloned()
+    };
+    if paths.is_empty() { all } else { paths.iter().filter_map(containing).collect() }
 }

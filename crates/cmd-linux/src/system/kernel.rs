@@ -14,6 +14,7 @@ const MODPROBE: Spec = Spec::new("-a --all, -r --remove, -b --use-blacklist, -v 
     .unsupported("--first-time");
 
 const SETTINGS: &str = "/proc/sys";
+const MEMORY: &str = "/proc/meminfo";
 const MODULES: &str = "/proc/modules";
 /// The available modules with their dependencies.
 const KNOWN: &[(&str, &str)] = &[
@@ -46,42 +47,100 @@ fn place(key: &str) -> String {
     if key.contains('/') { format!("{SETTINGS}/{key}") } else { format!("{SETTINGS}/{}", key.replace('.', "/")) }
 }
 
+/// Reports a setting that does not exist. Those of bridges are also missing on a real node until their module is loaded.
+fn missing(process: &Process, key: &str) {
+    process.eprint(format!("sysctl: cannot stat {}: No such file or directory\n", place(key)));
+    if !place(key).contains("/net/bridge/") {
+        process.notice(format!(
+            "Kubarium's kernel has no setting {key}, even if a real one has it; sysctl -a lists the settings."
+        ));
+    }
+}
+
+fn set(process: &Process, key: &str, value: &str, is_quiet: bool) -> bool {
+    let (key, value) = (key.trim().trim_start_matches('-'), value.trim());
+    if !process.fs().exists(&place(key)) {
+        missing(process, key);
+        return false;
+    }
+    if !is_quiet {
+        process.stdout.put(format!("{key} = {value}\n"));
+    }
+    let is_written = write(process, &place(key), &format!("{value}\n"));
+    if is_written && key.ends_with("nr_hugepages") {
+        let line = |line: &str| match line.split_once(':') {
+            Some((name @ ("HugePages_Total" | "HugePages_Free"), _)) => {
+                format!("{:<16}{value:>8}\n", format!("{name}:"))
+            }
+            _ => format!("{line}\n"),
+        };
+        let memory = text(process, MEMORY).lines().map(line).collect();
+        let _ = process.fs().with(|files| files.refresh(MEMORY, memory));
+    }
+    is_written
+}
+
+/// The lines of a file without its comments.
+fn lines(process: &Process, path: &str) -> Vec<String> {
+    let content = text(process, path);
+    content
+        .lines()
+        .map(str::trim)
+        .filter(|line| !line.is_empty() && !line.starts_with(['#', ';']))
+        .map(str::to_owned)
+        .collect()
+}
+
+fn load(process: &Process, path: &str, is_quiet: bool) -> bool {
+    let lines = lines(process, path);
+    let settings = lines.iter().filter_map(|line| line.split_once('='));
+    settings.fold(true, |is_good, (key, value)| set(process, key, value, is_quiet) && is_good)
+}
+
+/// The files in the directories with this name, sorted by their own names. One in `/etc` hides others with its name
+/// (`sysctl.d(5)`).
+fn files_in(process: &Process, directory: &str) -> Vec<String> {
+    let mut found = sorted::SortedMap::new();
+    for folder in ["/usr/lib", "/run", "/etc"].map(|parent| format!("{parent}/{directory}")) {
+        for (name, _) in process.fs().list(&folder).unwrap_or_default() {
+            found.insert(name.clone(), format!("{folder}/{name}"));
+        }
+    }
+    found.values().filter(|path| path.ends_with(".conf")).cloned().collect()
+}
+
+/// Does the work of a unit that prepares the kernel at boot; `None` for other units.
+pub(crate) fn run_unit(process: &Process, name: &str) -> Option<i32> {
+    match name {
+        "systemd-sysctl.service" => {
+            files_in(process, "sysctl.d").iter().for_each(|path| _ = load(process, path, true));
+            Some(0)
+        }
+        "systemd-modules-load.service" => {
+            let names = files_in(process, "modules-load.d").into_iter().flat_map(|path| lines(process, &path));
+            let mut modprobe = process.clone();
+            modprobe.args = ["modprobe", "-a", "-b"].map(str::to_owned).into_iter().chain(names).collect();
+            Some(modules(&modprobe))
+        }
+        _ => None,
+    }
+}
+
 /// `sysctl`
 pub fn sysctl(process: &Process) -> i32 {
     let options = read_options!(process, SYSCTL, 1);
-    let mut code = 0;
-    let set = |key: &str, value: &str| {
-        let (key, value) = (key.trim().trim_start_matches('-'), value.trim());
-        if !process.fs().exists(&place(key)) {
-            process.eprint(format!("sysctl: cannot stat {}: No such file or directory\n", place(key)));
-            return false;
-        }
-        if !options.has("-q --quiet") {
-            process.stdout.put(format!("{key} = {value}\n"));
-        }
-        write(process, &place(key), &format!("{value}\n"))
-    };
-    let load = |path: &str| {
-        let content = text(process, path);
-        let lines = content.lines().map(str::trim).filter(|line| !line.starts_with(['#', ';']));
-        lines.filter_map(|line| line.split_once('=')).fold(true, |is_good, (key, value)| set(key, value) && is_good)
-    };
+    let (mut code, is_quiet) = (0, options.has("-q --quiet"));
     if options.has("--system") {
-        let mut files = vec!["/etc/sysctl.conf".to_owned()];
-        for folder in ["/usr/lib/sysctl.d", "/run/sysctl.d", "/etc/sysctl.d"] {
-            let inside = process.fs().list(folder).unwrap_or_default().into_iter();
-            files
-                .extend(inside.filter(|(name, _)| name.ends_with(".conf")).map(|(name, _)| format!("{folder}/{name}")));
-        }
-        for path in files.iter().filter(|path| process.fs().exists(path)) {
+        let files = files_in(process, "sysctl.d").into_iter().chain(["/etc/sysctl.conf".to_owned()]);
+        for path in files.filter(|path| process.fs().exists(path)) {
             process.stdout.put(format!("* Applying {path} ...\n"));
-            load(path);
+            load(process, &path, is_quiet);
         }
         return 0;
     }
     if options.has("-p --load") {
         let named = options.operands.first().map_or("/etc/sysctl.conf", String::as_str);
-        return i32::from(!load(&process.path(named))) * 255;
+        return i32::from(!load(process, &process.path(named), is_quiet)) * 255;
     }
     if options.has("-a --all") {
         show_all(process, SETTINGS);
@@ -89,7 +148,7 @@ pub fn sysctl(process: &Process) -> i32 {
     }
     for operand in &options.operands {
         if let Some((key, value)) = operand.split_once('=') {
-            code = if set(key, value) { code } else { 255 };
+            code = if set(process, key, value, is_quiet) { code } else { 255 };
             continue;
         }
         let path = place(operand);
@@ -98,6 +157,10 @@ pub fn sysctl(process: &Process) -> i32 {
                 let value = String::from_utf8_lossy(&value).trim().to_owned();
                 let key = if options.has("-n --values") { String::new() } else { format!("{operand} = ") };
                 process.stdout.put(format!("{key}{value}\n"));
+            }
+            Err(shell::FsError::NotFound) => {
+                missing(process, operand);
+                code = 255;
             }
             Err(why) => {
                 process.eprint(format!("sysctl: cannot stat {path}: {why}\n"));

@@ -7,6 +7,7 @@ use shell::{Either, Process, race};
 use super::hosts::address_of;
 use super::ip::{Network, Way};
 use program::Environment;
+use program::resolver::{Found, resolve};
 use program::transport::{CallError, Endpoint};
 use shell::options::Spec;
 use shell::read_options;
@@ -46,7 +47,15 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         process.eprint("ping: usage error: Destination address required\n");
         return 1;
     };
-    let Some(address) = address_of(process, host) else {
+    let is_container = found.node.is_none() && found.host.is_none();
+    let mut address = address_of(process, host);
+    if address.is_none()
+        && is_container
+        && let Found::Addresses(_, all) = resolve(&process.fs(), &*found.transport, host).await
+    {
+        address = all.first().and_then(|first| first.parse().ok());
+    }
+    let Some(address) = address else {
         process.eprint(format!("ping: {host}: Name or service not known\n"));
         return 2;
     };
@@ -69,6 +78,13 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
             sent += 1;
             let reached = match way {
                 Way::Here => Reached::Open,
+                _ if is_container => {
+                    let to = Endpoint { host: address.to_string(), port: ECHO, tls: None };
+                    match race(found.transport.dial(process.command_id(), &to), process.sleep(patience)).await {
+                        Either::First(Ok(()) | Err(CallError::Refused)) => Reached::Open,
+                        _ => Reached::Silence,
+                    }
+                }
                 // Outside of a cluster, there are no other machines.
                 Way::Outside if found.node.is_some() => {
                     connect(process, found, &address.to_string(), ECHO, patience).await

@@ -15,7 +15,7 @@ mod validate;
 pub use alarm::Alarms;
 pub use command::{Command, Op};
 pub use kv::{is_read_only, is_serializable};
-pub use quota::DEFAULT_QUOTA;
+pub use quota::{DEFAULT_QUOTA, MEMORY_QUOTA};
 pub use snapshot::Snapshot;
 pub use validate::{DEFAULT_MAX_TXN_OPS, validate};
 
@@ -114,7 +114,9 @@ impl StateMachine {
     }
 
     fn has_space(&self, cost: i64) -> bool {
-        cost == 0 || self.quota < 0 || self.store.committed_size() + cost < self.quota
+        let size = self.store.committed_size() + cost;
+        let fits_memory = cost <= quota::LARGE_WRITE || size < MEMORY_QUOTA;
+        cost == 0 || fits_memory && (self.quota < 0 || size < self.quota)
     }
 
     /// Applies a committed entry. `now` is in microseconds.

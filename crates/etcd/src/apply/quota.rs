@@ -5,6 +5,11 @@ use crate::rpc::{PutRequest, RequestOp, TxnRequest};
 /// The default quota of a server in bytes (etcd: `DefaultQuotaBytes`).
 pub const DEFAULT_QUOTA: i64 = 2 * 1024 * 1024 * 1024;
 
+/// A write of more than 32 KiB finds no space in a database of this size, whatever the quota. The world
+/// holds each value several times, so a real quota would need more memory than a browser has.
+pub const MEMORY_QUOTA: i64 = 128 << 20;
+pub(super) const LARGE_WRITE: i64 = 32 << 10;
+
 /// The estimated size of a key's metadata in bytes.
 const KEY_OVERHEAD: i64 = 256;
 /// The estimated size of a lease in bytes.

@@ -99,6 +99,9 @@ async fn run(process: Process, net: PodNet) -> i32 {
         process.print(format!("postgres (PostgreSQL) {release}\n")).await;
         return 0;
     }
+    if process.args.len() > 1 || setting(&process, "INITDB_ARGS").is_some() {
+        process.notice("Kubarium does not simulate the settings of PostgreSQL: the server ignores its arguments, postgresql.conf and POSTGRES_INITDB_ARGS; for another port, set PGPORT.");
+    }
     let usual =
         if is_versioned(net.image()) { format!("{HOME}/{}/docker", major(net.image())) } else { OLD_DATA.to_owned() };
     let directory = process.var("PGDATA").map_or(usual, |path| shell::path::resolve("/", path));

@@ -24,6 +24,9 @@ const DEFAULTS: [(&str, &str); 11] = [
     ("requirepass", ""),
     ("save", "3600 1 300 100 60 10000"),
 ];
+/// The settings that work, or that change nothing that you could see on a real server either.
+const HONOURED: &str = "appendfsync appendonly bind daemonize dbfilename dir loglevel masterauth port protected-mode \
+    replica-read-only replicaof requirepass save tcp-backlog tcp-keepalive";
 const WRITES: &str =
     "DECR DECRBY DEL EXPIRE FLUSHALL FLUSHDB HDEL HSET INCR INCRBY LPOP LPUSH RPOP RPUSH SADD SET UNLINK";
 const JOURNAL: &str = "appendonlydir/appendonly.aof.1.incr.aof";
@@ -122,6 +125,17 @@ impl Instance {
         self.settings.retain(|(known, _)| *known != name);
         self.settings.push((name, value));
         Ok(())
+    }
+
+    /// The notice for the settings that have no effect, if there are any.
+    fn notice(&self) -> Option<String> {
+        let is_ignored = |(name, value): &&(String, String)| {
+            !HONOURED.split(' ').any(|known| known == name) && !DEFAULTS.contains(&(name, value))
+        };
+        let names: Vec<&str> = self.settings.iter().filter(is_ignored).map(|(name, _)| name.as_str()).take(8).collect();
+        let instead = "CONFIG GET shows them, but the server works as without them";
+        (!names.is_empty())
+            .then(|| format!("Kubarium does not simulate these settings of Redis: {}; {instead}.", names.join(", ")))
     }
 
     fn get(&self, name: &str) -> &str {
@@ -243,7 +257,11 @@ impl Server for Redis {
             [mark, password, words @ ..] if mark.is_empty() => (password.as_str(), words),
             _ => ("", words),
         };
-        Some(context.net.loaded::<Shared>()?.borrow_mut().perform(context, password, words))
+        let shared = context.net.loaded::<Shared>()?;
+        let mut instance = shared.borrow_mut();
+        let reply = instance.perform(context, password, words);
+        instance.notice().into_iter().for_each(|text| context.os.notice(text));
+        Some(reply)
     }
 
     fn text(&mut self, context: &Context, text: &str) -> String {
@@ -306,6 +324,7 @@ pub(super) async fn run(process: Process, net: PodNet) -> i32 {
 
 async fn start(process: &Process, net: &PodNet) -> Result<Rc<Shared>, String> {
     let instance = Instance::start(&process.fs(), &process.cwd, &process.args[1..], process.now())?;
+    instance.notice().into_iter().for_each(|text| process.notice(text));
     let port = instance.get("port").parse().unwrap_or(PORT);
     if instance.get("appendonly") == "yes" {
         let failed = |why| format!("Can't open or create append-only dir appendonlydir: {why}");

@@ -24,6 +24,8 @@ pub enum Entered {
     Interrupt,
     /// Ctrl-D on an empty line.
     End,
+    /// The line could not be read.
+    Nothing,
 }
 
 /// The editor of the prompt's line.
@@ -80,6 +82,10 @@ impl<'a> Editor<'a> {
             }
             Err(ReadlineError::Interrupted) => Ok(Entered::Interrupt),
             Err(ReadlineError::Eof) => Ok(Entered::End),
+            Err(ReadlineError::Io(error)) if error.kind() == std::io::ErrorKind::InvalidData => {
+                self.screen.say("kubarium: the line was dropped, because it is not UTF-8\n");
+                Ok(Entered::Nothing)
+            }
             Err(error) => Err(words(error)),
         }
     }

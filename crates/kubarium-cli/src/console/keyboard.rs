@@ -1,6 +1,13 @@
 //! Input while a program runs in the foreground. The terminal collects whole lines, as for any program. Full-screen
 //! programs get single keys.
 
+#[cfg(unix)]
+use std::sync::atomic::{AtomicBool, Ordering};
+
+/// Whether a full-screen program has the terminal.
+#[cfg(unix)]
+static IS_FULL_SCREEN: AtomicBool = AtomicBool::new(false);
+
 /// A piece of input.
 pub enum Typed {
     Line(String),
@@ -36,7 +43,11 @@ pub fn typed() -> Option<Typed> {
 
 /// Switches the terminal to single keys until it is dropped.
 #[cfg(unix)]
-pub struct Raw(nix::sys::termios::Termios);
+pub struct Raw {
+    before: nix::sys::termios::Termios,
+    /// The first bytes of a character whose others have not been read yet.
+    unfinished: Vec<u8>,
+}
 
 #[cfg(unix)]
 impl Raw {
@@ -46,7 +57,27 @@ impl Raw {
         let mut raw = before.clone();
         cfmakeraw(&mut raw);
         tcsetattr(std::io::stdin(), SetArg::TCSANOW, &raw).ok()?;
-        Some(Self(before))
+        IS_FULL_SCREEN.store(true, Ordering::SeqCst);
+        Some(Self { before, unfinished: Vec::new() })
+    }
+
+    /// The keys pressed since the last call, as sent by the terminal.
+    pub fn keys(&mut self) -> Option<String> {
+        use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
+        use std::io::BufRead;
+        use std::os::fd::AsFd;
+
+        let stdin = std::io::stdin();
+        let mut asked = [PollFd::new(stdin.as_fd(), PollFlags::POLLIN)];
+        if poll(&mut asked, PollTimeout::ZERO).ok()? == 0 {
+            return None;
+        }
+        let mut stdin = stdin.lock();
+        let sent = stdin.fill_buf().ok()?;
+        let length = sent.len();
+        self.unfinished.extend_from_slice(sent);
+        stdin.consume(length);
+        Some(take_characters(&mut self.unfinished)).filter(|text| !text.is_empty())
     }
 }
 
@@ -54,29 +85,45 @@ impl Raw {
 impl Drop for Raw {
     fn drop(&mut self) {
         use nix::sys::termios::{SetArg, tcsetattr};
+        IS_FULL_SCREEN.store(false, Ordering::SeqCst);
         // If the terminal is gone, its settings do not matter.
-        let _ = tcsetattr(std::io::stdin(), SetArg::TCSANOW, &self.0);
+        let _ = tcsetattr(std::io::stdin(), SetArg::TCSANOW, &self.before);
     }
 }
 
-/// The keys pressed since the last call, as sent by the terminal.
+/// Removes the text from `bytes`, and leaves a character at the end that is not complete.
 #[cfg(unix)]
-pub fn keys() -> Option<String> {
-    use nix::poll::{PollFd, PollFlags, PollTimeout, poll};
-    use std::io::BufRead;
-    use std::os::fd::AsFd;
-
-    let stdin = std::io::stdin();
-    let mut asked = [PollFd::new(stdin.as_fd(), PollFlags::POLLIN)];
-    if poll(&mut asked, PollTimeout::ZERO).ok()? == 0 {
-        return None;
-    }
-    let mut stdin = stdin.lock();
-    let sent = stdin.fill_buf().ok()?;
-    let (text, length) = (String::from_utf8_lossy(sent).into_owned(), sent.len());
-    stdin.consume(length);
-    (length > 0).then_some(text)
+fn take_characters(bytes: &mut Vec<u8>) -> String {
+    let last = bytes.utf8_chunks().last().map(|chunk| chunk.invalid()).unwrap_or_default();
+    let is_cut = str::from_utf8(last).is_err_and(|error| error.error_len().is_none());
+    let rest = bytes.split_off(bytes.len() - if is_cut { last.len() } else { 0 });
+    String::from_utf8_lossy(&std::mem::replace(bytes, rest)).into_owned()
 }
+
+/// Makes SIGTERM leave the terminal as it is now. Call it before other threads start, so that they inherit the mask.
+#[cfg(unix)]
+pub fn restore_at_termination() {
+    use nix::sys::signal::{SigSet, Signal};
+    use nix::sys::termios::{SetArg, tcgetattr, tcsetattr};
+    use std::io::Write;
+
+    let signals = SigSet::from(Signal::SIGTERM);
+    let Ok(before) = tcgetattr(std::io::stdin()).and_then(|before| signals.thread_block().map(|()| before)) else {
+        return;
+    };
+    std::thread::spawn(move || {
+        let _ = signals.wait();
+        // The lock keeps the world from drawing again.
+        let mut out = std::io::stdout().lock();
+        let screen = if IS_FULL_SCREEN.load(Ordering::SeqCst) { "\x1b[?1049l" } else { "" };
+        let _ = writeln!(out, "\x1b[m\x1b[?2004l\x1b[?25h{screen}\r");
+        let _ = tcsetattr(std::io::stdin(), SetArg::TCSANOW, &before);
+        std::process::exit(128 + Signal::SIGTERM as i32);
+    });
+}
+
+#[cfg(not(unix))]
+pub fn restore_at_termination() {}
 
 /// On other systems, the terminal still collects lines, and their keys arrive with Enter.
 #[cfg(not(unix))]
@@ -87,9 +134,21 @@ impl Raw {
     pub fn begin() -> Option<Self> {
         Some(Self)
     }
+
+    pub fn keys(&mut self) -> Option<String> {
+        None
+    }
 }
 
-#[cfg(not(unix))]
-pub fn keys() -> Option<String> {
-    None
+#[cfg(all(test, unix))]
+mod tests {
+    use super::take_characters;
+
+    #[test]
+    fn a_character_survives_the_end_of_a_read() {
+        let mut bytes = b"a\xff\xe2\x82".to_vec();
+        assert_eq!(take_characters(&mut bytes), "a\u{fffd}");
+        bytes.extend(b"\xacb");
+        assert_eq!((take_characters(&mut bytes).as_str(), bytes.len()), ("€b", 0));
+    }
 }

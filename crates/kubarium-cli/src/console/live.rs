@@ -2,7 +2,7 @@
 #![expect(clippy::disallowed_types, reason = "the world's clock follows the wall's")]
 
 use super::TERMINAL;
-use super::keyboard::{Raw, Typed, keys, typed};
+use super::keyboard::{Raw, Typed, typed};
 use super::readiness::Readiness;
 use super::screen::Screen;
 use protocol::{Candidate, CommandState, Frame, FromWorld, Input, PromptState, PromptView, Session, ToWorld};
@@ -141,11 +141,12 @@ impl Live {
         self.shared.give(&self.lab, input);
     }
 
-    /// Waits until the shell shows a prompt or has ended. Until then, input goes to the running program.
+    /// Waits until the shell shows a prompt or has ended. Until then, input goes to the running program, and
+    /// `resize` keeps a full-screen program informed about the size of the terminal.
     ///
     /// # Errors
     /// If the world has ended.
-    pub fn wait_for_prompt(&self, screen: &Screen) -> Result<PromptView, String> {
+    pub fn wait_for_prompt(&self, screen: &Screen, resize: &mut dyn FnMut()) -> Result<PromptView, String> {
         // A full-screen program gets single keys.
         let mut raw: Option<Raw> = None;
         loop {
@@ -162,8 +163,9 @@ impl Live {
             if takes_keys != raw.is_some() {
                 raw = if takes_keys { Raw::begin() } else { None };
             }
-            if raw.is_some() {
-                match keys() {
+            if let Some(raw) = &mut raw {
+                resize();
+                match raw.keys() {
                     // Ctrl-Alt-C ends any program, as on the site.
                     Some(keys) if keys == "\x1b\x03" => self.input(Input::Interrupt { terminal: TERMINAL }),
                     Some(keys) => self.input(Input::Keys { terminal: TERMINAL, keys }),

@@ -53,13 +53,20 @@ pub fn console(words: &[String]) -> Result<ExitCode, String> {
 fn talk(session: Session) -> Result<ExitCode, String> {
     let screen = Arc::new(Screen::new());
     let setup = session.setup;
+    keyboard::restore_at_termination();
     let live = Live::begin(session, &screen)?;
     let mut editor = Editor::new(&live, &screen)?;
     live.wait_until_begun(&screen)?;
     screen.say(&greeting(setup));
     let mut size = None;
+    let mut resize = |editor: &mut Editor| {
+        let now = editor.size();
+        if let Some((rows, columns)) = now.filter(|_| std::mem::replace(&mut size, now) != now) {
+            live.input(Input::Resize { terminal: TERMINAL, rows, columns });
+        }
+    };
     loop {
-        let prompt = live.wait_for_prompt(&screen)?;
+        let prompt = live.wait_for_prompt(&screen, &mut || resize(&mut editor))?;
         match prompt.state {
             PromptState::Closed => return Ok(ExitCode::from(live.exit_code())),
             PromptState::Running => continue,
@@ -67,10 +74,7 @@ fn talk(session: Session) -> Result<ExitCode, String> {
         }
         match editor.read(&prompt.text)? {
             Entered::Line(text) => {
-                let now = editor.size();
-                if let Some((rows, columns)) = now.filter(|_| std::mem::replace(&mut size, now) != now) {
-                    live.input(Input::Resize { terminal: TERMINAL, rows, columns });
-                }
+                resize(&mut editor);
                 screen.expect_echo(&prompt.text);
                 live.input(Input::Submit { terminal: TERMINAL, text });
             }
@@ -78,6 +82,7 @@ fn talk(session: Session) -> Result<ExitCode, String> {
                 screen.expect_echo("");
                 live.input(Input::Interrupt { terminal: TERMINAL });
             }
+            Entered::Nothing => {}
             Entered::End => live.input(Input::EndOfInput { terminal: TERMINAL }),
         }
     }

@@ -109,7 +109,7 @@ fn number(text: &str) -> Result<(Token, &str), String> {
 /// Reads a string or bytes literal, if one begins here: `'a'`, `"a"`, `'''a'''`, with the prefix `r` for a raw one and
 /// `b` for bytes.
 fn string(text: &str) -> Option<Result<(Token, &str), String>> {
-    let start = text.find(['\'', '"']).filter(|at| *at <= 2)?;
+    let start = text.bytes().take(3).position(|letter| matches!(letter, b'\'' | b'"'))?;
     let kind = text[..start].to_lowercase();
     if !matches!(kind.as_str(), "" | "r" | "b" | "rb" | "br") {
         return None;

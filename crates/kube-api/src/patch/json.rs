@@ -2,16 +2,20 @@
 
 use json::Value;
 
+/// The most bytes that the operations of a patch can copy (`JSONPatchMaxCopyBytes` of the API server).
+const COPY_MAX: usize = 3 << 20;
+
 /// Applies the operations of `patch` in order.
 ///
 /// # Errors
 /// The message for the first operation that fails. The value is then partially changed.
 pub fn apply(value: &mut Value, patch: &Value) -> Result<(), String> {
     let operations = patch.as_array().ok_or("the patch is not a list of operations")?;
-    operations.iter().try_for_each(|operation| one(value, operation))
+    let mut copied = 0;
+    operations.iter().try_for_each(|operation| one(value, operation, &mut copied))
 }
 
-fn one(document: &mut Value, operation: &Value) -> Result<(), String> {
+fn one(document: &mut Value, operation: &Value, total: &mut usize) -> Result<(), String> {
     let text = |name: &str| operation[name].as_str().unwrap_or_default();
     let (path, from) = (text("path"), text("from"));
     let value = || operation.get("value").cloned().unwrap_or(Value::Null);
@@ -37,6 +41,11 @@ fn one(document: &mut Value, operation: &Value) -> Result<(), String> {
         "copy" => {
             let missing = || format!("copy operation does not apply: doc is missing from path: {from}: missing value");
             let copied = document.pointer(from).cloned().ok_or_else(missing)?;
+            *total += copied.to_string().len();
+            if *total > COPY_MAX {
+                let why = format!("the accumulated size increase of copy is {total}, exceeding the limit {COPY_MAX}");
+                return Err(format!("Unable to complete the copy, {why}"));
+            }
             add(document, path, copied)
         }
         "test" => {

@@ -8,11 +8,12 @@ use json::{Value, json};
 use crate::meta;
 use crate::validate::{self, Faults};
 use crate::write::Context;
-use kube_api::Object;
+use kube_api::{Object, Reason, Status};
 
 /// The beginning of each range is reserved for requests with a specific port or address.
 const KEPT_PORTS: u64 = 86;
 const KEPT_ADDRESSES: u64 = 256;
+const NO_ADDRESS: &str = "Internal error occurred: failed to allocate a serviceIP: range is full";
 const NO_PORT: &str = "failed to allocate a nodePort: range is full";
 
 fn range(cidr: &str) -> (u32, u32) {
@@ -49,16 +50,26 @@ pub(in super::super) struct Allocation {
 }
 
 /// Allocates the addresses and ports that the type of a Service requires.
+///
+/// # Errors
+/// No cluster IP is left.
 pub(in super::super) fn allocate(
     context: &mut Context,
     service: &mut Value,
     old: Option<&Object>,
     faults: &mut Faults,
-) -> Allocation {
+) -> Result<Allocation, Status> {
     let mut allocated = Allocation::default();
     validate::service_addresses(service, faults);
     if faults.is_empty() && service["spec"]["type"] != "ExternalName" {
-        cluster_ip(context, service, old, faults, &mut allocated);
+        let requested = service["spec"]["clusterIP"].as_str().unwrap_or_default();
+        // A Service keeps its address; the validation refuses another one.
+        if requested != "None" && old.is_none_or(|old| old.text("/spec/clusterIP").is_empty()) {
+            let full = || Status::new(Reason::InternalError, NO_ADDRESS);
+            let address =
+                if requested.is_empty() { free_address(context).ok_or_else(full)? } else { requested.to_owned() };
+            cluster_ip(context, service, &address, faults, &mut allocated);
+        }
     }
     if faults.is_empty() && matches!(service["spec"]["type"].as_str(), Some("NodePort" | "LoadBalancer")) {
         if let Some(old) = old {
@@ -66,27 +77,21 @@ pub(in super::super) fn allocate(
         }
         node_ports(context, service, faults);
     }
-    allocated
+    Ok(allocated)
 }
 
 fn cluster_ip(
     context: &mut Context,
     service: &mut Value,
-    old: Option<&Object>,
+    address: &str,
     faults: &mut Faults,
     allocated: &mut Allocation,
 ) {
-    let requested = service["spec"]["clusterIP"].as_str().unwrap_or_default().to_owned();
-    // A Service keeps its address; the validation refuses another one.
-    if requested == "None" || old.is_some_and(|old| !old.text("/spec/clusterIP").is_empty()) {
-        return;
-    }
-    let address = if requested.is_empty() { free_address(context) } else { requested.clone() };
     let number = address.parse::<Ipv4Addr>().map(u32::from).ok();
     let Some(number) = number else {
         return faults.invalid(
             "spec.clusterIPs[0]",
-            json!(requested),
+            json!(address),
             "must be a valid IP address, (e.g. 10.9.8.7 or 2001:db8::ffff)",
         );
     };
@@ -98,12 +103,12 @@ fn cluster_ip(
         let why = format!("failed to allocate IP {address}: the provided network does not match the current range");
         return faults.invalid("spec.clusterIPs", json!([address]), &why);
     }
-    let key = address_key(&address);
+    let key = address_key(address);
     if context.cache.get(&key).is_some() {
         let why = format!("failed to allocate IP {address}: provided IP is already allocated");
         return faults.invalid("spec.clusterIPs", json!([address]), &why);
     }
-    service["spec"]["clusterIP"] = address.as_str().into();
+    service["spec"]["clusterIP"] = address.into();
     service["spec"]["clusterIPs"] = json!([address]);
     let parent = json!({
         "resource": "services", "namespace": service["metadata"]["namespace"], "name": service["metadata"]["name"],
@@ -124,8 +129,8 @@ fn cluster_ip(
     allocated.other_revisions.push((key, 0));
 }
 
-fn free_address(context: &mut Context) -> String {
-    ranges(context).iter().find_map(|cidr| free_address_of(context, cidr)).unwrap_or_default()
+fn free_address(context: &mut Context) -> Option<String> {
+    ranges(context).iter().find_map(|cidr| free_address_of(context, cidr))
 }
 
 fn free_address_of(context: &mut Context, cidr: &str) -> Option<String> {

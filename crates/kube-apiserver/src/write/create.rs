@@ -53,7 +53,7 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
     let mut faults = Faults::about(request.body.as_ref());
     let mut allocated = admission::Allocation::default();
     if resource.is("", "services") {
-        allocated = admission::allocate(context, &mut value, None, &mut faults);
+        allocated = admission::allocate(context, &mut value, None, &mut faults)?;
     }
     if faults.is_empty() {
         validate::create(resource, &value, &mut faults);

@@ -206,7 +206,7 @@ pub(super) fn replace(
     let mut faults = Faults::about(request.body.as_ref());
     let mut allocated = admission::Allocation::default();
     if resource.is("", "services") && request.subresource.is_empty() {
-        allocated = admission::allocate(context, &mut new, Some(old), &mut faults);
+        allocated = admission::allocate(context, &mut new, Some(old), &mut faults)?;
     }
     if faults.is_empty() {
         validate::update(resource, &request.subresource, &new, old, &mut faults);

@@ -19,6 +19,8 @@ const DOMAIN: &str = "cluster.local";
 const OUTSIDE: &str = "172.18.0.1";
 /// The interval in which `reload` checks the configuration.
 const RELOAD: Micros = Micros::secs(30);
+/// The most aliases that a query follows, because Services can name each other (`plugin/backend_lookup.go`).
+const ALIASES: u32 = 7;
 
 #[derive(Clone, Debug)]
 pub(super) struct Dns {
@@ -201,7 +203,7 @@ impl Dns {
                         QueryKind::Srv => self.services(rest).map(Answer::Services),
                         _ => None,
                     }
-                    .or_else(|| self.inside(rest).map(|answer| of_kind(answer, query.kind)))
+                    .or_else(|| self.inside(rest, ALIASES).map(|answer| of_kind(answer, query.kind)))
                     .unwrap_or(Answer::NoSuchName)
                 }
                 Step::Forward { to, name } => match self.upstream(&to) {
@@ -218,10 +220,10 @@ impl Dns {
         Reply::Now(Answer::NoSuchName)
     }
 
-    fn inside(&self, rest: &str) -> Option<Answer> {
+    fn inside(&self, rest: &str, aliases: u32) -> Option<Answer> {
         let labels: Vec<&str> = rest.split('.').collect();
         match labels.as_slice() {
-            [service, namespace, "svc"] => self.of_service(namespace, service),
+            [service, namespace, "svc"] => self.of_service(namespace, service, aliases),
             [host, service, namespace, "svc"] => self.of_host(namespace, service, host),
             // `pods insecure`: returns the address in the name if the namespace exists.
             [address, namespace, "pod"] => {
@@ -281,18 +283,14 @@ impl Dns {
         (!found.is_empty()).then(|| found.into_iter().map(record).collect())
     }
 
-    fn of_service(&self, namespace: &str, name: &str) -> Option<Answer> {
+    fn of_service(&self, namespace: &str, name: &str, aliases: u32) -> Option<Answer> {
         let service = self.client.cache(&kinds::SERVICES).get(namespace, name)?;
         if service.text("/spec/type") == "ExternalName" {
             let other = service.text("/spec/externalName");
             let inside = other.trim_end_matches('.').strip_suffix(DOMAIN).and_then(|rest| rest.strip_suffix('.'));
-            // An alias that refers to itself is not followed.
-            let addresses = match inside.filter(|rest| !rest.starts_with(&format!("{name}.{namespace}."))) {
-                Some(rest) => match self.inside(rest) {
-                    Some(Answer::Addresses(addresses)) => addresses,
-                    _ => Vec::new(),
-                },
-                None => Vec::new(),
+            let addresses = match inside.and_then(|rest| self.inside(rest, aliases.checked_sub(1)?)) {
+                Some(Answer::Addresses(addresses) | Answer::Alias(_, addresses)) => addresses,
+                _ => Vec::new(),
             };
             return Some(Answer::Alias(other.to_owned(), addresses));
         }

@@ -3,6 +3,7 @@
 
 use super::traffic::Origin;
 use super::{Host, Running};
+use crate::LOG_LINES;
 use container_api::{Event, Packet, PacketAnswer, PacketRequest, Task};
 use kube_runtime::Msg;
 use kube_runtime::addresses::SHIMS;
@@ -13,6 +14,24 @@ use std::sync::Arc;
 
 /// The id of a container's first process.
 const FIRST: u64 = 0;
+/// The length in bytes at which a line that has no end yet goes to the log.
+const LINE_MAX: usize = 64 << 10;
+
+/// Adds output to the unfinished line, and returns the messages for the log. Each is a line, except that a flood is one
+/// message with as many lines as a log keeps.
+fn complete_lines(partial: &mut String, text: &str) -> Vec<String> {
+    partial.push_str(text);
+    let Some(end) = partial.rfind('\n') else {
+        return (partial.len() >= LINE_MAX).then(|| std::mem::take(partial)).into_iter().collect();
+    };
+    let mut lines: Vec<&str> =
+        partial[..end].rsplit('\n').take(LOG_LINES).map(|line| line.trim_end_matches('\r')).collect();
+    lines.reverse();
+    let messages =
+        if lines.len() == LOG_LINES { vec![lines.join("\n")] } else { lines.into_iter().map(str::to_owned).collect() };
+    partial.drain(..=end);
+    messages
+}
 
 /// A command that a client runs in a container.
 #[derive(Clone, Debug)]
@@ -135,12 +154,7 @@ impl Host {
         let Some(container) = self.containers.get_mut(&id) else { return };
         match event {
             Event::Wrote { id: FIRST, channel, text } => {
-                container.partial.push_str(&text);
-                let mut lines = Vec::new();
-                while let Some(end) = container.partial.find('\n') {
-                    let line: String = container.partial.drain(..=end).collect();
-                    lines.push(line.trim_end_matches(['\n', '\r']).to_owned());
-                }
+                let lines = complete_lines(&mut container.partial, &text);
                 for (from, id) in container.attached.clone() {
                     out.send(from, Msg::from(HostMsg::Output { id, channel, text: text.clone() }));
                 }

@@ -111,6 +111,7 @@ impl Kubelet {
                 memory: spec.memory,
                 mounts: spec.mounts.iter().map(mount).collect(),
                 ports: container.ports.clone(),
+                seccomp: self.seccomp_filter(uid, &one.name),
             })
         };
         self.all_containers().filter(|(.., one)| one.is_running(now)).filter_map(task).collect()

@@ -9,6 +9,9 @@ use json::Value;
 use kube_api::Object;
 use kube_runtime::client::{milli, units};
 
+/// The length from which Linux starts no program with a variable (`MAX_ARG_STRLEN`).
+pub(super) const TOO_LONG: usize = 128 << 10;
+
 /// The context for the variables of a container.
 pub(super) struct PodContext<'a> {
     pub(super) pod: &'a Object,
@@ -128,10 +131,11 @@ fn set(env: &mut Vec<(String, String)>, name: &str, value: String) {
 }
 
 /// Replaces `$(NAME)` with the value of the variable; `$$(NAME)` is an escaped `$(NAME)`
-/// (`third_party/forked/golang/expansion`).
+/// (`third_party/forked/golang/expansion`). It stops at a length that is of no use, because each variable can double
+/// the one before it.
 pub(super) fn expanded(text: &str, env: &[(String, String)]) -> String {
     let (mut done, mut rest) = (String::new(), text);
-    while let Some(at) = rest.find('$') {
+    while let Some(at) = rest.find('$').filter(|_| done.len() < TOO_LONG) {
         done.push_str(&rest[..at]);
         rest = &rest[at..];
         let inside = rest.strip_prefix("$(").and_then(|inside| inside.split_once(')'));

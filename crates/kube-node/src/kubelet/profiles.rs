@@ -73,12 +73,29 @@ impl Kubelet {
                 (1_000 - requested / units(&self.config.memory.as_str().into()).max(1)).clamp(3, 999) as i16
             }
         };
+        profiles.has_host_processes = pod["spec"]["hostPID"] == true;
         if pod["spec"]["hostUsers"] == false {
             // Each pod gets its own block of 65536 users (`pkg/kubelet/userns`).
             let block = pod.uid().get(..3).and_then(|digits| u32::from_str_radix(digits, 16).ok());
             profiles.root = (block.unwrap_or_default() + 1) << 16;
         }
         profiles
+    }
+
+    /// The seccomp filter of a container in JSON, if it has one. Of the runtime's own, this has no list of calls.
+    pub(super) fn seccomp_filter(&self, uid: &str, name: &str) -> Option<String> {
+        let worker = self.workers.get(uid)?;
+        let spec = worker.container(name).filter(|spec| self.profiles(&worker.pod, spec).is_filtered)?;
+        let Some(file) = setting(&worker.pod, spec, "seccompProfile")["localhostProfile"].as_str() else {
+            let architectures = ["SCMP_ARCH_X86_64", "SCMP_ARCH_X86", "SCMP_ARCH_X32"].map(Value::from).to_vec();
+            return Some(
+                json::json!({ "defaultAction": "SCMP_ACT_ERRNO", "architectures": architectures }).to_string(),
+            );
+        };
+        self.setup
+            .disk
+            .file(&format!("{SECCOMP_PROFILES}/{file}"))
+            .map(|text| String::from_utf8_lossy(text).into_owned())
     }
 }
 

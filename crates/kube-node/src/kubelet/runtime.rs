@@ -17,8 +17,6 @@ const PULL: Micros = Micros::millis(600);
 const FAILED_PULL: Micros = Micros::millis(700);
 /// How long the runtime can be unavailable before the node is not ready.
 const PATIENCE: Micros = Micros::secs(30);
-/// The maximum number of stored lines of a process's output.
-const PRINTED: usize = 500;
 
 /// A container.
 #[derive(Clone, Debug)]
@@ -401,7 +399,7 @@ impl Runtime {
             // All lines have different times, so that a follower can distinguish them.
             let at = container.printed.back().map_or(now, |(last, _)| now.max(*last + Micros(1)));
             container.printed.push_back((at, line.clone()));
-            if container.printed.len() > PRINTED {
+            if container.printed.len() > crate::LOG_LINES {
                 container.printed.pop_front();
             }
         }
@@ -419,11 +417,12 @@ impl Runtime {
         self.sandboxes.values_mut().flat_map(|sandbox| &mut sandbox.containers).find(|container| container.id == id)
     }
 
-    /// Stores a line from the host that a container has written.
-    pub(super) fn log_written(&mut self, id: &str, now: Time, line: &str) {
-        if let Some(container) = self.by_id(id) {
+    /// Stores lines from the host that a container has written.
+    pub(super) fn log_written(&mut self, id: &str, now: Time, lines: &str) {
+        let Some(container) = self.by_id(id) else { return };
+        for line in lines.split('\n') {
             container.printed.push_back((now, line.to_owned()));
-            if container.printed.len() > PRINTED {
+            if container.printed.len() > crate::LOG_LINES {
                 container.printed.pop_front();
             }
         }

@@ -1,14 +1,15 @@
 //! Servers that usually only wait, but have to run as a process because of their pod.
 
 use super::actor::Kubelet;
+use super::environment::TOO_LONG;
 use super::host::{Tokens, string_list};
 use container_api::Command;
 use json::Value;
 use kube_api::Object;
 
 impl Kubelet {
-    /// Makes the server of a new container run if its start can fail or has effects: it has settings in a volume, or
-    /// another container of the pod has its port.
+    /// Makes the server of a new container run if its start can fail or has effects: it has settings in a volume,
+    /// another container of the pod has its port, or a variable has grown too long.
     pub(super) fn wake_server(&mut self, uid: &str, name: &str, spec: &Value) {
         let made = self.runtime.sandbox(uid).and_then(|sandbox| sandbox.last(name));
         let (Some(worker), Some(made)) = (self.workers.get(uid), made) else { return };
@@ -23,8 +24,13 @@ impl Kubelet {
         };
         let shares_port = || worker.pod.list("/spec/containers").len() > 1 && shares_port(&worker.pod, spec);
         let must_run = (has_settings && is_unusual() || shares_port()) && !ports(spec).is_empty();
+        let refers = |variable: &Value| variable["value"].as_str().is_some_and(|text| text.contains("$("));
+        let is_too_long = spec["env"].as_array().into_iter().flatten().any(refers) && {
+            let container = self.container_of(uid, &made.id, &Tokens::default());
+            container.is_some_and(|one| one.spec.env.iter().any(|(_, value)| value.len() >= TOO_LONG))
+        };
         let id = made.id.clone();
-        if must_run && container_api::find(&made.image).binds() {
+        if must_run && container_api::find(&made.image).binds() || is_too_long {
             self.runtime.by_id(&id).into_iter().for_each(|made| made.rest = None);
         }
     }

@@ -167,7 +167,16 @@ impl Kubelet {
     }
 
     /// Starts a process.
-    pub(super) fn launch(&mut self, process: NodeId, invocation: Invocation, out: &mut Out) {
+    pub(super) fn launch(&mut self, now: Time, process: NodeId, invocation: Invocation, out: &mut Out) {
+        if let Some(why) = missing_file_of_etcd(&invocation) {
+            let time = Clock { epoch: self.config.epoch }.micros(now);
+            let place = "etcdmain/etcd.go:183";
+            let line = format!(
+                r#"{{"level":"fatal","ts":{time:?},"caller":{place:?},"msg":"discovery failed","error":{why:?}}}"#
+            );
+            self.runtime.printed(now, process, &[line]);
+            return self.process_ended(now, process, Some(1));
+        }
         let invocation = Arc::new(invocation);
         match self.host_of(process) {
             // The host reports the result.
@@ -310,6 +319,15 @@ impl Kubelet {
         let node = self.node.node()?;
         Some(json!({ "apiVersion": "v1", "kind": "Node", "name": node.name(), "uid": node.uid(), "controller": true }))
     }
+}
+
+/// Why etcd cannot open its ports, if one of its certificates or keys is missing. The other components check their files
+/// themselves.
+fn missing_file_of_etcd(invocation: &Invocation) -> Option<String> {
+    invocation.arguments.first().filter(|program| container_api::base_name(program) == "etcd")?;
+    let flags = ["peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "cert-file", "key-file", "trusted-ca-file"];
+    let paths = flags.into_iter().filter_map(|flag| invocation.flag(flag)).filter(|path| !path.is_empty());
+    paths.into_iter().find_map(|path| invocation.read(path).err())
 }
 
 /// Whether a mirror pod has ended, but its static pod has not. A pod that has ended cannot start again.

@@ -407,7 +407,7 @@ impl Kubelet {
         self.runtime.start(now, uid, name, image, program, chance);
         self.wake_server(uid, name, &spec);
         if let Some(process) = process {
-            self.launch(process, self.invocation(uid, &spec, &argv), out);
+            self.launch(now, process, self.invocation(uid, &spec, &argv), out);
         }
         self.client.record_event(now, EventSpec::normal(&pod, "", "Created", "Container created").at(at.clone()), out);
         let failure = missing_program(&command).or_else(|| super::profiles::start_error(&profiles));

@@ -203,6 +203,10 @@ impl Daemon for Proxy {
         let content = invocation.flag("config").map_or(Ok(&[][..]), |path| invocation.read(path));
         let content = String::from_utf8_lossy(content.map_err(|why| format!("failed complete: {why}"))?).into_owned();
         let config = yaml::documents(&content).map_err(|why| format!("failed complete: {why}"))?;
+        let kubeconfig = config.first().and_then(|config| config["clientConnection"]["kubeconfig"].as_str());
+        if let Some(path) = kubeconfig.filter(|path| !path.is_empty()) {
+            invocation.read(path).map_err(|why| why.replacen("open ", "stat ", 1))?;
+        }
         let mode = config.first().and_then(|config| config["mode"].as_str()).or(invocation.flag("proxy-mode"));
         let pods = config.first().map(|config| config["clusterCIDR"].as_str().unwrap_or_default());
         if let Some(pods) = pods.or(invocation.flag("cluster-cidr")) {

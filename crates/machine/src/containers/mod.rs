@@ -19,7 +19,8 @@ use images::net::PodNet;
 use images::{Context, Server};
 use machine_api::Setup;
 use shell::{
-    Child, ExitStatus, Files, Limits, LocalBoxFuture, Os, Progress, Pty, Session, Signal, Stdio, Stream, Used, Vfs,
+    Child, ExitStatus, Files, Limits, LocalBoxFuture, Os, Pool, Progress, Pty, Session, Signal, SpawnError, Stdio,
+    Stream, Used, Vfs,
 };
 use sim::NodeId;
 use sorted::SortedMap;
@@ -31,6 +32,14 @@ const MESSAGE_MAX: usize = 4_096;
 /// The step in which disk usage is reported, and the size of an empty volume, in bytes.
 const STEP: u64 = 64 << 10;
 const EMPTY: u64 = 256;
+/// The memory for the files of all containers and volumes, in bytes.
+const FILES_MAX: u64 = 256 << 20;
+const FILES_FULL: &str = "Kubarium stores at most 64 MiB in a container or a volume, and 256 MiB in all of them: further \
+    writes fail with \"No space left on device\"; for a larger file of zeros, use dd with if=/dev/zero.";
+/// The programs that show processes or shared memory, and the notice in a container that would see those of its node.
+const LISTERS: &[&str] = &["ipcs", "lsof", "nsenter", "pgrep", "pidof", "pkill", "ps", "top"];
+const OWN_PROCESSES: &str = "Kubarium does not simulate the field hostPID of PodSpec: the container sees only its own \
+    processes; to see those of the node, use ssh.";
 /// The number of a container's first process.
 const FIRST: u64 = 0;
 
@@ -84,6 +93,7 @@ struct Containers {
     /// A machine for each image, which is copied for new containers.
     images: SortedMap<String, Os>,
     volumes: SortedMap<String, Files>,
+    pool: Pool,
     events: Vec<(NodeId, Vec<u8>)>,
 }
 
@@ -120,7 +130,7 @@ fn streams(terminal: bool, stdin: bool) -> (Pty, Stdio) {
 impl Containers {
     fn new(setup: Setup, code: Code, net: crate::net::Net, podman: SharedPodman) -> Self {
         let (all, images, volumes) = (SortedMap::new(), SortedMap::new(), SortedMap::new());
-        Self { setup, code, net, podman, all, images, volumes, events: Vec::new() }
+        Self { setup, code, net, podman, all, images, volumes, pool: Pool::new(FILES_MAX), events: Vec::new() }
     }
 
     fn create(&mut self, key: (NodeId, String), mut spec: Spec, machines: Machines) {
@@ -134,8 +144,8 @@ impl Containers {
         for mount in &spec.mounts {
             volumes.push(match &mount.volume {
                 Volume::Files(all) => volumes::of_files(all, spec.fs_group),
-                Volume::Named(name) => volumes::named(&mut self.volumes, name, None, spec.fs_group),
-                Volume::Memory(name, size) => volumes::named(&mut self.volumes, name, *size, spec.fs_group),
+                Volume::Named(name) => volumes::named(&mut self.volumes, name, None, spec.fs_group, &self.pool),
+                Volume::Memory(name, size) => volumes::named(&mut self.volumes, name, *size, spec.fs_group, &self.pool),
                 Volume::Host(_) => volumes::of_node(machines(&spec.node).files(), &spec.disk),
                 Volume::Image(image) => self.machine_of(image, &mut spec.clone()).0.files(),
             });
@@ -143,6 +153,8 @@ impl Containers {
         let neighbours: Vec<Files> = spec.neighbours.iter().map(|neighbour| self.files_of(&spec, neighbour)).collect();
         let environment = (&self.setup, self.code, &self.net);
         let mut container = Container::new(os, spec, volumes, &neighbours, environment);
+        container.os.files().with(crate::system::put_on_node_disk);
+        container.join(&self.pool);
         chroot::install(&container.os, &container.spec, |name| Some(machines(name)));
         let mut events = container.start_first();
         if is_published && container.spec.rests {
@@ -231,6 +243,9 @@ impl Runtime for Containers {
             }
             next = [next, container.os.next_timer()].into_iter().flatten().min();
         }
+        if self.pool.take_refusal() {
+            self.net.notices().give(0, FILES_FULL.to_owned());
+        }
         (Progress::Idle, next)
     }
 
@@ -248,12 +263,14 @@ impl Runtime for Containers {
         let machine = |name: &str| nodes.iter().find(|(known, ..)| known == name).map(|(.., copy)| copy.clone());
         for (key, container) in &self.all {
             let copy = container.copy(&mut copies, &fork.setup, code, &fork.net);
+            copy.join(&fork.pool);
             chroot::install(&copy.os, &copy.spec, machine);
             fork.all.insert(key.clone(), copy);
         }
         // Volumes that are not mounted now can be mounted again later.
         let copy = |files: &Files| files.copy_among(&copies).unwrap_or_else(|| Files::of(files.snapshot()));
         fork.volumes = self.volumes.iter().map(|(name, files)| (name.clone(), copy(files))).collect();
+        fork.volumes.values().for_each(|files| files.with(|files| files.join(&fork.pool)));
         Box::new(fork)
     }
 }
@@ -288,6 +305,9 @@ impl Container {
                 _ => {}
             }
         }
+        if spec.profiles.has_host_processes {
+            os.set_caveat(LISTERS, OWN_PROCESSES);
+        }
         os.set_user(guard::user(&spec));
         os.set_limits(Limits { cpu: spec.cpu, memory: spec.memory });
         files::control_group(&os, &spec.image);
@@ -310,6 +330,11 @@ impl Container {
             server.begin(&spec, &files, &net);
         }
         Self { spec, os, net, programs, tools, server, volumes: filled, own, base, reported }
+    }
+
+    /// Counts its own files in a pool.
+    fn join(&self, pool: &Pool) {
+        self.os.files().with(|files| files.join(pool));
     }
 
     /// A copy of the container for a fork, in which its first process continues.
@@ -407,16 +432,19 @@ impl Container {
                 Vec::new()
             }
             // The runtime has already started the container when the kernel refuses the file.
-            Err(error @ (shell::SpawnError::NoInterpreter | shell::SpawnError::ExecFormat)) => {
-                let is_format = error == shell::SpawnError::ExecFormat;
-                let why = if is_format { "exec format error" } else { "no such file or directory" };
+            Err(error @ (SpawnError::NoInterpreter | SpawnError::ExecFormat | SpawnError::TooLong)) => {
+                let why = match error {
+                    SpawnError::ExecFormat => "exec format error",
+                    SpawnError::TooLong => "argument list too long",
+                    _ => "no such file or directory",
+                };
                 let wrote = Event::Wrote { id, channel: Channel::Err, text: format!("exec {program}: {why}\n") };
                 vec![wrote, Event::Exited { id, result: Ok(255), message: String::new(), out_of_memory: false }]
             }
             Err(error) => {
                 let why = match error {
-                    shell::SpawnError::Denied => "permission denied".to_owned(),
-                    shell::SpawnError::NotFound => "executable file not found in $PATH".to_owned(),
+                    SpawnError::Denied => "permission denied".to_owned(),
+                    SpawnError::NotFound => "executable file not found in $PATH".to_owned(),
                     error if program.contains('/') => format!("stat {program}: {}", error.to_string().to_lowercase()),
                     error => error.to_string().to_lowercase(),
                 };
@@ -484,7 +512,7 @@ impl Container {
     /// The disk usage of its programs, rounded to the reported steps.
     fn written(&self) -> Written {
         let used =
-            |files: &Files, base: u64| files.with(|files| files.used()).saturating_sub(base).div_ceil(STEP) * STEP;
+            |files: &Files, base: u64| files.with(|files| files.occupied()).saturating_sub(base).div_ceil(STEP) * STEP;
         let volumes = self.own.iter().map(|(name, files)| (name.clone(), used(files, EMPTY)));
         (used(&self.os.files(), self.base), volumes.collect())
     }

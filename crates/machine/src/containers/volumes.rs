@@ -1,6 +1,6 @@
 //! The files of volumes and their ownership.
 
-use shell::{Files, Kind, Vfs, path};
+use shell::{Files, Kind, Pool, Vfs, path};
 use sorted::SortedMap;
 
 /// The size of a volume, in bytes.
@@ -53,12 +53,29 @@ pub(super) fn of_node(files: Files, disk: &[(String, String)]) -> Files {
     files
 }
 
-/// The volume with this name, which is created if it does not exist.
-pub(super) fn named(all: &mut SortedMap<String, Files>, name: &str, size: Option<u64>, group: Option<u32>) -> Files {
+/// The volume with this name, which is created if it does not exist. Only a volume in memory has a size.
+pub(super) fn named(
+    all: &mut SortedMap<String, Files>,
+    name: &str,
+    size: Option<u64>,
+    group: Option<u32>,
+    pool: &Pool,
+) -> Files {
+    let create = || {
+        let files = of_size(size.map_or(SIZE, |size| size.min(SIZE)));
+        files.with(|files| {
+            match size {
+                Some(size) if size > SIZE => files.set_disk(size, 0),
+                Some(_) => {}
+                None => crate::system::put_on_node_disk(files),
+            }
+            files.join(pool);
+        });
+        files
+    };
     // The group is set before a pod starts, so files that its containers write keep their permissions.
     let is_new_to_pod = !all.contains_key(name) || name.starts_with("persistent/");
-    let volume =
-        all.entry(name.to_owned()).or_insert_with(|| of_size(size.map_or(SIZE, |size| size.min(SIZE)))).clone();
+    let volume = all.entry(name.to_owned()).or_insert_with(create).clone();
     give(&volume, "/", group.filter(|_| is_new_to_pod), READ_WRITE);
     volume
 }

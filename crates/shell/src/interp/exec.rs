@@ -186,7 +186,8 @@ impl Shell {
     }
 
     pub(super) fn cannot_fork(&self, error: SpawnError, io: &Io) -> Flow {
-        self.complain(io, &format!("fork: retry: {error}"));
+        let retry = if error == SpawnError::NoMemory { "" } else { "retry: " };
+        self.complain(io, &format!("fork: {retry}{error}"));
         Flow::Abort(error.code())
     }
 

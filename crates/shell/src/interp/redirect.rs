@@ -238,8 +238,8 @@ pub(crate) fn open_reader(process: &Process, name: &str) -> Result<Reader, FsErr
     }
     let files = process.fs();
     match files.with(|vfs| vfs.device(&full)) {
-        Some(Device::Zero | Device::Full) => return Ok(Reader::of(Source::Zero(process.kernel.clone()))),
-        Some(Device::Random) => return Ok(Reader::of(Source::Random(process.kernel.clone()))),
+        Some(Device::Zero | Device::Full) => return Ok(Reader::of(Source::Zero(process.kernel.clone(), 0.into()))),
+        Some(Device::Random) => return Ok(Reader::of(Source::Random(process.kernel.clone(), 0.into()))),
         Some(Device::Stdin | Device::Tty) => return Ok(process.stdin.clone()),
         Some(_) => return Ok(Reader::null()),
         None => {}

@@ -429,6 +429,7 @@ impl Shell {
         group: Option<u32>,
         body: impl FnOnce(Rc<Shell>, Io) -> LocalBoxFuture<'static, super::Ran> + 'static,
     ) -> Result<Child, SpawnError> {
+        let copied = self.kernel().usage.copy(self.session.borrow().size()).ok_or(SpawnError::NoMemory)?;
         let session = Rc::new(RefCell::new(self.session.borrow().clone()));
         let spec = Spec {
             args: vec!["bash".to_owned()],
@@ -449,6 +450,7 @@ impl Shell {
         let io = io.clone();
         start_with(self.kernel(), spec, move |process| {
             Box::pin(async move {
+                let _copied = copied;
                 // The standard streams now belong to the new process, which a broken pipe should kill.
                 let own = Io::of(&process);
                 for fd in [0, 1, 2] {

@@ -7,6 +7,9 @@ use sorted::SortedMap;
 
 /// The maximum size of a variable in bytes.
 const MAX_TEXT: usize = 16 << 20;
+/// The maximum size of all variables of a shell. Only a value from the size `LARGE` is checked against it.
+const MAX_ALL: usize = 64 << 20;
+const LARGE: usize = 64 << 10;
 /// The bytes that an item of an array takes besides its text.
 const ITEM: usize = 32;
 
@@ -37,8 +40,21 @@ impl Session {
     }
 
     /// Checks the size of a value, which limits for example a loop that doubles a variable.
-    fn fits(name: &str, length: usize) -> Result<(), Refused> {
-        if length > MAX_TEXT { Err(Refused(format!("{name}: cannot allocate {length} bytes"))) } else { Ok(()) }
+    fn fits(&self, name: &str, length: usize) -> Result<(), Refused> {
+        let is_too_much = length > MAX_TEXT || length >= LARGE && self.size() + length > MAX_ALL;
+        if is_too_much { Err(Refused(format!("{name}: cannot allocate {length} bytes"))) } else { Ok(()) }
+    }
+
+    /// The bytes of all variables and arguments.
+    pub(crate) fn size(&self) -> usize {
+        let item = |text: &String| text.len() + ITEM;
+        let of = |var: &Var| match &var.value {
+            Value::Unset => 0,
+            Value::Text(text) => text.len(),
+            Value::Array(items) => items.values().map(item).sum(),
+            Value::Map(items) => items.iter().map(|(key, value)| item(key) + item(value)).sum(),
+        };
+        self.vars.values().map(of).chain(self.positional.iter().map(item)).sum()
     }
 
     fn var_mut(&mut self, name: &str) -> Result<&mut Var, Refused> {
@@ -59,7 +75,7 @@ impl Session {
         }
         let text = self.converted(name, text, append)?;
         let kept = if append { self.get(name).map_or(0, str::len) } else { 0 };
-        Self::fits(name, kept + text.len())?;
+        self.fits(name, kept + text.len())?;
         let var = self.var_mut(name)?;
         match &mut var.value {
             Value::Text(old) if append => old.push_str(&text),
@@ -99,7 +115,7 @@ impl Session {
         append: bool,
     ) -> Result<(), Refused> {
         let name = &self.resolved(name).to_owned();
-        Self::fits(name, items.iter().map(|(_, value)| value.len() + ITEM).sum())?;
+        self.fits(name, items.iter().map(|(_, value)| value.len() + ITEM).sum())?;
         if matches!(self.vars.get(name).map(|var| &var.value), Some(Value::Map(_))) {
             let var = self.var_mut(name)?;
             let Value::Map(map) = &mut var.value else { return Ok(()) };
@@ -123,7 +139,7 @@ impl Session {
             array.insert(next, value);
             next += 1;
         }
-        Self::fits(name, array.len() * ITEM)?;
+        self.fits(name, array.len() * ITEM)?;
         self.var_mut(name)?.value = Value::Array(array);
         Ok(())
     }
@@ -138,6 +154,7 @@ impl Session {
             Some(Var { integer, case, .. }) if *integer || case.is_some() => self.converted(name, text, false)?,
             _ => text.to_owned(),
         };
+        self.fits(name, text.len())?;
         if let Some(Var { value: Value::Map(_), .. }) = self.vars.get(name) {
             let var = self.var_mut(name)?;
             if let Value::Map(map) = &mut var.value {

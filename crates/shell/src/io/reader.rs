@@ -11,6 +11,9 @@ const CHUNK: usize = 65_536;
 /// The cost of a read from an endless device in virtual microseconds. It makes copying take time, so you can interrupt
 /// it.
 const DEVICE_COST: u64 = 20;
+/// After this number of reads, each one costs more, so that the simulation keeps up with a program that never stops.
+const QUICK_READS: u32 = 1_024;
+const SLOW_DEVICE_COST: u64 = 1_000;
 /// Reading a file takes this many microseconds for each chunk, so you can interrupt a program whose input keeps growing.
 const FILE_COST: u64 = 200;
 
@@ -20,10 +23,19 @@ pub struct Reader(Rc<Source>);
 
 pub(crate) enum Source {
     Null,
-    Zero(Rc<Kernel>),
-    Random(Rc<Kernel>),
-    Bytes { data: Rc<Vec<u8>>, at: Cell<usize> },
-    File { kernel: Rc<Kernel>, path: String, id: u64, at: Cell<u64> },
+    /// The endless devices, with the number of reads so far.
+    Zero(Rc<Kernel>, Cell<u32>),
+    Random(Rc<Kernel>, Cell<u32>),
+    Bytes {
+        data: Rc<Vec<u8>>,
+        at: Cell<usize>,
+    },
+    File {
+        kernel: Rc<Kernel>,
+        path: String,
+        id: u64,
+        at: Cell<u64>,
+    },
     Pipe(PipeReader),
     Tty(Tty),
 }
@@ -53,6 +65,15 @@ impl Reader {
         let (Source::File { kernel, path, id, at }, Some(written)) = (&*self.0, output.file()) else { return false };
         let length = kernel.files.borrow().content_of(path, *id).map_or(0, |data| data.len() as u64);
         written.id == *id && written.path == *path && at.get() < length
+    }
+
+    /// The same stream, which ends at its current size if it is the file to which `output` writes. Real tools buffer
+    /// their output, so they reach the end of a small file before it grows.
+    pub(crate) fn before_output(self, output: &super::Writer) -> Self {
+        let (Source::File { kernel, path, id, at }, true) = (&*self.0, self.is_output(output)) else { return self };
+        let data = kernel.files.borrow().content_of(path, *id).unwrap_or_default();
+        let start = usize::try_from(at.replace(data.len() as u64)).unwrap_or(usize::MAX);
+        Self::of(Source::Bytes { data, at: Cell::new(start) })
     }
 
     pub(super) fn tty(&self) -> Option<&Tty> {
@@ -132,12 +153,12 @@ impl Reader {
     async fn read_some(&self, max: usize, stop: Option<u8>) -> Result<Vec<u8>, IoError> {
         match &*self.0 {
             Source::Null => Ok(Vec::new()),
-            Source::Zero(kernel) => {
-                kernel.work(DEVICE_COST).await;
+            Source::Zero(kernel, reads) => {
+                kernel.work(device_cost(reads)).await;
                 Ok(vec![0; max.min(CHUNK)])
             }
-            Source::Random(kernel) => {
-                kernel.work(DEVICE_COST).await;
+            Source::Random(kernel, reads) => {
+                kernel.work(device_cost(reads)).await;
                 Ok((0..max.min(4096)).map(|_| (kernel.random() >> 32) as u8).collect())
             }
             Source::Bytes { data, at } => {
@@ -162,6 +183,11 @@ impl Reader {
             Source::Tty(tty) => Ok(tty.read(max, stop).await),
         }
     }
+}
+
+/// Counts a read from an endless device, and returns its cost.
+fn device_cost(reads: &Cell<u32>) -> u64 {
+    if reads.replace(reads.get().saturating_add(1)) > QUICK_READS { SLOW_DEVICE_COST } else { DEVICE_COST }
 }
 
 fn cut(rest: &[u8], max: usize, stop: Option<u8>) -> &[u8] {

@@ -4,7 +4,19 @@ use super::{Reader, Stream, Tty, Writer};
 
 /// The control sequences to enter and leave the alternate screen.
 const ENTER: &[u8] = b"\x1b[?1049h\x1b[?2004h\x1b[m\x1b[2J\x1b[H";
-const LEAVE: &[u8] = b"\x1b[m\x1b[?2004l\x1b[?25h\x1b[?1049l";
+pub(super) const LEAVE: &[u8] = b"\x1b[m\x1b[?2004l\x1b[?25h\x1b[?1049l";
+
+/// Whether the last switch between the screens in some output is to the alternate one; `None` if it has no switch.
+pub(super) fn last_switch(data: &[u8]) -> Option<bool> {
+    if !data.contains(&0x1b) {
+        return None;
+    }
+    data.rsplit(|byte| *byte == 0x1b).find_map(|sequence| match sequence.strip_prefix(b"[?1049")?.first()? {
+        b'h' => Some(true),
+        b'l' => Some(false),
+        _ => None,
+    })
+}
 
 /// The terminal in raw mode with the alternate screen. Dropping it restores the previous content.
 pub struct Screen(Tty);

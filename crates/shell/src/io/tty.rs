@@ -34,6 +34,8 @@ struct Shared {
     output: RefCell<Output>,
     /// Whether a full-screen program uses the terminal: see [`Screen`](super::Screen).
     raw: Cell<bool>,
+    /// Whether the output of a program has switched to the alternate screen.
+    is_alternate: Cell<bool>,
     /// Rows and columns; 0 for the default size.
     size: Cell<(u16, u16)>,
     resized: Cell<bool>,
@@ -214,6 +216,16 @@ impl Tty {
     pub fn write(&self, stream: Stream, data: &[u8]) {
         self.count(data);
         self.show(stream, data);
+        if let Some(is_alternate) = super::screen::last_switch(data) {
+            self.0.is_alternate.set(is_alternate);
+        }
+    }
+
+    /// Leaves the alternate screen if mere output has switched to it, because nothing else would.
+    pub fn leave_screen(&self) {
+        if self.0.is_alternate.take() {
+            self.show(Stream::Stdout, super::screen::LEAVE);
+        }
     }
 
     /// Adds output to the digest that is displayed in another form.

@@ -54,6 +54,11 @@ impl Writer {
         if let Sink::File(file) = &*self.sink { Some(file) } else { None }
     }
 
+    /// Whether the output leaves the machine's programs: for a terminal, a container's log or another collector.
+    pub(crate) fn is_collected(&self) -> bool {
+        matches!(&*self.sink, Sink::Tty(..) | Sink::Memory(_))
+    }
+
     pub(super) fn tty(&self) -> Option<&Tty> {
         if let Sink::Tty(tty, _) = &*self.sink { Some(tty) } else { None }
     }

@@ -58,6 +58,8 @@ pub(crate) struct Kernel {
     pub is_busybox: Cell<bool>,
     pub usage: Usage,
     pub notices: RefCell<crate::Notices>,
+    /// Programs that give a notice when they start, and its text.
+    pub caveat: Cell<Option<(&'static [&'static str], &'static str)>>,
 }
 
 impl Kernel {
@@ -87,6 +89,7 @@ impl Kernel {
             is_busybox: Cell::new(false),
             usage: Usage::default(),
             notices: RefCell::default(),
+            caveat: Cell::new(None),
         }
     }
 

@@ -18,6 +18,10 @@ const MAGIC: &[u8] = b"\x7fELF\x02\x01\x01\0\0\0\0\0\0\0\0\0kubarium program ";
 /// How many interpreters of a script can be scripts themselves, as in Linux.
 const MOST_INTERPRETERS: u32 = 4;
 
+/// The length from which a variable of the environment is refused, and the most for all together, as in Linux.
+const VARIABLE_MAX: usize = 128 << 10;
+const ENVIRONMENT_MAX: usize = 2 << 20;
+
 pub(crate) fn image(name: &str) -> Vec<u8> {
     let mut image = MAGIC.to_vec();
     image.extend_from_slice(name.as_bytes());
@@ -73,6 +77,10 @@ pub(crate) fn find(
     let name = argv.first().map(String::as_str).unwrap_or_default();
     let search = env.get("PATH").map_or(DEFAULT_PATH, String::as_str);
     let file = which(files, name, search, cwd)?;
+    let lengths = || env.iter().map(|(name, value)| name.len() + 1 + value.len());
+    if lengths().any(|length| length >= VARIABLE_MAX) || lengths().sum::<usize>() > ENVIRONMENT_MAX {
+        return Err(SpawnError::TooLong);
+    }
     load(kernel, &file, MOST_INTERPRETERS)
 }
 

@@ -243,6 +243,11 @@ impl Os {
         self.0.kernel.notices.replace(notices);
     }
 
+    /// Gives a notice whenever one of these programs starts.
+    pub fn set_caveat(&self, programs: &'static [&'static str], text: &'static str) {
+        self.0.kernel.caveat.set(Some((programs, text)));
+    }
+
     /// Gives a notice that no process causes.
     pub fn notice(&self, text: String) {
         self.0.kernel.notices.borrow().give(0, text);

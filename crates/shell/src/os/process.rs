@@ -158,6 +158,10 @@ pub enum SpawnError {
     ExecFormat,
     /// The process table is full.
     TooMany,
+    /// The environment is too large.
+    TooLong,
+    /// There is no memory for another copy of the shell's variables.
+    NoMemory,
 }
 
 impl SpawnError {
@@ -165,7 +169,7 @@ impl SpawnError {
     pub fn code(&self) -> i32 {
         match self {
             SpawnError::NotFound | SpawnError::NoSuchFile | SpawnError::NoInterpreter => 127,
-            SpawnError::TooMany => 254,
+            SpawnError::TooMany | SpawnError::NoMemory => 254,
             _ => 126,
         }
     }
@@ -182,6 +186,8 @@ impl fmt::Display for SpawnError {
             SpawnError::TooManyInterpreters => "bad interpreter: Too many levels of symbolic links",
             SpawnError::ExecFormat => "cannot execute binary file: Exec format error",
             SpawnError::TooMany => "Resource temporarily unavailable",
+            SpawnError::TooLong => "Argument list too long",
+            SpawnError::NoMemory => "Cannot allocate memory",
         })
     }
 }
@@ -370,7 +376,7 @@ impl Process {
         stdout: Writer,
         stderr: Writer,
     ) -> Result<Child, SpawnError> {
-        let program = loader::find(&self.kernel, &self.fs(), &argv, &env, &self.cwd)?;
+        let program = self.find(&argv, &env)?;
         let spec = Spec {
             args: argv,
             env,
@@ -381,6 +387,12 @@ impl Process {
             parent: self.record.pid,
         };
         start(&self.kernel, program, spec)
+    }
+
+    fn find(&self, argv: &[String], env: &SortedMap<String, String>) -> Result<Rc<dyn Program>, SpawnError> {
+        let name = argv.first().map_or("", String::as_str);
+        let found = loader::find(&self.kernel, &self.fs(), argv, env, &self.cwd);
+        found.inspect_err(|error| loader::explain(&self.kernel, self.command_id(), name, error))
     }
 
     /// Ends this process as the signal would without a handler, for programs that have cleaned up after a signal.
@@ -409,7 +421,7 @@ impl Process {
         stdout: Writer,
         stderr: Writer,
     ) -> Result<Child, SpawnError> {
-        let program = loader::find(&self.kernel, &self.fs(), &argv, &env, &self.cwd)?;
+        let program = self.find(&argv, &env)?;
         let stdio = Stdio { stdin: Reader::null(), stdout, stderr };
         let cwd = self.cwd.clone();
         let spec = Spec { args: argv, env, cwd, stdio, group: None, command: self.record.command.get(), parent: 1 };
@@ -553,6 +565,10 @@ pub(crate) fn start_with(
 
 /// Starts a program as a separate process.
 pub(crate) fn start(kernel: &Rc<Kernel>, program: Rc<dyn Program>, spec: Spec) -> Result<Child, SpawnError> {
+    let name = spec.args.first().map_or("", |path| crate::vfs::path::file_name(path));
+    if let Some((_, text)) = kernel.caveat.get().filter(|(programs, _)| programs.contains(&name)) {
+        kernel.notices.borrow().give(spec.command, text.to_owned());
+    }
     let cost = program.start_cost().unwrap_or(kernel.costs.get().program);
     start_with(kernel, spec, move |process| {
         Box::pin(async move {

@@ -10,6 +10,9 @@ const PERIOD: u64 = 100_000;
 /// The interval after which a busy machine is simulated in larger steps.
 const SECOND: u64 = 1_000_000;
 const COARSEST: u64 = 32;
+/// The most bytes of variables in all subshells of a machine. Linux shares them with the parent, but here each subshell
+/// has a copy.
+const COPIES_MAX: usize = 128 << 20;
 
 /// The limits for all programs of a machine together.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -43,6 +46,8 @@ pub(crate) struct Usage {
     /// The start of the current interval, the CPU time used in it, and the factor for larger steps.
     second: Cell<(u64, u64, u64)>,
     is_out_of_memory: Cell<bool>,
+    /// The bytes of variables in subshells.
+    copied: Rc<Cell<usize>>,
 }
 
 impl Usage {
@@ -57,6 +62,12 @@ impl Usage {
 
     pub fn limits(&self) -> Option<Limits> {
         self.limits.get()
+    }
+
+    /// Counts the variables of a new subshell; `None` if there is no memory for them.
+    pub fn copy(&self, bytes: usize) -> Option<Copied> {
+        self.copied.set(Some(self.copied.get() + bytes).filter(|all| *all <= COPIES_MAX)?);
+        Some(Copied { all: self.copied.clone(), bytes })
     }
 
     pub fn is_out_of_memory(&self) -> bool {
@@ -150,6 +161,18 @@ impl Drop for Memory {
         let mut used = self.kernel.usage.used.get();
         used.memory = used.memory.saturating_sub(self.bytes);
         self.kernel.usage.used.set(used);
+    }
+}
+
+/// The variables of a subshell, which count until this is dropped.
+pub(crate) struct Copied {
+    all: Rc<Cell<usize>>,
+    bytes: usize,
+}
+
+impl Drop for Copied {
+    fn drop(&mut self) {
+        self.all.set(self.all.get() - self.bytes);
     }
 }
 

@@ -243,6 +243,7 @@ impl Console {
             Err(signal) => ExitStatus::killed(signal).code,
         };
         self.shell.reset();
+        self.tty.leave_screen();
         self.view.session.borrow_mut().status = code;
         *self.view.running.borrow_mut() = None;
         self.view.finish(Finished { command, text, code, started, ended: kernel.now.get(), digest: digest() });

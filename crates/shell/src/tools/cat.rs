@@ -1,6 +1,6 @@
 //! `cat`.
 
-use super::input::{open, or_stdin};
+use super::input::{open_unchecked, or_stdin};
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
@@ -24,7 +24,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         let mut number = 0;
         let mut last_blank = false;
         for operand in or_stdin(&options.operands) {
-            let Some(reader) = open(&process, &operand) else {
+            let Some(reader) = open_unchecked(&process, &operand) else {
                 code = 1;
                 continue;
             };

@@ -48,19 +48,19 @@ async fn copy(process: &Process) -> Result<(u64, u64), String> {
     };
     let mut target = target(process, value("of"), seek.saturating_mul(size), value("conv").unwrap_or_default())?;
     let end = count.saturating_add(seek).saturating_mul(size);
+    // `dd` allocates a buffer for one block.
+    let _block = process.allocate(size).await;
     if let Target::File(path, _, at) = &target
         && value("if") == Some("/dev/zero")
-        && process.fs().with(|vfs| vfs.is_large(end))
+        && process.fs().with(|vfs| vfs.is_large(path, end))
     {
         // A file that does not fit takes all free space.
-        let (whole, used) = process.fs().with(|vfs| vfs.disk());
+        let (whole, used) = process.fs().with(|vfs| vfs.disk_of(path));
         let written =
             process.fs().with(|vfs| vfs.allocate(path, end).inspect_err(|_| _ = vfs.allocate(path, whole - used)));
         written.map_err(|error| format!("error writing '{}': {error}", value("of").unwrap_or_default()))?;
         return Ok((size, end - at));
     }
-    // `dd` allocates a buffer for one block.
-    let _block = process.allocate(size).await;
     let (mut skipped, mut left, mut done) = (skip.saturating_mul(size), count.saturating_mul(size), 0);
     while left > 0 {
         let wanted = usize::try_from(left.saturating_add(skipped)).unwrap_or(PIECE).min(PIECE);

@@ -1,6 +1,6 @@
 //! `grep`.
 
-use super::input::{LINE_LIMIT, WHOLE_LIMIT, open};
+use super::input::{LINE_LIMIT, WHOLE_LIMIT, open_unchecked};
 use super::regex::{Regex, escape};
 use crate::interp::pattern::Pattern;
 use crate::io::Reader;
@@ -87,7 +87,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
         };
         let mut texts: Vec<String> = options.values('e').flat_map(|p| p.split('\n')).map(str::to_owned).collect();
         if let Some(file) = options.value('f') {
-            let Some(reader) = open(&process, file) else { return 2 };
+            let Some(reader) = open_unchecked(&process, file) else { return 2 };
             let data = reader.read_to_end(LINE_LIMIT).await.unwrap_or_default();
             texts.extend(String::from_utf8_lossy(&data).lines().map(str::to_owned));
         } else if texts.is_empty() {
@@ -167,7 +167,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             let reader = if options.has('s') && !process.fs().exists(&process.path(&operand)) && operand != "-" {
                 None
             } else {
-                open(&process, &operand)
+                open_unchecked(&process, &operand)
             };
             let Some(reader) = reader else {
                 failed = true;
@@ -238,6 +238,10 @@ impl Search {
             let next =
                 if self.end == '\0' { parts.pop_front() } else { reader.read_line(LINE_LIMIT).await.ok().flatten() };
             let Some(line) = next else { break };
+            // A line as long as those of `/dev/zero` takes time, so that a `timeout` ends the search.
+            if line.len() >= LINE_LIMIT {
+                process.work(5_000_000).await;
+            }
             number += 1;
             let start = offset;
             offset += line.len();

@@ -12,6 +12,11 @@ pub const WHOLE_LIMIT: usize = 64 << 20;
 
 /// Opens an operand; `-` is standard input. Prints an error in the tool's name if that fails.
 pub fn open(process: &Process, operand: &str) -> Option<Reader> {
+    open_unchecked(process, operand).map(|reader| reader.before_output(&process.stdout))
+}
+
+/// The same for tools that check themselves whether their input is their output.
+pub fn open_unchecked(process: &Process, operand: &str) -> Option<Reader> {
     if operand == "-" {
         return Some(process.stdin.clone());
     }

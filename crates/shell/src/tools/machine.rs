@@ -71,6 +71,10 @@ pub fn clear(process: Process) -> Running {
     say(process, "\x1b[H\x1b[2J\x1b[3J".to_owned())
 }
 
+pub fn reset(process: Process) -> Running {
+    say(process, "\x1b[m\x1b[?25h\x1b[?1049l\x1b[H\x1b[2J\x1b[3J".to_owned())
+}
+
 pub fn ps(process: Process) -> Running {
     if process.kernel.is_busybox.get() {
         let users = super::owners::Names::users(&process);

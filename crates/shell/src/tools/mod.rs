@@ -172,6 +172,7 @@ pub(crate) static BASICS: Toolbox = &[
     ("bash", sh::run),
     ("cat", cat::run),
     ("clear", machine::clear),
+    ("reset", machine::reset),
     ("echo", echo::run),
     ("false", small::false_),
     ("head", head::run),

@@ -98,7 +98,12 @@ pub fn yes(process: Process) -> LocalBoxFuture<'static, i32> {
             if process.stdout.write_all(chunk.as_bytes()).await.is_err() {
                 return 1;
             }
-            breathe(&process).await;
+            // A terminal or a log takes about a megabyte per second.
+            if process.stdout.is_collected() {
+                process.work(chunk.len() as u64).await;
+            } else {
+                breathe(&process).await;
+            }
         }
     })
 }

@@ -22,15 +22,28 @@ impl Vfs {
     /// because writes fail then.
     pub fn disk(&self) -> (u64, u64) {
         let Some((size, system)) = self.disk else { return (self.limit, self.used) };
-        let reserved: u64 = self.nodes.values().map(|node| node.reserved).sum();
         let share = self.used * 100 / self.limit.max(1);
-        let least = if share >= 90 { size / 100 * share } else { 0 };
-        (size, (system + self.used + reserved).max(least).min(size))
+        let least = if share >= 90 && !self.share.is_pooled() { size / 100 * share } else { 0 };
+        (size, (system + self.occupied()).max(least).min(size))
     }
 
-    /// Whether a file of zeros with this size only gets a size, and no content.
-    pub(crate) fn is_large(&self, size: u64) -> bool {
-        self.disk.is_some() && size > self.limit / 4
+    /// The same for the disk or the volume that contains a path.
+    pub fn disk_of(&self, name: &str) -> (u64, u64) {
+        self.beyond(name).map_or_else(|| self.disk(), |beyond| beyond.look(|files, path| files.disk_of(path)))
+    }
+
+    /// The bytes of all files, including those that only have a size.
+    pub fn occupied(&self) -> u64 {
+        self.used + if self.has_large { self.nodes.values().map(|node| node.reserved).sum() } else { 0 }
+    }
+
+    /// Whether a file of zeros with this size only gets a size, and no content. A node keeps most of its memory for
+    /// its own files, while a container stores whatever fits.
+    pub(crate) fn is_large(&self, name: &str, size: u64) -> bool {
+        if let Some(beyond) = self.beyond(name) {
+            return beyond.look(|files, path| files.is_large(path, size));
+        }
+        self.disk.is_some() && if self.share.is_pooled() { size >= self.limit } else { size > self.limit / 4 }
     }
 
     /// Extends a file with zeros to at least this size. You cannot read a large one.
@@ -46,7 +59,7 @@ impl Vfs {
         if size <= old {
             return Ok(());
         }
-        if !self.is_large(size) {
+        if !self.is_large(&name, size) {
             return self.write_at(&name, id, size, &[]);
         }
         let (whole, used) = self.disk();
@@ -54,6 +67,7 @@ impl Vfs {
             return Err(FsError::NoSpace);
         }
         self.node_mut(&name).ok_or(FsError::NotFound)?.reserved = size;
+        self.has_large = true;
         Ok(())
     }
 

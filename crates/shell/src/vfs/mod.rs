@@ -9,11 +9,13 @@ mod links;
 pub(crate) mod mode;
 mod mount;
 pub mod path;
+mod pool;
 mod tree;
 
 pub use access::{Guard, User};
 pub use error::FsError;
 pub use files::Files;
+pub use pool::Pool;
 
 use sorted::SortedMap;
 use std::rc::Rc;
@@ -28,6 +30,9 @@ pub struct Vfs {
     limit: u64,
     /// The size of the disk and the space of its operating system, if the disk is larger than `limit`.
     disk: Option<(u64, u64)>,
+    /// Whether a file has ever had a size without content.
+    has_large: bool,
+    share: pool::Share,
     clock: u64,
     mounts: Vec<mount::Mount>,
     read_only: bool,

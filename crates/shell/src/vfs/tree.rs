@@ -14,8 +14,9 @@ impl Vfs {
     pub fn empty(limit: u64) -> Self {
         let nodes = Rc::default();
         let (mounts, read_only, user) = (Vec::new(), false, Rc::default());
+        let (used, disk, has_large, share, clock, changes) = Default::default();
         let mut vfs =
-            Self { nodes, next_id: 1, used: 0, limit, disk: None, clock: 0, mounts, read_only, user, changes: 0 };
+            Self { nodes, next_id: 1, used, limit, disk, has_large, share, clock, mounts, read_only, user, changes };
         vfs.put("/", 0o755, Body::Dir);
         vfs
     }
@@ -83,6 +84,7 @@ impl Vfs {
         if let Some(old) = old {
             self.used -= NODE_COST + size_of(&old.body);
         }
+        self.share.hold(self.used);
         id
     }
 
@@ -90,6 +92,7 @@ impl Vfs {
         self.changes += 1;
         if let Some(old) = Rc::make_mut(&mut self.nodes).remove(name) {
             self.used -= NODE_COST + size_of(&old.body);
+            self.share.hold(self.used);
         }
     }
 
@@ -121,7 +124,7 @@ impl Vfs {
             return Err(FsError::Denied);
         }
         let old = old.map_or(0, |node| NODE_COST + size_of(&node.body));
-        if self.used - old + NODE_COST + bytes > self.limit { Err(FsError::NoSpace) } else { Ok(name) }
+        if self.has_room(self.used - old + NODE_COST + bytes) { Ok(name) } else { Err(FsError::NoSpace) }
     }
 
     /// The shared content of a file.
@@ -184,6 +187,7 @@ impl Vfs {
                             (node.body, node.reserved) = (Body::File(Rc::default()), 0);
                             node.modified = clock as i64;
                             self.used -= size;
+                            self.share.hold(self.used);
                         }
                     }
                     _ => {}
@@ -257,7 +261,7 @@ impl Vfs {
         let Some(size) = self.content_of(name, id).map(|data| data.len() as u64) else { return Ok(()) };
         let end = at.saturating_add(data.len() as u64);
         let growth = end.saturating_sub(size);
-        if self.used.saturating_add(growth) > self.limit {
+        if !self.has_room(self.used.saturating_add(growth)) {
             return Err(FsError::NoSpace);
         }
         let clock = self.clock;
@@ -272,6 +276,7 @@ impl Vfs {
             content[at..end].copy_from_slice(data);
         }
         self.used += growth;
+        self.share.hold(self.used);
         Ok(())
     }
 

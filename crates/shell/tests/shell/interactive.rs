@@ -399,3 +399,15 @@ fn nesting_and_sizes_have_limits() {
         check(&format!("echo {word}"), "bash: brace expansion: more than 100000 words\n");
     }
 }
+
+#[test]
+fn the_terminal_leaves_the_alternate_screen_after_a_command() {
+    let mut driver = Driver::new();
+    let mut output = |line: &str| {
+        driver.terminal.submit(line);
+        driver.read(false)
+    };
+    assert!(output("printf 'a\\033[?1049hb'").ends_with(LEAVE));
+    assert_eq!(output("printf '\\033[?1049h\\033[?1049lc'"), format!("{ENTER}{LEAVE}c"));
+    assert!(output("reset").contains(LEAVE));
+}

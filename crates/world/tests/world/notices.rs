@@ -28,6 +28,24 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
         ("trivy version", "no program trivy"),
         ("ssh worker1 falco", "no program falco"),
         ("du --apparent-size /tmp", "the option --apparent-size of du"),
+        ("timeout 1 kube-bench", "no program kube-bench"),
+        ("ssh -L 8080:localhost:80 worker1 true", "forwards no ports"),
+        ("HTTPS_PROXY=http://proxy:3128 kubectl get nodes", "the variable HTTPS_PROXY"),
+        ("KUBECTL_APPLYSET=true kubectl apply --prune --applyset=a -f -", "no ApplySets"),
+        ("sysctl vm.dirty_ratio", "no setting vm.dirty_ratio"),
+        ("systemctl restart systemd-resolved", "no unit systemd-resolved"),
+        ("echo 'NoPivotRoot = true' >> /etc/containerd/config.toml", "the setting NoPivotRoot of containerd"),
+        (
+            "echo '{kind: EncryptionConfiguration, resources: [{providers: [{kms: {}}]}]}' > /etc/kubernetes/keys.yaml",
+            "KMS providers",
+        ),
+        (
+            "kubectl label --dry-run=server ns kube-system pod-security.kubernetes.io/enforce=baseline",
+            "other violations",
+        ),
+        ("kubectl run cache --image=redis -- --databases 2", "settings of Redis: databases"),
+        ("kubectl run db --image=postgres -- -c max_connections=5", "settings of PostgreSQL"),
+        ("kubectl run fill --image=busybox -- sh -c 'cat /dev/zero > /f; sleep 1000'", "at most 64 MiB"),
         ("apt-get install -y docker.io", "no package docker.io"),
         ("curl -s https://falco.org/", "no copy of falco.org"),
         (r#"kubectl patch deploy web -p '{"spec":{"template":{"spec":{"hostIPC":true}}}}'"#, "the field hostIPC"),
@@ -50,6 +68,27 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
 }
 
 #[test]
+fn a_debugging_pod_gives_a_notice_when_it_lists_processes() {
+    let (_, notices) = typed(&mut cluster(), "kubectl debug node/worker1 --image=busybox -- ps");
+    assert!(matches!(&notices[..], [one] if one.contains("hostPID")), "{notices:?}");
+}
+
+#[test]
+fn etcd_runs_out_of_space_before_the_world_runs_out_of_memory() {
+    let line = "head -c 1000000 /dev/zero > v; n=0; while etcdctl put big < v > /dev/null 2>&1; do n=$((n + 1)); done; echo $n";
+    let mut world = World::new(1, &world::WorldSetup::of_members(1), &machine::maker());
+    world.wait_until_settled(30_000_000);
+    let (mut output, mut notices) = typed(&mut world, line);
+    for _ in 0..3 {
+        let (more, given) = typed(&mut world, "");
+        output += &more;
+        notices.extend(given);
+    }
+    assert!(output.trim().parse().is_ok_and(|puts: u32| (120..140).contains(&puts)), "{output}");
+    assert!(matches!(&notices[..], [one] if one.contains("NOSPACE")), "{notices:?}");
+}
+
+#[test]
 fn etcdctl_restores_a_snapshot_as_in_the_first_release() {
     let mut world = cluster();
     typed(
@@ -68,6 +107,8 @@ fn what_is_simulated_gives_no_notice() {
         "kubectl create deploy shop --image=nginx:1.29 && kubectl expose deploy shop --port=80",
         "kubectl get deploy,ds,cm -n kube-system -o yaml | kubectl replace -f -",
         "for file in /etc/kubernetes/manifests/*.yaml /var/lib/kubelet/config.yaml; do echo '#' >> $file; done",
+        "containerd config default > /etc/containerd/config.toml",
+        "kubectl debug node/worker1 --image=busybox -- hostname",
         // The real image lacks it too.
         "kubectl exec deploy/shop -- ping web",
     ] {

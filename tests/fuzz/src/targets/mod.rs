@@ -1,5 +1,6 @@
 //! The targets: everything that reads data from outside, with the conditions that have to hold.
 
+mod growth;
 mod pages;
 mod sessions;
 mod stored;
@@ -30,7 +31,7 @@ impl Target {
 }
 
 /// All targets. Those that read bytes from the network or a file come before those that read a learner's lines.
-pub const TARGETS: [Target; 12] = [
+pub const TARGETS: [Target; 15] = [
     sessions::SESSION,
     sessions::MESSAGE,
     stored::SNAPSHOT,
@@ -43,4 +44,7 @@ pub const TARGETS: [Target; 12] = [
     worlds::CONSOLE,
     worlds::KUBECTL,
     worlds::MANIFEST,
+    growth::FEEDBACK,
+    growth::CYCLES,
+    growth::DOUBLING,
 ];

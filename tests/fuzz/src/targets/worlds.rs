@@ -6,7 +6,7 @@ use world::{World, WorldSetup};
 use super::{Target, Withstands};
 use crate::samples;
 
-const SECOND: u64 = 1_000_000;
+pub const SECOND: u64 = 1_000_000;
 /// How long a line may run before Ctrl-C, and how quickly it must end after that.
 const PATIENCE: u64 = 5 * SECOND;
 
@@ -38,7 +38,8 @@ fn member() -> World {
     world
 }
 
-fn kubernetes() -> World {
+/// A cluster with one worker.
+pub fn kubernetes() -> World {
     let nodes = Nodes { workers: 1, ..Nodes::FEW };
     let setup = WorldSetup::of_nodes(nodes);
     let mut world = World::new(1, &setup, &machine::maker());

@@ -94,6 +94,9 @@ pub(super) fn of_container(container: &Container, task: Option<&Task>) -> Value 
         "mounts": task.mounts.iter().map(mount).collect::<Vec<_>>(),
         "linux": { "namespaces": namespaces(task) },
     });
+    if let Some(filter) = task.seccomp.as_ref().and_then(|text| json::from_slice(text.as_bytes()).ok()) {
+        info["runtimeSpec"]["linux"]["seccomp"] = filter;
+    }
     if let Some(limit) = task.memory {
         info["runtimeSpec"]["linux"]["resources"] = json!({ "memory": { "limit": limit } });
     }

@@ -293,6 +293,7 @@ impl Host {
         self.machine.globals.insert("FNR".to_owned(), Value::Number(0.0));
         let shown = if operand == "-" { "" } else { operand };
         self.machine.globals.insert("FILENAME".to_owned(), Value::text(shown));
+        let reader = reader.before_output(&self.process.stdout);
         let separator = self.machine.text_of("RS");
         // `getline` needs the following records in advance. Without it, each line is processed as it arrives.
         if separator == "\n" && !self.machine.program.reads_ahead {

@@ -53,7 +53,7 @@ pub fn call(machine: &Machine, name: &str, arguments: &[Filter], scope: &Scope, 
         ("map_values", [filter]) => give(out, map_values(machine, filter, scope, value)?),
         ("path", [filter]) => {
             for path in machine.paths(filter, scope, value)? {
-                give(out, Value::Array(path))?;
+                give(out, Value::array(path.to_vec()))?;
             }
             Ok(())
         }
@@ -84,8 +84,9 @@ pub fn call(machine: &Machine, name: &str, arguments: &[Filter], scope: &Scope, 
         }),
         ("delpaths", [list]) => machine.values(list, scope, value, &mut |list| {
             let Value::Array(all) = &list else { return error("Paths must be specified as an array") };
-            let keys =
-                all.iter().filter_map(|path| if let Value::Array(keys) = path { Some(keys.clone()) } else { None });
+            let keys = all
+                .iter()
+                .filter_map(|path| if let Value::Array(keys) = path { Some(Rc::new(keys.to_vec())) } else { None });
             give(&mut *out, paths::delete(value.clone(), keys.collect())?)
         }),
         ("del", [filter]) => {
@@ -322,7 +323,7 @@ fn map_values(machine: &Machine, filter: &Filter, scope: &Scope, value: &Value) 
 fn leaf_paths(machine: &Machine, value: Value, test: impl Fn(&Value) -> Result<bool, Stop>, out: Out) -> Step {
     machine.recurse(Item { value, path: Some(Rc::default()) }, &mut |item| {
         let path = item.path.unwrap_or_default();
-        if !path.is_empty() && test(&item.value)? { give(&mut *out, Value::Array(path)) } else { Ok(()) }
+        if !path.is_empty() && test(&item.value)? { give(&mut *out, Value::array(path.to_vec())) } else { Ok(()) }
     })
 }
 

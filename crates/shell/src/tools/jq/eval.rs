@@ -2,7 +2,7 @@
 
 use super::parse::{Filter, Function, Node, Pattern, Piece};
 use super::paths::{index, slice};
-use super::value::Value;
+use super::value::{DEEPEST, Value};
 use sorted::SortedMap;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -139,6 +139,9 @@ impl Machine {
         let depth = self.depth.get();
         if depth >= DEPTH_LIMIT {
             return error("the filter nests too deeply");
+        }
+        if input.value.depth() > DEEPEST {
+            return error("the value nests too deeply");
         }
         self.depth.set(depth + 1);
         let step = self.node(filter, scope, input, out);

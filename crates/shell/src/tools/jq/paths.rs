@@ -79,6 +79,9 @@ pub fn get(value: &Value, path: &[Value]) -> Result<Value, Stop> {
 
 pub fn set(value: &Value, path: &[Value], new: Value) -> Result<Value, Stop> {
     let Some((key, rest)) = path.split_first() else { return Ok(new) };
+    if path.len() + new.depth() > super::value::DEEPEST {
+        return error("the value nests too deeply");
+    }
     match (value, key) {
         (Value::Object(_) | Value::Null, Value::Text(name)) => {
             let child = set(&index(value, key)?, rest, new)?;
@@ -130,7 +133,7 @@ pub fn set(value: &Value, path: &[Value], new: Value) -> Result<Value, Stop> {
 
 /// Deletes the values at these paths. It begins with the last, so that indices stay valid.
 pub fn delete(value: Value, mut paths: Vec<Rc<Vec<Value>>>) -> Result<Value, Stop> {
-    crate::order::sort_by(&mut paths, |a, b| Value::Array(b.clone()).order(&Value::Array(a.clone())));
+    crate::order::sort_by(&mut paths, |a, b| Value::array(b.to_vec()).order(&Value::array(a.to_vec())));
     let mut value = value;
     for path in paths {
         value = delete_one(&value, &path)?;

@@ -8,6 +8,8 @@ pub const LONGEST: usize = 64 << 20;
 
 /// The maximum nesting depth of JSON.
 const MAX_DEPTH: u32 = 200;
+/// The same for a value that a filter builds.
+pub const DEEPEST: usize = 400;
 
 #[derive(Debug, Clone, PartialEq)]
 pub enum Value {
@@ -15,9 +17,25 @@ pub enum Value {
     Bool(bool),
     Number(f64),
     Text(Rc<str>),
-    Array(Rc<Vec<Value>>),
+    Array(Parts<Value>),
     /// In insertion order.
-    Object(Rc<Vec<(Rc<str>, Value)>>),
+    Object(Parts<(Rc<str>, Value)>),
+}
+
+/// The shared content of an array or an object. It knows its depth, so a filter can stop before the stack is too small
+/// to print, compare or free a value.
+#[derive(Debug, Clone, PartialEq)]
+pub struct Parts<T> {
+    all: Rc<Vec<T>>,
+    depth: usize,
+}
+
+impl<T> std::ops::Deref for Parts<T> {
+    type Target = Vec<T>;
+
+    fn deref(&self) -> &Vec<T> {
+        &self.all
+    }
 }
 
 use Value::{Array, Bool, Null, Number, Object, Text};
@@ -28,11 +46,21 @@ impl Value {
     }
 
     pub fn array(items: Vec<Value>) -> Self {
-        Array(Rc::new(items))
+        let depth = items.iter().map(Value::depth).max().unwrap_or(0) + 1;
+        Array(Parts { all: Rc::new(items), depth })
     }
 
     pub fn object(items: Vec<(Rc<str>, Value)>) -> Self {
-        Object(Rc::new(items))
+        let depth = items.iter().map(|(_, value)| value.depth()).max().unwrap_or(0) + 1;
+        Object(Parts { all: Rc::new(items), depth })
+    }
+
+    /// The number of arrays and objects around its innermost part.
+    pub fn depth(&self) -> usize {
+        match self {
+            Array(Parts { depth, .. }) | Object(Parts { depth, .. }) => *depth,
+            _ => 0,
+        }
     }
 
     pub fn is_true(&self) -> bool {
