@@ -60,13 +60,18 @@ addEventListener('message', ({ data }) => (hasCheckpoints ||= data === 'checkpoi
 /** @type {Promise<Cluster>} */
 const clusterLoaded = load(`kubarium-cluster-${self.name}`);
 // After a failure, the code is fetched when it is needed.
+/** @type {Promise<void> | undefined} */
+let comingRest;
 const restLoaded = mayPrefetch.then(() => {
-  const comingRest = clusterLoaded.then(({ fetchRest }) => fetchRest?.()).catch(() => {});
+  comingRest = clusterLoaded.then(({ fetchRest }) => fetchRest?.()).catch(() => {});
   Object.assign(globalThis, { comingRest });
   return comingRest;
 });
 const machineLoaded = clusterLoaded.then(async () => {
-  machine = await load('kubarium-machine');
+  const loaded = await load('kubarium-machine');
+  // A replay begins when the machine is there, and would then stop the worker to fetch the rest.
+  await comingRest;
+  machine = loaded;
   return script('kubarium-machine_parts');
 });
 
@@ -81,7 +86,8 @@ const prefetch = async () => {
 
 // Loading a part writes its data into the memory, so all of them are loaded before a checkpoint is stored or restored.
 const allLoaded = async () => {
-  await Promise.all([restLoaded, (await machineLoaded).fetchAll()]);
+  const parts = await machineLoaded;
+  await Promise.all([restLoaded, parts.fetchAll()]);
   // Programs that wait for a part hear of it before the next task.
   await new Promise((done) => setTimeout(done));
 };

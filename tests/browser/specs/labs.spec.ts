@@ -171,7 +171,7 @@ test('an input is undone, and work is given up only when asked twice', async ({ 
   await check(page, /^Not yet/);
 
   await button(page, 'Start over').click();
-  await expect(page.getByText('will be lost')).toBeVisible();
+  await expect(page.getByText('starts from the beginning')).toBeVisible();
   await button(page, 'Yes, give it up').click();
   await expect(button(page, 'Start over')).toBeEnabled({ timeout: 60_000 });
   await expect(verdict(page)).toBeEmpty();

@@ -5,12 +5,12 @@ test('a figure changes with its steps, by keyboard and by pointer', async ({ sit
   await site.ready('notes/pods');
   const figure = page.locator('.drawing').first();
   await expect(figure.getByRole('img', { name: /^A node holds two pods/ })).toBeVisible();
-  await expect(figure.getByText('helper')).toBeHidden();
+  await expect(figure.getByText('wraps containers')).toBeHidden();
   await figure.getByRole('radio', { name: 'Step 1 of 3' }).press('ArrowRight');
-  await expect(figure.getByText('helper')).toBeVisible();
+  await expect(figure.getByText('wraps containers')).toBeVisible();
   await expect(figure.getByRole('radio', { checked: true })).toHaveAccessibleDescription(/^A pod wraps containers/);
   await figure.getByText('Next step').filter({ visible: true }).click();
-  await expect(figure.getByText('redis')).toBeVisible();
+  await expect(figure.getByText('the machine that runs pods')).toBeVisible();
 });
 
 test('what a block creates stays until it is cleaned up, and its commands can be copied', async ({ site, page, context }) => {
