@@ -47,7 +47,9 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         process.eprint("ping: usage error: Destination address required\n");
         return 1;
     };
-    let is_container = found.node.is_none() && found.host.is_none();
+    // A machine without a cluster has no node either.
+    let is_in_pod = process.var("KUBERNETES_SERVICE_HOST").is_some();
+    let is_container = is_in_pod && found.node.is_none() && found.host.is_none();
     let mut address = address_of(process, host);
     if address.is_none()
         && is_container
