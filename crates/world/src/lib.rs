@@ -12,7 +12,6 @@ mod cluster;
 mod condition;
 mod driver;
 mod generated_words;
-mod gist;
 mod hosted;
 mod inside;
 mod kubernetes;

@@ -65,7 +65,6 @@ pub(crate) fn message(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<W
         arrives_at: deliver_at.as_micros(),
         fate: WireFate::Carried,
         root: record.cause.root,
-        gist: crate::gist::of(msg),
     })
 }
 
