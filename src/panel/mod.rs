@@ -115,7 +115,7 @@ pub fn Open(name: String) -> impl IntoView {
 
 /// Explains why there is no data about a component.
 fn away(name: &str, setup: Setup) -> &'static str {
-    let is_set_up = matches!(setup, Setup::Kubernetes(_) | Setup::AtWork(_) | Setup::Serving(_));
+    let is_set_up = matches!(setup, Setup::Kubernetes(_) | Setup::AtWork(_));
     match Family::of(name) {
         Family::Etcd => "This cluster does not have this member. The diagram shows the members that it has.",
         Family::Kubelet if setup == Setup::ControlPlane && name.ends_with("controlplane") => {

@@ -44,7 +44,6 @@ impl WorldLink {
                 self.run_queued();
             }
             FromWorld::Inside(inside) => self.inside.take(inside),
-            FromWorld::Why(why) => self.inside.why.set(Some(why)),
             FromWorld::Story(story) => self.show_story(story),
             FromWorld::Why(_) => {}
             FromWorld::Verdict { id, verdict } => self.show_verdict(id, verdict),

@@ -1,9 +1,9 @@
-//! The chain of causes behind the state of an object.
+//! The answer to "Why?": the chain of causes behind the state of an object.
 
 use serde::{Deserialize, Serialize};
 
-/// An object of the Kubernetes API.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// The object that a question is about.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Subject {
     /// As in the API: `Pod`.
     pub kind: String,
@@ -12,18 +12,18 @@ pub struct Subject {
     pub name: String,
 }
 
-/// A link in a chain of causes.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// One link in a chain of causes.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Step {
     pub text: String,
     /// The command that shows the same on a real cluster.
     pub command: Option<String>,
-    /// The world time of the learner's input that the step names.
+    /// The world time of the learner's input that the step names, in microseconds.
     pub input: Option<u64>,
 }
 
-/// The answer to [`crate::ToWorld::Why`].
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+/// A question and its answer, from the symptom to the cause.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Why {
     pub subject: Subject,
     pub question: String,

@@ -2,7 +2,6 @@
 //! step's caption describes what its writes changed.
 
 mod reads;
-mod requests;
 mod words;
 mod writes;
 
@@ -40,7 +39,7 @@ struct StepDraft {
 pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
     let (revision, writes) = writes::of(cluster, command);
     if writes.is_empty() {
-        let steps = requests::complete(cluster, command, reads::steps(cluster, command));
+        let steps = reads::steps(cluster, command);
         if steps.is_empty() {
             return crate::story::of(cluster, command);
         }
