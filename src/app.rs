@@ -16,7 +16,7 @@ use crate::{
     route::Route,
     router::Router,
     theme::ThemeButton,
-    workbench::{Stage, Workbench, piece},
+    workbench::{Arrangement, LayoutSwitch, Stage, Workbench, piece},
     world_link::{Phase, REPLAY_PARAMETER, WorldLink},
 };
 use leptos::prelude::*;
@@ -77,6 +77,7 @@ fn Page() -> impl IntoView {
     provide_context(Progress::restore());
     let parts = Parts::new();
     provide_context(parts);
+    provide_context(Arrangement::new(router, world));
     Effect::new(move |_| {
         if world.phase.get() == Phase::Ready {
             parts.fetch(Part::Picture);
@@ -127,7 +128,7 @@ fn Header() -> impl IntoView {
                 <span class="brand-name">"Kubarium"</span>
             </a>
             {piece(|| view! { <SiteNav /> }.into_any())}
-            {piece(|| view! { <World /> }.into_any())}
+            {piece(|| view! { <LayoutSwitch /><World /> }.into_any())}
             {piece(|| view! { <SearchButton /><ThemeButton /> }.into_any())}
         </header>
     }

@@ -171,6 +171,12 @@ pub fn query(root: &Element, selector: &str) -> Option<Element> {
     root.query_selector(selector).ok().flatten()
 }
 
+/// All elements under `root` that match a selector.
+pub fn all(root: &Element, selector: &str) -> Vec<Element> {
+    let Ok(found) = root.query_selector_all(selector) else { return Vec::new() };
+    (0..found.length()).filter_map(|at| found.get(at)?.dyn_into().ok()).collect()
+}
+
 /// Scrolls the containers of an element by the minimum to make it visible.
 pub fn keep_in_sight(element: &Element) {
     let options = web_sys::ScrollIntoViewOptions::new();

@@ -23,7 +23,7 @@ pub fn ShareButton() -> impl IntoView {
     view! {
         <button
             type="button"
-            class="icon-button new-cluster"
+            class="icon-button new-cluster shares"
             aria-label="Share"
             title="Share: this session as a link or a file"
             on:click=on(move |_| parts.dialog.set(Some(Dialog::Share)))

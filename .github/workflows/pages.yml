@@ -34,6 +34,7 @@ jobs:
         env:
           # /REPOSITORY for the site of a project; empty for the site of an account, and with a custom domain.
           BASE_PATH: ${{ steps.pages.outputs.base_path }}
+          KUBARIUM_ORIGIN: ${{ steps.pages.outputs.origin }}
         run: |
           cargo xtask dist --base "$BASE_PATH/"
           cp LICENSE NOTICE dist/

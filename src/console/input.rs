@@ -126,6 +126,12 @@ pub fn InputLine() -> impl IntoView {
     let placeholder = move || match (ready.get(), world.prompt.get().map(|prompt| prompt.state)) {
         (false, _) if failed.get() => "The cluster is not running",
         (false, _) => "The cluster is being started…",
+        // A shell on another node has shown its own prompt.
+        (true, Some(PromptState::Running))
+            if prompt.with(|own| own.contains('@') && own.trim_end().ends_with(['#', '$'])) =>
+        {
+            ""
+        }
         (true, Some(PromptState::Running)) => "Input for the running program; Ctrl-C stops it",
         (true, Some(PromptState::Closed)) => "The shell has ended; Enter starts a new one",
         (true, None) => "The console is loading; what you enter runs when it is ready",

@@ -296,7 +296,7 @@ fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
         >
             {live_view(move || is_made.get().then(|| late(View::Terminal(drawn))))}
             <p class="full-hint">
-                "Ctrl-Alt-C leaves this program. "
+                "Ctrl-Alt-C leaves this program. Ctrl-Shift-V pastes. "
                 <span>"Ctrl-Alt-W, -N and -T stand for Ctrl-W, -N and -T, which browsers keep."</span>
             </p>
         </div>

@@ -30,12 +30,19 @@ pub fn mark(kind: WireKind) -> Mark {
         WireKind::Snapshot => ("k-snapshot", HEXAGON, "snapshot"),
         WireKind::Request => ("k-request", TRIANGLE, "request"),
         WireKind::Reply => ("k-request hollow", TRIANGLE, "reply"),
-        WireKind::Event => ("k-event", STAR, "event"),
+        WireKind::Event => ("k-event", STAR, "watch event"),
         WireKind::Other => ("k-other", CROSS, "other"),
     };
     Mark { class, shape, label }
 }
 
 /// The kinds in the legend, the most frequent first. A response has the hollow shape of its request.
-pub const LEGEND: [WireKind; 6] =
-    [WireKind::Request, WireKind::Event, WireKind::Append, WireKind::Heartbeat, WireKind::Vote, WireKind::Snapshot];
+pub const LEGEND: [WireKind; 7] = [
+    WireKind::Request,
+    WireKind::Reply,
+    WireKind::Event,
+    WireKind::Append,
+    WireKind::Heartbeat,
+    WireKind::Vote,
+    WireKind::Snapshot,
+];

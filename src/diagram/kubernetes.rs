@@ -1,8 +1,12 @@
-//! The layout of a Kubernetes cluster: the control plane at the top, the Services in the middle, and the workers with
-//! their pods below. The units are pixels, so the text keeps its size; if the diagram does not fit, it scrolls.
+//! The layout of a Kubernetes cluster. All arrows meet at a bar in the middle: the API server, or the load balancer in
+//! front of several. The control plane is above it, the workers and the Services are below.
 
-use super::layout::{Look, Picture, Placed, Point, Rect};
-use crate::component::{BALANCER, CONTROL_PLANE, Family, LEARNER, ON_EVERY_NODE, named, title};
+use super::{
+    labels::{BOLD, first_fitting},
+    layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE, WIDE},
+    workers,
+};
+use crate::component::{BALANCER, CONTROL_PLANE, LEARNER, ON_EVERY_NODE, named};
 use protocol::Nodes;
 
 /// The requirements for the layout besides the components.
@@ -16,438 +20,306 @@ pub struct Wants {
     pub open: Vec<String>,
 }
 
-/// The components on every node, ordered so that the kubelet is beside its container runtime.
-const SIDE_BY_SIDE: [&str; 3] = [ON_EVERY_NODE[0], ON_EVERY_NODE[2], ON_EVERY_NODE[1]];
-
-const EDGE: f32 = 6.0;
-const GAP: f32 = 6.0;
-/// The height of the line with a node's name.
-const TITLE: f32 = 25.0;
-/// The width of a letter in a component's label.
-const LETTER: f32 = 7.4;
-/// The width of the column with the learner's machine, if there is room for one.
-const COLUMN: f32 = 104.0;
+const GAP: f32 = 8.0;
 /// The height of the line with the Services.
-const STRIP: f32 = 34.0;
+const STRIP: f32 = 30.0;
 /// The height of the line that represents the collapsed system pods.
-pub const FOLD: f32 = 19.0;
-/// A worker below this size uses the small layout.
-const ROOMY: Point = (166.0, 118.0);
-/// The minimum height for a few pods in a worker.
-const FEW_PODS: f32 = 64.0;
-/// With more workers than this, the crowded layout is used.
-const CROWD: u16 = 24;
-/// The minimum size that is readable and clickable, and the size with room for the whole name.
-const TILE: Point = (38.0, 24.0);
-const NAMED: f32 = 78.0;
-/// The height of a room in which pods are dots.
-pub const DOTS: f32 = 2.0;
-/// The height of a room for pods with names.
-const OPEN: f32 = 74.0;
+pub const FOLD: f32 = 20.0;
+/// The height of the room for the pods of a control plane node.
+const OPEN: f32 = 72.0;
+/// The height of the components that a control plane node has like every node.
+const OWN: f32 = 22.0;
+/// The width of the column with the learner, and of the room for pods without a node.
+const COLUMN: f32 = 120.0;
 
-/// Diagram units per pixel: large screens and projectors get larger text.
-pub fn scale((width, height): Point) -> f32 {
-    (width / 760.0).min(height / 400.0).clamp(1.0, 2.0)
-}
+const ASKS: &[&str] = &["sends\nrequests", "requests"];
+const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "creates\npods"];
+const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds\npods"];
+const STORES: &[&str] = &["stores objects", "stores\nobjects"];
+/// The label of a line between etcd members, while one of them leads.
+pub const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
 
 struct Town<'a> {
     nodes: Nodes,
     members: &'a [String],
     open: &'a [String],
-    /// The height of a component, which is larger on touch screens.
-    chip: f32,
+    is_wide: bool,
+    /// The length of an arrow with a label of two lines.
+    reach: f32,
     picture: Picture,
 }
 
 /// Lays out a cluster.
 pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
-    let zoom = scale(wants.size);
-    let (width, height) = ((wants.size.0 / zoom).max(320.0), wants.size.1 / zoom);
-    let is_wide = width >= 560.0;
-    let picture = Picture { width, height, ..Picture::default() };
-    let chip = if is_wide { 28.0 } else { 36.0 };
-    let mut town = Town { nodes, members, open: &wants.open, chip, picture };
-    let top = town.outside(is_wide, height);
-    let left = if is_wide { EDGE + COLUMN + GAP + 4.0 } else { EDGE };
-    let road = town.control_planes(left, top);
-    let strip = if wants.services { STRIP } else { 4.0 };
-    if wants.services {
-        town.picture.strip = Some(Rect::new(left, road + 3.0, width - EDGE - left, STRIP - 6.0));
-    }
-    // A crowd of workers uses the whole width.
-    let from = if nodes.workers > CROWD { EDGE } else { left };
-    if let Some((_, nowhere)) = town.picture.rooms.first_mut().filter(|_| from < left) {
-        nowhere.h = road - nowhere.y - 4.0;
-    }
-    let bottom = town.workers(Rect::new(from, road + strip, width - EDGE - from, height - EDGE - road - strip));
-    town.roads(is_wide, road);
+    let picture = Picture::for_room(wants.size);
+    let (width, height) = (picture.width, picture.height);
+    let spare = height - if width >= WIDE { 364.0 } else { 500.0 };
+    let reach = (32.0 + spare / 6.0).clamp(32.0, 52.0);
+    let mut town = Town { nodes, members, open: &wants.open, is_wide: width >= WIDE, reach, picture };
+    let (name, hub, bottom) = if nodes.is_highly_available() { town.several() } else { town.single() };
     let mut picture = town.picture;
-    picture.is_long = bottom > height + 1.0;
-    picture.height = bottom.max(height);
-    picture
+    let strip = if wants.services { STRIP } else { 0.0 };
+    let top = bottom + reach;
+    let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - strip - top);
+    let bottom = workers::place(&mut picture, nodes, within, (name, hub));
+    picture.strip = wants.services.then(|| Rect::new(EDGE, bottom + 6.0, within.w, STRIP - 6.0));
+    picture.finish(bottom + strip + EDGE)
 }
 
 impl Town<'_> {
-    fn place(&mut self, name: String, label: &str, look: Look, rect: Rect) {
-        let family = Family::of(&name);
-        self.picture.placed.push(Placed { family, label: label.to_owned(), name, look, rect });
+    /// The left edge and the top of the control plane. In a tall layout, the learner is above it.
+    fn corner(&self, column: f32) -> Point {
+        if self.is_wide { (EDGE + column, EDGE) } else { (16.0, 58.0) }
     }
 
-    /// Places the learner's machine, the load balancer, and the pods without a node. Returns where the nodes begin.
-    fn outside(&mut self, is_wide: bool, height: f32) -> f32 {
-        let balanced = self.nodes.is_highly_available();
-        let (machine, balancer, nowhere) = if is_wide {
-            let below = if balanced { 120.0 } else { 82.0 };
-            let machine = Rect::new(EDGE, 26.0, COLUMN, 46.0);
-            let nowhere = Rect::new(EDGE, below, COLUMN, (height - below - EDGE).max(60.0));
-            (machine, Rect::new(EDGE, 82.0, COLUMN, 30.0), nowhere)
+    /// Places the learner, with an arrow to the hub, and the pods without a node; in a wide layout, in `waiting`.
+    fn outside(&mut self, name: &str, hub: Rect, waiting: Rect) {
+        let y = hub.center().1;
+        let (you, way, pods) = if self.is_wide {
+            let you = Rect::new(EDGE, y - 20.0, 60.0, 40.0);
+            (you, vec![(you.right(), y), (hub.x, y)], waiting)
         } else {
-            let step = (self.picture.width - 2.0 * EDGE - 2.0 * GAP) / 3.0;
-            let at = |column: f32, columns: f32| {
-                Rect::new(EDGE + column * (step + GAP), EDGE, columns * step + (columns - 1.0) * GAP, 44.0)
-            };
-            (at(0.0, 1.0), at(1.0, 1.0), if balanced { at(2.0, 1.0) } else { at(1.0, 2.0) })
+            let you = Rect::new(EDGE, EDGE, 104.0, 40.0);
+            let waiting = Rect::new(COLUMN, EDGE, self.picture.width - COLUMN - EDGE, 52.0);
+            (you, vec![(8.0, you.bottom()), (8.0, y), (hub.x, y)], waiting)
         };
-        self.place(LEARNER.to_owned(), &title(LEARNER), Look::Learner, machine);
-        if balanced {
-            self.place(BALANCER.to_owned(), BALANCER, Look::Chip, balancer);
-        }
-        self.picture.rooms.push((String::new(), nowhere));
-        if is_wide { EDGE } else { EDGE + 44.0 + 12.0 }
+        self.picture.put(LEARNER, "You", "kubectl", Look::Chip, you);
+        self.picture.arrow(LEARNER, name, ASKS, way);
+        self.picture.rooms.push(Room { node: String::new(), pods, fold: None });
     }
 
-    /// Places the control plane nodes, side by side or one below the other. Returns where they end.
-    fn control_planes(&mut self, left: f32, top: f32) -> f32 {
-        let count = self.nodes.control_planes.max(1);
-        let whole = self.picture.width - EDGE - left;
-        let across = if whole >= 150.0 * f32::from(count) { count } else { 1 };
-        let width = (whole - GAP * f32::from(across - 1)) / f32::from(across);
-        let (mut y, mut lowest) = (top, top);
-        for index in 0..count {
-            let column = index % across;
-            if column == 0 && index > 0 {
-                y = lowest + GAP;
-            }
-            let bottom = self
-                .control_plane(u32::from(index), Rect::new(left + (width + GAP) * f32::from(column), y, width, 0.0));
-            lowest = lowest.max(bottom);
-        }
-        // Boxes side by side have the same height.
-        for placed in self.picture.placed.iter_mut().filter(|placed| placed.look == Look::Node && across > 1) {
-            placed.rect.h = lowest - placed.rect.y;
-        }
-        lowest + 6.0
-    }
-
-    fn control_plane(&mut self, index: u32, within: Rect) -> f32 {
-        let name = self.nodes.name(index);
-        let at = self.picture.placed.len();
-        self.place(named(&name), &name, Look::Node, within);
-        let mut parts: Vec<(String, Look)> = vec![(self.nodes.process(CONTROL_PLANE[0], &name), Look::Chip)];
-        // kubeadm gives a member the name of its node. The learner may have started others.
-        let is_own = |member: &&String| **member == name || (index == 0 && !self.is_node(member));
-        parts.extend(self.members.iter().filter(is_own).map(|member| (member.clone(), Look::Member)));
-        parts.extend(CONTROL_PLANE[1..].iter().map(|part| (self.nodes.process(part, &name), Look::Chip)));
-        parts.extend(SIDE_BY_SIDE.map(|part| (format!("{part} {name}"), Look::Chip)));
-        let (mut y, row_height) = self.flow(&parts, Rect::new(within.x + 10.0, within.y + TITLE, within.w - 18.0, 0.0));
-        y += row_height + GAP;
-        // There is room for a line with pods beside the name.
-        let beside = LETTER * name.chars().count() as f32 + 26.0;
-        let (is_open, has_room) = (self.open.contains(&name), within.w - beside > 340.0);
-        let room = match (is_open, has_room) {
-            (false, true) => Rect::new(within.x + beside, within.y + 3.0, within.w - beside - 110.0, FOLD),
-            _ => Rect::new(within.x + 10.0, y - 2.0, within.w - 18.0, FOLD + if is_open { OPEN } else { 0.0 }),
+    /// Places the name of a control plane node, its pods, and etcd members that the learner has started. Returns where
+    /// they end. The box gets its height from [`Self::close`].
+    fn head(&mut self, node: &str, (label, job): (&str, &'static str), frame: Rect) -> f32 {
+        let fold = if frame.w >= 480.0 { 230.0 } else { 56.0 };
+        let is_beside = self.is_wide || frame.w >= 480.0;
+        let title = Rect::new(frame.x + 3.0, frame.y + 2.0, frame.w - if is_beside { fold + 12.0 } else { 6.0 }, FOLD);
+        self.picture.put(&named(node), label, job, Look::Node(title), frame);
+        let (inner, mut y) = (frame.inset(GAP), frame.y + TITLE + 2.0);
+        let fold = if is_beside {
+            Rect::new(inner.right() - fold, title.y, fold, FOLD)
+        } else {
+            y += FOLD;
+            Rect { y: title.bottom(), h: FOLD, ..inner }
         };
-        self.picture.rooms.push((name, room));
-        let bottom = (room.y + room.h + 4.0).max(y);
-        self.picture.placed[at].rect.h = bottom - within.y;
-        bottom
-    }
-
-    fn is_node(&self, name: &str) -> bool {
-        (0..self.nodes.count()).any(|node| self.nodes.name(node) == name)
-    }
-
-    /// Places parts in rows that fill the whole width. Returns the position and the height of the last row.
-    fn flow(&mut self, parts: &[(String, Look)], within: Rect) -> (f32, f32) {
-        let (mut y, mut rest) = (within.y, parts);
-        loop {
-            // Distributes the parts evenly, unless that requires more rows.
-            let (most, _) = row(rest, within.w);
-            let fair = rest.len().div_ceil(rows(rest, within.w).max(1)).min(most);
-            let is_enough = rows(&rest[fair..], within.w) < rows(rest, within.w);
-            let count = if is_enough { fair } else { most };
-            let (row, after) = rest.split_at(count);
-            let used: f32 = row.iter().map(|part| need(part, within.w) + GAP).sum();
-            let height =
-                if row.iter().any(|(_, look)| *look == Look::Member) { self.chip.max(36.0) } else { self.chip };
-            let spare = (within.w + GAP - used) / count.max(1) as f32;
-            let mut x = within.x;
-            for part in row {
-                let width = need(part, within.w) + spare;
-                self.place(part.0.clone(), &label(part, within.w), part.1, Rect::new(x, y, width, height));
-                x += width + GAP;
+        let is_open = self.open.iter().any(|open| open == node);
+        let pods = Rect { y, h: if is_open { OPEN } else { 0.0 }, ..inner };
+        y += if is_open { OPEN + 6.0 } else { 0.0 };
+        self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold) });
+        // kubeadm gives a member the name of its node.
+        let is_first = self.nodes.index(node) == Some(0);
+        let others: Vec<_> = self.members.iter().filter(|name| is_first && self.nodes.index(name).is_none()).collect();
+        for row in others.chunks(((inner.w / 104.0) as usize).max(1)) {
+            for (column, name) in (0_u8..).zip(row) {
+                let at = Rect::new(inner.x + 104.0 * f32::from(column), y, 98.0, 38.0);
+                self.picture.put(name, name, "", Look::Store, at);
             }
-            if after.is_empty() {
-                return (y, height);
-            }
-            (rest, y) = (after, y + height + GAP);
+            y += 44.0;
+        }
+        y
+    }
+
+    fn close(&mut self, node: &str, bottom: f32) {
+        let name = named(node);
+        if let Some(placed) = self.picture.placed.iter_mut().find(|placed| placed.name == name) {
+            placed.rect.h = bottom - placed.rect.y;
         }
     }
 
-    /// Places the workers in the remaining space, all with the same size. Returns where they end.
-    fn workers(&mut self, within: Rect) -> f32 {
-        let count = usize::from(self.nodes.workers);
-        if count == 0 {
-            return within.y;
-        }
-        let (columns, mut size) = cells(count, within);
-        if size.0 >= ROOMY.0 && size.1 >= ROOMY.1 {
-            let rows = if row(&on_worker(""), size.0 - 18.0).0 == SIDE_BY_SIDE.len() { 1.0 } else { 2.0 };
-            size.1 = size.1.max(TITLE + FEW_PODS + FOLD + rows * (self.chip + GAP));
-        }
-        for index in 0..count {
-            // At most a hundred.
-            let (column, row) = ((index % columns) as f32, (index / columns) as f32);
-            let rect = Rect::new(within.x + column * (size.0 + GAP), within.y + row * (size.1 + GAP), size.0, size.1);
-            let name = self.nodes.name(u32::from(self.nodes.control_planes) + index as u32);
-            self.worker(name, rect);
-        }
-        within.y + count.div_ceil(columns) as f32 * (size.1 + GAP)
-    }
-
-    fn worker(&mut self, name: String, rect: Rect) {
-        let is_tile = rect.h < TITLE + 18.0 || rect.w < 100.0;
-        let short = name.replace("worker", "w");
-        let label = if is_tile && rect.w < NAMED { &short } else { &name };
-        self.place(named(&name), label, if is_tile { Look::Tile } else { Look::Node }, rect);
-        let is_roomy = rect.w >= ROOMY.0 && rect.h >= ROOMY.1;
-        let mut bottom = rect.y + rect.h - 4.0;
-        if is_roomy {
-            let parts = on_worker(&name);
-            let is_one_row = row(&parts, rect.w - 18.0).0 == parts.len();
-            bottom -= if is_one_row { self.chip + 4.0 } else { 2.0 * self.chip + GAP + 4.0 };
-            self.flow(&parts, Rect::new(rect.x + 10.0, bottom, rect.w - 18.0, 0.0));
-            bottom -= 4.0;
-        }
-        let top = rect.y + TITLE;
-        let room = match is_tile {
-            // A line with dots.
-            true => Rect::new(rect.x + 4.0, rect.y + rect.h - 5.0, rect.w - 8.0, DOTS),
-            false => Rect::new(rect.x + 10.0, top, rect.w - 18.0, bottom - top),
+    /// Places a component of the control plane, with the longest name that fits. Returns its name.
+    fn process(&mut self, node: &str, index: usize, rect: Rect) -> String {
+        let (labels, job): (&[&str], _) = match index {
+            0 => (&[CONTROL_PLANE[0], "apiserver"], "checks every request; the only client of etcd"),
+            1 => (&[CONTROL_PLANE[1], "scheduler"], "picks a node for a pod"),
+            _ => (&[CONTROL_PLANE[2], "controller-manager", "controllers"], "keeps the desired state"),
         };
-        self.picture.rooms.push((name, room));
+        let name = self.nodes.process(CONTROL_PLANE[index], node);
+        let label = first_fitting(labels, 12.0 * BOLD, rect.w - 6.0);
+        self.picture.put(&name, label, job, if index == 0 { Look::Hub } else { Look::Chip }, rect);
+        name
     }
 
-    /// Places the lines between components, along the gaps between the boxes. Other lines are straight.
-    fn roads(&mut self, is_wide: bool, road: f32) {
-        let nodes = self.nodes;
-        let front = if nodes.is_highly_available() { BALANCER.to_owned() } else { CONTROL_PLANE[0].to_owned() };
-        self.picture.straight(LEARNER, &front, Family::Learner);
-        for index in 0..nodes.count() {
-            let name = nodes.name(index);
-            let is_control_plane = index < u32::from(nodes.control_planes);
-            let api = if is_control_plane { nodes.process(CONTROL_PLANE[0], &name) } else { front.clone() };
-            if is_control_plane {
-                for other in 0..index {
-                    self.picture.straight(&nodes.name(other), &name, Family::Etcd);
-                }
-                self.picture.straight(&name, &api, Family::ApiServer);
-                for part in &CONTROL_PLANE[1..] {
-                    self.around(&nodes.process(part, &name), &api, None);
-                }
-                if nodes.is_highly_available() {
-                    self.picture.straight(BALANCER, &api, Family::ApiServer);
-                }
-            }
-            for part in &ON_EVERY_NODE[..2] {
-                let way = (!is_control_plane && is_wide).then_some(road - 3.0);
-                self.around(&format!("{part} {name}"), &api, way);
-            }
-            let (runtime, kubelet) = (format!("{} {name}", ON_EVERY_NODE[2]), format!("kubelet {name}"));
-            // If they are in different rows, the line would cross the components between them.
-            if self.picture.rects(&runtime, &kubelet).is_some_and(|(a, b)| (a.y - b.y).abs() < 1.0) {
-                self.picture.straight(&runtime, &kubelet, Family::Kubelet);
-            }
+    /// Places the only control plane node. Returns the hub and the bottom of the node.
+    fn single(&mut self) -> (&'static str, Rect, f32) {
+        let (node, api) = (self.nodes.name(0), CONTROL_PLANE[0]);
+        let (left, top) = self.corner(COLUMN);
+        let frame = Rect::new(left, top, self.picture.width - EDGE - left, 0.0);
+        let mut y = self.head(&node, ("Control plane", "controlplane"), frame);
+        let mut inner = frame.inset(GAP);
+        if self.is_wide {
+            inner.w -= 94.0;
+        } else {
+            y = workers::own(&mut self.picture, &node, Rect { y, h: 26.0, ..inner }) + GAP;
         }
-    }
-
-    /// Connects a part to the API server: down into the gap below the part, left out of its box, and up to the left
-    /// side of the API server. If the two are in different boxes, the line follows the gap between the boxes.
-    fn around(&mut self, part: &str, api: &str, road: Option<f32>) {
-        let Some((from, to)) = self.picture.rects(part, api) else { return };
-        let inside = |at: &Rect, (x, y): Point| x >= at.x && x <= at.x + at.w && y >= at.y && y <= at.y + at.h;
-        let lane = |part: &Rect| {
-            let home = self.picture.placed.iter().find(|of| of.look == Look::Node && inside(&of.rect, part.center()));
-            home.map_or(part.x, |home| home.rect.x) - GAP / 2.0
-        };
-        let (x, lane, up) = (from.center().0, lane(&from), lane(&to));
-        let below = from.y + from.h + 3.0;
-        let mut points = vec![(x, from.y + from.h), (x, below), (lane, below)];
-        match road {
-            Some(road) => points.extend([(lane, road), (up, road), (up, to.center().1)]),
-            None => points.push((lane, to.center().1)),
-        }
-        points.push((to.x, to.center().1));
-        self.picture.add(part, api, Family::ApiServer, points);
-    }
-}
-
-/// The components on a worker.
-fn on_worker(name: &str) -> [(String, Look); 3] {
-    SIDE_BY_SIDE.map(|part| (format!("{part} {name}"), Look::Chip))
-}
-
-/// The label of a component, given the width of its box. Text that the box already contains can be omitted.
-fn label((name, look): &(String, Look), width: f32) -> String {
-    let program = name.split(' ').next().unwrap_or(name);
-    match look {
-        Look::Member => "etcd",
-        _ if name.starts_with(ON_EVERY_NODE[2]) => {
-            if width < 330.0 {
-                "runtime"
+        let hub = Rect { y: y + 38.0 + self.reach, h: 40.0, ..inner };
+        let unit = (inner.w - 2.0 * GAP) / 100.0;
+        let mut x = inner.x;
+        for (index, share, words) in [(2, 43.0, CONTROLS), (1, 32.0, SCHEDULES), (0, 25.0, STORES)] {
+            let rect = Rect::new(x, y, unit * share, 38.0);
+            let way = [(rect.center().0, rect.bottom()), (rect.center().0, hub.y)];
+            if index == 0 {
+                self.picture.put(&node, "etcd", "holds the state", Look::Store, rect);
+                self.picture.arrow(api, &node, words, vec![way[1], way[0]]);
             } else {
-                ON_EVERY_NODE[2]
+                let name = self.process(&node, index, rect);
+                self.picture.arrow(&name, api, words, way.to_vec());
+            }
+            x = rect.right() + GAP;
+        }
+        self.process(&node, 0, hub);
+        if self.is_wide {
+            self.own_column(&node, hub);
+        }
+        self.outside(api, hub, Rect::new(EDGE, 0.0, COLUMN - GAP, hub.y - 10.0));
+        self.close(&node, hub.bottom() + GAP);
+        (api, hub, hub.bottom() + GAP)
+    }
+
+    /// Places the kubelet, kube-proxy and the container runtime of the control plane node to the right of the hub.
+    fn own_column(&mut self, node: &str, hub: Rect) {
+        let at = |y: f32| Rect::new(hub.right() + 16.0, hub.y + y, 78.0, OWN);
+        let rects = [at(-4.0), at(21.0), at(-44.0)];
+        let names = ON_EVERY_NODE.map(|part| format!("{part} {node}"));
+        for ((name, label), rect) in names.iter().zip(workers::LABELS).zip(rects) {
+            self.picture.put(name, label, "", Look::Minor, rect);
+        }
+        self.picture.captions.push(("caption", (rects[2].x + 4.0, rects[2].y - 6.0), "also a node:"));
+        for (name, rect) in names.iter().zip(&rects[..2]) {
+            let y = rect.center().1;
+            self.picture.arrow(name, CONTROL_PLANE[0], &[], vec![(rect.x, y), (hub.right(), y)]);
+        }
+        let x = rects[0].center().0;
+        self.picture.arrow(&names[0], &names[2], &[], vec![(x, rects[0].y), (x, rects[2].bottom())]);
+    }
+
+    /// Places several control plane nodes above their load balancer. Returns the hub and its bottom.
+    fn several(&mut self) -> (&'static str, Rect, f32) {
+        let count = self.nodes.control_planes;
+        let (left, top) = self.corner(0.0);
+        let step = (self.picture.width - EDGE - left + 5.0) / f32::from(count);
+        let frame = |index: u8| Rect::new(left + step * f32::from(index), top, step - 5.0, 0.0);
+        let names: Vec<String> = (0..count).map(|index| self.nodes.name(u32::from(index))).collect();
+        let heads = (0..).zip(&names).map(|(index, node)| self.head(node, (node, ""), frame(index)));
+        let y = heads.fold(0.0, f32::max);
+        let stacks: Vec<_> = (0..).zip(&names).map(|(index, node)| self.stack(node, frame(index), y)).collect();
+        let bottom = stacks.iter().map(|(_, api)| api.bottom() + 6.0).fold(0.0, f32::max);
+        let (from, to) = if self.is_wide { (COLUMN + 8.0, COLUMN + 6.0) } else { (left + GAP, EDGE) };
+        let hub = Rect::new(from, bottom + self.reach - 10.0, self.picture.width - from - to, 24.0);
+        self.picture.put(BALANCER, BALANCER, "", Look::Hub, hub);
+        for (index, (node, (store, api))) in names.iter().zip(&stacks).enumerate() {
+            self.close(node, bottom);
+            let x = hub.center().0.clamp(api.x + 20.0, api.right() - 20.0);
+            let way = vec![(x, hub.y), (x, api.bottom())];
+            self.picture.arrow(BALANCER, &self.nodes.process(CONTROL_PLANE[0], node), &["forwards"], way);
+            for (before, (other, (to, _))) in names.iter().zip(&stacks).enumerate().take(index) {
+                let (y, lane) = (store.center().1, store.y - 7.0);
+                let (start, end) = (to.center().0, store.center().0);
+                let way = match index - before {
+                    1 => vec![(to.right(), y), (store.x, y)],
+                    _ => vec![(start, to.y), (start, lane), (end, lane), (end, store.y)],
+                };
+                self.picture.arrow(other, node, if index - before == 1 { REPLICATES } else { &[] }, way);
             }
         }
-        _ if width < 230.0 => program.trim_start_matches("kube-"),
-        _ => program,
+        self.outside(BALANCER, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, 52.0));
+        (BALANCER, hub, hub.bottom())
     }
-    .to_owned()
-}
 
-/// The minimum width of a component.
-fn need(part: &(String, Look), width: f32) -> f32 {
-    let (letter, edges) = if width < 230.0 { (7.0, 8.0) } else { (LETTER, 12.0) };
-    // Labels are short.
-    if part.1 == Look::Member { 104.0 } else { letter * label(part, width).chars().count() as f32 + edges }
-}
-
-/// How many components fit side by side, and the width they need including gaps.
-fn row(parts: &[(String, Look)], width: f32) -> (usize, f32) {
-    let (mut used, mut count) = (0.0, 0);
-    while let Some(more) =
-        parts.get(count).map(|part| need(part, width)).filter(|more| count == 0 || used + more <= width)
-    {
-        used += more + GAP;
-        count += 1;
+    /// Places the components of one of several control plane nodes. Returns the places of etcd and the API server.
+    fn stack(&mut self, node: &str, frame: Rect, y: f32) -> (Rect, Rect) {
+        let inner = frame.inset(if frame.w < 160.0 { 5.0 } else { GAP });
+        let y = workers::own(&mut self.picture, node, Rect { y, h: OWN, ..inner }) + 12.0;
+        let (middle, is_narrow) = (inner.center().0, inner.w < 180.0);
+        let store = Rect::new(middle - 42.0, y, 84.0, 36.0);
+        self.picture.put(node, "etcd", "", Look::Store, store);
+        let y = store.bottom() + if is_narrow { 14.0 } else { 5.0 };
+        let (controllers, scheduler) = if is_narrow {
+            let upper = Rect::new(inner.x + 20.0, y, inner.w - 22.0, 24.0);
+            (upper, Rect { y: y + 28.0, w: upper.w - 12.0, ..upper })
+        } else {
+            let left = Rect::new(inner.x, y, inner.w / 2.0 - 9.0, OWN);
+            (left, Rect { x: middle + 9.0, ..left })
+        };
+        let hub = Rect { y: scheduler.bottom() + 13.0, h: 24.0, ..inner };
+        let api = self.process(node, 0, hub);
+        let lane = if is_narrow { controllers.right() - 6.0 } else { controllers.center().0 };
+        for (index, rect, x) in [(2, controllers, lane), (1, scheduler, scheduler.center().0)] {
+            let name = self.process(node, index, rect);
+            self.picture.arrow(&name, &api, &[], vec![(x, rect.bottom()), (x, hub.y)]);
+        }
+        let way = if is_narrow {
+            let (x, y) = (inner.x + 9.0, store.bottom() + 10.0);
+            vec![(x, hub.y), (x, y), (middle, y), (middle, store.bottom())]
+        } else {
+            vec![(middle, hub.y), (middle, store.bottom())]
+        };
+        self.picture.arrow(&api, node, &[], way);
+        (store, hub)
     }
-    // A row with a single component below a full one is avoided.
-    if count > 2 && parts.len() == count + 1 {
-        count -= 1;
-        used -= need(&parts[count], width) + GAP;
-    }
-    (count, used)
-}
-
-/// The number of rows.
-fn rows(mut parts: &[(String, Look)], width: f32) -> usize {
-    let mut rows = 0;
-    while !parts.is_empty() {
-        parts = &parts[row(parts, width).0..];
-        rows += 1;
-    }
-    rows
-}
-
-/// The number of workers per row, and their size: as large as possible, and never too small to read.
-fn cells(count: usize, within: Rect) -> (usize, Point) {
-    // The counts are small.
-    let size = |columns: usize| {
-        let rows = count.div_ceil(columns) as f32;
-        ((within.w + GAP) / columns as f32 - GAP, (within.h + GAP) / rows - GAP)
-    };
-    let most = (((within.w + GAP) / (TILE.0 + GAP)) as usize).clamp(1, count);
-    let roomy = (1..=most).filter(|columns| size(*columns).0 >= ROOMY.0).max();
-    if let Some(columns) = roomy.filter(|columns| count <= 4 || size(*columns).1 >= ROOMY.1) {
-        let (width, height) = size(columns);
-        return (columns, (width, height.max(ROOMY.1 + 24.0)));
-    }
-    // The size closest to that of a name with some space below it.
-    let fit = |columns: &usize| {
-        let (width, height) = size(*columns);
-        (width / 1.6).min(height) * 10.0
-    };
-    let columns = (1..=most).max_by_key(|columns| fit(columns) as i32).unwrap_or(1);
-    let (width, height) = size(columns);
-    (columns, (width, height.clamp(TILE.1, 150.0)))
 }
 
 #[cfg(test)]
 mod tests {
-    use super::*;
+    use super::{
+        super::layout::tests::{ROOMS, check},
+        *,
+    };
 
-    /// The sizes of a laptop, a projector and a phone.
-    const ROOMS: [Point; 3] = [(690.0, 336.0), (1_900.0, 900.0), (390.0, 600.0)];
-
-    fn cluster(control_planes: u8, workers: u16, size: Point) -> Picture {
+    fn cluster(control_planes: u8, workers: u16, size: Point, open: &[String]) -> Picture {
         let nodes = Nodes { control_planes, workers };
         let members: Vec<String> = (0..u32::from(control_planes)).map(|node| nodes.name(node)).collect();
-        picture(
-            &members,
-            nodes,
-            &Wants {
-                size,
-                services: workers < 100,
-                open: if workers < 100 { vec!["controlplane".into()] } else { Vec::new() },
-            },
-        )
-    }
-
-    fn overlap(a: Rect, b: Rect) -> bool {
-        a.x < b.x + b.w - 0.1 && b.x < a.x + a.w - 0.1 && a.y < b.y + b.h - 0.1 && b.y < a.y + a.h - 0.1
-    }
-
-    fn is_inside(a: Rect, b: Rect) -> bool {
-        a.x >= b.x && a.y >= b.y && a.x + a.w <= b.x + b.w + 0.1 && a.y + a.h <= b.y + b.h + 0.1
+        picture(&members, nodes, &Wants { size, services: workers < 100, open: open.to_vec() })
     }
 
     #[test]
-    fn boxes_do_not_overlap_and_pods_are_inside_their_node() {
+    fn nothing_overlaps_and_pods_are_inside_their_node() {
         for (control_planes, workers, size) in [1, 3]
             .into_iter()
-            .flat_map(|of| [0, 1, 2, 3, 4, 5, 10, 37, 100].map(|workers| (of, workers)))
+            .flat_map(|of| [1, 2, 3, 4, 5, 10, 37, 100].map(|workers| (of, workers)))
             .flat_map(|(of, workers)| ROOMS.map(|size| (of, workers, size)))
         {
             let about = format!("{control_planes} + {workers} in {size:?}");
-            let picture = cluster(control_planes, workers, size);
-            let whole = Rect::new(0.0, 0.0, picture.width, picture.height);
-            for (index, a) in picture.placed.iter().enumerate() {
-                assert!(is_inside(a.rect, whole), "{} leaves the picture: {about}, {:?}", a.name, a.rect);
-                assert!(a.rect.h >= 24.0 && a.rect.w >= 24.0, "{} is too small: {about}", a.name);
-                for b in &picture.placed[index + 1..] {
-                    let holds = a.look == Look::Node && b.look != Look::Node && is_inside(b.rect, a.rect);
-                    assert!(holds || !overlap(a.rect, b.rect), "{} lies on {}: {about}", a.name, b.name);
-                }
-            }
-            for (node, room) in picture.rooms.iter().filter(|(node, _)| !node.is_empty()) {
-                let home = picture.find(&named(node)).map(|placed| placed.rect);
-                assert!(home.is_some_and(|home| is_inside(*room, home)), "the pods of {node} leave it: {about}");
-                let own = named(node);
-                let others = picture.placed.iter().filter(|placed| placed.look != Look::Node && placed.name != own);
-                for placed in others {
-                    assert!(!overlap(*room, placed.rect), "the pods of {node} lie on {}: {about}", placed.name);
+            let picture = cluster(control_planes, workers, size, &["controlplane".into()]);
+            check(&picture, &about);
+            for room in picture.rooms.iter().filter(|room| !room.node.is_empty()) {
+                let own = named(&room.node);
+                let home = picture.find(&own).map(|placed| placed.rect);
+                assert!(home.is_some_and(|home| home.contains(room.pods)), "the pods leave {own}: {about}");
+                for placed in picture.placed.iter().filter(|placed| placed.name != own && room.pods.h > 0.0) {
+                    assert!(!room.pods.overlaps(placed.rect), "the pods of {own} lie on {}: {about}", placed.name);
                 }
             }
         }
     }
 
     #[test]
-    fn a_hundred_workers_fit_without_scrolling() {
-        let picture = cluster(1, 100, (675.0, 360.0));
-        let lowest = picture.placed.iter().map(|placed| placed.rect.y + placed.rect.h).fold(0.0, f32::max);
-        assert!(picture.find("node worker100").is_some() && lowest <= 360.0, "{lowest}");
+    fn the_arrows_between_the_api_server_and_its_main_partners_have_labels() {
+        for size in ROOMS {
+            let picture = cluster(1, 2, size, &[]);
+            for (a, b) in [
+                ("kube-scheduler", "kube-apiserver"),
+                ("kube-controller-manager", "kube-apiserver"),
+                ("kube-apiserver", "controlplane"),
+                ("kubelet worker1", "kube-apiserver"),
+                ("kube-proxy worker1", "kube-apiserver"),
+            ] {
+                let edge = picture.edges.iter().find(|edge| edge.a == a && edge.b == b);
+                assert!(edge.is_some_and(|edge| edge.label.is_some()), "{a} to {b} in {size:?}");
+            }
+        }
     }
 
     #[test]
-    fn roomy_nodes_contain_their_components() {
-        let picture = cluster(3, 2, ROOMS[0]);
-        for name in
-            ["load balancer", "controlplane3", "kube-apiserver controlplane", "kubelet worker2", "kube-proxy worker1"]
-        {
-            assert!(picture.find(name).is_some(), "{name}");
+    fn a_laptop_shows_two_or_a_hundred_workers_without_scrolling() {
+        for (control_planes, workers) in [(1, 2), (1, 100)] {
+            assert!(!cluster(control_planes, workers, ROOMS[0], &[]).is_long, "{control_planes} + {workers}");
         }
-        let way = picture.way("kubelet worker1", "load balancer");
-        assert!(way.is_some_and(|way| way.len() > 2), "there is a line for it");
+    }
+
+    #[test]
+    fn messages_from_a_crowd_take_the_shared_arrow() {
+        let picture = cluster(3, 50, ROOMS[0], &[]);
+        let way = picture.way(BALANCER, "kubelet worker7").unwrap_or_default();
+        assert_eq!((way.len(), way.last().copied()), (3, picture.find("node worker7").map(|node| node.rect.center())));
     }
 }

@@ -1,27 +1,18 @@
-//! The positions of everything on the diagram, in units of its view box.
+//! The positions of everything on the diagram, in units of its view box. A unit is at least a pixel.
 
-use super::plan::Plan;
-use crate::component::{CONTROL_PLANE, Family, LEARNER, ON_EVERY_NODE, named, title};
-use protocol::Nodes;
+use crate::component::{Family, ON_EVERY_NODE, is_meant, named};
 
 /// A point on the diagram.
 pub type Point = (f32, f32);
 
-/// The shape of the available space.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shape {
-    Wide,
-    Tall,
-}
+/// The space around the diagram.
+pub const EDGE: f32 = 2.0;
+/// The height of the line with a node's name.
+pub const TITLE: f32 = 22.0;
+/// Below this width, the layouts are tall.
+pub const WIDE: f32 = 620.0;
 
-impl Shape {
-    /// The shape that uses a space of this size, in CSS pixels, best.
-    pub fn for_room((width, height): Point) -> Self {
-        if width < 600.0 && width < height * 1.35 { Self::Tall } else { Self::Wide }
-    }
-}
-
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
 pub struct Rect {
     pub x: f32,
     pub y: f32,
@@ -34,28 +25,61 @@ impl Rect {
         Self { x, y, w, h }
     }
 
+    pub fn centered((x, y): Point, w: f32, h: f32) -> Self {
+        Self::new(x - w / 2.0, y - h / 2.0, w, h)
+    }
+
     pub fn center(self) -> Point {
         (self.x + self.w / 2.0, self.y + self.h / 2.0)
     }
 
-    pub fn centered((x, y): Point, w: f32, h: f32) -> Self {
-        Self::new(x - w / 2.0, y - h / 2.0, w, h)
+    pub fn right(self) -> f32 {
+        self.x + self.w
+    }
+
+    pub fn bottom(self) -> f32 {
+        self.y + self.h
+    }
+
+    /// The rectangle that is smaller by `margin` on each side.
+    pub fn inset(self, margin: f32) -> Self {
+        Self::new(self.x + margin, self.y + margin, self.w - 2.0 * margin, self.h - 2.0 * margin)
+    }
+
+    pub fn overlaps(self, other: Self) -> bool {
+        self.x < other.right() && other.x < self.right() && self.y < other.bottom() && other.y < self.bottom()
+    }
+
+    pub fn contains(self, other: Self) -> bool {
+        other.x >= self.x && other.y >= self.y && other.right() <= self.right() && other.bottom() <= self.bottom()
+    }
+
+    /// Where the line from the centre to a point outside crosses the border.
+    pub fn exit(self, to: Point) -> Point {
+        let (x, y) = self.center();
+        let (dx, dy) = (to.0 - x, to.1 - y);
+        let part = (self.w / 2.0 / dx.abs().max(0.01)).min(self.h / 2.0 / dy.abs().max(0.01));
+        (x + dx * part, y + dy * part)
     }
 }
 
 /// The appearance of a component.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Look {
-    /// A box around other components.
-    Node,
+    /// A box around other components, with the place of its name.
+    Node(Rect),
     /// A node in a crowd: only its name.
     Tile,
     /// A name in a small box.
     Chip,
-    /// An etcd member with its state.
+    /// A chip that is beside the point where it is, such as the kubelet of a control plane node.
+    Minor,
+    /// The bar at which the arrows meet.
+    Hub,
+    /// An etcd member in a control plane.
+    Store,
+    /// An etcd member with its term and its log.
     Member,
-    /// The learner's machine.
-    Learner,
 }
 
 /// A component with its position.
@@ -65,18 +89,48 @@ pub struct Placed {
     pub name: String,
     /// The displayed label, without text that the surrounding box already contains.
     pub label: String,
-    pub family: Family,
+    /// What it does, in a few words; shown if there is room.
+    pub job: &'static str,
     pub look: Look,
     pub rect: Rect,
 }
 
-/// A line between two components that communicate.
+/// An arrow from a caller `a` to `b`. An id of the notes, such as `kubelet`, stands for all components of its kind.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Edge {
     pub a: String,
     pub b: String,
     pub points: Vec<Point>,
-    pub family: Family,
+    /// What the caller does: the best wording first, then shorter ones. A line break divides lines.
+    pub words: &'static [&'static str],
+    /// The wording that fits, and its place.
+    pub label: Option<(&'static str, Rect)>,
+}
+
+impl Edge {
+    pub fn new(a: &str, b: &str, points: Vec<Point>) -> Self {
+        Self { a: a.to_owned(), b: b.to_owned(), points, words: &[], label: None }
+    }
+
+    /// Whether it stands for the arrows of all workers.
+    pub fn is_shared(&self) -> bool {
+        ON_EVERY_NODE.contains(&self.a.as_str())
+    }
+
+    /// Whether it is between two etcd members, of which either can be the caller.
+    pub fn is_between_members(&self) -> bool {
+        Family::of(&self.a) == Family::Etcd && Family::of(&self.b) == Family::Etcd
+    }
+}
+
+/// The space for the pods of a node.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Room {
+    /// Empty for the pods without a node.
+    pub node: String,
+    pub pods: Rect,
+    /// The line for the system pods, if there is room for one.
+    pub fold: Option<Rect>,
 }
 
 /// The complete layout.
@@ -87,176 +141,69 @@ pub struct Picture {
     /// The components. Boxes come before their contents.
     pub placed: Vec<Placed>,
     pub edges: Vec<Edge>,
+    /// Frames around several components, and the backgrounds of pods, each with its CSS class.
+    pub frames: Vec<(&'static str, Rect)>,
+    /// Texts that belong to no component, each with its CSS class and the left end of its baseline.
+    pub captions: Vec<(&'static str, Point, &'static str)>,
     /// Where the members would be if there were any.
     pub empty: Option<Point>,
-    /// The space for the pods of each node, by name; pods without a node have an empty name. Empty in a world with only
-    /// etcd.
-    pub rooms: Vec<(String, Rect)>,
+    /// Empty in a world with only etcd.
+    pub rooms: Vec<Room>,
     /// The space for the Services, if there are any.
     pub strip: Option<Rect>,
     /// Whether the diagram is too long to be visible as a whole, and scrolls.
     pub is_long: bool,
 }
 
-/// Lays out an etcd cluster with these members, for a space of this size in CSS pixels.
-pub fn for_room(size: Point, members: &[String]) -> Picture {
-    let shape = Shape::for_room(size);
-    let mut picture = picture(shape, members);
-    // With a low height, it would be too small to read.
-    picture.is_long = shape == Shape::Wide && size.1 < picture.height * (size.0 / picture.width).min(0.95);
-    picture
-}
-
-/// The Kubernetes components are placed around the members, as described in the notes.
-fn picture(shape: Shape, members: &[String]) -> Picture {
-    let plan = Plan::of(shape);
-    let nodes = Nodes::FEW;
-    let first = nodes.name(0);
-    let workers = || (1..).map(|node| nodes.name(node)).zip(plan.workers);
-    let mut placed = Vec::new();
-    let mut place = |name: String, label: &str, look: Look, rect: Rect| {
-        placed.push(Placed { family: Family::of(&name), label: label.to_owned(), name, look, rect });
-    };
-    place(named(&first), &first, Look::Node, plan.control_plane);
-    for (node, rect) in workers() {
-        place(named(&node), &node, Look::Node, rect);
-    }
-    place(LEARNER.to_owned(), &title(LEARNER), Look::Learner, plan.learner);
-    for (part, rect) in CONTROL_PLANE.iter().zip(plan.parts) {
-        place((*part).to_owned(), part, Look::Chip, rect);
-    }
-    for (index, member) in members.iter().enumerate() {
-        let label = if members.len() == 1 { title(member) } else { member.clone() };
-        place(member.clone(), &label, Look::Member, plan.ring.card(index, members.len()));
-    }
-    // There is no room for the whole name.
-    let label = |part: &'static str| if part == ON_EVERY_NODE[2] { "runtime" } else { part };
-    for (part, rect) in ON_EVERY_NODE.iter().zip(plan.own) {
-        place(format!("{part} {first}"), label(part), Look::Chip, rect);
-    }
-    for (node, rect) in workers() {
-        for (part, at) in ON_EVERY_NODE.iter().zip(plan.within) {
-            let chip = Rect { x: rect.x + at.x, y: rect.y + at.y, ..at };
-            place(format!("{part} {node}"), label(part), Look::Chip, chip);
-        }
-    }
-    let (width, height) = plan.size;
-    let empty = members.is_empty().then_some(plan.ring.center);
-    let mut picture = Picture { width, height, placed, empty, ..Picture::default() };
-    picture.connect(shape, members, nodes);
-    picture
-}
-
 impl Picture {
+    /// An empty picture for a space of this size in CSS pixels. Large screens and projectors get larger text.
+    pub fn for_room((width, height): Point) -> Self {
+        let zoom = (width / 680.0).min(height / 364.0).clamp(1.0, 2.6);
+        let width = (width / zoom).max(320.0);
+        // More height would only be empty.
+        Self { width, height: (height / zoom).min(if width >= WIDE { 480.0 } else { 640.0 }), ..Self::default() }
+    }
+
+    /// Makes the picture at least as long as its contents, and labels the arrows.
+    pub fn finish(mut self, bottom: f32) -> Self {
+        self.is_long = bottom > self.height + 1.0;
+        self.height = self.height.max(bottom);
+        super::labels::place(&mut self);
+        self
+    }
+
+    pub fn put(&mut self, name: &str, label: &str, job: &'static str, look: Look, rect: Rect) {
+        self.placed.push(Placed { name: name.to_owned(), label: label.to_owned(), job, look, rect });
+    }
+
+    pub fn arrow(&mut self, a: &str, b: &str, words: &'static [&'static str], points: Vec<Point>) {
+        self.edges.push(Edge { words, ..Edge::new(a, b, points) });
+    }
+
     pub fn find(&self, name: &str) -> Option<&Placed> {
         self.placed.iter().find(|placed| placed.name == name)
     }
 
     /// Finds a component, or the node it runs on if that is in a crowd.
-    fn stands(&self, name: &str) -> Option<&Placed> {
+    pub fn stands(&self, name: &str) -> Option<&Placed> {
         self.find(name).or_else(|| self.find(&named(name.rsplit(' ').next()?)))
     }
 
-    /// The path of a message, which follows the line between the components, if there is one.
+    /// The path of a message, which follows the arrow between the components, if there is one.
     pub fn way(&self, from: &str, to: &str) -> Option<Vec<Point>> {
-        for edge in &self.edges {
-            if edge.a == from && edge.b == to {
+        let forward = |from: &str, to: &str| {
+            let exact = self.edges.iter().find(|edge| edge.b == to && edge.a == from);
+            if let Some(edge) = exact {
                 return Some(edge.points.clone());
             }
-            if edge.a == to && edge.b == from {
-                return Some(edge.points.iter().rev().copied().collect());
-            }
-        }
-        Some(vec![self.stands(from)?.rect.center(), self.stands(to)?.rect.center()])
-    }
-
-    fn connect(&mut self, shape: Shape, members: &[String], nodes: Nodes) {
-        let api = CONTROL_PLANE[0];
-        for (index, member) in members.iter().enumerate() {
-            self.straight(LEARNER, member, Family::Learner);
-            for other in &members[index + 1..] {
-                self.straight(member, other, Family::Etcd);
-            }
-        }
-        self.straight(LEARNER, api, Family::Learner);
-        if let Some(first) = members.first() {
-            self.straight(first, api, Family::ApiServer);
-        }
-        for part in &CONTROL_PLANE[1..] {
-            self.upright(part, api);
-        }
-        // The lines of workers further below would cross everything.
-        for index in 0..nodes.count().min(3) {
-            let node = nodes.name(index);
-            let [kubelet, proxy, runtime] = ON_EVERY_NODE.map(|part| format!("{part} {node}"));
-            if index == 0 && shape == Shape::Wide {
-                self.upright(&kubelet, api);
-                self.around_left(&proxy, api, 8.0);
-            } else if shape == Shape::Wide {
-                self.around_left(&kubelet, api, 34.0);
-                self.around_left(&proxy, api, 40.0);
-            } else {
-                // In the tall layout, these lines would cross everything. The panel lists the connections.
-                continue;
-            }
-            self.around_right(&runtime, &kubelet);
-        }
-    }
-
-    pub(super) fn add(&mut self, a: &str, b: &str, family: Family, points: Vec<Point>) {
-        self.edges.push(Edge { a: a.to_owned(), b: b.to_owned(), points, family });
-    }
-
-    /// Adds a line from the centre of `a` to the centre of `b`, or to the edge of a box as wide as the API server's.
-    pub(super) fn straight(&mut self, a: &str, b: &str, family: Family) {
-        let Some((from, to)) = self.rects(a, b) else { return };
-        let (x, y) = from.center();
-        let end = if to.w < 250.0 {
-            to.center()
-        } else if x < to.x {
-            (to.x, to.center().1)
-        } else {
-            (x, if y < to.y { to.y } else { to.y + to.h })
+            let shared = self.edges.iter().find(|edge| edge.b == to && is_meant(&edge.a, from))?;
+            Some([&[self.stands(from)?.rect.center()], &shared.points[..]].concat())
         };
-        self.add(a, b, family, vec![(x, y), end]);
-    }
-
-    pub(super) fn upright(&mut self, a: &str, b: &str) {
-        let Some((from, to)) = self.rects(a, b) else { return };
-        let (x, y) = from.center();
-        let end = if y < to.y { to.y } else { to.y + to.h };
-        self.add(a, b, Family::ApiServer, vec![(x, y), (x, end)]);
-    }
-
-    /// Adds a line that leaves `a` on its left side, and reaches the wide box `b` on its right side, or from below if
-    /// `b` extends that far.
-    fn around_left(&mut self, a: &str, b: &str, gap: f32) {
-        let Some((from, to)) = self.rects(a, b) else { return };
-        let (_, y) = from.center();
-        let x = from.x - gap;
-        let right = to.x + to.w;
-        let points = if x < right {
-            vec![(from.x, y), (x, y), (x, to.y + to.h)]
-        } else {
-            vec![(from.x, y), (x, y), (x, to.center().1), (right, to.center().1)]
-        };
-        self.add(a, b, Family::ApiServer, points);
-    }
-
-    pub(super) fn around_right(&mut self, a: &str, b: &str) {
-        let Some((from, to)) = self.rects(a, b) else { return };
-        let right = from.x + from.w;
-        let x = right + 7.0;
-        self.add(
-            a,
-            b,
-            Family::Kubelet,
-            vec![(right, from.center().1), (x, from.center().1), (x, to.center().1), (right, to.center().1)],
-        );
-    }
-
-    pub(super) fn rects(&self, a: &str, b: &str) -> Option<(Rect, Rect)> {
-        Some((self.find(a)?.rect, self.find(b)?.rect))
+        let back = || forward(to, from).map(|way| way.into_iter().rev().collect());
+        forward(from, to).or_else(back).or_else(|| {
+            let (from, to) = (self.stands(from)?.rect, self.stands(to)?.rect);
+            (from != to).then(|| vec![from.exit(to.center()), to.exit(from.center())])
+        })
     }
 }
 
@@ -269,16 +216,28 @@ pub fn tenths(value: f32) -> String {
     format!("{sign}{}.{}", tenths.abs() / 10, tenths.abs() % 10)
 }
 
+pub fn distance(from: Point, to: Point) -> f32 {
+    ((to.0 - from.0).powi(2) + (to.1 - from.1).powi(2)).sqrt()
+}
+
+/// The point at a distance from `from` in the direction of `to`.
+pub fn towards(from: Point, to: Point, length: f32) -> Point {
+    let part = length / distance(from, to).max(0.01);
+    (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part)
+}
+
+/// The straight pieces of a path.
+pub fn legs(way: &[Point]) -> impl Iterator<Item = (Point, Point)> {
+    way.iter().copied().zip(way.iter().copied().skip(1))
+}
+
 /// The point at a fraction (0 to 1) of a path's length.
 pub fn along(way: &[Point], share: f32) -> Point {
-    let length = |(from, to): (&Point, &Point)| ((to.0 - from.0).powi(2) + (to.1 - from.1).powi(2)).sqrt();
-    let legs = || way.iter().zip(way.iter().skip(1));
-    let mut left = legs().map(length).sum::<f32>() * share.clamp(0.0, 1.0);
-    for (from, to) in legs() {
-        let leg = length((from, to));
+    let mut left = legs(way).map(|(from, to)| distance(from, to)).sum::<f32>() * share.clamp(0.0, 1.0);
+    for (from, to) in legs(way) {
+        let leg = distance(from, to);
         if left <= leg && leg > 0.0 {
-            let part = left / leg;
-            return (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part);
+            return towards(from, to, left);
         }
         left -= leg;
     }
@@ -286,72 +245,29 @@ pub fn along(way: &[Point], share: f32) -> Point {
 }
 
 #[cfg(test)]
-mod tests {
+pub mod tests {
     use super::*;
 
-    fn members(count: u8) -> Vec<String> {
-        (0..count).map(|index| format!("etcd-{index}")).collect()
-    }
+    /// The sizes of a laptop, a projector, a tablet and a phone.
+    pub const ROOMS: [Point; 4] = [(680.0, 364.0), (1_900.0, 900.0), (560.0, 700.0), (380.0, 600.0)];
 
-    fn overlap(a: Rect, b: Rect) -> bool {
-        a.x < b.x + b.w && b.x < a.x + a.w && a.y < b.y + b.h && b.y < a.y + a.h
-    }
-
-    fn check(shape: Shape, members: &[String]) {
-        let count = members.len();
-        let picture = picture(shape, members);
+    /// Checks that everything is inside the picture, that boxes do not overlap, and that no arrow crosses a component.
+    pub fn check(picture: &Picture, about: &str) {
+        let whole = Rect::new(0.0, 0.0, picture.width, picture.height);
         for (index, a) in picture.placed.iter().enumerate() {
-            let Rect { x, y, w, h } = a.rect;
-            assert!(
-                x >= 0.0 && y >= 0.0 && x + w <= picture.width && y + h <= picture.height,
-                "{} leaves the picture ({shape:?}, {count} members)",
-                a.name
-            );
-            assert!(h >= 34.0, "{} is too low to hit with a finger", a.name);
+            assert!(whole.contains(a.rect), "{} leaves the picture: {about}, {:?}", a.name, a.rect);
+            assert!(a.rect.h >= 22.0 && a.rect.w >= 24.0, "{} is too small: {about}", a.name);
+            let is_node = matches!(a.look, Look::Node(_));
             for b in &picture.placed[index + 1..] {
-                let boxes = a.look == Look::Node && b.look != Look::Node;
-                assert!(
-                    boxes || !overlap(a.rect, b.rect),
-                    "{} lies on {} ({shape:?}, {count} members)",
-                    a.name,
-                    b.name
-                );
+                let holds = is_node && a.rect.contains(b.rect);
+                assert!(holds || !a.rect.inset(0.1).overlaps(b.rect), "{} lies on {}: {about}", a.name, b.name);
+            }
+            let solid = if let Look::Node(title) = a.look { title } else { a.rect };
+            for edge in &picture.edges {
+                let crosses = super::super::labels::crosses(&edge.points, solid.inset(1.0));
+                assert!(!crosses, "the arrow from {} to {} crosses {}: {about}", edge.a, edge.b, a.name);
             }
         }
-    }
-
-    #[test]
-    fn boxes_do_not_overlap() {
-        for shape in [Shape::Wide, Shape::Tall] {
-            for count in 0..=16 {
-                check(shape, &members(count));
-            }
-        }
-    }
-
-    #[test]
-    fn every_component_in_the_notes_is_drawn() {
-        for shape in [Shape::Wide, Shape::Tall] {
-            let picture = picture(shape, &members(3));
-            for name in ["etcd-2", "kube-apiserver", "kube-scheduler", "kube-controller-manager", "node worker2"] {
-                assert!(picture.find(name).is_some(), "{name}");
-            }
-            for node in (0..3).map(|node| Nodes::FEW.name(node)) {
-                for part in ON_EVERY_NODE {
-                    assert!(picture.find(&format!("{part} {node}")).is_some(), "{part} {node}");
-                }
-            }
-        }
-    }
-
-    #[test]
-    fn a_message_and_its_response_share_a_line() {
-        let picture = picture(Shape::Wide, &members(3));
-        let there = picture.way("etcd-0", "etcd-1").expect("members talk");
-        let mut back = picture.way("etcd-1", "etcd-0").expect("members talk");
-        back.reverse();
-        assert_eq!(there, back);
-        assert_eq!(picture.way("etcd-0", "nobody"), None);
     }
 
     #[test]
@@ -365,7 +281,7 @@ mod tests {
     fn positions_on_a_line_are_proportional_to_its_length() {
         let way = [(0.0, 0.0), (10.0, 0.0), (10.0, 30.0)];
         assert_eq!(along(&way, 0.0), (0.0, 0.0));
-        assert_eq!(along(&way, 0.5), (10.0, 10.0));
+        assert_eq!(along(&way, 0.625), (10.0, 15.0));
         assert_eq!(along(&way, 2.0), (10.0, 30.0));
         assert_eq!(along(&[], 0.5), (0.0, 0.0));
     }

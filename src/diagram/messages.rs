@@ -1,7 +1,7 @@
 //! Messages as text: a legend of their shapes, and a list of the latest ones.
 
 use super::{kinds, schedule::is_heartbeat};
-use crate::reactive::{Effect, RwSignal, each, live_flag, live_text, live_view, on};
+use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_text, live_view, on};
 use crate::{
     component::{Family, title},
     parts::{View, late},
@@ -9,19 +9,25 @@ use crate::{
     world_link::WorldLink,
 };
 use leptos::prelude::*;
-use protocol::{Frame, WireFate, WireMessage};
+use protocol::{Frame, WireFate, WireKind, WireMessage};
 use std::collections::VecDeque;
 
 /// The number of messages in the list.
 const KEPT: usize = 40;
+/// The id of the button that saves the diagram as an image.
+pub const SAVE: &str = "save-image";
 
 /// The shapes with their meanings, and the button that opens the list.
 #[component]
-pub fn Legend(listing: RwSignal<bool>) -> impl IntoView {
+pub fn Legend(listing: RwSignal<bool>, saves: Signal<bool>) -> impl IntoView {
+    let world: WorldLink = expect_context();
+    // A single member sends no messages of Raft.
+    let is_alone = Memo::new(move |_| world.members.with(|members| members.len() <= 1));
     let marks = kinds::LEGEND.map(|kind| {
+        let is_raft = !matches!(kind, WireKind::Request | WireKind::Reply | WireKind::Event);
         let mark = kinds::mark(kind);
         view! {
-            <li>
+            <li hidden=live_flag(move || is_raft && is_alone.get())>
                 <svg viewBox="-9 -9 18 18" width="14" height="14" aria-hidden="true">
                     <path class=format!("packet {}", mark.class) d=mark.shape />
                 </svg>
@@ -29,21 +35,6 @@ pub fn Legend(listing: RwSignal<bool>) -> impl IntoView {
             </li>
         }
     });
-    let world: WorldLink = expect_context();
-    let asleep = move || {
-        // A new world begins with a new phase.
-        world.phase.track();
-        (!world.has_kubernetes()).then(|| {
-            view! {
-                <p class="asleep">
-                    <svg viewBox="0 0 22 14" width="22" height="14" aria-hidden="true">
-                        <rect x="1" y="1" width="20" height="12" rx="3" />
-                    </svg>
-                    "not running here"
-                </p>
-            }
-        })
-    };
     let replay = move || {
         let (id, text) = world.playback.latest.get()?;
         let label = format!("Replay {text}");
@@ -56,7 +47,6 @@ pub fn Legend(listing: RwSignal<bool>) -> impl IntoView {
     view! {
         <div class="legend">
             <ul aria-label="Legend: messages on the wire; a hollow shape is the answer">{each(marks)}</ul>
-            {live_view(asleep)}
             {live_view(replay)}
             <button
                 type="button"
@@ -66,6 +56,11 @@ pub fn Legend(listing: RwSignal<bool>) -> impl IntoView {
                 on:click=on(move |_| listing.update(|open| *open = !*open))
             >
                 "Last messages"
+            </button>
+            <button type="button" class="icon-button" id=SAVE aria-label="Save as image" title="Save as image" hidden=live_flag(move || !saves.get())>
+                <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
+                    <path d="M10 3v10M6 9l4 4 4-4M3.5 14v3h13v-3" fill="none" stroke="currentColor" stroke-width="1.6" />
+                </svg>
             </button>
         </div>
     }

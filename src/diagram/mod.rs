@@ -1,18 +1,30 @@
 //! The diagram of the cluster: its components, the state of the etcd members, and the messages between them.
 
+mod announce;
+mod arrows;
+mod beats;
 mod draw;
+mod etcd;
+mod image;
+mod keys;
 mod kinds;
 mod kubernetes;
+mod labels;
 mod layout;
 mod messages;
 mod packets;
-mod plan;
 mod pods;
+mod pointing;
+mod presenter;
 mod rooms;
 mod scene;
 mod schedule;
+mod services;
+mod shapes;
+mod state;
 mod svg;
 mod watches;
+mod workers;
 
 use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on};
 use crate::{
@@ -25,11 +37,12 @@ use crate::{
     workbench::{FillButton, Layout, Pane, Tab, TabList, piece},
     world_link::{Known, Phase, WorldLink},
 };
-pub use draw::{NOBODY, cut, letters, role_word};
+pub use draw::{NOBODY, cut, letters};
 pub use kinds::mark;
 pub use layout::{Edge, Picture, Point, along, tenths};
 pub use messages::List as MessageList;
 pub use packets::Packets;
+pub use state::{State, node_of, role_word};
 pub use svg::Diagram;
 
 use leptos::prelude::*;
@@ -87,11 +100,11 @@ pub fn ClusterPane() -> impl IntoView {
                 {piece(move || inside("view-raft", shows(RAFT), View::Raft(shows(RAFT))).into_any())}
                 {piece(move || inside("view-keys", shows(KEYS), View::Keys(shows(KEYS), query)).into_any())}
                 {piece(|| view! { <Starting /><Announcer /> }.into_any())}
-                {piece(move || view! { <Messages open=listing /><Panel /> }.into_any())}
+                {piece(move || view! { <Messages open=listing /><Panel beside=Pane::Cluster /> }.into_any())}
             </div>
             {live_view(move || world.playback.story.get().map(|story| late(View::Replay(story))))}
             <div hidden=live_flag(move || chosen.get() == KEYS || world.playback.story.with(Option::is_some))>
-                {piece(move || view! { <Legend listing=listing /> }.into_any())}
+                {piece(move || view! { <Legend listing=listing saves=shows(DIAGRAM) /> }.into_any())}
             </div>
         </section>
     }

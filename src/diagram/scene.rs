@@ -1,8 +1,14 @@
 //! Determines when the diagram shows a change: not before the messages that caused it have arrived on the diagram.
 
-use super::{draw::Drawing, packets::Packets};
+use super::{
+    draw::Drawing,
+    keys,
+    layout::Picture,
+    packets::Packets,
+    pointing::{self, Marks},
+};
 use crate::{
-    dom,
+    dom, paint,
     reactive::RwSignal,
     world_link::{Known, Scene, WorldLink},
 };
@@ -20,7 +26,11 @@ pub struct Stage {
     pub packets: Packets,
     world: WorldLink,
     pub unfolded: RwSignal<Vec<String>>,
+    /// The part under the pointer, or with the keyboard's focus.
+    pub pointed: RwSignal<Option<String>>,
     shown: Rc<RefCell<Scene>>,
+    /// The marks in the document, and the pods and Services for which they were set.
+    marked: Rc<RefCell<Option<(Marks, Known)>>>,
     /// Each with the time at which it is due, in milliseconds since the page was opened.
     waiting: Rc<RefCell<VecDeque<(f64, Scene)>>>,
     is_timed: Rc<Cell<bool>>,
@@ -35,7 +45,9 @@ impl Stage {
             packets: Packets::default(),
             world,
             unfolded,
+            pointed: RwSignal::default(),
             shown: Rc::default(),
+            marked: Rc::default(),
             waiting: Rc::default(),
             is_timed: Rc::default(),
             is_stale: Rc::default(),
@@ -54,14 +66,34 @@ impl Stage {
     pub fn draw(&self) {
         self.is_stale.set(false);
         let Some(drawing) = &*self.drawing.borrow() else { return };
-        let Scene { members, known } = &*self.shown.borrow();
-        let (selected, unfolded) = (self.world.selected.get_untracked(), self.unfolded.get_untracked());
-        drawing.show(members);
-        if !drawing.show_kubernetes(known, selected.as_deref(), &unfolded) {
+        let (world, scene) = (self.world, &*self.shown.borrow());
+        let is_complete = drawing.show(scene, &self.unfolded.get_untracked());
+        if !is_complete {
             self.redraw();
         }
-        self.world.inside.watches.with_untracked(|watches| drawing.show_watches(watches));
-        self.world.highlighted.with_untracked(|forward| drawing.mark(selected.as_deref(), forward));
+        world.inside.watches.with_untracked(|watches| drawing.show_watches(watches));
+        let (selected, highlighted) = (world.selected.get_untracked(), world.highlighted.get_untracked());
+        let marks = Marks { selected, highlighted, pointed: self.pointed.get_untracked() };
+        // Without any marks, new pods need none.
+        let is_plain = marks == Marks::default();
+        let is_set = |(before, known): &(Marks, Known)| *before == marks && (is_plain || *known == scene.known);
+        if !self.marked.borrow().as_ref().is_some_and(is_set) {
+            pointing::mark(drawing, &marks, &scene.known);
+            self.marked.replace(is_complete.then(|| (marks, scene.known.clone())));
+        }
+        keys::keep_a_stop(&drawing.root);
+    }
+
+    /// Replaces the drawing, and shows the current scene in it. The focus stays on the same part.
+    pub fn rebuild(&self, root: &web_sys::Element, picture: Picture) {
+        let focused = paint::focused();
+        self.packets.clear();
+        self.marked.replace(None);
+        self.drawing.replace(Drawing::build(root, picture));
+        self.draw();
+        if let Some(does) = focused {
+            paint::focus_again(&does);
+        }
     }
 
     /// Shows a scene as soon as all current messages have arrived.

@@ -2,8 +2,9 @@
 //! visible. Messages caused by one request are replayed in order and slowed down; the cluster's own heartbeats are
 //! shown at once, but only a few at a time.
 
-use crate::component::LEARNER;
-use protocol::{WireKind, WireMessage};
+use super::beats::{Beats, Choice};
+use crate::component::{Family, LEARNER};
+use protocol::{WireFate, WireKind, WireMessage};
 use std::collections::BTreeMap;
 
 /// Wall-clock milliseconds per microsecond of world time: the usual half millisecond is visible for 350 ms.
@@ -32,6 +33,7 @@ pub struct Schedule {
     /// The effects of commands, which wait for nothing else, and all other messages.
     stories: [Story; 2],
     heartbeats: BTreeMap<(String, String), f64>,
+    beats: Beats,
 }
 
 /// Messages that follow from each other.
@@ -51,7 +53,29 @@ pub fn is_heartbeat(kind: WireKind) -> bool {
     matches!(kind, WireKind::Heartbeat | WireKind::HeartbeatAnswer)
 }
 
+/// Whether a message is part of what a healthy cluster does all the time, such as renewing Leases.
+pub fn is_routine(message: &WireMessage) -> bool {
+    let is_plain = !is_heartbeat(message.kind)
+        && !matches!(message.kind, WireKind::Vote | WireKind::VoteAnswer | WireKind::Snapshot);
+    // A write to etcd does not say what it is for.
+    let is_news = message.gist.is_change && Family::of(&message.to) != Family::Etcd;
+    message.root == 0 && message.fate == WireFate::Carried && is_plain && !is_news
+}
+
 impl Schedule {
+    /// Schedules a message of a Kubernetes cluster at normal speed, which is one of `all` that arrived together.
+    pub fn choose(&mut self, message: &WireMessage, all: &[WireMessage], now: f64) -> Option<Slot> {
+        match self.beats.choose(message, all, now) {
+            Choice::Shown(slot) => {
+                self.stories[0].ends.retain(|end| *end > now);
+                (self.stories[0].ends.len() < CROWD).then(|| self.book(slot))
+            }
+            Choice::Sample(slot) => Some(slot),
+            Choice::Omitted => None,
+            Choice::Usual => self.plan(message, now),
+        }
+    }
+
     /// Schedules a message; `None` if there is no room for it.
     pub fn plan(&mut self, message: &WireMessage, now: f64) -> Option<Slot> {
         if is_heartbeat(message.kind) {
@@ -120,7 +144,6 @@ impl Story {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::WireFate;
 
     fn message(kind: WireKind, sent_at: u64) -> WireMessage {
         WireMessage {
@@ -133,6 +156,7 @@ mod tests {
             arrives_at: sent_at + 500,
             fate: WireFate::Carried,
             root: 0,
+            gist: protocol::Gist::default(),
         }
     }
 

@@ -1,10 +1,12 @@
 //! The diagram's SVG element: lays out the cluster, keeps the picture up to date, and handles clicks and keys.
 
 use super::{
-    draw::Drawing,
+    announce::Workloads,
+    etcd, image, keys,
     kubernetes::{self, Wants},
-    layout::{self, Point},
-    pods,
+    layout::Point,
+    messages::SAVE,
+    pods, presenter,
     scene::Stage,
 };
 use crate::reactive::{Effect, Memo, RwSignal, on};
@@ -16,10 +18,10 @@ use leptos::prelude::*;
 use protocol::{Frame, MemberView, PodView};
 use std::sync::Arc;
 use wasm_bindgen::{JsCast, prelude::Closure};
-use web_sys::{Element, KeyboardEvent, MouseEvent, ResizeObserver};
+use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
 
 /// The padding around the diagram in the stylesheet, in pixels.
-const PADDING: Point = (16.0, 12.0);
+const PADDING: Point = (8.0, 8.0);
 
 type Root = NodeRef<leptos::svg::Svg>;
 
@@ -27,33 +29,74 @@ type Root = NodeRef<leptos::svg::Svg>;
 pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let world: WorldLink = expect_context();
     let root = Root::new();
-    let size = RwSignal::new((690.0, 370.0));
+    let size = RwSignal::new((680.0, 364.0));
     let unfolded = RwSignal::new(Vec::<String>::new());
     let stage = Stage::new(world, unfolded);
     lay_out(world, root, size, stage.clone());
     follow_cluster(world, &stage);
     keep_selection_in_sight(world, root);
+    presenter::listen(world, expect_context());
     Effect::new(move |_| {
-        // The size of diagram and panel together, so that opening a panel does not change the layout.
-        if let Some(room) = root.get().and_then(|root| root.closest(".stage").ok().flatten()) {
+        if let Some(room) = root.get().and_then(|root| root.parent_element()) {
             observe(&room, size);
         }
     });
+    let (pointed, saved) = (stage.pointed, stage.clone());
+    if let Some(page) = dom::document() {
+        // The button is in the legend, which is on the page before this code.
+        dom::listen(&page, "click", move |event: Event| {
+            if closest(&event, &format!("#{SAVE}")).is_some()
+                && let Some(drawing) = &*saved.drawing.borrow()
+            {
+                image::save(&drawing.root, (drawing.picture.width, drawing.picture.height));
+            }
+        });
+    }
     world.on_frame(move |frame: &Frame| {
         if let Some(drawing) = &*stage.drawing.borrow()
             && shown.get_untracked()
             && world.playback.shot.with_untracked(Option::is_none)
         {
-            stage.packets.add(&drawing.picture, &drawing.packets, &frame.wire);
+            // A slow clock shows everything.
+            let is_busy = !drawing.picture.rooms.is_empty() && frame.playing && frame.speed > protocol::SLOW;
+            stage.packets.add_sampled(&drawing.picture, &drawing.packets, &frame.wire, is_busy);
         }
     });
-    let click = move |event: MouseEvent| choose(world, unfolded, event.target());
+    let point_at = move |part: Option<Element>| {
+        let name = part.and_then(|part| part.get_attribute("data-part"));
+        if pointed.get_untracked() != name {
+            pointed.set(name);
+        }
+    };
+    // A finger does not leave, so the rest of the diagram would stay dim.
+    let hover = move |event: PointerEvent| point_at(closest(&event, PART).filter(|_| event.pointer_type() != "touch"));
+    let focus = move |event: web_sys::FocusEvent| {
+        if let (Some(root), Some(button)) = (root.get_untracked(), closest(&event, "[role=button]")) {
+            keys::stop_at(&root, &button);
+            if button.matches(":focus-visible").unwrap_or(false) {
+                point_at(closest(&event, PART));
+            }
+        }
+    };
+    let click = move |event: MouseEvent| {
+        // The learner now wants to see the whole cluster react.
+        point_at(None);
+        choose(world, unfolded, &event);
+    };
     let key = move |event: KeyboardEvent| {
-        if event.key() == "Escape" {
+        let key = event.key();
+        // In a presentation, the arrow keys change the step.
+        let is_free = !world.playback.is_presented.get_untracked() && !event.alt_key() && !event.meta_key();
+        if key == "Escape" {
             world.selected.set(None);
-        } else if event.key() == "Enter" || event.key() == " " {
+        } else if key == "Enter" || key == " " {
             event.prevent_default();
-            choose(world, unfolded, event.target());
+            choose(world, unfolded, &event);
+        } else if let (Some(root), Some(button)) = (root.get_untracked(), closest(&event, "[role=button]"))
+            && is_free
+            && keys::step(&root, &button, &key)
+        {
+            event.prevent_default();
         }
     };
     view! {
@@ -61,17 +104,36 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
             class="diagram"
             role="group"
             aria-label="Cluster diagram"
+            aria-describedby="diagram-keys"
             preserveAspectRatio="xMidYMid meet"
             node_ref=root
             on:click=on(click)
             on:keydown=on(key)
+            on:pointerover=on(hover)
+            on:pointerleave=on(move |_| point_at(None))
+            on:focusin=on(focus)
+            on:focusout=on(move |_| point_at(None))
         ></svg>
+        <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter opens one."</p>
+        <Workloads />
     }
+}
+
+/// The group of a component, a pod or a Service.
+const PART: &str = "[data-part]";
+
+/// The target of an event, or its nearest ancestor that matches a selector.
+fn closest(event: &Event, selector: &str) -> Option<Element> {
+    event.target()?.dyn_into::<Element>().ok()?.closest(selector).ok()?
 }
 
 /// Builds the picture when the members, the nodes or the available size change.
 fn lay_out(world: WorldLink, root: Root, size: RwSignal<Point>, stage: Stage) {
-    let parts = Memo::new(move |_| (member_names(world), world.nodes()));
+    let parts = Memo::new(move |_| {
+        // A new world begins with a new phase.
+        world.phase.track();
+        (member_names(world), world.nodes())
+    });
     let has_services = Memo::new(move |_| {
         let in_replay =
             world.playback.shot.with(|shot| shot.as_ref().is_some_and(|shot| !shot.after.known.services.is_empty()));
@@ -88,15 +150,13 @@ fn lay_out(world: WorldLink, root: Root, size: RwSignal<Point>, stage: Stage) {
                 let wants = Wants { size, services: has_services.get(), open: open.get() };
                 kubernetes::picture(&members, nodes, &wants)
             }
-            None => layout::for_room(size, &members),
+            None => etcd::picture(size, &members),
         };
         // Collapsing a line changes nothing else.
         if stage.drawing.borrow().as_ref().is_some_and(|drawing| drawing.picture == picture) {
             return stage.redraw();
         }
-        stage.packets.clear();
-        *stage.drawing.borrow_mut() = Drawing::build(&root, picture);
-        stage.draw();
+        stage.rebuild(&root, picture);
     });
 }
 
@@ -133,6 +193,7 @@ fn follow_cluster(world: WorldLink, stage: &Stage) {
     let marked = stage.clone();
     Effect::new(move |_| {
         marked.unfolded.track();
+        marked.pointed.track();
         world.selected.track();
         world.highlighted.track();
         world.inside.watches.track();
@@ -190,17 +251,16 @@ fn keep_selection_in_sight(world: WorldLink, root: Root) {
     });
 }
 
-/// Opens or closes the panel of the component at `target`, or its line of system pods.
-fn choose(world: WorldLink, unfolded: RwSignal<Vec<String>>, target: Option<web_sys::EventTarget>) {
-    let Some(target) = target.and_then(|target| target.dyn_into::<Element>().ok()) else { return };
-    let Ok(Some(group)) = target.closest("[data-component],[data-fold]") else { return };
+/// Opens or closes the panel of the component that an event is for, or its line of system pods.
+fn choose(world: WorldLink, unfolded: RwSignal<Vec<String>>, event: &Event) {
+    let Some(group) = closest(event, "[data-part],[data-fold]") else { return };
     if let Some(node) = group.get_attribute("data-fold") {
         return unfolded.update(|all| match all.iter().position(|known| *known == node) {
             Some(at) => drop(all.remove(at)),
             None => all.push(node),
         });
     }
-    let name = group.get_attribute("data-component");
+    let name = group.get_attribute("data-part");
     world.selected.update(|selected| *selected = if *selected == name { None } else { name });
 }
 
@@ -209,7 +269,9 @@ fn observe(room: &Element, size: RwSignal<Point>) {
     let target = room.clone();
     let callback = Closure::<dyn FnMut()>::new(move || {
         // Rounding to several pixels avoids a new layout for each step of the separator.
-        let [width, height] = [target.client_width(), target.client_height()].map(|length| (length / 8 * 8) as f32);
+        // The height includes a panel below the diagram, so that opening one does not change the layout.
+        let height = target.parent_element().map_or(0, |stage| stage.client_height());
+        let [width, height] = [target.client_width(), height].map(|length| (length / 4 * 4) as f32);
         let fitting = (width - PADDING.0, height - PADDING.1);
         if width > 0.0 && height > 0.0 && size.get_untracked() != fitting {
             size.set(fitting);

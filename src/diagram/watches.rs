@@ -1,18 +1,21 @@
 //! Watch streams on the diagram, from the client to the member.
 
 use super::{
+    arrows,
     draw::cut,
-    layout::{Picture, Point, tenths},
+    labels::{SMALL, width},
+    layout::{Picture, Point},
+    shapes::text,
 };
 use crate::paint::{Node, el};
 use protocol::WatchView;
 
 /// The distance between a watch and the line for messages.
-const ASIDE: f32 = 7.0;
+const ASIDE: f32 = 5.0;
 /// The maximum length of a label; the panel has the full text.
 const LABEL: usize = 27;
 
-/// Draws a line for each pair with watches between them, with the watched keys.
+/// Draws a line for each pair with watches between them, and below the members a key with the watched keys.
 pub fn lines(picture: &Picture, watches: &[WatchView]) -> Vec<Node> {
     let mut pairs: Vec<(&str, &str)> = Vec::new();
     for watch in watches {
@@ -21,26 +24,21 @@ pub fn lines(picture: &Picture, watches: &[WatchView]) -> Vec<Node> {
             pairs.push(pair);
         }
     }
-    let line = |(client, member): (&str, &str)| {
-        let way = picture.way(client, member)?;
-        let (from, to) = (*way.first()?, *way.last()?);
-        let ([(x1, y1), (x2, y2)], middle) = beside(from, to);
+    let Some(strip) = picture.strip else { return Vec::new() };
+    let (mut drawn, mut x, y) = (Vec::new(), strip.x + 4.0, strip.center().1 + 2.0);
+    let dotted = |way: &[Point]| el("path", "watch").with("d", &arrows::line(way));
+    for (client, member) in pairs {
+        let Some(way) = picture.way(client, member) else { continue };
+        drawn.push(dotted(&way.iter().map(|(x, y)| (x + ASIDE, y + ASIDE)).collect::<Vec<_>>()));
         let of = watches.iter().filter(|watch| watch.client == client && watch.member == member);
         let words = label(&of.collect::<Vec<_>>());
-        let line = el("line", "watch").with("x1", &tenths(x1)).with("y1", &tenths(y1));
-        let text = el("text", "watch-label").with("x", &tenths(middle.0)).with("y", &tenths(middle.1)).text(&words);
-        Some(vec![line.with("x2", &tenths(x2)).with("y2", &tenths(y2)), text])
-    };
-    pairs.into_iter().filter_map(line).flatten().collect()
-}
-
-/// The line beside the path of messages, and the position of its label.
-fn beside(from: Point, to: Point) -> ([Point; 2], Point) {
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-    let length = (dx * dx + dy * dy).sqrt().max(1.0);
-    let (x, y) = (-dy / length * ASIDE, dx / length * ASIDE);
-    let line = [(from.0 + x, from.1 + y), (to.0 + x, to.1 + y)];
-    (line, ((line[0].0 + line[1].0) / 2.0, (line[0].1 + line[1].1) / 2.0))
+        let end = x + 26.0 + width(&words, SMALL);
+        if end <= strip.right() {
+            drawn.extend([dotted(&[(x, y), (x + 20.0, y)]), text("watch-label", (x + 26.0, y + 4.0), &words)]);
+            x = end + 16.0;
+        }
+    }
+    drawn
 }
 
 fn label(watches: &[&WatchView]) -> String {
@@ -72,11 +70,5 @@ mod tests {
         check(&["greeting"], "greeting · 1 event");
         check(&["/registry/pods/kube-system/core…"], "/registry/pods/kube-system… · 1 event");
         check(&["a", "b"], "2 watches · 2 events");
-    }
-
-    #[test]
-    fn a_watch_is_drawn_beside_the_line_for_messages() {
-        let (line, middle) = beside((0.0, 0.0), (10.0, 0.0));
-        assert_eq!((line, middle), ([(0.0, ASIDE), (10.0, ASIDE)], (5.0, ASIDE)));
     }
 }

@@ -5,6 +5,7 @@ use super::{
     quiz, run_in_console,
     worlds::{self, Lack},
 };
+pub use crate::dom::all;
 use crate::reactive::{Effect, Memo, on};
 use crate::{
     component::{Family, named},
@@ -68,10 +69,6 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             if suits(world, layout, &run) {
                 start(world, layout, &run);
             }
-        } else if let Ok(Some(button)) = target.closest(".clean-button") {
-            let Some(run) = button.closest(".run").ok().flatten() else { return };
-            let _ = run.class_list().remove_1(USED);
-            run_in_console(world, layout, text(&run, CLEAN_UP));
         } else if let Ok(Some(button)) = target.closest(".copy-button") {
             copy(button);
         } else if let Ok(Some(button)) = target.closest(".put-button") {
@@ -101,11 +98,6 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
 
 fn element(event: &Event) -> Option<Element> {
     event.target().and_then(|target| target.dyn_into().ok())
-}
-
-pub fn all(root: &Element, selector: &str) -> Vec<Element> {
-    let Ok(found) = root.query_selector_all(selector) else { return Vec::new() };
-    (0..found.length()).filter_map(|at| found.get(at)?.dyn_into().ok()).collect()
 }
 
 /// The time after which the layout of a page is finished, in milliseconds.
@@ -156,6 +148,17 @@ fn start(world: WorldLink, layout: Layout, run: &Element) {
     dom::on_next_frame(move |_| dom::keep_in_sight(&run));
 }
 
+/// Copies the commands of the block with this button, which then shows the result for a moment.
+fn copy(button: Element) {
+    let code = button.parent_element().and_then(|run| dom::query(&run, "code")?.text_content());
+    let (Some(window), Some(code)) = (dom::window(), code) else { return };
+    let written = wasm_bindgen_futures::JsFuture::from(window.navigator().clipboard().write_text(code.trim_end()));
+    wasm_bindgen_futures::spawn_local(async move {
+        button.set_text_content(Some(if written.await.is_ok() { "Copied" } else { "Not allowed" }));
+        dom::after(1_500, move || button.set_text_content(Some("Copy")));
+    });
+}
+
 /// Adds the elements that only work with the page's script.
 fn enliven(body: &Element) {
     for (selector, class, words) in [
@@ -169,6 +172,12 @@ fn enliven(body: &Element) {
                 dom::set(&button, "type", "button");
                 button.set_text_content(Some(words));
             }
+        }
+        // Browsers only offer the clipboard to secure pages.
+        let can_copy = dom::window().is_some_and(|window| window.is_secure_context());
+        if can_copy && let Some(button) = dom::html(&run, "button", "button small copy-button") {
+            dom::set(&button, "type", "button");
+            button.set_text_content(Some("Copy"));
         }
     }
     for link in all(body, "a[data-component]") {

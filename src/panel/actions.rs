@@ -52,6 +52,21 @@ fn possible(member: &MemberView) -> Vec<(Fault, &'static str)> {
     list
 }
 
+/// Explains a fault.
+fn effect(fault: Fault) -> Option<&'static str> {
+    Some(match fault {
+        Fault::Kill => "End the process. In Kubernetes, its supervisor starts it again",
+        Fault::Stop => "End the process, and keep it down until you restart it",
+        Fault::Pause => "Freeze the process. It keeps its memory, but does not answer",
+        Fault::CutOff => "Drop all of its network traffic",
+        Fault::CutOutgoing => "Drop the messages that it sends",
+        Fault::CutIncoming => "Drop the messages that others send to it",
+        Fault::SlowDisk => "Make each write to its disk take more than a second",
+        Fault::StopClock => "Keep its timers from expiring",
+        _ => return None,
+    })
+}
+
 #[component]
 pub fn Actions(name: String) -> impl IntoView {
     let world: WorldLink = expect_context();
@@ -74,6 +89,7 @@ pub fn Actions(name: String) -> impl IntoView {
     };
     view! {
         <div class="actions" role="group" aria-label="What to do to it">
+            <h4>"Break it"</h4>
             {live_view(move || {
                 let name = name.clone();
                 each(list.get()
@@ -82,7 +98,7 @@ pub fn Actions(name: String) -> impl IntoView {
                         let name = name.clone();
                         let class = if matches!(fault, Fault::Kill | Fault::Stop | Fault::CutOff | Fault::CutOutgoing | Fault::CutIncoming) { "button danger" } else { "button" };
                         view! {
-                            <button type="button" class=class on:click=on(move |_| world.fault(&name, fault))>
+                            <button type="button" class=class title=effect(fault) on:click=on(move |_| world.fault(&name, fault))>
                                 {label}
                             </button>
                         }

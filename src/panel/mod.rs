@@ -3,33 +3,43 @@
 mod actions;
 mod commands;
 mod now;
+mod partners;
 mod pods;
 mod watches;
 
-use crate::reactive::{Memo, live_view, on};
+use crate::reactive::{Effect, Memo, live_view, on};
 use crate::{
-    component::{Family, LEARNER, content_ids, title},
+    component::{Family, LEARNER, content_ids, named, title},
+    diagram::State,
     dom,
     notes::{
         catalog::{Catalog, Loaded},
         worlds,
     },
     parts::{View, late},
-    world_link::WorldLink,
+    workbench::{Layout, Pane},
+    world_link::{Scene, WorldLink},
 };
 use actions::Actions;
 use commands::Commands;
 use leptos::prelude::*;
 use now::Now;
+use partners::Partners;
 use pods::Pods;
 use protocol::Setup;
 use watches::Watches;
 use web_sys::KeyboardEvent;
 
+/// The id of the scrolling part of the panel.
+const BODY: &str = "panel-body";
+
+/// The panel of the selected component, while the layout has it in this pane.
 #[component]
-pub fn Panel() -> impl IntoView {
+pub fn Panel(beside: Pane) -> impl IntoView {
     let world: WorldLink = expect_context();
-    live_view(move || world.selected.get().map(|name| late(View::Panel(name))))
+    let layout: Layout = expect_context();
+    let is_here = Memo::new(move |_| layout.place_of_panel() == beside);
+    live_view(move || world.selected.get().filter(|_| is_here.get()).map(|name| late(View::Panel(name))))
 }
 
 #[component]
@@ -74,6 +84,13 @@ pub fn Open(name: String) -> impl IntoView {
     let is_object = name.starts_with("pod ") || name.starts_with("service ");
     let class = format!("panel {}", Family::of(&name).class());
     let label = format!("{shown} details");
+    dom::after(0, || {
+        // The panel can be far from the diagram in the order of the Tab key. A partner's button is gone by now.
+        let by_key = dom::document().and_then(|page| page.query_selector(".diagram :focus-visible").ok()?);
+        if by_key.is_some() || dom::nobody_has_focus() {
+            dom::focus(BODY);
+        }
+    });
     view! {
         <section
             class=class
@@ -89,17 +106,16 @@ pub fn Open(name: String) -> impl IntoView {
                     </svg>
                 </button>
             </div>
-            {live_view(move || live.get().0.then(|| view! { <Actions name=acting.clone() /> }))}
             <Commands name=name.clone() />
-            <div class="panel-body" tabindex="0" role="group" aria-label="What it is and does">
+            <div class="panel-body" id=BODY tabindex="0" role="group" aria-label="What it is and does">
                 // For an object, its state comes first; for a component, its description.
-                {(!is_object).then(|| view! { <About name=name.clone() /> })}
+                {(!is_object).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
                 {live_view(move || {
                     if live.get().1 {
                         view! { <Now name=telling.clone() /> }.into_any()
                     } else {
                         view! {
-                            <p class="quiet">{away(&absent, world.setup())}</p>
+                            <p class="quiet">{away(&absent, world)}</p>
                             {offers_kubernetes(&absent, world).then(|| begin_kubernetes(absent.clone(), world))}
                         }
                         .into_any()
@@ -109,18 +125,24 @@ pub fn Open(name: String) -> impl IntoView {
                 <Pods name=name.clone() />
                 {is_object.then(|| view! { <About name=name /> })}
             </div>
+            {live_view(move || live.get().0.then(|| view! { <Actions name=acting.clone() /> }))}
         </section>
     }
 }
 
 /// Explains why there is no data about a component.
-fn away(name: &str, setup: Setup) -> &'static str {
+fn away(name: &str, world: WorldLink) -> &'static str {
+    let setup = world.setup();
+    let scene = Scene { members: Vec::new(), known: world.kubernetes.get_untracked() };
     let is_set_up = matches!(setup, Setup::Kubernetes(_) | Setup::AtWork(_));
     match Family::of(name) {
         Family::Etcd => "This cluster does not have this member. The diagram shows the members that it has.",
         Family::Kubelet if setup == Setup::ControlPlane && name.ends_with("controlplane") => {
             "In this cluster, the kubelet does only one thing: it starts the static pods in \
              /etc/kubernetes/manifests."
+        }
+        _ if State::of(name, &scene) == State::Missing => {
+            "It should run on this node, but it does not. Find out why in the console."
         }
         Family::Learner if name == LEARNER => "Its console is beside the diagram.",
         _ if name.starts_with("pod ") => "This pod is gone.",
@@ -162,7 +184,17 @@ fn About(name: String) -> impl IntoView {
             .unwrap_or("<p class=\"quiet\">The notes do not describe it yet.</p>")
             .to_owned(),
     };
-    view! { <div class="prose" inner_html=html></div> }
+    let prose = NodeRef::<leptos::html::Div>::new();
+    Effect::new(move |_| {
+        let Some(prose) = prose.get() else { return };
+        prose.set_inner_html(&html());
+        // A link has the colour of the component that it leads to.
+        for link in dom::all(&prose, "a[data-component]") {
+            let id = link.get_attribute("data-component").unwrap_or_default();
+            let _ = link.class_list().add_1(Family::of(&named(&id)).class());
+        }
+    });
+    view! { <div class="prose" node_ref=prose></div> }
 }
 
 /// The description of a component in the build's output. Sections are not nested.

@@ -86,6 +86,7 @@ mod tests {
             arrives_at: 1_500,
             fate: WireFate::Carried,
             root: 0,
+            gist: protocol::Gist::default(),
         };
         RaftView { flights: vec![flight], ..RaftView::default() }
     }

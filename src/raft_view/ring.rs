@@ -1,7 +1,6 @@
 //! The members on a ring, each with its remaining timeout, and the messages between them.
 
 use crate::{
-    component::Family,
     diagram::{Edge, NOBODY, Picture, Point, along, cut, letters, mark, role_word, tenths},
     paint::{Node, el},
 };
@@ -65,7 +64,7 @@ fn ways(names: &[&str]) -> Picture {
         let (x, y) = place(index, names.len());
         for (other, to) in names.iter().enumerate().skip(index + 1) {
             let points = between((x, y), place(other, names.len())).to_vec();
-            picture.edges.push(Edge { a: (*name).to_owned(), b: (*to).to_owned(), points, family: Family::Etcd });
+            picture.edges.push(Edge::new(name, to, points));
         }
     }
     picture

@@ -1,5 +1,6 @@
 //! The workbench: notes, diagram and console side by side, or a single pane if the route or the screen requires it.
 
+mod arrangement;
 mod banner;
 mod separator;
 mod stage;
@@ -11,9 +12,11 @@ use crate::{
     diagram::ClusterPane,
     dom,
     notes::NotesPane,
+    panel::Panel,
     route::Route,
     router::Router,
 };
+pub use arrangement::{Arrangement, LayoutSwitch, Purpose};
 use banner::Banner;
 use leptos::prelude::*;
 use separator::{Axis, Separator};
@@ -68,6 +71,7 @@ pub struct Layout {
     pub notes_fill: RwSignal<bool>,
     /// Whether an embedded cluster has the console below it.
     with_console: bool,
+    purpose: RwSignal<Purpose>,
     router: Router,
 }
 
@@ -82,6 +86,7 @@ impl Layout {
             below: RwSignal::new(false),
             notes_fill: RwSignal::new(false),
             with_console: router.embedded && router.asks_for("console"),
+            purpose: expect_context::<Arrangement>().0,
             router,
         };
         Effect::new(move |_| {
@@ -107,6 +112,7 @@ impl Layout {
     /// The pane that fills a wide screen.
     pub fn filled(self) -> Option<Pane> {
         match self.router.route.get() {
+            _ if self.is_for(Purpose::Teach) => None,
             Route::Cluster => Some(Pane::Cluster),
             Route::Console => Some(Pane::Console),
             _ => self.notes_fill.get().then_some(Pane::Notes),
@@ -120,8 +126,26 @@ impl Layout {
         match self.filled() {
             Some(Pane::Cluster) if self.with_console => pane != Pane::Notes,
             Some(filled) => filled == pane,
+            None if self.is_for(Purpose::Practice) => pane != Pane::Cluster,
+            None if self.is_for(Purpose::Teach) => pane != Pane::Notes,
             None => true,
         }
+    }
+
+    /// Whether a wide screen has the layout for a purpose.
+    fn is_for(self, purpose: Purpose) -> bool {
+        !self.narrow.get() && self.purpose.get() == purpose
+    }
+
+    /// The pane that makes room for the panel of a component, so that the panel never covers the diagram.
+    pub fn place_of_panel(self) -> Pane {
+        if self.narrow.get() || !self.shows(Pane::Cluster) {
+            return Pane::Cluster;
+        }
+        [Pane::Notes, Pane::Console]
+            .into_iter()
+            .find(|pane| self.shows(*pane) && !self.with_console)
+            .unwrap_or(Pane::Cluster)
     }
 
     /// Whether cluster and console are visible below the notes.
@@ -144,6 +168,9 @@ impl Layout {
             self.tab.set(pane);
         } else if !untrack(move || self.shows(pane)) {
             self.notes_fill.set(false);
+            if !untrack(move || self.shows(pane)) {
+                self.purpose.set(Purpose::Read);
+            }
         }
     }
 }
@@ -159,11 +186,12 @@ pub fn Workbench() -> impl IntoView {
 fn panes(layout: Layout) -> AnyView {
     // The shares of the window in percent.
     let across = RwSignal::new(46);
-    let down = RwSignal::new(if dom::matches_media(HIGH) { 60 } else { 70 });
+    let down = RwSignal::new(if dom::matches_media(HIGH) { 67 } else { 70 });
     let hidden = move |pane: Pane| live_flag(move || !layout.shows(pane));
     let role = move || layout.narrow.get().then_some("tabpanel");
     let labelled = move |pane: Pane| live_option(move || layout.narrow.get().then(|| format!("tab-{}", pane.id())));
-    let split = move || !layout.narrow.get() && layout.filled().is_none();
+    let teaches = move || layout.is_for(Purpose::Teach);
+    let split = move || !layout.narrow.get() && layout.filled().is_none() && !teaches();
     // Without the notes, there is no heading above those of the panes.
     let alone = move || {
         (!layout.shows(Pane::Notes)).then(|| if layout.shows(Pane::Cluster) { Pane::Cluster } else { Pane::Console })
@@ -176,6 +204,8 @@ fn panes(layout: Layout) -> AnyView {
             class="workbench"
             tabindex="-1"
             class:split=live_flag(split)
+            class:teach=live_flag(teaches)
+            class:practice=live_flag(move || layout.is_for(Purpose::Practice))
             class:more-below=live_flag(move || layout.has_more_below())
             style:--across=live_text(move || format!("{}%", across.get()))
             style:--down=live_text(move || format!("{}%", down.get()))
@@ -184,6 +214,7 @@ fn panes(layout: Layout) -> AnyView {
             {live_view(move || alone().map(|pane| view! { <h1 class="visually-hidden">{pane.label()}</h1> }))}
             <div class="pane pane-notes" id=Pane::Notes.id() role=live_option(role) aria-labelledby=labelled(Pane::Notes) hidden=hidden(Pane::Notes)>
                 {piece(|| view! { <NotesPane /> }.into_any())}
+                <Panel beside=Pane::Notes />
             </div>
             <div class="separator-slot" hidden=live_flag(move || !split())>
                 {piece(move || view! { <Separator axis=Axis::Across label="Width of the notes" share=across controls=Pane::Notes.id() /> }.into_any())}
@@ -199,11 +230,12 @@ fn panes(layout: Layout) -> AnyView {
                 <div class="pane pane-cluster" class:alone=live_flag(move || !both()) id=Pane::Cluster.id() role=live_option(role) aria-labelledby=labelled(Pane::Cluster) hidden=hidden(Pane::Cluster)>
                     {piece(|| view! { <ClusterPane /> }.into_any())}
                 </div>
-                <div class="separator-slot" hidden=live_flag(move || !both())>
+                <div class="separator-slot" hidden=live_flag(move || !both() || teaches())>
                     {piece(move || view! { <Separator axis=Axis::Down label="Height of the diagram" share=down controls=Pane::Cluster.id() /> }.into_any())}
                 </div>
                 <div class="pane pane-console" id=Pane::Console.id() role=live_option(role) aria-labelledby=labelled(Pane::Console) hidden=hidden(Pane::Console)>
                     {piece(|| view! { <Console /> }.into_any())}
+                    <Panel beside=Pane::Console />
                 </div>
             </div>
         </main>

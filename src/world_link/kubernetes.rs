@@ -11,27 +11,23 @@ pub struct Known {
     pub nodes: Vec<Arc<NodeView>>,
     pub pods: Vec<Arc<PodView>>,
     pub services: Vec<Arc<ServiceView>>,
-    /// Workloads in the order in which they appeared, which determines their colours.
-    pub workloads: Vec<String>,
+    /// The latest workloads, by namespace and name, with their colours.
+    pub workloads: Vec<(String, String, usize)>,
     /// The number of pods that are not listed individually.
     pub more: u64,
 }
 
-/// The number of colours for workloads, which are assigned in turn.
-const COLOURS: usize = 4;
+/// The number of colours for workloads.
+const COLOURS: usize = 6;
 /// The maximum number of workloads. The oldest ones are removed first.
 const WORKLOADS: usize = 64;
 
 impl Known {
     pub fn take(&mut self, news: KubernetesNews) {
-        for pod in &news.pods {
-            if !pod.namespace.starts_with("kube-") && !self.workloads.contains(&pod.workload) {
-                self.workloads.push(pod.workload.clone());
+        for pod in news.pods.iter().filter(|pod| !pod.namespace.starts_with("kube-")) {
+            if self.workload(pod).is_none() {
+                self.add_workload(pod);
             }
-        }
-        // Removes full rounds of colours, so that the others keep theirs.
-        while self.workloads.len() > WORKLOADS {
-            self.workloads.drain(..COLOURS);
         }
         put(&mut self.components, news.components, |a, b| a.name.cmp(&b.name));
         put(&mut self.nodes, news.nodes, |a, b| a.name.cmp(&b.name));
@@ -48,9 +44,36 @@ impl Known {
         self.more = news.more;
     }
 
-    /// The colour number of a workload.
-    pub fn colour(&self, workload: &str) -> usize {
-        self.workloads.iter().position(|known| known == workload).unwrap_or(0) % COLOURS
+    /// Gives a new workload the colour that its name suggests, so that it looks the same in every session, unless that
+    /// colour is used more than another.
+    fn add_workload(&mut self, pod: &PodView) {
+        if self.workloads.len() >= WORKLOADS {
+            let has_pods = |(namespace, name, _): &(String, String, usize)| {
+                self.pods.iter().any(|pod| pod.workload == *name && pod.namespace == *namespace)
+            };
+            let unused = self.workloads.iter().position(|workload| !has_pods(workload));
+            self.workloads.remove(unused.unwrap_or(0));
+        }
+        let suggested = suggested_colour(pod);
+        let users = |colour: &usize| self.workloads.iter().filter(|(.., used)| used == colour).count();
+        let colour = (0..COLOURS).map(|step| (suggested + step) % COLOURS).min_by_key(users).unwrap_or(0);
+        self.workloads.push((pod.namespace.clone(), pod.workload.clone(), colour));
+    }
+
+    fn workload(&self, pod: &PodView) -> Option<usize> {
+        let found =
+            self.workloads.iter().find(|(namespace, name, _)| *name == pod.workload && *namespace == pod.namespace);
+        found.map(|(.., colour)| *colour)
+    }
+
+    /// The colour number of a pod's workload.
+    pub fn colour_of(&self, pod: &PodView) -> usize {
+        self.workload(pod).unwrap_or_else(|| suggested_colour(pod))
+    }
+
+    pub fn pod(&self, namespace: &str, name: &str) -> Option<&PodView> {
+        let at = self.pods.binary_search_by(|pod| (&*pod.namespace, &*pod.name).cmp(&(namespace, name)));
+        at.ok().map(|at| &*self.pods[at])
     }
 
     pub fn component(&self, name: &str) -> Option<&ComponentView> {
@@ -93,6 +116,10 @@ impl Known {
     }
 }
 
+fn suggested_colour(pod: &PodView) -> usize {
+    pod.workload.bytes().map(usize::from).sum::<usize>() % COLOURS
+}
+
 fn put<V>(known: &mut Vec<Arc<V>>, news: Vec<V>, order: fn(&V, &V) -> Ordering) {
     for view in news {
         match known.binary_search_by(|known| order(known, &view)) {
@@ -116,7 +143,7 @@ mod tests {
             status: phase.word().into(),
             ready: (0, 1),
             workload: "web".into(),
-            is_stand_in: false,
+            ..PodView::default()
         }
     }
 
@@ -143,15 +170,14 @@ mod tests {
     #[test]
     fn workloads_keep_their_colours() {
         let mut known = Known::default();
-        let mut add = |workload: &str| {
-            let pod = PodView { workload: workload.into(), ..pod(workload, PodPhase::Running) };
-            known.take(KubernetesNews { pods: vec![pod], ..KubernetesNews::default() });
-            known.colour(workload)
+        let mut add = |(namespace, workload): (&str, &str)| {
+            let (namespace, name) = (namespace.into(), workload.into());
+            let pod = PodView { namespace, workload: name, ..pod(workload, PodPhase::Running) };
+            known.take(KubernetesNews { pods: vec![pod.clone()], ..KubernetesNews::default() });
+            known.colour_of(&pod)
         };
-        assert_eq!(["web", "api", "web", "db"].map(&mut add), [0, 1, 0, 2]);
-        let later: Vec<usize> = (0..WORKLOADS).map(|number| add(&format!("job-{number}"))).collect();
-        assert_eq!(later[..5], [3, 0, 1, 2, 3]);
-        assert_eq!(add("job-60"), later[60]);
+        let workloads = [("default", "api"), ("default", "web"), ("shop", "web"), ("default", "web")];
+        assert_eq!(workloads.map(&mut add), [2, 0, 1, 0]);
     }
 
     #[test]

@@ -29,7 +29,7 @@ pub struct Shot {
 /// The replay of a command's story on the diagram; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Playback {
-    /// The latest command that reached the cluster, with its text.
+    /// The latest command that is worth a replay, with its text.
     pub latest: RwSignal<Option<(u64, String)>>,
     pub story: RwSignal<Option<Story>>,
     /// The visible step.
@@ -40,8 +40,10 @@ pub struct Playback {
     pub is_presented: RwSignal<bool>,
     /// The step that the diagram shows instead of the current state.
     pub shot: RwSignal<Option<Shot>>,
-    /// The latest command, even if it did not reach the cluster.
-    given: RwSignal<(u64, String)>,
+    /// Whether that command has changed something.
+    has_changed: RwSignal<bool>,
+    /// The latest commands, even if they did not reach the cluster.
+    given: RwSignal<Vec<(u64, String)>>,
 }
 
 impl Playback {
@@ -53,6 +55,7 @@ impl Playback {
             linked: RwSignal::new(None),
             is_presented: RwSignal::new(false),
             shot: RwSignal::new(None),
+            has_changed: RwSignal::new(false),
             given: RwSignal::default(),
         }
     }
@@ -67,21 +70,43 @@ impl Playback {
     pub(super) fn forget(self) {
         self.end();
         self.latest.set(None);
-        self.given.set((0, String::new()));
+        self.has_changed.set(false);
+        self.given.set(Vec::new());
     }
 
-    /// Records whether the latest command has reached the cluster.
+    /// Records the latest command that has reached the cluster. Looking at the result of a change with `kubectl` does
+    /// not replace that change, whose story is the better one.
     pub(super) fn observe(self, frame: &Frame) {
-        if let Some(command) = frame.commands.iter().max_by_key(|command| command.id) {
-            self.given.set((command.id, command.text.trim().to_owned()));
+        for command in &frame.commands {
+            self.given.update(|given| {
+                if given.last().is_none_or(|(id, _)| *id < command.id) {
+                    given.drain(..given.len().saturating_sub(COMMANDS));
+                    given.push((command.id, command.text.trim().to_owned()));
+                }
+            });
         }
-        let (id, text) = self.given.get_untracked();
-        let reaches = |message: &WireMessage| message.root == id && message.from == LEARNER;
-        let is_news = self.latest.with_untracked(|latest| latest.as_ref().is_none_or(|(known, _)| *known != id));
-        if id > 0 && is_news && frame.wire.iter().any(reaches) {
-            self.latest.set(Some((id, text)));
+        for message in frame.wire.iter().filter(|message| message.from == LEARNER) {
+            let known = self.latest.with_untracked(|latest| latest.as_ref().map_or(0, |(id, _)| *id));
+            let is_change = message.gist.is_change;
+            if message.root == known && is_change {
+                self.has_changed.set(true);
+            } else if message.root > known
+                && let Some((id, text)) = self.given.get_untracked().into_iter().find(|(id, _)| *id == message.root)
+                && (is_change || !self.has_changed.get_untracked() || !only_looks(&text))
+            {
+                self.has_changed.set(is_change);
+                self.latest.set(Some((id, text)));
+            }
         }
     }
+}
+
+/// The number of earlier commands whose text is kept.
+const COMMANDS: usize = 8;
+
+/// Whether a command that has changed nothing only reads objects.
+fn only_looks(command: &str) -> bool {
+    command.starts_with("kubectl ") && !command.contains(" exec ")
 }
 
 impl WorldLink {

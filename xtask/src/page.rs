@@ -9,6 +9,9 @@ use crate::{sh, styles};
 /// The page's first script. Its name in the finished folder contains a hash, so that browsers can cache it.
 const START: &str = "start.js";
 
+/// The variable with the scheme and host of the site. The image of a preview needs an absolute address.
+const ORIGIN: &str = "KUBARIUM_ORIGIN";
+
 /// Files that keep their names, by their paths in the project.
 const COPIED: [&str; 4] =
     ["style/favicon.svg", "style/manifest.webmanifest", "js/start-worker.js", "js/checkpoints.js"];
@@ -24,6 +27,12 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
     // This link only prevents Trunk from building anything itself.
     let page = without(&read(&root.join("index.html"))?, "data-trunk-skip");
     let page = replace(&page, "<base href=\"/\">", &format!("<base href=\"{base}\">"))?;
+    let page = match std::env::var(ORIGIN) {
+        Ok(origin) if base.starts_with('/') => {
+            with_image(&page, out, &format!("{}{base}", origin.trim_end_matches('/')))?
+        }
+        _ => page,
+    };
     let start = read(&root.join("js").join(START))?;
     let mut hash = Fnv::new();
     hash.eat(start.as_bytes());
@@ -31,6 +40,15 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
     write(&out.join(&name), &start)?;
     let page = replace(&page, &format!("src=\"{START}\""), &format!("src=\"{name}\""))?;
     write(&out.join("index.html"), &styles::join(&root, out, &page)?)
+}
+
+/// Adds the README's screenshot as the preview of links to a site with this address.
+fn with_image(page: &str, out: &Path, address: &str) -> Result<String, String> {
+    let from = sh::root().join("docs/screenshot.png");
+    std::fs::copy(&from, out.join("preview.png")).map_err(|error| format!("{}: {error}", from.display()))?;
+    let first = "<meta property=\"og:site_name\"";
+    let image = format!("<meta property=\"og:image\" content=\"{address}preview.png\">");
+    replace(page, first, &format!("{image}<meta name=\"twitter:card\" content=\"summary_large_image\">{first}"))
 }
 
 /// The page without the lines that contain this text.

@@ -132,6 +132,8 @@ fn fill(page: &str, route: &Route, shell: &str) -> Result<String, String> {
     };
     let page = replace_between(page, "<title>", "</title>", &escape(&title))?;
     let page = replace_between(&page, "name=\"description\" content=\"", "\"", &escape(&route.summary))?;
+    let page = replace_between(&page, "\"og:title\" content=\"", "\"", &escape(&route.title))?;
+    let page = replace_between(&page, "\"og:description\" content=\"", "\"", &escape(&route.summary))?;
     replace_between(&page, "<div id=\"shell\">", "<!-- end of the shell -->", shell)
 }
 
@@ -194,8 +196,8 @@ fn list(index: &Index, base: &str, shown: Option<&str>) -> String {
 mod tests {
     use super::*;
 
-    const PAGE: &str =
-        "<title>t</title><meta\n name=\"description\" content=\"d\"><div id=\"shell\">s<!-- end of the shell --></div>";
+    const PAGE: &str = "<title>t</title><meta\n name=\"description\" content=\"d\"><meta property=\"og:title\" content=\"t\">\
+         <meta property=\"og:description\" content=\"d\"><div id=\"shell\">s<!-- end of the shell --></div>";
 
     #[test]
     fn each_route_has_its_own_title_description_and_text() {
@@ -208,6 +210,7 @@ mod tests {
         let page = fill(PAGE, &route, "<p>text</p>").unwrap();
         assert!(page.contains("<title>A &amp; B · Kubarium</title>"), "{page}");
         assert!(page.contains("content=\"Why &quot;it&quot; is.\""), "{page}");
+        assert!(page.contains("\"og:title\" content=\"A &amp; B\""), "{page}");
         assert!(page.contains("<div id=\"shell\"><p>text</p><!-- end"), "{page}");
     }
 

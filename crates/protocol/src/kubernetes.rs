@@ -36,7 +36,7 @@ pub struct NodeView {
 }
 
 /// A pod in the API server's data.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct PodView {
     pub namespace: String,
     pub name: String,
@@ -52,6 +52,10 @@ pub struct PodView {
     pub workload: String,
     /// Whether it has an image that Kubarium does not know.
     pub is_stand_in: bool,
+    /// The revision of its ReplicaSet, as `kubectl rollout history` prints it; 0 if no Deployment owns the pod.
+    pub revision: u32,
+    /// How often its containers were restarted.
+    pub restarts: u32,
 }
 
 /// A Service in the API server's data, with its endpoints.

@@ -27,8 +27,8 @@ pub use nodes::{Nodes, WORKERS_MAX};
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
 pub use story::{STEPS_MAX, Story, StoryStep};
 pub use view::{
-    CommandState, CommandView, ConsoleChunk, Details, Fact, Frame, LogEntry, MemberView, PeerView, Power, PromptState,
-    PromptView, Role, Stream, WireFate, WireKind, WireMessage,
+    CommandState, CommandView, ConsoleChunk, Details, Fact, Frame, Gist, LogEntry, MemberView, PeerView, Power,
+    PromptState, PromptView, Role, Stream, WireFate, WireKind, WireMessage,
 };
 pub use waterfall::{Waterfall, WaterfallSpan};
 pub use why::{Step, Subject, Why};

@@ -94,6 +94,16 @@ pub struct WireMessage {
     pub fate: WireFate,
     /// The command that caused it ([`CommandView::id`]); 0 for the cluster's own traffic.
     pub root: u64,
+    pub gist: Gist,
+}
+
+/// What a message means to someone who watches the diagram.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Gist {
+    /// A few words that travel with it: `create pods`. Empty if its shape says enough.
+    pub words: String,
+    /// Whether it asks for a change or reports one. Renewing a Lease and recording an Event do not count.
+    pub is_change: bool,
 }
 
 /// The kind of a message, which determines its colour and shape.

@@ -12,6 +12,7 @@ mod cluster;
 mod condition;
 mod driver;
 mod generated_words;
+mod gist;
 mod hosted;
 mod inside;
 mod kubernetes;

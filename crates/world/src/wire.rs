@@ -65,6 +65,7 @@ pub(crate) fn message(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<W
         arrives_at: deliver_at.as_micros(),
         fate: WireFate::Carried,
         root: record.cause.root,
+        gist: crate::gist::of(msg),
     })
 }
 

@@ -9,14 +9,14 @@ test('a Service with the wrong selector is seen to lead nowhere, and its panel s
   await site.outputOf('kubectl create service clusterip shop --tcp=80; kubectl expose deployment web --port=80');
   const shop = button(page, 'service default/shop');
   await expect(shop).toContainText('no pod matches the selector');
-  await expect(button(page, 'service default/web')).not.toContainText('✕');
+  await expect(button(page, 'service default/web')).toContainText('leads to 3 pods');
   await shop.press('Enter');
   const panel = page.getByRole('region', { name: 'service default/shop details' });
   await expect(panel).toContainText('app=shop');
   await expect(panel).toContainText(/Why no traffic arrives\s*no pod matches the selector/);
   expect(await violations(page, '.cluster')).toEqual([]);
   await site.outputOf(`kubectl patch service shop -p '{"spec":{"selector":{"app":"web"}}}'`);
-  await expect(shop).not.toContainText('✕');
+  await expect(shop).toContainText('leads to 3 pods');
 });
 
 test('a command is replayed as a story, and the diagram shows each moment', async ({ site, page }) => {
@@ -67,7 +67,7 @@ test('what starts in the cluster costs the page what changes, and no more', asyn
     const seen = (node: Node, selector: string) => node instanceof Element && node.matches(selector);
     new MutationObserver((records) => {
       for (const { type, target, addedNodes } of records) {
-        counts.pods += [...addedNodes].filter((node) => seen(node, '[data-component^="pod "]')).length;
+        counts.pods += [...addedNodes].filter((node) => seen(node, '[data-part^="pod "]')).length;
         counts.parts += Number(type === 'attributes' && seen(target, '.node, .chip'));
       }
     }).observe(document.querySelector('.diagram') as Element, {

@@ -1,5 +1,5 @@
 // Using the site without a mouse.
-import { expect, MEMBERS, tabTo, test } from '../support/site';
+import { arrowTo, expect, MEMBERS, tabTo, test } from '../support/site';
 
 test('a skip link leads to the console, and Shift+Tab out of it', async ({ site, page }) => {
   await site.ready();
@@ -17,7 +17,7 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
   const leader = await site.leader();
   const member = MEMBERS.find((name) => name !== leader) ?? '';
   await page.keyboard.press('Shift+Tab');
-  await tabTo(page, member, 'Shift+Tab');
+  await arrowTo(page, member, 'Shift+Tab');
   await page.keyboard.press('Enter');
   const panel = page.getByRole('region', { name: `${member} details` });
   await expect(panel).toBeVisible();
@@ -31,6 +31,20 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
     await expect(panel.locator(':focus')).toHaveCount(1);
   }
   await expect.poll(() => site.saysOf(member), { timeout: 30_000 }).toContain('follower');
+});
+
+test('the diagram is one tab stop, and a panel that a key opens gets the focus', async ({ site, page }) => {
+  await site.ready('');
+  await arrowTo(page, 'kubelet worker1', 'Shift+Tab');
+  await page.keyboard.press('ArrowUp');
+  await expect(page.locator('.diagram [tabindex="0"]')).toBeFocused();
+  await tabTo(page, 'kubelet worker1', 'ArrowRight');
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('region', { name: 'kubelet worker1 details' }).locator(':focus')).toHaveCount(1);
+  await page.keyboard.press('Escape');
+  await expect(site.component('kubelet worker1')).toBeFocused();
+  await page.keyboard.press('Tab');
+  await expect(page.locator('.diagram :focus')).toHaveCount(0);
 });
 
 test('the line is edited as in a terminal', async ({ site, page }) => {

@@ -1,5 +1,5 @@
 // A Kubernetes cluster: started by the learner, shown on the diagram, and described in the panels.
-import { button, excess, expect, newCluster, tabTo, test, violations, type Site } from '../support/site';
+import { arrowTo, button, excess, expect, newCluster, test, violations, type Site } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const NODES = ['controlplane', 'worker1', 'worker2'];
@@ -92,7 +92,7 @@ test('its modules are fetched for it alone, what was done is there after a reloa
 test('a component is cut off and connected again by keys alone', async ({ site, page }) => {
   await begin(site, page);
   await button(page, 'Share').focus();
-  await tabTo(page, 'kube-scheduler');
+  await arrowTo(page, 'kube-scheduler');
   await page.keyboard.press('Enter');
   const panel = page.getByRole('region', { name: 'kube-scheduler details' });
   await expect(panel.getByRole('button', { name: 'Cut off', exact: true })).toBeVisible();

@@ -65,6 +65,8 @@ async function titles(site: Site, page: Page, kubernetes: boolean): Promise<stri
 }
 
 async function openLab(page: Page, title: string) {
+  // The layout for a running lab folds the list.
+  if (await page.locator('.workbench.practice').count()) await page.getByRole('button', { name: 'Read', exact: true }).click();
   await page.getByRole('navigation', { name: 'Labs' }).getByRole('link', { name: title, exact: true }).click();
   await expect(page.getByRole('heading', { level: 1, name: title })).toBeVisible();
 }

@@ -63,6 +63,8 @@ export class Site {
   /** Opens the panel of a component. */
   async inspect(name: string): Promise<Locator> {
     const panel = this.page.getByRole('region', { name: `${name} details` });
+    // The layout for a lab hides the diagram.
+    if (await this.page.locator('.workbench.practice').count()) await button(this.page, 'Read').click();
     if (!(await panel.isVisible())) await this.component(name).click();
     await expect(panel).toBeVisible();
     return panel;
@@ -172,6 +174,13 @@ export async function tabTo(page: Page, name: string, key = 'Tab', most = 200) {
     if (label.startsWith(name)) return;
   }
   throw new Error(`${most} times ${key} did not reach ${name}`);
+}
+
+/** Enters the diagram, which is a single tab stop, and moves to a part with the arrow keys. */
+export async function arrowTo(page: Page, name: string, key = 'Tab') {
+  const isInside = () => page.evaluate(() => Boolean(document.activeElement?.closest('.diagram')));
+  for (let pressed = 0; pressed < 40 && !(await isInside()); pressed += 1) await page.keyboard.press(key);
+  await tabTo(page, name, 'ArrowRight', 60);
 }
 
 function escaped(text: string): string {

@@ -75,14 +75,13 @@ mod tests {
         readiness.hear(&KubernetesNews { nodes, ..KubernetesNews::default() });
         lacks(&readiness, Some("1 of 2 nodes are ready"));
         let pod = |phase| PodView {
-            workload: String::new(),
-            is_stand_in: false,
             namespace: "kube-system".into(),
             name: "coredns".into(),
             node: "worker1".into(),
             phase,
             status: phase.word().into(),
             ready: (0, 1),
+            ..PodView::default()
         };
         let (nodes, pods) = (vec![node("worker1", "Ready")], vec![pod(PodPhase::Pending)]);
         readiness.hear(&KubernetesNews { nodes, pods, ..KubernetesNews::default() });

@@ -55,6 +55,7 @@ fn message(cluster: &Cluster, flight: &InFlight<'_, Msg>) -> WireMessage {
         arrives_at: flight.deliver_at.as_micros(),
         fate: WireFate::Carried,
         root: cluster.sim.trace().get(flight.sent).map_or(0, |record| record.cause.root),
+        gist: crate::gist::of(flight.msg),
     }
 }
 

@@ -23,11 +23,28 @@ pub(super) fn node(stored: &[u8]) -> Option<NodeView> {
 
 /// The summary of a pod.
 pub(super) fn pod(stored: &[u8]) -> Option<PodView> {
-    pod_with_ports(stored).map(|(pod, _)| pod)
+    stored_pod(stored).map(|pod| pod.view)
 }
 
-/// The summary of a pod, and the ports that its containers declare.
-pub(super) fn pod_with_ports(stored: &[u8]) -> Option<(PodView, Vec<u64>)> {
+/// The summary of a pod, with what links it to other objects.
+#[derive(Clone, PartialEq)]
+pub(super) struct StoredPod {
+    /// Its revision is 0, because only the ReplicaSet has one.
+    pub view: PodView,
+    /// The ports that its containers declare.
+    pub ports: Vec<u64>,
+    /// The name of its ReplicaSet; empty if it has none.
+    pub replica_set: String,
+}
+
+/// The revision that a Deployment has given to a ReplicaSet, or 0.
+pub(super) fn revision(stored: &[u8]) -> Option<u32> {
+    Some(
+        object(stored)?.annotation("deployment.kubernetes.io/revision").and_then(|text| text.parse().ok()).unwrap_or(0),
+    )
+}
+
+pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
     let pod = object(stored)?;
     let summary = pods::summary(&pod);
     let count = |many: usize| u16::try_from(many).unwrap_or(u16::MAX);
@@ -40,9 +57,13 @@ pub(super) fn pod_with_ports(stored: &[u8]) -> Option<(PodView, Vec<u64>)> {
         status: summary.reason,
         workload: workload(&pod),
         is_stand_in: stand_ins(&pod).next().is_some(),
+        revision: 0,
+        restarts: u32::try_from(summary.restarts).unwrap_or(0),
     };
     let ports = pod.list("/spec/containers").iter().filter_map(|container| container["ports"].as_array()).flatten();
-    Some((view, ports.filter_map(|port| port["containerPort"].as_u64()).collect()))
+    let ports = ports.filter_map(|port| port["containerPort"].as_u64()).collect();
+    let owner = pod.controller().filter(|owner| owner["kind"] == "ReplicaSet");
+    Some(StoredPod { view, ports, replica_set: owner.map_or("", |owner| text(owner, "/name")).into() })
 }
 
 /// The images of a pod whose programs Kubarium does not have.

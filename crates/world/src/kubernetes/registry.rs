@@ -1,7 +1,7 @@
 //! Stored nodes, pods and Services, read directly from the memory of an etcd member.
 
 use super::{
-    objects,
+    objects::{self, StoredPod},
     services::{self, ServiceEndpoints, ServiceSpec},
 };
 use crate::cluster::Cluster;
@@ -23,11 +23,16 @@ const NODES_MAX: usize = WORKERS_MAX as usize + 3;
 const SERVICES_MAX: usize = 60;
 
 /// The key prefixes of the reported objects.
-pub(super) const FOLDERS: [&str; 4] =
-    ["/registry/minions/", "/registry/pods/", "/registry/services/specs/", "/registry/endpointslices/"];
+pub(super) const FOLDERS: [&str; 5] = [
+    "/registry/minions/",
+    "/registry/pods/",
+    "/registry/services/specs/",
+    "/registry/endpointslices/",
+    "/registry/replicasets/",
+];
 
 /// The contents of these prefixes, and the number of pods.
-pub(super) type StoredObjects = ([Vec<KeyValue>; 4], u64);
+pub(super) type StoredObjects = ([Vec<KeyValue>; 5], u64);
 
 /// The stored objects as last reported.
 #[derive(Default)]
@@ -35,7 +40,9 @@ pub(super) struct Registry {
     /// The store's revision at the last read.
     revision: i64,
     nodes: SortedMap<Bytes, (i64, NodeView)>,
-    pods: SortedMap<Bytes, (i64, (PodView, Vec<u64>))>,
+    pods: SortedMap<Bytes, (i64, StoredPod)>,
+    /// The revisions of the ReplicaSets.
+    revisions: SortedMap<Bytes, (i64, u32)>,
     service_specs: SortedMap<Bytes, (i64, ServiceSpec)>,
     slices: SortedMap<Bytes, (i64, ServiceEndpoints)>,
     services: Vec<ServiceView>,
@@ -51,14 +58,14 @@ pub(crate) fn store(cluster: &Cluster) -> Option<&Store> {
 
 /// The reported objects at a revision, or the current ones if the revision is 0 or compacted.
 pub(super) fn stored_objects(store: &Store, revision: i64) -> StoredObjects {
-    let limits = [NODES_MAX, PODS_MAX, SERVICES_MAX, SERVICES_MAX];
+    let limits = [NODES_MAX, PODS_MAX, SERVICES_MAX, SERVICES_MAX, PODS_MAX];
     let mut pods = 0;
     let mut at = |index: usize| {
         let (kvs, count) = read_at(store, FOLDERS[index], limits[index], revision);
         pods = if index == 1 { count } else { pods };
         kvs
     };
-    let all = [at(0), at(1), at(2), at(3)];
+    let all = [at(0), at(1), at(2), at(3), at(4)];
     (all, pods)
 }
 
@@ -123,13 +130,20 @@ impl Registry {
     }
 
     /// Changes since the last call, given the objects that are stored now.
-    pub fn update(&mut self, ([nodes, pods, service_specs, slices], count): StoredObjects) -> Option<KubernetesNews> {
+    pub fn update(&mut self, stored: StoredObjects) -> Option<KubernetesNews> {
+        let ([nodes, pods, service_specs, slices, replica_sets], count) = stored;
         let mut changes = KubernetesNews::default();
         changes.nodes = update_views(&mut self.nodes, nodes, objects::node, NodeView::part, &mut changes.gone);
-        let pods =
-            update_views(&mut self.pods, pods, objects::pod_with_ports, |(pod, _)| pod.part(), &mut changes.gone);
-        changes.pods = pods.into_iter().map(|(pod, _)| pod).collect();
+        let mut pods =
+            update_views(&mut self.pods, pods, objects::stored_pod, |pod| pod.view.part(), &mut changes.gone);
         let mut unnamed = Vec::new();
+        // A rollback gives an earlier ReplicaSet a new revision, and does not change its pods.
+        if !update_views(&mut self.revisions, replica_sets, objects::revision, |_| String::new(), &mut unnamed)
+            .is_empty()
+        {
+            pods = self.pods.values().map(|(_, pod)| pod.clone()).collect();
+        }
+        changes.pods = pods.into_iter().map(|pod| self.with_revision(pod)).collect();
         let service_specs = update_views(
             &mut self.service_specs,
             service_specs,
@@ -146,6 +160,11 @@ impl Registry {
         (changes != KubernetesNews { more, ..KubernetesNews::default() }).then_some(changes)
     }
 
+    fn with_revision(&self, StoredPod { view, replica_set, .. }: StoredPod) -> PodView {
+        let key = format!("/registry/replicasets/{}/{replica_set}", view.namespace);
+        PodView { revision: self.revisions.get(key.as_bytes()).map_or(0, |(_, revision)| *revision), ..view }
+    }
+
     /// Finds a Service by its name on the diagram.
     pub fn service(&self, part: &str) -> Option<&ServiceView> {
         self.services.iter().find(|service| service.part() == part)
@@ -155,7 +174,7 @@ impl Registry {
     fn update_services(&mut self, changes: &mut KubernetesNews) {
         let declared = |namespace: &str, name: &str| {
             let of = self.pods.get(format!("/registry/pods/{namespace}/{name}").as_bytes());
-            of.map_or_else(Vec::new, |(_, (_, ports))| ports.clone())
+            of.map_or_else(Vec::new, |(_, pod)| pod.ports.clone())
         };
         let all = self
             .service_specs

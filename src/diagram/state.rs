@@ -1,0 +1,135 @@
+//! The state of a component, as the diagram shows it.
+
+use crate::{
+    component::{Family, LEARNER, named},
+    world_link::Scene,
+};
+use protocol::{MemberView, Power, Role};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum State {
+    Running,
+    Stopped,
+    Paused,
+    CutOff,
+    /// Its node is part of the cluster, but it has not run since the learner arrived.
+    Missing,
+    /// It is only described here.
+    Absent,
+}
+
+impl State {
+    /// The state of a process or of the learner.
+    pub fn of(name: &str, Scene { members, known }: &Scene) -> Self {
+        let member = || members.iter().find(|member| member.name == name);
+        let process = known.component(name).map(|component| (component.power, component.cut_off));
+        match process.or_else(|| member().map(|member| (member.power, member.cut_off))) {
+            Some((Power::Stopped, _)) => Self::Stopped,
+            Some((Power::Paused, _)) => Self::Paused,
+            Some((Power::Running, true)) => Self::CutOff,
+            Some((Power::Running, false)) => Self::Running,
+            None if name == LEARNER => Self::Running,
+            None if Family::of(name) != Family::Node && known.node(&named(node_of(name))).is_some() => Self::Missing,
+            None => Self::Absent,
+        }
+    }
+
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Running => "running",
+            Self::Stopped => "stopped",
+            Self::Paused => "paused",
+            Self::CutOff => "cut off",
+            Self::Missing => "down",
+            Self::Absent => "described here, not running",
+        }
+    }
+
+    pub fn class(self) -> &'static str {
+        match self {
+            Self::Running => "live",
+            Self::Stopped | Self::Missing => "is-stopped",
+            Self::Paused => "is-paused",
+            Self::CutOff => "is-cut-off",
+            Self::Absent => "absent",
+        }
+    }
+
+    /// Whether it should work, but does not.
+    pub fn is_broken(self) -> bool {
+        !matches!(self, Self::Running | Self::Absent)
+    }
+}
+
+/// The node on which a component runs. With a single control plane node, the names of its processes omit it.
+pub fn node_of(name: &str) -> &str {
+    match name.rsplit_once(' ') {
+        Some((_, node)) => node,
+        None if name.starts_with("kube-") => "controlplane",
+        None => name,
+    }
+}
+
+/// The label for a member's role.
+pub fn role_word(member: &MemberView) -> &'static str {
+    match (member.power, member.cut_off, member.role) {
+        (Power::Stopped, ..) => "stopped",
+        (Power::Paused, ..) => "paused",
+        (Power::Running, true, Role::Leader) => "leader, cut off",
+        (Power::Running, true, _) => "cut off",
+        (Power::Running, false, Role::Follower) => "follower",
+        (Power::Running, false, Role::PreCandidate) => "pre-candidate",
+        (Power::Running, false, Role::Candidate) => "candidate",
+        (Power::Running, false, Role::Leader) => "leader",
+        (Power::Running, false, Role::Learner) => "learner",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use protocol::{ComponentView, KubernetesNews, NodeView};
+
+    fn check(power: Power, cut_off: bool, role: Role, expected: &str) {
+        let member = MemberView {
+            name: "etcd-0".into(),
+            power,
+            cut_off,
+            role,
+            term: 1,
+            leader: None,
+            vote: None,
+            commit: 0,
+            applied: 0,
+            last_index: 0,
+            revision: 1,
+            db_size: 0,
+            cut_outgoing: cut_off,
+            cut_incoming: cut_off,
+            slow_disk: false,
+            clock_stopped: false,
+        };
+        assert_eq!(role_word(&member), expected);
+    }
+
+    #[test]
+    fn a_stopped_leader_is_not_labelled_as_leader() {
+        check(Power::Running, false, Role::Leader, "leader");
+        check(Power::Stopped, false, Role::Leader, "stopped");
+        check(Power::Paused, true, Role::Leader, "paused");
+        check(Power::Running, true, Role::Follower, "cut off");
+        check(Power::Running, true, Role::Leader, "leader, cut off");
+    }
+
+    #[test]
+    fn a_process_that_never_ran_is_only_broken_on_a_node_of_the_cluster() {
+        let mut scene = Scene::default();
+        scene.known.take(KubernetesNews {
+            nodes: vec![NodeView { name: "worker1".into(), status: "NotReady".into() }],
+            components: vec![ComponentView { name: "kube-proxy worker1".into(), power: Power::Running, cut_off: true }],
+            ..KubernetesNews::default()
+        });
+        let states = ["kubelet worker1", "kubelet worker2", "kube-proxy worker1"].map(|name| State::of(name, &scene));
+        assert_eq!(states, [State::Missing, State::Absent, State::CutOff]);
+    }
+}

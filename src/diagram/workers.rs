@@ -1,0 +1,177 @@
+//! The layout of the workers. Up to three have arrows of their own; a crowd is in a frame, with one arrow for all
+//! kubelets and one for all kube-proxies.
+
+use super::{
+    kubernetes::FOLD,
+    labels::{BOLD, SMALL, first_fitting},
+    layout::{Look, Picture, Point, Rect, Room, TITLE},
+};
+use crate::component::{ON_EVERY_NODE, named};
+use protocol::Nodes;
+
+/// The labels of [`ON_EVERY_NODE`].
+pub const LABELS: [&str; 3] = ["kubelet", "kube-proxy", "runtime"];
+/// The height of a room in which pods are small squares.
+pub const DOTS: f32 = 6.0;
+
+const GAP: f32 = 6.0;
+const CHIP: f32 = 30.0;
+/// The minimum width of a worker with its components, and of one that has them in a single row.
+const SLIM: f32 = 156.0;
+const BROAD: f32 = 216.0;
+/// The minimum size of a worker in a crowd.
+const TILE: Point = (38.0, 22.0);
+
+const REPORTS: &[&str] = &["watches its pods,\nreports status", "watches,\nreports"];
+const WATCHES: &[&str] = &["watches\nServices"];
+const ALL_REPORT: &[&str] = &["each kubelet watches\nits pods, reports status", "kubelets\nreport"];
+const ALL_WATCH: &[&str] = &["each kube-proxy\nwatches Services", "proxies\nwatch"];
+
+/// The name of the end of an arrow to the pods of a node.
+pub fn pods_of(node: &str) -> String {
+    format!("pods {node}")
+}
+
+/// Places the workers, with arrows to the hub. Returns where they end, which can be below `within`.
+pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&str, Rect)) -> f32 {
+    let count = usize::from(nodes.workers).max(1);
+    let node = |index: usize| nodes.name(u32::from(nodes.control_planes) + index as u32);
+    let width = (within.w + GAP) / count as f32 - GAP;
+    if count <= 2 || (count == 3 && width >= BROAD) {
+        let height = within.h.max(least(width));
+        for index in 0..count {
+            let rect = Rect::new(within.x + (width + GAP) * index as f32, within.y, width, height);
+            // The last one is mirrored, so that its arrows are below the hub.
+            let callers = worker(picture, &node(index), rect, index > 0 && index + 1 == count);
+            for ((part, from), words) in ON_EVERY_NODE.iter().zip(callers).zip([REPORTS, WATCHES]) {
+                let (x, lane) = (from.center().0, within.y - 8.0);
+                let end = x.clamp(hub.x + 12.0, hub.right() - 12.0);
+                let bend = if end == x { vec![] } else { vec![(x, lane), (end, lane)] };
+                let way = [vec![(x, from.y)], bend, vec![(end, hub.bottom())]].concat();
+                picture.arrow(&format!("{part} {}", node(index)), name, words, way);
+            }
+        }
+        return within.y + height;
+    }
+    let inner = within.inset(4.0);
+    let (columns, size, gap) = cells(count, inner);
+    for index in 0..count {
+        // At most a hundred.
+        let (column, row) = ((index % columns) as f32, (index / columns) as f32);
+        let rect = Rect::new(inner.x + column * (size.0 + gap), inner.y + row * (size.1 + gap), size.0, size.1);
+        if size.0 >= SLIM && size.1 >= least(size.0) {
+            worker(picture, &node(index), rect, false);
+        } else {
+            small(picture, &node(index), rect);
+        }
+    }
+    let height = count.div_ceil(columns) as f32 * (size.1 + gap) - gap + 8.0;
+    picture.frames.push(("crowd", Rect { h: height, ..within }));
+    for ((part, share), words) in ON_EVERY_NODE.iter().zip([0.42, 0.58]).zip([ALL_REPORT, ALL_WATCH]) {
+        let x = hub.x + hub.w * share;
+        picture.arrow(part, name, words, vec![(x, within.y), (x, hub.bottom())]);
+    }
+    within.y + height
+}
+
+/// The minimum height of a worker with its components.
+fn least(width: f32) -> f32 {
+    if width >= BROAD { 120.0 } else { 188.0 }
+}
+
+/// Places a worker: its components at the top, its pods below them, and its name at the bottom, where no arrow passes.
+/// Returns the places of the kubelet and of kube-proxy.
+fn worker(picture: &mut Picture, node: &str, rect: Rect, is_mirrored: bool) -> [Rect; 2] {
+    let inner = rect.inset(8.0);
+    let line = Rect::new(rect.x + 3.0, rect.bottom() - TITLE, rect.w - 6.0, FOLD);
+    let (title, fold) = if rect.w >= BROAD {
+        let wide = if rect.w >= 320.0 { 160.0 } else { 56.0 };
+        (Rect { w: line.w - wide - 6.0, ..line }, Rect::new(inner.right() - wide, line.y, wide, FOLD))
+    } else {
+        (line, Rect { y: line.y - FOLD, h: FOLD, ..inner })
+    };
+    picture.put(&named(node), node, "", Look::Node(title), rect);
+    let at = |x: f32, y: f32, w: f32| {
+        Rect::new(if is_mirrored { inner.right() - x - w } else { inner.x + x }, inner.y + y, w, CHIP)
+    };
+    let rects = if rect.w >= BROAD {
+        let arrow = if inner.w >= 280.0 { 46.0 } else { 14.0 };
+        let unit = ((inner.w - arrow - GAP) / 3.25).min(150.0);
+        [at(unit + arrow, 0.0, unit), at(2.0 * unit + arrow + GAP, 0.0, 1.25 * unit), at(0.0, 0.0, unit)]
+    } else {
+        let unit = (inner.w - GAP) / 2.25;
+        [at(0.0, 0.0, unit), at(unit + GAP, 0.0, 1.25 * unit), at(0.0, CHIP + 18.0, unit)]
+    };
+    let names = chips(picture, node, Look::Chip, rects);
+    let [kubelet, proxy, runtime] = rects;
+    let way = vec![kubelet.exit(runtime.center()), runtime.exit(kubelet.center())];
+    picture.arrow(&names[0], &names[2], &["directs"], way);
+    let top = runtime.bottom() + 18.0;
+    let tray = Rect { y: top, h: fold.y - top - 1.0, ..inner };
+    let x = runtime.center().0;
+    picture.arrow(&names[2], &pods_of(node), &["runs containers", "runs"], vec![(x, runtime.bottom()), (x, top)]);
+    picture.frames.push(("tray", tray));
+    picture.rooms.push(Room { node: node.to_owned(), pods: tray.inset(3.0), fold: Some(fold) });
+    [kubelet, proxy]
+}
+
+/// Places the components of [`ON_EVERY_NODE`], and returns their names.
+fn chips(picture: &mut Picture, node: &str, look: Look, rects: [Rect; 3]) -> [String; 3] {
+    let size = if look == Look::Minor { SMALL } else { SMALL * BOLD };
+    let names = ON_EVERY_NODE.map(|part| format!("{part} {node}"));
+    for (((name, part), label), rect) in names.iter().zip(ON_EVERY_NODE).zip(LABELS).zip(rects) {
+        let label = first_fitting(&[part, label, label.trim_start_matches("kube-")], size, rect.w - 6.0);
+        picture.put(name, label, "", look, rect);
+    }
+    names
+}
+
+/// Places these components without arrows: in a row, or one below the other if it is too short. Returns where they end.
+pub fn own(picture: &mut Picture, node: &str, row: Rect) -> f32 {
+    let rects = if row.w >= 170.0 {
+        let unit = (row.w - 8.0) / 3.3;
+        let at = |x: f32, w: f32| Rect { x: row.x + x, w, ..row };
+        [at(0.0, unit), at(2.0 * unit + 8.0, 1.3 * unit), at(unit + 4.0, unit)]
+    } else {
+        [0.0, 2.0, 1.0].map(|line| Rect { y: row.y + line * (row.h + 3.0), ..row })
+    };
+    chips(picture, node, Look::Minor, rects);
+    rects[1].bottom()
+}
+
+/// Places a worker without its components, which its panel lists.
+fn small(picture: &mut Picture, node: &str, rect: Rect) {
+    let pods = if rect.h < 44.0 || rect.w < 76.0 {
+        let short = node.replace("worker", "w");
+        picture.put(&named(node), first_fitting(&[node, &short], SMALL, rect.w - 18.0), "", Look::Tile, rect);
+        Rect::new(rect.x + 4.0, rect.bottom() - DOTS - 2.0, rect.w - 7.0, DOTS)
+    } else {
+        let title = Rect::new(rect.x + 1.0, rect.y + 2.0, rect.w - 2.0, FOLD);
+        picture.put(&named(node), node, "", Look::Node(title), rect);
+        Rect::new(rect.x + 5.0, rect.y + TITLE + 1.0, rect.w - 10.0, rect.h - TITLE - 5.0)
+    };
+    picture.rooms.push(Room { node: node.to_owned(), pods, fold: None });
+}
+
+/// The number of workers per row, their size and their distance: as large as possible, and never too small to read.
+fn cells(count: usize, within: Rect) -> (usize, Point, f32) {
+    let gap = if count > 24 { 2.0 } else { 4.0 };
+    // The counts are small.
+    let size = |columns: usize| {
+        let rows = count.div_ceil(columns) as f32;
+        ((within.w + gap) / columns as f32 - gap, (within.h + gap) / rows - gap)
+    };
+    let most = |width: f32| (((within.w + gap) / (width + gap)) as usize).clamp(1, count);
+    if count <= 4 {
+        let (width, height) = size(most(SLIM));
+        return (most(SLIM), (width, height.max(least(width))), gap);
+    }
+    // The size closest to that of a name with some space below it.
+    let fit = |columns: &usize| {
+        let (width, height) = size(*columns);
+        ((width / 1.7).min(height) * 10.0) as i32
+    };
+    let columns = (1..=most(TILE.0)).max_by_key(fit).unwrap_or(1);
+    let (width, height) = size(columns);
+    (columns, (width, height.max(TILE.1)), gap)
+}

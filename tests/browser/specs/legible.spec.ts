@@ -1,0 +1,134 @@
+// The diagram is legible in its main scenes at three sizes, and the layouts for practising and teaching work.
+import { button, expect, test, type Site } from '../support/site';
+import type { Page } from '@playwright/test';
+
+const SIZES = [
+  { width: 1280, height: 720 },
+  { width: 1920, height: 1080 },
+  { width: 390, height: 844 },
+];
+
+/** Texts that are too small, that overlap, that leave their box, or that an arrow crosses. Runs in the page. */
+function flaws(): string[] {
+  const svg = document.querySelector('.diagram') as SVGSVGElement;
+  const scale = svg.getScreenCTM()?.a ?? 0;
+  // A text's box is higher than its letters.
+  const texts = [...svg.querySelectorAll<SVGTextElement>('text:not(.packets *)')]
+    .filter((text) => text.textContent)
+    .map((text) => {
+      const { x, y, width, height } = text.getBBox();
+      return { text, left: x, right: x + width, top: y + 2, bottom: y + height - 2 };
+    });
+  const points = [...svg.querySelectorAll<SVGPathElement>('.edge .line')].flatMap((line) =>
+    Array.from({ length: Math.floor(line.getTotalLength() / 3) }, (_, step) => line.getPointAtLength(step * 3)),
+  );
+  const found = texts.length < 10 ? ['there are hardly any texts'] : [];
+  texts.forEach(({ text, left, right, top, bottom }, at) => {
+    const say = (flaw: string) => found.push(`“${text.textContent}” ${flaw}`);
+    if (Number.parseFloat(getComputedStyle(text).fontSize) * scale < 10.95) say('is too small');
+    if (points.some(({ x, y }) => x > left && x < right && y > top && y < bottom)) say('is crossed by an arrow');
+    const box = text.closest('.part')?.querySelector<SVGGraphicsElement>('.body')?.getBBox() ?? svg.viewBox.baseVal;
+    if (left < box.x - 0.5 || right > box.x + box.width + 0.5) say('leaves its box');
+    for (const other of texts.slice(at + 1)) {
+      if (left < other.right && other.left < right && top < other.bottom && other.top < bottom) say(`lies on “${other.text.textContent}”`);
+    }
+  });
+  return found;
+}
+
+/** Checks the paused cluster at each size. With SCENES=FOLDER, it also saves screenshots in both themes. */
+async function check(page: Page, scene: string) {
+  await button(page, 'Pause time').click();
+  for (const size of SIZES) {
+    await page.setViewportSize(size);
+    if (size.width < 860) await page.getByRole('tab', { name: 'Cluster', exact: true }).click();
+    // The layout has followed the size when the picture fills the width of its pane.
+    const gap = (svg: SVGSVGElement) => svg.clientWidth - svg.viewBox.baseVal.width * (svg.getScreenCTM()?.a ?? 0);
+    await expect.poll(() => page.locator('.diagram').evaluate(gap)).toBeLessThan(24);
+    await expect.soft.poll(() => page.evaluate(flaws), { message: `${scene} at ${size.width}`, timeout: 2_000 }).toEqual([]);
+    for (const colorScheme of process.env.SCENES ? (['dark', 'light'] as const) : []) {
+      await page.emulateMedia({ colorScheme });
+      await page.screenshot({ path: `${process.env.SCENES}/${scene}-${size.width}-${colorScheme}.png` });
+    }
+  }
+  await page.setViewportSize(SIZES[0]);
+  await button(page, 'Play').click();
+}
+
+const pods = (page: Page) => page.getByRole('button', { name: /^pod default\// });
+
+async function start(site: Site, page: Page, world: string, node: string) {
+  await site.ready(`embed.htm?page=notes/pods&${world}`);
+  await page.getByRole('slider', { name: 'Speed' }).fill('12');
+  await expect.poll(() => site.saysOf(node), { timeout: 90_000 }).toContain('node, ready');
+}
+
+test('the first cluster is legible through a rollout, a stuck rollout and a lost node', async ({ site, page }) => {
+  await site.ready('');
+  await expect(pods(page)).toHaveCount(3);
+  await check(page, 'first');
+  await site.outputOf('kubectl set image deployment web nginx=nginx:1.27 && kubectl rollout pause deployment web');
+  await expect(pods(page).filter({ hasText: 'revision 2' }).first()).toBeVisible();
+  await check(page, 'rollout');
+  await site.outputOf('kubectl rollout resume deployment web && kubectl set image deployment web nginx=nginx:no-such-tag');
+  await site.outputOf('kubectl expose deployment web --port=80; kubectl run crash --image=busybox -- false; kubectl create service clusterip shop --tcp=80');
+  await site.outputOf(`kubectl run nowhere --image=nginx --overrides='{"spec":{"nodeSelector":{"disk":"ssd"}}}'`);
+  await page.getByRole('slider', { name: 'Speed' }).fill('12');
+  await expect(pods(page).filter({ hasText: /ImagePull.*revision 3/ }).first()).toBeVisible();
+  await expect(pods(page).filter({ hasText: 'restarts:' })).toBeVisible();
+  await check(page, 'stuck');
+  await site.act('kube-scheduler', 'Cut off');
+  await site.act('kubelet worker1', 'Stop');
+  await expect.poll(() => site.saysOf('worker1'), { timeout: 90_000 }).toContain('notready');
+  const [panel, diagram] = await Promise.all(['.panel', '.diagram'].map((part) => page.locator(part).boundingBox()));
+  expect((panel?.x ?? 0) + (panel?.width ?? 0)).toBeLessThanOrEqual(diagram?.x ?? 0);
+  await check(page, 'lost');
+});
+
+test('three control planes are legible', async ({ site, page }) => {
+  await start(site, page, 'world=ha', 'worker2');
+  await site.act('kube-apiserver controlplane2', 'Stop');
+  await button(page, 'Close the details').click();
+  await check(page, 'three');
+});
+
+test('a hundred workers are legible', async ({ site, page }) => {
+  await start(site, page, 'world=at-work&workers=100', 'worker100');
+  await check(page, 'hundred');
+});
+
+test('an election is legible', async ({ site, page }) => {
+  await site.ready();
+  const leader = await site.leader();
+  await check(page, 'etcd');
+  await site.act(leader, 'Kill');
+  await site.act('etcd-2', 'Cut off');
+  await button(page, 'Close the details').click();
+  await expect(page.locator('.edge.votes, .is-candidate').first()).toBeAttached();
+  await check(page, 'election');
+});
+
+test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', async ({ site, page }) => {
+  await site.ready('');
+  await site.component('etcd controlplane').hover();
+  await expect(page.locator('.part[data-lit] .label')).toHaveText(['kube-apiserver', 'etcd']);
+  const download = page.waitForEvent('download');
+  await button(page, 'Save as image').click();
+  expect((await download).suggestedFilename()).toBe('kubarium.png');
+
+  await button(page, 'Practice').click();
+  await expect(page.locator('.diagram')).toBeHidden();
+  await button(page, 'Teach').click();
+  await expect(page.getByRole('heading', { name: 'See the pods' })).toBeHidden();
+  await site.run('kubectl scale deployment web --replicas=4');
+  await expect(pods(page)).toHaveCount(4);
+  await site.run('kubectl get pods');
+  await expect(button(page, 'Follow: kubectl get pods')).toBeVisible();
+  await page.keyboard.press('PageDown');
+  const story = page.getByRole('region', { name: /^Replay of kubectl scale/ });
+  await expect(story).toContainText('kubectl asks the API server');
+  await page.keyboard.press('PageDown');
+  await expect(story).toContainText('etcd stores');
+  await page.keyboard.press(' ');
+  await expect(button(page, 'Pause time')).toHaveAttribute('aria-pressed', 'true');
+});
