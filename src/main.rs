@@ -13,6 +13,7 @@ mod key_view;
 mod library;
 mod new_cluster;
 mod notes;
+mod objects;
 mod paint;
 mod panel;
 mod parts;

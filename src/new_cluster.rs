@@ -14,7 +14,7 @@ use web_sys::{Event, HtmlDialogElement, HtmlInputElement, MouseEvent};
 
 /// The worlds in the order of the dialog.
 const WORLDS: [Setup; 10] = [
-    Setup::AtWork(Nodes::FEW),
+    Setup::Serving(Nodes::FEW),
     Setup::Kubernetes(Nodes::FEW),
     Setup::Kubernetes(Nodes::HIGHLY_AVAILABLE),
     Setup::Etcd { members: 3 },
@@ -33,7 +33,7 @@ const FORM: &str = "<form method=dialog><h2 id=new-cluster>New cluster</h2><div 
     <rect x=26 y=1 width=21 height=22 rx=4 /><circle cx=8 cy=8 r=3 /><circle cx=16 cy=8 r=3 /><circle cx=33 cy=8 r=3 />\
     </svg>Run applications</legend>\
     <label><input type=radio name=world value=0><span><strong>A cluster at work</strong>\
-    <span class=quiet>Kubernetes as in the tour, with three running pods.</span></span></label>\
+    <span class=quiet>Kubernetes as in the tour, with three running pods and a Service.</span></span></label>\
     <label><input type=radio name=world value=1><span><strong>Kubernetes</strong>\
     <span class=quiet>An empty cluster. Watch it start.</span></span></label>\
     <label><input type=radio name=world value=2><span><strong>Highly available Kubernetes</strong>\
@@ -129,7 +129,7 @@ pub fn NewCluster() -> impl IntoView {
 fn with_workers(setup: Setup, workers: u16) -> Setup {
     let workers = workers.clamp(1, WORKERS_MAX);
     match setup {
-        Setup::AtWork(nodes) => Setup::AtWork(Nodes { workers, ..nodes }),
+        Setup::Serving(nodes) => Setup::Serving(Nodes { workers, ..nodes }),
         Setup::Kubernetes(nodes) => Setup::Kubernetes(Nodes { workers, ..nodes }),
         Setup::BareNodes(nodes) => Setup::BareNodes(Nodes { workers, ..nodes }),
         setup => setup,

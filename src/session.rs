@@ -64,7 +64,9 @@ pub fn members_at_first(session: &Session) -> u8 {
         (None, Setup::Etcd { members }) => members,
         (None, Setup::Bare) => 0,
         (None, Setup::ControlPlane) => 1,
-        (None, Setup::Kubernetes(nodes) | Setup::BareNodes(nodes) | Setup::AtWork(nodes)) => nodes.control_planes,
+        (None, Setup::Kubernetes(nodes) | Setup::BareNodes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes)) => {
+            nodes.control_planes
+        }
     }
 }
 
@@ -160,6 +162,7 @@ fn cost(logged: &Logged) -> usize {
         Input::Submit { text, .. } => text.len(),
         Input::Keys { keys, .. } => keys.len(),
         Input::Fault { component, .. } => component.len(),
+        Input::Traffic { namespace, service, .. } => namespace.len() + service.len(),
         Input::Interrupt { .. }
         | Input::EndOfInput { .. }
         | Input::Drop { .. }

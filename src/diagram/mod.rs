@@ -50,10 +50,12 @@ use messages::{Legend, Messages};
 use protocol::{MemberView, Power, Role, Subscription};
 
 /// The views of the cluster.
-const VIEWS: [Tab; 3] = [("view-diagram", "Diagram"), ("view-raft", "Raft"), ("view-keys", "Keys")];
+const VIEWS: [Tab; 4] =
+    [("view-diagram", "Diagram"), ("view-objects", "Objects"), ("view-raft", "Raft"), ("view-keys", "Keys")];
 const DIAGRAM: usize = 0;
-const RAFT: usize = 1;
-const KEYS: usize = 2;
+const OBJECTS: usize = 1;
+const RAFT: usize = 2;
+const KEYS: usize = 3;
 
 /// The views of the cluster, with the clock above them and the panel of a component beside them.
 #[component]
@@ -63,9 +65,11 @@ pub fn ClusterPane() -> impl IntoView {
     let listing = RwSignal::new(dom::reduced_motion());
     let chosen = RwSignal::new(DIAGRAM);
     let query = RwSignal::new(key_view::first_query());
+    let objects = RwSignal::<protocol::objects::ObjectsQuery>::default();
     let shows = move |view: usize| Signal::derive(move || chosen.get() == view);
     // The world only reports on the visible view.
     let look = Memo::new(move |_| match chosen.get() {
+        OBJECTS if layout.shows(Pane::Cluster) => Subscription::Objects(objects.get()),
         RAFT if layout.shows(Pane::Cluster) => Subscription::Raft,
         KEYS if layout.shows(Pane::Cluster) => query.with(key_view::look),
         _ => Subscription::Nothing,
@@ -97,13 +101,16 @@ pub fn ClusterPane() -> impl IntoView {
                 <div class="stage-picture" id="view-diagram" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != DIAGRAM)>
                     {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows(DIAGRAM)))}
                 </div>
+                <div class="object-pane" id="view-objects" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != OBJECTS)>
+                    {once_opened(shows(OBJECTS), View::Objects(shows(OBJECTS), objects))}
+                </div>
                 {piece(move || inside("view-raft", shows(RAFT), View::Raft(shows(RAFT))).into_any())}
                 {piece(move || inside("view-keys", shows(KEYS), View::Keys(shows(KEYS), query)).into_any())}
                 {piece(|| view! { <Starting /><Announcer /> }.into_any())}
                 {piece(move || view! { <Messages open=listing /><Panel beside=Pane::Cluster /> }.into_any())}
             </div>
             {live_view(move || world.playback.story.get().map(|story| late(View::Replay(story))))}
-            <div hidden=live_flag(move || chosen.get() == KEYS || world.playback.story.with(Option::is_some))>
+            <div hidden=live_flag(move || matches!(chosen.get(), OBJECTS | KEYS) || world.playback.story.with(Option::is_some))>
                 {piece(move || view! { <Legend listing=listing saves=shows(DIAGRAM) /> }.into_any())}
             </div>
         </section>

@@ -8,7 +8,7 @@ use protocol::{Nodes, Setup};
 use web_sys::Element;
 
 /// The cluster of the tour, which is also the default for pages.
-pub const TOUR: Setup = Setup::AtWork(Nodes::FEW);
+pub const TOUR: Setup = Setup::Serving(Nodes::FEW);
 
 /// The world of the prerendered page: that of its lab, or of its first block.
 pub fn first() -> Setup {
@@ -65,7 +65,7 @@ pub fn lack(world: WorldLink, run: &Element) -> Option<Lack> {
                 world.kubernetes.with_untracked(|known| (has_web(known), !known.nodes.is_empty()));
             // The learner may have set up a cluster on bare nodes.
             return match own {
-                Setup::AtWork(_) => None,
+                Setup::AtWork(_) | Setup::Serving(_) => None,
                 _ if has_web => None,
                 Setup::BareNodes(_) if !has_nodes => Some(Lack::World),
                 _ => Some(Lack::Web),

@@ -134,7 +134,7 @@ pub fn Open(name: String) -> impl IntoView {
 fn away(name: &str, world: WorldLink) -> &'static str {
     let setup = world.setup();
     let scene = Scene { members: Vec::new(), known: world.kubernetes.get_untracked() };
-    let is_set_up = matches!(setup, Setup::Kubernetes(_) | Setup::AtWork(_));
+    let is_set_up = matches!(setup, Setup::Kubernetes(_) | Setup::AtWork(_) | Setup::Serving(_));
     match Family::of(name) {
         Family::Etcd => "This cluster does not have this member. The diagram shows the members that it has.",
         Family::Kubelet if setup == Setup::ControlPlane && name.ends_with("controlplane") => {

@@ -78,6 +78,8 @@ fn words(input: &Input) -> String {
         Input::CloseTerminal { .. } => "closing a terminal".to_owned(),
         Input::Keys { .. } => "typing in a program".to_owned(),
         Input::Resize { .. } => "resizing a terminal".to_owned(),
+        Input::Traffic { service, is_on: true, .. } => format!("sending traffic to {service}"),
+        Input::Traffic { service, is_on: false, .. } => format!("stopping the traffic to {service}"),
     }
 }
 

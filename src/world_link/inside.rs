@@ -1,7 +1,8 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
 use crate::reactive::RwSignal;
-use protocol::{Inside, KeysView, RaftView, Subscription, WatchView};
+use protocol::objects::{ObjectsView, Packed};
+use protocol::{Inside, KeysView, RaftView, Subscription, WatchView, Why};
 
 /// The signals for the views of the internals; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -10,6 +11,9 @@ pub struct InsideSignals {
     pub subscription: RwSignal<Subscription>,
     pub raft: RwSignal<RaftView>,
     pub keys: RwSignal<KeysView>,
+    pub objects: RwSignal<Packed<ObjectsView>>,
+    /// The latest chain of causes.
+    pub why: RwSignal<Option<Why>>,
     pub watches: RwSignal<Vec<WatchView>>,
     /// The result of the last input that affected a message; empty if there was none.
     pub outcome: RwSignal<String>,
@@ -21,6 +25,8 @@ impl InsideSignals {
             subscription: RwSignal::default(),
             raft: RwSignal::default(),
             keys: RwSignal::default(),
+            objects: RwSignal::default(),
+            why: RwSignal::default(),
             watches: RwSignal::default(),
             outcome: RwSignal::default(),
         }
@@ -30,6 +36,7 @@ impl InsideSignals {
         match inside {
             Inside::Raft(view) => self.raft.set(view),
             Inside::Keys(view) => self.keys.set(view),
+            Inside::Objects(view) => self.objects.set(view),
             Inside::Watches(watches) => self.watches.set(watches),
             Inside::Outcome(words) => self.outcome.set(words),
         }
@@ -39,6 +46,8 @@ impl InsideSignals {
     pub fn forget(self) {
         self.raft.set(RaftView::default());
         self.keys.set(KeysView::default());
+        self.objects.set(Packed::default());
+        self.why.set(None);
         self.watches.set(Vec::new());
         self.outcome.set(String::new());
     }

@@ -44,8 +44,8 @@ impl WorldLink {
                 self.run_queued();
             }
             FromWorld::Inside(inside) => self.inside.take(inside),
+            FromWorld::Why(why) => self.inside.why.set(Some(why)),
             FromWorld::Story(story) => self.show_story(story),
-            FromWorld::Why(_) => {}
             FromWorld::Verdict { id, verdict } => self.show_verdict(id, verdict),
             FromWorld::Fetching(fetching) => self.fetching.set(fetching),
             FromWorld::Waterfall(found) => {

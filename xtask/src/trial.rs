@@ -53,7 +53,7 @@ struct Visit {
 impl Visit {
     fn kubernetes() -> Self {
         let commands = &["kubectl get nodes", "kubectl get pods -o wide", "kubectl get pods"];
-        Self { setup: Setup::AtWork(Nodes::FEW), commands, answer: "RESTARTS   AGE\n" }
+        Self { setup: Setup::Serving(Nodes::FEW), commands, answer: "RESTARTS   AGE\n" }
     }
 
     fn etcd() -> Self {

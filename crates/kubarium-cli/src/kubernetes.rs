@@ -30,6 +30,11 @@ pub fn at_work(seed: u64, nodes: Nodes) -> Result<World, String> {
     World::at_work(seed, nodes, &machine::maker(), world::Kubernetes::kubeadm())
 }
 
+/// Like [`at_work`], with a Service.
+pub fn serving(seed: u64, nodes: Nodes) -> Result<World, String> {
+    World::serving(seed, nodes, &machine::maker(), world::Kubernetes::kubeadm())
+}
+
 /// A cluster with one control plane node and `workers` workers.
 pub fn with_workers(seed: u64, workers: u32) -> World {
     placed(seed, Nodes::FEW, kube_cluster::Layout { workers, ..kube_cluster::Layout::of(Nodes::FEW) })

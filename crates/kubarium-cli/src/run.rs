@@ -139,6 +139,7 @@ fn begin(session: &Session) -> Result<World, String> {
             world
         }
         Setup::AtWork(nodes) => kubernetes::at_work(seed, nodes)?,
+        Setup::Serving(nodes) => kubernetes::serving(seed, nodes)?,
         Setup::BareNodes(nodes) => kubernetes::bare_nodes(seed, nodes),
         setup => {
             let mut world = World::new(seed, &WorldSetup::of_session(session), &machine::maker());

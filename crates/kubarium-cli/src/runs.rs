@@ -70,7 +70,7 @@ fn prove_alone(run: &Run) -> Result<(), String> {
     for seed in SEEDS {
         let world = match run.kubernetes {
             None => Setup::default(),
-            Some(nodes) if run.with_pods => Setup::AtWork(nodes),
+            Some(nodes) if run.with_pods => of_site(nodes),
             Some(nodes) => Setup::Kubernetes(nodes),
         };
         let mut world = open(seed, world)?;
@@ -99,7 +99,7 @@ fn prove_in_one_world(runs: &[(&str, &Run)], kubernetes: Option<Nodes>) -> Vec<S
     if runs.peek().is_none() {
         return Vec::new();
     }
-    let mut world = match open(SEEDS[0], kubernetes.map_or_else(Setup::default, Setup::AtWork)) {
+    let mut world = match open(SEEDS[0], kubernetes.map_or_else(Setup::default, of_site)) {
         Ok(world) => world,
         Err(problem) => return vec![problem],
     };
@@ -112,10 +112,16 @@ fn prove_in_one_world(runs: &[(&str, &Run)], kubernetes: Option<Nodes>) -> Vec<S
     .collect()
 }
 
+/// The cluster that the site starts for a block that needs these nodes.
+fn of_site(nodes: Nodes) -> Setup {
+    if nodes.is_highly_available() { Setup::AtWork(nodes) } else { Setup::Serving(nodes) }
+}
+
 fn open(seed: u64, setup: Setup) -> Result<World, String> {
     let mut world = match setup {
         Setup::Kubernetes(nodes) => crate::kubernetes::of_nodes(seed, nodes),
         Setup::AtWork(nodes) => crate::kubernetes::at_work(seed, nodes)?,
+        Setup::Serving(nodes) => crate::kubernetes::serving(seed, nodes)?,
         setup => World::new(seed, &WorldSetup::of_session(&Session::fresh(seed, setup)), &machine::maker()),
     };
     world.open_terminal(TERMINAL);

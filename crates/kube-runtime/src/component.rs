@@ -1,6 +1,7 @@
 //! The interface of all components in a world.
 
 use crate::Invocation;
+use crate::journal::{Journal, Load};
 use crate::{Log, Msg, Note};
 use machine_api::node::{Request, Response, RuntimeVerb};
 use sim::{Actor, Input, NodeId, Out, Time};
@@ -30,6 +31,11 @@ impl Summary {
 pub trait Daemon {
     /// The contents of its panel.
     fn summary(&self) -> Summary;
+
+    /// The packets that it has routed and the loads that it sends, if it is a node's host.
+    fn traffic(&self) -> Option<(&Journal, Vec<&Load>)> {
+        None
+    }
 
     /// Its log, if it has one.
     fn log(&mut self) -> Option<&mut Log> {

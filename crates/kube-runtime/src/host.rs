@@ -124,6 +124,8 @@ pub enum HostMsg {
     ReadFiles { uid: String, files: Vec<(String, String)> },
     /// Host to kubelet: their contents; `None` for a file that does not exist.
     Files { uid: String, contents: Vec<Option<String>> },
+    /// The learner to a host: start or end requests to a Service.
+    Load(crate::journal::Load),
 }
 
 /// The interface of these messages for the rest of the simulation. A wasm module that never creates a node does not
@@ -155,6 +157,7 @@ impl HostMessage for HostMsg {
             Self::Limit { .. } => "limits",
             Self::ReadFiles { .. } | Self::Files { .. } => "file",
             Self::Range { .. } => "route",
+            Self::Load(_) => "traffic",
             Self::Listen { .. } => "listen",
             Self::Scrape { .. } | Self::Scraped { .. } | Self::Report { .. } | Self::Measure | Self::Stats(_) => {
                 "metrics"
@@ -204,6 +207,7 @@ impl HostMessage for HostMsg {
             Self::ReadFiles { uid, .. } | Self::Files { uid, .. } => uid.clone(),
             Self::Range { node, range } => format!("{range} via {node}"),
             Self::Listen { port } => port.to_string(),
+            Self::Load(load) => format!("{} {}", if load.to.is_some() { "to" } else { "no longer to" }, load.service),
             Self::Visit(Packet { source, port, .. }) => format!("{source} to port {port}"),
             Self::Limit { id, memory, cpu } => format!("{id} {memory:?} {cpu:?}"),
             Self::Scrape { flow } | Self::Scraped { flow } => flow.to_string(),

@@ -17,6 +17,7 @@ pub mod flags;
 pub mod health;
 pub mod host;
 pub mod invocation;
+pub mod journal;
 mod log;
 mod msg;
 pub mod netfilter;

@@ -226,7 +226,7 @@ impl Machine for Local {
             Input::Resize { terminal, rows, columns } => {
                 self.with_terminal(*terminal, |terminal| terminal.resize(*rows, *columns));
             }
-            Input::Fault { .. } | Input::Drop { .. } | Input::Delay { .. } => {}
+            Input::Fault { .. } | Input::Drop { .. } | Input::Delay { .. } | Input::Traffic { .. } => {}
         }
     }
 

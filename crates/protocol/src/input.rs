@@ -34,6 +34,8 @@ pub enum Input {
     Keys { terminal: TerminalId, keys: String },
     /// The size of the terminal in characters.
     Resize { terminal: TerminalId, rows: u16, columns: u16 },
+    /// Starts or ends a steady stream of requests from the learner's machine to a Service.
+    Traffic { namespace: String, service: String, is_on: bool },
 }
 
 /// A fault that can be injected into a component, or the end of one.

@@ -1,6 +1,7 @@
 //! Views of the cluster's internals: the Raft members with the messages between them, a member's store key by key, and
 //! the open watches. Sent only while the page shows them, and only when they change.
 
+use crate::objects::{ObjectsQuery, ObjectsView, Packed};
 use crate::{LogEntry, PeerView, WireMessage};
 use serde::{Deserialize, Serialize};
 
@@ -14,6 +15,7 @@ pub enum Subscription {
     Nothing,
     Raft,
     Keys(KeysQuery),
+    Objects(ObjectsQuery),
 }
 
 /// The contents of a view.
@@ -27,6 +29,8 @@ pub enum Inside {
     Watches(Vec<WatchView>),
     /// The result of an input that affected a message, described for the learner.
     Outcome(String),
+    /// The answer to [`Subscription::Objects`].
+    Objects(Packed<ObjectsView>),
 }
 
 /// The cluster in the Raft view.

@@ -91,13 +91,17 @@ pub enum Setup {
     /// A running Kubernetes cluster: every node is ready, and three pods of the Deployment `web` are running before the
     /// learner starts.
     AtWork(Nodes),
+    /// Like [`Setup::AtWork`], with the Service `website` in front of these pods.
+    Serving(Nodes),
 }
 
 impl Setup {
     /// The nodes of the world, if it has any.
     pub fn nodes(self) -> Option<Nodes> {
         match self {
-            Self::Kubernetes(nodes) | Self::BareNodes(nodes) | Self::AtWork(nodes) => Some(nodes),
+            Self::Kubernetes(nodes) | Self::BareNodes(nodes) | Self::AtWork(nodes) | Self::Serving(nodes) => {
+                Some(nodes)
+            }
             Self::Etcd { .. } | Self::Bare | Self::ControlPlane => None,
         }
     }
@@ -195,7 +199,7 @@ impl Session {
     pub fn has_kubernetes(&self) -> bool {
         match &self.lab {
             Some(lab) => lab.kubernetes.is_some(),
-            None => matches!(self.setup, Setup::Kubernetes(_) | Setup::AtWork(_)),
+            None => matches!(self.setup, Setup::Kubernetes(_) | Setup::AtWork(_) | Setup::Serving(_)),
         }
     }
 
@@ -222,7 +226,9 @@ impl Session {
         }
         match self.setup {
             Setup::Etcd { members } => check_members(members)?,
-            Setup::Kubernetes(nodes) | Setup::BareNodes(nodes) | Setup::AtWork(nodes) => nodes.check()?,
+            Setup::Kubernetes(nodes) | Setup::BareNodes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes) => {
+                nodes.check()?
+            }
             Setup::Bare | Setup::ControlPlane => {}
         }
         if self.now > limits.now {

@@ -222,7 +222,10 @@ impl Driver {
                 self.inspected = component;
                 self.last_sent.details = None;
             }
-            ToWorld::Subscribe(look) => self.observer.set_view(look),
+            ToWorld::Subscribe(look) => {
+                self.reporter.iter_mut().for_each(|reporter| reporter.subscribe(&look));
+                self.observer.set_view(look);
+            }
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
             ToWorld::Why(subject) => out.push(FromWorld::Why(self.world.why_of(subject))),
@@ -325,6 +328,8 @@ impl Driver {
             self.since_frame = 0;
             self.frame(out);
         }
+        let objects = self.reporter.as_mut().and_then(|reporter| reporter.objects(&self.world, wall));
+        out.extend(objects.map(FromWorld::Inside));
         self.report_fetching(wall, out);
     }
 
@@ -483,7 +488,8 @@ fn prepare(session: &Session, kubernetes: Option<Kubernetes>) -> Result<Option<P
         (Some(lab), _) => Preparation::of(lab, kubernetes).map(Some),
         (None, Setup::Kubernetes(_)) => Preparation::of_kubernetes(kubernetes).map(Some),
         (None, Setup::BareNodes(_)) => Preparation::of_bare_nodes(kubernetes).map(Some),
-        (None, Setup::AtWork(_)) => Preparation::of_cluster_at_work(kubernetes).map(Some),
+        (None, Setup::AtWork(_)) => Preparation::of_cluster_at_work(kubernetes, false).map(Some),
+        (None, Setup::Serving(_)) => Preparation::of_cluster_at_work(kubernetes, true).map(Some),
         (None, _) => Ok(None),
     }
 }

@@ -105,14 +105,15 @@ impl Preparation {
         Ok(Self::with_tasks([Task::Place(kubernetes.ok_or(NO_KUBERNETES)?.bare)].into(), false))
     }
 
-    /// Waits until the cluster is idle, and then creates its workload.
+    /// Waits until the cluster is idle, and then creates its workload, with a Service if `is_exposed`.
     ///
     /// # Errors
     /// If Kubernetes is not supported here.
-    pub fn of_cluster_at_work(kubernetes: Option<Kubernetes>) -> Result<Self, String> {
+    pub fn of_cluster_at_work(kubernetes: Option<Kubernetes>, is_exposed: bool) -> Result<Self, String> {
         let kubernetes = kubernetes.ok_or(NO_KUBERNETES)?;
         let rest = || Task::Rest(kubernetes);
-        let (cluster, workload) = (Task::Place(kubernetes.components), Task::Place(kubernetes.workload));
+        let workload = if is_exposed { kubernetes.exposed_workload } else { kubernetes.workload };
+        let (cluster, workload) = (Task::Place(kubernetes.components), Task::Place(workload));
         Ok(Self::with_tasks([Task::Settle, cluster, rest(), workload, rest()].into(), false))
     }
 

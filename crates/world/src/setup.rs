@@ -65,7 +65,7 @@ impl WorldSetup {
             (None, Setup::Etcd { members }) => Self::of_members(members),
             (None, Setup::Bare) => Self::of_members(0),
             (None, Setup::ControlPlane) => Self::control_plane(),
-            (None, Setup::Kubernetes(nodes) | Setup::AtWork(nodes)) => Self::of_nodes(nodes),
+            (None, Setup::Kubernetes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes)) => Self::of_nodes(nodes),
             (None, Setup::BareNodes(nodes)) => Self::bare_nodes(nodes),
         }
     }

@@ -80,7 +80,16 @@ impl World {
     /// If it does not become idle.
     pub fn at_work(seed: u64, nodes: Nodes, machines: &Maker, kubernetes: Kubernetes) -> Result<Self, String> {
         let world = Self::new(seed, &WorldSetup::of_nodes(nodes), machines);
-        world.prepared(Preparation::of_cluster_at_work(Some(kubernetes))?)
+        world.prepared(Preparation::of_cluster_at_work(Some(kubernetes), false)?)
+    }
+
+    /// Like [`World::at_work`], with a Service ([`protocol::Setup::Serving`]).
+    ///
+    /// # Errors
+    /// If it does not become idle.
+    pub fn serving(seed: u64, nodes: Nodes, machines: &Maker, kubernetes: Kubernetes) -> Result<Self, String> {
+        let world = Self::new(seed, &WorldSetup::of_nodes(nodes), machines);
+        world.prepared(Preparation::of_cluster_at_work(Some(kubernetes), true)?)
     }
 
     fn prepared(mut self, mut preparation: Preparation) -> Result<Self, String> {
@@ -295,6 +304,11 @@ impl World {
             Typed::Drop { .. } | Typed::Delay { .. } => {
                 if let Some(fault) = MessageFault::of(input) {
                     self.apply_message_fault(&fault);
+                }
+            }
+            Typed::Traffic { namespace, service, is_on } => {
+                if let Some(supervision) = self.supervision {
+                    (supervision.send_traffic)(self, namespace, service, *is_on);
                 }
             }
             at_terminal => self.machine.input(at_terminal),

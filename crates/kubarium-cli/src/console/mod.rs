@@ -99,7 +99,7 @@ fn greeting(setup: Setup) -> String {
         }
         Setup::Bare => ("Nothing runs on this machine, and etcd is not installed.".to_owned(), "ls"),
         Setup::ControlPlane => ("A kubelet runs etcd as a static pod.".to_owned(), "ls /etc/kubernetes/manifests"),
-        Setup::Kubernetes(nodes) | Setup::AtWork(nodes) => {
+        Setup::Kubernetes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes) => {
             (format!("A Kubernetes cluster of {} nodes is running.", nodes.count()), "kubectl get nodes")
         }
         Setup::BareNodes(nodes) => (format!("There are {} nodes, and no cluster.", nodes.count()), "kubeadm init"),

@@ -46,7 +46,7 @@ impl Readiness {
             Setup::Bare | Setup::BareNodes(_) => None,
             _ if !self.has_leader => Some("etcd elects a leader".to_owned()),
             Setup::Etcd { .. } | Setup::ControlPlane => None,
-            Setup::Kubernetes(nodes) | Setup::AtWork(nodes) => {
+            Setup::Kubernetes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes) => {
                 let (all, ready) = (nodes.count() as usize, count(&self.nodes));
                 let (pods, running) = (self.pods.len(), count(&self.pods));
                 if ready < all {

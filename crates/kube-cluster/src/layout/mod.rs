@@ -139,9 +139,9 @@ pub fn placed(etcd: &[NodeId], epoch: u64, layout: Layout) -> Vec<Placed> {
     all
 }
 
-/// The program that creates the Deployment `web` in a ready cluster.
-pub fn workload(epoch: u64, nodes: Nodes) -> Vec<Placed> {
-    let program = phases::Phases::of_workload(NodeId(API_SERVER), epoch, nodes);
+/// The program that creates the Deployment `web` in a ready cluster, and a Service for it if `is_exposed`.
+pub fn workload(epoch: u64, nodes: Nodes, is_exposed: bool) -> Vec<Placed> {
+    let program = phases::Phases::of_workload(NodeId(API_SERVER), epoch, nodes, is_exposed);
     vec![placed_at("kubectl", KUBECTL, Box::new(program))]
 }
 

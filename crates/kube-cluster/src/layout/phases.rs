@@ -38,8 +38,9 @@ impl Phases {
         Self::new(server, epoch, nodes, "kubeadm", steps(nodes))
     }
 
-    /// `kubectl create deployment web --image=nginx --replicas=3`
-    pub fn of_workload(server: NodeId, epoch: u64, nodes: Nodes) -> Self {
+    /// `kubectl create deployment web --image=nginx --replicas=3`, and if `is_exposed`, a Service for it. The Service is not
+    /// called `web`, so that `kubectl expose deployment web` still works.
+    pub fn of_workload(server: NodeId, epoch: u64, nodes: Nodes, is_exposed: bool) -> Self {
         let labels = json!({ "app": "web" });
         let deployment = json!({
             "apiVersion": "apps/v1",
@@ -54,7 +55,15 @@ impl Phases {
                 },
             },
         });
-        Self::new(server, epoch, nodes, "kubectl-create", [kinds::DEPLOYMENTS.create(deployment)].into())
+        let service = json!({
+            "apiVersion": "v1",
+            "kind": "Service",
+            "metadata": { "labels": labels, "name": "website", "namespace": "default" },
+            "spec": { "ports": [{ "port": 80, "protocol": "TCP", "targetPort": 80 }], "selector": labels },
+        });
+        let mut steps = VecDeque::from([kinds::DEPLOYMENTS.create(deployment)]);
+        steps.extend(is_exposed.then(|| kinds::SERVICES.create(service)));
+        Self::new(server, epoch, nodes, "kubectl-create", steps)
     }
 
     fn new(server: NodeId, epoch: u64, nodes: Nodes, agent: &'static str, steps: VecDeque<Request>) -> Self {

@@ -9,8 +9,9 @@ mod connections;
 mod corefile;
 mod daemons;
 mod dns;
-mod inspection;
+mod journal;
 mod kernel_log;
+mod load;
 mod metrics;
 mod outside;
 mod policy;
@@ -27,6 +28,7 @@ use kube_runtime::addresses::SHIMS;
 use kube_runtime::client::Out;
 use kube_runtime::files;
 use kube_runtime::host::{Container, HostMsg};
+use kube_runtime::journal::{Journal, Load};
 use kube_runtime::netfilter::Ruleset;
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
@@ -155,6 +157,8 @@ pub struct Host {
     /// When addresses were added to the lists of the `recent` rules.
     recent: SortedMap<(String, String), Time>,
     connections: connections::Connections,
+    journal: Journal,
+    loads: Vec<load::Sending>,
     firewall: machine_api::firewall::Firewall,
     flows: SortedMap<u64, Flow>,
     /// Delayed responses.
@@ -179,6 +183,8 @@ impl Host {
             repeated: SortedMap::new(),
             recent: SortedMap::new(),
             connections: Default::default(),
+            journal: Journal::default(),
+            loads: Vec::new(),
             firewall: Default::default(),
             flows: SortedMap::new(),
             delayed: SortedMap::new(),
@@ -258,6 +264,7 @@ impl Host {
             HostMsg::Exec { id, exec } => self.exec(from, id, &exec, out),
             HostMsg::Input { id, text } => self.forward_input(from, id, text, out),
             HostMsg::HangUp { id } => self.kill_session(from, id, out),
+            HostMsg::Load(load) => self.set_load(load),
             HostMsg::Packet(packet) => self.handle_packet(from, packet, out),
             HostMsg::Answer { flow, answer } => self.handle_answer(flow, answer, out),
             // Messages that a host sends itself.
@@ -464,6 +471,7 @@ impl Actor for Host {
         }
         self.end_containers(out);
         self.scrape(out);
+        self.send_loads(out);
         self.handle_deadlines(out);
     }
 
@@ -475,7 +483,8 @@ impl Actor for Host {
         let flows = self.flows.values().map(|flow| flow.deadline);
         let delayed = self.delayed.keys().chain(self.repeated.keys()).map(|(at, _)| *at);
         let plugin = self.plugin.as_ref().and_then(Plugin::next_wakeup);
-        ends.chain(names).chain(metrics).chain(flows).chain(delayed).chain(plugin).min()
+        let loads = self.loads.iter().map(|sending| sending.next);
+        ends.chain(names).chain(metrics).chain(flows).chain(delayed).chain(plugin).chain(loads).min()
     }
 
     fn crash(&mut self, _lose_unsynced: bool) {
@@ -496,6 +505,10 @@ impl Daemon for Host {
             .with("Rules in the kernel", self.rules.count())
             .with("Waiting connections", self.flows.len())
             .with("Waiting programs", self.sessions.len())
+    }
+
+    fn traffic(&self) -> Option<(&Journal, Vec<&Load>)> {
+        Some((&self.journal, self.loads.iter().map(|sending| &sending.load).collect()))
     }
 
     fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {

@@ -67,18 +67,31 @@ impl Plugin {
             [kinds::NETWORK_POLICIES, kinds::PODS, kinds::NAMESPACES].map(|kind| self.client.cache(&kind));
         policies.is_empty() || allows(policies, pods, namespaces, connection, direction)
     }
+
+    /// The namespace of the pod with an address, and the names of the policies that isolate it in a direction.
+    pub(super) fn isolating(&self, address: &str, direction: &str) -> (String, Vec<String>) {
+        let Some(pod) = pod_at(self.client.cache(&kinds::PODS), address) else { return Default::default() };
+        let policies = self.client.cache(&kinds::NETWORK_POLICIES).in_namespace(pod.namespace());
+        let names = policies.filter(|policy| isolates(policy, pod, direction)).map(|policy| policy.name().to_owned());
+        (pod.namespace().to_owned(), names.collect())
+    }
+}
+
+fn pod_at<'a>(pods: &'a Cache, ip: &str) -> Option<&'a Object> {
+    pods.all().find(|pod| {
+        pod.text("/status/podIP") == ip
+            && !pod.flag("/spec/hostNetwork")
+            && !matches!(pod.text("/status/phase"), "Succeeded" | "Failed")
+    })
+}
+
+fn isolates(policy: &Object, pod: &Object, direction: &str) -> bool {
+    policy.pointer("/spec/podSelector").is_none_or(|selector| selects(selector, pod.map("/metadata/labels")))
+        && policy.list("/spec/policyTypes").iter().any(|kind| kind == direction)
 }
 
 fn allows(policies: &Cache, pods: &Cache, namespaces: &Cache, connection: &Connection, direction: &str) -> bool {
-    let pod_at = |ip: &str| {
-        let is_at = |pod: &&Object| {
-            pod.text("/status/podIP") == ip
-                && !pod.flag("/spec/hostNetwork")
-                && !matches!(pod.text("/status/phase"), "Succeeded" | "Failed")
-        };
-        pods.all().find(is_at)
-    };
-    let (sender, receiver) = (pod_at(connection.source), pod_at(connection.to));
+    let (sender, receiver) = (pod_at(pods, connection.source), pod_at(pods, connection.to));
     let (own, peer, address, rules, peers) = match direction {
         "Ingress" => (receiver, sender, connection.source, "/spec/ingress", "from"),
         _ => (sender, receiver, connection.to, "/spec/egress", "to"),
@@ -86,10 +99,7 @@ fn allows(policies: &Cache, pods: &Cache, namespaces: &Cache, connection: &Conne
     let Some(own) = own else { return true };
     let mut is_isolated = false;
     for policy in policies.in_namespace(own.namespace()) {
-        let selector = policy.pointer("/spec/podSelector");
-        let concerns = selector.is_none_or(|selector| selects(selector, own.map("/metadata/labels")))
-            && policy.list("/spec/policyTypes").iter().any(|kind| kind == direction);
-        if !concerns {
+        if !isolates(policy, own, direction) {
             continue;
         }
         is_isolated = true;

@@ -10,6 +10,7 @@ use etcd::server::Msg as EtcdMsg;
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
 use kube_runtime::host::HostMsg;
+use kube_runtime::journal::Fate;
 use kube_runtime::netfilter::{Header, RuleContext, Verdict};
 use machine_api::firewall::Target;
 use net::{HttpRequest, HttpResponse};
@@ -43,6 +44,8 @@ pub(super) enum Origin {
     Scrape { container: String, node: String },
     /// An HTTP client outside of the cluster.
     Outside { node: NodeId, id: u64, connects: bool },
+    /// "Send traffic", whose responses are only recorded.
+    Load,
 }
 
 /// A packet that waits for its response.
@@ -86,6 +89,7 @@ impl Host {
             let rules = self.rules.to_iptables_save(table.as_deref());
             self.send_answer(flow, PacketAnswer::Rules(rules));
         } else {
+            self.record_packet(&packet, out.cause().root);
             self.route(packet, out);
         }
         flow
@@ -113,6 +117,9 @@ impl Host {
         }
         let verdict = self.apply_rules(&packet, out);
         self.connections.add(self.now, &packet, &verdict);
+        if verdict.is_rejected || verdict.is_dropped {
+            self.record_fate(&packet, Fate::NoEndpoint);
+        }
         if verdict.is_rejected {
             return self.send_answer(packet.flow, PacketAnswer::Refused);
         }
@@ -123,6 +130,7 @@ impl Host {
             (packet.to, packet.port) = (to, port);
         }
         if !self.is_allowed(&packet) {
+            self.record_denial(&packet);
             // A policy drops packets, and the senders repeat them. By then, the plugin may know a new pod.
             let is_first = self.flows.get(&packet.flow).is_some_and(|flow| flow.began == self.now);
             if is_first {
@@ -138,6 +146,7 @@ impl Host {
             if let Some(flow) = self.flows.get_mut(&packet.flow) {
                 flow.server = Some(server);
             }
+            self.record_fate(&packet, Fate::ApiServer);
             return Self::send_to_api_server(server, packet, out);
         }
         let is_here = packet.to == self.config.ip || self.is_for_pods(&packet.to);
@@ -145,7 +154,9 @@ impl Host {
             let to = packet.to.clone();
             return self.deliver(&to, packet, out);
         }
-        if let Some(host) = self.host_of(&packet.to) {
+        let host = self.host_of(&packet.to);
+        self.record_fate(&packet, host.map_or(Fate::Astray, Fate::Relayed));
+        if let Some(host) = host {
             out.send(host, Msg::from(HostMsg::Packet(packet)));
         }
         // All other packets leave the cluster without a response.
@@ -204,29 +215,34 @@ impl Host {
         let flow = packet.flow;
         let on_node = address == self.config.ip;
         match self.firewall.decide(&packet.source, packet.port, packet.udp) {
-            Target::Drop if on_node => return,
-            Target::Reject if on_node => return self.send_answer(flow, PacketAnswer::Refused),
+            Target::Drop if on_node => return self.record_fate(&packet, Fate::Firewall),
+            Target::Reject if on_node => {
+                self.record_fate(&packet, Fate::Firewall);
+                return self.send_answer(flow, PacketAnswer::Refused);
+            }
             _ => {}
         }
         if on_node && self.deliver_to_daemon(&packet, out) {
-            return;
+            return self.record_fate(&packet, Fate::Daemon);
         }
         let is_at = |container: &super::Running| {
             if on_node { container.spec.spec.on_host_network } else { container.spec.spec.ip == address }
         };
         if !on_node && !self.containers.values().any(is_at) {
             self.delayed.insert((self.now + NO_ROUTE, flow), PacketAnswer::Unreachable);
-            return;
+            return self.record_fate(&packet, Fate::NoPod);
         }
         let now = self.now;
         let listens = |container: &&super::Running| {
             let is_reached = packet.to.starts_with("127.") || !container.local.contains(&packet.port);
             is_at(container) && container.is_running(now) && container.listens_on(packet.port) && is_reached
         };
-        let Some(id) = self.containers.values().find(listens).map(|container| container.spec.id.clone()) else {
+        let Some(server) = self.containers.values().find(listens).map(|container| Arc::clone(&container.spec)) else {
+            self.record_fate(&packet, Fate::Closed);
             return self.send_answer(flow, PacketAnswer::Refused);
         };
-        if let Some(answer) = self.serve(&id, &packet, out) {
+        self.record_fate(&packet, Fate::Delivered(Arc::clone(&server)));
+        if let Some(answer) = self.serve(&server.id, &packet, out) {
             self.send_answer(flow, answer);
         }
     }
@@ -296,7 +312,9 @@ impl Host {
     pub(super) fn handle_answer(&mut self, flow: u64, answer: PacketAnswer, out: &mut Out) {
         // If the sender has timed out, the response is ignored.
         let Some(Flow { origin, .. }) = self.flows.remove(&flow) else { return };
+        self.record_end(flow, Some(&answer));
         match origin {
+            Origin::Load => {}
             Origin::Program { container, flow } => self.deliver_answer(&container, flow, Some(answer), out),
             Origin::Forward { node, id } => {
                 if let PacketAnswer::Http(response) = answer {
@@ -343,6 +361,7 @@ impl Host {
         let over: Vec<u64> =
             self.flows.iter().filter(|(_, flow)| flow.deadline <= now).map(|(number, _)| *number).collect();
         for number in over {
+            self.record_end(number, None);
             match self.flows.remove(&number).map(|flow| flow.origin) {
                 Some(Origin::Program { container, flow }) => self.deliver_answer(&container, flow, None, out),
                 Some(Origin::Resolver { flow }) => {

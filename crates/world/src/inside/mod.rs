@@ -39,7 +39,7 @@ impl Observer {
             out.push(FromWorld::Inside(Inside::Watches(watches)));
         }
         match &self.view {
-            Subscription::Nothing => {}
+            Subscription::Nothing | Subscription::Objects(_) => {}
             Subscription::Raft => {
                 self.recent_events.read_trace(cluster);
                 let view = raft::view(cluster, self.recent_events.latest(), slow);

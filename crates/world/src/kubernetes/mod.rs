@@ -4,11 +4,13 @@
 //! for worlds with only etcd is linked without it.
 
 mod completion;
+mod graph;
 mod names;
 mod objects;
 mod registry;
 mod services;
 mod story;
+mod traffic;
 
 use crate::{
     World,
@@ -20,6 +22,7 @@ use protocol::{ComponentView, Details, Fact, KubernetesNews, MadeUp, Nodes, Powe
 use registry::Registry;
 pub(crate) use registry::{store, stored, stored_revision};
 use sorted::SortedMap;
+pub(crate) use traffic::send_traffic;
 
 /// Adds the components of a cluster with these nodes to a world that already has their etcd members.
 pub type Components = fn(&mut World, Nodes);
@@ -32,6 +35,8 @@ pub struct Kubernetes {
     pub(crate) bare: Components,
     /// Creates the initial workload of a cluster.
     pub(crate) workload: Components,
+    /// The same with a Service.
+    pub(crate) exposed_workload: Components,
     /// Whether every node is ready and all containers are running.
     pub(crate) is_ready: fn(&World) -> bool,
     observer: fn() -> Box<dyn Reporter>,
@@ -55,7 +60,8 @@ impl Kubernetes {
             bare: |world, nodes| {
                 place(world, kube_cluster::Layout { set_up: false, ..kube_cluster::Layout::of(nodes) })
             },
-            workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes)),
+            workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes, false)),
+            exposed_workload: |world, nodes| world.place(kube_cluster::workload(world.cluster.epoch(), nodes, true)),
             is_ready: |world| registry::is_ready(&world.cluster),
             observer: || Box::new(Observer::default()),
             last_write: |world, record| written(&world.cluster, record),
@@ -83,6 +89,12 @@ pub(crate) trait Reporter {
 
     /// The panel of a component, a node or a pod; `None` if it does not exist.
     fn details(&self, cluster: &Cluster, part: &str) -> Option<Details>;
+
+    /// Notes which view the page shows.
+    fn subscribe(&mut self, view: &protocol::Subscription);
+
+    /// The view of the objects, if the page shows it and it has changed. `wall` is the wall time since the last call.
+    fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside>;
 }
 
 /// Components that are not on the diagram.
@@ -92,9 +104,18 @@ const HIDDEN: [&str; 5] = ["kubeadm", "kubectl", "systemd ", kube_cluster::MACHI
 struct Observer {
     components: SortedMap<String, ComponentView>,
     registry: Registry,
+    viewer: graph::Viewer,
 }
 
 impl Reporter for Observer {
+    fn subscribe(&mut self, view: &protocol::Subscription) {
+        self.viewer.subscribe(view);
+    }
+
+    fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside> {
+        self.viewer.report(world, wall).map(protocol::Inside::Objects)
+    }
+
     fn changes(&mut self, cluster: &Cluster) -> Option<KubernetesNews> {
         let mut changes = self.registry.changes(cluster).unwrap_or_default();
         let was_silent = changes == KubernetesNews::default();

@@ -70,7 +70,7 @@ pub(super) fn stored_objects(store: &Store, revision: i64) -> StoredObjects {
 }
 
 /// The first keys with a prefix, and the number of all of them.
-fn read(store: &Store, folder: &str, limit: usize) -> (Vec<KeyValue>, u64) {
+pub(super) fn read(store: &Store, folder: &str, limit: usize) -> (Vec<KeyValue>, u64) {
     read_at(store, folder, limit, 0)
 }
 

@@ -14,6 +14,7 @@ mod kubernetes;
 mod lab;
 mod nodes;
 mod notices;
+mod objects;
 mod programs;
 mod remote_machine;
 mod rewind;

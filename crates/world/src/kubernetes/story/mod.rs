@@ -2,6 +2,7 @@
 //! step's caption describes what its writes changed.
 
 mod reads;
+mod requests;
 mod words;
 mod writes;
 
@@ -39,7 +40,7 @@ struct StepDraft {
 pub(super) fn of(cluster: &Cluster, command: &CommandView) -> Option<Story> {
     let (revision, writes) = writes::of(cluster, command);
     if writes.is_empty() {
-        let steps = reads::steps(cluster, command);
+        let steps = requests::complete(cluster, command, reads::steps(cluster, command));
         if steps.is_empty() {
             return crate::story::of(cluster, command);
         }

@@ -1,0 +1,149 @@
+//! Services with the pods that they select, and the applications that these connections form.
+
+use super::super::{objects::text, traffic};
+use super::cards::{self, copy_id, flag};
+use super::space::{Builder, is_standard};
+use super::stock::Stored;
+use super::workloads::Made;
+use json::Value;
+use kube_api::selector;
+use protocol::objects::{App, Card, CardRole, Health, LinkState, Workload};
+use std::collections::BTreeMap;
+
+/// The most workloads, Services and routes of one application; further ones form another.
+const MEMBERS_MAX: usize = 16;
+
+/// Workloads, Services and routes. Each begins as an application of its own, and connected ones are joined.
+#[derive(Default)]
+pub(super) struct Members {
+    /// Each with the revision of its creation, and the index of the member that leads its application.
+    all: Vec<(i64, usize, App)>,
+}
+
+impl Members {
+    /// Adds a member, and joins it with the earlier ones that it leads to.
+    pub fn add(&mut self, created: i64, app: App, leads_to: &[usize]) {
+        let own = self.all.len();
+        self.all.push((created, own, app));
+        for other in leads_to {
+            let (kept, gone) = (self.all[*other].1, self.all[own].1);
+            if self.all.iter().filter(|(_, leader, _)| [kept, gone].contains(leader)).count() <= MEMBERS_MAX {
+                self.all.iter_mut().filter(|(_, leader, _)| *leader == gone).for_each(|member| member.1 = kept);
+            }
+        }
+    }
+
+    /// The index of the member with this id.
+    pub fn find(&self, id: u64) -> Option<usize> {
+        self.all.iter().position(|(_, _, app)| app.id == id)
+    }
+
+    fn into_apps(mut self) -> Vec<App> {
+        self.all.sort_by_key(|(created, ..)| *created);
+        let mut apps: Vec<(usize, App)> = Vec::new();
+        for (_, leader, member) in self.all {
+            match apps.iter_mut().find(|(known, _)| *known == leader) {
+                Some((_, app)) => {
+                    app.entries.extend(member.entries);
+                    app.services.extend(member.services);
+                    app.workloads.extend(member.workloads);
+                }
+                None => apps.push((leader, member)),
+            }
+        }
+        apps.into_iter().map(|(_, app)| app).collect()
+    }
+}
+
+/// The card with which the learner sends traffic to a Service.
+pub(super) fn sender(service: &Card) -> Card {
+    let card = cards::blank(service.subject.clone(), Health::Plain);
+    Card { id: copy_id(card.id, 0), role: CardRole::Sender(false), ..card }
+}
+
+impl<'a> Builder<'a> {
+    /// The applications of the namespace, oldest first.
+    pub fn apps(&mut self) -> Vec<App> {
+        let (made, mut members) = (self.workloads(), Members::default());
+        for Made { workload, created, .. } in &made {
+            members.add(*created, App { id: workload.id, workloads: vec![workload.clone()], ..App::default() }, &[]);
+        }
+        for service in self.all("Service").into_iter().filter(|service| !is_standard(service)) {
+            let (app, leads_to) = self.service(service, &made);
+            members.add(service.created, app, &leads_to);
+        }
+        self.routes(&mut members);
+        members.into_apps()
+    }
+
+    /// A Service, and the indexes of the workloads that it leads to.
+    fn service(&mut self, service: &Stored, made: &[Made]) -> (App, Vec<usize>) {
+        let (mut card, chosen) = (self.card(service), &service.object["spec"]["selector"]);
+        let mut app = App { id: card.id, ..App::default() };
+        let mut slices = self.all("EndpointSlice");
+        slices.retain(|slice| slice.object.label("kubernetes.io/service-name") == Some(&service.subject.name));
+        let is_ready = |endpoint: &Value| endpoint["conditions"]["ready"] != false;
+        let listed = || slices.iter().flat_map(|slice| slice.object.list("/endpoints"));
+        let endpoints: BTreeMap<&str, bool> =
+            listed().map(|one| (text(one, "/targetRef/name"), is_ready(one))).collect();
+        let has_selector = chosen.as_object().is_some_and(|pairs| !pairs.is_empty());
+        let fits = |labels: Option<&json::Map>| has_selector && selector::matches(chosen, labels);
+        let (mut leads_to, mut lines, mut served) = (Vec::new(), BTreeMap::new(), None);
+        for (at, made) in made.iter().enumerate() {
+            let mut is_target = made.pods.is_empty() && made.matches(fits);
+            if is_target {
+                lines.insert(made.workload.id, false);
+            }
+            for pod in &made.pods {
+                // The EndpointSlices decide, even if their controller has not caught up with the labels.
+                let is_ready = endpoints.get(pod.subject.name.as_str()).copied();
+                let place = self.graph.places.get(&cards::id(&pod.subject));
+                if let Some(place) = place.filter(|_| is_ready.is_some() || fits(pod.object.map("/metadata/labels"))) {
+                    *lines.entry(place.card).or_default() |= is_ready == Some(true);
+                    (is_target, served) = (true, served.or((is_ready == Some(true)).then_some(*pod)));
+                }
+            }
+            leads_to.extend(is_target.then_some(at));
+        }
+        for (to, carries) in lines {
+            self.link(card.id, to, if carries { LinkState::Carries } else { LinkState::Waits });
+        }
+        let ready = listed().filter(|endpoint| is_ready(endpoint)).count();
+        if service.object.text("/spec/type") != "ExternalName" {
+            card.lines.push(cards::count(ready, "ready endpoint"));
+            card.health = if ready > 0 { Health::Good } else { Health::Bad };
+        }
+        if has_selector && leads_to.is_empty() {
+            let (id, title) = (copy_id(card.id, 1), selector::show_labels(chosen));
+            let mut nothing = cards::blank(card.subject.clone(), Health::Missing);
+            (nothing.id, nothing.title, nothing.trouble) = (id, title, "No pod has these labels".into());
+            nothing.role = CardRole::Fold;
+            self.link(card.id, id, LinkState::Broken);
+            app.workloads.push(Workload { id, card: Some(nothing), ..Workload::default() });
+        } else if let Some(pod) = served {
+            check_ports(&mut card, service, pod);
+        }
+        if traffic::address(&service.object).is_some() {
+            app.entries.push(sender(&card));
+            self.link(copy_id(card.id, 0), card.id, LinkState::Waits);
+        }
+        app.services.push(card);
+        (app, leads_to)
+    }
+}
+
+/// Flags a target port that a pod does not declare. A name must be declared, but a process can listen on any number.
+fn check_ports(card: &mut Card, service: &Stored, pod: &Stored) {
+    let containers = ["/spec/containers", "/spec/initContainers"].into_iter().flat_map(|list| pod.object.list(list));
+    let declared: Vec<&Value> = containers.filter_map(|one| one["ports"].as_array()).flatten().collect();
+    for target in service.object.list("/spec/ports").iter().map(|port| &port["targetPort"]) {
+        match (target.as_str(), declared.first()) {
+            _ if declared.iter().any(|port| port["name"] == *target || port["containerPort"] == *target) => {}
+            (Some(name), _) => return flag(card, Health::Bad, &format!("The pods have no port named {name}")),
+            (None, Some(port)) => {
+                flag(card, Health::Busy, &format!("The pods declare port {}, not {target}", port["containerPort"]));
+            }
+            (None, None) => {}
+        }
+    }
+}

@@ -1,0 +1,291 @@
+//! Summarizes an object on a card.
+
+use super::super::objects::text;
+use super::stock::Stored;
+use json::Value;
+use kube_api::{Object, pods, selector};
+use protocol::Subject;
+use protocol::objects::{Card, CardRole, Health};
+
+/// The most characters of a message on a card. The details have all of it.
+const TROUBLE_MAX: usize = 140;
+/// The most rules of an Ingress or a role on its card.
+const RULES_MAX: usize = 3;
+
+/// The id of an object's own card (FNV-1a).
+pub(super) fn id_of(kind: &str, namespace: &str, name: &str) -> u64 {
+    let bytes = [kind, namespace, name].into_iter().flat_map(|part| part.bytes().chain([0]));
+    bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
+}
+
+/// The id of a subject's own card.
+pub(super) fn id(subject: &Subject) -> u64 {
+    id_of(&subject.kind, &subject.namespace, &subject.name)
+}
+
+/// The id of another card of the same object, which is next to the card `beside`.
+pub(super) fn copy_id(id: u64, beside: u64) -> u64 {
+    (id.rotate_left(17) ^ beside).wrapping_mul(0x100_0000_01b3).wrapping_add(1)
+}
+
+/// `1 pod`, `2 pods`
+pub(super) fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}
+
+/// A card with only a name.
+pub(super) fn blank(subject: Subject, health: Health) -> Card {
+    let (id, title, role) = (id(&subject), subject.name.clone(), CardRole::Object);
+    let (lines, trouble, bar) = Default::default();
+    Card { id, subject, role, health, title, lines, trouble, bar, mark: None, meter: None }
+}
+
+/// The card of an object that does not exist.
+pub(super) fn missing(kind: &str, namespace: &str, name: &str) -> Card {
+    let subject = Subject { kind: kind.into(), namespace: namespace.into(), name: name.into() };
+    Card { trouble: "does not exist".into(), ..blank(subject, Health::Missing) }
+}
+
+/// Marks a card as troubled.
+pub(super) fn flag(card: &mut Card, health: Health, trouble: &str) {
+    card.health = health;
+    card.trouble = trouble.chars().take(TROUBLE_MAX).collect();
+    if card.trouble.len() < trouble.len() {
+        card.trouble.push('…');
+    }
+}
+
+/// The card of an object, as far as the object itself shows its state.
+pub(super) fn of(stored: &Stored) -> Card {
+    let (mut card, object) = (blank(stored.subject.clone(), Health::Plain), &stored.object);
+    let number = |pointer: &str| object.number(pointer).unwrap_or(0);
+    let size = |pointer: &str| object.map(pointer).map_or(0, |map| map.len());
+    match stored.subject.kind.as_str() {
+        _ if stored.is_encrypted => card.lines.push("encrypted in etcd".into()),
+        "Pod" => pod(&mut card, object),
+        "Deployment" | "StatefulSet" | "ReplicaSet" | "ReplicationController" => {
+            replicas(&mut card, object, number("/status/readyReplicas"), number("/spec/replicas"));
+        }
+        "DaemonSet" => {
+            replicas(&mut card, object, number("/status/numberReady"), number("/status/desiredNumberScheduled"));
+        }
+        "Job" => job(&mut card, object),
+        "CronJob" => {
+            card.lines.push(object.text("/spec/schedule").into());
+            card.lines.extend(object.flag("/spec/suspend").then(|| "suspended".into()));
+        }
+        "Service" => service(&mut card, object),
+        "Ingress" => card.lines = first(object.list("/spec/rules").iter().flat_map(ingress_rule)),
+        "HTTPRoute" | "GRPCRoute" => {
+            card.lines = first(words(&object["spec"]["hostnames"]).into_iter().map(String::from));
+            let conditions = object.list("/status/parents").iter().filter_map(|one| one["conditions"].as_array());
+            if let Some(unmet) = conditions.flatten().find(|condition| condition["status"] == "False") {
+                flag(&mut card, Health::Bad, text(unmet, "/message"));
+            }
+        }
+        "NetworkPolicy" => card.lines = policy(object),
+        "ConfigMap" | "Secret" => card.lines.push(count(size("/data") + size("/binaryData"), "key")),
+        "PersistentVolumeClaim" => volume(&mut card, object, "/spec/resources/requests/storage"),
+        "PersistentVolume" => volume(&mut card, object, "/spec/capacity/storage"),
+        "StorageClass" => card.lines.push(object.text("/provisioner").into()),
+        "HorizontalPodAutoscaler" => autoscaler(&mut card, object),
+        "PodDisruptionBudget" => {
+            card.lines.push(format!("allows {}", count(number("/status/disruptionsAllowed") as usize, "disruption")));
+        }
+        "ResourceQuota" => {
+            let used = |name: &str| object["status"]["used"][name].as_str().unwrap_or("0");
+            let line = |(name, most): (&json::Key, &Value)| format!("{name}: {} of {}", used(name), plain(most));
+            card.lines = first(object.map("/spec/hard").into_iter().flatten().map(line));
+        }
+        "Role" | "ClusterRole" => card.lines = first(object.list("/rules").iter().map(role_rule)),
+        "RoleBinding" | "ClusterRoleBinding" => {
+            let line = |subject: &Value| format!("{} {}", text(subject, "/kind"), text(subject, "/name"));
+            card.lines = first(object.list("/subjects").iter().map(line));
+        }
+        _ => conditions(&mut card, object),
+    }
+    card.lines.retain(|line| !line.is_empty());
+    if object.is_terminating() && stored.subject.kind != "Pod" {
+        card.health = Health::Idle;
+        card.lines.insert(0, "Terminating".into());
+    }
+    card
+}
+
+/// A string or a number without quotes.
+pub(super) fn plain(value: &Value) -> String {
+    value.as_str().map_or_else(|| value.to_string(), String::from)
+}
+
+fn words(list: &Value) -> Vec<&str> {
+    list.as_array().into_iter().flatten().filter_map(Value::as_str).collect()
+}
+
+/// The first lines, and the number of the others.
+fn first(lines: impl Iterator<Item = String>) -> Vec<String> {
+    let mut lines: Vec<String> = lines.collect();
+    if lines.len() > RULES_MAX {
+        let more = lines.split_off(RULES_MAX - 1).len();
+        lines.push(format!("and {more} more"));
+    }
+    lines
+}
+
+fn condition<'a>(object: &'a Object, kind: &str, status: &str) -> Option<&'a Value> {
+    object.list("/status/conditions").iter().find(|one| one["type"] == kind && one["status"] == status)
+}
+
+/// The conditions by which most controllers report whether an object works.
+fn conditions(card: &mut Card, object: &Object) {
+    let with =
+        |status| ["Accepted", "Programmed", "Ready"].into_iter().find_map(|kind| condition(object, kind, status));
+    match (with("False").or_else(|| with("Unknown")), with("True")) {
+        (Some(unmet), _) => flag(card, Health::Bad, text(unmet, "/message")),
+        (None, Some(_)) => card.health = Health::Good,
+        (None, None) => {}
+    }
+}
+
+fn pod(card: &mut Card, pod: &Object) {
+    let pods::Summary { ready, total, reason, restarts, .. } = pods::summary(pod);
+    let is_ready = pods::has_condition(pod, "Ready");
+    let is_unschedulable = condition(pod, "PodScheduled", "False").is_some_and(|one| one["reason"] == "Unschedulable");
+    let is_starting = reason.strip_prefix("Init:").is_some_and(|rest| rest.contains('/'));
+    let (health, state) = match reason.as_str() {
+        "Terminating" | "Completed" | "Succeeded" => (Health::Idle, reason),
+        "Running" if is_ready => (Health::Good, reason),
+        "Running" if ready == total => (Health::Busy, "not ready".into()),
+        "Running" => (Health::Busy, format!("{ready}/{total} ready")),
+        "Pending" if is_unschedulable => (Health::Bad, reason),
+        "Pending" | "ContainerCreating" | "PodInitializing" | "SchedulingGated" => (Health::Busy, reason),
+        _ => (if is_starting { Health::Busy } else { Health::Bad }, reason),
+    };
+    card.health = health;
+    card.lines.push(state);
+    card.lines.extend((restarts > 0).then(|| count(restarts as usize, "restart")));
+    card.lines.push(Some(pod.text("/spec/nodeName")).filter(|node| !node.is_empty()).unwrap_or("no node").into());
+}
+
+/// The images of a workload's template, without their registries.
+pub(super) fn images(workload: &Object) -> String {
+    let containers = workload.list("/spec/template/spec/containers").iter();
+    containers.filter_map(|one| text(one, "/image").rsplit('/').next()).collect::<Vec<_>>().join(", ")
+}
+
+fn replicas(card: &mut Card, workload: &Object, ready: i64, desired: i64) {
+    card.health = match desired {
+        0 => Health::Idle,
+        _ if ready < desired => Health::Busy,
+        _ => Health::Good,
+    };
+    card.lines.push(if ready > desired {
+        format!("{ready} ready, {desired} desired")
+    } else {
+        format!("{ready} of {desired} ready")
+    });
+    if let Some(failure) = condition(workload, "ReplicaFailure", "True") {
+        flag(card, Health::Bad, text(failure, "/message"));
+    } else if condition(workload, "Progressing", "False").is_some() {
+        flag(card, Health::Bad, "The rollout has exceeded its deadline");
+    }
+}
+
+fn job(card: &mut Card, job: &Object) {
+    let (done, desired) = (job.number("/status/succeeded").unwrap_or(0), job.number("/spec/completions").unwrap_or(1));
+    card.lines.push(format!("{done} of {desired} completed"));
+    card.health = if condition(job, "Complete", "True").is_some() { Health::Idle } else { Health::Busy };
+    if let Some(failure) = condition(job, "Failed", "True") {
+        flag(card, Health::Bad, text(failure, "/message"));
+    }
+}
+
+fn service(card: &mut Card, service: &Object) {
+    let port = |port: &Value| {
+        let node = port["nodePort"].as_u64().map_or_else(String::new, |node| format!(", node port {node}"));
+        format!("{} → {}{node}", port["port"], plain(&port["targetPort"]))
+    };
+    card.lines.push(match (service.text("/spec/externalName"), service.text("/spec/clusterIP")) {
+        ("", "None") => "headless".into(),
+        ("", address) => address.into(),
+        (name, _) => format!("alias of {name}"),
+    });
+    card.lines.extend(first(service.list("/spec/ports").iter().map(port)));
+}
+
+fn ingress_rule(rule: &Value) -> Vec<String> {
+    let line = |path: &Value| format!("{}{}", rule["host"].as_str().unwrap_or("*"), text(path, "/path"));
+    rule["http"]["paths"].as_array().into_iter().flatten().map(line).collect()
+}
+
+fn role_rule(rule: &Value) -> String {
+    let objects = [words(&rule["resources"]), words(&rule["nonResourceURLs"])].concat();
+    format!("{}: {}", objects.join(", "), words(&rule["verbs"]).join(", "))
+}
+
+/// What a NetworkPolicy allows in each direction.
+fn policy(policy: &Object) -> Vec<String> {
+    let peer = |peer: &Value| {
+        let labels = |field: &str| Some(selector::show(&peer[field])).filter(|shown| shown != "<none>");
+        let pods = labels("podSelector").unwrap_or_else(|| "all pods".into());
+        match (peer["ipBlock"]["cidr"].as_str(), labels("namespaceSelector")) {
+            (Some(range), _) => range.to_owned(),
+            (None, Some(namespaces)) => format!("{pods} in namespaces with {namespaces}"),
+            (None, None) if peer["namespaceSelector"].is_null() => pods,
+            (None, None) => format!("{pods} in any namespace"),
+        }
+    };
+    let rule = |rule: &Value, peers: &str| {
+        let all = |field: &str| rule[field].as_array().into_iter().flatten();
+        let peers: Vec<String> = all(peers).map(peer).collect();
+        let port = |port: &Value| match (port.get("port"), port.get("endPort")) {
+            (Some(first), Some(last)) => format!("{first}–{last}"),
+            (number, _) => plain(number.unwrap_or(&port["protocol"])),
+        };
+        let ports: Vec<String> = all("ports").map(port).collect();
+        let on = if ports.is_empty() { String::new() } else { format!(" on {}", ports.join(", ")) };
+        format!("{}{on}", if peers.is_empty() { "anywhere".into() } else { peers.join(" or ") })
+    };
+    let direction = |kind: &str| {
+        let (rules, peers, way) =
+            if kind == "Ingress" { ("/spec/ingress", "from", "in") } else { ("/spec/egress", "to", "out") };
+        let rules: Vec<String> = policy.list(rules).iter().map(|one| rule(one, peers)).collect();
+        if rules.is_empty() { format!("allows nothing {way}") } else { format!("allows {peers} {}", rules.join("; ")) }
+    };
+    words(&policy["spec"]["policyTypes"]).into_iter().map(direction).collect()
+}
+
+fn volume(card: &mut Card, object: &Object, size: &str) {
+    let phase = object.text("/status/phase");
+    card.lines.push(format!("{phase} · {}", object.text(size)));
+    card.health = match phase {
+        "Bound" => Health::Good,
+        "Pending" => Health::Busy,
+        "Lost" | "Failed" => Health::Bad,
+        _ => Health::Idle,
+    };
+}
+
+fn autoscaler(card: &mut Card, scaler: &Object) {
+    let number = |pointer: &str| scaler.number(pointer).unwrap_or(0);
+    let (least, most) = (number("/spec/minReplicas"), number("/spec/maxReplicas"));
+    card.health = Health::Good;
+    let name = scaler.text("/spec/metrics/0/resource/name");
+    let used = scaler.list("/status/currentMetrics").iter().find(|metric| metric["resource"]["name"] == name);
+    let used = used.and_then(|metric| metric["resource"]["current"]["averageUtilization"].as_u64());
+    let percent = |number: u64| u32::try_from(number).unwrap_or(u32::MAX);
+    if let Some(target) = scaler.pointer("/spec/metrics/0/resource/target/averageUtilization").and_then(Value::as_u64) {
+        let shown = used.map_or_else(|| "unknown".into(), |used| format!("{used}%"));
+        card.lines.push(format!("{name} {shown}, target {target}%"));
+        // The target is in the middle of the bar.
+        let (target, used) = (percent(target), percent(used.unwrap_or(0)));
+        let whole = target.saturating_mul(2);
+        let health = if used > target { Health::Busy } else { Health::Good };
+        (card.bar, card.mark) =
+            (vec![(health, used.min(whole)), (Health::Plain, whole.saturating_sub(used))], Some(target));
+    }
+    card.lines.push(format!("keeps {least} to {most} pods"));
+    if let Some(unmet) = ["AbleToScale", "ScalingActive"].into_iter().find_map(|kind| condition(scaler, kind, "False"))
+    {
+        flag(card, Health::Bad, text(unmet, "/reason"));
+    }
+}

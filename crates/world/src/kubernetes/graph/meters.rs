@@ -1,0 +1,238 @@
+//! Adds the recent traffic to the view: counts on the cards, the clients, and the requests to draw.
+
+use super::super::traffic::{self, Request};
+use super::apps::sender;
+use super::cards::{self, copy_id, id_of};
+use super::stock::Stock;
+use super::{Graph, Place};
+use crate::World;
+use kube_runtime::journal::{Fate, Load, Question};
+use protocol::Subject;
+use protocol::objects::{
+    App, Card, CardRole, Flight, Health, Link, LinkState, METER_SECONDS, Meter, ObjectsView, Space,
+};
+use std::collections::BTreeMap;
+
+const SECOND: u64 = 1_000_000;
+/// How long a failure marks its line and is named on its Service.
+const RECENT: u64 = 10 * SECOND;
+/// The most requests to draw with one view, and the most clients of an application.
+const FLIGHTS_MAX: usize = 4;
+const CALLERS_MAX: usize = 3;
+/// How many of the earlier requests are searched for the one that a proxy has passed on.
+const LOOK_BACK: usize = 16;
+
+/// Follows requests through the cards.
+struct Counter<'a> {
+    view: &'a mut ObjectsView,
+    graph: &'a Graph,
+    stock: &'a Stock,
+    /// The space and the application of each card.
+    homes: BTreeMap<u64, (usize, usize)>,
+    /// The ids of the pods by address.
+    addresses: BTreeMap<&'a str, u64>,
+    meters: BTreeMap<u64, Meter>,
+    /// The outcome of the last recent request on each line.
+    states: BTreeMap<(u64, u64), LinkState>,
+    now: u64,
+}
+
+/// Adds the traffic. The requests whose outcome has become known after `since` are to be drawn.
+pub(super) fn add(view: &mut ObjectsView, graph: &Graph, stock: &Stock, world: &World, since: u64) {
+    let now = world.now();
+    let first = (now / SECOND + 1).saturating_sub(METER_SECONDS as u64);
+    let (requests, loads) = (traffic::requests(&world.cluster, first * SECOND), traffic::loads(&world.cluster));
+    if requests.is_empty() && loads.is_empty() {
+        return;
+    }
+    let mut homes = BTreeMap::new();
+    for (at, space) in view.spaces.iter_mut().enumerate() {
+        loads.iter().for_each(|load| keep_sender(space, load));
+        for (index, app) in space.apps.iter().enumerate() {
+            homes.extend(app.cards().into_iter().map(|card| (card.id, (at, index))));
+        }
+    }
+    let pods = stock.all("Pod").iter().filter(|pod| !pod.object.flag("/spec/hostNetwork"));
+    let pods = pods.filter(|pod| !matches!(pod.object.text("/status/phase"), "Succeeded" | "Failed"));
+    let addresses = pods.map(|pod| (pod.object.text("/status/podIP"), cards::id(&pod.subject))).collect();
+    let (meters, states) = Default::default();
+    let mut counter = Counter { view, graph, stock, homes, addresses, meters, states, now };
+    for (at, request) in requests.iter().enumerate() {
+        counter.count(request, &requests[at.saturating_sub(LOOK_BACK)..at], since);
+    }
+    counter.finish(&loads);
+}
+
+/// A Service that was deleted still gets its traffic, so the learner needs a card to stop it.
+fn keep_sender(space: &mut Space, load: &Load) {
+    let service = cards::missing("Service", &load.namespace, &load.service);
+    let entry = sender(&service);
+    if space.name == load.namespace && space.is_open && space.more == 0 && space.cards().all(|card| card.id != entry.id)
+    {
+        let is_shown = space.cards().any(|card| card.id == service.id);
+        let services = if is_shown { Vec::new() } else { vec![service] };
+        space.apps.push(App { id: entry.id, entries: vec![entry], services, workloads: Vec::new() });
+    }
+}
+
+impl<'a> Counter<'a> {
+    fn place(&self, namespace: &str, pod: &str) -> Option<&'a Place> {
+        self.graph.places.get(&id_of("Pod", namespace, pod))
+    }
+
+    fn count(&mut self, request: &Request, earlier: &[Request], since: u64) {
+        let Some((known_at, result)) = request.outcome(self.now) else { return };
+        let fate = &request.last.passage.fate;
+        let is_held = matches!(fate, Fate::Denied { is_egress: true, .. });
+        if request.is_query() && !is_held || request.stays_in_pod() {
+            return;
+        }
+        let pod = match request.server() {
+            Some(server) => self.place(&server.namespace, &server.pod),
+            None => {
+                let id = self.addresses.get(request.last.passage.to.ip().to_string().as_str());
+                id.and_then(|id| self.graph.places.get(id))
+            }
+        };
+        let is_recent = known_at + RECENT > self.now;
+        let failure = result.as_ref().err().filter(|_| is_recent);
+        if let Fate::Denied { namespace, policies, .. } = fate {
+            let client = request.client().and_then(|client| self.place(&client.namespace, &client.pod));
+            for (name, place) in policies.iter().filter_map(|name| Some((name, if is_held { client? } else { pod? }))) {
+                let meter =
+                    self.meters.entry(copy_id(id_of("NetworkPolicy", namespace, name), place.workload)).or_default();
+                meter.failed += 1;
+                if request.is_query() && is_recent {
+                    meter.failure = "It blocks DNS queries".into();
+                }
+            }
+        }
+        if request.is_query() {
+            return;
+        }
+        let (mut path, service) = self.path(request, pod, earlier);
+        let end = match (&result, fate) {
+            (Ok(()), _) => LinkState::Carries,
+            (Err(_), Fate::Denied { .. }) => LinkState::Blocked,
+            (Err(_), _) => LinkState::Broken,
+        };
+        // A request that may not leave its pod counts for the Service, but gets no further than its client.
+        let reached = if is_held { path.len().min(1) } else { path.len() };
+        for (at, id) in path.iter().enumerate().filter(|(at, id)| *at < reached || Some(**id) == service) {
+            let meter = self.meters.entry(*id).or_default();
+            *(if result.is_ok() { &mut meter.answered } else { &mut meter.failed }) += 1;
+            if Some(*id) == service {
+                meter.seconds.resize(METER_SECONDS, (0, 0));
+                let age = usize::try_from(self.now / SECOND - request.at() / SECOND).unwrap_or(usize::MAX);
+                if let Some((answered, failed)) = meter.seconds.iter_mut().rev().nth(age) {
+                    let count = if result.is_ok() { answered } else { failed };
+                    *count = count.saturating_add(1);
+                }
+            }
+            // Without a Service, the client says why.
+            if let Some(failure) = failure.filter(|_| service.map_or(at == 0, |service| service == *id)) {
+                meter.failure.clone_from(failure);
+            }
+        }
+        path.truncate(if is_held { 2 } else { path.len() });
+        for (at, pair) in path.windows(2).enumerate().filter(|_| is_recent) {
+            self.states.insert((pair[0], pair[1]), if at + 2 == path.len() { end } else { LinkState::Carries });
+        }
+        path.truncate(reached);
+        if known_at > since && !path.is_empty() && self.view.flights.len() < FLIGHTS_MAX {
+            self.view.flights.push(Flight { path, end });
+        }
+    }
+
+    /// The cards that a request passes, and which of them is its Service.
+    fn path(&mut self, request: &Request, pod: Option<&Place>, earlier: &[Request]) -> (Vec<u64>, Option<u64>) {
+        let is_drawn = |id: &u64| self.homes.contains_key(id);
+        let service = self.stock.all("Service").iter().find(|service| request.is_for(&service.object));
+        let mut service = service.map(|service| cards::id(&service.subject)).filter(is_drawn);
+        let pod = pod.map(|pod| pod.card).filter(is_drawn);
+        let (mut route, mut origin) = (None, Some(request));
+        if let (true, Question::Http { host, .. }) = (request.is_routed(), &request.first.passage.question) {
+            // A proxy connects to the pods of a Service directly.
+            let leads_there = |from: u64| self.view.links.iter().any(|link| link.from == from && Some(link.to) == pod);
+            let mut backends = self.graph.backends.iter().filter(|backend| is_drawn(&backend.route));
+            let found =
+                backends.find(|one| one.serves(host) && (service == Some(one.service) || leads_there(one.service)));
+            if let Some(backend) = found {
+                (route, service) = (Some(backend.route), Some(backend.service));
+                origin = earlier.iter().rfind(|outer| outer.has_caused(request));
+            }
+        } else if request.is_routed() {
+            // It only tests the connection.
+            return (Vec::new(), None);
+        }
+        let Some(target) = route.or(service).or(pod) else { return (Vec::new(), None) };
+        let client = match origin {
+            Some(origin) if origin.client().is_none() && Some(target) == service && is_drawn(&copy_id(target, 0)) => {
+                Some(copy_id(target, 0))
+            }
+            Some(origin) => self.caller(origin, target, Some(target) == pod),
+            None => None,
+        };
+        ([client, route, service, pod].into_iter().flatten().collect(), service)
+    }
+
+    /// The card of a request's client, next to the card that it calls; `None` if there is no room.
+    fn caller(&mut self, request: &Request, target: u64, is_direct: bool) -> Option<u64> {
+        let subject = |kind: &str, namespace: &str, name: &str| Subject {
+            kind: kind.into(),
+            namespace: namespace.into(),
+            name: name.into(),
+        };
+        let subject = match request.client() {
+            Some(client) => match self.place(&client.namespace, &client.pod) {
+                Some(place) => place.owner.clone(),
+                None => subject("Pod", &client.namespace, &client.pod),
+            },
+            None => subject("Node", "", request.first.node),
+        };
+        let (space, app) = *self.homes.get(&target)?;
+        let space = self.view.spaces.get_mut(space)?;
+        let app = space.apps.get_mut(app)?;
+        let id = copy_id(cards::id(&subject), app.id.wrapping_add(2 + u64::from(is_direct)));
+        let column = if is_direct { &mut app.services } else { &mut app.entries };
+        if column.iter().all(|card| card.id != id) {
+            let callers = column.iter().filter(|card| card.role == CardRole::Caller).count();
+            if callers == CALLERS_MAX {
+                return None;
+            }
+            let is_foreign = !["", &space.name].contains(&subject.namespace.as_str());
+            let lines = is_foreign.then(|| format!("in {}", subject.namespace)).into_iter().collect();
+            column.push(Card { id, role: CardRole::Caller, lines, ..cards::blank(subject, Health::Plain) });
+            // The oldest request of a client changes all the time, so it cannot decide the order.
+            let first = column.len() - callers - 1;
+            column[first..].sort_by_key(|card| card.id);
+        }
+        if !self.view.links.iter().any(|link| link.from == id && link.to == target) {
+            self.view.links.push(Link { from: id, to: target, state: LinkState::Waits });
+        }
+        Some(id)
+    }
+
+    fn finish(mut self, loads: &[&Load]) {
+        for link in &mut self.view.links {
+            // A pod that is no longer ready gets no requests, whatever has happened to the last one.
+            let is_open = link.state == LinkState::Carries || !self.graph.places.contains_key(&link.to);
+            let is_caller = !self.homes.contains_key(&link.from);
+            if let Some(state) = self.states.get(&(link.from, link.to)).filter(|_| is_open || is_caller) {
+                link.state = *state;
+            }
+        }
+        for app in self.view.spaces.iter_mut().flat_map(|space| &mut space.apps) {
+            let of_workloads = app.workloads.iter_mut().flat_map(|workload| {
+                workload.groups.iter_mut().flat_map(|group| &mut group.pods).chain(&mut workload.policies)
+            });
+            for card in app.entries.iter_mut().chain(&mut app.services).chain(of_workloads) {
+                card.meter = self.meters.remove(&card.id);
+                if let CardRole::Sender(is_on) = &mut card.role {
+                    let Subject { namespace, name, .. } = &card.subject;
+                    *is_on = loads.iter().any(|load| load.namespace == *namespace && load.service == *name);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,89 @@
+//! The view of the objects, read from the data in etcd and the journals of the nodes while the page shows it.
+
+mod apps;
+mod cards;
+mod details;
+mod meters;
+mod routes;
+mod space;
+mod stock;
+mod uses;
+mod workloads;
+
+use super::registry::store;
+use crate::World;
+use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
+use protocol::{Subject, Subscription};
+use std::collections::BTreeMap;
+use stock::Stock;
+
+/// The shortest interval between two views, in microseconds of wall time.
+const INTERVAL: u64 = 200_000;
+
+/// The objects as cards, without their traffic.
+#[derive(Default)]
+struct Graph {
+    view: ObjectsView,
+    /// Where each pod of an open namespace is, by the id that its own card has or would have.
+    places: BTreeMap<u64, Place>,
+    backends: Vec<routes::Backend>,
+}
+
+/// A pod's place in the view.
+#[derive(Clone)]
+struct Place {
+    /// The pod's card, or the one that it is folded into.
+    card: u64,
+    /// Its workload, or the pod itself if it has none.
+    owner: Subject,
+    /// The id of the [`protocol::objects::Workload`].
+    workload: u64,
+}
+
+/// Reports the view when it changes.
+#[derive(Default)]
+pub(super) struct Viewer {
+    /// `None` while the page shows something else.
+    query: Option<ObjectsQuery>,
+    stock: Stock,
+    /// `None` if the query has changed.
+    graph: Option<Graph>,
+    /// The wall time since the last look, and the world time of it.
+    waited: u64,
+    looked_at: Option<u64>,
+    sent: Packed<ObjectsView>,
+}
+
+impl Viewer {
+    /// Notes which view the page shows.
+    pub fn subscribe(&mut self, view: &Subscription) {
+        match view {
+            Subscription::Objects(query) => (self.query, self.graph) = (Some(query.clone()), None),
+            _ => *self = Self::default(),
+        }
+    }
+
+    /// The view, if it has changed. `wall` is the wall time since the last call.
+    pub fn report(&mut self, world: &World, wall: u64) -> Option<Packed<ObjectsView>> {
+        let query = self.query.as_ref()?;
+        self.waited = self.waited.saturating_add(wall);
+        if self.waited < INTERVAL && self.graph.is_some() {
+            return None;
+        }
+        self.waited = 0;
+        let store = store(&world.cluster);
+        if store.is_some_and(|store| self.stock.refresh(store)) {
+            self.graph = None;
+        }
+        let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query));
+        let mut view = ObjectsView { is_stale: store.is_none(), ..graph.view.clone() };
+        view.details = query.selected.as_ref().and_then(|subject| details::of(&self.stock, &world.cluster, subject));
+        let since = self.looked_at.replace(world.now()).unwrap_or(world.now());
+        meters::add(&mut view, graph, &self.stock, world, since);
+        let packed = Packed::of(&view);
+        (packed != self.sent).then(|| {
+            self.sent.clone_from(&packed);
+            packed
+        })
+    }
+}

@@ -1,0 +1,150 @@
+//! The stored objects of the kinds in the view. An object is only parsed again when it has changed.
+
+use super::super::{objects::object, registry::read};
+use etcd::{Bytes, rpc::KeyValue, store::Store};
+use json::json;
+use kube_api::{Object, built_in};
+use protocol::Subject;
+
+const DEFINITION: &str = "CustomResourceDefinition";
+/// The built-in kinds that the view reads.
+const KINDS: &str = "Namespace Node Pod ReplicaSet Deployment StatefulSet DaemonSet Job CronJob ReplicationController \
+    Service EndpointSlice Ingress IngressClass NetworkPolicy ConfigMap Secret PersistentVolumeClaim PersistentVolume \
+    StorageClass HorizontalPodAutoscaler PodDisruptionBudget ResourceQuota LimitRange ServiceAccount Role RoleBinding \
+    ClusterRole ClusterRoleBinding PriorityClass CustomResourceDefinition";
+/// The most objects of a kind that are read.
+const OBJECTS_MAX: usize = 20_000;
+
+/// An object with its place in etcd.
+pub(super) struct Stored {
+    pub subject: Subject,
+    pub key: Bytes,
+    /// The revisions of its creation and of its last change.
+    pub created: i64,
+    pub revision: i64,
+    pub object: Object,
+    /// Whether its value is encrypted, so that only its name is known.
+    pub is_encrypted: bool,
+}
+
+/// The objects of a kind.
+pub(super) struct Folder {
+    pub kind: String,
+    /// Its name for `kubectl`.
+    pub resource: String,
+    pub is_custom: bool,
+    /// With the slash at the end.
+    prefix: String,
+    /// Sorted by key.
+    all: Vec<Stored>,
+}
+
+/// The objects as of the last refresh.
+#[derive(Default)]
+pub(super) struct Stock {
+    revision: i64,
+    folders: Vec<Folder>,
+}
+
+impl Stock {
+    /// Reads the store, and returns whether an object has changed.
+    pub fn refresh(&mut self, store: &Store) -> bool {
+        if std::mem::replace(&mut self.revision, store.revision()) == store.revision() {
+            return false;
+        }
+        if self.folders.is_empty() {
+            for resource in built_in().into_iter().filter(|one| KINDS.split(' ').any(|kind| *kind == *one.kind)) {
+                let (kind, prefix) = (resource.kind.to_string(), format!("{}/", resource.prefix));
+                self.add(Folder { kind, resource: resource.singular, is_custom: false, prefix, all: Vec::new() });
+            }
+        }
+        let mut has_changed = false;
+        for at in 0..self.folders.len() {
+            let Some(folder) = self.folders.get_mut(at).filter(|folder| !folder.is_custom) else { break };
+            let is_new = folder.refresh(store);
+            has_changed |= is_new;
+            if is_new && folder.kind == DEFINITION {
+                self.define();
+            }
+        }
+        let custom = self.folders.iter_mut().filter(|folder| folder.is_custom);
+        custom.fold(has_changed, |has_changed, folder| folder.refresh(store) | has_changed)
+    }
+
+    fn add(&mut self, folder: Folder) {
+        if self.folder(&folder.kind).is_none() {
+            self.folders.push(folder);
+        }
+    }
+
+    /// Replaces the folders of the custom kinds.
+    fn define(&mut self) {
+        self.folders.retain(|folder| !folder.is_custom);
+        let definitions: Vec<Object> = self.all(DEFINITION).iter().map(|stored| stored.object.clone()).collect();
+        for definition in definitions {
+            let [group, kind, plural] =
+                ["/spec/group", "/spec/names/kind", "/spec/names/plural"].map(|field| definition.text(field));
+            let kind = if self.folder(kind).is_some() { format!("{kind}.{group}") } else { kind.to_owned() };
+            let (resource, prefix) = (definition.name().to_owned(), format!("/registry/{group}/{plural}/"));
+            self.add(Folder { kind, resource, is_custom: true, prefix, all: Vec::new() });
+        }
+    }
+
+    pub fn folders(&self) -> &[Folder] {
+        &self.folders
+    }
+
+    pub fn folder(&self, kind: &str) -> Option<&Folder> {
+        self.folders.iter().find(|folder| folder.kind == kind)
+    }
+
+    /// All objects of a kind.
+    pub fn all(&self, kind: &str) -> &[Stored] {
+        self.folder(kind).map_or(&[], |folder| &folder.all)
+    }
+
+    /// The objects of a kind in a namespace, oldest first; the cluster-scoped ones for an empty name.
+    pub fn of(&self, kind: &str, namespace: &str) -> Vec<&Stored> {
+        let mut all: Vec<&Stored> = self.all(kind).iter().filter(|one| one.subject.namespace == namespace).collect();
+        all.sort_by_key(|stored| stored.created);
+        all
+    }
+
+    pub fn get(&self, kind: &str, namespace: &str, name: &str) -> Option<&Stored> {
+        let folder = self.folder(kind)?;
+        let key = format!("{}{namespace}{}{name}", folder.prefix, if namespace.is_empty() { "" } else { "/" });
+        let at = folder.all.binary_search_by(|stored| stored.key.as_slice().cmp(key.as_bytes())).ok()?;
+        folder.all.get(at)
+    }
+}
+
+impl Folder {
+    fn refresh(&mut self, store: &Store) -> bool {
+        let mut before = std::mem::take(&mut self.all).into_iter().peekable();
+        let mut has_changed = false;
+        for kv in read(store, &self.prefix, OBJECTS_MAX).0 {
+            while before.next_if(|old| old.key < kv.key).is_some() {
+                has_changed = true;
+            }
+            let same = before.next_if(|old| old.key == kv.key && old.revision == kv.mod_revision);
+            let is_same = same.is_some();
+            if let Some(stored) = same.or_else(|| self.parse(kv)) {
+                has_changed |= !is_same;
+                self.all.push(stored);
+            }
+        }
+        has_changed || before.next().is_some()
+    }
+
+    /// `None` for data written by hand that is not an object.
+    fn parse(&self, kv: KeyValue) -> Option<Stored> {
+        let path = std::str::from_utf8(kv.key.as_slice()).ok()?.strip_prefix(&self.prefix)?;
+        let (namespace, name) = path.split_once('/').unwrap_or(("", path));
+        let is_encrypted = kv.value.as_slice().starts_with(b"k8s:enc:");
+        let named = || Object::from(json!({ "metadata": { "name": name, "namespace": namespace } }));
+        let object = if is_encrypted { named() } else { object(&kv.value)? };
+        let subject = Subject { kind: self.kind.clone(), namespace: namespace.into(), name: name.into() };
+        let (created, revision) = (kv.create_revision, kv.mod_revision);
+        Some(Stored { subject, key: kv.key, created, revision, object, is_encrypted })
+    }
+}

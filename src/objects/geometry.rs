@@ -1,0 +1,117 @@
+//! The course of a line between two cards. Lines stay in the gaps between the columns and beside them.
+
+use web_sys::Element;
+
+/// Lines meet a card at most this far below its top, so they stay still when it grows.
+const ANCHOR: f64 = 19.0;
+/// Cards with at most this gap are next to each other in a column.
+const NEIGHBOURS: f64 = 22.0;
+/// The distance of a line from the column that it runs along.
+const LANE: f64 = 13.0;
+
+/// The place of a card, in pixels.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Rect {
+    pub left: f64,
+    pub top: f64,
+    pub right: f64,
+    pub bottom: f64,
+}
+
+pub(super) type Point = (f64, f64);
+
+/// A line.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Course {
+    pub start: Point,
+    /// The commands of an SVG path from the start.
+    pub way: String,
+    pub end: Point,
+    /// The direction in which it arrives, as a vector of length 1.
+    pub heading: Point,
+}
+
+impl Rect {
+    /// The place of an element in the window.
+    pub fn of(element: &Element) -> Self {
+        let rect = element.get_bounding_client_rect();
+        Self { left: rect.left(), top: rect.top(), right: rect.right(), bottom: rect.bottom() }
+    }
+
+    /// Its place within another one.
+    pub fn within(self, outer: Self) -> Self {
+        let [left, right] = [self.left, self.right].map(|x| (x - outer.left).round());
+        let [top, bottom] = [self.top, self.bottom].map(|y| (y - outer.top).round());
+        Self { left, top, right, bottom }
+    }
+
+    /// The height at which lines meet it.
+    pub fn anchor(self) -> f64 {
+        self.top + ((self.bottom - self.top) / 2.0).min(ANCHOR)
+    }
+}
+
+/// Formats a point for a path.
+pub(super) fn at((x, y): Point) -> String {
+    format!("{} {}", x.round() as i32, y.round() as i32)
+}
+
+/// The line between two cards. Within a column, it runs along the left side, or the right one if `is_right`.
+pub(super) fn course(from: Rect, to: Rect, is_right: bool) -> Course {
+    let (y, end_y) = (from.anchor(), to.anchor());
+    if from.right <= to.left || to.right <= from.left {
+        let (x, end_x, sign) =
+            if from.right <= to.left { (from.right, to.left, 1.0) } else { (from.left, to.right, -1.0) };
+        // The last pixels are straight, for the arrowhead.
+        let (end, straight) = ((end_x, end_y), end_x - 6.0 * sign);
+        let middle = f64::midpoint(x, straight);
+        let way = format!("C{} {} {}L{}", at((middle, y)), at((middle, end_y)), at((straight, end_y)), at(end));
+        return Course { start: (x, y), way, end, heading: (sign, 0.0) };
+    }
+    let (leaves, arrives, down) =
+        if to.top > from.top { (from.bottom, to.top, 1.0) } else { (from.top, to.bottom, -1.0) };
+    if (arrives - leaves).abs() <= NEIGHBOURS && (from.left - to.left).abs() < 2.0 {
+        let x = to.left + ANCHOR;
+        return Course {
+            start: (x, leaves),
+            way: format!("L{}", at((x, arrives))),
+            end: (x, arrives),
+            heading: (0.0, down),
+        };
+    }
+    let (x, end_x, lane, sign) = match is_right {
+        true => (from.right, to.right, from.right.max(to.right) + LANE, -1.0),
+        false => (from.left, to.left, from.left.min(to.left) - LANE, 1.0),
+    };
+    let (bend, end) = (lane + 5.0 * sign, (end_x, end_y));
+    let first = format!("L{}Q{} {}", at((bend, y)), at((lane, y)), at((lane, y + 5.0 * down)));
+    let second = format!("L{}Q{} {}", at((lane, end_y - 5.0 * down)), at((lane, end_y)), at((bend, end_y)));
+    Course { start: (x, y), way: format!("{first}{second}L{}", at(end)), end, heading: (sign, 0.0) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn card(left: f64, top: f64) -> Rect {
+        Rect { left, top, right: left + 100.0, bottom: top + 60.0 }
+    }
+
+    fn check(to: Rect, is_right: bool, start: Point, way: &str) {
+        let found = course(card(200.0, 0.0), to, is_right);
+        assert_eq!((found.start, found.way.as_str()), (start, way));
+    }
+
+    #[test]
+    fn a_line_crosses_the_gap_between_two_columns() {
+        check(card(340.0, 100.0), false, (300.0, 19.0), "C317 19 317 119 334 119L340 119");
+        check(card(60.0, 0.0), false, (200.0, 19.0), "C183 19 183 19 166 19L160 19");
+    }
+
+    #[test]
+    fn a_line_goes_around_the_cards_between_its_ends() {
+        check(card(200.0, 76.0), false, (219.0, 60.0), "L219 76");
+        check(card(200.0, 152.0), false, (200.0, 19.0), "L192 19Q187 19 187 24L187 166Q187 171 192 171L200 171");
+        check(card(200.0, 152.0), true, (300.0, 19.0), "L308 19Q313 19 313 24L313 166Q313 171 308 171L300 171");
+    }
+}

@@ -1,0 +1,119 @@
+//! Draws the lines between the cards, and the requests that move along them.
+
+use super::geometry::{Course, Point, Rect, at, course};
+use crate::dom;
+use crate::paint::{Node, Painter, el};
+use protocol::objects::{Flight, Link, LinkState};
+use web_sys::Element;
+
+/// How long a request is drawn, in milliseconds: the length of its animations in the stylesheet.
+const FLIGHT_TIME: i32 = 1_400;
+/// The most requests that are drawn at the same time.
+const FLIGHTS_MAX: u32 = 16;
+
+/// The id of a card's element.
+pub(super) fn element_id(card: u64) -> String {
+    format!("object-{card}")
+}
+
+pub(super) fn element(card: u64) -> Option<Element> {
+    dom::document()?.get_element_by_id(&element_id(card))
+}
+
+/// The layer with the lines.
+#[derive(Default)]
+pub(super) struct Lines {
+    painter: Painter,
+    /// The drawings for the lines and for the requests.
+    drawings: Option<(Element, Element)>,
+}
+
+impl Lines {
+    /// Draws the lines where the cards are now, and starts requests.
+    pub fn draw(&mut self, layer: &Element, links: &[Link], flights: &[Flight]) {
+        if self.drawings.is_none() {
+            self.drawings = dom::svg(layer, "svg", &[]).zip(dom::svg(layer, "svg", &[]));
+        }
+        let Some((lines, requests)) = &self.drawings else { return };
+        let origin = Rect::of(layer);
+        let measure = |link: &Link| Some(line(&between(link.from, link.to, link.state, origin)?, link.state));
+        // Measuring after a change of the document would lay it out again.
+        let drawn = links.iter().filter_map(measure).collect();
+        let room = if dom::reduced_motion() { 0 } else { FLIGHTS_MAX.saturating_sub(requests.child_element_count()) };
+        let ways: Vec<_> =
+            flights.iter().take(room as usize).filter_map(|one| Some((way(one, origin)?, one.end))).collect();
+        self.painter.paint(lines, drawn);
+        for ((way, end), state) in ways {
+            fly(requests, &way, end, state);
+        }
+    }
+}
+
+/// The line between two cards. One that a policy blocks ends at the fence, or before the card if that has none.
+fn between(from: u64, to: u64, state: LinkState, origin: Rect) -> Option<Course> {
+    let (from, to) = (element(from)?, element(to)?);
+    let around = |element: &Element, selector: &str| element.closest(selector).ok().flatten();
+    let mut target = Rect::of(&to).within(origin);
+    if state == LinkState::Blocked {
+        target.left =
+            around(&to, ".object-fence").map_or(target.left - 9.0, |fence| Rect::of(&fence).within(origin).left);
+    }
+    let is_right = [&from, &to].into_iter().any(|end| around(end, ".object-uses").is_some());
+    Some(course(Rect::of(&from).within(origin), target, is_right))
+}
+
+fn cross((x, y): Point) -> String {
+    format!("M{}l6 6m0-6l-6 6", at((x - 3.0, y - 3.0)))
+}
+
+fn disc((x, y): Point) -> String {
+    format!("M{}a7 7 0 1 0 14 0a7 7 0 1 0-14 0", at((x - 7.0, y)))
+}
+
+fn line(Course { start, way, end, heading: (dx, dy) }: &Course, state: LinkState) -> Node {
+    let class = match state {
+        LinkState::Carries => "object-line carries",
+        LinkState::Waits => "object-line waiting",
+        LinkState::Refers => "object-line",
+        LinkState::Broken | LinkState::Blocked => "object-line severed",
+    };
+    let group = el("g", class).kid(el("path", "object-way").with("d", &format!("M{}{way}", at(*start))));
+    if state == LinkState::Blocked {
+        return group
+            .kid(el("path", "object-tip").with("d", &disc(*end)))
+            .kid(el("path", "object-cross").with("d", &cross(*end)));
+    }
+    let corner = |side: f64| at((end.0 - 7.0 * dx + side * dy, end.1 - 7.0 * dy + side * dx));
+    group.kid(el("path", "object-tip").with("d", &format!("M{}L{}L{}z", at(*end), corner(4.0), corner(-4.0))))
+}
+
+/// The path of a request, and its end. Between two lines, it passes behind their card.
+fn way(flight: &Flight, origin: Rect) -> Option<(String, Point)> {
+    if let [only] = flight.path[..] {
+        let card = Rect::of(&element(only)?).within(origin);
+        let end = (card.right + 9.0, card.anchor());
+        return Some((format!("M{}L{}", at((card.right, card.anchor())), at(end)), end));
+    }
+    let (mut path, mut last) = (String::new(), None);
+    for (index, pair) in flight.path.windows(2).enumerate() {
+        let state = if index + 2 == flight.path.len() { flight.end } else { LinkState::Carries };
+        let Course { start, way, end, heading } = between(pair[0], pair[1], state, origin)?;
+        path.push_str(&format!("{}{}{way}", if index == 0 { 'M' } else { 'L' }, at(start)));
+        let before = if state == LinkState::Broken { 8.0 } else { 0.0 };
+        last = Some((end.0 - before * heading.0, end.1 - before * heading.1));
+    }
+    Some((path, last?))
+}
+
+/// Starts a request. The dot is the only dash of its path, which the stylesheet moves.
+fn fly(drawing: &Element, way: &str, end: Point, state: LinkState) {
+    let has_failed = state != LinkState::Carries;
+    let class = if has_failed { "object-flight failed" } else { "object-flight" };
+    let Some(group) = dom::svg(drawing, "g", &[("class", class)]) else { return };
+    dom::svg(&group, "path", &[("class", "object-dot"), ("d", way), ("pathLength", "100")]);
+    if has_failed {
+        dom::svg(&group, "path", &[("class", "object-tip"), ("d", &disc(end))]);
+        dom::svg(&group, "path", &[("class", "object-cross"), ("d", &cross(end))]);
+    }
+    dom::after(FLIGHT_TIME, move || group.remove());
+}

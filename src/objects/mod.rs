@@ -1,0 +1,193 @@
+//! The view of the objects: cards in the flow of the page, with lines between them that follow where the cards are.
+
+mod card;
+mod details;
+mod focus;
+mod geometry;
+mod lines;
+mod sheet;
+
+use crate::reactive::{Effect, Memo, RwSignal, on};
+use crate::{
+    dom,
+    paint::{Painter, focus_on, pressed},
+    workbench::{Layout, Pane},
+    world_link::{Phase, WorldLink},
+};
+use details::Section;
+use leptos::prelude::*;
+use protocol::objects::{CardRole, ObjectsQuery, ObjectsView, Packed};
+use protocol::{Input, Subject, ToWorld};
+use wasm_bindgen::{JsCast, closure::Closure};
+use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ResizeObserver};
+
+/// The details that are open.
+#[derive(Clone, Debug, PartialEq)]
+struct Opened {
+    subject: Subject,
+    /// The card that has opened them, and its application or shelf. They stay there when the card is gone.
+    card: u64,
+    home: u64,
+    section: Section,
+}
+
+/// What the view's controls work with; a handle that can be copied.
+#[derive(Clone, Copy)]
+struct Controls {
+    world: WorldLink,
+    layout: Layout,
+    query: RwSignal<ObjectsQuery>,
+    view: Memo<Option<ObjectsView>>,
+    opened: RwSignal<Option<Opened>>,
+}
+
+#[component]
+pub fn Objects(shown: Signal<bool>, query: RwSignal<ObjectsQuery>) -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let view = Memo::new(move |_| world.inside.objects.with(|packed| packed.open()));
+    let opened = RwSignal::new(None::<Opened>);
+    let controls = Controls { world, layout: expect_context(), query, view, opened };
+    let (host, layer) = (NodeRef::<leptos::html::Div>::new(), NodeRef::<leptos::html::Div>::new());
+    let size = RwSignal::new((0, 0));
+    Effect::new(move |_| {
+        if let Some(host) = host.get() {
+            follow_size(&host, size);
+        }
+    });
+    let (painter, mut lines) = (Painter::default(), lines::Lines::default());
+    let (mut flown, mut revealed) = (Packed::default(), None);
+    Effect::new(move |_| {
+        let (Some(host), Some(layer), true) = (host.get(), layer.get(), shown.get()) else { return };
+        size.track();
+        let has_only_etcd = world.phase.get() == Phase::Ready && !world.has_kubernetes();
+        let (opened, why) = (opened.get(), world.inside.why.get());
+        view.with(|view| {
+            let details =
+                opened.as_ref().zip(view.as_ref()).map(|(opened, view)| details::draw(opened, view, why.as_ref()));
+            painter.paint(&host, sheet::draw(view.as_ref(), opened.as_ref(), details, has_only_etcd));
+            focus::keep_stop(&host);
+            let (links, flights) = view.as_ref().map(|view| (&view.links[..], &view.flights[..])).unwrap_or_default();
+            // The requests of a view start only once, however often it is drawn.
+            let packed = world.inside.objects.get_untracked();
+            lines.draw(&layer, links, if flown == packed { &[] } else { flights });
+            flown = packed;
+            // The details have their size once the world has answered.
+            let answered = view.as_ref().and_then(|view| view.details.as_ref()).map(|details| &details.subject);
+            let ready = opened.as_ref().filter(|opened| answered == Some(&opened.subject));
+            if ready != revealed.as_ref() {
+                revealed = ready.cloned();
+                ready.into_iter().for_each(|opened| focus::reveal(&host, opened.card));
+            }
+        });
+    });
+    world.on_reset(move || {
+        opened.set(None);
+        query.set(ObjectsQuery::default());
+    });
+    let click = move |event: MouseEvent| pressed(event.target()).into_iter().for_each(|does| controls.act(&does));
+    let key = move |event: KeyboardEvent| {
+        let is_handled = match event.key().as_str() {
+            _ if event.alt_key() || event.ctrl_key() || event.meta_key() => false,
+            "Escape" => controls.close(),
+            key => host.get_untracked().is_some_and(|host| focus::step(&host, key)),
+        };
+        if is_handled {
+            event.prevent_default();
+            event.stop_propagation();
+        }
+    };
+    let focused = move |_: Event| host.get_untracked().into_iter().for_each(|host| focus::keep_stop(&host));
+    Effect::new(move |_| host.get().into_iter().for_each(|host| dom::listen(&host, "focusin", focused)));
+    view! {
+        <div class="object-view" on:click=on(click) on:keydown=on(key)>
+            <div class="object-sheet" tabindex="-1" role="group" aria-label="Objects. The arrow keys move between them." node_ref=host></div>
+            <div class="object-layer" aria-hidden="true" node_ref=layer></div>
+        </div>
+    }
+}
+
+impl Controls {
+    /// Carries out the action of a button.
+    fn act(self, does: &str) {
+        let (verb, object) = does.split_once(' ').unwrap_or((does, ""));
+        let number = object.parse::<u64>().unwrap_or_default();
+        match verb {
+            "space" => self.fold(object),
+            "card" if self.opened.with_untracked(|opened| opened.as_ref().is_some_and(|open| open.card == number)) => {
+                self.close();
+            }
+            "card" => self.open(number, Section::Status),
+            "why" => self.open(number, Section::Why),
+            "send" => self.send(number),
+            "section" => Section::ALL.into_iter().filter(|one| one.label() == object).for_each(|one| self.show(one)),
+            "close" => drop(self.close()),
+            "put" => {
+                self.layout.reveal(Pane::Console);
+                self.world.draft.set(Some(object.to_owned()));
+            }
+            "back" => {
+                if let Some(input) = self.world.inputs().iter().position(|logged| logged.at == number) {
+                    self.world.rewind(input);
+                }
+            }
+            _ => {}
+        }
+    }
+
+    fn fold(self, name: &str) {
+        let is_open = |view: &ObjectsView| view.spaces.iter().any(|space| space.name == name && space.is_open);
+        let is_open = self.view.with_untracked(|view| view.as_ref().is_some_and(is_open));
+        self.query.update(|query| {
+            query.open.retain(|(known, _)| known != name);
+            query.open.push((name.to_owned(), !is_open));
+        });
+    }
+
+    fn open(self, id: u64, section: Section) {
+        let found = self.view.with_untracked(|view| {
+            let (card, home) = sheet::find(view.as_ref()?, id)?;
+            Some(Opened { subject: card.subject.clone(), card: id, home, section })
+        });
+        let Some(found) = found else { return };
+        self.query.update(|query| query.selected = Some(found.subject.clone()));
+        self.opened.set(Some(found));
+        self.show(section);
+    }
+
+    fn show(self, section: Section) {
+        let Some(opened) = self.opened.get_untracked() else { return };
+        if section == Section::Why {
+            self.world.inside.why.set(None);
+            self.world.send(&ToWorld::Why(opened.subject.clone()));
+        }
+        self.opened.set(Some(Opened { section, ..opened }));
+    }
+
+    /// Closes the details, and returns whether any were open.
+    fn close(self) -> bool {
+        let Some(opened) = self.opened.get_untracked() else { return false };
+        focus_on(&format!("card {}", opened.card));
+        self.opened.set(None);
+        self.query.update(|query| query.selected = None);
+        true
+    }
+
+    fn send(self, id: u64) {
+        let found = self.view.with_untracked(|view| Some(sheet::find(view.as_ref()?, id)?.0.clone()));
+        if let Some((CardRole::Sender(is_on), subject)) = found.map(|card| (card.role, card.subject)) {
+            let (namespace, service) = (subject.namespace, subject.name);
+            self.world.send(&ToWorld::Input(Input::Traffic { namespace, service, is_on: !is_on }));
+        }
+    }
+}
+
+/// Keeps a signal at the size of an element, whose cards move when it changes.
+fn follow_size(host: &Element, size: RwSignal<(i32, i32)>) {
+    let target = host.clone();
+    let callback = Closure::<dyn FnMut()>::new(move || size.set((target.client_width(), target.client_height())));
+    if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
+        observer.observe(host);
+    }
+    // The view exists as long as the page.
+    callback.forget();
+}

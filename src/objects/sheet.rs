@@ -1,0 +1,152 @@
+//! Arranges the cards. A namespace has a row for each application: where requests come from, its Services, its workloads
+//! with their pods, and what these use.
+
+use super::card::{self, Look, stop};
+use super::{Opened, details};
+use crate::paint::{Node, el};
+use protocol::objects::{App, Card, ObjectsView, Space, Workload};
+
+/// The key of a space, which is also the home of the cards on its shelf.
+fn key(space: &Space) -> u64 {
+    space.name.bytes().fold(1, |key: u64, byte| key.wrapping_mul(131).wrapping_add(byte.into()))
+}
+
+/// A card, and the id of its application or the key of its space.
+pub(super) fn find(view: &ObjectsView, id: u64) -> Option<(&Card, u64)> {
+    view.spaces.iter().find_map(|space| {
+        let in_apps = space.apps.iter().flat_map(|app| app.cards().into_iter().map(|card| (card, app.id)));
+        in_apps.chain(space.shelf.iter().flatten().map(|card| (card, key(space)))).find(|(card, _)| card.id == id)
+    })
+}
+
+fn note(words: &str) -> Node {
+    el("p", "object-note").text(words)
+}
+
+/// The contents of the view. The details go below the row of their card.
+pub(super) fn draw(
+    view: Option<&ObjectsView>,
+    opened: Option<&Opened>,
+    details: Option<Node>,
+    has_only_etcd: bool,
+) -> Vec<Node> {
+    let view = match view {
+        _ if has_only_etcd => {
+            return vec![note(
+                "This cluster has no Kubernetes, so it has no objects. Choose New cluster to start one that has.",
+            )];
+        }
+        Some(view) if view.spaces.is_empty() => {
+            return vec![note(
+                "There are no objects yet. They appear here as soon as an API server stores them in etcd.",
+            )];
+        }
+        Some(view) => view,
+        None => return Vec::new(),
+    };
+    let home = opened.map(|opened| find(view, opened.card).map_or(opened.home, |(_, home)| home));
+    let mut sheet = Sheet { opened: opened.map(|opened| opened.card), home, details };
+    let stale = view.is_stale.then(|| note("etcd is not running. These are the objects that it had last."));
+    let mut all: Vec<Node> = stale.into_iter().chain(view.spaces.iter().map(|space| sheet.space(space))).collect();
+    all.extend((view.more > 0).then(|| note(&format!("There is no room for {} more namespaces.", view.more))));
+    all.extend(sheet.details);
+    all
+}
+
+struct Sheet {
+    opened: Option<u64>,
+    home: Option<u64>,
+    /// The details until they have found their place.
+    details: Option<Node>,
+}
+
+impl Sheet {
+    fn cards(&self, class: &str, cards: &[Card], look: Look) -> Node {
+        el("div", class).kids(cards.iter().map(|card| card::draw(card, look, self.opened)).collect())
+    }
+
+    fn details_at(&mut self, home: u64) -> Option<Node> {
+        self.details.take_if(|_| self.home == Some(home))
+    }
+
+    fn space(&mut self, space: &Space) -> Node {
+        let (kind, name) = if space.name.is_empty() { ("In no namespace", "") } else { ("Namespace", &*space.name) };
+        let head = stop("object-space-head", &format!("space {}", space.name))
+            .with("aria-expanded", if space.is_open { "true" } else { "false" })
+            .kid(el("span", "object-kind").text(kind))
+            .kid(el("span", "object-name").text(name))
+            .kid(el("span", "object-facts").text(&space.summary));
+        let mut class = String::from("object-space");
+        let has_front = space.apps.iter().any(|app| !app.entries.is_empty() || !app.services.is_empty());
+        let has_uses = space.apps.iter().flat_map(|app| &app.workloads).any(|workload| !workload.uses.is_empty());
+        for (is_so, word) in [(space.is_open, " is-open"), (has_front, " has-front"), (has_uses, " has-uses")] {
+            class.push_str(if is_so { word } else { "" });
+        }
+        let mut kids = vec![head];
+        for app in &space.apps {
+            kids.push(self.app(app));
+            kids.extend(self.details_at(app.id));
+        }
+        if !space.shelf.is_empty() {
+            let chain = |chain: &Vec<Card>| {
+                self.cards("object-column", chain, Look::Box).key(chain.first().map_or(0, |card| card.id))
+            };
+            kids.push(el("div", "object-shelf").key(1).kids(space.shelf.iter().map(chain).collect()));
+        }
+        kids.extend(self.details_at(key(space)));
+        if space.more > 0 {
+            kids.push(note(&format!("There is no room for {} more. Use kubectl get to list them.", space.more)));
+        } else if space.is_open && kids.len() == 1 {
+            kids.push(note("Nothing runs in this namespace. What you create appears here, for example:"));
+            kids.push(details::command(&format!(
+                "kubectl create deployment hello --image=nginx{}",
+                details::place(&space.name)
+            )));
+        }
+        el("div", &class).key(key(space)).kids(kids)
+    }
+
+    fn app(&self, app: &App) -> Node {
+        let mut services = Vec::new();
+        for service in &app.services {
+            services.push(card::draw(service, Look::Box, self.opened));
+            if service.meter.as_ref().is_some_and(|meter| meter.failed > 0 && !meter.seconds.is_empty()) {
+                let label = format!("Why? Requests to {} have failed", service.subject.name);
+                let why = stop("button small object-why", &format!("why {}", service.id)).with("aria-label", &label);
+                services.push(why.key(!service.id).text("Why?"));
+            }
+        }
+        el("div", "object-app")
+            .key(app.id)
+            .kid(self.cards("object-column object-entries", &app.entries, Look::Box))
+            .kid(el("div", "object-column object-services").kids(services))
+            .kid(el("div", "object-workloads").kids(app.workloads.iter().map(|one| self.workload(one)).collect()))
+    }
+
+    /// A workload contains what it owns, and its policies form a fence around the pods.
+    fn workload(&self, workload: &Workload) -> Node {
+        let mut inner = Vec::new();
+        for group in &workload.groups {
+            let head = group.card.as_ref().map(|card| card::draw(card, Look::Group, self.opened));
+            let pods = group.pods.iter().map(|pod| card::draw(pod, Look::Row, self.opened));
+            let class = if head.is_some() { "object-pods is-grouped" } else { "object-pods" };
+            let key = group.card.as_ref().map_or(1, |card| card.id);
+            inner.push(el("div", class).key(key).kids(head.into_iter().chain(pods).collect()));
+        }
+        inner.extend(workload.policies.iter().map(|policy| card::draw(policy, Look::Head, self.opened)));
+        let inner = el("div", if workload.policies.is_empty() { "object-inner" } else { "object-inner object-fence" })
+            .kids(inner);
+        let frame = match &workload.card {
+            Some(card) if card.health == protocol::objects::Health::Missing => {
+                el("div", "object-column").kid(card::draw(card, Look::Box, self.opened))
+            }
+            Some(card) => el("div", "object-frame").kid(card::draw(card, Look::Head, self.opened)).kid(inner),
+            None => el("div", "object-bare").kid(inner),
+        };
+        el("div", "object-workload").key(workload.id).kid(frame).kid(self.cards(
+            "object-column object-uses",
+            &workload.uses,
+            Look::Box,
+        ))
+    }
+}
