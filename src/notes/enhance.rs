@@ -69,6 +69,10 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             if suits(world, layout, &run) {
                 start(world, layout, &run);
             }
+        } else if let Ok(Some(button)) = target.closest(".clean-button") {
+            let Some(run) = button.closest(".run").ok().flatten() else { return };
+            let _ = run.class_list().remove_1(USED);
+            run_in_console(world, layout, text(&run, CLEAN_UP));
         } else if let Ok(Some(button)) = target.closest(".copy-button") {
             copy(button);
         } else if let Ok(Some(button)) = target.closest(".put-button") {
@@ -148,17 +152,6 @@ fn start(world: WorldLink, layout: Layout, run: &Element) {
     dom::on_next_frame(move |_| dom::keep_in_sight(&run));
 }
 
-/// Copies the commands of the block with this button, which then shows the result for a moment.
-fn copy(button: Element) {
-    let code = button.parent_element().and_then(|run| dom::query(&run, "code")?.text_content());
-    let (Some(window), Some(code)) = (dom::window(), code) else { return };
-    let written = wasm_bindgen_futures::JsFuture::from(window.navigator().clipboard().write_text(code.trim_end()));
-    wasm_bindgen_futures::spawn_local(async move {
-        button.set_text_content(Some(if written.await.is_ok() { "Copied" } else { "Not allowed" }));
-        dom::after(1_500, move || button.set_text_content(Some("Copy")));
-    });
-}
-
 /// Adds the elements that only work with the page's script.
 fn enliven(body: &Element) {
     for (selector, class, words) in [
@@ -172,12 +165,6 @@ fn enliven(body: &Element) {
                 dom::set(&button, "type", "button");
                 button.set_text_content(Some(words));
             }
-        }
-        // Browsers only offer the clipboard to secure pages.
-        let can_copy = dom::window().is_some_and(|window| window.is_secure_context());
-        if can_copy && let Some(button) = dom::html(&run, "button", "button small copy-button") {
-            dom::set(&button, "type", "button");
-            button.set_text_content(Some("Copy"));
         }
     }
     for link in all(body, "a[data-component]") {

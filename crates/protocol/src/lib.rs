@@ -62,7 +62,7 @@ pub enum ToWorld {
     Replay(u64),
     /// Whether the page is hidden. Time soon stops in a world that nobody sees, because a replay has to simulate it again.
     Hidden(bool),
-    /// Requests the chain of causes behind the state of an object; answered by [`FromWorld::Why`].
+    /// Requests the causes of an object's state; answered by [`FromWorld::Why`].
     Why(Subject),
 }
 

@@ -51,6 +51,10 @@ pub(crate) struct Supervision {
     pub execute_request: fn(&mut World, NodeId, &Msg),
     /// Gives the notices for an object that a program has stored.
     pub review: fn(&mut World, &machine_api::Arrival),
+    /// Answers "Why?".
+    pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
+    /// Notes the manifests of a node after a button has moved one.
+    note_manifests: fn(&mut World, &str, &Files),
     /// Starts or ends the traffic to a Service, by namespace and name.
     pub send_traffic: fn(&mut World, &str, &str, bool),
 }

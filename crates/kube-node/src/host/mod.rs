@@ -9,6 +9,7 @@ mod connections;
 mod corefile;
 mod daemons;
 mod dns;
+mod inspection;
 mod journal;
 mod kernel_log;
 mod load;
