@@ -16,6 +16,11 @@
 
 /** The pause between pumps in milliseconds: about one frame of the page. */
 const FRAME = 16;
+/**
+ * The pause once the page has sent nothing for `ATTENTION` milliseconds. Each pump costs time, even in an idle world.
+ * With etcd alone, the timers of the members have to move smoothly.
+ */
+const [RESTING, ATTENTION] = [self.name === 'kubernetes' ? 80 : FRAME, 3_000];
 /** The memory of both modules together, in bytes. Beyond it, the page opens the session without its last command. */
 const BUDGET = 768 << 20;
 // The parts of the machine that the first commands need, and those that are fetched later, one after another
@@ -127,13 +132,23 @@ const run = (cluster) => {
     preparing ??= Promise.all([import('./checkpoints.js'), allLoaded()]).then(([loaded]) => (checkpoints = loaded), () => {});
   };
 
+  let [timer, heardAt] = [0, performance.now()];
+  const isResting = () => performance.now() - heardAt > ATTENTION;
   const pump = () => {
     const isBusy = !restoring && withinBudget(cluster.pump);
     if (hasCheckpoints && !restoring) store();
-    setTimeout(pump, isBusy ? 0 : FRAME);
+    timer = setTimeout(pump, isBusy ? 0 : isResting() ? RESTING : FRAME);
   };
 
-  addEventListener('message', ({ data }) => data instanceof Uint8Array && handle(data));
+  addEventListener('message', ({ data }) => {
+    if (!(data instanceof Uint8Array)) return;
+    if (isResting()) {
+      clearTimeout(timer);
+      timer = setTimeout(pump);
+    }
+    heardAt = performance.now();
+    handle(data);
+  });
   pump();
 };
 

@@ -12,13 +12,12 @@ use crate::{
     key_view::KeyView,
     library, new_cluster,
     notes::search,
-    objects::Objects,
+    objects::{Figures, Objects},
     panel, practice,
     raft_view::RaftView,
     share, story, timeline, waterfall,
 };
 use leptos::prelude::*;
-use protocol::objects::ObjectsQuery;
 use protocol::{KeysQuery, Story, Waterfall, WireMessage};
 use std::future::Future;
 use std::pin::pin;
@@ -30,7 +29,9 @@ use wasm_split_helpers::{SplitLoaderError, wasm_split};
 pub enum View {
     /// The diagram, and whether it is visible.
     Diagram(Signal<bool>),
-    Objects(Signal<bool>, RwSignal<ObjectsQuery>),
+    Objects(Signal<bool>),
+    /// The live figures in the body of a page.
+    Figures(NodeRef<leptos::html::Div>),
     Raft(Signal<bool>),
     Keys(Signal<bool>, RwSignal<KeysQuery>),
     /// The panel of a component, by name.
@@ -70,7 +71,8 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
     Ok(match view {
         // The diagram has a part of its own.
         View::Diagram(_) => ().into_any(),
-        View::Objects(shown, query) => view! { <Objects shown=shown query=query /> }.into_any(),
+        View::Objects(shown) => view! { <Objects shown=shown only=Vec::new() /> }.into_any(),
+        View::Figures(body) => view! { <Figures body=body /> }.into_any(),
         View::Raft(shown) => view! { <RaftView shown=shown /> }.into_any(),
         View::Keys(shown, query) => view! { <KeyView shown=shown query=query /> }.into_any(),
         View::Panel(name) => view! { <panel::Open name=name /> }.into_any(),

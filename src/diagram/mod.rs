@@ -65,13 +65,13 @@ pub fn ClusterPane() -> impl IntoView {
     let listing = RwSignal::new(dom::reduced_motion());
     let chosen = RwSignal::new(DIAGRAM);
     let query = RwSignal::new(key_view::first_query());
-    let objects = RwSignal::<protocol::objects::ObjectsQuery>::default();
     let shows = move |view: usize| Signal::derive(move || chosen.get() == view);
     // The world only reports on the visible view.
     let look = Memo::new(move |_| match chosen.get() {
-        OBJECTS if layout.shows(Pane::Cluster) => Subscription::Objects(objects.get()),
+        OBJECTS if layout.shows(Pane::Cluster) => Subscription::Objects(world.inside.objects_query.get()),
         RAFT if layout.shows(Pane::Cluster) => Subscription::Raft,
         KEYS if layout.shows(Pane::Cluster) => query.with(key_view::look),
+        _ if world.inside.figures.get() > 0 => Subscription::Objects(world.inside.objects_query.get()),
         _ => Subscription::Nothing,
     });
     Effect::new(move |_| world.inside.subscription.set(look.get()));
@@ -102,7 +102,7 @@ pub fn ClusterPane() -> impl IntoView {
                     {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows(DIAGRAM)))}
                 </div>
                 <div class="object-pane" id="view-objects" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != OBJECTS)>
-                    {once_opened(shows(OBJECTS), View::Objects(shows(OBJECTS), objects))}
+                    {once_opened(shows(OBJECTS), View::Objects(shows(OBJECTS)))}
                 </div>
                 {piece(move || inside("view-raft", shows(RAFT), View::Raft(shows(RAFT))).into_any())}
                 {piece(move || inside("view-keys", shows(KEYS), View::Keys(shows(KEYS), query)).into_any())}

@@ -6,10 +6,11 @@ use super::{
     worlds::{self, Lack},
 };
 pub use crate::dom::all;
-use crate::reactive::{Effect, Memo, on};
+use crate::reactive::{Effect, Memo, live_view, on};
 use crate::{
     component::{Family, named},
     dom,
+    parts::{View, late},
     practice::hints,
     workbench::{Layout, Pane, Stage},
     world_link::{Phase, WorldLink},
@@ -28,6 +29,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
     let prerendered: Prerendered = expect_context();
     let body = NodeRef::<leptos::html::Div>::new();
     let stage: Stage = expect_context();
+    let has_figures = html.contains("<figure class=\"live\">");
     Effect::new(move |_| {
         // The reader sees the prerendered elements where they are until the page is built.
         let Some(body) = body.get().filter(|_| !prerendered.has_elements(&html) || stage.is_built()) else { return };
@@ -97,7 +99,12 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             toggle_term(&term);
         }
     };
-    view! { <div class=class node_ref=body on:click=on(click) on:keydown=on(key)></div> }
+    // Their code waits until the console can answer, which matters more.
+    let shows_figures = Memo::new(move |_| has_figures && stage.is_built() && world.can_answer.get());
+    view! {
+        <div class=class node_ref=body on:click=on(click) on:keydown=on(key)></div>
+        {live_view(move || shows_figures.get().then(|| late(View::Figures(body))))}
+    }
 }
 
 fn element(event: &Event) -> Option<Element> {

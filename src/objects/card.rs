@@ -1,6 +1,6 @@
 //! Draws a card.
 
-use super::{focus::STOP, lines::element_id};
+use super::{focus::STOP, lines::CARD};
 use crate::paint::{Node, el};
 use protocol::objects::{Card, CardRole, Health, METER_SECONDS, Meter, TRAFFIC_MINUTES, TRAFFIC_RATE};
 
@@ -115,7 +115,7 @@ pub(super) fn draw(card: &Card, look: Look, opened: Option<u64>) -> Node {
     kids.extend(card.meter.iter().flat_map(|meter| traffic(card, meter, look)));
     stop(&format!("object-card {shape} {colour} {}", state(card.health)), &format!("card {}", card.id))
         .key(card.id)
-        .with("id", &element_id(card.id))
+        .with(CARD, &card.id.to_string())
         .with("title", &whole)
         .with("aria-expanded", if opened == Some(card.id) { "true" } else { "false" })
         .kids(kids)
@@ -140,7 +140,7 @@ fn sender(card: &Card, is_on: bool) -> Node {
     );
     stop(if is_on { "object-sender is-on" } else { "object-sender" }, &format!("send {}", card.id))
         .key(card.id)
-        .with("id", &element_id(card.id))
+        .with(CARD, &card.id.to_string())
         .with("title", &about)
         .with("aria-label", &format!("{verb} to {}", card.subject.name))
         .kid(icon(path))

@@ -52,7 +52,7 @@ pub(super) fn step(host: &Element, key: &str) -> bool {
 pub(super) fn reveal(host: &Element, card: u64) {
     let parts = [
         dom::query(host, ".object-details"),
-        lines::element(card),
+        lines::element(host, card),
         dom::query(host, ".object-details .object-command"),
     ];
     parts.iter().flatten().for_each(dom::keep_in_sight);

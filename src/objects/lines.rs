@@ -11,13 +11,29 @@ const FLIGHT_TIME: i32 = 1_400;
 /// The most requests that are drawn at the same time.
 const FLIGHTS_MAX: u32 = 16;
 
-/// The id of a card's element.
-pub(super) fn element_id(card: u64) -> String {
-    format!("object-{card}")
+/// The attribute with the id of a card.
+pub(super) const CARD: &str = "data-card";
+
+pub(super) fn element(host: &Element, card: u64) -> Option<Element> {
+    dom::query(host, &format!("[{CARD}=\"{card}\"]"))
 }
 
-pub(super) fn element(card: u64) -> Option<Element> {
-    dom::document()?.get_element_by_id(&element_id(card))
+/// The cards of a view, and the place of the layer with its lines.
+struct Cards {
+    elements: Vec<(u64, Element)>,
+    origin: Rect,
+}
+
+impl Cards {
+    fn of(host: &Element, layer: &Element) -> Self {
+        let with_id = |element: Element| Some((element.get_attribute(CARD)?.parse().ok()?, element));
+        let elements = dom::all(host, &format!("[{CARD}]")).into_iter().filter_map(with_id).collect();
+        Self { elements, origin: Rect::of(layer) }
+    }
+
+    fn get(&self, card: u64) -> Option<&Element> {
+        self.elements.iter().find(|(id, _)| *id == card).map(|(_, element)| element)
+    }
 }
 
 /// The layer with the lines.
@@ -30,18 +46,18 @@ pub(super) struct Lines {
 
 impl Lines {
     /// Draws the lines where the cards are now, and starts requests.
-    pub fn draw(&mut self, layer: &Element, links: &[Link], flights: &[Flight]) {
+    pub fn draw(&mut self, host: &Element, layer: &Element, links: &[Link], flights: &[Flight]) {
         if self.drawings.is_none() {
             self.drawings = dom::svg(layer, "svg", &[]).zip(dom::svg(layer, "svg", &[]));
         }
         let Some((lines, requests)) = &self.drawings else { return };
-        let origin = Rect::of(layer);
-        let measure = |link: &Link| Some(line(&between(link.from, link.to, link.state, origin)?, link.state));
+        let cards = &Cards::of(host, layer);
+        let measure = |link: &Link| Some(line(&between(link.from, link.to, link.state, cards)?, link.state));
         // Measuring after a change of the document would lay it out again.
         let drawn = links.iter().filter_map(measure).collect();
         let room = if dom::reduced_motion() { 0 } else { FLIGHTS_MAX.saturating_sub(requests.child_element_count()) };
         let ways: Vec<_> =
-            flights.iter().take(room as usize).filter_map(|one| Some((way(one, origin)?, one.end))).collect();
+            flights.iter().take(room as usize).filter_map(|one| Some((way(one, cards)?, one.end))).collect();
         self.painter.paint(lines, drawn);
         for ((way, end), state) in ways {
             fly(requests, &way, end, state);
@@ -50,16 +66,16 @@ impl Lines {
 }
 
 /// The line between two cards. One that a policy blocks ends at the fence, or before the card if that has none.
-fn between(from: u64, to: u64, state: LinkState, origin: Rect) -> Option<Course> {
-    let (from, to) = (element(from)?, element(to)?);
+fn between(from: u64, to: u64, state: LinkState, cards: &Cards) -> Option<Course> {
+    let (from, to, origin) = (cards.get(from)?, cards.get(to)?, cards.origin);
     let around = |element: &Element, selector: &str| element.closest(selector).ok().flatten();
-    let mut target = Rect::of(&to).within(origin);
+    let mut target = Rect::of(to).within(origin);
     if state == LinkState::Blocked {
         target.left =
-            around(&to, ".object-fence").map_or(target.left - 9.0, |fence| Rect::of(&fence).within(origin).left);
+            around(to, ".object-fence").map_or(target.left - 9.0, |fence| Rect::of(&fence).within(origin).left);
     }
-    let is_right = [&from, &to].into_iter().any(|end| around(end, ".object-uses").is_some());
-    Some(course(Rect::of(&from).within(origin), target, is_right))
+    let is_right = [from, to].into_iter().any(|end| around(end, ".object-uses").is_some());
+    Some(course(Rect::of(from).within(origin), target, is_right))
 }
 
 fn cross((x, y): Point) -> String {
@@ -88,16 +104,16 @@ fn line(Course { start, way, end, heading: (dx, dy) }: &Course, state: LinkState
 }
 
 /// The path of a request, and its end. Between two lines, it passes behind their card.
-fn way(flight: &Flight, origin: Rect) -> Option<(String, Point)> {
+fn way(flight: &Flight, cards: &Cards) -> Option<(String, Point)> {
     if let [only] = flight.path[..] {
-        let card = Rect::of(&element(only)?).within(origin);
+        let card = Rect::of(cards.get(only)?).within(cards.origin);
         let end = (card.right + 9.0, card.anchor());
         return Some((format!("M{}L{}", at((card.right, card.anchor())), at(end)), end));
     }
     let (mut path, mut last) = (String::new(), None);
     for (index, pair) in flight.path.windows(2).enumerate() {
         let state = if index + 2 == flight.path.len() { flight.end } else { LinkState::Carries };
-        let Course { start, way, end, heading } = between(pair[0], pair[1], state, origin)?;
+        let Course { start, way, end, heading } = between(pair[0], pair[1], state, cards)?;
         path.push_str(&format!("{}{}{way}", if index == 0 { 'M' } else { 'L' }, at(start)));
         let before = if state == LinkState::Broken { 8.0 } else { 0.0 };
         last = Some((end.0 - before * heading.0, end.1 - before * heading.1));

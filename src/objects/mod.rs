@@ -2,15 +2,18 @@
 
 mod card;
 mod details;
+mod figure;
 mod focus;
 mod geometry;
 mod lines;
 mod sheet;
 
+pub use figure::Figures;
+
 use crate::reactive::{Effect, Memo, RwSignal, on};
 use crate::{
     dom,
-    paint::{Painter, focus_on, pressed},
+    paint::{Painter, pressed},
     workbench::{Layout, Pane},
     world_link::{Phase, WorldLink},
 };
@@ -39,15 +42,21 @@ struct Controls {
     query: RwSignal<ObjectsQuery>,
     view: Memo<Option<ObjectsView>>,
     opened: RwSignal<Option<Opened>>,
+    host: NodeRef<leptos::html::Div>,
 }
 
+/// All objects, or `only` those of a live figure.
 #[component]
-pub fn Objects(shown: Signal<bool>, query: RwSignal<ObjectsQuery>) -> impl IntoView {
+pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
     let world: WorldLink = expect_context();
-    let view = Memo::new(move |_| world.inside.objects.with(|packed| packed.open()));
+    let absence = (!only.is_empty()).then(|| figure::absence(&only));
+    let view = Memo::new(move |_| {
+        let all = world.inside.objects.with(|packed| packed.open())?;
+        Some(if only.is_empty() { all } else { figure::narrowed(all, &only) })
+    });
     let opened = RwSignal::new(None::<Opened>);
-    let controls = Controls { world, layout: expect_context(), query, view, opened };
     let (host, layer) = (NodeRef::<leptos::html::Div>::new(), NodeRef::<leptos::html::Div>::new());
+    let controls = Controls { world, layout: expect_context(), query: world.inside.objects_query, view, opened, host };
     let size = RwSignal::new((0, 0));
     Effect::new(move |_| {
         if let Some(host) = host.get() {
@@ -64,12 +73,16 @@ pub fn Objects(shown: Signal<bool>, query: RwSignal<ObjectsQuery>) -> impl IntoV
         view.with(|view| {
             let details =
                 opened.as_ref().zip(view.as_ref()).map(|(opened, view)| details::draw(opened, view, why.as_ref()));
-            painter.paint(&host, sheet::draw(view.as_ref(), opened.as_ref(), details, has_only_etcd));
+            let drawn = match &absence {
+                Some(words) if view.as_ref().is_none_or(|view| view.spaces.is_empty()) => vec![sheet::note(words)],
+                _ => sheet::draw(view.as_ref(), opened.as_ref(), details, has_only_etcd),
+            };
+            painter.paint(&host, drawn);
             focus::keep_stop(&host);
             let (links, flights) = view.as_ref().map(|view| (&view.links[..], &view.flights[..])).unwrap_or_default();
             // The requests of a view start only once, however often it is drawn.
             let packed = world.inside.objects.get_untracked();
-            lines.draw(&layer, links, if flown == packed { &[] } else { flights });
+            lines.draw(&host, &layer, links, if flown == packed { &[] } else { flights });
             flown = packed;
             // The details have their size once the world has answered.
             let answered = view.as_ref().and_then(|view| view.details.as_ref()).map(|details| &details.subject);
@@ -80,9 +93,13 @@ pub fn Objects(shown: Signal<bool>, query: RwSignal<ObjectsQuery>) -> impl IntoV
             }
         });
     });
-    world.on_reset(move || {
-        opened.set(None);
-        query.set(ObjectsQuery::default());
+    // The world has details for one object: a new world has none, and another view may have chosen another one.
+    Effect::new(move |_| {
+        let selected = controls.query.with(|query| query.selected.clone());
+        if opened.with_untracked(|opened| opened.as_ref().is_some_and(|open| Some(&open.subject) != selected.as_ref()))
+        {
+            opened.set(None);
+        }
     });
     let click = move |event: MouseEvent| pressed(event.target()).into_iter().for_each(|does| controls.act(&does));
     let key = move |event: KeyboardEvent| {
@@ -166,7 +183,8 @@ impl Controls {
     /// Closes the details, and returns whether any were open.
     fn close(self) -> bool {
         let Some(opened) = self.opened.get_untracked() else { return false };
-        focus_on(&format!("card {}", opened.card));
+        let card = self.host.get_untracked().and_then(|host| lines::element(&host, opened.card));
+        card.iter().for_each(dom::focus_element);
         self.opened.set(None);
         self.query.update(|query| query.selected = None);
         true
@@ -188,6 +206,6 @@ fn follow_size(host: &Element, size: RwSignal<(i32, i32)>) {
     if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
         observer.observe(host);
     }
-    // The view exists as long as the page.
-    callback.forget();
+    // The browser drops it together with the element.
+    callback.into_js_value();
 }

@@ -19,7 +19,7 @@ pub(super) fn find(view: &ObjectsView, id: u64) -> Option<(&Card, u64)> {
     })
 }
 
-fn note(words: &str) -> Node {
+pub(super) fn note(words: &str) -> Node {
     el("p", "object-note").text(words)
 }
 

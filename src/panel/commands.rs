@@ -17,12 +17,14 @@ fn commands(part: &str) -> Vec<String> {
             format!("kubectl describe pod {name}{at}"),
             format!("kubectl logs {name}{at}"),
             format!("kubectl exec -it {name}{at} -- sh"),
+            format!("why pod/{name}{at}"),
         ],
         "service" => vec![
             format!("kubectl describe service {name}{at}"),
             format!("kubectl get endpointslices -l kubernetes.io/service-name={name}{at}"),
+            format!("why service/{name}{at}"),
         ],
-        "node" => vec![format!("kubectl describe node {name}")],
+        "node" => vec![format!("kubectl describe node {name}"), format!("why node/{name}")],
         _ => Vec::new(),
     }
 }
@@ -34,15 +36,16 @@ pub fn Commands(name: String) -> impl IntoView {
     let all = if world.has_kubernetes() { commands(&name) } else { Vec::new() };
     let shell = all.iter().find(|line| line.ends_with("-- sh")).cloned();
     let button = move |line: String| {
-        // The label is the verb; the button's accessible name is the whole line.
-        let verb = line.split(' ').nth(1).unwrap_or_default().to_owned();
+        // The label is the command without its arguments; the button's accessible name is the whole line.
+        let label =
+            line.split(' ').take(if line.starts_with("kubectl ") { 2 } else { 1 }).collect::<Vec<_>>().join(" ");
         let typed = line.clone();
         let put = move |_| {
             layout.reveal(Pane::Console);
             world.draft.set(Some(typed.clone()));
         };
         let title = format!("Put into the console: {line}");
-        view! { <button type="button" class="button" aria-label=line title=title on:click=on(put)><code>"kubectl " {verb}</code></button> }
+        view! { <button type="button" class="button" aria-label=line title=title on:click=on(put)><code>{label}</code></button> }
     };
     let terminal = shell.map(|line| {
         let open = move |_| {

@@ -1,7 +1,7 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
 use crate::reactive::RwSignal;
-use protocol::objects::{ObjectsView, Packed};
+use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{Inside, KeysView, RaftView, Subscription, WatchView, Why};
 
 /// The signals for the views of the internals; a handle that can be copied.
@@ -12,6 +12,10 @@ pub struct InsideSignals {
     pub raft: RwSignal<RaftView>,
     pub keys: RwSignal<KeysView>,
     pub objects: RwSignal<Packed<ObjectsView>>,
+    /// What the tab Objects and the live figures ask for.
+    pub objects_query: RwSignal<ObjectsQuery>,
+    /// The number of live figures on the page.
+    pub figures: RwSignal<usize>,
     /// The latest chain of causes.
     pub why: RwSignal<Option<Why>>,
     pub watches: RwSignal<Vec<WatchView>>,
@@ -26,6 +30,8 @@ impl InsideSignals {
             raft: RwSignal::default(),
             keys: RwSignal::default(),
             objects: RwSignal::default(),
+            objects_query: RwSignal::default(),
+            figures: RwSignal::default(),
             why: RwSignal::default(),
             watches: RwSignal::default(),
             outcome: RwSignal::default(),
@@ -47,6 +53,7 @@ impl InsideSignals {
         self.raft.set(RaftView::default());
         self.keys.set(KeysView::default());
         self.objects.set(Packed::default());
+        self.objects_query.set(ObjectsQuery::default());
         self.why.set(None);
         self.watches.set(Vec::new());
         self.outcome.set(String::new());

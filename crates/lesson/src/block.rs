@@ -1,6 +1,6 @@
 //! The elements of a page. These values contain no markup: every string is displayed as text.
 
-use protocol::Nodes;
+use protocol::{Nodes, Subject};
 use serde::{Deserialize, Serialize};
 
 use crate::figure::Figure;
@@ -40,6 +40,7 @@ pub enum Block {
     Quote(Vec<Block>),
     Rule,
     Figure(Figure),
+    Live(Live),
 }
 
 /// A span inside a paragraph, heading or table cell.
@@ -125,6 +126,14 @@ pub struct Run {
     pub with_pods: bool,
     /// The commands that remove what the script has created. They have a button of their own.
     pub clean_up: Option<String>,
+}
+
+/// A figure that shows objects of the reader's cluster as they are now.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Live {
+    /// Each is shown with what belongs to it. Their namespace is empty, which stands for any.
+    pub objects: Vec<Subject>,
+    pub caption: Vec<Inline>,
 }
 
 /// A question with choices. If several choices are right, all of them have to be selected.

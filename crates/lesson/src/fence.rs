@@ -1,8 +1,8 @@
-//! The fenced blocks `run` and `quiz`.
+//! The fenced blocks `run`, `live` and `quiz`.
 
-use crate::block::{Choice, Inline, Quiz, Run};
+use crate::block::{Choice, Inline, Live, Quiz, Run};
 use crate::error::ParseError;
-use protocol::Nodes;
+use protocol::{Nodes, Subject};
 
 /// Parses the text of a `run` fence, which begins at line `line` of the file: commands, then a line `---` and their
 /// expected output, then a line `--- clean up` and more commands.
@@ -32,6 +32,27 @@ pub(crate) fn run(text: &str, line: u32, kubernetes: Option<Nodes>) -> Result<Ru
         return Err(ParseError::new(line, "nothing follows `---`: leave the line out, or say what is printed"));
     }
     Ok(Run { line, script, expect, kubernetes, with_pods: false, clean_up })
+}
+
+/// Parses the text of a `live` fence: a line of objects such as `Deployment/web`, then the caption. `inlines` parses a
+/// piece of Markdown that begins at the given line.
+pub(crate) fn live(
+    text: &str,
+    line: u32,
+    inlines: impl FnOnce(&str, u32) -> Result<Vec<Inline>, ParseError>,
+) -> Result<Live, ParseError> {
+    let (names, caption) = text.split_once('\n').unwrap_or((text, ""));
+    let object = |word: &str| match word.split_once('/') {
+        Some((kind, name)) if kind.starts_with(|first: char| first.is_ascii_uppercase()) && !name.is_empty() => {
+            Ok(Subject { kind: kind.to_owned(), namespace: String::new(), name: name.to_owned() })
+        }
+        _ => Err(ParseError::new(line, format!("`{word}` is not an object: write it like `Deployment/web`"))),
+    };
+    let objects = names.split_whitespace().map(object).collect::<Result<Vec<_>, _>>()?;
+    if objects.is_empty() || caption.trim().is_empty() {
+        return Err(ParseError::new(line, "a `live` block needs a line of objects, and a caption below it"));
+    }
+    Ok(Live { objects, caption: inlines(caption.trim(), line + 1)? })
 }
 
 /// Parses the text of a `quiz` fence: the question, choices as `- [ ]` and `- [x]`, then the explanation. `inlines`

@@ -104,6 +104,15 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
             let captions: Vec<String> = drawing.captions.iter().map(|caption| inlines(context, caption)).collect();
             figure::write(out, drawing, &captions);
         }
+        Block::Live(live) => {
+            let objects: Vec<String> = live.objects.iter().map(|one| format!("{}/{}", one.kind, one.name)).collect();
+            out.push_str(&format!(
+                "<figure class=\"live\"><div class=\"object-pane\" data-objects=\"{}\"></div>\
+                 <figcaption><b>Live.</b> {}</figcaption></figure>\n",
+                escape(&objects.join(" ")),
+                inlines(context, &live.caption)
+            ));
+        }
     }
 }
 

@@ -32,7 +32,7 @@ mod sections;
 mod text;
 mod tour;
 
-pub use block::{Align, Block, Callout, Choice, Inline, Quiz, Reference, Run, Target};
+pub use block::{Align, Block, Callout, Choice, Inline, Live, Quiz, Reference, Run, Target};
 pub use component::{Component, Components, parse_components};
 pub use error::ParseError;
 pub use figure::Figure;

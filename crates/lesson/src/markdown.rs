@@ -180,6 +180,7 @@ impl<'a, 'i> Reader<'a, 'i> {
                 let quiz = fence::quiz(&code, line, |words, line| self.fragment(words, line))?;
                 Ok(Block::Quiz(quiz))
             }
+            "live" => Ok(Block::Live(fence::live(&code, line, |words, line| self.fragment(words, line))?)),
             "figure" => {
                 let figure = figure::parse(&code, line, |words, line| self.fragment(words, line))?;
                 self.warnings.extend(figure::problems(&figure));

@@ -81,6 +81,7 @@ fn push_block(out: &mut String, block: &Block) {
                 out.push('\n');
             }
         }
+        Block::Live(live) => push_inlines(out, &live.caption),
         Block::Rule => {}
     }
 }

@@ -85,6 +85,7 @@ fn words_of_blocks(blocks: &[Block], out: &mut String) {
             Block::Callout { body, .. } | Block::Quote(body) => words_of_blocks(body, out),
             Block::Quiz(quiz) => [&quiz.question, &quiz.explanation].into_iter().for_each(|spans| words(spans, out)),
             Block::Figure(figure) => figure.captions.iter().for_each(|spans| words(spans, out)),
+            Block::Live(live) => words(&live.caption, out),
             Block::Code { .. } | Block::Run(_) | Block::Rule => {}
         }
         out.push('\n');
@@ -146,9 +147,9 @@ fn the_index_lists_every_page_and_stays_small() {
 }
 
 #[test]
-fn the_tour_has_five_steps_and_components_have_their_words() {
+fn the_tour_has_six_steps_and_components_have_their_words() {
     let content = content();
-    assert_eq!(content.tour.steps.len(), 5);
+    assert_eq!(content.tour.steps.len(), 6);
     for id in ["etcd-0", "etcd-1", "etcd-2", "kube-apiserver", "kube-scheduler", "kube-controller-manager"] {
         assert!(!content.components.components[id].ports.is_empty(), "{id}");
     }

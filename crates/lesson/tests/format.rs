@@ -291,3 +291,17 @@ fn a_lab_with_kubernetes_begins_when_its_cluster_is_ready() {
     assert!(refused("kubernetes", "moon").contains("`world` is `kubernetes`"));
     assert!(refused("world: kubernetes", "world: kubernetes\nmembers: 3").contains("etcd alone"));
 }
+
+#[test]
+fn a_live_figure_names_objects_and_has_a_caption() {
+    let parsed =
+        |block: &str| parse_tour(&format!("---\ntitle: T\nsummary: S.\n---\n## Step\n\n```live\n{block}\n```\n"));
+    let tour = parsed("Deployment/web Service/site\nLook.").unwrap();
+    let [Block::Live(live)] = &tour.steps[0].body[..] else { panic!("{:?}", tour.steps[0].body) };
+    let names: Vec<_> = live.objects.iter().map(|one| (one.kind.as_str(), one.name.as_str())).collect();
+    assert_eq!(names, [("Deployment", "web"), ("Service", "site")]);
+    assert_eq!(live.caption, [Inline::Text("Look.".into())]);
+    for (block, words) in [("deployment/web\nLook.", "is not an object"), ("Pod/a", "needs a line of objects")] {
+        assert!(parsed(block).unwrap_err().to_string().contains(words), "{block}");
+    }
+}

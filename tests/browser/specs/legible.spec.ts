@@ -1,12 +1,7 @@
 // The diagram is legible in its main scenes at three sizes, and the layouts for practising and teaching work.
+import { atEachSize } from '../support/scenes';
 import { button, expect, test, type Site } from '../support/site';
 import type { Page } from '@playwright/test';
-
-const SIZES = [
-  { width: 1280, height: 720 },
-  { width: 1920, height: 1080 },
-  { width: 390, height: 844 },
-];
 
 /** Texts that are too small, that overlap, that leave their box, or that an arrow crosses. Runs in the page. */
 function flaws(): string[] {
@@ -36,23 +31,13 @@ function flaws(): string[] {
   return found;
 }
 
-/** Checks the paused cluster at each size. With SCENES=FOLDER, it also saves screenshots in both themes. */
-async function check(page: Page, scene: string) {
-  await button(page, 'Pause time').click();
-  for (const size of SIZES) {
-    await page.setViewportSize(size);
-    if (size.width < 860) await page.getByRole('tab', { name: 'Cluster', exact: true }).click();
+function check(page: Page, scene: string) {
+  return atEachSize(page, scene, async (message) => {
     // The layout has followed the size when the picture fills the width of its pane.
     const gap = (svg: SVGSVGElement) => svg.clientWidth - svg.viewBox.baseVal.width * (svg.getScreenCTM()?.a ?? 0);
     await expect.poll(() => page.locator('.diagram').evaluate(gap)).toBeLessThan(24);
-    await expect.soft.poll(() => page.evaluate(flaws), { message: `${scene} at ${size.width}`, timeout: 2_000 }).toEqual([]);
-    for (const colorScheme of process.env.SCENES ? (['dark', 'light'] as const) : []) {
-      await page.emulateMedia({ colorScheme });
-      await page.screenshot({ path: `${process.env.SCENES}/${scene}-${size.width}-${colorScheme}.png` });
-    }
-  }
-  await page.setViewportSize(SIZES[0]);
-  await button(page, 'Play').click();
+    await expect.soft.poll(() => page.evaluate(flaws), { message, timeout: 2_000 }).toEqual([]);
+  });
 }
 
 const pods = (page: Page) => page.getByRole('button', { name: /^pod default\// });

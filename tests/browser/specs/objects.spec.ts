@@ -1,19 +1,40 @@
 // The tab Objects: cards and their details, traffic, the keyboard, and a legible layout.
 import type { Page } from '@playwright/test';
+import { atEachSize } from '../support/scenes';
 import { button, excess, expect, test, violations } from '../support/site';
 
 const DENY = `echo '{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"deny"},"spec":{"podSelector":{}}}' | kubectl apply -f -`;
+
+const METRICS = `curl -sL https://github.com/kubernetes-sigs/metrics-server/releases/latest/download/components.yaml |
+  sed 's/- --secure-port.*/&\\n        - --kubelet-insecure-tls/' | kubectl apply -f -`.replace('\n', '');
+const [accessModes, storage] = [['ReadWriteMany'], '1Gi'];
+const STORAGE = {
+  apiVersion: 'v1',
+  kind: 'List',
+  items: [
+    { apiVersion: 'v1', kind: 'PersistentVolume', metadata: { name: 'disk' }, spec: { accessModes, capacity: { storage }, hostPath: { path: '/srv' } } },
+    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data' }, spec: { accessModes, storageClassName: '', resources: { requests: { storage } } } },
+  ],
+};
+const MOUNT = { spec: { template: { spec: { volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] } } } };
 
 async function objects(page: Page) {
   await page.getByRole('tab', { name: 'Objects', exact: true }).click();
   return page.getByRole('tabpanel', { name: 'Objects' });
 }
 
-/** Texts that are smaller than 11 pixels, and cards that a line runs through. */
+/** Texts that are smaller than 11 pixels or that overlap, and cards that a line runs through. */
 function illegible(page: Page): Promise<string[]> {
   return page.evaluate(() => {
     const texts = [...document.querySelectorAll('.object-sheet *')].filter((it) => it.childElementCount === 0 && it.textContent);
     const found = texts.filter((it) => parseFloat(getComputedStyle(it).fontSize) < 11).map((it) => `small: ${it.textContent}`);
+    const boxes = texts.filter((it) => !it.closest('.visually-hidden')).flatMap((it) => [...it.getClientRects()].map((box) => ({ it, box })));
+    boxes.forEach(({ it, box }, at) => {
+      const overlaps = (other: DOMRect) => box.left + 2 < other.right && other.left + 2 < box.right && box.top + 3 < other.bottom && other.top + 3 < box.bottom;
+      // A long line of facts is cut off at the end of its place.
+      const lower = it.closest('.object-row, .object-group') ? undefined : boxes.slice(at + 1).find((other) => overlaps(other.box));
+      if (lower) found.push(`overlap: ${it.textContent} and ${lower.it.textContent}`);
+    });
     const origin = document.querySelector('.object-layer')?.getBoundingClientRect() ?? new DOMRect();
     const cards = [...document.querySelectorAll('.object-card')].map((card) => ({ card, box: card.getBoundingClientRect() }));
     for (const line of document.querySelectorAll<SVGPathElement>('.object-way')) {
@@ -28,6 +49,13 @@ function illegible(page: Page): Promise<string[]> {
   });
 }
 
+function check(page: Page, scene: string) {
+  return atEachSize(page, scene, async (message) => {
+    await expect.soft.poll(() => illegible(page), { message, timeout: 3_000 }).toEqual([]);
+    expect(await excess(page)).toBeLessThanOrEqual(0);
+  });
+}
+
 test('traffic reaches the pods of a Service until a policy blocks it', async ({ site, page }) => {
   await site.ready('');
   const view = await objects(page);
@@ -39,11 +67,13 @@ test('traffic reaches the pods of a Service until a policy blocks it', async ({ 
   await site.outputOf(DENY);
   await expect(service).toContainText('The NetworkPolicy deny does not let the request in');
   await expect(view.getByRole('button', { name: /^NetworkPolicy deny,/ })).toContainText(/\d+ blocked/);
+  await check(page, 'blocked');
   await button(page, 'Stop traffic to website').click();
   await expect(button(page, 'Send traffic to website')).toBeVisible();
   await button(page, 'Why? Requests to website have failed').click();
   const details = page.getByRole('region', { name: 'Details of Service website' });
   await expect(details.getByRole('button', { name: 'Why?' })).toHaveAttribute('aria-pressed', 'true');
+  await expect(details.getByRole('listitem').last()).toContainText('kubectl apply');
   expect(await violations(page, '.cluster')).toEqual([]);
 });
 
@@ -68,19 +98,39 @@ test('the view is one tab stop, and the details offer their commands', async ({ 
   await expect(view.getByRole('button', { name: /^Deployment web,/ })).toBeFocused();
 });
 
-test('broken references stay legible from a phone to a projector', async ({ site, page }) => {
+test('a claim, an autoscaler and broken references are legible', async ({ site, page }) => {
   await site.ready('');
+  const view = await objects(page);
+  await site.outputOf(`echo '${JSON.stringify(STORAGE)}' | kubectl apply -f -; kubectl patch deployment web -p '${JSON.stringify(MOUNT)}'`);
+  await expect(view.getByRole('button', { name: /^PersistentVolumeClaim data,/ })).toContainText('Bound');
+  await page.getByRole('slider', { name: 'Speed' }).fill('12');
+  await site.outputOf('kubectl rollout status deployment web');
+  await check(page, 'claim');
+
+  await site.outputOf(`kubectl rollout undo deployment web; kubectl delete pvc/data pv/disk --wait=false; ${METRICS}`);
+  await site.outputOf('kubectl set resources deployment web --requests=cpu=50m; kubectl autoscale deployment web --min=2 --max=5 --cpu=50%');
+  await expect(view.getByRole('button', { name: /^HorizontalPodAutoscaler web,/ })).toContainText(/\d+ ?%.*50 ?%/);
+  await check(page, 'autoscaler');
+
   await site.outputOf('kubectl create ingress door --rule=a.example/=gone:80 --rule=b.example/=website:80');
   await site.outputOf('kubectl create configmap settings --from-literal=A=1; kubectl set env deployment web --from=configmap/settings');
-  await site.outputOf('kubectl autoscale deployment web --max=5; kubectl delete configmap settings');
-  const view = await objects(page);
+  await site.outputOf('kubectl delete configmap settings');
   await expect(view.getByRole('button', { name: /^Service gone,/ })).toContainText('does not exist');
   await expect(view.getByRole('button', { name: /^ConfigMap settings,/ })).toContainText('does not exist');
-  for (const [width, height] of [[1920, 1080], [1280, 720], [390, 844]]) {
-    await page.setViewportSize({ width, height });
-    if (width < 860) await page.getByRole('tab', { name: 'Cluster', exact: true }).click();
-    await expect(view.locator('.object-line.severed')).toHaveCount(2);
-    await expect.poll(() => illegible(page)).toEqual([]);
-    expect(await excess(page)).toBeLessThanOrEqual(0);
-  }
+  await expect(view.locator('.object-line.severed')).toHaveCount(2);
+  await check(page, 'broken');
+});
+
+test('a live figure shows what its block has created, and nothing else', async ({ site, page }) => {
+  await site.ready('notes/services');
+  const figure = page.locator('.live').first();
+  await expect(figure).toContainText('does not have the Service florist');
+  await site.run('kubectl run other --image=nginx');
+  await page.locator('.run').filter({ hasText: 'deployment florist' }).getByRole('button', { name: 'Run in console' }).click();
+  await figure.getByRole('button', { name: 'Send traffic to florist' }).click();
+  await expect(figure.getByRole('button', { name: /^Service florist,/ })).toContainText(/\d+ answered/);
+  await expect(figure.getByRole('button', { name: /^Pod / })).toHaveCount(2);
+  expect(await violations(page, '.live')).toEqual([]);
+  await page.getByRole('tab', { name: 'Raft', exact: true }).click();
+  await expect(figure).toContainText('pauses');
 });

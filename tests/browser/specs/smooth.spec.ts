@@ -47,7 +47,7 @@ test('the main thread never stalls while a thousand puts run', async ({ site, pa
   ]);
 });
 
-test('the main thread never stalls while a thousand pods start', async ({ site, page, browser }) => {
+test('the main thread never stalls while a thousand pods start and stop', async ({ site, page, browser }) => {
   test.setTimeout(300_000);
   await site.open('');
   await button(page, 'New cluster').click();
@@ -63,6 +63,10 @@ test('the main thread never stalls while a thousand pods start', async ({ site, 
       'deployment "web" successfully rolled out',
     ]);
     expect((await site.outputOf('kubectl get pods')).length).toBe(1001);
+    await page.getByRole('tab', { name: 'Objects', exact: true }).click();
+    await expect(page.getByRole('button', { name: /^Deployment web,/ })).toContainText('1000 of 1000');
+    await site.run('kubectl scale deployment web --replicas=500');
+    await expect(page.getByRole('button', { name: /^Deployment web,/ })).toContainText('500 of 500');
   });
   expect(tasks[0]).toBeLessThan(LONGEST);
 });
