@@ -183,7 +183,7 @@ impl Town<'_> {
         for ((name, label), rect) in names.iter().zip(workers::LABELS).zip(rects) {
             self.picture.put(name, label, "", Look::Minor, rect);
         }
-        self.picture.captions.push(("caption", (rects[2].x + 4.0, rects[2].y - 6.0), "also a node:"));
+        self.picture.captions.push(("caption", (rects[2].x + 4.0, rects[2].y - 6.0), "node agents"));
         for (name, rect) in names.iter().zip(&rects[..2]) {
             let y = rect.center().1;
             self.picture.arrow(name, CONTROL_PLANE[0], &[], vec![(rect.x, y), (hub.right(), y)]);

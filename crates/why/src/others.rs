@@ -37,7 +37,12 @@ pub fn subject(case: &mut Case, subject: &Subject) -> Result<Why, String> {
             format!("What about the {} {name}?", noun(&kind))
         }
         Some(found) => {
-            let fault = object(case, &found);
+            // This is often intended, so the overview of a cluster does not count it as a fault.
+            let walled = |case: &mut Case| services::blocked_for_console(case, &found);
+            let fault = (found.kind() == "Service")
+                .then(|| case.suspect(&mut |case| object(case, &found)).or_else(|| walled(case)))
+                .flatten()
+                .or_else(|| object(case, &found));
             if fault.is_none() {
                 origin(case, &found);
             }

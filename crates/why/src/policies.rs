@@ -55,6 +55,19 @@ pub fn connection(case: &mut Case, client: &Object, server: &Object, (asked, por
     Some(String::new())
 }
 
+/// Explains that policies block the connections from a node to a pod on another one.
+pub fn from_node(case: &mut Case, node: &Object, server: &Object) {
+    let policies = isolating(case, server, "Ingress");
+    let sentence = format!(
+        "The network plugin drops connections from {} to {}, because no policy allows them.",
+        title(node),
+        title(server)
+    );
+    case.show(&sentence, &format!("kubectl get networkpolicies{}", crate::words::within(server.namespace())));
+    explain(case, &policies, "Ingress");
+    policies.iter().take(POLICIES_MAX).for_each(|policy| case.blame(policy, "/spec"));
+}
+
 /// Says what these policies allow.
 pub fn explain(case: &mut Case, policies: &[Object], direction: &str) {
     let (way, peers) = if direction == "Ingress" { ("incoming", "from") } else { ("outgoing", "to") };

@@ -72,6 +72,20 @@ pub fn service(case: &mut Case, service: &Object) -> Fault {
     None
 }
 
+/// Explains why policies block the requests of the console and of "Send traffic", if they do.
+pub fn blocked_for_console(case: &mut Case, service: &Object) -> Fault {
+    let (port, node) = (service.list("/spec/ports").first()?, case.get("Node", "", "controlplane")?);
+    let (source, is_udp) = (node.text("/status/addresses/0/address"), port["protocol"] == "UDP");
+    let ready = endpoints(case, service, port);
+    let server = ready.iter().find_map(|Endpoint { address, port, pod }| {
+        let pod = pod.as_ref()?;
+        routes::route(case, pod.text("/spec/nodeName"), source, (address, *port), is_udp).blocks_ingress.then_some(pod)
+    })?;
+    case.show(&format!("{} has {}.", title(service), count(ready.len(), "ready endpoint")), &slices_command(service));
+    policies::from_node(case, &node, server);
+    Some(format!("Why do requests from the console to {} fail?", title(service)))
+}
+
 /// What there is to know about a port that works.
 pub fn fine(case: &mut Case, service: &Object, port: &Value) {
     let ready = endpoints(case, service, port);

@@ -135,6 +135,22 @@ fn the_chain_ends_with_the_input_that_started_it_even_after_the_trace_has_forgot
 }
 
 #[test]
+fn a_policy_that_blocks_the_console_explains_a_service_but_is_no_fault_of_the_cluster() {
+    let mut page = open();
+    page.run("kubectl expose deployment web --port=80");
+    let policy =
+        "apiVersion: networking.k8s.io/v1\\nkind: NetworkPolicy\\nmetadata: {name: deny}\\nspec: {podSelector: {}}";
+    page.run(&format!("printf '{policy}' | kubectl apply -f -"));
+    page.wait(5 * SECOND);
+    check(
+        &mut page,
+        "why service/web",
+        "from the console|node controlplane|deny isolates|created the NetworkPolicy deny",
+    );
+    check(&mut page, "why", "finds no fault");
+}
+
+#[test]
 fn it_answers_without_etcd() {
     let mut page = open();
     page.give(Input::Fault { component: "controlplane".into(), fault: Fault::Stop });

@@ -286,6 +286,12 @@ fn autoscaler(card: &mut Card, scaler: &Object) {
     card.lines.push(format!("keeps {least} to {most} pods"));
     if let Some(unmet) = ["AbleToScale", "ScalingActive"].into_iter().find_map(|kind| condition(scaler, kind, "False"))
     {
-        flag(card, Health::Bad, text(unmet, "/reason"));
+        let words = match text(unmet, "/reason") {
+            "FailedGetResourceMetric" | "FailedGetContainerResourceMetric" => "It gets no metrics",
+            "FailedGetScale" => "It cannot read its workload",
+            "ScalingDisabled" => "It does not scale up from zero",
+            reason => reason,
+        };
+        flag(card, Health::Bad, words);
     }
 }
