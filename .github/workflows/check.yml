@@ -46,6 +46,7 @@ jobs:
           node-version: 20.20.2
       - run: rustup toolchain install
       - run: .ci/run
+      - run: cargo xtask test cargo-install
       - name: Keep the logs of the steps and the screenshots of failed tests
         if: failure()
         uses: actions/upload-artifact@v7.0.1

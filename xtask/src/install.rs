@@ -20,20 +20,20 @@ const QUICK_BUILD: [(&str, &str); 5] = [
     ("CARGO_INCREMENTAL", "0"),
 ];
 
-/// Tests both ways to install. The site must be built. The installation from the repository uses the last commit.
-pub fn check() -> Result<(), String> {
+/// Tests a way to install, in a folder of its own.
+pub fn check(way: fn(&Path) -> Result<(), String>) -> Result<(), String> {
     // Users may have a space in their paths.
     let folder = std::env::temp_dir().join(format!("kubarium install {}", std::process::id()));
     let say = |error: std::io::Error| format!("{}: {error}", folder.display());
     std::fs::create_dir_all(&folder).map_err(say)?;
-    let done = from_archive(&folder.join("archive")).and_then(|()| from_repository(&folder.join("repository")));
+    let done = way(&folder.join("installed"));
     std::fs::remove_dir_all(&folder).map_err(say)?;
     done
 }
 
 /// Unpacks an archive and starts its program. The program comes from the test build: an optimized one takes minutes to
-/// build, and is packed in the same way.
-fn from_archive(folder: &Path) -> Result<(), String> {
+/// build, and is packed in the same way. The site must be built.
+pub fn from_archive(folder: &Path) -> Result<(), String> {
     let host = archive::host()?;
     let name = archive::name(&host);
     let file = folder.join("kubarium.tar.gz");
@@ -51,8 +51,8 @@ fn from_archive(folder: &Path) -> Result<(), String> {
     }
 }
 
-/// Runs `cargo install --git`, but with a quick build, since an optimized one takes minutes longer.
-fn from_repository(folder: &Path) -> Result<(), String> {
+/// Runs `cargo install --git` on the last commit, but with a quick build, since an optimized one takes minutes longer.
+pub fn from_repository(folder: &Path) -> Result<(), String> {
     let url = format!("file://{}", sh::root().display().to_string().replace(' ', "%20"));
     let mut install = Command::new(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()));
     install.args(["install", "--locked", "--debug", "--git", &url, "kubarium-cli", "--root"]).arg(folder);

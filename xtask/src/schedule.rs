@@ -250,7 +250,7 @@ fn follow(command: &mut Command, log: &Path, name: &str, out: &mut impl Write) -
     let (mut line, mut heard, mut silences) = (Vec::new(), Instant::now(), 1);
     // Each line is written with one call, so that lines of other steps cannot interrupt it. A closed terminal must not
     // stop the run.
-    let mut show = |text: &str| drop(out.write_all(format!("{name:<11} | {text}\n").as_bytes()));
+    let mut show = |text: &str| drop(out.write_all(format!("{name:<13} | {text}\n").as_bytes()));
     loop {
         // Checks the status first: the file then contains everything that the process has written.
         let status = child.try_wait().map_err(|error| format!("`{}`: {error}", sh::line(command)))?;
@@ -312,7 +312,7 @@ const NAMED: usize = 10;
 
 /// The table of the steps with their wall-clock and processor time, what failed, and the total number of checks.
 fn table(rows: &[Row], together: Duration) -> String {
-    let mut text = format!("\n=== summary\n       {:<11} {:>12} {:>12}\n", "step", "time", "processors");
+    let mut text = format!("\n=== summary\n       {:<13} {:>12} {:>12}\n", "step", "time", "processors");
     for Row { name, report, time } in rows {
         let mark = if report.is_success() { "ok" } else { "FAILED" };
         let worked = report.worked.map(sh::human).unwrap_or_default();
@@ -321,10 +321,10 @@ fn table(rows: &[Row], together: Duration) -> String {
             Ok(Outcome::Skipped(reason)) => format!("skipped: {reason}"),
             Err(error) => error.lines().next().unwrap_or_default().to_string(),
         };
-        text.push_str(&format!("{mark:<6} {name:<11} {:>12} {worked:>12}  {result}\n", sh::human(*time)));
+        text.push_str(&format!("{mark:<6} {name:<13} {:>12} {worked:>12}  {result}\n", sh::human(*time)));
     }
     let worked = sh::human(rows.iter().filter_map(|row| row.report.worked).sum());
-    text.push_str(&format!("       {:<11} {:>12} {worked:>12}\n", "together", sh::human(together)));
+    text.push_str(&format!("       {:<13} {:>12} {worked:>12}\n", "together", sh::human(together)));
     let (mut passed, mut failed) = (0, 0);
     for row in rows {
         let tally = row.report.tally();
@@ -415,7 +415,7 @@ mod tests {
         let ended = follow(&mut shell, &log, "name", &mut out);
         std::fs::remove_file(&log).unwrap();
         let shown = String::from_utf8(out).unwrap();
-        assert_eq!(shown, "name        | one line\nname        | two\nname        | three\n");
+        assert_eq!(shown, "name          | one line\nname          | two\nname          | three\n");
         assert!(ended.unwrap_err().contains("exit status: 3"));
     }
 }

@@ -17,7 +17,7 @@ use crate::{install, package, postbuild, real_etcd, scripts, setup, sh, size, st
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 20] = [
+static STEPS: [Step; 21] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),
@@ -32,7 +32,8 @@ static STEPS: [Step; 20] = [
     step(Lane::Site, "build", &["set-up"], build, "the site as it is shipped, for the tests below"),
     step(Lane::Site, "size", &["build"], sizes, "the site's downloads are within their budgets"),
     step(Lane::Code, "parity", &["build", "chromium"], parity, "the simulation does the same natively and in wasm"),
-    step(Lane::Code, "install", &["build"], installs, "the program from an archive and by `cargo install`"),
+    step(Lane::Code, "install", &["build"], installs, "the program from an archive"),
+    step(Lane::Code, BY_NAME, &[], cargo_installs, "the program by `cargo install`; runs only if you name it"),
     step(Lane::Site, "browser", &["build", "chromium"], browser, "the site in Chromium"),
     step(
         Lane::Site,
@@ -46,6 +47,9 @@ static STEPS: [Step; 20] = [
     step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores for the site"),
 ];
 
+/// The step that compiles the whole program once more, which takes too long for every change.
+const BY_NAME: &str = "cargo-install";
+
 /// The steps of `cargo xtask check`. None of them needs Node, a browser or a system package.
 const QUICK: [&str; 4] = ["format", "clippy", "tests", "tidy"];
 
@@ -57,10 +61,11 @@ pub const WORKSPACE: [&str; 4] = ["--workspace", "--exclude", "xtask", "--locked
 pub fn main(words: Vec<String>) -> Result<(), String> {
     if words.iter().any(|word| matches!(word.as_str(), "help" | "--help" | "-h")) {
         println!("usage: cargo xtask test [STEP...]\n");
-        STEPS.iter().for_each(|step| println!("  {:<11} {}", step.name, step.about));
+        STEPS.iter().for_each(|step| println!("  {:<14} {}", step.name, step.about));
         return Ok(());
     }
-    schedule::main(&STEPS, &words)
+    let usual = || STEPS.iter().filter(|step| step.name != BY_NAME).map(|step| step.name.to_owned()).collect();
+    schedule::main(&STEPS, &if words.is_empty() { usual() } else { words })
 }
 
 /// `cargo xtask check`
@@ -189,7 +194,11 @@ fn sizes() -> Result<Outcome, String> {
 }
 
 fn installs() -> Result<Outcome, String> {
-    one(install::check())
+    one(install::check(install::from_archive))
+}
+
+fn cargo_installs() -> Result<Outcome, String> {
+    one(install::check(install::from_repository))
 }
 
 /// Serves a built site while this process is running, and returns its address.
