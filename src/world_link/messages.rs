@@ -1,12 +1,42 @@
-//! Handles the messages from the worker.
+//! Handles the messages from the worker. This code is a part, which loads while the worker does.
 
 use super::keeper::Standing;
+use super::worker::NOT_LOADED;
 use super::{CheckState, Clock, Completion, Followed, Inner, Notice, Phase, WorldLink};
 use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{CommandState, Frame, FromWorld, Logged, ToWorld, Verdict};
+use std::task::{Context, Poll, Waker};
+use wasm_bindgen_futures::spawn_local;
+use wasm_split_helpers::{SplitLoaderError, wasm_split};
+
+#[wasm_split(messages, preload(fetch_messages), fallible)]
+fn decode_and_handle(world: WorldLink, bytes: Vec<u8>) -> Result<(), SplitLoaderError> {
+    match protocol::decode(&bytes) {
+        Ok(message) => world.handle_message(message),
+        Err(reason) => world.fail(format!("the page cannot read a message of the simulation: {reason}")),
+    }
+    Ok(())
+}
+
+/// Starts to load the part. If that fails, the first message tries again.
+pub(super) fn preload() {
+    spawn_local(async { drop(fetch_messages().await) });
+}
 
 impl WorldLink {
-    pub(super) fn handle_message(self, message: FromWorld) {
+    /// Handles an encoded message. Only the first one can wait for the part: the worker sends no other until it has an answer.
+    pub(super) fn receive(self, bytes: Vec<u8>) {
+        let mut handled = Box::pin(async move {
+            if decode_and_handle(self, bytes).await.is_err() {
+                self.fail(NOT_LOADED.to_owned());
+            }
+        });
+        if handled.as_mut().poll(&mut Context::from_waker(Waker::noop())) == Poll::Pending {
+            spawn_local(handled);
+        }
+    }
+
+    fn handle_message(self, message: FromWorld) {
         // A world first reports that it is ready; earlier messages are from the previous world.
         let is_about_start = matches!(
             message,

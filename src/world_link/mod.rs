@@ -21,8 +21,8 @@ pub use keeper::random_seed;
 pub use kubernetes::Known;
 use leptos::prelude::*;
 use protocol::{
-    Candidate, ClockControl, CommandView, Details, Fault, Frame, FromWorld, Input, MemberView, Nodes, PromptView,
-    Setup, TerminalId, ToWorld, Verdict, Waterfall,
+    Candidate, ClockControl, CommandView, Details, Fault, Frame, Input, MemberView, Nodes, PromptView, Setup,
+    TerminalId, ToWorld, Verdict, Waterfall,
 };
 use recovery::{Failure, Recovery, is_panic};
 use saving::Outbox;
@@ -266,6 +266,7 @@ impl WorldLink {
     pub fn load(self) {
         self.forget_world();
         self.can_answer.set(false);
+        messages::preload();
         let script = self.router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
         let spawned = WorldWorker::spawn(&script, self.modules(), move |report| self.handle_report(report));
         match spawned {
@@ -321,7 +322,7 @@ impl WorldLink {
             return self.load();
         }
         self.forget_world();
-        self.handle_message(FromWorld::Loaded);
+        self.start_session();
     }
 
     fn tell_visibility(self) {
@@ -460,7 +461,7 @@ impl WorldLink {
 
     fn handle_report(self, report: Report) {
         match report {
-            Report::Message(message) => self.handle_message(*message),
+            Report::Message(bytes) => self.receive(bytes),
             Report::CanAnswer => self.can_answer.set(true),
             Report::Died(reason) if is_panic(&reason) && self.recover(Failure::of(&reason)) => {}
             Report::Died(reason) => self.fail(reason),

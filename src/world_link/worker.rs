@@ -1,7 +1,7 @@
 //! The Web Worker in which the world runs.
 
 use js_sys::Uint8Array;
-use protocol::{FromWorld, ToWorld};
+use protocol::ToWorld;
 use std::cell::Cell;
 use std::rc::Rc;
 use wasm_bindgen::{JsCast, prelude::Closure};
@@ -13,9 +13,13 @@ const PREFETCH: &str = "prefetch";
 /// Allows the worker to store checkpoints.
 const CHECKPOINTS: &str = "checkpoints";
 
+/// Why a simulation has failed if a download has.
+pub const NOT_LOADED: &str = "its code could not be loaded";
+
 /// A report from the worker.
 pub enum Report {
-    Message(Box<FromWorld>),
+    /// An encoded [`protocol::FromWorld`].
+    Message(Vec<u8>),
     /// The code for the first commands has loaded.
     CanAnswer,
     /// The worker has ended; contains the reason for the learner.
@@ -57,10 +61,7 @@ impl WorldWorker {
                     return report(Report::CanAnswer);
                 }
                 let Some(bytes) = event.data().dyn_ref::<Uint8Array>().map(Uint8Array::to_vec) else { return };
-                report(match protocol::decode::<FromWorld>(&bytes) {
-                    Ok(message) => Report::Message(Box::new(message)),
-                    Err(reason) => Report::Died(format!("the page cannot read a message of the simulation: {reason}")),
-                });
+                report(Report::Message(bytes));
             })
         };
         let on_error = {
@@ -72,7 +73,7 @@ impl WorldWorker {
                 event.prevent_default();
                 // If the script cannot be loaded, the event has no message.
                 let message = event.dyn_ref::<ErrorEvent>().map(ErrorEvent::message).filter(|words| !words.is_empty());
-                report(Report::Died(message.unwrap_or_else(|| "its code could not be loaded".to_owned())));
+                report(Report::Died(message.unwrap_or_else(|| NOT_LOADED.to_owned())));
             })
         };
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));

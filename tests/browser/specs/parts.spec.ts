@@ -68,7 +68,7 @@ for (const [path, command, answer, part] of [
 ] as const) {
   test(`a first visit answers ${command} with only the code that the size budget counts`, async ({ site, page }) => {
     // Nothing else arrives, not even by a request that stops the worker.
-    const needed = `site_(bg|picture|chunk_\\d+)|cluster-\\w+_bg|machine_(bg|interpreter|${part})`;
+    const needed = `site_(bg|messages|picture|chunk_\\d+)|cluster-\\w+_bg|machine_(bg|interpreter|${part})`;
     await hold(page, new RegExp(`kubarium-(?!(${needed})\\.wasm)[\\w-]+\\.wasm`));
     await site.open(path);
     await expect(page.getByText(/^root@\S+:~#/).first()).toBeVisible({ timeout: 60_000 });
