@@ -132,7 +132,9 @@ const run = (cluster) => {
     preparing ??= Promise.all([import('./checkpoints.js'), allLoaded()]).then(([loaded]) => (checkpoints = loaded), () => {});
   };
 
-  let [timer, heardAt] = [0, performance.now()];
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer;
+  let heardAt = performance.now();
   const isResting = () => performance.now() - heardAt > ATTENTION;
   const pump = () => {
     const isBusy = !restoring && withinBudget(cluster.pump);

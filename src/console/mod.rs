@@ -19,8 +19,9 @@ use crate::reactive::{Effect, Memo, live_flag, live_text, live_view, on};
 use crate::{
     dom,
     parts::{View, late},
+    timeline::Timeline,
     waterfall::WaterfallPane,
-    workbench::{FillButton, Pane, piece},
+    workbench::{FillButton, Layout, Pane, piece},
     world_link::{Phase, WorldLink},
 };
 use input::{InputLine, Keys};
@@ -151,6 +152,7 @@ impl Output {
 #[component]
 pub fn Console() -> impl IntoView {
     let world: WorldLink = expect_context();
+    let layout: Layout = expect_context();
     let output = Output::new(world);
     provide_context(output);
     provide_context(Keys::new(world, output));
@@ -206,6 +208,7 @@ pub fn Console() -> impl IntoView {
                     })}
                 </span>
                 <span class="grow"></span>
+                {live_view(move || layout.is_practice().then(|| view! { <Timeline /> }))}
                 <button
                     type="button"
                     class="button small"

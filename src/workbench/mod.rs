@@ -132,6 +132,11 @@ impl Layout {
         }
     }
 
+    /// Whether the console stands beside the notes without the cluster, whose clock it then has to show.
+    pub fn is_practice(self) -> bool {
+        self.is_for(Purpose::Practice) && self.filled().is_none()
+    }
+
     /// Whether a wide screen has the layout for a purpose.
     fn is_for(self, purpose: Purpose) -> bool {
         !self.narrow.get() && self.purpose.get() == purpose
