@@ -38,7 +38,8 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["internet"], PROGRAMS)],
     &[(&["machine"], PROGRAMS)],
     &[(&["kube-cluster"], CLUSTER)],
-    &[(&["world"], CLUSTER)],
+    // Only the native program uses `kube-wire`: on this floor, no crate of a wasm module can.
+    &[(&["world"], CLUSTER), (&["kube-wire"], May::Only(&["calendar", "json", "kube-api"]))],
     &[
         (&["wasm-cluster"], May::Only(&["machine-api", "protocol", "wasm-alloc", "world"])),
         (&["wasm-machine"], May::Only(&["cmd-", "internet", "machine", "machine-api", "program", "shell"])),
@@ -175,6 +176,8 @@ mod tests {
         check("kubarium-world", &["kubarium-machine"], &[], 1);
         check("kubarium-kube-cluster", &["kubarium-cmd-kubectl"], &[], 1);
         check("kubarium-cmd-helm", &["kubarium-kube-api", "kubarium-kube-runtime"], &[], 1);
+        check("kubarium-cli", &["kubarium-kube-wire"], &[], 0);
+        check("kubarium-world", &["kubarium-kube-wire"], &[], 1);
         check("kubarium-new", &[], &[], 1);
     }
 
