@@ -99,9 +99,11 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
             event.prevent_default();
         }
     };
+    // Without a tabindex, Chromium makes an SVG element with listeners for the focus a tab stop of its own.
     view! {
         <svg
             class="diagram"
+            tabindex="-1"
             role="group"
             aria-label="Cluster diagram"
             aria-describedby="diagram-keys"

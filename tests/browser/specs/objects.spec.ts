@@ -73,7 +73,7 @@ test('traffic reaches the pods of a Service until a policy blocks it', async ({ 
   await button(page, 'Why? Requests to website have failed').click();
   const details = page.getByRole('region', { name: 'Details of Service website' });
   await expect(details.getByRole('button', { name: 'Why?' })).toHaveAttribute('aria-pressed', 'true');
-  await expect(details.getByRole('listitem').last()).toContainText('kubectl apply');
+  await expect(details.getByRole('listitem').last()).toContainText('created the NetworkPolicy deny');
   expect(await violations(page, '.cluster')).toEqual([]);
 });
 
