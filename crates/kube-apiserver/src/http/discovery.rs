@@ -170,6 +170,16 @@ fn subresources(server: &Server, resource: &Resource) -> Vec<(&'static str, Stri
     built_in.chain(custom).map(part).collect()
 }
 
+/// The group and the version of a subresource's kind, if they are not those of its resource.
+fn own_group(kind: &str) -> Option<(&'static str, &'static str)> {
+    match kind {
+        "Scale" => Some(("autoscaling", "v1")),
+        "Eviction" => Some(("policy", "v1")),
+        "TokenRequest" => Some(("authentication.k8s.io", "v1")),
+        _ => None,
+    }
+}
+
 /// The response for `/api/v1` or `/apis/apps/v1`.
 fn resource_list(server: &Server, group: &str, version: &str) -> Option<Value> {
     let mut resources = Vec::new();
@@ -186,9 +196,13 @@ fn resource_list(server: &Server, group: &str, version: &str) -> Option<Value> {
         resources.push(entry);
         resources.extend(subresources(server, resource).into_iter().map(|(name, kind, verbs)| {
             let name = format!("{}/{name}", resource.plural);
-            json!({
-                "name": name, "singularName": "", "namespaced": resource.is_namespaced(), "kind": kind, "verbs": verbs,
-            })
+            let mut entry = json!({ "name": name, "singularName": "", "namespaced": resource.is_namespaced() });
+            // Without them, `kubectl drain` deletes pods instead of evicting them.
+            if let Some((group, version)) = own_group(&kind) {
+                (entry["group"], entry["version"]) = (group.into(), version.into());
+            }
+            (entry["kind"], entry["verbs"]) = (kind.into(), json!(verbs));
+            entry
         }));
     }
     if resources.is_empty() {
@@ -249,12 +263,7 @@ fn group_discovery(server: &Server, group: &str) -> Value {
 fn resource_discovery(server: &Server, resource: &Resource) -> Value {
     let kind = |kind: &str| {
         // Subresources that belong to a different group than their resource.
-        let (group, version) = match kind {
-            "Scale" => ("autoscaling", "v1"),
-            "Eviction" => ("policy", "v1"),
-            "TokenRequest" => ("authentication.k8s.io", "v1"),
-            _ => (resource.group.as_ref(), resource.version.as_ref()),
-        };
+        let (group, version) = own_group(kind).unwrap_or((resource.group.as_ref(), resource.version.as_ref()));
         json!({ "group": group, "version": version, "kind": kind })
     };
     let mut entry = json!({
