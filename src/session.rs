@@ -163,6 +163,7 @@ fn cost(logged: &Logged) -> usize {
         Input::Keys { keys, .. } => keys.len(),
         Input::Fault { component, .. } => component.len(),
         Input::Traffic { namespace, service, .. } => namespace.len() + service.len(),
+        Input::Outside(message) => message.len(),
         Input::Interrupt { .. }
         | Input::EndOfInput { .. }
         | Input::Drop { .. }

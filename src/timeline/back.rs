@@ -76,6 +76,7 @@ fn words(input: &Input) -> String {
         Input::Delay { .. } => "delaying a message".to_owned(),
         Input::OpenTerminal { .. } => "opening a terminal".to_owned(),
         Input::CloseTerminal { .. } => "closing a terminal".to_owned(),
+        Input::Outside(_) => "a request of a real client".to_owned(),
         Input::Keys { .. } => "typing in a program".to_owned(),
         Input::Resize { .. } => "resizing a terminal".to_owned(),
         Input::Traffic { service, is_on: true, .. } => format!("sending traffic to {service}"),

@@ -12,6 +12,7 @@ mod bench;
 mod chaos;
 mod codegen;
 mod conformance;
+mod clients;
 mod content;
 mod dist;
 mod fuzz;

@@ -13,11 +13,11 @@ use serde_json::Value;
 use crate::args::Args;
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::site::{self, Build};
-use crate::{install, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker};
+use crate::{clients, install, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 21] = [
+static STEPS: [Step; 22] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),
@@ -25,6 +25,7 @@ static STEPS: [Step; 21] = [
     step(Lane::Code, "clippy", &[], clippy, "no warning from the compiler or Clippy"),
     step(Lane::Code, "tests", &[], tests, "the tests of all crates"),
     step(Lane::Code, "real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
+    step(Lane::Code, "clients", &[], clients::step, "the real kubectl, Helm and etcdctl on `kubarium up`"),
     step(Lane::Code, "labs", &[], labs, "each lab is solved by its solution, and only by it"),
     step(Lane::Code, "storms", &[], storms, "random faults against etcd find planted bugs, and no others"),
     step(Lane::Code, "tidy", &[], house_rules, "the rules of this repository"),

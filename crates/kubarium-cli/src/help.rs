@@ -10,6 +10,7 @@ A simulated Kubernetes cluster that runs on your machine.
 usage: kubarium [CLUSTER] [--seed N]
        kubarium run [CLUSTER] [--seed N] [--json] FILE
        kubarium serve [--port N] [--site DIR]
+       kubarium up [CLUSTER] [OPTION...] [-- COMMAND...]
 
   kubarium     opens a console with kubectl, etcdctl and a shell. Tab completes, Ctrl-C stops a program, `exit` ends
                the console and the cluster. When its input is a file or a pipe, it runs that as a script.
@@ -17,6 +18,7 @@ usage: kubarium [CLUSTER] [--seed N]
                command, with cmd, stdout, stderr and code.
   serve        serves the Kubarium site at http://127.0.0.1:8080, for this machine only. --port chooses another port,
                --site the folder of a site that you built yourself.
+  up           serves a cluster to your own kubectl, Helm, k9s and etcdctl. `kubarium up --help` tells more.
 
 CLUSTER is one of:
   --members N           an etcd cluster of 1, 3, 5 or 7 members; 3 is the default
@@ -38,4 +40,33 @@ Commands for authors:
   runs DIR [NAME...]               prove the run blocks of a content folder
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare
   bench [NAME]                     time the simulation
+";
+
+/// `up --help`.
+pub const UP: &str = "\
+Serves a simulated cluster to your own tools, for this machine only. Your own images never run in it.
+
+usage: kubarium up [CLUSTER] [OPTION...]
+       kubarium up [CLUSTER] [OPTION...] -- COMMAND...
+
+Without a command, it prints the variables that your tools need, and runs until Ctrl-C. With a command, it runs that
+with the variables, ends the cluster, and returns the command's exit code.
+
+CLUSTER is as in `kubarium --help`, but the default is --kubernetes, and bare machines and nodes are not served.
+
+  --kubeconfig FILE   writes the kubeconfig there once the cluster is ready, and removes it at the end
+  --port N            the port of the API server, or else of the first etcd member (default: a free one)
+  --speed N           lets the cluster's time pass N times as fast (1 to 1000)
+  --webhook-port N    lets the API server call webhooks at https://127.0.0.1:N; repeat it for several
+  --save FILE         at the end, saves the session as a file that the site opens
+  --site DIR          the folder of a site that you built yourself, for the window
+
+Commands for a running cluster, which they find through the variable KUBARIUM_CLUSTER:
+  kubarium fault FAULT PROCESS   as the buttons of the diagram: `kubarium fault stop kubelet worker1`. The process
+                                 `leader` is the leader of etcd. Prints the name of the process
+  kubarium skip DURATION         lets time pass at once: `kubarium skip 5m`
+  kubarium save FILE             saves the session so far
+
+FAULT is kill, stop, restart, pause, resume, cut-off, cut-incoming, cut-outgoing, reconnect, slow-disk, normal-disk,
+stop-clock or start-clock.
 ";

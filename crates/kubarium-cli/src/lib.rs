@@ -15,6 +15,7 @@ mod parallel;
 mod run;
 mod runs;
 mod serve;
+mod up;
 
 pub use conformance::check_recorded_case;
 pub use console::console;
@@ -39,6 +40,8 @@ fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String
     let Some((command, rest)) = words.split_first() else { return otherwise(words) };
     let outcome = match command.as_str() {
         "run" => return run::run(rest),
+        "up" => return up::run(rest),
+        "fault" | "skip" | "save" => up::order(command, rest),
         "serve" => serve::run(rest),
         "conformance" => conformance::command(rest),
         "labs" => labs::run(rest),

@@ -42,6 +42,11 @@ impl World {
         Ok(true)
     }
 
+    /// Selects Kubernetes if no option has selected a world.
+    pub fn prefer_kubernetes(&mut self) {
+        self.has_nodes = true;
+    }
+
     /// Creates a session with that world.
     ///
     /// # Errors
@@ -70,6 +75,15 @@ pub fn number(name: &str, parser: &mut Parser) -> Result<u64, String> {
     let value = parser.value().map_err(|_| format!("--{name} takes a number"))?;
     let text = value.string().map_err(|error| error.to_string())?;
     text.parse().map_err(|_| format!("--{name} takes a number, not {text:?}"))
+}
+
+/// Parses the value of an option as a port.
+///
+/// # Errors
+/// If there is no valid port.
+pub fn port(name: &str, parser: &mut Parser) -> Result<u16, String> {
+    let number = number(name, parser)?;
+    number.try_into().map_err(|_| format!("--{name} takes a number up to 65535, not {number}"))
 }
 
 #[cfg(test)]

@@ -24,10 +24,7 @@ pub fn run(words: &[String]) -> Result<(), String> {
     let mut parser = Parser::from_args(words);
     while let Some(arg) = parser.next().map_err(|error| format!("serve: {error}"))? {
         match arg {
-            Arg::Long("port") => {
-                let number = options::number("port", &mut parser)?;
-                port = number.try_into().map_err(|_| format!("--port takes a number up to 65535, not {number}"))?;
-            }
+            Arg::Long("port") => port = options::port("port", &mut parser)?,
             Arg::Long("site") => {
                 site = Some(PathBuf::from(parser.value().map_err(|_| "--site takes a folder")?));
             }
@@ -47,7 +44,7 @@ pub fn run(words: &[String]) -> Result<(), String> {
 }
 
 /// The site in the archive from which this program was started, even through a link.
-fn beside() -> Option<PathBuf> {
+pub fn beside() -> Option<PathBuf> {
     let program = std::env::current_exe().ok()?.canonicalize().ok()?;
     let site = program.parent()?.join(Path::new(BESIDE)).canonicalize().ok()?;
     site.is_dir().then_some(site)

@@ -239,3 +239,25 @@ fn serve_reports_why_it_cannot_start() {
     std::fs::remove_dir_all(&site).unwrap();
     check(installed.serve(&[]), "There is no site beside this program");
 }
+
+#[cfg(unix)]
+#[test]
+fn up_gives_its_command_a_cluster_and_returns_its_exit_code() {
+    let script = format!("{PROGRAM} fault kill leader && ls \"$ETCDCTL_KEY\" && exit 7");
+    let Ended { code, out, complaint } = start(PROGRAM, &["up", "--members=1", "--", "sh", "-c", &script], "");
+    assert_eq!(code, Some(7), "{complaint}");
+    let key = out.strip_prefix("default\n").unwrap();
+    assert!(!Path::new(key.trim()).exists(), "{key}");
+}
+
+#[test]
+fn up_reports_why_it_cannot_start() {
+    let taken = TcpListener::bind("127.0.0.1:0").unwrap();
+    check(PROGRAM, &format!("up --port {}", taken.local_addr().unwrap().port()), "", (2, "", "is in use"));
+    check(PROGRAM, "up --bare-nodes", "", (2, "", "nothing to serve"));
+    let foreign = Path::new(env!("CARGO_TARGET_TMPDIR")).join("foreign-kubeconfig");
+    std::fs::write(&foreign, "mine").unwrap();
+    let ended = start(PROGRAM, &["up", "--kubeconfig", foreign.to_str().unwrap(), "--", "true"], "");
+    assert!(ended.complaint.contains("leaves it alone"), "{}", ended.complaint);
+    assert_eq!(std::fs::read_to_string(foreign).unwrap(), "mine");
+}

@@ -168,6 +168,9 @@ impl Server {
             Input::Message { from, msg: Msg::Etcd(EtcdMsg::Dial { id }) } => {
                 out.send(from, EtcdMsg::Accepted { id }.into());
             }
+            Input::Message { from: machine_api::LEARNER, msg: Msg::Etcd(EtcdMsg::Reply { id, result }) } => {
+                self.handle_loopback_response(id, result, out);
+            }
             Input::Disconnected { peer } if !self.backend.is_member(peer) => self.forget_client(peer, out),
             Input::Refused { peer, msg: Msg::Call { .. } | Msg::Host(_) } => self.fail_kubelet_requests(peer, out),
             Input::Message { from, msg: Msg::Host(msg) } => self.handle_exec_message(from, msg.message().clone(), out),

@@ -5,7 +5,11 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use certificate::Certificate;
 use container_api::{CERTIFICATE, SECURED};
+use etcd::rpc::{Response, Status};
+use etcd::server::Msg as EtcdMsg;
 use json::Value;
+use machine_api::{LEARNER, Outside};
+use net::HttpRequest;
 use sim::Micros;
 
 use crate::cache::Cache;
@@ -58,7 +62,7 @@ impl WebhookClient<'_> {
     }
 
     /// The field `response` of the review that the webhook has sent for a task. `text` is the whole HTTP response: empty
-    /// if the connection failed, `None` after a timeout.
+    /// if the connection failed, `None` after a timeout. A webhook on loopback gives the reason for a failure instead.
     ///
     /// # Errors
     /// Why there is none, in the words of the real API server.
@@ -66,13 +70,15 @@ impl WebhookClient<'_> {
         let text = text.ok_or_else(|| self.failure("context deadline exceeded"))?;
         let (head, body) = text.split_once("\r\n\r\n").unwrap_or_default();
         let Some(code) = head.split(' ').nth(1) else {
-            let address = self.service().and_then(|(namespace, name, _, port)| {
-                let service = cache.get(&format!("/registry/services/specs/{namespace}/{name}"))?;
-                Some(format!("{}:{port}", service.text("/spec/clusterIP")))
-            });
+            let Some((namespace, name, _, port)) = self.service() else { return Err(self.failure(text)) };
+            let service = cache.get(&format!("/registry/services/specs/{namespace}/{name}"));
+            let address = service.map(|service| format!("{}:{port}", service.text("/spec/clusterIP")));
             return Err(self.failure(&refused(&address.unwrap_or_default())));
         };
-        self.check_certificate(head).map_err(|why| self.failure(&why))?;
+        // On loopback, there was a real handshake.
+        if self.service().is_some() {
+            self.check_certificate(head).map_err(|why| self.failure(&why))?;
+        }
         if code != "200" {
             return Err("the server could not find the requested resource".into());
         }
@@ -107,11 +113,26 @@ impl Server {
         review: &Value,
         out: &mut Out,
     ) -> Result<(), String> {
+        let until = Some(self.now + Micros::secs(client.timeout));
+        let pending = ForwardedResponse { until, ..ForwardedResponse::default() };
         let Some((namespace, name, path, port)) = client.service() else {
             let url = client.url();
             let host = url.split_once("://").map_or("", |(_, rest)| rest);
             let mut parts = host.split(['/', '?']).next().unwrap_or_default().split(':');
             let (host, port) = (parts.next().unwrap_or_default(), parts.next().unwrap_or("443"));
+            if matches!(host, "127.0.0.1" | "localhost") {
+                let authority = client.config["caBundle"].as_str().unwrap_or_default();
+                let request = HttpRequest {
+                    method: "POST".into(),
+                    target: url.clone(),
+                    headers: vec![(Outside::CA_BUNDLE.into(), authority.into())],
+                    body: review.to_text().as_str().into(),
+                    ..HttpRequest::default()
+                };
+                self.forwarded.insert(number, pending);
+                out.send(LEARNER, EtcdMsg::Call { id: number, token: None, request: request.into() }.into());
+                return Ok(());
+            }
             return Err(client.failure(&match host.parse::<std::net::IpAddr>() {
                 Ok(_) => refused(&format!("{host}:{port}")),
                 Err(_) => format!("dial tcp: lookup {host}: no such host"),
@@ -128,9 +149,20 @@ impl Server {
         let headers = format!("Content-Type: application/json\r\n{SECURED}: {name}.{namespace}.svc\r\n");
         let path = format!("/{path}?timeout={}s", client.timeout);
         let outgoing = ForwardedRequest { method: "POST", path: &path, headers: &headers, body: &review.to_text() };
-        let until = Some(self.now + Micros::secs(client.timeout));
-        self.forward(number, &backend, &outgoing, ForwardedResponse { until, ..ForwardedResponse::default() }, out);
+        self.forward(number, &backend, &outgoing, pending, out);
         Ok(())
+    }
+
+    /// Continues the task that has called a webhook on loopback, unless it has timed out.
+    pub(super) fn handle_loopback_response(&mut self, number: u64, result: Result<Response, Status>, out: &mut Out) {
+        let text = match result {
+            Ok(Response::Http(response)) => format!("HTTP/1.1 {}\r\n\r\n{}", response.status, response.body.to_lossy()),
+            Ok(_) => return,
+            Err(status) => status.message,
+        };
+        if self.forwarded.remove(&number).is_some() {
+            self.handle_webhook_response(number, Some(&text), out);
+        }
     }
 
     /// Continues the task that has called a webhook. See [`WebhookClient::response`] for `text`.

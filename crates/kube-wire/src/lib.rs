@@ -9,3 +9,4 @@ mod protobuf;
 
 pub use openapi::complete_openapi;
 pub use protobuf::protobuf_to_json;
+pub use protobuf::wire::{Message, Raw};

@@ -49,6 +49,20 @@ pub enum Arrival {
     Disconnected { peer: NodeId },
 }
 
+impl Arrival {
+    /// The id of the call that it belongs to, if it belongs to a single one.
+    pub fn id(&self) -> Option<u64> {
+        match self {
+            Self::Answer { id, .. }
+            | Self::Accepted { id }
+            | Self::Item { id, .. }
+            | Self::End { id, .. }
+            | Self::Refused { id } => Some(*id),
+            Self::Disconnected { .. } => None,
+        }
+    }
+}
+
 /// Reachable hosts and occupied resources. Valid until the world sends the next version.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Network {

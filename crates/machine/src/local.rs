@@ -226,6 +226,7 @@ impl Machine for Local {
             Input::Resize { terminal, rows, columns } => {
                 self.with_terminal(*terminal, |terminal| terminal.resize(*rows, *columns));
             }
+            Input::Outside(_) => {}
             Input::Fault { .. } | Input::Drop { .. } | Input::Delay { .. } | Input::Traffic { .. } => {}
         }
     }

@@ -36,6 +36,8 @@ pub enum Input {
     Resize { terminal: TerminalId, rows: u16, columns: u16 },
     /// Starts or ends a steady stream of requests from the learner's machine to a Service.
     Traffic { namespace: String, service: String, is_on: bool },
+    /// A message of a real client of `kubarium up`: an encoded `machine_api::Outside`.
+    Outside(Vec<u8>),
 }
 
 /// A fault that can be injected into a component, or the end of one.

@@ -15,6 +15,11 @@ pub const SESSION_VERSION: u32 = 6;
 /// The oldest version that can be read: that of the first release.
 const OLDEST_VERSION: u32 = 5;
 
+/// The tag of the section with [`Session::epoch`].
+const EPOCH: u32 = 1;
+/// The latest epoch: the year 2200.
+const EPOCH_MAX: u64 = 7_258_118_400;
+
 /// Limits on a session, which is untrusted input when it comes from storage or a link.
 #[derive(Clone, Copy, Debug)]
 pub struct SessionLimits {
@@ -151,7 +156,22 @@ impl Session {
 
     fn digest_of(&self, log: &[Logged]) -> Digest {
         let world = crate::encode(&(self.seed, self.setup, &self.lab)).unwrap_or_default();
-        log.iter().fold(Digest(0xcbf2_9ce4_8422_2325).add(&world), Digest::with)
+        let epoch = self.epoch().map(u64::to_le_bytes);
+        let first = Digest(0xcbf2_9ce4_8422_2325).add(&world).add(epoch.as_slice().as_flattened());
+        log.iter().fold(first, Digest::with)
+    }
+
+    /// When its world began, in seconds since 1970. Only worlds that serve real clients have a date of their own.
+    pub fn epoch(&self) -> Option<u64> {
+        let (_, section) = self.more.iter().find(|(tag, _)| *tag == EPOCH)?;
+        Some(u64::from_le_bytes(section.as_slice().try_into().ok()?).min(EPOCH_MAX))
+    }
+
+    /// Makes it the session of a world that serves real clients, and that begins at this time.
+    #[must_use]
+    pub fn serving_from(mut self, epoch: u64) -> Self {
+        self.more.insert(0, (EPOCH, epoch.to_le_bytes().to_vec()));
+        self
     }
 
     /// A world without any inputs.

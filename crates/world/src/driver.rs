@@ -1,6 +1,8 @@
 //! The driver: a world with clock controls, driven by the page. It converts wall time to world time, records the inputs,
 //! and reports what changed. The events in the world never depend on how it is pumped.
 
+mod serving;
+
 use crate::{
     World, WorldSetup,
     check::Check,
@@ -75,6 +77,8 @@ pub struct Driver {
     fetching_reported: bool,
     /// Wall time since the last frame, in microseconds.
     since_frame: u64,
+    /// The least wall time between two frames, in microseconds.
+    frame_interval: u64,
     /// The state last sent to the page, so that only changes are sent.
     last_sent: SentState,
     observer: Observer,
@@ -190,6 +194,7 @@ impl Driver {
             fetching: 0,
             fetching_reported: false,
             since_frame: FRAME_MIN_WALL,
+            frame_interval: 0,
             last_sent: SentState::default(),
             observer: Observer::default(),
             reporter,
@@ -324,7 +329,7 @@ impl Driver {
             self.pending_time = self.pending_time.saturating_sub((self.world.now() - before).saturating_mul(1000));
         }
         self.since_frame = self.since_frame.saturating_add(wall);
-        if !self.behind || self.since_frame >= FRAME_MIN_WALL {
+        if self.since_frame >= self.frame_interval && (!self.behind || self.since_frame >= FRAME_MIN_WALL) {
             self.since_frame = 0;
             self.frame(out);
         }

@@ -36,6 +36,8 @@ pub struct WorldSetup {
     pub flags: Vec<(String, String)>,
     /// The calendar time when the world begins, in seconds since 1970.
     pub epoch: u64,
+    /// Whether real clients use the world, and webhooks on loopback are those of your own computer.
+    pub serves_outside: bool,
     /// The deviation from the world that the seed produces.
     pub drift: Drift,
 }
@@ -54,20 +56,23 @@ impl WorldSetup {
             bare: false,
             flags: Vec::new(),
             epoch: EPOCH,
+            serves_outside: false,
             drift: Drift::default(),
         }
     }
 
     /// The world of a session; the one of its lab, if there is one.
     pub fn of_session(session: &Session) -> Self {
-        match (&session.lab, session.setup) {
+        let setup = match (&session.lab, session.setup) {
             (Some(lab), _) => Self::of_lab(lab),
             (None, Setup::Etcd { members }) => Self::of_members(members),
             (None, Setup::Bare) => Self::of_members(0),
             (None, Setup::ControlPlane) => Self::control_plane(),
             (None, Setup::Kubernetes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes)) => Self::of_nodes(nodes),
             (None, Setup::BareNodes(nodes)) => Self::bare_nodes(nodes),
-        }
+        };
+        let epoch = session.epoch();
+        Self { epoch: epoch.unwrap_or(EPOCH), serves_outside: epoch.is_some(), ..setup }
     }
 
     /// The world of a lab.

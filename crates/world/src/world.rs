@@ -38,6 +38,8 @@ pub struct World {
     pub(crate) writes: Vec<u64>,
     /// What was done to the world, for "Why?".
     pub(crate) journal: why::Journal,
+    /// Messages for real clients; `None` if nobody takes them.
+    pub(crate) outbound: Option<Vec<crate::Outbound>>,
     now: u64,
 }
 
@@ -58,6 +60,7 @@ impl World {
             supervision: None,
             writes: Vec::new(),
             journal: why::Journal::default(),
+            outbound: None,
             now: 0,
         };
         world.create_data_dirs();
@@ -215,12 +218,13 @@ impl World {
                     }
                 }
                 None => {
+                    self.call_webhook(&mail);
                     let Some(arrival) = messages::arrival(mail) else { continue };
                     if let Some(supervision) = self.supervision {
                         (supervision.review)(self, &arrival);
                     }
                     self.review_refusal(&arrival);
-                    self.machine.deliver(arrival);
+                    self.deliver(arrival);
                 }
             }
         }
@@ -285,7 +289,7 @@ impl World {
     }
 
     /// Sends the messages of programs.
-    fn send(&mut self, sendings: Vec<machine_api::Sending>) {
+    pub(crate) fn send(&mut self, sendings: Vec<machine_api::Sending>) {
         if sendings.is_empty() {
             return;
         }
@@ -311,6 +315,7 @@ impl World {
                     (supervision.send_traffic)(self, namespace, service, *is_on);
                 }
             }
+            Typed::Outside(message) => self.receive_from_outside(message),
             at_terminal => self.machine.input(at_terminal),
         }
     }
@@ -361,6 +366,7 @@ impl World {
             supervision: self.supervision,
             writes: Vec::new(),
             journal: self.journal.clone(),
+            outbound: None,
             now: self.now,
         }
     }

@@ -26,7 +26,8 @@ pub struct Server {
     files: Arc<Files>,
 }
 
-struct Files {
+/// A built site, which another server can serve.
+pub struct Files {
     dir: PathBuf,
     /// The base path, which begins and ends with a slash.
     base: String,
@@ -55,11 +56,7 @@ impl Server {
     /// # Errors
     /// If the folder does not contain a site.
     pub fn new(listener: TcpListener, dir: &Path, base: &str) -> Result<Server, String> {
-        let index = dir.join("index.html");
-        let page = std::fs::read_to_string(&index).map_err(|error| format!("{}: {error}", index.display()))?;
-        let policy = policy(&page).ok_or_else(|| format!("{} has no Content-Security-Policy", index.display()))?;
-        let files = Files { dir: dir.to_path_buf(), base: base.to_string(), policy: policy.to_string(), hears: None };
-        Ok(Server { listener, files: Arc::new(files) })
+        Ok(Server { listener, files: Arc::new(Files::new(dir, base)?) })
     }
 
     /// Returns a channel with the reports of pages: the decoded query of each request to `report`.
@@ -102,13 +99,30 @@ impl Server {
 }
 
 /// A response.
-struct Reply {
-    status: &'static str,
-    headers: Vec<(&'static str, String)>,
-    body: Vec<u8>,
+pub struct Reply {
+    /// The code and the reason phrase.
+    pub status: &'static str,
+    pub headers: Vec<(&'static str, String)>,
+    pub body: Vec<u8>,
 }
 
 impl Files {
+    /// The site in the folder `dir`, which was built for the path `base`.
+    ///
+    /// # Errors
+    /// If the folder does not contain a site.
+    pub fn new(dir: &Path, base: &str) -> Result<Files, String> {
+        let index = dir.join("index.html");
+        let page = std::fs::read_to_string(&index).map_err(|error| format!("{}: {error}", index.display()))?;
+        let policy = policy(&page).ok_or_else(|| format!("{} has no Content-Security-Policy", index.display()))?;
+        Ok(Files { dir: dir.to_path_buf(), base: base.to_string(), policy: policy.to_string(), hears: None })
+    }
+
+    /// The response to a GET request, without compression.
+    pub fn get(&self, target: &str) -> Reply {
+        self.reply(&Request { method: "GET".into(), target: target.into(), codings: String::new(), is_last: false })
+    }
+
     fn serve(&self, stream: TcpStream) -> std::io::Result<()> {
         stream.set_read_timeout(Some(Duration::from_secs(30)))?;
         stream.set_nodelay(true)?;

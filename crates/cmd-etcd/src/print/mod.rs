@@ -28,7 +28,7 @@ pub use json_messages::ToJson;
 pub use lease::{Granted, KeptAlive, LeaseList, LeaseRevoked, TimeToLive, lease_id};
 pub use table::Table;
 pub use watch::WatchShown;
-pub use wire::request_size;
+pub use wire::{Encoder, request_size};
 pub use wire_messages::ToWire;
 
 /// The format from `--write-out`, with its options.

@@ -7,8 +7,10 @@ use super::wire::Encoder;
 
 /// A message that can be encoded.
 pub trait ToWire {
+    /// Adds its fields.
     fn fields(&self, encoder: Encoder) -> Encoder;
 
+    /// The encoded message.
     fn encode(&self) -> Vec<u8> {
         self.fields(Encoder::new()).finish()
     }
@@ -138,6 +140,7 @@ macro_rules! header_only {
 }
 
 header_only!(
+    CompactionResponse LeaseRevokeResponse DefragmentResponse AuthEnableResponse AuthDisableResponse
     MoveLeaderResponse AuthUserAddResponse AuthUserDeleteResponse AuthUserChangePasswordResponse
     AuthUserGrantRoleResponse AuthUserRevokeRoleResponse AuthRoleAddResponse AuthRoleDeleteResponse
     AuthRoleGrantPermissionResponse AuthRoleRevokePermissionResponse
@@ -194,5 +197,60 @@ impl ToWire for AuthRoleGetResponse {
 impl ToWire for Permission {
     fn fields(&self, e: Encoder) -> Encoder {
         e.int(1, permission_number(self.perm_type)).bytes(2, &self.key).bytes(3, &self.range_end)
+    }
+}
+
+impl ToWire for LeaseStatus {
+    fn fields(&self, e: Encoder) -> Encoder {
+        e.int(1, self.id)
+    }
+}
+
+impl ToWire for StatusResponse {
+    fn fields(&self, e: Encoder) -> Encoder {
+        header(e, &self.header)
+            .bytes(2, self.version.as_bytes())
+            .int(3, self.db_size)
+            .uint(4, self.leader)
+            .uint(5, self.raft_index)
+            .uint(6, self.raft_term)
+            .uint(7, self.raft_applied_index)
+            .texts(8, &self.errors)
+            .int(9, self.db_size_in_use)
+            .flag(10, self.is_learner)
+            .bytes(11, self.storage_version.as_bytes())
+            .int(12, self.db_size_quota)
+    }
+}
+
+/// Any response of a gRPC method. Plain HTTP has no fields.
+impl ToWire for Response {
+    fn fields(&self, e: Encoder) -> Encoder {
+        macro_rules! or_own_fields {
+            ($($name:ident)*, $($rest:tt)*) => {
+                match self { $(Response::$name(r) => r.fields(e),)* $($rest)* }
+            };
+        }
+        or_own_fields!(
+            Range Put DeleteRange Txn Compact LeaseRevoke MemberAdd MemberRemove MemberUpdate MemberPromote MemberList
+            Alarm Status Defragment MoveLeader Downgrade AuthEnable AuthDisable AuthStatus UserAdd UserGet UserList UserDelete
+            UserChangePassword UserGrantRole UserRevokeRole RoleAdd RoleGet RoleList RoleDelete RoleGrantPermission
+            RoleRevokePermission,
+            Response::Watch(r) => r.fields(e).int(2, r.watch_id).bytes(6, r.cancel_reason.as_bytes()).flag(7, r.fragment),
+            Response::LeaseGrant(r) => header(e, &r.header).int(2, r.id).int(3, r.ttl).bytes(4, r.error.as_bytes()),
+            Response::LeaseKeepAlive(r) => header(e, &r.header).int(2, r.id).int(3, r.ttl),
+            Response::LeaseTimeToLive(r) => {
+                let e = header(e, &r.header).int(2, r.id).int(3, r.ttl).int(4, r.granted_ttl);
+                r.keys.iter().fold(e, |e, key| e.bytes(5, key))
+            }
+            Response::LeaseLeases(r) => header(e, &r.header).repeated(2, &r.leases),
+            Response::Hash(r) => header(e, &r.header).uint(2, r.hash.into()),
+            Response::HashKv(r) => {
+                header(e, &r.header).uint(2, r.hash.into()).int(3, r.compact_revision).int(4, r.hash_revision)
+            }
+            Response::Snapshot(r) => header(e, &r.header).uint(2, r.remaining_bytes).bytes(3, &r.blob),
+            Response::Authenticate(r) => header(e, &r.header).bytes(2, r.token.as_bytes()),
+            Response::Http(_) => e,
+        )
     }
 }

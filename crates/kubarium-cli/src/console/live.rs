@@ -3,14 +3,13 @@
 
 use super::TERMINAL;
 use super::keyboard::{Raw, Typed, typed};
-use super::readiness::Readiness;
 use super::screen::Screen;
 use protocol::{Candidate, CommandState, Frame, FromWorld, Input, PromptState, PromptView, Session, ToWorld};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::sync::{Arc, Condvar, Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
-use world::{Driver, Kubernetes};
+use world::{Driver, Kubernetes, Readiness};
 
 /// The pause between two pumps while a program runs and the world keeps up.
 const PAUSE: Duration = Duration::from_millis(10);
@@ -235,14 +234,10 @@ fn live(session: Session, inbox: &Receiver<ToWorld>, shared: &Shared, screen: &S
     while !is_there || readiness.lacks().is_some() {
         driver.pump(STRIDE, &mut || true, &mut out);
         for message in out.drain(..) {
-            match message {
-                FromWorld::Ready => is_there = true,
-                FromWorld::Frame(frame) => {
-                    readiness.see(&frame);
-                    show(&frame, screen);
-                }
-                FromWorld::Kubernetes(news) => readiness.hear(&news),
-                _ => {}
+            readiness.see(&message);
+            is_there |= message == FromWorld::Ready;
+            if let FromWorld::Frame(frame) = &message {
+                show(frame, screen);
             }
         }
         shared.tell(|news| news.lacks = readiness.lacks().unwrap_or_default());

@@ -3,7 +3,6 @@
 mod editor;
 mod keyboard;
 mod live;
-mod readiness;
 mod screen;
 
 use crate::{options, run};

@@ -1,7 +1,7 @@
 //! Request bodies in Protobuf (`k8s.io/apimachinery/pkg/runtime/serializer/protobuf`), written as Go writes the decoded
 //! object in JSON.
 
-mod wire;
+pub mod wire;
 
 use std::collections::BTreeMap;
 

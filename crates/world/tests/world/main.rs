@@ -15,6 +15,7 @@ mod lab;
 mod nodes;
 mod notices;
 mod objects;
+mod outside;
 mod programs;
 mod remote_machine;
 mod rewind;

@@ -1,6 +1,6 @@
 //! Determines when a new world is ready.
 
-use protocol::{Frame, KubernetesNews, PodPhase, Role, Setup};
+use protocol::{FromWorld, KubernetesNews, PodPhase, Role, Setup};
 use std::collections::BTreeMap;
 
 /// The time after which a world is shown in any case, in microseconds of world time.
@@ -18,16 +18,24 @@ pub struct Readiness {
 }
 
 impl Readiness {
+    /// The state of a world that has not reported anything yet.
     pub fn of(setup: Setup) -> Self {
         Self { setup, now: 0, has_leader: false, nodes: BTreeMap::new(), pods: BTreeMap::new() }
     }
 
-    pub fn see(&mut self, frame: &Frame) {
-        self.now = frame.now;
-        self.has_leader = frame.members.iter().any(|member| member.role == Role::Leader);
+    /// Takes note of a message of the world's driver.
+    pub fn see(&mut self, message: &FromWorld) {
+        match message {
+            FromWorld::Frame(frame) => {
+                self.now = frame.now;
+                self.has_leader = frame.members.iter().any(|member| member.role == Role::Leader);
+            }
+            FromWorld::Kubernetes(news) => self.hear(news),
+            _ => {}
+        }
     }
 
-    pub fn hear(&mut self, news: &KubernetesNews) {
+    fn hear(&mut self, news: &KubernetesNews) {
         let nodes = news.nodes.iter().map(|node| (node.part(), node.status.starts_with("Ready")));
         self.nodes.extend(nodes);
         let pods = news.pods.iter().map(|pod| (pod.part(), pod.phase == PodPhase::Running));

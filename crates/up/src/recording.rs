@@ -1,0 +1,64 @@
+//! Records the session of a running world.
+
+use protocol::{CommandState, Ended, FromWorld, SESSION_LIMITS, Session};
+
+/// The bytes that a session needs for an entry besides its encoded content, at most.
+const OVERHEAD: usize = 32;
+
+/// A session that grows until it reaches the limits.
+pub struct Recording {
+    session: Session,
+    bytes: usize,
+    is_full: bool,
+}
+
+impl Recording {
+    pub fn of(session: Session) -> Self {
+        Self { session, bytes: 1024, is_full: false }
+    }
+
+    /// Takes note of a message of the driver.
+    pub fn see(&mut self, message: &FromWorld) {
+        match message {
+            _ if self.is_full => {}
+            FromWorld::Logged(logged) => {
+                self.bytes += OVERHEAD + protocol::encode(logged).map_or(0, |bytes| bytes.len());
+                self.is_full = self.bytes > SESSION_LIMITS.bytes || self.session.log.len() == SESSION_LIMITS.inputs;
+                self.session.now = logged.at;
+                if self.is_full {
+                    eprintln!(
+                        "kubarium: The session has reached its limit. The cluster goes on, but a saved session ends here."
+                    );
+                } else {
+                    self.session.log.push(logged.clone());
+                }
+            }
+            FromWorld::MadeUp(name) if !self.session.names.contains(name) => {
+                self.bytes += OVERHEAD + name.owner.len() + name.name.len();
+                self.session.names.push(name.clone());
+            }
+            FromWorld::Frame(frame) => {
+                for command in &frame.commands {
+                    if let CommandState::Ended { code, at, digest } = command.state {
+                        let ended = Ended { terminal: command.terminal, at, code, digest };
+                        // A new window hears of the latest commands again.
+                        if !self.session.ended.contains(&ended) {
+                            self.session.ended.push(ended);
+                        }
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// The session until `now`, or until it was full.
+    pub fn until(&self, now: u64) -> Session {
+        Session { now: if self.is_full { self.session.now } else { now }, ..self.session.clone() }
+    }
+
+    /// The session's world without its inputs.
+    pub fn beginning(&self) -> Session {
+        Session { more: self.session.more.clone(), ..Session::fresh(self.session.seed, self.session.setup) }
+    }
+}

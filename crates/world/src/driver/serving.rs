@@ -1,0 +1,39 @@
+//! What a driver does for `kubarium up`, where clients come and go, and so does the page.
+
+use super::{Driver, SentState};
+use crate::{Kubernetes, Outbound, inside::Observer, wire};
+use protocol::FromWorld;
+
+impl Driver {
+    /// Takes the messages for real clients. They are kept from the first call on.
+    pub fn take_outbound(&mut self) -> Vec<Outbound> {
+        self.world.outbound.replace(Vec::new()).unwrap_or_default()
+    }
+
+    /// Sends at most one frame in this many microseconds of wall time, however often it is pumped.
+    pub fn limit_frames(&mut self, interval: u64) {
+        self.frame_interval = interval;
+    }
+
+    /// The wall time until the next event, in microseconds; `None` if the clock is paused or nothing is due.
+    pub fn until_next_event(&mut self) -> Option<u64> {
+        let ahead = self.world.next_event().filter(|_| self.playing)?.saturating_sub(self.world.now());
+        Some(ahead.saturating_mul(1000).div_ceil(self.speed.into()))
+    }
+
+    /// Lets this many microseconds of world time pass at once.
+    pub fn skip(&mut self, time: u64) {
+        self.world.run_until(self.world.now().saturating_add(time));
+    }
+
+    /// Reports everything again, for a page that has just opened.
+    pub fn report_again(&mut self, out: &mut Vec<FromWorld>) {
+        self.shown.extend(std::iter::from_fn(|| self.printed.pop()));
+        self.printed = std::mem::take(&mut self.shown);
+        self.last_sent = SentState { wire: wire::last(&self.world.cluster), ..SentState::default() };
+        self.observer = Observer::default();
+        self.reporter = self.reporter.take().and(self.kubernetes).map(Kubernetes::observer);
+        out.push(FromWorld::Ready);
+        self.frame(out);
+    }
+}
