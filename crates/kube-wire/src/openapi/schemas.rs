@@ -58,8 +58,12 @@ impl Schemas {
                 merging::add_rules(known, schema);
             }
         }
-        let mut all = self.0.into_iter().collect::<Map>().into();
+        let mut all: Value = self.0.into_iter().collect::<Map>().into();
         describe(&mut all);
+        // That leaves a null in schemas without properties.
+        for schema in all.as_object_mut().into_iter().flat_map(Map::values_mut).filter_map(Value::as_object_mut) {
+            schema.retain(|key, value| key != "properties" || !value.is_null());
+        }
         all
     }
 
