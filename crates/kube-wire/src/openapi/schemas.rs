@@ -25,7 +25,7 @@ impl Schemas {
     pub fn of_kind(&mut self, kind: Gvk) -> Option<String> {
         let about = kind.to_json();
         let describes = |schema: &Value| schema[Gvk::KEY].as_array().is_some_and(|kinds| kinds.contains(&about));
-        if let Some((name, _)) = self.0.iter().find(|(_, schema)| describes(schema)) {
+        if let Some((name, _)) = self.0.iter().find(|(name, schema)| name.ends_with(kind.kind) && describes(schema)) {
             return Some(name.clone());
         }
         let name = self.of_message(kind.message()?);
