@@ -1,5 +1,5 @@
 //! The shipped content: the Markdown files; `index.json`, their list for the first load; `search.txt`, their text for
-//! the search; and `pages`, the notes as HTML.
+//! the search; `exam.txt`, the tasks of the mock exam; and `pages`, the notes as HTML.
 
 use std::path::Path;
 
@@ -18,7 +18,8 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
         let lines: Vec<String> = problems.iter().map(|problem| format!("content/{problem}")).collect();
         format!("the content has mistakes:\n{}", lines.join("\n"))
     })?;
-    for file in site::files(&source)? {
+    // The site only needs the tasks as one file, without their other solutions.
+    for file in site::files(&source)?.into_iter().filter(|file| !file.starts_with("exam")) {
         let to = out.join(&file);
         if let Some(folder) = to.parent() {
             std::fs::create_dir_all(folder).map_err(say)?;
@@ -29,6 +30,7 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
     let index = serde_json::to_string(&content.index()).map_err(|error| error.to_string())?;
     std::fs::write(out.join("index.json"), index).map_err(say)?;
     std::fs::write(out.join("search.txt"), lesson::search::write(&content.passages())).map_err(say)?;
+    std::fs::write(out.join("exam.txt"), content.pool.to_text()).map_err(say)?;
     Ok(content)
 }
 

@@ -1,5 +1,5 @@
 //! `cargo xtask labs [NAME…]`: proves, with the native program, that each lab is unsolved at first, stays unsolved when
-//! only time passes, and is solved by its own solution.
+//! only time passes, and is solved by its own solution. It also proves other solutions and the exam tasks.
 
 use crate::sh;
 

@@ -108,6 +108,12 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
         route("index.html", Some("tour"), "a Kubernetes cluster in your browser", &tour.summary),
         route("notes.html", Some("lists/notes"), "Notes", lists::NOTES),
         route("labs.html", Some("lists/labs"), "Labs", lists::LABS),
+        route(
+            "exam.html",
+            None,
+            "Mock exam",
+            "A mock CKA or CKAD exam in a simulated cluster, with a score by domain.",
+        ),
         route("cluster.html", None, "Cluster", "A simulated cluster, drawn as a diagram to click, break and follow."),
         route("console.html", None, "Console", "A console in which etcdctl behaves as the real one does."),
     ];

@@ -34,7 +34,8 @@ To install Kubarium from an archive, unpack it anywhere and put its folder `bin`
 beside it: `serve` finds the site there.
 
 Commands for authors:
-  labs DIR [NAME...]               prove the labs of a content folder
+  labs DIR [NAME...]               prove the labs and exam tasks of a content folder; `exam/` names all tasks
+       [--sample N] [--seed N]     prove only N tasks and N other solutions of labs, which the seed chooses
   runs DIR [NAME...]               prove the run blocks of a content folder
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare
   bench [NAME]                     time the simulation

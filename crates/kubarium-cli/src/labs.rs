@@ -1,8 +1,12 @@
 //! Proves the labs: each must be unsolved at first, stay unsolved when only time passes, and be solved by its own
-//! solution.
+//! solution. Its check must also judge its other solutions correctly.
 
-use crate::{content, parallel};
-use lesson::{Lab, Move};
+mod tasks;
+
+use crate::{content, options, parallel};
+use lesson::exam::{Task, mix};
+use lesson::{Attempt, Lab, Move};
+use lexopt::{Arg, Parser};
 use protocol::{Input, LabSetup, PromptState, TerminalId, Verdict};
 use world::{Kubernetes, World};
 
@@ -19,24 +23,96 @@ const PRESS_PAUSE: u64 = SECOND;
 const SEEDS: [u64; 2] = [1, 20_260_101];
 const TERMINAL: TerminalId = TerminalId(0);
 
-/// `labs DIR [NAME…]`: proves the labs of a content folder, and prints one line for each.
+/// One thing to prove.
+enum Claim<'a> {
+    Lab(&'a str, &'a Lab),
+    /// Another solution of a lab.
+    Attempt(&'a str, &'a Lab, &'a Attempt),
+    Task(&'a Task),
+}
+
+impl Claim<'_> {
+    /// The name on the command line, and the file.
+    fn names(&self) -> (String, String) {
+        match self {
+            Self::Lab(path, lab) | Self::Attempt(path, lab, _) => (lab.slug.clone(), (*path).to_owned()),
+            Self::Task(task) => (format!("exam/{}", task.slug), format!("exam/{}.md", task.slug)),
+        }
+    }
+}
+
+/// `labs DIR [--sample N] [--seed N] [NAME…]`: proves the labs and exam tasks of a content folder, and prints one line
+/// for each, and for each other solution of a lab.
 pub fn run(words: &[String]) -> Result<(), String> {
-    let [folder, names @ ..] = words else { return Err("labs: which content folder?".into()) };
-    let mut labs = content::of(folder.as_ref())?.labs;
-    labs.retain(|(_, lab)| names.is_empty() || names.contains(&lab.slug));
+    let (mut sample, mut seed, mut names) = (usize::MAX, SEEDS[0], Vec::new());
+    let mut parser = Parser::from_args(words);
+    while let Some(word) = parser.next().map_err(|error| error.to_string())? {
+        match word {
+            Arg::Long("sample") => sample = options::number("sample", &mut parser)?.try_into().unwrap_or(usize::MAX),
+            Arg::Long("seed") => seed = options::number("seed", &mut parser)?,
+            Arg::Value(name) => names.push(name.to_string_lossy().into_owned()),
+            other => return Err(format!("labs: {}", other.unexpected())),
+        }
+    }
+    let [folder, names @ ..] = &names[..] else { return Err("labs: which content folder?".into()) };
+    let content = content::of(folder.as_ref())?;
+    let is_chosen = |claim: &Claim<'_>| {
+        let (own, _) = claim.names();
+        names.is_empty() || names.iter().any(|name| *name == own || name.ends_with('/') && own.starts_with(name))
+    };
+    let mut claims: Vec<_> = content.labs.iter().map(|(path, lab)| Claim::Lab(path, lab)).filter(is_chosen).collect();
+    let attempts = (content.labs.iter())
+        .flat_map(|(path, lab)| lab.attempts.iter().map(move |attempt| Claim::Attempt(path, lab, attempt)));
+    claims.extend(sampled(attempts.filter(is_chosen).collect(), sample, seed));
+    claims.extend(sampled(content.pool.tasks.iter().map(Claim::Task).filter(is_chosen).collect(), sample, seed));
     let mut failed = 0;
     parallel::each(
-        &labs,
-        || |(_, lab): &(String, Lab)| prove(lab),
-        |(path, lab), proof| match proof {
-            Ok(proof) => println!("ok      {:<24} {proof}", lab.slug),
-            Err(problem) => {
+        &claims,
+        || {
+            |claim: &Claim<'_>| match claim {
+                Claim::Lab(_, lab) => prove(lab),
+                Claim::Attempt(_, lab, attempt) => prove_attempt(lab, attempt, seed),
+                Claim::Task(task) => tasks::prove(&content.pool, task, seed),
+            }
+        },
+        |claim, proof| match (claim.names(), proof) {
+            ((name, _), Ok(proof)) => println!("ok      {name:<24} {proof}"),
+            ((name, path), Err(problem)) => {
                 failed += 1;
-                println!("FAILED  {:<24} {path}: {problem}", lab.slug);
+                println!("FAILED  {name:<24} {path}: {problem}");
             }
         },
     );
     if failed == 0 { Ok(()) } else { Err(format!("{failed} labs do not hold")) }
+}
+
+/// At most `count` of the items, which the seed chooses, in their order.
+fn sampled<T>(mut items: Vec<T>, count: usize, seed: u64) -> Vec<T> {
+    while items.len() > count {
+        items.remove((mix(seed, &items.len().to_string()) % items.len() as u64) as usize);
+    }
+    items
+}
+
+/// Proves that the check of a lab accepts another right solution, or rejects a wrong one.
+fn prove_attempt(lab: &Lab, attempt: &Attempt, seed: u64) -> Result<String, String> {
+    let mut world = open(seed, &lab.lab_setup)?;
+    world.run_until(world.now() + LOOK);
+    solve(&mut world, &[Move::Commands(attempt.commands.clone())])?;
+    let verdict = world.check(&lab.check);
+    let says = verdict.says.lines().next().unwrap_or("");
+    let problem = match (attempt.is_right, verdict.reached) {
+        (true, true) => return Ok(format!("accepts: {}", attempt.about)),
+        (false, false) => return Ok(format!("rejects: {says}")),
+        (true, false) => "a right solution is rejected",
+        (false, true) => "a wrong solution is accepted",
+    };
+    Err(format!("seed {seed}: {problem} ({}): {says}\n{}", attempt.about, transcript(&mut world)))
+}
+
+/// What the console shows.
+fn transcript(world: &mut World) -> String {
+    world.take_console(1 << 20).into_iter().map(|chunk| chunk.text).collect()
 }
 
 /// Proves one lab. Returns the outputs of the check before and after the solution.
@@ -71,8 +147,7 @@ fn prove_with(lab: &Lab, seed: u64) -> Result<String, String> {
     solve(&mut solving, &lab.solution)?;
     let last = solving.check(&lab.check);
     if !last.reached {
-        let console: String = solving.take_console(1 << 20).into_iter().map(|chunk| chunk.text).collect();
-        return Err(format!("its own solution does not reach the goal: {}\n{console}", last.says));
+        return Err(format!("its own solution does not reach the goal: {}\n{}", last.says, transcript(&mut solving)));
     }
     Ok(format!(
         "solved in {:>3} s; before: {}",
@@ -189,6 +264,16 @@ mod tests {
         // The world's calendar begins at 1767225600.
         check("echo too early; test $(date +%s) -gt 1767225900", "true", Err("solved after ten minutes"));
         check(key, "sleep 1000000", Err("comes to no end"));
+    }
+
+    #[test]
+    fn other_solutions_must_be_judged_as_their_section_says() {
+        let text = "---\ntitle: T\nsummary: S.\n---\n## Situation\n\ns\n\n## Goal\n\ng\n\n## Hints\n\n- h\n\n## Check\n\n\
+                    ```sh\ntest -e a\n```\n\n## Solution\n\n```sh\ntouch a\n```\n\n## Also right\n\n```sh\n> a\n```\n\n\
+                    ```sh\n> b\n```\n\n## Wrong\n\n```sh\n> b\n```\n\n```sh\n> a\n```\n";
+        let lab = lesson::parse_lab("labs/01-t.md", text).unwrap();
+        let proved: Vec<bool> = lab.attempts.iter().map(|attempt| prove_attempt(&lab, attempt, 1).is_ok()).collect();
+        assert_eq!(proved, [true, false, true, false]);
     }
 
     // `cargo xtask labs` proves all labs, each in several worlds, with an optimized build.

@@ -1,4 +1,14 @@
-//! The exams that labs prepare for, and their domains.
+//! The exams that labs prepare for, their domains, and the tasks of the mock exam.
+
+mod draw;
+mod pool;
+mod task;
+mod values;
+
+pub use draw::{Drawn, draw};
+pub use pool::{Pool, SETTLE};
+pub use task::{Task, parse_task};
+pub use values::{Values, mix};
 
 /// A domain of an exam.
 pub struct Domain {

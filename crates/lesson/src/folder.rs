@@ -10,6 +10,7 @@ use crate::anchors;
 use crate::block::{Reference, Run, Target};
 use crate::component::{Components, parse_components};
 use crate::error::ParseError;
+use crate::exam::{Pool, parse_task};
 use crate::glossary::{Glossary, parse_glossary};
 use crate::index::Index;
 use crate::lab::{Lab, parse_lab};
@@ -21,6 +22,8 @@ use crate::tour::{Tour, parse_tour};
 pub struct Content {
     pub notes: Vec<(String, Note)>,
     pub labs: Vec<(String, Lab)>,
+    /// The tasks of the mock exam.
+    pub pool: Pool,
     pub tour: Tour,
     pub glossary: Glossary,
     pub components: Components,
@@ -41,7 +44,7 @@ impl fmt::Display for Problem {
 }
 
 /// Reads and parses the folder: `notes/**/*.md`, `labs/**/*.md`, `tour.md`, `glossary.md`, `components.md`, and
-/// `anchors.txt` if it exists.
+/// `anchors.txt` and `exam/` if they exist.
 ///
 /// # Errors
 /// All files that cannot be read or parsed.
@@ -63,12 +66,14 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
             }
         }
     }
+    let tasks: Vec<_> = pages(root, "exam", parse_task, &mut problems).into_iter().map(|(_, task)| task).collect();
+    let pool = Pool { common: fs::read_to_string(root.join("exam/common.sh")).unwrap_or_default(), tasks };
     let tour = single(root, "tour.md", parse_tour, &mut problems);
     let glossary = single(root, "glossary.md", parse_glossary, &mut problems);
     let components = single(root, "components.md", parse_components, &mut problems);
     match (tour, glossary, components) {
         (Some(tour), Some(glossary), Some(components)) if problems.is_empty() => {
-            Ok(Content { notes, labs, tour, glossary, components })
+            Ok(Content { notes, labs, pool, tour, glossary, components })
         }
         _ => Err(problems),
     }
@@ -119,6 +124,10 @@ impl Content {
             checker.references(path, None, &lab.references);
             checker.warnings(path, &lab.warnings);
             checker.focus(path, &lab.focus);
+        }
+        for task in &self.pool.tasks {
+            let note = Reference { line: 1, target: Target::Note { slug: task.note.clone(), heading: None } };
+            checker.references(&format!("exam/{}.md", task.slug), None, &[note]);
         }
         checker.references("tour.md", None, &self.tour.references);
         checker.warnings("tour.md", &self.tour.warnings);

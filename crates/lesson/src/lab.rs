@@ -3,6 +3,7 @@
 use protocol::{Fault, LabSetup, Nodes, Preparation};
 use serde::{Deserialize, Serialize};
 
+use crate::attempt::{self, Attempt};
 use crate::block::{Block, Reference};
 use crate::error::ParseError;
 use crate::note::{normalize, number_and_name};
@@ -23,7 +24,7 @@ kubectl -n kube-system rollout status deployment coredns --timeout=60s
 kubectl -n kube-system rollout status daemonset kube-proxy --timeout=60s";
 
 /// A check does not use the kubeconfig, which the learner may have changed.
-const AS_ADMINISTRATOR: &str = "export KUBECONFIG=/etc/kubernetes/admin.conf\n";
+pub(crate) const AS_ADMINISTRATOR: &str = "export KUBECONFIG=/etc/kubernetes/admin.conf\n";
 
 /// The buttons that a solution can press, by their labels on the diagram.
 const BUTTONS: [(&str, Fault); 7] = [
@@ -39,7 +40,8 @@ const BUTTONS: [(&str, Fault); 7] = [
 /// A goal with its check and its solution.
 ///
 /// The file has the sections `## Situation`, `## Goal`, `## Hints` (a list), `## Check` (a `sh` fence), `## Solution`
-/// (`sh` and `press` fences), and optionally `## Setup` (`sh` and `servers` fences) and `## Explanation`.
+/// (`sh` and `press` fences), and optionally `## Setup` (`sh` and `servers` fences), `## Explanation`,
+/// `## Also right` and `## Wrong`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lab {
     pub slug: String,
@@ -71,6 +73,8 @@ pub struct Lab {
     pub explanation: Vec<Block>,
     pub references: Vec<Reference>,
     pub warnings: Vec<ParseError>,
+    /// Other solutions, right and wrong. Only the proof of the lab uses them.
+    pub attempts: Vec<Attempt>,
 }
 
 /// One step of a solution.
@@ -145,6 +149,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
         explanation: Vec::new(),
         references: parsed.references,
         warnings: parsed.warnings,
+        attempts: Vec::new(),
     };
     let unknown = |key: &str, value: &str| ParseError::new(front.line(key), format!("`{key}` cannot be `{value}`"));
     if let Some(id) = lab.exam.iter().find(|id| !exam::DOMAINS.iter().any(|domain| domain.id == id.as_str())) {
@@ -184,9 +189,13 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
             }
             "Explanation" => lab.explanation = part.body,
             "Solution" => lab.solution = moves(&part.body).map_err(|what| ParseError::new(first_line, what))?,
+            title @ ("Also right" | "Wrong") => {
+                let attempts = attempt::of_section(title, &part.body);
+                lab.attempts.extend(attempts.map_err(|what| ParseError::new(first_line, what))?);
+            }
             other => {
                 let what = format!(
-                    "unknown section `{other}`; a lab has Situation, Goal, Hints, Setup, Check, Solution and Explanation"
+                    "unknown section `{other}`; a lab has Situation, Goal, Hints, Setup, Check, Solution, Explanation, Also right and Wrong"
                 );
                 return Err(ParseError::new(first_line, what));
             }
@@ -242,10 +251,6 @@ fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, ParseError> {
     if let Some(key) = of_etcd.filter(|_| kubernetes.is_some()) {
         return Err(refused(key, format!("`{key}` is for worlds of etcd alone")));
     }
-    let ready = |nodes: Nodes| {
-        let names: Vec<String> = (0..nodes.count()).map(|node| nodes.name(node)).collect();
-        Preparation::Script(KUBERNETES_READY.replace("{nodes}", &names.join(" ")))
-    };
     let lab_setup = LabSetup {
         name: name.to_string(),
         members: if kubernetes.is_some() { 1 } else { u8::try_from(front.number("members", 3)?).unwrap_or(u8::MAX) },
@@ -253,10 +258,16 @@ fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, ParseError> {
         mirror: yes("mirror")?,
         kubernetes,
         flags,
-        steps: kubernetes.map(ready).into_iter().collect(),
+        steps: kubernetes.map(kubernetes_ready).into_iter().collect(),
     };
     lab_setup.check().map_err(|what| refused("members", what))?;
     Ok(lab_setup)
+}
+
+/// The first step of a world with these nodes.
+pub(crate) fn kubernetes_ready(nodes: Nodes) -> Preparation {
+    let names: Vec<String> = (0..nodes.count()).map(|node| nodes.name(node)).collect();
+    Preparation::Script(KUBERNETES_READY.replace("{nodes}", &names.join(" ")))
 }
 
 /// The fences of a section, with their kinds and texts.
@@ -269,7 +280,7 @@ fn fences(blocks: &[Block]) -> impl Iterator<Item = (&str, &str)> {
 }
 
 /// The code of a section, joined from all its fences.
-fn script(blocks: &[Block]) -> String {
+pub(crate) fn script(blocks: &[Block]) -> String {
     fences(blocks).map(|(_, text)| text).collect::<Vec<_>>().join("\n")
 }
 

@@ -11,6 +11,7 @@
 
 #[cfg(not(target_family = "wasm"))]
 mod anchors;
+mod attempt;
 mod block;
 mod component;
 mod error;
@@ -32,6 +33,7 @@ mod sections;
 mod text;
 mod tour;
 
+pub use attempt::Attempt;
 pub use block::{Align, Block, Callout, Choice, Inline, Quiz, Reference, Run, Target};
 pub use component::{Component, Components, parse_components};
 pub use error::ParseError;

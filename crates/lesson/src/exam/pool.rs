@@ -1,0 +1,81 @@
+//! The pool of tasks: the worlds and checks that they share functions for, and the file that the site fetches.
+
+use protocol::{LabSetup, Nodes, Preparation};
+
+use super::Task;
+use crate::lab::{AS_ADMINISTRATOR, kubernetes_ready};
+
+/// How long a cluster runs on by itself before it is scored, in microseconds. Rollouts finish in this time, and broken
+/// containers crash.
+pub const SETTLE: u64 = 60_000_000;
+
+/// The console as in the real exams, where `k` stands for `kubectl` and there is no `why`.
+const CONSOLE: &str = "echo 'alias k=kubectl' >> ~/.bashrc; rm -f /usr/bin/why /usr/local/bin/why";
+
+/// The separators of ASCII for tasks and their fields. Text compresses better than postcard in base64.
+const RECORD: &str = "\u{1e}";
+const UNIT: &str = "\u{1f}";
+
+/// All tasks.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Pool {
+    /// The shell functions of every setup and check.
+    pub common: String,
+    pub tasks: Vec<Task>,
+}
+
+impl Pool {
+    /// The task with this name.
+    pub fn task(&self, slug: &str) -> Option<&Task> {
+        self.tasks.iter().find(|task| task.slug == slug)
+    }
+
+    /// The initial world of a task, for a session with this name.
+    pub fn world(&self, task: &Task, seed: u64, name: String) -> LabSetup {
+        let setup = task.values(seed).fill(&format!("(\n{}\nset -e\n{}\n)", self.common, task.setup));
+        let steps = vec![kubernetes_ready(Nodes::FEW), Preparation::Script(CONSOLE.into()), Preparation::Script(setup)];
+        LabSetup { name, members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() }
+    }
+
+    /// The script that scores a task; [`Task::misses`] reads its output.
+    pub fn check(&self, task: &Task, seed: u64) -> String {
+        task.values(seed).fill(&format!("{AS_ADMINISTRATOR}{}\n{}", self.common, task.check))
+    }
+
+    /// The file for the site.
+    pub fn to_text(&self) -> String {
+        let record = |task: &Task| {
+            let Task { slug, title, note, placeholders, text, setup, check, solution, explanation, .. } = task;
+            let (domains, weight, goals) = (&task.domains.join(" "), &task.weight.to_string(), &task.goals.join("\n"));
+            [slug, title, domains, weight, note, placeholders, text, goals, setup, check, solution, explanation]
+                .map(String::as_str)
+                .join(UNIT)
+        };
+        [self.common.clone()].into_iter().chain(self.tasks.iter().map(record)).collect::<Vec<_>>().join(RECORD)
+    }
+
+    /// Reads the file for the site; `None` if it is another file.
+    pub fn from_text(text: &str) -> Option<Self> {
+        let task = |record: &str| {
+            let mut fields = record.split(UNIT);
+            let mut next = || fields.next().map(str::to_owned);
+            Some(Task {
+                slug: next()?,
+                title: next()?,
+                domains: next()?.split(' ').map(str::to_owned).collect(),
+                weight: next()?.parse().ok()?,
+                note: next()?,
+                placeholders: next()?,
+                text: next()?,
+                goals: next()?.lines().map(str::to_owned).collect(),
+                setup: next()?,
+                check: next()?,
+                solution: next()?,
+                explanation: next()?,
+                attempts: Vec::new(),
+            })
+        };
+        let (common, records) = text.split_once(RECORD)?;
+        Some(Self { common: common.to_owned(), tasks: records.split(RECORD).map(task).collect::<Option<_>>()? })
+    }
+}

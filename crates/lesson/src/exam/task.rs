@@ -1,0 +1,140 @@
+//! A task of the mock exam, and its file.
+
+use std::fmt::Write as _;
+
+use super::{DOMAINS, Values};
+use crate::attempt::{self, Attempt};
+use crate::block::Block;
+use crate::error::ParseError;
+use crate::glossary::Glossary;
+use crate::lab::script;
+use crate::note::normalize;
+use crate::{front, html, markdown, sections};
+
+const KEYS: [&str; 5] = ["title", "exam", "weight", "note", "values"];
+/// The reasons of all goals have to fit into the output of one check.
+const GOALS_MAX: usize = 5;
+/// The last line of a check that has run to its end.
+const CHECKED: &str = "Checked.";
+
+/// A task. Its texts and scripts contain placeholders: see [`Task::values`].
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Task {
+    pub slug: String,
+    /// It may name the cause, so only the result shows it.
+    pub title: String,
+    /// The ids of its domains, at most one for each exam.
+    pub domains: Vec<String>,
+    /// Its points.
+    pub weight: u32,
+    /// The note about its subject.
+    pub note: String,
+    /// The declarations of its own placeholders.
+    pub placeholders: String,
+    /// What the candidate reads, as HTML.
+    pub text: String,
+    /// What is scored, in equal shares.
+    pub goals: Vec<String>,
+    pub setup: String,
+    /// Prints a line with the number and the reason for each goal that is missed.
+    pub check: String,
+    pub solution: String,
+    /// As HTML.
+    pub explanation: String,
+    /// Other solutions. They are not shipped.
+    pub attempts: Vec<Attempt>,
+}
+
+impl Task {
+    /// The values of its placeholders.
+    pub fn values(&self, seed: u64) -> Values {
+        // The parser has checked the declarations.
+        Values::draw(&self.placeholders, seed).unwrap_or_default()
+    }
+
+    /// For each goal, the reason why it is missed according to the output of the check.
+    pub fn misses(&self, says: &str) -> Vec<Option<String>> {
+        let reason = |number: usize| {
+            if !says.ends_with(CHECKED) {
+                return Some(says.to_owned());
+            }
+            says.lines().find_map(|line| line.strip_prefix(&format!("{number} "))).map(str::to_owned)
+        };
+        (1..=self.goals.len()).map(reason).collect()
+    }
+}
+
+/// Parses a task; `path` is its path under `content/`.
+///
+/// # Errors
+/// The first mistake, with its line.
+pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
+    let text = normalize(text)?;
+    let (front, body, first_line) = front::split(&text, &KEYS)?;
+    let name = path.rsplit('/').next().unwrap_or(path);
+    let mut task = Task {
+        slug: name.trim_end_matches(".md").to_owned(),
+        title: front.require("title")?,
+        domains: front.list("exam"),
+        weight: front.number("weight", 0)?,
+        note: front.require("note")?,
+        placeholders: front.get("values").unwrap_or_default().to_owned(),
+        ..Task::default()
+    };
+    let of_key = |key: &str, what: &str| ParseError::new(front.line(key), what);
+    if task.domains.is_empty() || task.domains.iter().any(|id| DOMAINS.iter().all(|domain| domain.id != id)) {
+        return Err(of_key("exam", "`exam` lists domains, such as `cka-storage`"));
+    }
+    if !(1..=10).contains(&task.weight) {
+        return Err(of_key("weight", "`weight` is a number from 1 to 10"));
+    }
+    let values = Values::draw(&task.placeholders, 0).map_err(|what| of_key("values", &what))?;
+    if let Some(name) = placeholder(&values.fill(body)) {
+        return Err(of_key("values", &format!("`values` does not declare the placeholder `{name}`")));
+    }
+    let of_body = |what: String| ParseError::new(first_line, what);
+    let glossary = Glossary::default();
+    let render = |blocks: &[Block]| html::blocks(&html::Context { base: "", glossary: &glossary }, blocks);
+    for part in sections::split(markdown::parse(body, first_line)?.blocks).1 {
+        match part.title.as_str() {
+            "Task" => task.text = render(&part.body),
+            "Setup" => task.setup = script(&part.body),
+            "Check" => (task.check, task.goals) = check(&script(&part.body)),
+            "Solution" => task.solution = script(&part.body),
+            "Explanation" => task.explanation = render(&part.body),
+            title @ ("Also right" | "Wrong") => {
+                task.attempts.extend(attempt::of_section(title, &part.body).map_err(of_body)?);
+            }
+            other => return Err(of_body(format!("a task has no section `{other}`"))),
+        }
+    }
+    let needs = [
+        (placeholder(&task.text).is_some(), "a section `## Task` with a placeholder"),
+        ((1..=GOALS_MAX).contains(&task.goals.len()), "a section `## Check` with one to five lines `# goal: …`"),
+        (!task.solution.is_empty(), "a section `## Solution`"),
+    ];
+    match needs.iter().find(|(has, _)| !has) {
+        Some((_, what)) => Err(of_body(format!("a task needs {what}"))),
+        None => Ok(task),
+    }
+}
+
+/// The name of the first placeholder in a text. Go's templates have dots or spaces in their braces.
+fn placeholder(text: &str) -> Option<&str> {
+    let mut names = text.split("{{").skip(1).filter_map(|rest| Some(rest.split_once("}}")?.0));
+    names.find(|name| name.bytes().all(|byte| byte.is_ascii_lowercase()))
+}
+
+/// Converts a check to a script that runs the part for each goal in a subshell. Also returns the goals.
+fn check(text: &str) -> (String, Vec<String>) {
+    let text = format!("\n{text}");
+    let mut parts = text.split("\n# goal: ");
+    let (mut script, mut goals) = (format!("{}\n", parts.next().unwrap_or_default()), Vec::new());
+    for (number, part) in (1..).zip(parts) {
+        let (goal, part) = part.split_once('\n').unwrap_or((part, ""));
+        goals.push(goal.to_owned());
+        let reason = "$(echo \"$_said\" | tail -n 1 | cut -c 1-190)";
+        let _ = writeln!(script, "_said=$(\n{part}\n:\n) || echo \"{number} {reason}\"");
+    }
+    (format!("{script}echo {CHECKED}"), goals)
+}
