@@ -5,7 +5,8 @@ use crate::{sh, test};
 use std::process::Command;
 
 /// The packages of conda-forge with the clients. `kubernetes-server` has a program that is built on client-go.
-const PACKAGES: [&str; 4] = ["kubernetes-client=1.34.3", "kubernetes-server=1.34.3", "kubernetes-helm=4.2.0", "etcd=3.4.16"];
+const PACKAGES: [&str; 4] =
+    ["kubernetes-client=1.34.3", "kubernetes-server=1.34.3", "kubernetes-helm=4.2.0", "etcd=3.4.16"];
 
 /// The scripts, each with the options for its cluster.
 const SCRIPTS: [(&str, &str); 4] =
@@ -16,7 +17,9 @@ pub fn step() -> Result<Outcome, String> {
     let installed = prefix.join("kubarium-packages");
     if std::fs::read_to_string(&installed).ok() != Some(PACKAGES.join(" ")) {
         if !cfg!(target_os = "linux") || sh::output(sh::command("micromamba").arg("--version")).is_err() {
-            return Ok(Outcome::Skipped("it needs Linux and micromamba, which installs the clients (https://mamba.readthedocs.io)".into()));
+            return Ok(Outcome::Skipped(
+                "it needs Linux and micromamba, which installs the clients (https://mamba.readthedocs.io)".into(),
+            ));
         }
         let create = ["create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge", "--prefix"];
         sh::run(sh::command("micromamba").args(create).arg(&prefix).args(PACKAGES))?;

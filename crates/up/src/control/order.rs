@@ -75,7 +75,10 @@ fn press(simulation: &mut Simulation, process: &str, fault: Fault) -> Result<Str
     } else if world.has_process(process) {
         process.to_owned()
     } else {
-        return Err(format!("the cluster has no process {process:?}; it has:\n  {}", world.process_names().join("\n  ")));
+        return Err(format!(
+            "the cluster has no process {process:?}; it has:\n  {}",
+            world.process_names().join("\n  ")
+        ));
     };
     simulation.tell(ToWorld::Input(Input::Fault { component: component.clone(), fault }));
     simulation.skip(0);
