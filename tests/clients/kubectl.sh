@@ -31,7 +31,7 @@ says 'Grüße' curl -sS "$(grep -o '127.0.0.1:[0-9]*' forwarding)/page.html"
 kubectl create serviceaccount reader
 token=$(kubectl create token reader)
 says 'User "system:serviceaccount:default:reader" cannot list' kubectl get pods --token "$token"
-says 'Warning: ' kubectl run own --image=registry.example.com/team/own:1
+says 'Warning: ' kubectl run meshed --image=nginx --annotations=sidecar.istio.io/inject=true
 
 # Nobody gets in without the certificate, and a header names no user.
 server=$(kubectl config view -o 'jsonpath={.clusters[0].cluster.server}')

@@ -27,6 +27,15 @@ pub struct Credentials {
     pub server: Arc<ServerConfig>,
 }
 
+/// The cryptography of TLS.
+#[expect(
+    deprecated,
+    reason = "loopback needs no post-quantum algorithms, and the other provider takes minutes to compile"
+)]
+pub fn provider() -> Arc<rustls::crypto::CryptoProvider> {
+    rustls::crypto::ring::default_provider().into()
+}
+
 impl Credentials {
     pub fn new() -> Result<Self, String> {
         Self::generate().map_err(|error| format!("the certificates cannot be created: {error}"))
@@ -54,8 +63,9 @@ impl Credentials {
 
         let mut roots = RootCertStore::empty();
         roots.add(authority.der().clone())?;
-        let mut config = ServerConfig::builder()
-            .with_client_cert_verifier(WebPkiClientVerifier::builder(roots.into()).build()?)
+        let mut config = ServerConfig::builder_with_provider(provider())
+            .with_safe_default_protocol_versions()?
+            .with_client_cert_verifier(WebPkiClientVerifier::builder_with_provider(roots.into(), provider()).build()?)
             .with_single_cert(
                 vec![server.der().clone()],
                 PrivatePkcs8KeyDer::from(server_key.serialize_der()).into(),

@@ -75,6 +75,7 @@ impl Run {
             extra: setup.extra,
             flags: flags.collect(),
             epoch,
+            serves_outside: false,
             drift: Default::default(),
         };
         let mut world = World::new(1, &world_setup, &machine::maker());
