@@ -76,6 +76,10 @@ fn list_patch(
     if how == List::Atomic || !wanted.iter().chain(now).all(has_keys) {
         return (wanted != now).then(|| Value::Array(wanted.to_vec()));
     }
+    // Items can share their key, as the ports of DNS for UDP and TCP do. They must not be taken for each other then.
+    if wanted == now && (before.is_empty() || before == wanted) {
+        return None;
+    }
     let find = |list: &[Value], item: &Value| list.iter().find(|known| how.is_same(known, item)).cloned();
     let name = |item: &Value| -> Value {
         match how {
