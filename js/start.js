@@ -23,6 +23,9 @@ addEventListener('keydown', ({ key }) => {
   }
 });
 
+// Wasm cannot import a script itself (src/files/scripts.rs).
+globalThis.loadScript = (path) => import(new URL(path, document.baseURI).href);
+
 const { default: start } = await import(new URL(site.content, document.baseURI).href);
 await shown;
 // The first access to the storage waits for another process of the browser. Here, it does so while the code is loading.

@@ -9,6 +9,7 @@ mod console;
 mod diagram;
 mod dom;
 mod embed;
+mod files;
 mod key_view;
 mod library;
 mod new_cluster;

@@ -8,7 +8,7 @@
 use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{
     console::{FullScreen, ScreenOutput},
-    diagram,
+    diagram, files,
     key_view::KeyView,
     library, new_cluster,
     notes::search,
@@ -33,6 +33,9 @@ pub enum View {
     Objects(Signal<bool>, RwSignal<ObjectsQuery>),
     Raft(Signal<bool>),
     Keys(Signal<bool>, RwSignal<KeysQuery>),
+    Files(Signal<bool>),
+    /// What the console says about files that come in.
+    Transfers,
     /// The panel of a component, by name.
     Panel(String),
     Trace(Waterfall),
@@ -73,6 +76,8 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Objects(shown, query) => view! { <Objects shown=shown query=query /> }.into_any(),
         View::Raft(shown) => view! { <RaftView shown=shown /> }.into_any(),
         View::Keys(shown, query) => view! { <KeyView shown=shown query=query /> }.into_any(),
+        View::Files(shown) => view! { <files::Files shown=shown /> }.into_any(),
+        View::Transfers => view! { <files::Transfers /> }.into_any(),
         View::Panel(name) => view! { <panel::Open name=name /> }.into_any(),
         View::Trace(waterfall) => view! { <waterfall::Tree waterfall=waterfall /> }.into_any(),
         View::Messages(shown) => view! { <diagram::MessageList shown=shown /> }.into_any(),
@@ -186,6 +191,12 @@ pub fn late(view: View) -> AnyView {
         .into_any(),
     })
     .into_any()
+}
+
+/// A view that nobody waits for. It appears when something else has loaded its part.
+pub fn once_loaded(view: View) -> AnyView {
+    let parts: Parts = expect_context();
+    live_view(move || (parts.views.get() == State::Here).then(|| late(view.clone()))).into_any()
 }
 
 /// A dialog in the part, which opens when it is created. Its owner handles the close event.

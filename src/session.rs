@@ -107,6 +107,11 @@ impl Record {
         self.full
     }
 
+    /// Whether an input would be added.
+    pub fn has_room_for(&self, logged: &Logged) -> bool {
+        !self.full && self.bytes + cost(logged) <= SESSION_LIMITS.bytes
+    }
+
     /// Adds an input. Once a limit is reached, nothing more is added, because a log with a gap would replay
     /// differently. Returns whether this call has reached the limit.
     pub fn add(&mut self, logged: Logged) -> bool {
@@ -163,6 +168,8 @@ fn cost(logged: &Logged) -> usize {
         Input::Keys { keys, .. } => keys.len(),
         Input::Fault { component, .. } => component.len(),
         Input::Traffic { namespace, service, .. } => namespace.len() + service.len(),
+        Input::Files(parcel) => parcel.files.iter().fold(parcel.gzip.0.len(), |sum, file| sum + file.path.len() + 10),
+        Input::Fetched { address, gzip } => address.len() + gzip.0.len(),
         Input::Interrupt { .. }
         | Input::EndOfInput { .. }
         | Input::Drop { .. }

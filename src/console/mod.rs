@@ -18,7 +18,7 @@ pub use screen_output::ScreenOutput;
 use crate::reactive::{Effect, Memo, live_flag, live_text, live_view, on};
 use crate::{
     dom,
-    parts::{View, late},
+    parts::{View, late, once_loaded},
     waterfall::WaterfallPane,
     workbench::{FillButton, Pane, piece},
     world_link::{Phase, WorldLink},
@@ -221,6 +221,7 @@ pub fn Console() -> impl IntoView {
                 <FillButton pane=Pane::Console />
             </div>
             {piece(|| view! { <WaterfallPane /> }.into_any())}
+            {once_loaded(View::Transfers)}
             <div class="flow" on:click=on(click)>
                 <div class="flow-text" class:asked=live_flag(move || running.get() && !output.begun().is_empty())>
                     {piece(move || each_terminal(world, Arc::new(move |terminal| terminal_log(terminal, output))))}

@@ -50,12 +50,18 @@ use messages::{Legend, Messages};
 use protocol::{MemberView, Power, Role, Subscription};
 
 /// The views of the cluster.
-const VIEWS: [Tab; 4] =
-    [("view-diagram", "Diagram"), ("view-objects", "Objects"), ("view-raft", "Raft"), ("view-keys", "Keys")];
+const VIEWS: [Tab; 5] = [
+    ("view-diagram", "Diagram"),
+    ("view-objects", "Objects"),
+    ("view-raft", "Raft"),
+    ("view-keys", "Keys"),
+    ("view-files", "Files"),
+];
 const DIAGRAM: usize = 0;
 const OBJECTS: usize = 1;
 const RAFT: usize = 2;
 const KEYS: usize = 3;
+const FILES: usize = 4;
 
 /// The views of the cluster, with the clock above them and the panel of a component beside them.
 #[component]
@@ -106,11 +112,12 @@ pub fn ClusterPane() -> impl IntoView {
                 </div>
                 {piece(move || inside("view-raft", shows(RAFT), View::Raft(shows(RAFT))).into_any())}
                 {piece(move || inside("view-keys", shows(KEYS), View::Keys(shows(KEYS), query)).into_any())}
+                {piece(move || inside("view-files", shows(FILES), View::Files(shows(FILES))).into_any())}
                 {piece(|| view! { <Starting /><Announcer /> }.into_any())}
                 {piece(move || view! { <Messages open=listing /><Panel beside=Pane::Cluster /> }.into_any())}
             </div>
             {live_view(move || world.playback.story.get().map(|story| late(View::Replay(story))))}
-            <div hidden=live_flag(move || matches!(chosen.get(), OBJECTS | KEYS) || world.playback.story.with(Option::is_some))>
+            <div hidden=live_flag(move || matches!(chosen.get(), OBJECTS | KEYS | FILES) || world.playback.story.with(Option::is_some))>
                 {piece(move || view! { <Legend listing=listing saves=shows(DIAGRAM) /> }.into_any())}
             </div>
         </section>

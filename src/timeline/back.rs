@@ -80,6 +80,11 @@ fn words(input: &Input) -> String {
         Input::Resize { .. } => "resizing a terminal".to_owned(),
         Input::Traffic { service, is_on: true, .. } => format!("sending traffic to {service}"),
         Input::Traffic { service, is_on: false, .. } => format!("stopping the traffic to {service}"),
+        Input::Files(parcel) => match parcel.files.as_slice() {
+            [file] => format!("writing {}", file.path),
+            files => format!("adding {} files", files.len()),
+        },
+        Input::Fetched { address, .. } => format!("fetching {address}"),
     }
 }
 

@@ -182,6 +182,8 @@ pub struct WorldLink {
     pub can_answer: RwSignal<bool>,
     /// Text to insert into the console's input line.
     pub draft: RwSignal<Option<String>>,
+    /// News that `crate::files` has not taken yet.
+    pub file_news: RwSignal<Vec<protocol::files::FileNews>>,
     inner: StoredValue<Inner, LocalStorage>,
 }
 
@@ -217,6 +219,7 @@ impl WorldLink {
             fetching: RwSignal::new(false),
             can_answer: RwSignal::new(false),
             draft: RwSignal::new(None),
+            file_news: RwSignal::default(),
             inner: StoredValue::new_local(Inner {
                 worker: None,
                 keeper,
@@ -291,6 +294,7 @@ impl WorldLink {
         self.verdict.set(CheckState::Nothing);
         self.last_verdict.set(None);
         self.inside.forget();
+        self.file_news.update(Vec::clear);
         self.playback.forget();
         self.inner.update_value(|inner| {
             inner.begun += 1;

@@ -188,6 +188,12 @@ impl WorldLink {
         }
     }
 
+    /// Whether the session can store an input.
+    pub fn has_room_for(self, input: &protocol::Input) -> bool {
+        self.inner
+            .with_value(|inner| inner.keeper.record.has_room_for(&protocol::Logged { at: 0, input: input.clone() }))
+    }
+
     /// The sessions that are not written, as files.
     pub fn unsaved_texts(self) -> Vec<std::sync::Arc<str>> {
         self.inner.update_value(Inner::post);

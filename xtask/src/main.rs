@@ -14,6 +14,7 @@ mod codegen;
 mod conformance;
 mod content;
 mod dist;
+mod file_scripts;
 mod fuzz;
 mod gather;
 mod glue;

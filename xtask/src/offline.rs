@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::postbuild::{Fnv, plain_files, read, write};
-use crate::{sh, worker};
+use crate::{file_scripts, sh, worker};
 
 /// The script, in the root of the site: a service worker only controls the paths below it.
 pub const SCRIPT: &str = "service-worker.js";
@@ -26,7 +26,7 @@ pub fn write_script(out: &Path) -> Result<(), String> {
 pub fn is_kept(file: &Path) -> bool {
     let shown = ["index.html", "favicon.svg", "manifest.webmanifest"].iter().any(|name| file == Path::new(name));
     let hashed = ["site-", "style-", "start-"].iter().any(|begin| file.to_string_lossy().starts_with(begin));
-    shown || hashed || file.starts_with("content") || worker::owns(file)
+    shown || hashed && !file_scripts::is_bundle(file) || file.starts_with("content") || worker::owns(file)
 }
 
 fn script(text: &str, build: u64, files: &[PathBuf]) -> String {
@@ -64,7 +64,7 @@ mod tests {
         ] {
             check(file, true);
         }
-        for file in ["notes/quorum.html", "404.html", "_headers", "robots.txt"] {
+        for file in ["notes/quorum.html", "404.html", "_headers", "robots.txt", "site-files-1/codemirror.js"] {
             check(file, false);
         }
     }

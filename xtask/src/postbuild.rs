@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use static_server::{ELEMENTS, ancestors, policy};
 
-use crate::{content, offline, page, prerender, sh, site, worker};
+use crate::{content, file_scripts, offline, page, prerender, sh, site, worker};
 
 /// Finishes the folder with the page and the modules, for a site under the path `base`. During development, browsers do
 /// not cache anything.
@@ -21,6 +21,7 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<(), String> {
     for (kind, is_of) in [("worker", worker::is_built as fn(&Path) -> bool), ("site", site::owns)] {
         page = move_into_folder(out, kind, is_of, &page)?;
     }
+    page = file_scripts::write_all(out, &page, dev)?;
     write(&index, &page)?;
     let policy = headers(&page, base)?;
     prerender::write_all(&content, out, base)?;
@@ -124,7 +125,8 @@ mod tests {
         let policy = policy(&page).unwrap();
         assert!(policy.contains("default-src 'none'"), "{policy}");
         assert!(!policy.contains("'unsafe-inline'") && !policy.contains("'unsafe-eval'"), "{policy}");
-        assert!(!policy.contains("http"), "no third party: {policy}");
+        let sources = "connect-src 'self' https://raw.githubusercontent.com https://*.github.io;";
+        assert!(!policy.replace(sources, "").contains("http"), "no other third party: {policy}");
     }
 
     #[test]

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use crate::args::Args;
-use crate::{offline, postbuild, sh, site, styles, worker};
+use crate::{file_scripts, offline, postbuild, sh, site, styles, worker};
 
 /// A limit for downloads that a visitor waits for.
 struct Budget {
@@ -73,6 +73,7 @@ fn is_first_load(file: &Path) -> bool {
     // The service worker loads after everything else, and only other sites load the elements.
     if worker::owns(file)
         || site::is_part(file)
+        || file_scripts::owns(file)
         || styles::is_later(file)
         || file == Path::new(offline::SCRIPT)
         || file == Path::new(static_server::ELEMENTS)
@@ -123,6 +124,7 @@ mod tests {
             "worker-1/kubarium-cluster-kubernetes_rest.wasm",
             "worker-1/kubarium-machine_linux.wasm",
             "content/search.txt",
+            "site-files-1/transfer.js",
         ];
         check(&later, [false, false, true]);
         check(&["404.html", "notes/etcd.html"], [false; 3]);

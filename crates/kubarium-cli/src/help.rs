@@ -7,8 +7,8 @@ pub const VERSION: &str = concat!("kubarium ", env!("CARGO_PKG_VERSION"), "\n");
 pub const USAGE: &str = "\
 A simulated Kubernetes cluster that runs on your machine.
 
-usage: kubarium [CLUSTER] [--seed N]
-       kubarium run [CLUSTER] [--seed N] [--json] FILE
+usage: kubarium [CLUSTER] [FILES] [--seed N]
+       kubarium run [CLUSTER] [FILES] [--seed N] [--json] FILE
        kubarium serve [--port N] [--site DIR]
 
   kubarium     opens a console with kubectl, etcdctl and a shell. Tab completes, Ctrl-C stops a program, `exit` ends
@@ -25,6 +25,12 @@ CLUSTER is one of:
   --kubernetes          a Kubernetes cluster; --workers N sets its workers (1 to 100, default 2),
                         --control-planes 3 makes it highly available
   --bare-nodes          nodes without a cluster, which you set up with kubeadm; takes the same two options
+
+FILES are any of:
+  --copy PATH           copies a file or a folder into the home directory; repeat it for several
+  --copy-out PATH=DIR   at the end, copies a file or a folder of the cluster's machine into DIR
+  --online              lets commands fetch addresses that are not built in, with your curl: only raw files and Pages
+                        of GitHub, and k8s.io/examples. With --online=always, they also replace the built-in files
 
   --seed N              where random numbers come from (default 1): the same seed begins with the same cluster
   -h, --help            this text

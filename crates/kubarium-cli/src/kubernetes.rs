@@ -1,7 +1,7 @@
 //! Worlds with a Kubernetes cluster.
 
 use protocol::Nodes;
-use world::{World, WorldSetup};
+use world::{Maker, World, WorldSetup};
 
 /// A cluster in kubeadm's layout with a control plane node and two workers, whose processes have just started.
 pub fn world(seed: u64) -> World {
@@ -10,13 +10,18 @@ pub fn world(seed: u64) -> World {
 
 /// A cluster with these nodes.
 pub fn of_nodes(seed: u64, nodes: Nodes) -> World {
-    placed(seed, nodes, kube_cluster::Layout::of(nodes))
+    of_nodes_on(seed, nodes, &machine::maker())
+}
+
+/// The same with other machines.
+pub fn of_nodes_on(seed: u64, nodes: Nodes, machines: &Maker) -> World {
+    placed(seed, nodes, kube_cluster::Layout::of(nodes), machines)
 }
 
 /// The nodes of such a cluster before `kubeadm` has run.
-pub fn bare_nodes(seed: u64, nodes: Nodes) -> World {
+pub fn bare_nodes(seed: u64, nodes: Nodes, machines: &Maker) -> World {
     let setup = WorldSetup::bare_nodes(nodes);
-    let mut world = World::new(seed, &setup, &machine::maker());
+    let mut world = World::new(seed, &setup, machines);
     let layout = kube_cluster::Layout { set_up: false, ..kube_cluster::Layout::of(nodes) };
     world.place(kube_cluster::placed(&world.etcd(), setup.epoch, layout));
     world
@@ -37,12 +42,17 @@ pub fn serving(seed: u64, nodes: Nodes) -> Result<World, String> {
 
 /// A cluster with one control plane node and `workers` workers.
 pub fn with_workers(seed: u64, workers: u32) -> World {
-    placed(seed, Nodes::FEW, kube_cluster::Layout { workers, ..kube_cluster::Layout::of(Nodes::FEW) })
+    placed(
+        seed,
+        Nodes::FEW,
+        kube_cluster::Layout { workers, ..kube_cluster::Layout::of(Nodes::FEW) },
+        &machine::maker(),
+    )
 }
 
-fn placed(seed: u64, nodes: Nodes, layout: kube_cluster::Layout) -> World {
+fn placed(seed: u64, nodes: Nodes, layout: kube_cluster::Layout, machines: &Maker) -> World {
     let setup = WorldSetup::of_nodes(nodes);
-    let mut world = World::new(seed, &setup, &machine::maker());
+    let mut world = World::new(seed, &setup, machines);
     world.wait_until_settled(30_000_000);
     world.place(kube_cluster::placed(&world.etcd(), setup.epoch, layout));
     world

@@ -14,6 +14,7 @@ pub struct World {
     /// Whether the number of nodes was given, which selects a Kubernetes cluster if no other option selects a world.
     has_nodes: bool,
     seed: Option<u64>,
+    pub exchange: crate::exchange::Exchange,
 }
 
 impl World {
@@ -37,7 +38,7 @@ impl World {
                 self.nodes.workers = number(name, parser)?.try_into().unwrap_or(u16::MAX);
                 self.has_nodes = true;
             }
-            _ => return Ok(false),
+            _ => return self.exchange.take(name, parser),
         }
         Ok(true)
     }

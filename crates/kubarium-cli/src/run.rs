@@ -1,8 +1,8 @@
 //! Runs a script in the console of a fresh world.
 
-use crate::{kubernetes, options, output};
+use crate::{exchange::Exchange, kubernetes, options, output};
 use lexopt::{Arg, Parser, ValueExt};
-use machine_api::Job;
+use machine_api::{Job, Maker};
 use protocol::{Session, Setup};
 use serde::Serialize;
 use std::io::{self, BufRead};
@@ -50,10 +50,10 @@ pub fn run(words: &[String]) -> Result<ExitCode, String> {
     let session = world.session().map_err(|error| format!("run: {error}"))?;
     let file = file.ok_or("run: which file? `-` is standard input")?;
     if file == "-" {
-        return script(&session, io::stdin().lock(), json);
+        return script(&session, &world.exchange, io::stdin().lock(), json);
     }
     let bytes = std::fs::read(&file).map_err(|error| format!("{file}: {error}"))?;
-    script(&session, &bytes[..], json)
+    script(&session, &world.exchange, &bytes[..], json)
 }
 
 /// A command whose processes may still write, and how many bytes of its output and its errors were printed.
@@ -78,16 +78,24 @@ impl Started {
 /// `exit` or `set -e` has ended it, or else success.
 ///
 /// # Errors
-/// If the script cannot be read or its output cannot be written.
-pub fn script(session: &Session, script: impl BufRead, json: bool) -> Result<ExitCode, String> {
-    let mut world = begin(session)?;
+/// If the script or a file to copy cannot be read, or the output cannot be written.
+pub fn script(session: &Session, exchange: &Exchange, script: impl BufRead, json: bool) -> Result<ExitCode, String> {
+    let files = exchange.input()?;
+    let mut world = begin(session, &exchange.machines())?;
+    files.iter().try_for_each(|files| world.receive(files)).map_err(|reason| format!("--copy: {reason}"))?;
+    let code = statements(&mut world, script, json)?;
+    exchange.copy_out(world.machine())?;
+    Ok(code)
+}
+
+fn statements(world: &mut World, script: impl BufRead, json: bool) -> Result<ExitCode, String> {
     let login = world.log_in();
     let text = |line: Vec<u8>| String::from_utf8_lossy(line.strip_suffix(b"\r").unwrap_or(&line)).into_owned();
     let mut background: Vec<Started> = Vec::new();
     for line in (Statements { lines: script.split(b'\n').map(|line| line.map(text)) }) {
         let line = line.map_err(|error| format!("standard input: {error}"))?;
         let job = world.exec(&line, login);
-        let code = finish(&mut world, &*job);
+        let code = finish(world, &*job);
         let has_exited = job.has_exited();
         background.push(Started { job, printed: [0, 0] });
         let mut streams = Default::default();
@@ -130,19 +138,19 @@ fn report(cmd: &str, [out, err]: [Vec<u8>; 2], code: i32, notices: Vec<String>, 
 }
 
 /// Creates the world of a session and waits until it is ready.
-fn begin(session: &Session) -> Result<World, String> {
+fn begin(session: &Session, machines: &Maker) -> Result<World, String> {
     let seed = session.seed;
     Ok(match session.setup {
         Setup::Kubernetes(nodes) => {
-            let mut world = kubernetes::of_nodes(seed, nodes);
+            let mut world = kubernetes::of_nodes_on(seed, nodes, machines);
             world.wait_until_quiet(QUIET, 4 * BOOT_LIMIT);
             world
         }
         Setup::AtWork(nodes) => kubernetes::at_work(seed, nodes)?,
         Setup::Serving(nodes) => kubernetes::serving(seed, nodes)?,
-        Setup::BareNodes(nodes) => kubernetes::bare_nodes(seed, nodes),
+        Setup::BareNodes(nodes) => kubernetes::bare_nodes(seed, nodes, machines),
         setup => {
-            let mut world = World::new(seed, &WorldSetup::of_session(session), &machine::maker());
+            let mut world = World::new(seed, &WorldSetup::of_session(session), machines);
             if setup != Setup::Bare {
                 world.wait_until_settled(BOOT_LIMIT);
             }

@@ -2,6 +2,7 @@
 
 use crate::question::{Answer, Ask, Question, Tell, What};
 use crate::{Arrival, Event, Job, Machine, Maker, Network, SessionId, Setup, Turn};
+use protocol::files::{FileEntry, FileNews};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
 use sim::NodeId;
 use std::cell::{Cell, RefCell};
@@ -278,6 +279,20 @@ impl Machine for MachineClient {
     fn paths(&self) -> Vec<String> {
         match self.0.ask(Ask::Paths) {
             Some(Answer::Paths(paths)) => paths,
+            _ => Vec::new(),
+        }
+    }
+
+    fn list(&self, folder: &str) -> Vec<FileEntry> {
+        match self.0.ask(Ask::List(folder.to_owned())) {
+            Some(Answer::Entries(entries)) => entries,
+            _ => Vec::new(),
+        }
+    }
+
+    fn take_file_news(&mut self) -> Vec<FileNews> {
+        match self.0.ask(Ask::FileNews) {
+            Some(Answer::FileNews(news)) => news,
             _ => Vec::new(),
         }
     }

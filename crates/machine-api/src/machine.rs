@@ -1,6 +1,7 @@
 //! The learner's machine from the world's point of view.
 
 use crate::{Arrival, Event, MachineRequest, Network, Sending};
+use protocol::files::{FileEntry, FileNews};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, Nodes, PromptView, TerminalId};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
@@ -77,7 +78,7 @@ pub trait Machine {
     /// Performs a task from a node's container runtime: an encoded `container_api::Task`, with the id of its container.
     fn perform_task(&mut self, node: NodeId, task: &[u8]);
 
-    /// Handles terminal inputs; other inputs have no effect.
+    /// Handles terminal inputs and files; other inputs have no effect.
     fn input(&mut self, input: &Input);
 
     /// Takes the pending output of the terminals, up to about `limit` bytes.
@@ -112,6 +113,12 @@ pub trait Machine {
 
     /// The paths of all files.
     fn paths(&self) -> Vec<String>;
+
+    /// The files and folders in a folder, by name.
+    fn list(&self, folder: &str) -> Vec<FileEntry>;
+
+    /// Takes the results of inputs with files, and the addresses that commands have asked for.
+    fn take_file_news(&mut self) -> Vec<FileNews>;
 
     /// Opens a session without a terminal.
     fn log_in(&mut self) -> SessionId;

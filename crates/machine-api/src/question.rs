@@ -1,6 +1,7 @@
 //! The calls of [`Machine`](crate::Machine) and [`Job`](crate::Job) as data.
 
 use crate::{Arrival, Event, Network, SessionId, Setup, Turn};
+use protocol::files::{FileEntry, FileNews};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, TerminalId};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
@@ -53,6 +54,8 @@ pub(crate) enum Ask {
     Read(String),
     Write { path: String, content: Vec<u8> },
     Paths,
+    List(String),
+    FileNews,
     LogIn,
     Copy(SessionId),
     Stdout { job: u32 },
@@ -74,6 +77,8 @@ pub(crate) enum Answer {
     Content(Option<Vec<u8>>),
     Written(bool),
     Paths(Vec<String>),
+    Entries(Vec<FileEntry>),
+    FileNews(Vec<FileNews>),
     Session(SessionId),
     Code(Option<i32>),
     Is(bool),

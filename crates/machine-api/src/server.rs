@@ -91,6 +91,8 @@ impl Hosted {
             Ask::Read(path) => Answer::Content(machine.read(&path)),
             Ask::Write { path, content } => Answer::Written(machine.write(&path, &content)),
             Ask::Paths => Answer::Paths(machine.paths()),
+            Ask::List(folder) => Answer::Entries(machine.list(&folder)),
+            Ask::FileNews => Answer::FileNews(machine.take_file_news()),
             Ask::LogIn => Answer::Session(machine.log_in()),
             Ask::Copy(session) => Answer::Session(machine.copy(session)),
             Ask::Stdout { job } => Answer::Content(Some(jobs.get(&job)?.stdout())),

@@ -1,11 +1,13 @@
 //! The code that a machine needs only once you type a command or a container runs.
 
+use program::downloads::Online;
 use program::web::Web;
 use program::{Environment, Listing, Package, package};
 use shell::{Lazy, Program};
 use std::rc::Rc;
 
 use crate::containers::{CONTAINERS, ContainerCode};
+use crate::files::{Receive, receive};
 
 /// The code of a machine's programs.
 #[derive(Clone, Copy)]
@@ -18,6 +20,10 @@ pub struct Code {
     pub containers: Lazy<&'static ContainerCode>,
     /// The web servers outside of the cluster.
     pub web: Web,
+    /// What expands and writes the files of an input.
+    pub files: Lazy<Receive>,
+    /// The way to the real Internet, which only the native program can have.
+    pub online: Option<Online>,
 }
 
 impl Code {
@@ -34,6 +40,8 @@ impl Code {
         ],
         containers: Lazy::new(|| Some(&CONTAINERS)),
         web: Lazy::new(|| Some(internet::answer)),
+        files: Lazy::new(|| Some(receive)),
+        online: None,
     };
 
     /// Each name of each tool, with its listing and the program for this environment.

@@ -207,6 +207,10 @@ impl Transport for FromNode {
         self.net.web()
     }
 
+    fn downloads(&self) -> Option<program::downloads::Downloads> {
+        self.net.downloads()
+    }
+
     fn call(&self, call: Call) -> LocalBoxFuture<'static, Result<Response, CallError>> {
         let to = self.resolve(&call.to);
         self.net.call(Call { to, ..call })

@@ -6,6 +6,7 @@
 
 mod code;
 mod containers;
+mod files;
 mod guests;
 mod hosting;
 mod local;
@@ -22,4 +23,6 @@ mod watch;
 
 pub use code::Code;
 pub use containers::{CONTAINERS, ContainerCode};
+pub use files::{Receive, receive};
 pub use local::{maker, maker_with};
+pub use program::downloads::{NotFetched, Online};

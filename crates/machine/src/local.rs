@@ -3,6 +3,7 @@
 use crate::{
     Code,
     containers::{ContainerEnvironment, Runtime},
+    files::{self, Inbox},
     guests::Guests,
     hosting::Hosting,
     net::Net,
@@ -12,6 +13,8 @@ use crate::{
     watch::Watched,
 };
 use machine_api::{Arrival, Event, Job, Machine, MachineRequest, Maker, Network, SessionId, Setup, Turn};
+use program::{downloads::Downloads, transport::Transport};
+use protocol::files::{FileEntry, FileNews};
 use protocol::{Candidate, CommandView, ConsoleChunk, Input, PromptView, Stream, TERMINALS_MAX, TerminalId};
 use shell::{Files, JobHandle, Os, Progress, Reader, SessionHandle, Signal};
 use sim::NodeId;
@@ -46,11 +49,12 @@ struct Local {
     pending_tasks: Vec<(NodeId, Vec<u8>)>,
     /// The terminal of the latest command, which gets the notices.
     latest: Option<TerminalId>,
+    inbox: Inbox,
 }
 
 impl Local {
     fn new(setup: &Setup, code: Code) -> Self {
-        let (net, hosting) = (Net::with_web(code.web), Hosting::new(provision::NAME));
+        let (net, hosting) = (Net::with_web(code.web, Downloads::new(code.online)), Hosting::new(provision::NAME));
         let os = provision::build(setup, code, &net, &hosting);
         let guests = Guests::of(setup, code, &net, &hosting, &os);
         let mut machine = Self::on(setup.clone(), code, os, net, hosting, guests);
@@ -86,6 +90,7 @@ impl Local {
             podman,
             pending_tasks,
             latest,
+            inbox: Inbox::default(),
         }
     }
 
@@ -108,6 +113,11 @@ impl Local {
         let pending_tasks = std::mem::take(pending_tasks);
         pending_tasks.iter().for_each(|(node, request)| containers.perform(now, *node, request, &machines));
         true
+    }
+
+    /// Carries out the inputs with files; `false` while the required code is loading.
+    fn receive_files(&mut self) -> bool {
+        self.inbox.empty(self.code.files, &self.os.files(), &self.net.downloads().unwrap_or_default())
     }
 
     fn with_terminal(&mut self, id: TerminalId, act: impl FnOnce(&mut ConsoleTerminal)) {
@@ -149,6 +159,9 @@ impl Local {
 
 impl Machine for Local {
     fn run(&mut self, now: u64, polls: u32) -> Turn {
+        if !self.receive_files() {
+            return Turn { more: true, fetching: true, ..Turn::default() };
+        }
         for os in self.machines() {
             let progress = os.run(now, polls);
             let (more, fetching) = (progress != Progress::Idle, progress == Progress::Fetching);
@@ -226,6 +239,7 @@ impl Machine for Local {
             Input::Resize { terminal, rows, columns } => {
                 self.with_terminal(*terminal, |terminal| terminal.resize(*rows, *columns));
             }
+            Input::Files(_) | Input::Fetched { .. } => self.inbox.add(input),
             Input::Fault { .. } | Input::Drop { .. } | Input::Delay { .. } | Input::Traffic { .. } => {}
         }
     }
@@ -305,6 +319,15 @@ impl Machine for Local {
             }
         }
         found
+    }
+
+    fn list(&self, folder: &str) -> Vec<FileEntry> {
+        let (files, folder) = self.on_node(folder);
+        files::list(&files, folder)
+    }
+
+    fn take_file_news(&mut self) -> Vec<FileNews> {
+        self.inbox.take_news(&self.net.downloads().unwrap_or_default())
     }
 
     fn log_in(&mut self) -> SessionId {

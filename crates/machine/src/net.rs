@@ -8,6 +8,7 @@ use container_api::{CERTIFICATE, DESTINATION, TLS_ALERT};
 use etcd::rpc::{Code, Member, MemberListResponse, Request, Response};
 use machine_api::{Arrival, Certificate, Listener, Message, Names, Sending, ServerTls, is_own, resolves};
 use net::{HttpRequest, HttpResponse};
+use program::downloads::Downloads;
 use program::tls;
 use program::transport::{
     Call as ClientCall, CallError, CallStream, Endpoint, Forward, LocalBoxFuture, Port, Tls, Transport,
@@ -60,6 +61,7 @@ impl Call {
 struct State {
     /// The external web servers.
     web: Option<Web>,
+    downloads: Downloads,
     notices: shell::Notices,
     names: Names,
     tls: SortedMap<NodeId, ServerTls>,
@@ -214,6 +216,7 @@ impl Net {
         let state = self.0.borrow();
         let fork = State {
             web: state.web,
+            downloads: state.downloads.fork(),
             names: state.names.clone(),
             tls: state.tls.clone(),
             last_call: state.last_call,
@@ -223,8 +226,8 @@ impl Net {
     }
 
     /// Creates a network with access to these web servers.
-    pub fn with_web(web: Web) -> Self {
-        Self(Rc::new(RefCell::new(State { web: Some(web), ..State::default() })))
+    pub fn with_web(web: Web, downloads: Downloads) -> Self {
+        Self(Rc::new(RefCell::new(State { web: Some(web), downloads, ..State::default() })))
     }
 
     /// The notices of all machines and containers on this network.
@@ -457,6 +460,10 @@ impl Transport for Net {
 
     fn web(&self) -> Option<Web> {
         self.0.borrow().web
+    }
+
+    fn downloads(&self) -> Option<Downloads> {
+        Some(self.0.borrow().downloads.clone())
     }
 
     fn connect(&self, command: u64, to: &Endpoint) -> LocalBoxFuture<'static, Result<(), CallError>> {

@@ -7,6 +7,7 @@ use net::Bytes;
 use net::{HttpRequest, HttpResponse};
 use shell::Process;
 
+use crate::downloads::may_be_download;
 use crate::resolver::listed;
 use crate::transport::dialled;
 use crate::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Tls, Transport};
@@ -88,6 +89,26 @@ pub fn send(
 
 /// Requests a page from any server, including those outside of the cluster.
 pub async fn visit(
+    process: &Process,
+    transport: &Rc<dyn Transport>,
+    url: &Url,
+    tls: Option<Tls>,
+    request: HttpRequest,
+) -> Result<Exchange, HttpError> {
+    let downloads = transport.downloads().filter(|_| may_be_download(&request.method, url));
+    if let Some(downloads) = &downloads
+        && let Some(head) = downloads.answer(process, &**transport, url).await
+    {
+        return Ok(Exchange { stream: None, head });
+    }
+    let done = visit_simulated(process, transport, url, tls, request).await;
+    if let Some(downloads) = downloads {
+        downloads.note(process, url, &done);
+    }
+    done
+}
+
+async fn visit_simulated(
     process: &Process,
     transport: &Rc<dyn Transport>,
     url: &Url,

@@ -6,6 +6,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod downloads;
 pub mod host;
 pub mod http;
 pub mod installed;

@@ -9,6 +9,7 @@ use etcd::rpc::{Member, Status};
 pub use etcd::rpc::{Request, Response};
 use net::{HttpRequest, HttpResponse};
 
+use crate::downloads::Downloads;
 use crate::web::Web;
 
 /// A boxed future that stays on its thread; the same type as `shell::LocalBoxFuture`.
@@ -126,6 +127,11 @@ pub trait Transport {
 
     /// The external web servers, if the machine can reach any.
     fn web(&self) -> Option<Web> {
+        None
+    }
+
+    /// The files from the real Internet. Pods have none.
+    fn downloads(&self) -> Option<Downloads> {
         None
     }
 

@@ -81,12 +81,17 @@ pub fn ignore_proxy(process: &Process) {
 
 /// Gives a notice if a name that cannot be resolved may exist on the Internet.
 pub fn unresolved(process: &Process, host: &str) {
+    if is_public(host) {
+        unreachable(process, host);
+    }
+}
+
+/// Whether a name may exist on the Internet.
+pub(crate) fn is_public(host: &str) -> bool {
     const PUBLIC: [&str; 14] =
         ["com", "org", "net", "io", "dev", "sh", "co", "ai", "app", "cloud", "ch", "de", "edu", "me"];
     // The names under `example` are reserved for exercises (RFC 2606).
-    if host.rsplit_once('.').is_some_and(|(name, top)| PUBLIC.contains(&top) && !name.ends_with(".example")) {
-        unreachable(process, host);
-    }
+    host.rsplit_once('.').is_some_and(|(name, top)| PUBLIC.contains(&top) && !name.ends_with(".example"))
 }
 
 fn unreachable(process: &Process, address: &str) {

@@ -1,5 +1,6 @@
 //! A learner's inputs to a world. Every input is recorded and replayed.
 
+use crate::files::{Bytes, Parcel};
 use serde::{Deserialize, Serialize};
 
 /// A terminal of the console, counted from 0.
@@ -36,6 +37,10 @@ pub enum Input {
     Resize { terminal: TerminalId, rows: u16, columns: u16 },
     /// Starts or ends a steady stream of requests from the learner's machine to a Service.
     Traffic { namespace: String, service: String, is_on: bool },
+    /// Writes files to the learner's machine.
+    Files(Parcel),
+    /// From now on, the programs of the nodes get this file for a [`crate::files::Wanted::address`].
+    Fetched { address: String, gzip: Bytes },
 }
 
 /// A fault that can be injected into a component, or the end of one.

@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod files;
 mod input;
 mod inside;
 mod kubernetes;
@@ -64,6 +65,8 @@ pub enum ToWorld {
     Hidden(bool),
     /// Requests the causes of an object's state; answered by [`FromWorld::Why`].
     Why(Subject),
+    /// Looks at files; answered by [`files::FileNews::Answer`] with the same `id`.
+    Files { id: u64, query: files::FileQuery },
 }
 
 /// Controls of the world's clock.
@@ -121,6 +124,8 @@ pub enum FromWorld {
     Story(Option<Story>),
     /// The answer to [`ToWorld::Why`].
     Why(Why),
+    /// News about files and downloads.
+    Files(files::FileNews),
 }
 
 /// A completion candidate.

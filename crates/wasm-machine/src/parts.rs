@@ -3,7 +3,7 @@
 //! `#[wasm_split]` marks where a part begins; `cargo xtask` cuts the module there after it has been linked
 //! (xtask/src/split.rs). A part shares memory and function table with the module, so no code is duplicated.
 
-use machine::{Code, ContainerCode};
+use machine::{Code, ContainerCode, Receive};
 use program::web::Serve;
 use program::{Tool, package};
 use shell::{Interpreter, Lazy, LocalBoxFuture, Toolbox, Utilities};
@@ -15,7 +15,7 @@ use wasm_split_helpers::wasm_split;
 pub const CODE: Code = Code {
     shell: shell::Code {
         interpreter: Lazy::new(interpreter::get),
-        utilities: Lazy::new(utilities::get),
+        utilities: Lazy::new(|| Some(utilities::get()?.0)),
         editors: Lazy::new(editors::get),
     },
     packages: &[
@@ -28,6 +28,8 @@ pub const CODE: Code = Code {
     ],
     containers: Lazy::new(containers::get),
     web: Lazy::new(|| Some(web::get()?.1)),
+    files: Lazy::new(|| Some(utilities::get()?.1)),
+    online: None,
 };
 
 type Tools = &'static [Tool];
@@ -55,7 +57,7 @@ macro_rules! part {
 }
 
 part!(interpreter: &'static Interpreter = &shell::INTERPRETER);
-part!(utilities: &'static Utilities = &shell::UTILITIES);
+part!(utilities: (&'static Utilities, Receive) = (&shell::UTILITIES, machine::receive));
 part!(editors: Toolbox = shell::EDITORS);
 part!(etcd: Tools = cmd_etcd::TOOLS);
 part!(kubectl: Tools = cmd_kubectl::TOOLS);

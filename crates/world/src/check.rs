@@ -14,8 +14,8 @@ const SAYS_MAX: usize = 1_000;
 
 /// A running check.
 pub(crate) struct Check {
-    fork: World,
-    job: Box<dyn Job>,
+    pub fork: World,
+    pub job: Box<dyn Job>,
     /// The world time at which it is aborted.
     limit: u64,
     turns: u32,
@@ -33,7 +33,11 @@ impl World {
 impl Check {
     /// Starts a check of the current world.
     pub fn start(world: &World, script: &str) -> Self {
-        let mut fork = world.fork();
+        Self::in_fork(world.fork(), script)
+    }
+
+    /// Starts a script in a fork.
+    pub fn in_fork(mut fork: World, script: &str) -> Self {
         let job = fork.begin(script);
         Self { limit: fork.now() + LIMIT, fork, job, turns: TURNS }
     }

@@ -6,6 +6,7 @@ use crate::{
     check::Check,
     checkpoint::{Checkpoint, Progress},
     clock_step::ClockStep,
+    files::Queries,
     inside::{self, Observer},
     kubernetes::{Kubernetes, Reporter},
     preparation::Preparation,
@@ -69,6 +70,7 @@ pub struct Driver {
     check: Option<(u64, Check)>,
     /// The completion request that waits for code to load.
     pending_completion: Option<PendingCompletion>,
+    queries: Queries,
     behind: bool,
     /// How long code has been loading, in microseconds of wall time, and whether the page was informed.
     fetching: u64,
@@ -143,7 +145,8 @@ impl Driver {
 
     /// Whether a checkpoint is due, and can be stored before the next pump.
     pub fn wants_checkpoint(&self) -> bool {
-        self.is_ready() && !self.behind && self.check.is_none() && self.progress.is_due(self.world.now())
+        let has_forks = self.check.is_some() || !self.queries.is_empty();
+        self.is_ready() && !self.behind && !has_forks && self.progress.is_due(self.world.now())
     }
 
     /// Notes that a checkpoint of a ready driver is stored now.
@@ -186,6 +189,7 @@ impl Driver {
             clock_step: None,
             check: None,
             pending_completion: None,
+            queries: Queries::default(),
             behind: false,
             fetching: 0,
             fetching_reported: false,
@@ -229,6 +233,9 @@ impl Driver {
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
             ToWorld::Why(subject) => out.push(FromWorld::Why(self.world.why_of(subject))),
+            ToWorld::Files { id, query } => {
+                self.queries.ask(self.replay.is_none().then_some(&self.world), id, &query, out);
+            }
             ToWorld::Complete { id, terminal, line, cursor } => {
                 self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
                 self.complete(out);
@@ -314,6 +321,7 @@ impl Driver {
         }
         self.complete(out);
         self.continue_check(out);
+        self.queries.advance(out);
         self.behind = !(self.continue_step(in_time) && self.take_inputs(in_time, out));
         if self.playing && !self.behind && !self.is_abandoned() {
             let pending_time = self.pending_time.saturating_add(wall.saturating_mul(u64::from(self.speed)));
@@ -327,6 +335,7 @@ impl Driver {
         if !self.behind || self.since_frame >= FRAME_MIN_WALL {
             self.since_frame = 0;
             self.frame(out);
+            out.extend(self.world.machine.take_file_news().into_iter().map(FromWorld::Files));
         }
         let objects = self.reporter.as_mut().and_then(|reporter| reporter.objects(&self.world, wall));
         out.extend(objects.map(FromWorld::Inside));
@@ -394,6 +403,8 @@ impl Driver {
             self.progress.replayed(&replay.recorded);
             out.push(FromWorld::Ready);
             self.behind = false;
+            // A replay asks for no downloads.
+            self.world.machine.take_file_news();
             // Messages from before the learner's arrival are not reported.
             self.last_sent.wire = wire::last(&self.world.cluster);
             return self.frame(out);

@@ -11,6 +11,7 @@ mod clock_step;
 mod cluster;
 mod condition;
 mod driver;
+mod files;
 mod generated_words;
 mod gist;
 mod hosted;

@@ -41,7 +41,13 @@ pub fn for_build() -> Result<(), String> {
 pub fn for_release() -> Result<(), String> {
     for_build()?;
     part("small std", small_std::ensure)?;
+    for_editor()?;
     part("wasm-opt", node::for_release)
+}
+
+/// Installs CodeMirror and its bundler.
+pub fn for_editor() -> Result<(), String> {
+    part("editor", node::for_editor)
 }
 
 /// Options of LLVM for the cluster's modules, which keep functions small.
@@ -83,6 +89,7 @@ pub fn for_code() -> Result<(), String> {
 
 /// Installs the npm packages that check and run the scripts.
 pub fn for_scripts() -> Result<(), String> {
+    for_editor()?;
     part("npm packages", node::for_tests)
 }
 

@@ -1,5 +1,6 @@
-//! Node, and the packages from its registry in the versions of the lock files: wasm-opt in `xtask`, for the shipped
-//! site; Playwright, axe, Lighthouse, TypeScript and oxlint in `tests/browser`, for the tests.
+//! Node, and the packages from its registry in the versions of the lock files: wasm-opt in `xtask` and CodeMirror in
+//! `js/editor`, for the shipped site; Playwright, axe, Lighthouse, TypeScript and oxlint in `tests/browser`, for the
+//! tests.
 
 use std::path::Path;
 
@@ -11,6 +12,10 @@ const OLDEST: u32 = 20;
 
 pub fn for_release() -> Result<Outcome, String> {
     packages("xtask")
+}
+
+pub fn for_editor() -> Result<Outcome, String> {
+    packages("js/editor")
 }
 
 pub fn for_tests() -> Result<Outcome, String> {

@@ -5,6 +5,8 @@ use super::TERMINAL;
 use super::keyboard::{Raw, Typed, typed};
 use super::readiness::Readiness;
 use super::screen::Screen;
+use crate::exchange::Exchange;
+use protocol::files::FileNews;
 use protocol::{Candidate, CommandState, Frame, FromWorld, Input, PromptState, PromptView, Session, ToWorld};
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
@@ -58,6 +60,8 @@ struct News {
     completion: Option<(u64, u32, Vec<Candidate>)>,
     /// Whether the thread has ended, which only happens because of a bug.
     is_gone: bool,
+    /// Why files could not be copied in or out.
+    failure: Option<String>,
 }
 
 impl Shared {
@@ -86,13 +90,16 @@ impl Live {
     /// Starts the world of a session, and forwards Ctrl-C to it.
     ///
     /// # Errors
-    /// If the system refuses to create a thread or to handle the signal.
-    pub fn begin(session: Session, screen: &Arc<Screen>) -> Result<Self, String> {
+    /// If a file to copy cannot be read, or the system refuses to create a thread or to handle the signal.
+    pub fn begin(session: Session, exchange: Exchange, screen: &Arc<Screen>) -> Result<Self, String> {
+        let files = exchange.input()?;
         let (lab, inbox) = channel();
         let shared = Arc::new(Shared::default());
         let (ours, shown) = (shared.clone(), screen.clone());
         let thread = std::thread::Builder::new().name("world".into());
-        thread.spawn(move || live(session, &inbox, &ours, &shown)).map_err(|error| format!("no thread: {error}"))?;
+        thread
+            .spawn(move || live(session, (&exchange, files), &inbox, &ours, &shown))
+            .map_err(|error| format!("no thread: {error}"))?;
         let live = Self { lab, shared };
         live.pass_interrupts_on(screen)?;
         Ok(live)
@@ -208,6 +215,9 @@ impl Live {
     }
 
     fn check(&self, news: &News) -> Result<(), String> {
+        if let Some(failure) = &news.failure {
+            return Err(failure.clone());
+        }
         if news.is_gone {
             return Err("The simulated cluster has crashed, which is a defect of Kubarium. Start it again.".to_string());
         }
@@ -225,11 +235,17 @@ impl Drop for Gone<'_> {
 }
 
 /// Runs the world until the handle is dropped.
-fn live(session: Session, inbox: &Receiver<ToWorld>, shared: &Shared, screen: &Screen) {
+fn live(
+    session: Session,
+    (exchange, files): (&Exchange, Option<Input>),
+    inbox: &Receiver<ToWorld>,
+    shared: &Shared,
+    screen: &Screen,
+) {
     let _gone = Gone(shared);
     let mut readiness = Readiness::of(session.setup);
     let mut out = Vec::new();
-    let mut driver = Driver::open(session, &machine::maker(), Some(Kubernetes::kubeadm()), &mut out);
+    let mut driver = Driver::open(session, &exchange.machines(), Some(Kubernetes::kubeadm()), &mut out);
     // The cluster starts as fast as possible, and always in the same way.
     let mut is_there = false;
     while !is_there || readiness.lacks().is_some() {
@@ -247,7 +263,12 @@ fn live(session: Session, inbox: &Receiver<ToWorld>, shared: &Shared, screen: &S
         }
         shared.tell(|news| news.lacks = readiness.lacks().unwrap_or_default());
     }
+    if let Some(files) = files {
+        shared.given.fetch_add(1, Ordering::SeqCst);
+        driver.handle(ToWorld::Input(files), &mut out);
+    }
     shared.tell(|news| news.has_begun = true);
+    let mut is_copied_out = false;
     let (mut pumped, mut runs) = (Instant::now(), false);
     loop {
         let pause = match runs {
@@ -277,6 +298,11 @@ fn live(session: Session, inbox: &Receiver<ToWorld>, shared: &Shared, screen: &S
         }
         let prompt = driver.world().prompts().into_iter().find(|prompt| prompt.terminal == TERMINAL);
         runs = prompt.as_ref().is_none_or(|prompt| prompt.state == PromptState::Running);
+        let is_closed = prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Closed);
+        if is_closed && !std::mem::replace(&mut is_copied_out, true) {
+            let failure = exchange.copy_out(driver.world().machine()).err();
+            shared.tell(|news| news.failure = failure);
+        }
         shared.tell(|news| {
             (news.prompt, news.is_printed) = (prompt, is_printed);
             out.drain(..).for_each(|message| news.hear(message));
@@ -288,6 +314,7 @@ impl News {
     fn hear(&mut self, message: FromWorld) {
         match message {
             FromWorld::Logged(_) => self.taken += 1,
+            FromWorld::Files(FileNews::Stored { refusal: Some(why) }) => self.failure = Some(format!("--copy: {why}")),
             FromWorld::Completion { id, start, candidates } => self.completion = Some((id, start, candidates)),
             FromWorld::Frame(frame) => {
                 let ended = frame.commands.iter().rev().find_map(|command| match command.state {

@@ -6,7 +6,7 @@ mod live;
 mod readiness;
 mod screen;
 
-use crate::{options, run};
+use crate::{exchange::Exchange, options, run};
 use editor::{Editor, Entered};
 use lexopt::{Arg, Parser};
 use live::Live;
@@ -37,7 +37,7 @@ pub fn console(words: &[String]) -> Result<ExitCode, String> {
     }
     let session = world.session()?;
     if !stdin().is_terminal() {
-        return run::script(&session, stdin().lock(), false);
+        return run::script(&session, &world.exchange, stdin().lock(), false);
     }
     if !stdout().is_terminal() {
         return Err(
@@ -46,15 +46,15 @@ pub fn console(words: &[String]) -> Result<ExitCode, String> {
                 .to_string(),
         );
     }
-    talk(session)
+    talk(session, world.exchange)
 }
 
 /// Reads lines and sends them to the world until its shell ends. Returns the shell's exit code.
-fn talk(session: Session) -> Result<ExitCode, String> {
+fn talk(session: Session, exchange: Exchange) -> Result<ExitCode, String> {
     let screen = Arc::new(Screen::new());
     let setup = session.setup;
     keyboard::restore_at_termination();
-    let live = Live::begin(session, &screen)?;
+    let live = Live::begin(session, exchange, &screen)?;
     let mut editor = Editor::new(&live, &screen)?;
     live.wait_until_begun(&screen)?;
     screen.say(&greeting(setup));

@@ -8,6 +8,7 @@ mod decisions;
 mod deployment;
 mod drills;
 mod etcd_program;
+mod files;
 mod high_availability;
 mod inside;
 mod kubernetes;

@@ -1,0 +1,94 @@
+//! Files that the page or the program sends to the learner's machine, and the lists of its folders.
+
+use machine_api::HOME;
+use program::downloads::Downloads;
+use protocol::Input;
+use protocol::files::{BYTES_MAX, FILES_MAX, FileEntry, FileNews, Parcel};
+use shell::{Files, FsError, Kind, Lazy, path};
+
+/// The most bytes of all fetched files together.
+const DOWNLOADS_MAX: usize = 256 << 20;
+const DAMAGED: &str = "the data is damaged, or larger than 64 MiB";
+
+/// Carries out an input with files, or says why it changes nothing.
+pub type Receive = fn(&Input, &Files, &Downloads) -> Result<(), String>;
+
+/// The inputs with files that wait for the code that expands them, and the results of the others.
+#[derive(Default)]
+pub(crate) struct Inbox {
+    waiting: Vec<Input>,
+    refusals: Vec<Option<String>>,
+}
+
+impl Inbox {
+    pub fn add(&mut self, input: &Input) {
+        self.waiting.push(input.clone());
+    }
+
+    /// Carries out the waiting inputs; `false` while the code is loading.
+    pub fn empty(&mut self, code: Lazy<Receive>, files: &Files, downloads: &Downloads) -> bool {
+        if self.waiting.is_empty() {
+            return true;
+        }
+        let Some(receive) = code.get() else { return false };
+        self.refusals.extend(self.waiting.drain(..).map(|input| receive(&input, files, downloads).err()));
+        true
+    }
+
+    pub fn take_news(&mut self, downloads: &Downloads) -> Vec<FileNews> {
+        let stored = self.refusals.drain(..).map(|refusal| FileNews::Stored { refusal });
+        stored.chain(downloads.take_wanted().into_iter().map(FileNews::Wanted)).collect()
+    }
+}
+
+/// See [`Receive`].
+///
+/// # Errors
+/// The cause, as the end of a sentence.
+pub fn receive(input: &Input, files: &Files, downloads: &Downloads) -> Result<(), String> {
+    match input {
+        Input::Files(parcel) => {
+            let before = files.snapshot();
+            write(parcel, files).inspect_err(|_| files.restore(before))
+        }
+        Input::Fetched { address, gzip } => {
+            let content = shell::gunzip(&gzip.0).ok_or(DAMAGED)?;
+            if downloads.size() + content.len() > DOWNLOADS_MAX {
+                return Err(format!("the downloads of a cluster are limited to {} MiB", DOWNLOADS_MAX >> 20));
+            }
+            downloads.store(address, content.into());
+            Ok(())
+        }
+        _ => Ok(()),
+    }
+}
+
+fn write(parcel: &Parcel, files: &Files) -> Result<(), String> {
+    if parcel.files.len() > FILES_MAX {
+        return Err(format!("there are more than {FILES_MAX} files"));
+    }
+    let all = shell::gunzip(&parcel.gzip.0).filter(|all| all.len() <= BYTES_MAX).ok_or(DAMAGED)?;
+    let mut rest = all.as_slice();
+    for file in &parcel.files {
+        let content = rest.split_off(..file.size as usize).ok_or(DAMAGED)?;
+        let path = path::resolve(HOME, &file.path);
+        let written: Result<(), FsError> = match file.is_executable {
+            true => files.write_executable(&path, content),
+            false => files.mkdir_all(path::parent(&path)).and_then(|()| files.write(&path, content)),
+        };
+        written.map_err(|error| format!("{path}: {error}"))?;
+    }
+    Ok(())
+}
+
+/// The files and folders in a folder. Devices and broken links are left out.
+pub(crate) fn list(files: &Files, folder: &str) -> Vec<FileEntry> {
+    let entry = |(name, own): (String, shell::Metadata)| {
+        let is_link = own.kind == Kind::Link;
+        let about = if is_link { files.metadata(&path::join(folder, &name)).ok()? } else { own };
+        let (is_folder, is_executable) = (about.kind == Kind::Dir, about.mode & 0o100 != 0);
+        let entry = FileEntry { name, is_folder, is_link, is_executable, size: about.size, modified: about.modified };
+        (about.kind != Kind::Device).then_some(entry)
+    };
+    files.list(folder).unwrap_or_default().into_iter().filter_map(entry).collect()
+}

@@ -1,0 +1,110 @@
+//! Files on their way to and from the learner's machine. What goes in is an input; looking at files changes nothing.
+
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use std::sync::Arc;
+
+/// The most files in a [`Parcel`].
+pub const FILES_MAX: usize = 10_000;
+/// The most bytes of the files in a [`Parcel`] together, and of a fetched file.
+pub const BYTES_MAX: usize = 64 << 20;
+/// The most documents in a [`FileQuery::Apply`].
+pub const DOCUMENTS_MAX: usize = 50;
+
+/// Bytes that are encoded in one piece, and shared by their copies.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Bytes(pub Arc<[u8]>);
+
+impl Serialize for Bytes {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_bytes(&self.0)
+    }
+}
+
+impl<'de> Deserialize<'de> for Bytes {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        <&[u8]>::deserialize(deserializer).map(|bytes| Self(bytes.into()))
+    }
+}
+
+/// Files for the learner's machine. Either all of them are written, or none.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Parcel {
+    pub files: Vec<ParcelFile>,
+    /// Their contents in the same order, as one gzip file: the page writes the whole session after each input.
+    pub gzip: Bytes,
+}
+
+/// A file in a [`Parcel`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ParcelFile {
+    /// Absolute, or relative to the home directory.
+    pub path: String,
+    pub size: u32,
+    pub is_executable: bool,
+}
+
+/// A question about files. The last three are answered by programs in a fork of the world.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum FileQuery {
+    /// The entries of these folders.
+    List(Vec<String>),
+    /// The content of a file.
+    Read(String),
+    /// A folder as a `.tar.gz`.
+    Archive(String),
+    /// What `kubectl apply` writes to standard error for each of these documents, one after another.
+    Apply(Vec<String>),
+    /// The API server's OpenAPI document for an `apiVersion`, or their list for an empty one.
+    Schema(String),
+}
+
+/// The answer to a [`FileQuery`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum FileAnswer {
+    /// There is no such file, or the question could not be answered.
+    Nothing,
+    Folders(Vec<Vec<FileEntry>>),
+    Content(Bytes),
+    Messages(Vec<String>),
+}
+
+/// An entry of a folder. A symbolic link has the properties of its target.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileEntry {
+    pub name: String,
+    pub is_folder: bool,
+    pub is_link: bool,
+    pub is_executable: bool,
+    pub size: u64,
+    /// The world time of the last change.
+    pub modified: i64,
+}
+
+/// What the world reports about files.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum FileNews {
+    /// The answer to [`crate::ToWorld::Files`] with the same `id`.
+    Answer {
+        id: u64,
+        answer: FileAnswer,
+    },
+    /// The result of the oldest [`crate::Input::Files`] or [`crate::Input::Fetched`] that has none yet: why it was
+    /// refused, if it was.
+    Stored {
+        refusal: Option<String>,
+    },
+    Wanted(Wanted),
+}
+
+/// An address on the Internet that a command has asked for. A replay reports none.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Wanted {
+    /// See [`crate::CommandView::id`].
+    pub command: u64,
+    /// The URL without `https://`.
+    pub address: String,
+    /// The URL from which the file can be fetched, if its host is one of those that are allowed.
+    pub source: Option<String>,
+    /// Whether the command has got a built-in adaptation instead of an error.
+    pub is_built_in: bool,
+}

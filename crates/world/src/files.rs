@@ -1,0 +1,107 @@
+//! Answers the page's questions about files. Those that need a program run it in a fork, so none changes the world.
+
+use crate::{World, check::Check};
+use protocol::files::{Bytes, DOCUMENTS_MAX, FileAnswer, FileNews, FileQuery};
+use protocol::{FromWorld, Input};
+
+/// The folder in a fork for the input and output of its script.
+const WORK: &str = "/tmp/kubarium";
+/// The most questions that wait for the code of a program.
+const WAITING_MAX: usize = 16;
+
+/// The questions whose scripts are running.
+#[derive(Default)]
+pub(crate) struct Queries(Vec<(u64, Trial)>);
+
+/// A script in a fork. It leaves a message for each document, or else one file.
+struct Trial {
+    check: Check,
+    documents: Option<usize>,
+}
+
+impl Queries {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    /// Answers a question, or starts its script. There is no world while a session is being replayed.
+    pub fn ask(&mut self, world: Option<&World>, id: u64, query: &FileQuery, out: &mut Vec<FromWorld>) {
+        let answer = match (world.filter(|world| world.machine().is_here()), query) {
+            (Some(world), FileQuery::List(folders)) => {
+                FileAnswer::Folders(folders.iter().map(|folder| world.machine().list(folder)).collect())
+            }
+            (Some(world), FileQuery::Read(path)) => content(world, path),
+            (Some(world), query) if self.0.len() < WAITING_MAX => return self.0.push((id, Trial::start(world, query))),
+            _ => FileAnswer::Nothing,
+        };
+        out.push(FromWorld::Files(FileNews::Answer { id, answer }));
+    }
+
+    /// Runs the scripts that do not wait for code.
+    pub fn advance(&mut self, out: &mut Vec<FromWorld>) {
+        self.0.retain_mut(|(id, trial)| {
+            let is_over = trial.check.advance().is_some();
+            out.extend(is_over.then(|| FromWorld::Files(FileNews::Answer { id: *id, answer: trial.answer() })));
+            !is_over
+        });
+    }
+}
+
+impl Trial {
+    fn start(world: &World, query: &FileQuery) -> Self {
+        let mut fork = world.fork();
+        // The text is in a file, so that the shell never reads it as a command.
+        let mut write = |name: &str, text: &str| fork.machine.write(&format!("{WORK}/{name}"), text.as_bytes());
+        let (script, documents) = match query {
+            FileQuery::Archive(path) => {
+                write("path", path);
+                (r#"path=$(cat path); tar -czf result -C "${path%/*}/" "./${path##*/}""#.to_owned(), None)
+            }
+            FileQuery::Schema(version) => {
+                let group = if version.contains('/') { "/apis/" } else { "/api/" };
+                write("path", &if version.is_empty() { String::new() } else { format!("{group}{version}") });
+                (r#"kubectl get --raw "/openapi/v3$(cat path)" > result"#.to_owned(), None)
+            }
+            FileQuery::Apply(documents) => {
+                let apply = |(at, text): (usize, &String)| {
+                    write(&format!("{at}.yaml"), text);
+                    format!("kubectl apply -f {at}.yaml 2> {at}\n")
+                };
+                let script = documents.iter().take(DOCUMENTS_MAX).enumerate().map(apply).collect::<String>();
+                (script + "true", Some(documents.len().min(DOCUMENTS_MAX)))
+            }
+            FileQuery::List(_) | FileQuery::Read(_) => ("false".to_owned(), None),
+        };
+        Self { check: Check::in_fork(fork, &format!("cd {WORK} || exit\n{script}")), documents }
+    }
+
+    fn answer(&self) -> FileAnswer {
+        let Check { fork, job, .. } = &self.check;
+        let message = |at| {
+            let bytes = fork.machine().read(&format!("{WORK}/{at}")).unwrap_or_default();
+            String::from_utf8_lossy(&bytes).into_owned()
+        };
+        match self.documents {
+            _ if job.code() != Some(0) => FileAnswer::Nothing,
+            Some(count) => FileAnswer::Messages((0..count).map(message).collect()),
+            None => content(fork, &format!("{WORK}/result")),
+        }
+    }
+}
+
+fn content(world: &World, path: &str) -> FileAnswer {
+    world.machine().read(path).map_or(FileAnswer::Nothing, |content| FileAnswer::Content(Bytes(content.into())))
+}
+
+impl World {
+    /// Applies an input with files, in a program that has all of its code.
+    ///
+    /// # Errors
+    /// Why the machine has refused it.
+    pub fn receive(&mut self, input: &Input) -> Result<(), String> {
+        self.apply(input);
+        self.run_until(self.now());
+        let refusal = |news| if let FileNews::Stored { refusal } = news { refusal } else { None };
+        self.machine.take_file_news().into_iter().find_map(refusal).map_or(Ok(()), Err)
+    }
+}

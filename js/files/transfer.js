@@ -1,0 +1,200 @@
+// Reads what you drop, choose or fetch, and compresses it for the session (src/files/scripts.rs).
+import { ARCHIVE, checkKind, unpack } from './archives.js';
+import { BYTES_MAX, FILES_MAX, TOO_LARGE, TOO_MANY, breathe, collect, gzip } from './bytes.js';
+
+/** @typedef {import('./bytes.js').Bytes} Bytes */
+/** @typedef {File | FileSystemEntry} Source */
+/** @typedef {(words: string) => void} Progress */
+
+/** How long a server may be silent, in milliseconds. */
+const PATIENCE = 20_000;
+/** What Git and macOS keep beside the files. */
+const CLUTTER = /(^|\/)(\.git|\.DS_Store|\._[^/]*)(\/|$)/;
+
+let running = new AbortController();
+const begin = () => (running = new AbortController()).signal;
+
+/** Ends the running transfer. */
+export function cancel() {
+  running.abort(new Error('you cancelled it'));
+}
+
+/**
+ * Makes the page a place to drop files. On an element with `data-address`, a file is the download of that address.
+ * @param {(isOver: boolean) => void} over
+ * @param {(dropped: [Source[], string | undefined]) => void} dropped
+ */
+export function listen(over, dropped) {
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let leaving;
+  /** @param {DragEvent} event */
+  const handle = (event) => {
+    if (!event.dataTransfer?.types.includes('Files')) return;
+    // Otherwise, the browser would open the file, and the editor would insert it.
+    event.preventDefault();
+    event.stopPropagation();
+    const address = event.target instanceof Element ? (event.target.closest('[data-address]')?.getAttribute('data-address') ?? undefined) : undefined;
+    over(event.type !== 'drop' && !address);
+    // `dragleave` also comes between two elements, but `dragover` repeats while the pointer is over the page.
+    clearTimeout(leaving);
+    leaving = setTimeout(over, 600, false);
+    if (event.type !== 'drop') return;
+    const items = [...event.dataTransfer.items].map((item) => item.webkitGetAsEntry() ?? item.getAsFile());
+    dropped([items.filter((item) => item !== null), address]);
+  };
+  addEventListener('dragover', handle, true);
+  addEventListener('drop', handle, true);
+}
+
+/**
+ * Opens the browser's dialog.
+ * @param {boolean} isFolder
+ * @returns {Promise<Source[] | undefined>}
+ */
+export function choose(isFolder) {
+  const input = Object.assign(document.createElement('input'), { type: 'file', multiple: true, webkitdirectory: isFolder, hidden: true });
+  return new Promise((done) => {
+    input.onchange = input.oncancel = ({ type }) => {
+      done(type === 'change' ? [...(input.files ?? [])] : undefined);
+      input.remove();
+    };
+    // Safari forgets an input that is not in the page.
+    document.body.append(input);
+    input.click();
+  });
+}
+
+/**
+ * The files in the sources with their paths, within the limits. None has been read yet.
+ * @param {Source[]} sources
+ * @param {AbortSignal} signal
+ * @param {Progress} progress
+ */
+async function gather(sources, signal, progress) {
+  const [found, waiting] = [/** @type {{ path: string, file: File }[]} */ ([]), [...sources]];
+  let size = 0;
+  for (let next = waiting.pop(); next; next = waiting.pop()) {
+    await breathe(signal);
+    const path = next instanceof File ? next.webkitRelativePath || next.name : next.fullPath.slice(1);
+    if (CLUTTER.test(path)) continue;
+    const entry = /** @type {FileSystemDirectoryEntry & FileSystemFileEntry} */ (next);
+    if (entry.isDirectory) {
+      // A reader returns a hundred entries at a time.
+      const reader = entry.createReader();
+      const more = () => /** @type {Promise<FileSystemEntry[]>} */ (new Promise((done, fail) => reader.readEntries(done, fail))).catch(unreadable(path));
+      for (let some = await more(); some.length > 0; some = await more()) waiting.push(...some);
+      continue;
+    }
+    const file = next instanceof File ? next : await /** @type {Promise<File>} */ (new Promise((done, fail) => entry.file(done, fail))).catch(unreadable(path));
+    if (found.push({ path, file }) > FILES_MAX) throw new Error(TOO_MANY);
+    if ((size += file.size) > BYTES_MAX) throw new Error(TOO_LARGE);
+    progress(`Found ${found.length} files…`);
+  }
+  return found.sort((one, other) => (one.path < other.path ? -1 : 1));
+}
+
+/** @type {(path: string) => () => never} */
+const unreadable = (path) => () => {
+  throw new Error(`the browser cannot read ${path}`);
+};
+
+/** @type {(found: { path: string, file: File }) => Promise<Bytes>} */
+const read = async ({ path, file }) => new Uint8Array(await file.arrayBuffer().catch(unreadable(path)));
+
+/**
+ * Reads files, folders and archives. An archive in a folder stays as it is, because charts contain such.
+ * @param {Source[]} sources
+ * @param {Progress} progress
+ */
+export async function pack(sources, progress) {
+  const signal = begin();
+  const found = await gather(sources, signal, progress);
+  const [files, parts] = [/** @type {{ path: string, size: number, isExecutable: boolean }[]} */ ([]), /** @type {Bytes[]} */ ([])];
+  let [size, links] = [0, 0];
+  for (const [at, { path, file }] of found.entries()) {
+    await breathe(signal);
+    progress(`Reading file ${at + 1} of ${found.length}…`);
+    const [content, isAlone] = [await read({ path, file }), !path.includes('/')];
+    if (isAlone) checkKind(path, content);
+    // A browser does not know the permissions of a file, so a script is recognized by its `#!`.
+    const plain = { path, content, isExecutable: content[0] === 0x23 && content[1] === 0x21 };
+    for (const entry of isAlone && ARCHIVE.test(path) ? await unpack(path, content, signal) : [plain]) {
+      if (CLUTTER.test(entry.path)) continue;
+      if (!entry.content) {
+        links += 1;
+        continue;
+      }
+      parts.push(entry.content);
+      if (files.push({ path: entry.path, size: entry.content.length, isExecutable: entry.isExecutable }) > FILES_MAX) throw new Error(TOO_MANY);
+      if ((size += entry.content.length) > BYTES_MAX) throw new Error('it expands to more than 64 MiB');
+    }
+  }
+  if (files.length === 0) throw new Error('it contains no files');
+  const remark = links === 0 ? '' : `${links === 1 ? '1 link is' : `${links} links are`} left out.`;
+  return { files, remark, gzip: await gzip(parts, signal, (done) => progress(`Compressing… ${Math.floor((done * 100) / size)} %`)) };
+}
+
+/**
+ * Reads a single file as the download of an address.
+ * @param {Source[]} sources
+ * @param {string} address
+ */
+export async function packOne(sources, address) {
+  const signal = begin();
+  const found = await gather(sources, signal, () => {});
+  if (found.length !== 1) throw new Error('an address needs exactly one file');
+  const content = await read(found[0]);
+  checkKind(address.split('?')[0].split('/').at(-1) ?? '', content);
+  return gzip([content], signal);
+}
+
+/** @param {Bytes} bytes */
+export function packBytes(bytes) {
+  return bytes.length > BYTES_MAX ? Promise.reject(new Error(TOO_LARGE)) : gzip([bytes]);
+}
+
+/**
+ * Fetches a file, without cookies or a referrer. The page's policy decides which hosts are allowed, also after a redirect.
+ * @param {string} url
+ * @param {Progress} progress
+ */
+export async function packUrl(url, progress) {
+  const [signal, controller, { host, pathname }] = [begin(), running, new URL(url)];
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer;
+  /** @param {number} size */
+  const hear = (size) => {
+    clearTimeout(timer);
+    timer = setTimeout(() => controller.abort(new Error(`${host} has sent nothing for ${PATIENCE / 1000} seconds`)), PATIENCE);
+    progress(`Fetching ${url}… ${size >> 10} KiB`);
+  };
+  /** @type {(reason: string) => (error: unknown) => never} */
+  const explain = (reason) => (error) => {
+    signal.throwIfAborted();
+    throw error instanceof TypeError ? new Error(reason) : error;
+  };
+  try {
+    hear(0);
+    const answer = fetch(url, { credentials: 'omit', referrerPolicy: 'no-referrer', signal });
+    // A browser does not tell a page which of these it is.
+    const { status, body } = await answer.catch(explain(`${host} cannot be reached, redirects to another host, or does not let a page read this file`));
+    if (status !== 200 || !body) throw new Error(status === 404 ? `${host} has no ${pathname}` : `${host} answered with the status ${status}`);
+    const content = await collect(body, BYTES_MAX, TOO_LARGE, hear).catch(explain(`the connection to ${host} broke`));
+    clearTimeout(timer);
+    checkKind(pathname.split('/').at(-1) ?? '', content);
+    return await gzip([content], signal);
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/**
+ * Offers a file as a download.
+ * @param {string} name
+ * @param {Bytes} bytes
+ */
+export function save(name, bytes) {
+  const href = URL.createObjectURL(new Blob([bytes], { type: 'application/octet-stream' }));
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  setTimeout(() => URL.revokeObjectURL(href), 10_000);
+}

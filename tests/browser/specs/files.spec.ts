@@ -1,0 +1,114 @@
+// Files in and out, the editor, and downloads. No request leaves the machine: the test answers for GitHub.
+import type { Page } from '@playwright/test';
+import { readFileSync } from 'node:fs';
+import { deflateRawSync, crc32, gzipSync } from 'node:zlib';
+import { button, expect, test, violations } from '../support/site';
+
+const MAP = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: mine\n';
+
+async function tab(page: Page) {
+  await page.getByRole('tab', { name: 'Files', exact: true }).click();
+  return page.getByRole('tabpanel', { name: 'Files' });
+}
+
+async function choose(page: Page, action: string, name: string, content: string | Buffer) {
+  const chooser = page.waitForEvent('filechooser');
+  await button(page, action).click();
+  await (await chooser).setFiles({ name, mimeType: 'application/octet-stream', buffer: Buffer.from(content) });
+}
+
+function tar(name: string, content: Buffer, size = content.length): Buffer {
+  const header = Buffer.alloc(512);
+  for (const [at, text] of [[0, name], [100, '644'], [124, size.toString(8)], [156, '0'], [257, 'ustar']] as const) header.write(text, at);
+  return Buffer.concat([header, content, Buffer.alloc(1536)]);
+}
+
+function zip(name: string, content: string): Buffer {
+  const [local, central, end, data] = [Buffer.alloc(30), Buffer.alloc(46), Buffer.alloc(22), deflateRawSync(content)];
+  local.writeUInt32LE(0x04034b50);
+  for (const [at, value] of [[0, 0x02014b50], [10, 8], [16, crc32(content)], [20, data.length], [28, name.length]]) central.writeUInt32LE(value, at);
+  for (const [at, value] of [[0, 0x06054b50], [10, 1], [16, local.length + data.length]]) end.writeUInt32LE(value, at);
+  return Buffer.concat([local, data, central, Buffer.from(name), end]);
+}
+
+test('a dropped manifest is corrected in the editor, applied, downloaded and replayed', async ({ site, page }) => {
+  await site.ready('');
+  const view = await tab(page);
+  await expect(view.getByRole('button', { name: '.kube', exact: true })).toBeVisible();
+  // The page takes a drop once its script has loaded.
+  await page.waitForFunction((text) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File([text], 'map.yaml'));
+    return !document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+  }, `${MAP}immutabel: true\n`);
+  await expect(button(page, 'Run kubectl apply -f ~/map.yaml')).toBeVisible();
+  await view.getByRole('button', { name: 'map.yaml' }).click();
+  await view.getByRole('button', { name: 'Line 5 unknown field "immutabel"' }).click();
+  expect(await violations(page, '#view-files')).toEqual([]);
+  await page.keyboard.press('Shift+End');
+  await page.keyboard.type('immu');
+  await view.getByRole('option', { name: /^immutable/ }).click();
+  await page.keyboard.type('true');
+  await expect(view).toContainText('The cluster would accept this file.');
+  await button(page, 'Apply').click();
+  await expect(site.log).toContainText('configmap/mine created');
+  const download = page.waitForEvent('download');
+  await button(page, 'Download').click();
+  expect(readFileSync(await (await download).path(), 'utf8')).toBe(`${MAP}immutable: true\n`);
+  await site.run('echo "# from the shell" >> map.yaml');
+  await expect(view.getByRole('textbox', { name: 'Text of /root/map.yaml' })).toContainText('# from the shell');
+  await page.reload();
+  await site.answers();
+  expect(await site.outputOf('tail -n 2 map.yaml')).toEqual(['immutable: true', '# from the shell']);
+});
+
+test('archives are unpacked, and bad ones change nothing', async ({ site, page }) => {
+  await site.ready();
+  await tab(page);
+  const text = Buffer.from('one\n');
+  for (const [name, content, words] of [
+    ['up.tar', tar('a/../../x', text), 'it names a path outside of its folder'],
+    ['root.zip', zip('/etc/x', 'x'), 'it names a path outside of its folder'],
+    ['cut.tar', tar('x', text, 9000), 'it is damaged or cut short'],
+    ['bomb.zip', zip('x', '0'.repeat((64 << 20) + 1)), 'it expands to more than 64 MiB'],
+    ['plain.tgz', 'text', 'plain.tgz is not in gzip format'],
+    ['page.yaml', '\n<!DOCTYPE html>', 'page.yaml is a web page'],
+    ['app.tgz', gzipSync(tar('app/a', text)), 'app/a (4 bytes) is in your home directory'],
+    ['app', 'x', '/root/app: Is a directory'],
+    ['loose.zip', zip('b', 'two\n'), 'loose/b (4 bytes) is in your home directory'],
+  ] as const) {
+    await choose(page, 'Add files', name, content);
+    await expect(page.getByRole('region', { name: 'Console', exact: true })).toContainText(words);
+  }
+  expect(await site.outputOf('cat app/a loose/b; ls -d x /x /etc/x up cut bomb *.tgz *.yaml 2> /dev/null')).toEqual(['one', 'two']);
+});
+
+test.describe(() => {
+  test.use({ expectedComplaints: [/request to https:\/\/o\.github\.io$|status of 404/] });
+
+  test('only a click fetches a file, and the session keeps it', async ({ site, page }) => {
+    const requests: string[] = [];
+    await page.route(/^https:/, (route) => {
+      requests.push(route.request().url());
+      return route.fulfill({ status: requests.length === 1 ? 404 : 200, body: 'published\n', headers: { 'Access-Control-Allow-Origin': '*' } });
+    });
+    await site.ready();
+    await site.run('curl -s https://o.github.io/a.txt?token=x');
+    await expect(button(page, 'Fetch and run again')).toBeVisible();
+    expect(requests).toEqual([]);
+    await button(page, 'Fetch and run again').click();
+    await expect(page.getByText('Nothing was fetched: o.github.io has no /a.txt.')).toBeVisible();
+    await button(page, 'Fetch and run again').click();
+    await expect(site.log).toContainText('published');
+    await site.run('curl -s https://example.com/b.txt');
+    await expect(page.getByRole('link', { name: 'example.com/b.txt' })).toBeVisible();
+    await choose(page, 'Choose the download', 'b (1).txt', 'supplied\n');
+    await button(page, 'Run curl -s https://example.com/b.txt').click();
+    await expect(site.log).toContainText('supplied');
+    await page.reload();
+    await site.answers();
+    await expect(site.log).toContainText(/published[^]*supplied/);
+    await expect(button(page, 'Close the offer')).toBeHidden();
+    expect(requests).toEqual(['https://o.github.io/a.txt', 'https://o.github.io/a.txt']);
+  });
+});

@@ -1,0 +1,48 @@
+//! The scripts of the tab Files: those in `js/files` as they are, and CodeMirror (`js/editor`) as one bundle.
+
+use std::path::Path;
+
+use crate::postbuild::{Fnv, read, write};
+use crate::{setup, sh, site};
+
+/// The beginning of their folder's name. With `site-`, hosts and the service worker treat it as immutable.
+const FOLDER: &str = "site-files-";
+/// The folder's name in `index.html`.
+const PLACEHOLDER: &str = "content=\"files/\"";
+const BUNDLE: &str = "codemirror.js";
+
+/// Writes the scripts to a folder with a hash in its name, and returns the page with that name. During development,
+/// the site can do without the bundle, which needs Node: its editor is then a plain text field.
+pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String, String> {
+    let sources = sh::root().join("js/files");
+    let mut scripts = Vec::new();
+    for name in site::files(&sources)? {
+        scripts.push((read(&sources.join(&name))?, name));
+    }
+    match bundle() {
+        Ok(script) => scripts.push((script, BUNDLE.into())),
+        Err(reason) if dev => println!("The tab Files gets a plain text field as its editor: {reason}"),
+        Err(reason) => return Err(reason),
+    }
+    let mut hash = Fnv::new();
+    scripts.iter().for_each(|(script, _)| hash.eat(script.as_bytes()));
+    let folder = format!("{FOLDER}{:016x}", hash.0);
+    std::fs::create_dir_all(out.join(&folder)).map_err(|error| format!("{folder}: {error}"))?;
+    scripts.iter().try_for_each(|(script, name)| write(&out.join(&folder).join(name), script))?;
+    Ok(page.replace(PLACEHOLDER, &format!("content=\"{folder}/\"")))
+}
+
+fn bundle() -> Result<String, String> {
+    setup::for_editor()?;
+    sh::output(sh::command("node").arg("bundle.mjs").current_dir(sh::root().join("js/editor")))
+}
+
+/// Whether a file in the finished folder is one of these scripts.
+pub fn owns(file: &Path) -> bool {
+    file.to_string_lossy().starts_with(FOLDER)
+}
+
+/// Whether it is CodeMirror, which only those visitors download who open a file.
+pub fn is_bundle(file: &Path) -> bool {
+    owns(file) && file.ends_with(BUNDLE)
+}
