@@ -51,6 +51,15 @@ const indentation = indentService.of((context, position) => {
   return rest.includes(': ') ? lead.length : lead.search(/-|$/);
 });
 
+/** To replace coloured text, Chromium would create inline styles, which the Content-Security-Policy reports. */
+const overtyping = EditorView.domEventHandlers({
+  beforeinput({ inputType, data }, view) {
+    if (inputType !== 'insertText' || !data || view.composing || view.state.selection.main.empty) return false;
+    view.dispatch(view.state.replaceSelection(data), { userEvent: 'input.type', scrollIntoView: true });
+    return true;
+  },
+});
+
 export const createField: CreateField = (parent, changed, suggest) => {
   const root = parent.attachShadow({ mode: 'open' });
   const view = new EditorView({ root, parent: root });
@@ -64,7 +73,7 @@ export const createField: CreateField = (parent, changed, suggest) => {
       // A program has changed the file that you are looking at.
       const anchor = path === shown ? Math.min(view.state.selection.main.head, doc.length) : 0;
       const extensions = [
-        [lineNumbers(), highlightActiveLine(), highlightActiveLineGutter(), highlightSpecialChars(), history(), theme],
+        [lineNumbers(), highlightActiveLine(), highlightActiveLineGutter(), highlightSpecialChars(), history(), overtyping, theme],
         /\.(ya?ml|json)$|\/\.kube\/config$|^\/etc\/kubernetes\/.*\.conf$/.test(path) ? [indentation, yamlLanguage, syntaxHighlighting(colours)] : [],
         suggests ? autocompletion({ override: [complete], icons: false }) : [],
         keymap.of([{ key: 'Tab', run: acceptCompletion }, indentWithTab, ...defaultKeymap, ...historyKeymap, ...searchKeymap]),

@@ -4,7 +4,7 @@ use crate::reactive::{Effect, RwSignal};
 use crate::world_link::{Phase, WorldLink};
 use leptos::prelude::expect_context;
 use protocol::files::{FileAnswer, FileNews, FileQuery, Wanted};
-use protocol::{CommandView, Input, SESSION_LIMITS, ToWorld};
+use protocol::{CommandView, Input, SESSION_LIMITS, ToWorld, objects::Packed};
 use std::cell::{Cell, RefCell};
 use std::future::poll_fn;
 use std::task::{Poll, Waker};
@@ -82,7 +82,7 @@ impl Hub {
             if !world.file_news.with(Vec::is_empty) {
                 let mut all = Vec::new();
                 world.file_news.update(|news| all = std::mem::take(news));
-                all.into_iter().for_each(|news| hub.take(news));
+                all.iter().filter_map(Packed::open).for_each(|news| hub.take(news));
             }
         });
         world.on_frame(move |frame| {
@@ -165,7 +165,7 @@ impl Hub {
 
     /// Asks the world about files.
     pub async fn ask(self, query: FileQuery) -> FileAnswer {
-        match self.request(|id| ToWorld::Files { id, query }).await {
+        match self.request(|id| ToWorld::Files { id, query: Packed::of(&query) }).await {
             Some(FileNews::Answer { answer, .. }) => answer,
             _ => FileAnswer::Nothing,
         }

@@ -183,7 +183,7 @@ pub struct WorldLink {
     /// Text to insert into the console's input line.
     pub draft: RwSignal<Option<String>>,
     /// News that `crate::files` has not taken yet.
-    pub file_news: RwSignal<Vec<protocol::files::FileNews>>,
+    pub file_news: RwSignal<Vec<protocol::objects::Packed<protocol::files::FileNews>>>,
     inner: StoredValue<Inner, LocalStorage>,
 }
 

@@ -29,7 +29,7 @@ impl Exchange {
                 let value = parser.value().ok().and_then(|value| value.string().ok()).unwrap_or_default();
                 let parts = value.split_once('=').filter(|(path, folder)| !path.is_empty() && !folder.is_empty());
                 let (path, folder) = parts.ok_or("--copy-out takes PATH=DIR, such as result.yaml=.")?;
-                self.results.push((shell::path::resolve(HOME, path), folder.into()));
+                self.results.push((shell::path::resolve(HOME, path.trim_start_matches("~/")), folder.into()));
             }
             "online" => {
                 let replaces = match parser.optional_value() {
@@ -141,6 +141,9 @@ fn copy_out(machine: &dyn Machine, path: &str, folder: &Path) -> Result<(), Stri
         } else {
             let content = machine.read(&path).ok_or_else(|| format!("--copy-out: {path} cannot be read"))?;
             std::fs::write(&to, content).map_err(failed)?;
+            if entry.is_executable {
+                make_executable(&to).map_err(failed)?;
+            }
         }
     }
     Ok(())
@@ -149,6 +152,19 @@ fn copy_out(machine: &dyn Machine, path: &str, folder: &Path) -> Result<(), Stri
 #[cfg(unix)]
 fn is_executable(about: &std::fs::Metadata) -> bool {
     std::os::unix::fs::PermissionsExt::mode(&about.permissions()) & 0o100 != 0
+}
+
+#[cfg(unix)]
+fn make_executable(path: &Path) -> std::io::Result<()> {
+    use std::os::unix::fs::PermissionsExt;
+    let mode = std::fs::metadata(path)?.permissions().mode();
+    // The bits for reading already follow the umask.
+    std::fs::set_permissions(path, PermissionsExt::from_mode(mode | (mode & 0o444) >> 2))
+}
+
+#[cfg(not(unix))]
+fn make_executable(_: &Path) -> std::io::Result<()> {
+    Ok(())
 }
 
 #[cfg(not(unix))]

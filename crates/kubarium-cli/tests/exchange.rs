@@ -57,12 +57,18 @@ fn files_are_copied_in_and_out() {
         std::fs::create_dir_all(here.join(path).parent().unwrap()).unwrap();
         std::fs::write(here.join(path), content).unwrap();
     }
-    let script = "ls -A app\ncat app/a/one.txt two.txt > app/both\nln -s / app/loop\nexit 3\n";
-    let ended = run(&here, "--copy app/ --copy two.txt --copy-out app=out --copy-out /root/two.txt=out/x", script, "");
+    let script = "ls -A app\ncat app/a/one.txt two.txt > app/both\nln -s / app/loop\nchmod +x app/both\nexit 3\n";
+    let ended =
+        run(&here, "--copy app/ --copy two.txt --copy-out ~/app=out --copy-out /root/two.txt=out/x", script, "");
     assert_eq!(ended, (Some(3), "a\n".into(), String::new()));
     let read = |path| std::fs::read_to_string(here.join(path)).unwrap();
     assert_eq!(["out/app/both", "out/app/a/one.txt", "out/x/two.txt"].map(read), ["one\ntwo\n", "one\n", "two\n"]);
     assert!(!here.join("out/app/loop").exists());
+    #[cfg(unix)]
+    for (path, expected) in [("out/app/both", 0o100), ("out/x/two.txt", 0)] {
+        let permissions = std::fs::metadata(here.join(path)).unwrap().permissions();
+        assert_eq!(std::os::unix::fs::PermissionsExt::mode(&permissions) & 0o100, expected, "{path}");
+    }
 }
 
 #[test]

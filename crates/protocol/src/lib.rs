@@ -66,7 +66,7 @@ pub enum ToWorld {
     /// Requests the causes of an object's state; answered by [`FromWorld::Why`].
     Why(Subject),
     /// Looks at files; answered by [`files::FileNews::Answer`] with the same `id`.
-    Files { id: u64, query: files::FileQuery },
+    Files { id: u64, query: objects::Packed<files::FileQuery> },
 }
 
 /// Controls of the world's clock.
@@ -125,7 +125,7 @@ pub enum FromWorld {
     /// The answer to [`ToWorld::Why`].
     Why(Why),
     /// News about files and downloads.
-    Files(files::FileNews),
+    Files(objects::Packed<files::FileNews>),
 }
 
 /// A completion candidate.

@@ -6,7 +6,7 @@ use crate::{
     check::Check,
     checkpoint::{Checkpoint, Progress},
     clock_step::ClockStep,
-    files::Queries,
+    files::{self, Queries},
     inside::{self, Observer},
     kubernetes::{Kubernetes, Reporter},
     preparation::Preparation,
@@ -234,7 +234,7 @@ impl Driver {
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
             ToWorld::Why(subject) => out.push(FromWorld::Why(self.world.why_of(subject))),
             ToWorld::Files { id, query } => {
-                self.queries.ask(self.replay.is_none().then_some(&self.world), id, &query, out);
+                self.queries.ask(self.replay.is_none().then_some(&self.world), id, query.open(), out);
             }
             ToWorld::Complete { id, terminal, line, cursor } => {
                 self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
@@ -335,7 +335,7 @@ impl Driver {
         if !self.behind || self.since_frame >= FRAME_MIN_WALL {
             self.since_frame = 0;
             self.frame(out);
-            out.extend(self.world.machine.take_file_news().into_iter().map(FromWorld::Files));
+            out.extend(self.world.machine.take_file_news().iter().map(files::message));
         }
         let objects = self.reporter.as_mut().and_then(|reporter| reporter.objects(&self.world, wall));
         out.extend(objects.map(FromWorld::Inside));

@@ -2,12 +2,17 @@
 
 use crate::{World, check::Check};
 use protocol::files::{Bytes, DOCUMENTS_MAX, FileAnswer, FileNews, FileQuery};
-use protocol::{FromWorld, Input};
+use protocol::{FromWorld, Input, objects::Packed};
 
 /// The folder in a fork for the input and output of its script.
 const WORK: &str = "/tmp/kubarium";
 /// The most questions that wait for the code of a program.
 const WAITING_MAX: usize = 16;
+
+/// The message to the page with this news.
+pub(crate) fn message(news: &FileNews) -> FromWorld {
+    FromWorld::Files(Packed::of(news))
+}
 
 /// The questions whose scripts are running.
 #[derive(Default)]
@@ -25,23 +30,23 @@ impl Queries {
     }
 
     /// Answers a question, or starts its script. There is no world while a session is being replayed.
-    pub fn ask(&mut self, world: Option<&World>, id: u64, query: &FileQuery, out: &mut Vec<FromWorld>) {
-        let answer = match (world.filter(|world| world.machine().is_here()), query) {
-            (Some(world), FileQuery::List(folders)) => {
+    pub fn ask(&mut self, world: Option<&World>, id: u64, query: Option<FileQuery>, out: &mut Vec<FromWorld>) {
+        let answer = match world.filter(|world| world.machine().is_here()).zip(query.as_ref()) {
+            Some((world, FileQuery::List(folders))) => {
                 FileAnswer::Folders(folders.iter().map(|folder| world.machine().list(folder)).collect())
             }
-            (Some(world), FileQuery::Read(path)) => content(world, path),
-            (Some(world), query) if self.0.len() < WAITING_MAX => return self.0.push((id, Trial::start(world, query))),
+            Some((world, FileQuery::Read(path))) => content(world, path),
+            Some((world, query)) if self.0.len() < WAITING_MAX => return self.0.push((id, Trial::start(world, query))),
             _ => FileAnswer::Nothing,
         };
-        out.push(FromWorld::Files(FileNews::Answer { id, answer }));
+        out.push(message(&FileNews::Answer { id, answer }));
     }
 
     /// Runs the scripts that do not wait for code.
     pub fn advance(&mut self, out: &mut Vec<FromWorld>) {
         self.0.retain_mut(|(id, trial)| {
             let is_over = trial.check.advance().is_some();
-            out.extend(is_over.then(|| FromWorld::Files(FileNews::Answer { id: *id, answer: trial.answer() })));
+            out.extend(is_over.then(|| message(&FileNews::Answer { id: *id, answer: trial.answer() })));
             !is_over
         });
     }
@@ -77,13 +82,13 @@ impl Trial {
 
     fn answer(&self) -> FileAnswer {
         let Check { fork, job, .. } = &self.check;
-        let message = |at| {
+        let errors = |at| {
             let bytes = fork.machine().read(&format!("{WORK}/{at}")).unwrap_or_default();
             String::from_utf8_lossy(&bytes).into_owned()
         };
         match self.documents {
             _ if job.code() != Some(0) => FileAnswer::Nothing,
-            Some(count) => FileAnswer::Messages((0..count).map(message).collect()),
+            Some(count) => FileAnswer::Messages((0..count).map(errors).collect()),
             None => content(fork, &format!("{WORK}/result")),
         }
     }

@@ -8,6 +8,7 @@ const MAP = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: mine\n';
 
 async function tab(page: Page) {
   await page.getByRole('tab', { name: 'Files', exact: true }).click();
+  await expect(button(page, 'Add files')).toBeVisible();
   return page.getByRole('tabpanel', { name: 'Files' });
 }
 
@@ -93,6 +94,7 @@ test.describe(() => {
       return route.fulfill({ status: requests.length === 1 ? 404 : 200, body: 'published\n', headers: { 'Access-Control-Allow-Origin': '*' } });
     });
     await site.ready();
+    await tab(page);
     await site.run('curl -s https://o.github.io/a.txt?token=x');
     await expect(button(page, 'Fetch and run again')).toBeVisible();
     expect(requests).toEqual([]);

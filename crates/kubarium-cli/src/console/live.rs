@@ -314,7 +314,11 @@ impl News {
     fn hear(&mut self, message: FromWorld) {
         match message {
             FromWorld::Logged(_) => self.taken += 1,
-            FromWorld::Files(FileNews::Stored { refusal: Some(why) }) => self.failure = Some(format!("--copy: {why}")),
+            FromWorld::Files(news) => {
+                if let Some(FileNews::Stored { refusal: Some(why) }) = news.open() {
+                    self.failure = Some(format!("--copy: {why}"));
+                }
+            }
             FromWorld::Completion { id, start, candidates } => self.completion = Some((id, start, candidates)),
             FromWorld::Frame(frame) => {
                 let ended = frame.commands.iter().rev().find_map(|command| match command.state {

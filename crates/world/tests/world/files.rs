@@ -2,7 +2,7 @@
 
 use crate::stored::Page;
 use protocol::files::{Bytes, FileAnswer, FileNews, FileQuery, Parcel, ParcelFile, Wanted};
-use protocol::{FromWorld, Input, Nodes, Session, Setup, TerminalId, ToWorld};
+use protocol::{FromWorld, Input, Nodes, Session, Setup, TerminalId, ToWorld, objects::Packed};
 
 fn gzip(text: &str) -> Bytes {
     Bytes(shell::gzip(text.as_bytes()).into())
@@ -22,11 +22,11 @@ fn news(page: &mut Page, message: ToWorld, time: u64) -> Vec<FileNews> {
     let mut out = Vec::new();
     page.driver.handle(message, &mut out);
     page.driver.pump(time, &mut || true, &mut out);
-    out.into_iter().filter_map(|one| if let FromWorld::Files(news) = one { Some(news) } else { None }).collect()
+    out.into_iter().filter_map(|one| if let FromWorld::Files(news) = one { news.open() } else { None }).collect()
 }
 
 fn ask(page: &mut Page, query: FileQuery) -> FileAnswer {
-    match news(page, ToWorld::Files { id: 7, query }, 0).as_slice() {
+    match news(page, ToWorld::Files { id: 7, query: Packed::of(&query) }, 0).as_slice() {
         [FileNews::Answer { id: 7, answer }] => answer.clone(),
         other => panic!("the answer is {other:?}"),
     }
