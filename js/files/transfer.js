@@ -8,6 +8,8 @@ import { BYTES_MAX, FILES_MAX, TOO_LARGE, TOO_MANY, breathe, collect, gzip } fro
 
 /** How long a server may be silent, in milliseconds. */
 const PATIENCE = 20_000;
+/** How many files are opened or read at the same time. */
+const AT_ONCE = 100;
 /** What Git and macOS keep beside the files. */
 const CLUTTER = /(^|\/)(\.git|\.DS_Store|\._[^/]*)(\/|$)/;
 
@@ -65,30 +67,60 @@ export function choose(isFolder) {
 }
 
 /**
+ * Yields the results of a function in their order. Each call waits for another process of the browser, so several run at once.
+ * @template Item, Result
+ * @param {Item[]} items
+ * @param {(item: Item) => Promise<Result>} work
+ * @param {AbortSignal} signal
+ */
+async function* batched(items, work, signal) {
+  for (let at = 0; at < items.length; at += AT_ONCE) {
+    for (const result of await Promise.all(items.slice(at, at + AT_ONCE).map(work))) {
+      await breathe(signal);
+      yield result;
+    }
+  }
+}
+
+/** @type {(source: Source) => string} */
+const pathOf = (source) => (source instanceof File ? source.webkitRelativePath || source.name : source.fullPath.slice(1));
+
+/** @param {Source} source */
+async function open(source) {
+  const [path, entry] = [pathOf(source), /** @type {FileSystemFileEntry} */ (source)];
+  const file = source instanceof File ? source : await /** @type {Promise<File>} */ (new Promise((done, fail) => entry.file(done, fail))).catch(unreadable(path));
+  return { path, file };
+}
+
+/**
  * The files in the sources with their paths, within the limits. None has been read yet.
  * @param {Source[]} sources
  * @param {AbortSignal} signal
  * @param {Progress} progress
  */
 async function gather(sources, signal, progress) {
-  const [found, waiting] = [/** @type {{ path: string, file: File }[]} */ ([]), [...sources]];
-  let size = 0;
-  for (let next = waiting.pop(); next; next = waiting.pop()) {
-    await breathe(signal);
-    const path = next instanceof File ? next.webkitRelativePath || next.name : next.fullPath.slice(1);
-    if (CLUTTER.test(path)) continue;
-    const entry = /** @type {FileSystemDirectoryEntry & FileSystemFileEntry} */ (next);
-    if (entry.isDirectory) {
-      // A reader returns a hundred entries at a time.
-      const reader = entry.createReader();
-      const more = () => /** @type {Promise<FileSystemEntry[]>} */ (new Promise((done, fail) => reader.readEntries(done, fail))).catch(unreadable(path));
-      for (let some = await more(); some.length > 0; some = await more()) waiting.push(...some);
-      continue;
+  const [listed, folders] = [/** @type {Source[]} */ ([]), /** @type {FileSystemDirectoryEntry[]} */ ([])];
+  /** @param {Source[]} some */
+  const list = (some) => {
+    for (const source of some.filter((one) => !CLUTTER.test(pathOf(one)))) {
+      if (!(source instanceof File) && source.isDirectory) folders.push(/** @type {FileSystemDirectoryEntry} */ (source));
+      else if (listed.push(source) > FILES_MAX) throw new Error(TOO_MANY);
     }
-    const file = next instanceof File ? next : await /** @type {Promise<File>} */ (new Promise((done, fail) => entry.file(done, fail))).catch(unreadable(path));
-    if (found.push({ path, file }) > FILES_MAX) throw new Error(TOO_MANY);
-    if ((size += file.size) > BYTES_MAX) throw new Error(TOO_LARGE);
-    progress(`Found ${found.length} files…`);
+    progress(`Found ${listed.length} files…`);
+    signal.throwIfAborted();
+  };
+  list(sources);
+  for (let folder = folders.pop(); folder; folder = folders.pop()) {
+    // A reader returns a hundred entries at a time.
+    const [reader, fails] = [folder.createReader(), unreadable(pathOf(folder))];
+    const more = () => /** @type {Promise<FileSystemEntry[]>} */ (new Promise((done, fail) => reader.readEntries(done, fail))).catch(fails);
+    for (let some = await more(); some.length > 0; some = await more()) list(some);
+  }
+  const found = [];
+  let size = 0;
+  for await (const one of batched(listed, open, signal)) {
+    if ((size += one.file.size) > BYTES_MAX) throw new Error(TOO_LARGE);
+    progress(`Opening file ${found.push(one)} of ${listed.length}…`);
   }
   return found.sort((one, other) => (one.path < other.path ? -1 : 1));
 }
@@ -110,11 +142,10 @@ export async function pack(sources, progress) {
   const signal = begin();
   const found = await gather(sources, signal, progress);
   const [files, parts] = [/** @type {{ path: string, size: number, isExecutable: boolean }[]} */ ([]), /** @type {Bytes[]} */ ([])];
-  let [size, links] = [0, 0];
-  for (const [at, { path, file }] of found.entries()) {
-    await breathe(signal);
-    progress(`Reading file ${at + 1} of ${found.length}…`);
-    const [content, isAlone] = [await read({ path, file }), !path.includes('/')];
+  let [size, links, count] = [0, 0, 0];
+  for await (const { path, content } of batched(found, async (one) => ({ path: one.path, content: await read(one) }), signal)) {
+    progress(`Reading file ${(count += 1)} of ${found.length}…`);
+    const isAlone = !path.includes('/');
     if (isAlone) checkKind(path, content);
     // A browser does not know the permissions of a file, so a script is recognized by its `#!`.
     const plain = { path, content, isExecutable: content[0] === 0x23 && content[1] === 0x21 };
