@@ -32,7 +32,7 @@ function zip(name: string, content: string): Buffer {
   return Buffer.concat([local, data, central, Buffer.from(name), end]);
 }
 
-test('a dropped manifest is corrected in the editor, applied, downloaded and replayed', async ({ site, page }) => {
+test('a dropped manifest is corrected in the editor, applied and downloaded', async ({ site, page }) => {
   await site.ready('');
   const view = await tab(page);
   await expect(view.getByRole('button', { name: '.kube', exact: true })).toBeVisible();
@@ -58,9 +58,6 @@ test('a dropped manifest is corrected in the editor, applied, downloaded and rep
   expect(readFileSync(await (await download).path(), 'utf8')).toBe(`${MAP}immutable: true\n`);
   await site.run('echo "# from the shell" >> map.yaml');
   await expect(view.getByRole('textbox', { name: 'Text of /root/map.yaml' })).toContainText('# from the shell');
-  await page.reload();
-  await site.answers();
-  expect(await site.outputOf('tail -n 2 map.yaml')).toEqual(['immutable: true', '# from the shell']);
 });
 
 test('archives are unpacked, and bad ones change nothing', async ({ site, page }) => {
@@ -87,7 +84,7 @@ test('archives are unpacked, and bad ones change nothing', async ({ site, page }
 test.describe(() => {
   test.use({ expectedComplaints: [/request to https:\/\/o\.github\.io$|status of 404/] });
 
-  test('only a click fetches a file, and the session keeps it', async ({ site, page }) => {
+  test('only a click fetches a file, and the session keeps it with your own files', async ({ site, page }) => {
     const requests: string[] = [];
     await page.route(/^https:/, (route) => {
       requests.push(route.request().url());
@@ -107,8 +104,11 @@ test.describe(() => {
     await choose(page, 'Choose the download', 'b (1).txt', 'supplied\n');
     await button(page, 'Run curl -s https://example.com/b.txt').click();
     await expect(site.log).toContainText('supplied');
+    await choose(page, 'Add files', 'c.txt', 'added\n');
+    await expect(button(page, 'c.txt')).toBeVisible();
     await page.reload();
-    await site.answers();
+    await expect(site.input).toBeEditable({ timeout: 60_000 });
+    expect(await site.outputOf('cat c.txt')).toEqual(['added']);
     await expect(site.log).toContainText(/published[^]*supplied/);
     await expect(button(page, 'Close the offer')).toBeHidden();
     expect(requests).toEqual(['https://o.github.io/a.txt', 'https://o.github.io/a.txt']);
