@@ -11,6 +11,7 @@ says 'keepalived with TTL(60)' etcdctl lease keep-alive --once "$lease"
 says 'attached keys([short-lived])' etcdctl lease timetolive --keys "$lease"
 says held etcdctl lock door echo held
 says "${ETCDCTL_ENDPOINTS##*,}" etcdctl endpoint status --cluster
+ETCDCTL_ENDPOINTS=${ETCDCTL_ENDPOINTS##*,} says "Snapshot saved" etcdctl snapshot save backup.db
 kubarium skip 2m
 says '"Count" : 0' etcdctl get short-lived -w fields
 

@@ -117,9 +117,8 @@ pub fn start(options: Options) -> Result<Running, String> {
     }
     let urls: grpc::Urls = urls.into();
     for (name, _, listener) in members {
-        let (server, urls) = (Server::Member(name.clone()), urls.clone());
-        let serve =
-            move |peer, request| grpc::serve(grpc::Member { peer, name: name.clone(), urls: urls.clone() }, request);
+        let (server, urls) = (Server::Member(name), urls.clone());
+        let serve = move |peer, request| grpc::serve(grpc::Member { peer, urls: urls.clone() }, request);
         runtime.spawn(listen::serve(listener, credentials.server.clone(), cluster.clone(), server, serve));
     }
     runtime

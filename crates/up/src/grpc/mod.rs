@@ -4,16 +4,16 @@ mod concurrency;
 mod fields;
 mod requests;
 
-use crate::cluster::Peer;
+use crate::cluster::{Call, Peer};
 use crate::listen::Failure;
 use bytes::{Buf, BufMut, Bytes};
 use cmd_etcd::ToWire;
-use etcd::rpc::{Code, Response, Status, errors};
+use etcd::rpc::{Code, Response, SnapshotResponse, Status};
 use fields::Fields;
 use futures_util::stream::{self, BoxStream, StreamExt};
 use hyper::body::Incoming;
+use sha2::{Digest, Sha256};
 use std::sync::Arc;
-use std::time::Duration;
 use tokio::sync::mpsc;
 use tonic::Streaming;
 use tonic::codec::{Codec, DecodeBuf, Decoder, EncodeBuf, Encoder};
@@ -21,9 +21,8 @@ use tonic::server::{Grpc, StreamingService};
 
 /// The largest request: `--max-request-bytes` and what gRPC may add (etcd: `server/etcdserver/api/v3rpc/grpc.go`).
 const REQUEST_MAX: usize = 2 << 20;
-/// A stream that requires a leader ends after this many election timeouts without one (etcd: `monitorLeader`).
-const LEADERLESS_MAX: u32 = 3;
-const ELECTION_TIMEOUT: Duration = Duration::from_secs(1);
+const SECTOR: usize = 512;
+const SNAPSHOT_PART: usize = 32 << 10;
 
 /// The names of the members with their real addresses.
 pub type Urls = Arc<[(String, String)]>;
@@ -32,7 +31,6 @@ pub type Urls = Arc<[(String, String)]>;
 #[derive(Clone)]
 pub struct Member {
     pub peer: Peer,
-    pub name: String,
     pub urls: Urls,
 }
 
@@ -42,7 +40,6 @@ struct Exchange {
     /// The service and the method: `etcdserverpb.KV/Range`.
     method: String,
     token: Option<String>,
-    needs_leader: bool,
     responses: mpsc::Sender<Result<Vec<u8>, tonic::Status>>,
 }
 
@@ -70,11 +67,9 @@ impl StreamingService<Bytes> for Method {
 
     fn call(&mut self, request: tonic::Request<Streaming<Bytes>>) -> Self::Future {
         let text = |name: &str| request.metadata().get(name).and_then(|value| value.to_str().ok()).map(str::to_owned);
-        let (token, needs_leader) =
-            (text("token").or_else(|| text("authorization")), text("hasleader").as_deref() == Some("true"));
+        let token = text("token").or_else(|| text("authorization"));
         let (responses, mut waiting) = mpsc::channel(16);
-        let exchange =
-            Exchange { member: self.member.clone(), method: self.path.clone(), token, needs_leader, responses };
+        let exchange = Exchange { member: self.member.clone(), method: self.path.clone(), token, responses };
         tokio::spawn(exchange.run(request.into_inner()));
         std::future::ready(Ok(tonic::Response::new(stream::poll_fn(move |context| waiting.poll_recv(context)).boxed())))
     }
@@ -84,7 +79,6 @@ impl Exchange {
     async fn run(self, requests: Streaming<Bytes>) {
         let result = tokio::select! {
             result = self.relay(requests) => result,
-            () = self.leaderless(), if self.needs_leader => Err(errors::no_leader()),
             () = self.responses.closed() => return,
         };
         if let Err(Status { code, message }) = result {
@@ -94,14 +88,14 @@ impl Exchange {
 
     async fn relay(&self, mut requests: Streaming<Bytes>) -> Result<(), Status> {
         let Some(first) = requests.message().await.map_err(unreadable)? else { return Ok(()) };
-        if self.needs_leader && !self.has_leader().await {
-            return Err(errors::no_leader());
-        }
         let Some(method) = self.method.strip_prefix("etcdserverpb.").and_then(|method| Some(method.split_once('/')?.1))
         else {
             return concurrency::serve(self, &Fields::of(&first)?).await;
         };
         let mut call = self.member.peer.call(self.token.clone(), requests::decode(method, &first)?);
+        if method == "Snapshot" {
+            return self.relay_snapshot(call).await;
+        }
         let mut is_open = true;
         loop {
             tokio::select! {
@@ -115,6 +109,24 @@ impl Exchange {
                 },
             }
         }
+    }
+
+    /// Real clients expect whole sectors before the checksum (etcd: `client/v3/snapshot`, `hasChecksum`).
+    async fn relay_snapshot(&self, mut call: Call) -> Result<(), Status> {
+        let mut file = Vec::new();
+        while let Some(Response::Snapshot(part)) = call.next().await? {
+            file.extend_from_slice(&part.blob);
+        }
+        file.truncate(file.len().saturating_sub(Sha256::output_size()));
+        file.resize(file.len().next_multiple_of(SECTOR), 0);
+        file.extend(Sha256::digest(&file));
+        let mut remaining_bytes = file.len() as u64;
+        for blob in file.chunks(SNAPSHOT_PART) {
+            remaining_bytes -= blob.len() as u64;
+            let part = SnapshotResponse { remaining_bytes, blob: blob.into(), ..SnapshotResponse::default() };
+            self.send(Response::from(part).encode()).await;
+        }
+        Ok(())
     }
 
     async fn send(&self, response: Vec<u8>) {
@@ -137,20 +149,6 @@ impl Exchange {
             member.client_urls = own.map(|(_, url)| url.clone()).collect();
         }
         response
-    }
-
-    async fn has_leader(&self) -> bool {
-        let members = self.member.peer.cluster.ask(|simulation| simulation.driver.world().members()).await;
-        members.unwrap_or_default().iter().any(|member| member.name == self.member.name && member.leader.is_some())
-    }
-
-    /// Returns once the member has been without a leader for too long.
-    async fn leaderless(&self) {
-        let mut timeouts = 0;
-        while timeouts < LEADERLESS_MAX {
-            tokio::time::sleep(ELECTION_TIMEOUT).await;
-            timeouts = if self.has_leader().await { 0 } else { timeouts + 1 };
-        }
     }
 }
 
