@@ -105,7 +105,7 @@ pub(super) fn check(
     let (has_security, has_quota) = (plugins.is_enabled("PodSecurity"), plugins.is_enabled("ResourceQuota"));
     let value = new.filter(|_| request.subresource != "status");
     if let Some(value) = value.filter(|_| has_security) {
-        security::check(context, resource, old, value)?;
+        security::check(context, &request.user.name, resource, old, value)?;
     }
     check_policies(context, attributes)?;
     let grows = matches!(resource.plural.as_ref(), "persistentvolumeclaims" | "services" | "pods");

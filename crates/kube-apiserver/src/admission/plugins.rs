@@ -3,7 +3,7 @@
 
 use json::Value;
 
-use super::forbidden;
+use super::{forbidden, security};
 use crate::write::Context;
 use container_api::ADMISSION_PLUGINS;
 use kube_api::Status;
@@ -21,6 +21,7 @@ pub struct Plugins {
     enabled: SortedSet<&'static str>,
     /// The backend of `ImagePolicyWebhook`, and whether images are allowed when it does not respond.
     images: Option<(String, bool)>,
+    pub(super) security: security::Settings,
 }
 
 impl Default for Plugins {
@@ -36,7 +37,7 @@ impl Plugins {
         let [usual, others] = ADMISSION_PLUGINS.map(str::split_whitespace);
         let usual = usual.filter(|name| !is_in(disabled, name) || is_in(enabled, name));
         let others = others.filter(|name| is_in(enabled, name));
-        Self { enabled: usual.chain(others).collect(), images: None }
+        Self { enabled: usual.chain(others).collect(), images: None, security: security::Settings::default() }
     }
 
     /// Reads the flags.
@@ -81,23 +82,27 @@ impl Plugins {
         let path = invocation.flag("admission-control-config-file");
         let failed = |why: String| format!("failed to read plugin config: {why}");
         let config = path.map_or(Ok(Value::Null), read).map_err(failed)?;
+        let settings = |name: &str| {
+            let mut own = config["plugins"].as_array().into_iter().flatten();
+            let own = own.find(|plugin| plugin["name"] == name).cloned().unwrap_or_default();
+            let Some(file) = own["path"].as_str() else { return Ok(own["configuration"].clone()) };
+            // A path is relative to the file that contains it.
+            let folder = path.and_then(|path| path.rsplit_once('/')).map_or("", |(folder, _)| folder);
+            let place = if file.starts_with('/') { file.to_owned() } else { format!("{folder}/{file}") };
+            read(&place).map_err(|why| failed(format!("unable to read admission control config file: {why}")))
+        };
+        let not_started = |name: &str, why: String| {
+            format!("failed to initialize admission: couldn't init admission plugin \"{name}\": {why}")
+        };
+        if self.is_enabled("PodSecurity") {
+            let own = security::Settings::read(&settings("PodSecurity")?);
+            self.security = own.map_err(|why| not_started("PodSecurity", why))?;
+        }
         if !self.is_enabled("ImagePolicyWebhook") {
             return Ok(());
         }
-        let mut own = config["plugins"].as_array().into_iter().flatten();
-        let own = own.find(|plugin| plugin["name"] == "ImagePolicyWebhook").cloned().unwrap_or_default();
-        let initialize = |why: String| {
-            format!("failed to initialize admission: couldn't init admission plugin \"ImagePolicyWebhook\": {why}")
-        };
-        let settings = match own["path"].as_str() {
-            // A path is relative to the file that contains it.
-            Some(own) => {
-                let folder = path.and_then(|path| path.rsplit_once('/')).map_or("", |(folder, _)| folder);
-                let place = if own.starts_with('/') { own.to_owned() } else { format!("{folder}/{own}") };
-                read(&place).map_err(|why| failed(format!("unable to read admission control config file: {why}")))?
-            }
-            None => own["configuration"].clone(),
-        };
+        let initialize = |why: String| not_started("ImagePolicyWebhook", why);
+        let settings = settings("ImagePolicyWebhook")?;
         let policy = &settings["imagePolicy"];
         let Some(kubeconfig) = policy["kubeConfigFile"].as_str() else {
             return Err(initialize("no config specified".into()));

@@ -9,6 +9,59 @@ use kube_api::kinds::{POD_SECURITY_LABELS as LABELS, POD_SECURITY_LEVELS as LEVE
 use kube_api::pods::SYSCTLS;
 use kube_api::{Object, Resource, Status};
 
+const MODES: [&str; 3] = ["enforce", "audit", "warn"];
+
+/// The settings of the whole cluster: a PodSecurityConfiguration in the file of `--admission-control-config-file`.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(super) struct Settings {
+    /// The values for namespaces without a label, by the label's name without its prefix.
+    defaults: Vec<(String, String)>,
+    /// The exempt ones.
+    namespaces: Vec<String>,
+    users: Vec<String>,
+    runtime_classes: Vec<String>,
+}
+
+impl Settings {
+    /// Reads the configuration (`admission/api/validation`).
+    pub(super) fn read(config: &Value) -> Result<Self, String> {
+        let mut defaults = Vec::new();
+        for (name, value) in config["defaults"].as_object().into_iter().flatten() {
+            let Some(value) = value.as_str().filter(|value| !value.is_empty()) else { continue };
+            if MODES.contains(&name.as_str()) && !LEVELS.contains(&value) {
+                return Err(format!("defaults.{name}: Invalid value: {value:?}: must be one of {}", LEVELS.join(", ")));
+            }
+            defaults.push((name.to_string(), value.to_owned()));
+        }
+        let [namespaces, users, runtime_classes] = ["namespaces", "usernames", "runtimeClasses"].map(|list| {
+            let all = config["exemptions"][list].as_array().into_iter().flatten();
+            all.filter_map(Value::as_str).map(str::to_owned).collect::<Vec<_>>()
+        });
+        Ok(Self { defaults, namespaces, users, runtime_classes })
+    }
+
+    /// The policy of a namespace with these labels (`PolicyToEvaluate`).
+    fn policy(&self, labels: &Value, mode: &str) -> Policy {
+        let text = |name: &str| {
+            let usual = self.defaults.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str());
+            labels.get(format!("{LABELS}{name}")).and_then(Value::as_str).or(usual)
+        };
+        // An invalid level counts as the strictest one.
+        let level = |level: &str| LEVELS.iter().position(|known| *known == level).unwrap_or(2);
+        Policy {
+            level: text(mode).map_or(0, level),
+            version: text(&format!("{mode}-version")).unwrap_or("latest").to_owned(),
+        }
+    }
+
+    /// The policy for warnings. Without its own label, it is at least as strict as the label `enforce`.
+    fn warnings(&self, labels: &Value) -> Policy {
+        let has = |mode: &str| labels.get(format!("{LABELS}{mode}")).is_some();
+        let (warn, enforce) = (self.policy(labels, "warn"), self.policy(labels, "enforce"));
+        if !has("warn") && has("enforce") && enforce.level > warn.level { enforce } else { warn }
+    }
+}
+
 /// A level and a version, such as `restricted:latest`.
 #[derive(Clone, Debug, PartialEq)]
 struct Policy {
@@ -17,22 +70,6 @@ struct Policy {
 }
 
 impl Policy {
-    fn of(labels: &Value, mode: &str) -> Self {
-        let text = |label: String| labels.get(format!("{LABELS}{label}")).and_then(Value::as_str);
-        // An invalid level counts as the strictest one.
-        let level = |level: &str| LEVELS.iter().position(|known| *known == level).unwrap_or(2);
-        Self {
-            level: text(mode.to_owned()).map_or(0, level),
-            version: text(format!("{mode}-version")).unwrap_or("latest").to_owned(),
-        }
-    }
-
-    /// The level for warnings. The default is the enforced one.
-    fn of_warnings(labels: &Value) -> Self {
-        let mode = if labels.get(format!("{LABELS}warn")).is_some() { "warn" } else { "enforce" };
-        Self::of(labels, mode)
-    }
-
     fn name(&self) -> String {
         format!("{}:{}", LEVELS[self.level], self.version)
     }
@@ -41,6 +78,7 @@ impl Policy {
 /// Checks pods and workloads that create pods.
 pub(super) fn check(
     context: &mut Context,
+    user: &str,
     resource: &Resource,
     old: Option<&Object>,
     value: &Value,
@@ -62,7 +100,12 @@ pub(super) fn check(
     else {
         return Ok(());
     };
-    if !labels.as_object().is_some_and(|labels| labels.keys().any(|label| label.starts_with(LABELS))) {
+    let settings = &context.config.plugins.security;
+    let has_labels = labels.as_object().is_some_and(|labels| labels.keys().any(|label| label.starts_with(LABELS)));
+    let is_exempt = settings.namespaces.iter().any(|name| name == namespace)
+        || settings.users.iter().any(|name| name == user)
+        || settings.runtime_classes.iter().any(|name| spec["runtimeClassName"] == name.as_str());
+    if is_exempt || !has_labels && settings.defaults.is_empty() {
         return Ok(());
     }
     if resource.plural == "pods" {
@@ -70,7 +113,7 @@ pub(super) fn check(
         if old.is_some_and(|old| images(&old["spec"]) == images(spec)) {
             return Ok(());
         }
-        let policy = Policy::of(labels, "enforce");
+        let policy = settings.policy(labels, "enforce");
         let found = violations(spec, policy.level);
         if !found.is_empty() {
             let name = value["metadata"]["name"].as_str().unwrap_or_default();
@@ -81,7 +124,7 @@ pub(super) fn check(
             ));
         }
     }
-    let policy = Policy::of_warnings(labels);
+    let policy = settings.warnings(labels);
     let found = violations(spec, policy.level);
     if !found.is_empty() {
         context.warnings.push(format!(
@@ -95,9 +138,16 @@ pub(super) fn check(
 
 /// Warns about existing pods that violate a stricter level.
 fn warn_about_existing_pods(context: &mut Context, old: &Object, value: &Value) -> Result<(), Status> {
-    let (before, now) =
-        (Policy::of(&old["metadata"]["labels"], "enforce"), Policy::of(&value["metadata"]["labels"], "enforce"));
+    let settings = &context.config.plugins.security;
+    let before = settings.policy(&old["metadata"]["labels"], "enforce");
+    let now = settings.policy(&value["metadata"]["labels"], "enforce");
     if now == before || now.level == 0 || (now.version == before.version && now.level < before.level) {
+        return Ok(());
+    }
+    if settings.namespaces.iter().any(|name| name == old.name()) {
+        let (name, policy) = (old.name(), now.name());
+        let ignored = format!("the policy (enforce={policy}) will be ignored");
+        context.warnings.push(format!("namespace {name:?} is exempt from Pod Security, and {ignored}"));
         return Ok(());
     }
     // The violations, the first pod with them, and the number of these pods.
