@@ -2,19 +2,7 @@
 //! values in `/metrics`, but a gate does not change what the server does.
 
 use kube_runtime::Invocation;
-
-/// Each line has a stage, the default (`on`, `off`, or `locked` to on), and names. The list is that of release 1.35,
-/// with some of the changes in 1.36.
-const GATES: &str = include_str!("gates.txt");
-
-/// The name, the stage and the default of each gate.
-fn known() -> impl Iterator<Item = (&'static str, &'static str, &'static str)> {
-    GATES.lines().flat_map(|line| {
-        let mut words = line.split(' ');
-        let (stage, usual) = (words.next().unwrap_or_default(), words.next().unwrap_or_default());
-        words.map(move |name| (name, stage, usual))
-    })
-}
+use kube_runtime::feature_gates::{known, metric};
 
 /// The gates that `--feature-gates` sets.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -51,16 +39,6 @@ impl Gates {
 
     /// The labels and the value of each gate in the metric `kubernetes_feature_enabled`.
     pub(super) fn metric(&self) -> Vec<String> {
-        let given = |name: &str| self.0.iter().rfind(|(known, _)| known == name).map(|(_, is_on)| *is_on);
-        let line = |(name, stage, usual): (&str, &str, &str)| {
-            let of_stage = match stage {
-                "ALPHA" => given("AllAlpha"),
-                "BETA" => given("AllBeta"),
-                _ => None,
-            };
-            let is_on = given(name).or(of_stage).unwrap_or(usual != "off");
-            format!("{{name=\"{name}\",stage=\"{}\"}} {}", if stage == "GA" { "" } else { stage }, u8::from(is_on))
-        };
-        known().map(line).collect()
+        metric(&self.0)
     }
 }

@@ -7,8 +7,8 @@ use container_api::Channel;
 use json::{Value, json};
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
-use kube_runtime::files;
 use kube_runtime::host::{Exec, HostMsg};
+use kube_runtime::{feature_gates, files};
 use protocol::Nodes;
 use sim::{NodeId, Time};
 use sorted::SortedSet;
@@ -113,6 +113,11 @@ impl Kubelet {
         let exited = containers().count() - running;
         let pods = self.runtime.sandboxes.values().filter(|sandbox| sandbox.has_running(now)).count();
         let (node, version) = (&self.config.name, &self.config.version);
+        let config = self.configuration();
+        let set = config["featureGates"].as_object().into_iter().flatten();
+        let set: Vec<(String, bool)> = set.map(|(name, is_on)| (name.to_string(), *is_on == true)).collect();
+        let gates: String =
+            feature_gates::metric(&set).iter().map(|gate| format!("kubernetes_feature_enabled{gate}\n")).collect();
         format!(
             "# HELP kubelet_node_name The node's name. The count is always 1.\n\
              # TYPE kubelet_node_name gauge\n\
@@ -126,7 +131,10 @@ impl Kubelet {
              kubelet_running_pods {pods}\n\
              # HELP kubernetes_build_info The release of this program.\n\
              # TYPE kubernetes_build_info gauge\n\
-             kubernetes_build_info{{git_version=\"{version}\",major=\"1\",platform=\"linux/amd64\"}} 1\n"
+             kubernetes_build_info{{git_version=\"{version}\",major=\"1\",platform=\"linux/amd64\"}} 1\n\
+             # HELP kubernetes_feature_enabled Whether a feature gate is on.\n\
+             # TYPE kubernetes_feature_enabled gauge\n\
+             {gates}"
         )
     }
 
