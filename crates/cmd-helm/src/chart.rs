@@ -36,7 +36,12 @@ impl Chart {
 
     fn at_depth(files: Vec<(String, Vec<u8>)>, depth: usize) -> Result<Self, String> {
         let text = |name: &str| files.iter().find(|(path, _)| path == name).map(|(_, content)| yaml::text(content));
-        let parsed = |name: &str| match values::parse(&text(name).unwrap_or_default()) {
+        let read = |name: &str| {
+            let content = files.iter().find(|(path, _)| path == name).map_or(&[][..], |(_, content)| content);
+            let text = cmd_kubectl::encoding::yaml_text(content);
+            values::parse(&text.map_err(|why| format!("error converting YAML to JSON: {why}"))?)
+        };
+        let parsed = |name: &str| match read(name) {
             Ok(Value::Null) => Ok(json!({})),
             Ok(fields @ Value::Object(_)) => Ok(fields),
             Ok(other) => Err(format!(

@@ -4,6 +4,7 @@ use json::{Value, json};
 
 use cmd_kubectl::cli::Cli;
 use cmd_kubectl::cmdline::Flag;
+use cmd_kubectl::encoding::yaml_text;
 use cmd_kubectl::failure::Failure;
 
 pub static FLAGS: [Flag; 6] = [
@@ -28,14 +29,14 @@ pub async fn given(cli: &Cli) -> Result<Value, Failure> {
     let mut values = json!({});
     for name in cli.flags.list("values") {
         let text = if name == "-" {
-            cli.stdin().await
+            Ok(cli.stdin().await)
         } else if name.contains("://") {
-            String::from_utf8_lossy(&super::repository::get(cli, &name).await?).into_owned()
+            yaml_text(&super::repository::get(cli, &name).await?)
         } else {
-            let bytes = cli.read(&name).map_err(|why| Failure::plain(format!("open {name}: {why}")))?;
-            yaml::text(&bytes)
+            yaml_text(&cli.read(&name).map_err(|why| Failure::plain(format!("open {name}: {why}")))?)
         };
-        let parsed = yaml::documents(&text)
+        let parsed = text
+            .and_then(|text| yaml::documents(&text))
             .map_err(|why| Failure::plain(format!("failed to parse {name}: error converting YAML to JSON: {why}")))?;
         for one in parsed.into_iter().map(with_floats) {
             if !one.is_object() {

@@ -12,6 +12,7 @@ pub mod cmdline;
 mod commands;
 mod convert;
 mod credentials;
+pub mod encoding;
 pub mod failure;
 mod generate;
 pub mod kubeconfig;

@@ -124,7 +124,11 @@ async fn documents(cli: &Cli, is_checked: bool, failures: &mut Vec<Failure>) -> 
                 (name.to_owned(), yaml::text(&bytes))
             }
         };
-        let (objects, why) = yaml::stream(&text);
+        let (mut objects, why) = yaml::stream(&text);
+        // kubectl only finds a separator after a line feed, and reads one document of each piece.
+        if !text.contains('\n') && text.contains("\r---") {
+            objects.truncate(1);
+        }
         objects.into_iter().for_each(|object| flatten(object, &source, is_checked, &mut found, failures));
         if let Some(why) = why {
             let place = if why.starts_with("yaml: ") { "error converting YAML to JSON: " } else { "" };

@@ -88,8 +88,11 @@ fn one(at: &Directory, source: &Value, common: &Value, kind: &str) -> Result<Ite
     let environments: Vec<&str> =
         list(&source["envs"]).iter().chain([&source["env"]]).filter_map(Value::as_str).collect();
     for file in &environments {
-        let content = at.read(file).map_err(|why| missing("env source files", &environments, why))?;
-        for line in content.lines().map(str::trim_start).filter(|line| !line.is_empty() && !line.starts_with('#')) {
+        let failed = |why| missing("env source files", &environments, why);
+        let content = at.bytes(file).map_err(failed)?;
+        let lines = crate::encoding::env_lines(&content)
+            .map_err(|line| failed(format!("line {} has invalid utf8 bytes : {}", line.bytes, line.text)))?;
+        for line in lines {
             let (key, value) = line.split_once('=').unwrap_or((line, ""));
             put(key, value.as_bytes())?;
         }

@@ -70,6 +70,28 @@ fn text<'a>(value: &'a Value, field: &str) -> &'a str {
     value[field].as_str().unwrap_or_default()
 }
 
+/// The documents in a text. Unlike kubectl's own reader, kustomize adds no line break to a last line without one, so a
+/// block scalar at the end has none.
+fn parse(text: &str) -> Result<Vec<Value>, String> {
+    let mut documents = yaml::documents(text)?;
+    let last_line = text.rsplit('\n').next().unwrap_or_default().trim_start();
+    let mut last = documents.last_mut().filter(|_| !last_line.is_empty());
+    while let Some(value) = last {
+        last = match value {
+            Value::Array(items) => items.last_mut(),
+            Value::Object(fields) => fields.values_mut().last(),
+            _ => {
+                let block = value.as_str().and_then(|block| block.strip_suffix('\n'));
+                if let Some(block) = block.filter(|block| block.ends_with(last_line)) {
+                    *value = block.into();
+                }
+                None
+            }
+        };
+    }
+    Ok(documents)
+}
+
 fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[][..], Vec::as_slice)
 }
@@ -151,7 +173,7 @@ impl Directory<'_> {
     }
 
     fn read(&self, name: &str) -> Result<String, String> {
-        self.bytes(name).map(|content| yaml::text(&content))
+        crate::encoding::yaml_text(&self.bytes(name)?)
     }
 
     fn bytes(&self, name: &str) -> Result<Vec<u8>, String> {
@@ -262,7 +284,7 @@ impl Directory<'_> {
             }
         };
         let text = self.read(name).map_err(Failure::plain)?;
-        let parsed = yaml::documents(&text)
+        let parsed = parse(&text)
             .map_err(|why| Failure::plain(format!("invalid Kustomization: error converting YAML to JSON: {why}")))?;
         let kustomization = parsed.into_iter().next().unwrap_or(Value::Object(Map::new()));
         // Go's decoder ignores the case of names.
@@ -342,9 +364,15 @@ impl Directory<'_> {
 
     /// The objects in a file.
     fn documents(&self, name: &str) -> Result<Vec<Value>, String> {
-        let text = self.read(name)?;
+        let bytes = self.bytes(name)?;
+        let documents = crate::encoding::yaml_text(&bytes).and_then(|text| parse(&text));
+        let mut documents = documents.map_err(|why| format!("MalformedYAMLError: {why} in File: {name}"))?;
+        // kustomize splits the file at the bytes of `\n---` before it decodes it, and reads one document of each piece.
+        if crate::encoding::is_utf_16(&bytes) || !bytes.contains(&b'\n') {
+            documents.truncate(1);
+        }
         let mut found = Vec::new();
-        for document in yaml::documents(&text).map_err(|why| format!("MalformedYAMLError: {why} in File: {name}"))? {
+        for document in documents {
             match document.get("items").filter(|_| self::text(&document, "kind").ends_with("List")) {
                 Some(items) => found.extend_from_slice(list(items)),
                 None if document == json::json!({}) => {}

@@ -31,7 +31,7 @@ pub(super) fn entry(at: &Directory, entry: &Value, items: &mut Vec<Item>) -> Res
 pub(super) fn apply(patch: &str, entry: &Value, items: &mut Vec<Item>) -> Result<(), Failure> {
     let wrong = |why: String| Failure::plain(format!("unable to parse SM or JSON patch from [{patch}]: {why}"));
     let (target, allows) = (&entry["target"], |what: &str| entry["options"][what] == true);
-    for document in yaml::documents(patch).map_err(wrong)? {
+    for document in super::parse(patch).map_err(wrong)? {
         if target.is_null() && document.is_array() {
             return Err(Failure::plain("must specify a target for JSON patch"));
         }

@@ -102,11 +102,13 @@ pub fn entries(cli: &Cli, add: Add<'_>) -> Result<(), Failure> {
     }
     for name in env_files {
         let content = read(cli, &name)?;
-        for line in String::from_utf8_lossy(&content).trim_start_matches('\u{feff}').lines() {
-            let line = line.trim_start();
-            if line.is_empty() || line.starts_with('#') {
-                continue;
-            }
+        let lines = crate::encoding::env_lines(&content).map_err(|line| {
+            Failure::plain(format!(
+                "env file {name} contains invalid utf8 bytes at line {}: {}",
+                line.number, line.bytes
+            ))
+        })?;
+        for line in lines {
             let (key, value) = match line.split_once('=') {
                 Some((key, value)) => (key.to_owned(), value.to_owned()),
                 // A name without a value stands for an environment variable.
