@@ -194,7 +194,17 @@ pub fn xargs(mut process: Process) -> Running {
             }
         } else {
             let size = options.value('n').or(options.value('L')).and_then(|n| n.parse().ok()).unwrap_or(5000).max(1);
-            calls.extend(words.chunks(size).map(|chunk| [base.as_slice(), chunk].concat()));
+            // `-L` counts lines, and each line can have several words.
+            let has_lines = options.has('L') && !options.has('0') && delimiter.is_none();
+            for chunk in words.chunks(size) {
+                match if has_lines { split_words(&chunk.join("\n")) } else { Ok(chunk.to_vec()) } {
+                    Ok(chunk) => calls.push([base.clone(), chunk].concat()),
+                    Err(message) => {
+                        process.eprint(format!("xargs: {message}\n"));
+                        return 1;
+                    }
+                }
+            }
         }
         let mut code = 0;
         for argv in calls {
