@@ -210,6 +210,12 @@ pub fn images() -> impl Iterator<Item = Image> {
     IMAGES.iter().enumerate().map(|(row, image)| Image { row: Some(row), ..*image })
 }
 
+/// Whether an image only shares its name with a known one. Bitnami's have other scripts, paths, variables and users.
+pub(crate) fn is_repackaged(reference: &str) -> bool {
+    is_in("etcd mariadb mysql nginx rabbitmq wordpress", short(reference))
+        && reference.rsplit('/').nth(1).is_some_and(|folder| folder.starts_with("bitnami"))
+}
+
 /// Finds an image. An unknown one is Debian with a program that listens on no port.
 pub fn find(reference: &str) -> Image {
     let name = short(reference);
@@ -220,7 +226,7 @@ pub fn find(reference: &str) -> Image {
             .strip_suffix(name)
             .is_some_and(|folder| folder.is_empty() || folder.ends_with('/') && reference.contains(known.name))
     };
-    let row = IMAGES.iter().position(is_it);
+    let row = IMAGES.iter().position(is_it).filter(|_| !is_repackaged(reference));
     let known = row.map_or(image("", Base::Debian), |at| Image { row, ..IMAGES[at] });
     if reference.contains("/distroless/") {
         return Image { base: Base::Bare, ..known };

@@ -1,6 +1,6 @@
 //! The images that exist in registries.
 
-use crate::image::short;
+use crate::image::{is_repackaged, short};
 
 /// Official images of Docker Hub. For those with tags that are often mistyped, with the latest version.
 const OFFICIAL: &str = "adminer aerospike almalinux alpine:3.23 alt amazoncorretto amazonlinux arangodb archlinux \
@@ -119,7 +119,7 @@ pub fn look_up(image: &str) -> Result<(), Missing> {
     if host.contains(':') || host.ends_with(".invalid") {
         return Err(Missing::Registry(host));
     }
-    if OWN.split_ascii_whitespace().any(|own| own == short(&path)) {
+    if OWN.split_ascii_whitespace().any(|own| own == short(&path)) && !is_repackaged(&path) {
         let newest = if short(&path).starts_with("kube-") { NEWEST_KUBERNETES } else { "" };
         return if has_tag(tag.trim_start_matches('v'), newest) { Ok(()) } else { Err(Missing::Tag) };
     }

@@ -30,6 +30,7 @@ table! {
     gateway_proxy: image("envoyproxy/envoy", Bare).entry("envoy").rests(&[8443]),
     ingress_nginx: image("ingress-nginx/controller", Debian).args(&["nginx-ingress-controller"])
         .serves(&[80, 443, 10246, 10254]).tools("curl"),
+    certgen: image("kube-webhook-certgen", Bare).entry("kube-webhook-certgen").user(65_532, 65_532),
     metallb: image("metallb/controller", Bare).entry("/controller").ports(&[7472]),
     local_path: image("local-path-provisioner", Busybox).args(&["local-path-provisioner"]),
     tigera_operator: image("tigera/operator", Bare).entry("operator"),

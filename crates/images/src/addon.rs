@@ -148,6 +148,12 @@ impl<'a> Api<'a> {
         self.process.eprint(line(&rfc3339::micros(self.process.wall_clock())) + "\n");
     }
 
+    /// Reads an object. A failure is logged.
+    pub(crate) async fn get(&self, target: &str) -> Option<Value> {
+        let body = self.call("GET", target, None).await.inspect_err(|failure| self.fail(&failure.message)).ok()?;
+        json::from_slice(&body).ok()
+    }
+
     /// Writes to the API server, and returns whether that has changed anything. A failure is logged, and the add-on
     /// reconciles again. It is no failure if an object to create exists, or if an object to delete is gone.
     pub(crate) async fn send(&self, method: &str, target: &str, body: &Value) -> bool {

@@ -32,6 +32,16 @@ const NAMESPACE: &str = "namespace: {{ .Release.Namespace }}";
 const KINDS_BEGIN: &str = "{{- if or .Values.crds.install .Values.crds.enabled .Values.installCRDs }}\n";
 const KINDS_END: &str = "{{- end }}\n";
 
+/// podinfo reads the values under `ui` from its environment.
+const PODINFO_SETTINGS: &str = "          env:
+            {{- range $name, $value := .Values.ui }}
+            {{- if $value }}
+            - name: PODINFO_UI_{{ upper $name }}
+              value: {{ quote $value }}
+            {{- end }}
+            {{- end }}
+";
+
 static CHARTS: [Published; 12] = [
     Published {
         repository: "argoproj.github.io/argo-helm",
@@ -140,6 +150,7 @@ static CHARTS: [Published; 12] = [
             ("repository: nginx", "repository: ghcr.io/stefanprodan/podinfo"),
             ("port: 80\n", "port: 9898\n"),
             ("path: /\n    port", "path: /healthz\n    port"),
+            ("replicaCount: 1\n", "replicaCount: 1\n\nui:\n  color: \"#34577c\"\n  message: \"\"\n"),
         ]),
     },
     Published {
@@ -266,6 +277,9 @@ impl Published {
                 let turn = |(path, mut text): (String, String)| {
                     if path == "values.yaml" {
                         text = replaced.iter().fold(text, |text, (old, new)| text.replace(old, new));
+                    }
+                    if path == "templates/deployment.yaml" && self.name == "podinfo" {
+                        text = text.replacen("          ports:\n", &format!("{PODINFO_SETTINGS}          ports:\n"), 1);
                     }
                     (path, text)
                 };

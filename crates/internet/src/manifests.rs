@@ -88,7 +88,19 @@ pub(super) fn find(path: &str) -> Option<String> {
     // On bare metal, nothing provides load balancers.
     let service = if path.contains("/baremetal/") || path.contains("/nodeport/") { "NodePort" } else { "LoadBalancer" };
     let text = text.replace("VERSION", version).replace("NUMBER", version.trim_start_matches('v'));
+    let is_for_kind = path.contains("/provider/kind/") || name == "deploy-ingress-nginx.yaml";
+    let text = if is_for_kind { on_host_ports(&text) } else { text };
     Some(text.replace("type: SERVICE", &format!("type: {service}")))
+}
+
+/// ingress-nginx for kind answers on the ports of the control plane node, which has the address of `minikube ip`.
+fn on_host_ports(text: &str) -> String {
+    let role = "node-role.kubernetes.io/control-plane";
+    let place = format!("nodeSelector: {{{role}: \"\"}}\n      tolerations: [{{key: {role}, effect: NoSchedule}}]");
+    text.replace("nodeSelector: {kubernetes.io/os: linux}", &place)
+        .replace("containerPort: 80,", "containerPort: 80, hostPort: 80,")
+        .replace("containerPort: 443,", "containerPort: 443, hostPort: 443,")
+        .replace("  minReadySeconds: 0\n", "  strategy: {rollingUpdate: {maxUnavailable: 1}}\n  minReadySeconds: 0\n")
 }
 
 /// Extracts the version: `v1.12.1` from `controller-v1.12.1`.

@@ -30,6 +30,7 @@ impl Code {
             package!(cmd_kubeadm::TOOLS),
             package!(cmd_kubectl::TOOLS),
             package!(cmd_linux::TOOLS),
+            package!(cmd_minikube::TOOLS),
             package!(cmd_openssl::TOOLS),
         ],
         containers: Lazy::new(|| Some(&CONTAINERS)),

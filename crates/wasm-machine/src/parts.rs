@@ -24,6 +24,7 @@ pub const CODE: Code = Code {
         package!(cmd_kubeadm::TOOLS, Lazy::new(|| Some(kubeadm::get()?.0))),
         package!(cmd_kubectl::TOOLS, Lazy::new(kubectl::get)),
         package!(cmd_linux::TOOLS, Lazy::new(linux::get)),
+        package!(cmd_minikube::TOOLS, Lazy::new(|| Some(web::get()?.2))),
         package!(cmd_openssl::TOOLS, Lazy::new(|| Some(kubeadm::get()?.1))),
     ],
     containers: Lazy::new(containers::get),
@@ -61,7 +62,7 @@ part!(etcd: Tools = cmd_etcd::TOOLS);
 part!(kubectl: Tools = cmd_kubectl::TOOLS);
 part!(kubeadm: (Tools, Tools) = (cmd_kubeadm::TOOLS, cmd_openssl::TOOLS));
 part!(linux: Tools = cmd_linux::TOOLS);
-part!(web: (Tools, Serve) = (cmd_helm::TOOLS, internet::answer));
+part!(web: (Tools, Serve, Tools) = (cmd_helm::TOOLS, internet::answer, cmd_minikube::TOOLS));
 part!(containers: &'static ContainerCode = &machine::CONTAINERS);
 
 enum Part<T> {

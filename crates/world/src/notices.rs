@@ -47,6 +47,12 @@ impl World {
         self.give_notices(kube_node::containerd_config(files).iter().flat_map(ledger::of_containerd).collect());
         let texts = files.iter().filter_map(|(_, content)| str::from_utf8(content).ok());
         self.give_notices(texts.filter_map(ledger::of_encryption).collect());
+        let profiles = files.iter().filter(|(path, _)| path.starts_with(container_api::SECCOMP_PROFILES));
+        if profiles.filter_map(|(_, text)| str::from_utf8(text).ok()).any(|text| text.contains("SCMP_ACT_LOG")) {
+            let text = "Kubarium's programs make no real system calls, so a seccomp profile with SCMP_ACT_LOG allows them \
+                and logs nothing, and there is no /var/log/syslog.";
+            self.machine.notice(text.to_owned());
+        }
     }
 
     /// Gives a notice if etcd refuses a write although its quota would allow it.

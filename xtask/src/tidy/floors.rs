@@ -34,7 +34,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
         (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler", "ledger", "why"], CLUSTER),
         (&["cmd-etcd", "cmd-kubectl", "cmd-linux", "cmd-openssl", "images"], PROGRAMS),
     ],
-    &[(&["cmd-helm", "cmd-kubeadm"], PROGRAMS)],
+    &[(&["cmd-helm", "cmd-kubeadm", "cmd-minikube"], PROGRAMS)],
     &[(&["internet"], PROGRAMS)],
     &[(&["machine"], PROGRAMS)],
     &[(&["kube-cluster"], CLUSTER)],

@@ -69,6 +69,12 @@ pub async fn forward(cli: &Cli) -> Result<(), Failure> {
         }
         open.push((local, remote, port));
     }
+    if cli.process.stdout_is_terminal() {
+        cli.process.notice(
+            "Your browser cannot reach a forwarded port of the simulated machine: in another terminal, use curl URL, or \
+             xdg-open URL for a preview.",
+        );
+    }
     let mut which = 0;
     loop {
         // Polls the ports in turn.

@@ -42,8 +42,14 @@ fn answer(context: &Context, request: &HttpRequest) -> Outcome {
     } else {
         let host = &context.spec.hostname;
         let version = context.tag();
+        let setting = |name: &str, usual: String| {
+            let given = context.spec.env.iter().find(|(known, value)| known == name && !value.is_empty());
+            json::Value::from(given.map_or(usual, |(_, value)| value.clone()))
+        };
+        let color = setting("PODINFO_UI_COLOR", "#34577c".to_owned());
+        let message = setting("PODINFO_UI_MESSAGE", format!("greetings from podinfo v{version}"));
         format!(
-            "{{\n  \"hostname\": \"{host}\",\n  \"version\": \"{version}\",\n  \"color\": \"#34577c\",\n  \"message\": \"greetings from podinfo v{version}\",\n  \"goos\": \"linux\",\n  \"goarch\": \"amd64\"\n}}"
+            "{{\n  \"hostname\": \"{host}\",\n  \"version\": \"{version}\",\n  \"color\": {color},\n  \"message\": {message},\n  \"goos\": \"linux\",\n  \"goarch\": \"amd64\"\n}}"
         )
     };
     HttpResponse::new(200, "application/json; charset=utf-8", body).into()

@@ -167,7 +167,10 @@ impl Kubelet {
         let Some(worker) = self.workers.get(uid) else { return };
         let Some(spec) = worker.container(name) else { return };
         // The tools of a program that Kubarium does not have are missing too, so they cannot fail.
-        let is_missing = ending.as_ref().map_or_else(|why| why.contains(": exec: "), |code| *code == 127);
+        // In a pipeline, only the shell's message shows that one is missing.
+        let is_named = |line: &str| line.ends_with(": command not found") || line.ends_with(": not found");
+        let is_missing = ending.as_ref().map_or_else(|why| why.contains(": exec: "), |code| *code == 127)
+            || probing.printed.lines().any(is_named);
         if is_missing
             && spec[which]["exec"].is_object()
             && container_api::find(spec["image"].as_str().unwrap_or_default()).is_unknown()

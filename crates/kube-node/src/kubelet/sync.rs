@@ -296,7 +296,10 @@ impl Kubelet {
         (image, policy): (&str, &str),
         out: &mut Out,
     ) -> Option<Started> {
-        let has_image = self.runtime.has_image(image);
+        // An image that you have loaded can be there under another spelling of its name, such as `app:latest`.
+        let is_own = || policy == "Never" || container_api::look_up(image).is_err();
+        let is_same = |known: &String| container_api::reference(known) == container_api::reference(image);
+        let has_image = self.runtime.has_image(image) || is_own() && self.runtime.images().any(is_same);
         let (event, reason, message) = if let Some(why) = container_api::name_error(image) {
             let message = format!("Failed to apply default image tag \"{image}\": {why}");
             ("InspectFailed", "InvalidImageName", message)

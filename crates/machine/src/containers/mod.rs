@@ -9,6 +9,7 @@ mod chroot;
 mod files;
 mod guard;
 mod podman;
+mod scripts;
 mod volumes;
 
 use crate::Code;
@@ -332,6 +333,17 @@ impl Container {
         Self { spec, os, net, programs, tools, server, volumes: filled, own, base, reported }
     }
 
+    /// Its machine as that of a new image. The programs of its own image are connected to its network, so they are left
+    /// out, and each container of the new image installs them again.
+    fn as_image(&self) -> Os {
+        let os = self.os.fork_idle();
+        for name in &self.tools {
+            // The container may have removed it already.
+            let _ = os.files().remove_file(&format!("/usr/bin/{name}"));
+        }
+        os
+    }
+
     /// Counts its own files in a pool.
     fn join(&self, pool: &Pool) {
         self.os.files().with(|files| files.join(pool));
@@ -357,7 +369,7 @@ impl Container {
     /// Starts the first process.
     fn start_first(&mut self) -> Vec<Event> {
         let args = self.spec.args.clone();
-        if !self.spec.rests && container_api::find(&self.spec.image).is_unknown() && !self.has_program(args.first()) {
+        if !self.spec.rests && container_api::find(&self.spec.image).is_unknown() && !self.can_run(&args) {
             // Only the containers of pods have a description of their stand-in.
             self.spec.rests = self.spec.stand_in.is_none() || !self.install_stand_in();
             if !self.spec.rests {
@@ -383,6 +395,23 @@ impl Container {
         let path = format!("/dev/shm/{}", images::STAND_IN);
         self.spec.args.insert(0, path.clone());
         self.os.files().write_executable(&path, &Os::executable_image(images::STAND_IN)).is_ok()
+    }
+
+    /// Whether an unknown image has what a command line needs.
+    fn can_run(&self, args: &[String]) -> bool {
+        let is_mounted = |path: &str| self.spec.mounts.iter().any(|mount| path.starts_with(&mount.path));
+        let is_missing = |name: &str| match name.starts_with('/') {
+            true => !self.os.files().exists(name) && !is_mounted(name),
+            false => !self.has_program(Some(&name.to_owned())),
+        };
+        // Charts often keep their script in a ConfigMap.
+        let mounted = args.iter().filter(|word| word.ends_with(".sh") && is_mounted(word));
+        let mut texts = mounted.filter_map(|path| self.os.files().read(path).ok());
+        let mut needs_image = || {
+            scripts::needs_image(args, is_missing)
+                || texts.any(|text| scripts::uses_missing(&String::from_utf8_lossy(&text), is_missing))
+        };
+        self.has_program(args.first()) && !(self.spec.stand_in.is_some() && needs_image())
     }
 
     fn has_program(&self, name: Option<&String>) -> bool {

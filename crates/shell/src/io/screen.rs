@@ -23,7 +23,7 @@ pub struct Screen(Tty);
 
 impl Screen {
     /// Takes over the terminal of a process' output or input. Returns `None` if there is none.
-    pub(crate) fn take(stdin: &Reader, stdout: &Writer) -> Option<Self> {
+    pub fn take(stdin: &Reader, stdout: &Writer) -> Option<Self> {
         let tty = stdout.tty().or_else(|| stdin.tty())?;
         tty.set_raw(true);
         tty.show(Stream::Stdout, ENTER);

@@ -272,7 +272,7 @@ impl Builder<'_> {
         if code != 0 {
             return fail(i32::try_from(code).unwrap_or(1), format!("while running runtime: exit status {code}"));
         }
-        let os = self.engine.with(&id, |record| record.inner.os.fork_idle());
+        let os = self.engine.with(&id, |record| record.inner.as_image());
         drop(held);
         os.ok_or_else(|| Failure(125, "the working container is gone".to_owned()))
     }

@@ -182,7 +182,7 @@ pub(super) async fn remove(engine: &Engine, process: &Process, options: Options)
 
 pub(super) async fn commit(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let name = operand(&options, "container")?;
-    let found = engine.with(name, |record| (record.image.1.clone(), record.inner.os.fork_idle()));
+    let found = engine.with(name, |record| (record.image.1.clone(), record.inner.as_image()));
     let Some((image, os)) = found else {
         return fail(125, format!("no container with name or ID \"{name}\" found: no such container"));
     };

@@ -7,6 +7,7 @@ mod engine;
 mod image;
 mod images;
 mod line;
+mod nodes;
 mod oci;
 mod registries;
 mod run;
@@ -59,7 +60,8 @@ impl Podman for Engine {
 
     fn published(&self, image: &str) -> Option<Published> {
         let state = self.state.borrow();
-        let image = state.public.get(&container_api::reference(image))?;
+        let name = container_api::reference(image);
+        let image = state.public.get(&format!("{}{name}", cmd_minikube::TO_NODES)).or(state.public.get(&name))?;
         let image::Config { entry, command, env, cwd, .. } = image.config.clone();
         Some(Published { os: image.os.clone(), base: image.base.clone(), entry, args: command, env, cwd })
     }

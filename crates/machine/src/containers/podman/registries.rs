@@ -138,6 +138,11 @@ pub(super) async fn pull(engine: &Engine, process: &Process, options: Options) -
 pub(super) async fn push(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let image = engine.find_or_error(operand(&options, "image")?)?;
     let target = options.operands.get(1).map_or_else(|| options.operands[0].clone(), Clone::clone);
+    if let Some(name) = target.strip_prefix(cmd_minikube::TO_NODES) {
+        let key = format!("{}{}", cmd_minikube::TO_NODES, container_api::reference(name));
+        engine.state.borrow_mut().public.insert(key, image);
+        return Ok(());
+    }
     let target = target.trim_start_matches("docker://");
     // Without a destination, the image is pushed to the registry in its own name.
     let own = own_name(target);

@@ -262,7 +262,7 @@ fn missing<T>(name: &str) -> Result<T, Failure> {
 pub(super) async fn exec(engine: &Engine, process: &Process, options: Options) -> Result<i32, Failure> {
     let name = operand(&options, "container")?;
     let Some((id, is_running)) = engine.with(name, |record| (record.id.clone(), record.is_running())) else {
-        return missing(name);
+        return super::nodes::exec(process, name, &options).await.map_or_else(|| missing(name), Ok);
     };
     if !is_running {
         return fail(255, "can only create exec sessions on running containers: container state improper");
@@ -331,6 +331,7 @@ pub(super) async fn list(engine: &Engine, process: &Process, options: Options) {
         rows.push(json!({ "ID": id, "Image": record.image.0, "Command": command, "Created": format!("{} ago", span(now - record.created)),
             "Status": status, "State": status.to_lowercase().split(' ').next(), "Ports": ports.join(", "), "Names": record.name }));
     }
+    rows.extend(super::nodes::rows(process, options.has("--no-trunc")));
     let cell = |row: &Value, name: &str| row[name].as_str().unwrap_or_default().to_owned();
     let text: String = if options.has("-q --quiet") {
         rows.iter().map(|row| cell(row, "ID") + "\n").collect()
