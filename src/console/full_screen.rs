@@ -1,6 +1,7 @@
 //! Displays the screen of a full-screen program as HTML elements. This module is in a separate part together with the
 //! terminal parser (`src/parts.rs`).
 
+use super::preview::{Page, Preview};
 use super::screen_output::ScreenOutput;
 use crate::reactive::{Effect, RwSignal, live_text};
 use crate::{dom, world_link::WorldLink};
@@ -45,6 +46,7 @@ pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
     let told = RwSignal::new(String::new());
     let sheet: Rc<RefCell<Option<Sheet>>> = Rc::default();
     let pending = Rc::new(Cell::new(false));
+    let page = Page::new();
     Effect::new(move |_| {
         drawn.turn.track();
         let Some(root) = root.get() else { return };
@@ -54,6 +56,7 @@ pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
             follow_size(root, world, drawn, sheet.clone());
         }
         let codes = drawn.codes();
+        page.take(&codes);
         if let Some(sheet) = &mut *sheet.borrow_mut() {
             sheet.parser.process(codes.as_bytes());
             sheet.paint();
@@ -70,6 +73,7 @@ pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
     });
     view! {
         <div class="screen" node_ref=root></div>
+        <Preview page=page />
         <p class="visually-hidden" role="status">{live_text(move || told.get())}</p>
     }
 }

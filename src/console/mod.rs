@@ -8,6 +8,7 @@ mod key_row;
 mod keys;
 mod log;
 mod operations;
+mod preview;
 mod screen_output;
 mod tabs;
 
