@@ -178,7 +178,7 @@ fn HeaderLink(route: Route, label: &'static str, #[prop(optional)] class: &'stat
         let shown = router.route.get();
         let here = match &shown {
             Route::Note(_) => route == Route::Notes,
-            Route::Lab(_) => route == Route::Labs,
+            Route::Lab(_) | Route::Exam => route == Route::Labs,
             shown => *shown == route,
         };
         here.then_some("page")
@@ -211,6 +211,7 @@ fn title(router: Router, catalog: Catalog) {
             Route::Note(slug) => Some(catalog.title(&slug).unwrap_or(slug)),
             Route::Labs => Some("Labs".to_owned()),
             Route::Lab(slug) => Some(catalog.lab_title(&slug).unwrap_or(slug)),
+            Route::Exam => Some("Mock exam".to_owned()),
             Route::Cluster => Some("Cluster".to_owned()),
             Route::Console => Some("Console".to_owned()),
             Route::NotFound => Some("Not found".to_owned()),

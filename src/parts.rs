@@ -45,6 +45,9 @@ pub enum View {
     Labs,
     /// The learner's progress as a file, below the list.
     Progress,
+    /// The page of the mock exam, and the bar above all pages while one of its tasks is open.
+    Exam,
+    ExamBar,
     Dialog(Dialog),
     /// The screen of a full-screen program.
     Terminal(ScreenOutput),
@@ -80,6 +83,8 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::LabControls => view! { <practice::LabControls /> }.into_any(),
         View::Labs => view! { <practice::Offer /><practice::Filters /> }.into_any(),
         View::Progress => view! { <practice::Taken /> }.into_any(),
+        View::Exam => view! { <practice::exam::Page /> }.into_any(),
+        View::ExamBar => view! { <practice::exam::Bar /> }.into_any(),
         View::Dialog(Dialog::Search) => view! { <search::Search /> }.into_any(),
         View::Dialog(Dialog::Share) => view! { <share::Share /> }.into_any(),
         View::Dialog(Dialog::Clusters) => view! { <library::Clusters /> }.into_any(),

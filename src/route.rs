@@ -13,6 +13,8 @@ pub enum Route {
     Labs,
     /// `/labs/SLUG`: one lab.
     Lab(String),
+    /// `/exam`: the mock exam.
+    Exam,
     /// `/cluster`: the diagram fills the screen.
     Cluster,
     /// `/console`: the console fills the screen.
@@ -35,6 +37,7 @@ impl Route {
             (Some("notes"), Some(slug), None) if is_slug(slug) => Self::Note(slug.to_owned()),
             (Some("labs"), None, _) => Self::Labs,
             (Some("labs"), Some(slug), None) if is_slug(slug) => Self::Lab(slug.to_owned()),
+            (Some("exam"), None, _) => Self::Exam,
             (Some("cluster"), None, _) => Self::Cluster,
             (Some("console"), None, _) => Self::Console,
             _ => Self::NotFound,
@@ -49,6 +52,7 @@ impl Route {
             Self::Note(slug) => format!("notes/{slug}"),
             Self::Labs => "labs".to_owned(),
             Self::Lab(slug) => format!("labs/{slug}"),
+            Self::Exam => "exam".to_owned(),
             Self::Cluster => "cluster".to_owned(),
             Self::Console => "console".to_owned(),
         }
@@ -130,6 +134,7 @@ mod tests {
         check("labs/", &Route::Labs);
         check("labs/first-steps", &Route::Lab("first-steps".into()));
         check("labs/first-steps.html", &Route::Lab("first-steps".into()));
+        check("exam", &Route::Exam);
         check("cluster", &Route::Cluster);
         check("console/", &Route::Console);
     }

@@ -11,7 +11,7 @@ const HEAD: &str = "kubarium-backup 1";
 pub const BYTES_MAX: usize = 256 << 20;
 /// The keys of `localStorage` that belong to it.
 pub const PROGRESS: &str = "kubarium.progress";
-pub const VALUES: [&str; 4] = [PROGRESS, "kubarium.exam", "kubarium.labs", "kubarium.theme"];
+pub const VALUES: [&str; 5] = [PROGRESS, "kubarium.exam", "kubarium.exams", "kubarium.labs", "kubarium.theme"];
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Backup {

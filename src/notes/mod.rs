@@ -4,7 +4,7 @@
 
 pub mod catalog;
 mod enhance;
-mod fetch;
+pub mod fetch;
 mod json;
 mod nav;
 pub mod prerendered;
@@ -34,6 +34,7 @@ enum Page {
     Loading,
     /// The tour, a note, a lab or a list of them, as HTML.
     Opened(String),
+    Exam,
     Missing,
     Failed(String),
 }
@@ -86,6 +87,7 @@ fn draw(page: Page, catalog: Catalog) -> AnyView {
         Page::Loading => view! { <Body html=LOADING.to_owned() class="note note-loading" /> }.into_any(),
         Page::Opened(html) if html.contains(CONTROLS) => view! { <PageWithControls html=html /> }.into_any(),
         Page::Opened(html) => view! { <Body html=html class="note" /> }.into_any(),
+        Page::Exam => crate::parts::late(crate::parts::View::Exam),
         Page::Missing => view! { <Body html=MISSING.to_owned() class="note" /> }.into_any(),
         Page::Failed(reason) => view! {
             <div class="note">
@@ -142,6 +144,7 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             Route::Tour | Route::Cluster | Route::Console => "tour".to_owned(),
             Route::Notes => "lists/notes".to_owned(),
             Route::Labs => "lists/labs".to_owned(),
+            Route::Exam => return show(Page::Exam),
             Route::NotFound => return show(Page::Missing),
             // Hosts answer unknown addresses with this same page, so only the index shows which pages exist.
             ref route @ (Route::Note(ref slug) | Route::Lab(ref slug)) => {

@@ -1,7 +1,7 @@
 //! Practice: labs, each with a goal in its own world. A check of that world's state decides whether the goal is
 //! reached.
 
-mod exam;
+pub mod exam;
 pub mod hints;
 mod list;
 pub mod progress;
@@ -24,7 +24,7 @@ use crate::{
     world_link::{CheckState, Phase, WorldLink},
 };
 use base64::{Engine, engine::general_purpose::STANDARD};
-use exam::{Bar, Sitting};
+use exam::of_labs::{Bar, Sitting};
 use leptos::prelude::*;
 use lesson::goals;
 use progress::Progress;
@@ -236,7 +236,13 @@ pub fn AwayFromLab() -> impl IntoView {
     let world: WorldLink = expect_context();
     let router: Router = expect_context();
     let catalog: Catalog = expect_context();
+    let is_task =
+        Memo::new(move |_| world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(exam::SESSIONS))));
     live_view(move || {
+        // The bar of an exam stays when the task changes.
+        if is_task.get() {
+            return Some(late(View::ExamBar));
+        }
         let name = world.lab.get()?;
         let route = Route::Lab(name.clone());
         // Other labs say so themselves.
@@ -245,15 +251,18 @@ pub fn AwayFromLab() -> impl IntoView {
         }
         let title = catalog.lab_title(&name).unwrap_or(name);
         let href = router.href(&route);
-        Some(view! {
-            <section class="banner away" aria-label="The lab you are at">
-                <p>"This is the cluster of the lab " <a href=href>{title}</a> "."</p>
-                <div class="actions">
-                    <button type="button" class="button small" on:click=on(move |_| world.leave_lab())>
-                        "Leave the lab"
-                    </button>
-                </div>
-            </section>
-        })
+        Some(
+            view! {
+                <section class="banner away" aria-label="The lab you are at">
+                    <p>"This is the cluster of the lab " <a href=href>{title}</a> "."</p>
+                    <div class="actions">
+                        <button type="button" class="button small" on:click=on(move |_| world.leave_lab())>
+                            "Leave the lab"
+                        </button>
+                    </div>
+                </section>
+            }
+            .into_any(),
+        )
     })
 }

@@ -1,112 +1,148 @@
-//! The clock of an exam and the way to its other tasks, on the page of a lab.
+//! The bar above every page while the cluster of a task is open. During the exam, it replaces the site's header.
 
-use super::{Exam, clock};
-use crate::practice::attribute;
-use crate::reactive::{Effect, RwSignal, live_text, on};
-use crate::{dom, notes::catalog::Catalog, route::Route, router::Router, world_link::WorldLink};
+use super::desk::Desk;
+use super::{clock, now};
+use crate::parts::{Dialog, Parts};
+use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on};
+use crate::route::Route;
+use crate::workbench::{Arrangement, Layout, Pane, Purpose};
 use leptos::prelude::*;
-use web_sys::Element;
 
-/// The task of a running exam that a page shows; a handle that can be copied.
-#[derive(Clone, Copy)]
-pub struct Sitting {
-    exam: RwSignal<Exam>,
-    /// The position of the task.
-    at: usize,
+/// How often the time of the open task is stored, in milliseconds.
+const BOOKING: u64 = 5_000;
+/// The seconds from which the clock warns.
+const SHORT: u64 = 300;
+
+#[component]
+pub fn Bar() -> impl IntoView {
+    let desk = Desk::get();
+    let is_running = Memo::new(move |_| {
+        let session = desk.world.lab.get().unwrap_or_default();
+        desk.last(|exam| !exam.is_over && exam.task_of(&session).is_some()) == Some(true)
+    });
+    let mut was_running = false;
+    Effect::new(move |_| {
+        let is_over = desk.last(|exam| exam.is_over) == Some(true);
+        if std::mem::replace(&mut was_running, !is_over) && is_over {
+            desk.router.go(&Route::Exam);
+        }
+    });
+    live_view(move || match (is_running.get(), desk.is_scoring.get()) {
+        (true, _) => view! { <Running /> }.into_any(),
+        (false, true) => ().into_any(),
+        (false, false) => view! {
+            <section class="banner away" aria-label="The exam task you are at">
+                <p>
+                    "This is the cluster of a task in " <a href=desk.router.href(&Route::Exam)>"your mock exam"</a>
+                    ". Changes no longer affect its score."
+                </p>
+                <div class="actions">
+                    <button type="button" class="button small" on:click=on(move |_| desk.world.leave_lab())>
+                        "Leave the task"
+                    </button>
+                </div>
+            </section>
+        }
+        .into_any(),
+    })
 }
 
-impl Sitting {
-    /// The sitting at a lab, if an exam is running and includes it.
-    pub fn of(lab: &str) -> Option<Sitting> {
-        let exam = Exam::restore().filter(|exam| exam.left().is_some())?;
-        let at = exam.tasks.iter().position(|task| task.lab == lab)?;
-        Some(Sitting { exam: RwSignal::new(exam), at })
-    }
-
-    /// The id of the task's session in the library.
-    pub fn id(self) -> String {
-        self.exam.with_untracked(|exam| format!("exam/{}/{}", exam.ends_at, exam.tasks[self.at].lab))
-    }
-
-    /// Records for each goal of the task whether it is reached.
-    pub fn record(self, marks: &[bool]) {
-        self.exam.update(|exam| {
-            let lab = exam.tasks[self.at].lab.clone();
-            if exam.left().is_some() {
-                exam.record(&lab, marks);
-                exam.keep();
-            }
-        });
-    }
-
-    /// Ends the exam and shows its result.
-    fn end(self, router: Router) {
-        self.exam.update(|exam| {
-            exam.end();
-            exam.keep();
-        });
-        router.go(&Route::Labs);
-    }
-
-    /// Updates the clock every second, until the time is up or the page shows something else.
-    fn run_clock(self, router: Router, face: Element) {
-        if !face.is_connected() {
-            return;
+/// Keeps the diagram and the other views of the cluster closed. `style/exam.css` hides the ways to them.
+fn keep_to_the_console(desk: Desk) {
+    let Arrangement(purpose) = expect_context();
+    let layout: Layout = expect_context();
+    Effect::new(move |_| {
+        if purpose.get() != Purpose::Practice {
+            purpose.set(Purpose::Practice);
         }
-        match self.exam.with_untracked(Exam::left) {
-            Some(left) => {
-                dom::text_if_changed(&face, &clock(left));
-                dom::after(1000, move || self.run_clock(router, face));
-            }
-            None => self.end(router),
+        if layout.tab.get() == Pane::Cluster {
+            layout.tab.set(Pane::Console);
         }
-    }
+        if desk.world.selected.with(Option::is_some) {
+            desk.world.selected.set(None);
+        }
+        if desk.router.route.get() == Route::Cluster {
+            desk.router.go(&Route::Exam);
+        }
+    });
 }
 
 #[component]
-pub fn Bar(sitting: Sitting) -> impl IntoView {
-    let router: Router = expect_context();
-    let catalog: Catalog = expect_context();
-    let world: WorldLink = expect_context();
-    let face = NodeRef::<leptos::html::Span>::new();
+fn Running() -> impl IntoView {
+    let desk = Desk::get();
+    let parts: Parts = expect_context();
+    keep_to_the_console(desk);
     Effect::new(move |_| {
-        if let Some(face) = face.get() {
-            // The page adds the element after this effect.
-            dom::on_next_frame(move |_| sitting.run_clock(router, face.into()));
+        let time = desk.now.get();
+        if untrack(|| desk.last(|exam| time.saturating_sub(exam.booked_at) >= BOOKING)) == Some(true) {
+            desk.change(|exam| exam.book(time));
         }
     });
-    let task = |(at, name): (usize, String)| {
-        let href = router.href(&Route::Lab(name.clone()));
-        let title = move || catalog.lab_title(&name).unwrap_or_else(|| name.clone());
-        view! {
-            <li>
-                <a href=href aria-current=(at == sitting.at).then_some("page") aria-label=live_text(move || format!("Task {}: {}", at + 1, title()))>
-                    {at + 1}
-                </a>
-            </li>
+    // The link to the notes leads back to the one that was open.
+    let notes = RwSignal::new(Route::Notes);
+    Effect::new(move |_| {
+        if let route @ (Route::Notes | Route::Note(_)) = desk.router.route.get() {
+            notes.set(route);
         }
-    };
-    let (name, labs) = sitting
-        .exam
-        .with_untracked(|exam| (exam.name.clone(), exam.tasks.iter().map(|task| task.lab.clone()).collect::<Vec<_>>()));
+    });
+    let left = move || desk.last(|exam| exam.ends_at.saturating_sub(desk.now.get()).div_ceil(1000)).unwrap_or(0);
+    let (name, count) = untrack(|| desk.last(|exam| (exam.name.clone(), exam.sheets.len()))).unwrap_or_default();
     let asking = RwSignal::new(false);
-    let end = move |_| {
-        if asking.get_untracked() {
-            return sitting.end(router);
-        }
-        // What was done in the last second counts, too.
-        world.check(attribute("data-check"), false);
-        asking.set(true);
+    let end = move |_| if asking.get_untracked() { desk.change(|exam| exam.end(now())) } else { asking.set(true) };
+    let warning = move || {
+        let counts = desk.last(|exam| {
+            let flagged = exam.sheets.iter().filter(|sheet| sheet.is_flagged).count();
+            (flagged, exam.sheets.iter().filter(|sheet| !sheet.was_opened).count())
+        });
+        let (flagged, unopened) = counts.unwrap_or_default();
+        if asking.get() { format!("Flagged: {flagged}. Not opened: {unopened}.") } else { String::new() }
     };
     view! {
-        <section class="exam-bar" aria-label="Mock exam">
+        <section class="exam-top" aria-label="Mock exam">
             <p>
-                {format!("Mock {name} exam: ")} <span role="timer" class="exam-clock" node_ref=face></span> " left"
+                <strong>{name}</strong>
+                <span role="timer" aria-label="Time left" class="exam-clock" class:short=live_flag(move || left() <= SHORT)>
+                    {live_text(move || clock(left()))}
+                </span>
             </p>
-            <ol>{labs.into_iter().enumerate().map(task).collect::<Vec<_>>()}</ol>
-            <button type="button" class="button small" on:click=on(end)>
-                {live_text(move || if asking.get() { "Yes, end the exam" } else { "End the exam" })}
-            </button>
+            <ol aria-label="Tasks">{each((0..count).map(|at| task(desk, at)))}</ol>
+            <div class="actions">
+                <span role="status" class="quiet">{live_text(warning)}</span>
+                <a class="button small" hidden=live_flag(move || asking.get()) href=live_text(move || desk.router.href(&notes.get()))>"Notes"</a>
+                <button type="button" class="button small" hidden=live_flag(move || asking.get()) on:click=on(move |_| parts.dialog.set(Some(Dialog::Search)))>
+                    "Search"
+                </button>
+                <button type="button" class="button small" class:danger=live_flag(move || asking.get()) on:click=on(end)>
+                    {live_text(move || if asking.get() { "Yes, end the exam" } else { "End the exam" })}
+                </button>
+                <button type="button" class="button small" hidden=live_flag(move || !asking.get()) on:click=on(move |_| asking.set(false))>
+                    "Go on"
+                </button>
+            </div>
         </section>
     }
+}
+
+/// The link to a task.
+fn task(desk: Desk, at: usize) -> AnyView {
+    let state = Memo::new(move |_| {
+        let state =
+            desk.last(|exam| exam.sheets.get(at).map(|sheet| (exam.at == at, sheet.is_flagged, sheet.was_opened)));
+        state.flatten().unwrap_or_default()
+    });
+    view! {
+        <li>
+            <a
+                href=desk.router.href(&Route::Exam)
+                class:flagged=live_flag(move || state.get().1)
+                class:opened=live_flag(move || state.get().2)
+                aria-current=live_option(move || state.get().0.then_some("page"))
+                aria-label=live_text(move || format!("Task {}{}", at + 1, if state.get().1 { ", flagged" } else { "" }))
+                on:click=on(move |_| desk.change(|exam| exam.turn_to(at, now())))
+            >
+                {(at + 1).to_string()}
+            </a>
+        </li>
+    }
+    .into_any()
 }

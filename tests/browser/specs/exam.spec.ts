@@ -1,40 +1,57 @@
-// The mock exam: labs against the clock, without hints, and with a score at the end.
+// The mock exam: tasks against the clock, each in its own cluster, and a score from their final state.
 import { button, excess, expect, test, violations } from '../support/site';
 
 const outcome = (name: string | RegExp) => ({ level: 2, name });
 
-test('an exam starts its tasks by itself, hides their hints, and ends with a score', async ({ site, page }) => {
+test('an exam keeps the work on each task, and scores the final state', async ({ site, page }) => {
+  test.slow();
+  // With a pool of two tasks, the test knows what is drawn.
+  await page.route('**/content/exam.txt', async (route) => {
+    const [common, ...tasks] = (await (await route.fetch()).text()).split('\x1e');
+    const chosen = tasks.filter((task) => task.startsWith('paused-rollout') || task.startsWith('downward-api'));
+    await route.fulfill({ body: [common, ...chosen].join('\x1e') });
+  });
   await site.open('labs');
+  await page.getByRole('combobox', { name: 'Exam to practise' }).selectOption('CKAD');
   await page.getByRole('combobox', { name: 'Length of the exam' }).selectOption('30 minutes');
-  await button(page, 'Start the exam').click();
-  const bar = page.getByRole('region', { name: 'Mock exam' });
+  const bar = page.getByRole('region', { name: 'Mock exam' }).filter({ has: page.getByRole('timer') });
+  await expect(async () => {
+    await button(page, 'Start the exam').click({ timeout: 1000 });
+    await expect(page).toHaveURL(/exam$/, { timeout: 1000 });
+  }).toPass();
   await expect(bar.getByRole('timer')).toHaveText(/^(30:00|29:\d\d)$/);
-  await expect(page.getByRole('heading', { level: 2, name: 'Hints' })).toBeHidden();
-  await expect(page.getByText("The diagram and the console now show this lab's cluster.")).toBeVisible({ timeout: 60_000 });
-  expect(await violations(page, '.lab-page')).toEqual([]);
+  await expect(page.getByRole('navigation', { name: 'Site' })).toBeHidden();
 
-  const first = await page.getByRole('heading', { level: 1 }).innerText();
-  await bar.getByRole('link', { name: /^Task 2: / }).click();
-  await expect(page.getByRole('heading', { level: 1 })).not.toHaveText(first);
-  await expect(bar.getByRole('link', { name: /^Task 2: / })).toHaveAttribute('aria-current', 'page');
-  // The list of labs leads back to the exam.
-  await page.getByRole('link', { name: 'Labs', exact: true }).click();
-  await expect(page.getByText(/^Your exam is running\. Minutes left: (30|29)\.$/)).toBeVisible();
-  await page.getByRole('link', { name: 'Continue' }).click();
+  const text = page.locator('.exam-task');
+  const [own, other] = (await text.innerText()).includes('Complete the update') ? [1, 2] : [2, 1];
+  await bar.getByRole('link', { name: `Task ${own}` }).click();
+  await expect(text).toContainText('Complete the update');
+  const [app, namespace] = await text.getByRole('button').allInnerTexts();
+  await site.answers();
+  // The rollout has only begun when the task is left.
+  await site.outputOf(`k -n ${namespace} rollout resume deployment ${app}`);
+  await button(page, 'Flag').click();
+  expect(await violations(page, '.exam-top, .exam-page')).toEqual([]);
+  await bar.getByRole('link', { name: `Task ${other}` }).click();
+  await expect(site.log).not.toContainText('resumed');
+  await page.reload();
+  await expect(bar.getByRole('link', { name: `Task ${own}, flagged` })).toBeVisible();
 
   await button(page, 'End the exam').click();
   await button(page, 'Yes, end the exam').click();
-  await expect(page.getByRole('heading', outcome('Mock CKA exam: 0 %'))).toBeVisible();
-  await button(page, 'New exam').click();
-  await expect(button(page, 'Start the exam')).toBeVisible();
+  await expect(page.getByRole('heading', { level: 1, name: 'Mock CKAD exam: 25 %' })).toBeVisible({ timeout: 90_000 });
+  await expect(page.getByText('.spec.revisionHistoryLimit is 10, not')).toBeVisible();
+  expect(await violations(page, '.exam-page')).toEqual([]);
+  await button(page, 'Open my cluster as I left it').click();
+  await expect(site.log).toContainText('resumed', { timeout: 60_000 });
 });
 
 test.describe('on a phone', () => {
   test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 
-  test('the score counts the goals that were reached, also after a reload', async ({ site, page }) => {
+  test('an exam of an earlier release can be finished, also after a reload', async ({ site, page }) => {
     await site.open('labs');
-    // The browser stores an exam in this format.
+    // The releases 899eb4f and 0d361efc stored an exam in this format.
     const exam = `kubarium-exam 1\nCKAD ${Date.now() + 600_000}\nfirst-steps 0 0 0\n`;
     await page.evaluate((exam) => localStorage.setItem('kubarium.exam', exam), exam);
     await page.reload();

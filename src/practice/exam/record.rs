@@ -1,0 +1,151 @@
+//! The exams that the browser stores: the running one, and earlier ones with their results.
+
+use super::SESSIONS;
+use base64::{Engine, engine::general_purpose::STANDARD};
+use serde::{Deserialize, Serialize};
+
+/// The first line of the stored text. New fields need a new version, because the rest is in postcard's encoding.
+const HEAD: &str = "kubarium-exams 1\n";
+/// A longer time without a sign of life means that the page was closed. Timers of hidden tabs run once a minute.
+const PRESENT: u64 = 70_000;
+
+/// An exam. Times are in milliseconds, and moments since 1970.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Exam {
+    /// CKA or CKAD.
+    pub name: String,
+    /// Also identifies the exam.
+    pub began_at: u64,
+    pub ends_at: u64,
+    pub is_over: bool,
+    /// The position of the open task.
+    pub at: usize,
+    /// The moment up to which the time is added to the tasks.
+    pub booked_at: u64,
+    pub sheets: Vec<Sheet>,
+}
+
+/// A task in an exam.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Sheet {
+    pub task: String,
+    /// The seed of its values.
+    pub seed: u64,
+    pub domain: String,
+    pub weight: u32,
+    pub was_opened: bool,
+    pub is_flagged: bool,
+    pub spent: u64,
+    /// Once it is scored: for each goal, why it was missed. Empty if nothing was typed.
+    pub misses: Option<Vec<Option<String>>>,
+}
+
+impl Sheet {
+    /// The number of goals that were reached, and of all that were checked.
+    pub fn goals(&self) -> (usize, usize) {
+        let misses = self.misses.as_deref().unwrap_or_default();
+        (misses.iter().filter(|miss| miss.is_none()).count(), misses.len())
+    }
+
+    pub fn is_solved(&self) -> bool {
+        let (reached, all) = self.goals();
+        all > 0 && reached == all
+    }
+}
+
+/// The score of these tasks in percent. Each counts by its weight, in proportion to its reached goals.
+pub fn score<'a>(sheets: impl Iterator<Item = &'a Sheet>) -> u32 {
+    // Every number of goals divides 60, so nothing is lost by rounding before the end.
+    let (points, most) = sheets.fold((0, 0), |(points, most), sheet| {
+        let ((reached, all), weight) = (sheet.goals(), u64::from(sheet.weight) * 60);
+        (points + weight * reached as u64 / all.max(1) as u64, most + weight)
+    });
+    (points * 100 / most.max(1)) as u32
+}
+
+impl Exam {
+    /// The name of a task's session, which is also its id in the library.
+    pub fn session(&self, at: usize) -> String {
+        format!("{SESSIONS}{}/{}", self.began_at, at + 1)
+    }
+
+    /// The position of the task to which a session belongs.
+    pub fn task_of(&self, session: &str) -> Option<usize> {
+        (0..self.sheets.len()).find(|at| self.session(*at) == session)
+    }
+
+    /// Adds the time that has passed to the open task.
+    pub fn book(&mut self, now: u64) {
+        let now = now.min(self.ends_at);
+        let passed = now.saturating_sub(std::mem::replace(&mut self.booked_at, now));
+        if let Some(sheet) = self.sheets.get_mut(self.at).filter(|_| passed <= PRESENT) {
+            sheet.spent = sheet.spent.saturating_add(passed);
+        }
+    }
+
+    /// Changes to another task.
+    pub fn turn_to(&mut self, at: usize, now: u64) {
+        self.book(now);
+        if let Some(sheet) = self.sheets.get_mut(at) {
+            (self.at, sheet.was_opened) = (at, true);
+        }
+    }
+
+    pub fn end(&mut self, now: u64) {
+        self.book(now);
+        (self.ends_at, self.is_over) = (self.ends_at.min(now), true);
+    }
+
+    /// The position of the first task without a score.
+    pub fn unscored(&self) -> Option<usize> {
+        self.sheets.iter().position(|sheet| sheet.misses.is_none())
+    }
+}
+
+pub fn to_text(exams: &[Exam]) -> String {
+    format!("{HEAD}{}", STANDARD.encode(protocol::encode(&exams).unwrap_or_default()))
+}
+
+/// Reads stored exams, which may come from a file; `None` if they are damaged.
+pub fn from_text(text: &str) -> Option<Vec<Exam>> {
+    let exams: Vec<Exam> = protocol::decode(&STANDARD.decode(text.strip_prefix(HEAD)?).ok()?).ok()?;
+    let is_sound = |exam: &Exam| exam.at < exam.sheets.len() && exam.sheets.iter().all(|sheet| sheet.weight <= 10);
+    exams.iter().all(is_sound).then_some(exams)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_task_counts_by_its_weight_and_its_reached_goals() {
+        let sheet = |weight, reached: &[bool]| {
+            let misses = reached.iter().map(|reached| (!reached).then(String::new)).collect();
+            Sheet { weight, misses: Some(misses), ..Sheet::default() }
+        };
+        let sheets = [sheet(6, &[true, false, true]), sheet(4, &[true]), sheet(6, &[])];
+        assert_eq!(score(sheets.iter()), 50);
+        assert_eq!(sheets.map(|sheet| sheet.is_solved()), [false, true, false]);
+    }
+
+    #[test]
+    fn time_goes_to_the_open_task_unless_the_page_was_closed() {
+        let mut exam = Exam { ends_at: 600_000, sheets: vec![Sheet::default(); 2], ..Exam::default() };
+        exam.turn_to(1, 5_000);
+        exam.book(8_000);
+        exam.book(590_000);
+        exam.end(900_000);
+        assert_eq!([exam.sheets[0].spent, exam.sheets[1].spent], [5_000, 13_000]);
+    }
+
+    #[test]
+    fn stored_exams_keep_their_format() {
+        let sheet = Sheet { task: "a".into(), seed: 5, domain: "d".into(), weight: 4, ..Sheet::default() };
+        let exams = vec![Exam { name: "CKA".into(), began_at: 1, ends_at: 2, sheets: vec![sheet], ..Exam::default() }];
+        let stored = "kubarium-exams 1\nAQNDS0EBAgAAAAEBYQUBZAQAAAAA";
+        assert_eq!(to_text(&exams), stored);
+        assert_eq!(from_text(stored), Some(exams));
+        assert_eq!(from_text(&stored[..stored.len() - 4]), None);
+        assert_eq!(from_text(&to_text(&[Exam::default()])), None);
+    }
+}
