@@ -4,6 +4,8 @@ app={{app}}
 # Paths for jq: the pod template of a workload, and its first container.
 POD=.spec.template.spec
 MAIN='.spec.template.spec.containers[0]'
+# A filter for jq that converts a quantity, such as 250m or 1Gi, to a number.
+AMOUNT='(capture("(?<n>[0-9.]+)(?<u>.*)") | (.n | tonumber) * {m: 0.001, "": 1, k: 1e3, M: 1e6, G: 1e9, Ki: 1024, Mi: 1048576, Gi: 1073741824}[.u])'
 k() { kubectl -n $ns "$@"; }
 
 # For Setup
@@ -55,7 +57,7 @@ metrics_server() {
 }
 local_path() { kubectl apply -f https://raw.githubusercontent.com/rancher/local-path-provisioner/v0.0.32/deploy/local-path-storage.yaml; }
 # remember OBJECT FILTER: notes a part of an object for `kept`.
-remember() { mkdir -p /var/lib/task; get $1 "$2" > /var/lib/task/${1##*/}; }
+remember() { mkdir -p /var/lib/task; get $1 "$2" > /var/lib/task/${1/\//-}; }
 
 # For Check. A function that finds a mistake prints it and ends the goal.
 
@@ -67,18 +69,20 @@ need() { k get $1 >/dev/null || fail "kubectl -n $ns get $1 finds nothing."; }
 is() {
   need $1
   found=$(get $1 "$2")
-  test "$found" = "$3" || fail "In $1, ${2#.spec.template} is $(echo ${found:-empty} | sed 's/^null$/not set/'), not $3."
+  test "$found" = "$3" || fail "In $1, ${2%% |*} is $(echo ${found:-empty} | sed 's/^null$/not set/'), not $3."
 }
 # has OBJECT CONDITION REASON
 has() { need $1; test "$(get $1 "$2")" = true || fail "$3"; }
 # kept OBJECT FILTER
-kept() { test "$(get $1 "$2")" = "$(cat /var/lib/task/${1##*/})" || fail "$1 was changed or replaced."; }
+kept() { test "$(get $1 "$2")" = "$(cat /var/lib/task/${1/\//-})" || fail "$1 was changed or replaced."; }
 # ready WORKLOAD COUNT: exactly this many pods exist, and they are up to date and ready.
 ready() {
   need $1
-  found=$(get $1 '.status | "\(.readyReplicas // 0) ready and \(.updatedReplicas // 0) current pods of \(.replicas // 0)"')
-  test "$found" = "$2 ready and $2 current pods of $2" || fail "$1 has $found. It needs $2."
+  found=$(get $1 '.status | "\(.replicas // 0) in all, \(.readyReplicas // 0) ready, \(.updatedReplicas // 0) up to date"')
+  test "$found" = "$2 in all, $2 ready, $2 up to date" || fail "The pods of $1 are: $found. Each number should be $2."
 }
+# runs OBJECT CONTAINER TEXT: the command of a container contains the text.
+runs() { has $1 "$2 | .command + .args // [] | join(\" \") | contains(\"$3\")" "$1 does not run $3."; }
 # healthy OBJECT: a pod or a node is ready.
 healthy() { has $1 '.status.conditions // [] | any(.type == "Ready" and .status == "True")' "$1 is not ready."; }
 # prints OBJECT COMMAND OUTPUT: runs a command in a container.
@@ -103,7 +107,7 @@ blocked() { client $1 $2; ! connects "$@" || fail "A pod with app=$2 in $1 can c
 # answers TEXT CURL-ARGUMENT...
 answers() { text=$1; shift; curl -s -m 3 "$@" | grep -q "$text" || fail "A request for ${*: -1} does not return $text."; }
 # serves SERVICE PORT TEXT
-serves() { need svc/$1; curl -s -m 3 $(get svc/$1 .spec.clusterIP):$2 | grep -q "$3" || fail "The Service $1 does not answer on port $2."; }
+serves() { need svc/$1; curl -s -m 3 $(get svc/$1 .spec.clusterIP):$2 | grep -q "$3" || fail "The Service $1 does not return the expected page on port $2."; }
 # may USER ARGUMENT..., and may_not: ask `kubectl auth can-i`.
 may() { who=$1; shift; k auth can-i --as=$who "$@" || fail "${who##*:} cannot $*."; }
 may_not() { who=$1; shift; ! k auth can-i --as=$who "$@" || fail "${who##*:} can also $*."; }
