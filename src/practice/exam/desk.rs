@@ -23,6 +23,7 @@ thread_local! {
 pub struct Desk {
     /// Oldest first. Only the last one can be running.
     pub exams: RwSignal<Vec<Exam>>,
+    /// It stays `Loading` until [`Desk::load_pool`] is called, because only an exam needs it.
     pub pool: RwSignal<Loaded<Arc<Pool>>>,
     /// The time, which is updated every second while an exam is running.
     pub now: RwSignal<u64>,
@@ -57,19 +58,20 @@ impl Desk {
         if let Some(window) = dom::window() {
             dom::listen(&window, "storage", move |_: web_sys::Event| desk.read_again());
         }
-        desk.fetch_pool();
         desk.tick();
         desk
     }
 
-    /// Loads the tasks, or retries after an error.
-    pub fn fetch_pool(self) {
-        self.pool.set(Loaded::Loading);
-        wasm_bindgen_futures::spawn_local(async move {
-            let text = fetch::text(&self.router.asset("content/exam.txt")).await;
-            let pool = text.and_then(|text| Pool::from_text(&text).ok_or_else(|| "the file is damaged".to_owned()));
-            self.pool.set(pool.map_or_else(Loaded::Failed, |pool| Loaded::Here(Arc::new(pool))));
-        });
+    /// Loads the tasks unless they are there, also after an error.
+    pub async fn load_pool(self) -> Result<Arc<Pool>, String> {
+        if let Loaded::Here(pool) = self.pool.get_untracked() {
+            return Ok(pool);
+        }
+        let text = fetch::text(&self.router.asset("content/exam.txt")).await;
+        let pool = text.and_then(|text| Pool::from_text(&text).ok_or_else(|| "the file is damaged".to_owned()));
+        let pool = pool.map(Arc::new).map_err(|reason| format!("The tasks could not be loaded: {reason}."));
+        self.pool.set(pool.clone().map_or_else(Loaded::Failed, Loaded::Here));
+        pool
     }
 
     /// The tasks, if they have loaded. Reactive.
@@ -110,9 +112,13 @@ impl Desk {
         });
     }
 
-    /// Adds an exam. Returns whether the browser has stored it.
+    /// Adds an exam unless one is running. Returns whether the browser has stored it.
     pub fn add(self, exam: Exam) -> bool {
         let mut exams = self.exams.get_untracked();
+        // A second click or another tab has already started one.
+        if exams.last().is_some_and(|last| !last.is_over) {
+            return true;
+        }
         exams.push(exam);
         exams.drain(..exams.len().saturating_sub(KEPT));
         self.now.set(now());

@@ -45,12 +45,19 @@ pub fn Page() -> impl IntoView {
         purpose.set(if is_running { Purpose::Practice } else { Purpose::Read });
     });
     on_cleanup(move || layout.notes_fill.set(false));
+    let load = move || spawn_local(async move { _ = desk.load_pool().await });
+    let has_exam = Memo::new(move |_| stage.get() != Stage::Rules);
+    Effect::new(move |_| {
+        if has_exam.get() {
+            load();
+        }
+    });
     let shown = move || match (stage.get(), desk.pool.get()) {
         (Stage::Rules, _) => rules(),
         (_, Loaded::Loading) => view! { <p role="status">"The tasks are loading."</p> }.into_any(),
         (_, Loaded::Failed(reason)) => view! {
-            <p role="alert">{format!("The tasks could not be loaded: {reason}.")}</p>
-            <p><button type="button" class="button" on:click=on(move |_| desk.fetch_pool())>"Try again"</button></p>
+            <p role="alert">{reason}</p>
+            <p><button type="button" class="button" on:click=on(move |_| load())>"Try again"</button></p>
         }
         .into_any(),
         (Stage::Task(_, at), Loaded::Here(pool)) => untrack(|| task(desk, pool, at)),
@@ -136,7 +143,7 @@ fn task(desk: Desk, pool: Arc<Pool>, at: usize) -> AnyView {
         </div>
         <p class="quiet exam-help">
             "The console is on " <code>"controlplane"</code> ", where " <code>"k"</code> " stands for " <code>"kubectl"</code>
-            " and Tab completes. After " <code>"ssh"</code> ", return with " <code>"exit"</code> "."
+            ". Tab completes there, but not after " <code>"ssh"</code> ". Return from a node with " <code>"exit"</code> "."
         </p>
     }
     .into_any()

@@ -1,10 +1,10 @@
 //! The result of an exam: the score by domain, each task with its goals and its solution, and earlier results.
 
 use super::desk::Desk;
-use super::record::{Exam, Sheet, score};
-use super::{PASS, clock, start::Start};
+use super::record::{Exam, score};
+use super::{PASS, clock, scoring::judge, start::Start};
 use crate::notes::{Body, catalog::Catalog};
-use crate::reactive::{RwSignal, each, live_text, live_view, on};
+use crate::reactive::{RwSignal, each, live_flag, live_text, live_view, on};
 use crate::workbench::{Layout, Pane};
 use crate::{dom, route::Route};
 use leptos::prelude::*;
@@ -69,22 +69,53 @@ fn outcome(desk: Desk, pool: &Arc<Pool>, exam: &Exam) -> AnyView {
         <p class="summary">{format!("{verdict} The real exam requires {PASS} %. You solved {solved} of {count} tasks completely, in {time}.")}</p>
         <h2>"Domains"</h2>
         <ul class="exam-bars">{each(domains)}</ul>
+        {advice(desk, pool, exam)}
         <h2>"Tasks"</h2>
         <ol class="exam-sheets">{each((0..count).filter_map(|at| sheet(desk, pool, exam, at)))}</ol>
-        {advice(desk, pool, exam)}
     }
     .into_any()
 }
 
 /// Each goal, with the reason if it was missed.
-fn goals(task: &Task, sheet: &Sheet) -> Vec<AnyView> {
-    let (values, misses) = (task.values(sheet.seed), sheet.misses.as_deref().unwrap_or_default());
+fn goals(task: &Task, seed: u64, misses: &[Option<String>]) -> Vec<AnyView> {
+    let values = task.values(seed);
     each(task.goals.iter().enumerate().map(|(at, goal)| {
         let is_reached = misses.get(at) == Some(&None);
         let (mark, name) = if is_reached { ("✓", "Reached") } else { ("✗", "Missed") };
         let reason = misses.get(at).cloned().flatten().map(|reason| view! { <span class="exam-reason">{reason}</span> });
         view! { <li class:missed=!is_reached><span role="img" aria-label=name>{mark}</span> <p>{values.fill(goal)} {reason}</p></li> }
     }))
+}
+
+/// Checks the open cluster of a task again, for practice.
+fn check_again(desk: Desk, pool: &Arc<Pool>, task: &Task, seed: u64, session: String) -> AnyView {
+    let (is_checking, found) = (RwSignal::new(false), RwSignal::new(None::<Vec<Option<String>>>));
+    let (pool, task) = (pool.clone(), Arc::new(task.clone()));
+    let (own_task, own_session) = (task.clone(), session.clone());
+    let check = move |_| {
+        if is_checking.get_untracked() {
+            return;
+        }
+        is_checking.set(true);
+        let (pool, task, session) = (pool.clone(), own_task.clone(), own_session.clone());
+        wasm_bindgen_futures::spawn_local(async move {
+            found.set(judge(desk, &pool, &task, seed, &session).await);
+            is_checking.set(false);
+        });
+    };
+    let said = move || {
+        if is_checking.get() {
+            return Some(view! { <p class="quiet">"The cluster runs on for a minute of its time."</p> }.into_any());
+        }
+        found.get().map(|misses| view! { <ul class="exam-goals">{goals(&task, seed, &misses)}</ul> }.into_any())
+    };
+    view! {
+        <div class="exam-again" hidden=live_flag(move || !desk.is_open(&session))>
+            <button type="button" class="button small" on:click=on(check)>"Check it as it is now"</button>
+            <div role="status">{live_view(said)}</div>
+        </div>
+    }
+    .into_any()
 }
 
 fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView> {
@@ -116,8 +147,9 @@ fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView
                     <span class="quiet">{facts}</span>
                 </summary>
                 <div class="prose" inner_html=values.fill(&task.text)></div>
-                <ul class="exam-goals">{goals(task, sheet)}</ul>
+                <ul class="exam-goals">{goals(task, sheet.seed, sheet.misses.as_deref().unwrap_or_default())}</ul>
                 <div class="actions"><button type="button" class="button small" on:click=on(open)>{words}</button></div>
+                {check_again(desk, pool, task, sheet.seed, exam.session(at))}
                 <details class="solution"><summary>"Solution"</summary><Body html=solution class="lab-part" /></details>
             </details>
         </li>
@@ -142,9 +174,12 @@ fn advice(desk: Desk, pool: &Pool, exam: &Exam) -> Option<AnyView> {
     let item = |(note, points): &(&str, u32)| {
         let (slug, href) = ((*note).to_owned(), desk.router.href(&Route::Note((*note).to_owned())));
         let title = live_text(move || catalog.title(&slug).unwrap_or_else(|| slug.clone()));
-        view! { <li><a href=href>{title}</a> {format!(" cost you {} %.", points / most)}</li> }
+        view! { <li><a href=href>{title}</a> {format!(": {} % to gain", points / most)}</li> }
     };
     let items = each(lost.iter().take(ADVICE_MAX).map(item));
-    (!lost.is_empty())
-        .then(|| view! { <h2>"What to practice next"</h2> <div class="prose"><ol>{items}</ol></div> }.into_any())
+    let view = view! {
+        <h2>"What to practice next"</h2>
+        <div class="prose"><p>"Read these notes, and solve the labs that they link to."</p> <ol>{items}</ol></div>
+    };
+    (!lost.is_empty()).then(|| view.into_any())
 }

@@ -9,7 +9,7 @@ use crate::reactive::{live_text, live_view, on};
 use crate::world_link::Phase;
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::*;
-use lesson::exam::{Pool, SETTLE};
+use lesson::exam::{Pool, SETTLE, Task};
 use protocol::ClockControl;
 
 /// The speeds of the clock in thousandths: real time, and while a cluster settles.
@@ -39,6 +39,13 @@ async fn misses(desk: Desk, pool: &Pool, exam: &Exam, at: usize) -> Option<Vec<O
     if !world.is_touched() {
         return Some(Vec::new());
     }
+    judge(desk, pool, task, sheet.seed, session).await
+}
+
+/// Lets the open cluster of a task settle, and returns the reason for each missed goal. `None` if it was interrupted.
+pub async fn judge(desk: Desk, pool: &Pool, task: &Task, seed: u64, session: &str) -> Option<Vec<Option<String>>> {
+    let world = desk.world;
+    until(desk, session, &|| (world.phase.get_untracked() == Phase::Ready).then_some(())).await?;
     let settled_at = world.session().now + SETTLE;
     world.clock(ClockControl::Play);
     world.clock(ClockControl::Speed(FAST));
@@ -46,7 +53,7 @@ async fn misses(desk: Desk, pool: &Pool, exam: &Exam, at: usize) -> Option<Vec<O
     world.clock(ClockControl::Speed(REAL_TIME));
     settled?;
     world.last_verdict.set(None);
-    world.check(pool.check(task, sheet.seed), false);
+    world.check(pool.check(task, seed), false);
     let says = || world.last_verdict.get_untracked().map(|verdict| verdict.says);
     Some(task.misses(&until(desk, session, &says).await?))
 }

@@ -3,16 +3,18 @@
 use super::desk::Desk;
 use super::record::{Exam, Sheet, score};
 use super::{now, of_labs};
-use crate::notes::catalog::Loaded;
 use crate::reactive::{Memo, RwSignal, each, live_text, live_view, on};
 use crate::{route::Route, world_link::random_seed};
 use leptos::prelude::*;
 use lesson::exam::{Drawn, Pool, draw};
+use std::sync::Arc;
 
-/// The lengths to choose from, in minutes. The real exams take two hours.
-const LENGTHS: [u32; 3] = [30, 60, 120];
+/// The length of the real exams, and the lengths to choose from, in minutes.
+const REAL_LENGTH: u32 = 120;
+const LENGTHS: [u32; 3] = [30, 60, REAL_LENGTH];
 /// The real exams have 15 to 20 tasks.
 const TASKS_IN_AN_HOUR: u32 = 8;
+const CANNOT_STORE: &str = "This browser cannot store an exam. Allow this site to store data, and try again.";
 
 /// The mock exam on the list of labs.
 #[component]
@@ -74,25 +76,24 @@ fn new_exam(pool: &Pool, earlier: &[Exam], name: String, minutes: u32) -> Exam {
 #[component]
 pub fn Start() -> impl IntoView {
     let desk = Desk::get();
-    let (name, minutes, trouble) = (RwSignal::new("CKA".to_owned()), RwSignal::new(60), RwSignal::new(String::new()));
-    let start = move |_| match desk.pool.get_untracked() {
-        Loaded::Loading => trouble.set("The tasks are still loading. Try again in a moment.".to_owned()),
-        Loaded::Failed(reason) => {
-            trouble.set(format!("The tasks could not be loaded: {reason}. Try again."));
-            desk.fetch_pool();
-        }
-        Loaded::Here(pool) => {
-            if desk.add(new_exam(&pool, &desk.exams.get_untracked(), name.get_untracked(), minutes.get_untracked())) {
-                return desk.router.go(&Route::Exam);
+    let (name, minutes) = (RwSignal::new("CKA".to_owned()), RwSignal::new(REAL_LENGTH));
+    let trouble = RwSignal::new(String::new());
+    let start = move |_| {
+        let (name, minutes) = (name.get_untracked(), minutes.get_untracked());
+        wasm_bindgen_futures::spawn_local(async move {
+            let add = |pool: Arc<Pool>| desk.add(new_exam(&pool, &desk.exams.get_untracked(), name, minutes));
+            match desk.load_pool().await.map(add) {
+                Ok(true) => desk.router.go(&Route::Exam),
+                Ok(false) => trouble.set(CANNOT_STORE.to_owned()),
+                Err(reason) => trouble.set(format!("{reason} Try again.")),
             }
-            trouble.set("This browser cannot store an exam. Allow this site to store data, and try again.".to_owned());
-        }
+        });
     };
     let choose_name = move |event| name.set(event_target_value(&event));
-    let choose_minutes = move |event| minutes.set(event_target_value(&event).parse().unwrap_or(60));
+    let choose_minutes = move |event| minutes.set(event_target_value(&event).parse().unwrap_or(REAL_LENGTH));
     let length = |length: u32| {
         let label = format!("{length} minutes");
-        view! { <option value=length.to_string() selected=length == 60>{label}</option> }
+        view! { <option value=length.to_string() selected=length == REAL_LENGTH>{label}</option> }
     };
     view! {
         <div class="actions exam-start">

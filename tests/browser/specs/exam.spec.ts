@@ -6,7 +6,9 @@ const outcome = (name: string | RegExp) => ({ level: 2, name });
 test('an exam keeps the work on each task, and scores the final state', async ({ site, page }) => {
   test.slow();
   // With a pool of two tasks, the test knows what is drawn.
+  let fetches = 0;
   await page.route('**/content/exam.txt', async (route) => {
+    fetches += 1;
     const [common, ...tasks] = (await (await route.fetch()).text()).split('\x1e');
     const chosen = tasks.filter((task) => task.startsWith('paused-rollout') || task.startsWith('downward-api'));
     await route.fulfill({ body: [common, ...chosen].join('\x1e') });
@@ -15,10 +17,8 @@ test('an exam keeps the work on each task, and scores the final state', async ({
   await page.getByRole('combobox', { name: 'Exam to practise' }).selectOption('CKAD');
   await page.getByRole('combobox', { name: 'Length of the exam' }).selectOption('30 minutes');
   const bar = page.getByRole('region', { name: 'Mock exam' }).filter({ has: page.getByRole('timer') });
-  await expect(async () => {
-    await button(page, 'Start the exam').click({ timeout: 1000 });
-    await expect(page).toHaveURL(/exam$/, { timeout: 1000 });
-  }).toPass();
+  expect(fetches).toBe(0);
+  await button(page, 'Start the exam').click();
   await expect(bar.getByRole('timer')).toHaveText(/^(30:00|29:\d\d)$/);
   await expect(page.getByRole('navigation', { name: 'Site' })).toBeHidden();
 
@@ -27,6 +27,7 @@ test('an exam keeps the work on each task, and scores the final state', async ({
   await bar.getByRole('link', { name: `Task ${own}` }).click();
   await expect(text).toContainText('Complete the update');
   const [app, namespace] = await text.getByRole('button').allInnerTexts();
+  const wording = await text.innerText();
   await site.answers();
   // The rollout has only begun when the task is left.
   await site.outputOf(`k -n ${namespace} rollout resume deployment ${app}`);
@@ -44,6 +45,13 @@ test('an exam keeps the work on each task, and scores the final state', async ({
   expect(await violations(page, '.exam-page')).toEqual([]);
   await button(page, 'Open my cluster as I left it').click();
   await expect(site.log).toContainText('resumed', { timeout: 60_000 });
+
+  // You can finish the task for practice, but the score stays.
+  const kept = /to (\d) old ReplicaSets/.exec(wording)?.[1];
+  await site.outputOf(`k -n ${namespace} patch deployment ${app} -p 'spec: {revisionHistoryLimit: ${kept}}'`);
+  await button(page, 'Check it as it is now').click();
+  await expect(page.getByRole('status').getByRole('img', { name: 'Reached' })).toHaveCount(2, { timeout: 60_000 });
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Mock CKAD exam: 25 %');
 });
 
 test.describe('on a phone', () => {
