@@ -64,7 +64,11 @@ remember() { mkdir -p /var/lib/task; get $1 "$2" > /var/lib/task/${1/\//-}; }
 fail() { echo "$*"; exit 1; }
 # get OBJECT FILTER
 get() { k get $1 -o json | jq -cr "$2"; }
-need() { k get $1 >/dev/null || fail "kubectl -n $ns get $1 finds nothing."; }
+need() {
+  k get $1 >/dev/null && return
+  case $1 in node/* | pv/* | sc/* | crd/* | csr/* | ns/* | priorityclass/*) fail "kubectl get $1 finds nothing." ;; esac
+  fail "kubectl -n $ns get $1 finds nothing."
+}
 # is OBJECT PATH VALUE
 is() {
   need $1

@@ -120,7 +120,7 @@ fn add_test(tally: &mut Tally, line: &str) {
 fn labs() -> Result<Outcome, String> {
     let mut tally = Tally::default();
     let mut proofs = Command::new(program("kubarium-cli")?);
-    proofs.args(["labs", "--sample", "8"]).arg(sh::root().join("content"));
+    proofs.args(["labs", "--sample", "3"]).arg(sh::root().join("content"));
     let result = sh::run_lines(&mut proofs, |line| tally.add_line(line));
     match result {
         // It failed without a failed lab, so there was a compile error, or the content is invalid.

@@ -52,7 +52,9 @@ pub fn Page() -> impl IntoView {
             load();
         }
     });
-    let shown = move || match (stage.get(), desk.pool.get()) {
+    // Drawing the rules again would discard the choices and the error of `Start`.
+    let pool = move || if has_exam.get() { desk.pool.get() } else { Loaded::Loading };
+    let shown = move || match (stage.get(), pool()) {
         (Stage::Rules, _) => rules(),
         (_, Loaded::Loading) => view! { <p role="status">"The tasks are loading."</p> }.into_any(),
         (_, Loaded::Failed(reason)) => view! {
