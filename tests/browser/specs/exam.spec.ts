@@ -28,6 +28,7 @@ test('an exam keeps the work on each task, and scores the final state', async ({
   await expect(text).toContainText('Complete the update');
   const [app, namespace] = await text.getByRole('button').allInnerTexts();
   const wording = await text.innerText();
+  await expect(site.input).toBeEditable({ timeout: 90_000 });
   await site.answers();
   // The rollout has only begun when the task is left.
   await site.outputOf(`k -n ${namespace} rollout resume deployment ${app}`);
