@@ -1,6 +1,6 @@
 //! The page: header, landmarks and workbench.
 
-use crate::reactive::{Effect, live_option, live_text, on};
+use crate::reactive::{Effect, RwSignal, live_option, live_text, live_view, on};
 use crate::{
     dom,
     embed::{self, Event},
@@ -11,7 +11,7 @@ use crate::{
         search::SearchButton,
         worlds,
     },
-    parts::{Dialogs, Part, Parts},
+    parts::{Author, Dialogs, Part, Parts, View, late},
     practice::progress::Progress,
     route::Route,
     router::Router,
@@ -45,11 +45,16 @@ pub fn App(prerendered: Prerendered) -> impl IntoView {
 fn Site() -> impl IntoView {
     let router: Router = expect_context();
     let stage: Stage = expect_context();
+    if router.route.get_untracked() == Route::Write {
+        provide_context(Parts::new());
+        return late(View::Author(Author::Editor));
+    }
     // An embedded page begins in the world that its author expects.
     let world = WorldLink::new(router, if router.embedded { Setup::default() } else { worlds::first() });
     provide_context(world);
     Effect::new(move |_| {
-        if stage.is_built() {
+        // A foreign lab starts the worker when it knows its world.
+        if stage.is_built() && !router.is_foreign(&router.route.get_untracked()) {
             dom::after(WORKER_DELAY_MS, move || world.load());
         }
     });
@@ -102,11 +107,11 @@ fn Page() -> impl IntoView {
     title(router, catalog);
     let workbench = piece(|| view! { <Workbench /> }.into_any());
     if router.embedded {
-        embed::start(router, world);
+        let remote = embed::start(router, world);
         if let Some(body) = dom::document().and_then(|page| page.body()) {
             let _ = body.class_list().add_1("embedded");
         }
-        return view! { {workbench}<EmbedBar /><Dialogs /> }.into_any();
+        return view! { {workbench}<EmbedBar remote /><Dialogs /> }.into_any();
     }
     view! {
         {piece(|| view! { <Header /> }.into_any())}
@@ -134,8 +139,9 @@ fn Header() -> impl IntoView {
     }
 }
 
+/// The links to the main pages.
 #[component]
-fn SiteNav() -> impl IntoView {
+pub fn SiteNav() -> impl IntoView {
     view! {
         <nav class="site-nav" aria-label="Site">
             <HeaderLink route=Route::Tour label="Tour" />
@@ -149,7 +155,7 @@ fn SiteNav() -> impl IntoView {
 
 /// The title bar of an embedded page, with a link to the full site that includes the current session.
 #[component]
-fn EmbedBar() -> impl IntoView {
+fn EmbedBar(remote: RwSignal<bool>) -> impl IntoView {
     let router: Router = expect_context();
     let world: WorldLink = expect_context();
     let href = move || router.own_page();
@@ -163,6 +169,7 @@ fn EmbedBar() -> impl IntoView {
         <footer class="embed-bar">
             <BrandMark />
             <span>"Kubarium"</span>
+            <div class="late-dialog">{live_view(move || remote.get().then(|| late(View::Remote)))}</div>
             <a href=live_text(href) target="_blank" rel="noopener" on:click=on(follow) on:auxclick=on(follow)>
                 "Open in Kubarium"
             </a>
@@ -188,7 +195,7 @@ fn HeaderLink(route: Route, label: &'static str, #[prop(optional)] class: &'stat
 
 /// The logo: three members.
 #[component]
-fn BrandMark() -> impl IntoView {
+pub fn BrandMark() -> impl IntoView {
     view! {
         <svg class="brand-mark" viewBox="0 0 24 24" width="24" height="24" aria-hidden="true">
             <rect x="1.5" y="1.5" width="21" height="21" rx="6" fill="none" stroke="currentColor" stroke-width="1.6" />
@@ -204,7 +211,8 @@ fn BrandMark() -> impl IntoView {
 fn title(router: Router, catalog: Catalog) {
     Effect::new(move |_| {
         let place = match router.route.get() {
-            Route::Tour => None,
+            Route::Tour | Route::Write => None,
+            route if router.is_foreign(&route) => return,
             // Until the index has loaded, the prerendered title is the better one.
             Route::Note(_) | Route::Lab(_) if catalog.index.with(|index| *index == Loaded::Loading) => return,
             Route::Notes => Some("Notes".to_owned()),

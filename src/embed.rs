@@ -4,6 +4,7 @@
 
 use crate::{
     dom,
+    reactive::RwSignal,
     route::{Route, parameter},
     router::{Router, query},
     theme,
@@ -23,6 +24,8 @@ pub enum Event {
     Solved,
     /// The page in the address does not exist.
     Missing,
+    /// The page accepts commands (`src/author/remote.rs`).
+    Listening,
 }
 
 /// Notifies the outer page, if there is one. The message contains nothing confidential, because any page can receive
@@ -36,6 +39,7 @@ pub fn tell(router: Router, event: Event) {
         Event::Ready => "ready",
         Event::Solved => "solved",
         Event::Missing => "missing",
+        Event::Listening => "listening",
     };
     // A slug needs no escaping.
     let name = match router.route.get_untracked() {
@@ -51,15 +55,17 @@ pub fn tell(router: Router, event: Event) {
     }
 }
 
-/// Handles the requests in the address, and later ones of the outer page.
-pub fn start(router: Router, world: WorldLink) {
+/// Handles the requests in the address, and later ones of the outer page. Returns whether that page has asked to run
+/// commands.
+pub fn start(router: Router, world: WorldLink) -> RwSignal<bool> {
     let query = query();
+    let remote = RwSignal::new(false);
     query.split('&').for_each(theme::ask);
     if let Some(window) = dom::window() {
-        dom::listen(&window, "message", |event: MessageEvent| {
-            if let Some(word) = event.data().as_string() {
-                theme::ask(&word);
-            }
+        dom::listen(&window, "message", move |event: MessageEvent| match event.data().as_string() {
+            Some(word) if word == "listen" && !remote.get_untracked() => remote.set(true),
+            Some(word) => theme::ask(&word),
+            None => {}
         });
     }
     if let Some(name) = parameter(&query, "world") {
@@ -75,6 +81,7 @@ pub fn start(router: Router, world: WorldLink) {
         }
     }
     tell(router, Event::Loaded);
+    remote
 }
 
 /// The world with this name in an address, with the number of workers if it has nodes.

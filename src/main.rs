@@ -4,6 +4,7 @@
 #![forbid(unsafe_code)]
 
 mod app;
+mod author;
 mod component;
 mod console;
 mod diagram;

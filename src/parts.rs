@@ -7,6 +7,7 @@
 
 use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{
+    author,
     console::{FullScreen, ScreenOutput},
     diagram,
     key_view::KeyView,
@@ -48,6 +49,16 @@ pub enum View {
     Dialog(Dialog),
     /// The screen of a full-screen program.
     Terminal(ScreenOutput),
+    /// What lets the page around an embedded one run commands.
+    Remote,
+    Author(Author),
+}
+
+/// The views that need the parser of the content format.
+#[derive(Clone, Copy)]
+pub enum Author {
+    Editor,
+    ForeignLab,
 }
 
 /// The dialogs.
@@ -65,11 +76,20 @@ fn build_picture(shown: Signal<bool>) -> Result<AnyView, SplitLoaderError> {
     Ok(view! { <diagram::Diagram shown=shown /> }.into_any())
 }
 
+#[wasm_split(author, preload(fetch_author), fallible)]
+fn build_author(view: Author) -> Result<AnyView, SplitLoaderError> {
+    Ok(match view {
+        Author::Editor => view! { <author::Write /> }.into_any(),
+        Author::ForeignLab => view! { <author::ForeignLab /> }.into_any(),
+    })
+}
+
 #[wasm_split(views, preload(fetch_views), fallible)]
 fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
     Ok(match view {
-        // The diagram has a part of its own.
-        View::Diagram(_) => ().into_any(),
+        // These have parts of their own.
+        View::Diagram(_) | View::Author(_) => ().into_any(),
+        View::Remote => view! { <author::Remote /> }.into_any(),
         View::Objects(shown, query) => view! { <Objects shown=shown query=query /> }.into_any(),
         View::Raft(shown) => view! { <RaftView shown=shown /> }.into_any(),
         View::Keys(shown, query) => view! { <KeyView shown=shown query=query /> }.into_any(),
@@ -79,7 +99,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Replay(story) => view! { <story::Replay story=story /> }.into_any(),
         View::LabControls => view! { <practice::LabControls /> }.into_any(),
         View::Labs => view! { <practice::Offer /><practice::Filters /> }.into_any(),
-        View::Progress => view! { <practice::Taken /> }.into_any(),
+        View::Progress => view! { <author::Invitation /><practice::Taken /> }.into_any(),
         View::Dialog(Dialog::Search) => view! { <search::Search /> }.into_any(),
         View::Dialog(Dialog::Share) => view! { <share::Share /> }.into_any(),
         View::Dialog(Dialog::Clusters) => view! { <library::Clusters /> }.into_any(),
@@ -95,6 +115,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
 /// A part in a file of its own.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Part {
+    Author,
     Picture,
     Views,
 }
@@ -111,6 +132,7 @@ enum State {
 /// The loading states of the parts; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Parts {
+    author: RwSignal<State>,
     picture: RwSignal<State>,
     views: RwSignal<State>,
     /// The dialog that is open, or will open once its part has loaded.
@@ -120,11 +142,12 @@ pub struct Parts {
 impl Parts {
     pub fn new() -> Self {
         let away = || RwSignal::new(State::Away);
-        Self { picture: away(), views: away(), dialog: RwSignal::new(None) }
+        Self { author: away(), picture: away(), views: away(), dialog: RwSignal::new(None) }
     }
 
     fn state(self, part: Part) -> RwSignal<State> {
         match part {
+            Part::Author => self.author,
             Part::Picture => self.picture,
             Part::Views => self.views,
         }
@@ -140,6 +163,7 @@ impl Parts {
         use_styles();
         wasm_bindgen_futures::spawn_local(async move {
             let fetched = match part {
+                Part::Author => fetch_author().await,
                 Part::Picture => fetch_picture().await,
                 Part::Views => fetch_views().await,
             };
@@ -160,12 +184,17 @@ fn use_styles() {
 /// A view in a part, or a loading message until the part has loaded.
 pub fn late(view: View) -> AnyView {
     let parts: Parts = expect_context();
-    let part = if matches!(view, View::Diagram(_)) { Part::Picture } else { Part::Views };
+    let part = match view {
+        View::Author(_) => Part::Author,
+        View::Diagram(_) => Part::Picture,
+        _ => Part::Views,
+    };
     // Signals that other views read must not change while a view is being drawn.
     crate::dom::after(0, move || parts.fetch(part));
     live_view(move || match parts.state(part).get() {
         State::Here => {
             let built = match &view {
+                View::Author(view) => at_once(build_author(*view)),
                 View::Diagram(shown) => at_once(build_picture(*shown)),
                 other => at_once(build_view(other.clone())),
             };

@@ -17,6 +17,8 @@ pub enum Route {
     Cluster,
     /// `/console`: the console fills the screen.
     Console,
+    /// `/write`: the editor for labs.
+    Write,
     /// Anything else.
     NotFound,
 }
@@ -37,6 +39,7 @@ impl Route {
             (Some("labs"), Some(slug), None) if is_slug(slug) => Self::Lab(slug.to_owned()),
             (Some("cluster"), None, _) => Self::Cluster,
             (Some("console"), None, _) => Self::Console,
+            (Some("write"), None, _) => Self::Write,
             _ => Self::NotFound,
         }
     }
@@ -51,6 +54,7 @@ impl Route {
             Self::Lab(slug) => format!("labs/{slug}"),
             Self::Cluster => "cluster".to_owned(),
             Self::Console => "console".to_owned(),
+            Self::Write => "write".to_owned(),
         }
     }
 }
@@ -61,6 +65,10 @@ const EMBED: &str = "embed";
 /// The file that shows any page in a frame, selected by `page=` in its query. Every static host serves this address
 /// unchanged: some do not support addresses without an extension, and others redirect from `.html` and lose the query.
 pub const FRAME: &str = "embed.htm";
+
+/// The name of the lab that an embedded page reads from its address (`src/author/foreign.rs`). It exists only there,
+/// because embedded pages have no access to the visitor's sessions and progress.
+pub const FOREIGN: &str = "foreign";
 
 /// The page that an address below the base embeds in another site's page; `None` for a normal page.
 pub fn embedded<'a>(path: &'a str, query: &'a str) -> Option<&'a str> {
@@ -81,7 +89,8 @@ pub fn parameter<'a>(query: &'a str, name: &str) -> Option<&'a str> {
 pub fn of_page(path: &str, query: &str) -> Route {
     match embedded(path, query) {
         Some("") => Route::Cluster,
-        Some(rest) => Route::parse(rest),
+        // The editor stores a draft, so other sites cannot show it.
+        Some(rest) => Some(Route::parse(rest)).filter(|route| *route != Route::Write).unwrap_or(Route::NotFound),
         None => Route::parse(path),
     }
 }
@@ -132,6 +141,7 @@ mod tests {
         check("labs/first-steps.html", &Route::Lab("first-steps".into()));
         check("cluster", &Route::Cluster);
         check("console/", &Route::Console);
+        check("write.html", &Route::Write);
     }
 
     #[test]
@@ -166,6 +176,7 @@ mod tests {
         check("embed/labs/first-steps", Route::Lab("first-steps".into()));
         check("embed/labs/first-steps.html", Route::Lab("first-steps".into()));
         check("embed/nowhere", Route::NotFound);
+        check("embed.htm?page=write", Route::NotFound);
         check("embed.htm", Route::Cluster);
         check("embed.htm?console&pages=notes", Route::Cluster);
         check("embed.htm?theme=dark&page=labs/first-steps", Route::Lab("first-steps".into()));

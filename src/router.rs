@@ -3,7 +3,7 @@
 use crate::reactive::RwSignal;
 use crate::{
     dom,
-    route::{self, FRAME, Route, below_base, directory},
+    route::{self, FOREIGN, FRAME, Route, below_base, directory},
     storage,
 };
 use leptos::prelude::*;
@@ -29,6 +29,8 @@ pub struct Router {
     pub fragment: RwSignal<String>,
     /// Incremented whenever a link is followed, even to the current page.
     pub visits: RwSignal<u32>,
+    /// The foreign lab of this page, as in the part of an address after `#`; empty if there is none.
+    pub carried: RwSignal<String>,
 }
 
 impl Router {
@@ -64,6 +66,7 @@ impl Router {
             route: RwSignal::new(Route::Tour),
             fragment: RwSignal::new(String::new()),
             visits: RwSignal::new(0),
+            carried: RwSignal::new(String::new()),
         };
         router.read_address();
         if let Some(window) = dom::window() {
@@ -80,8 +83,16 @@ impl Router {
         self.start.with_value(|start| format!("{start}{}", route.path()))
     }
 
+    /// Whether a route is that of a lab from elsewhere.
+    pub fn is_foreign(self, route: &Route) -> bool {
+        self.embedded && matches!(route, Route::Lab(slug) if slug == FOREIGN)
+    }
+
     /// The address of the current page outside a frame.
     pub fn own_page(self) -> String {
+        if !self.carried.with(String::is_empty) {
+            return self.with_fragment("", "");
+        }
         let path = self.route.get().path();
         // The host of a frame may not support addresses without an extension.
         let framed = self.start.with_value(|start| start.contains(FRAME));
@@ -91,6 +102,12 @@ impl Router {
     /// The full address of the current page outside a frame, with a different query and a different part after `#`.
     pub fn with_fragment(self, query: &str, fragment: &str) -> String {
         let origin = dom::window().and_then(|window| window.location().origin().ok()).unwrap_or_default();
+        let carried = self.carried.get_untracked();
+        // The session of a foreign lab only opens together with it, in a page that stores nothing.
+        if !carried.is_empty() {
+            let (frame, query) = (self.asset(FRAME), query.strip_prefix('?').unwrap_or(query));
+            return format!("{origin}{frame}?page=labs/{FOREIGN}&{query}#{carried}&{fragment}");
+        }
         format!("{origin}{}{query}#{fragment}", untrack(|| self.own_page()))
     }
 
@@ -178,7 +195,9 @@ impl Router {
         let Some(link) = link.dyn_ref::<web_sys::HtmlAnchorElement>() else { return };
         let origin = dom::window().and_then(|window| window.location().origin().ok()).unwrap_or_default();
         let route = self.route_of(&link.pathname(), link.search().trim_start_matches('?'));
-        if link.origin() == origin && route != Route::NotFound {
+        // The editor has no world, so the browser loads a new page on the way there and back.
+        let stays = !matches!(route, Route::NotFound | Route::Write) && self.route.get_untracked() != Route::Write;
+        if link.origin() == origin && stays {
             event.prevent_default();
             self.push(&format!("{}{}", self.href(&route), link.hash()));
         }

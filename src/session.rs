@@ -9,7 +9,7 @@ use protocol::{CommandState, CommandView, Ended, Logged, MadeUp, SESSION_LIMITS,
 /// The prefix of the part after `#` in an address with a session.
 pub const LINK: &str = "s=";
 /// Longer links are damaged by some mail and chat programs.
-const LINK_BYTES: usize = 48_000;
+pub const LINK_BYTES: usize = 48_000;
 
 /// Encodes a session as the part of an address after `#`.
 ///

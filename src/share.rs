@@ -2,6 +2,7 @@
 
 use crate::reactive::{RwSignal, live_text, on};
 use crate::{
+    author::SessionSnippet,
     dom,
     parts::{Dialog, Parts, opened_dialog},
     router::Router,
@@ -12,7 +13,7 @@ use leptos::prelude::*;
 use protocol::SESSION_LIMITS;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{Event, HtmlInputElement};
+use web_sys::{Event, HtmlInputElement, HtmlTextAreaElement};
 
 /// The name of a session's file.
 pub const FILE: &str = "kubarium-session.txt";
@@ -36,35 +37,41 @@ pub fn ShareButton() -> impl IntoView {
     }
 }
 
-/// The link in a field, and the button that copies it. The result appears in `said`.
+/// A text in a field, and the button that copies it. `what` names it, and the result appears in `said`.
 #[component]
-fn LinkField(link: String, said: RwSignal<String>) -> impl IntoView {
-    let field = NodeRef::<leptos::html::Input>::new();
-    let copied = link.clone();
+pub fn CopyField(text: String, what: &'static str, label: &'static str, said: RwSignal<String>) -> impl IntoView {
+    let row = NodeRef::<leptos::html::Div>::new();
+    let copied = text.clone();
     let copy = move |_| {
         let Some(clipboard) = dom::window().map(|window| window.navigator().clipboard()) else { return };
         // A page that is served without HTTPS has no clipboard.
         let copying = (!clipboard.is_undefined()).then(|| JsFuture::from(clipboard.write_text(&copied)));
         spawn_local(async move {
-            let words = if let Some(copying) = copying
+            if let Some(copying) = copying
                 && copying.await.is_ok()
             {
-                "The link is copied."
-            } else {
-                // If the browser refuses, the reader can still copy the link by hand.
-                if let Some(field) = field.get_untracked() {
-                    let _ = field.focus();
-                    field.select();
-                }
-                "The browser did not allow the page to copy the link. It is selected: press Ctrl-C to copy it."
-            };
-            said.set(words.to_owned());
+                return said.set(format!("The {what} is copied."));
+            }
+            // If the browser refuses, the reader can still copy the text by hand.
+            if let Some(field) = row.get_untracked().and_then(|row| row.first_element_child()) {
+                dom::focus_element(&field);
+                field.dyn_ref().into_iter().for_each(HtmlInputElement::select);
+                field.dyn_ref().into_iter().for_each(HtmlTextAreaElement::select);
+            }
+            said.set(format!(
+                "The browser did not allow the page to copy the {what}. It is selected: press Ctrl-C to copy it."
+            ));
         });
     };
+    let field = if text.contains('\n') {
+        view! { <textarea readonly rows="3" wrap="off" aria-label=label>{text}</textarea> }.into_any()
+    } else {
+        view! { <input type="text" readonly aria-label=label value=text /> }.into_any()
+    };
     view! {
-        <div class="share-link">
-            <input type="text" readonly aria-label="Link to this session" value=link node_ref=field />
-            <button type="button" class="button primary" on:click=on(copy)>"Copy the link"</button>
+        <div class="share-link" node_ref=row>
+            {field}
+            <button type="button" class="button primary" on:click=on(copy)>{format!("Copy the {what}")}</button>
         </div>
     }
 }
@@ -113,8 +120,9 @@ pub fn Share() -> impl IntoView {
         Ok(text) => dom::download(FILE, &text),
         Err(reason) => said.set(format!("The session could not be saved: {reason}.")),
     };
+    let snippet = link.clone().ok().map(|link| view! { <SessionSnippet link said /> });
     let link = match link {
-        Ok(link) => view! { <LinkField link said /> }.into_any(),
+        Ok(text) => view! { <CopyField text what="link" label="Link to this session" said /> }.into_any(),
         Err(reason) => {
             view! { <p>{format!("There is no link: {reason}. You can still share the session as a file.")}</p> }
                 .into_any()
@@ -159,6 +167,7 @@ pub fn Share() -> impl IntoView {
                     "Open a file" <input type="file" accept=".txt,text/plain" class="visually-hidden" on:change=on(choose) />
                 </label>
             </div>
+            {snippet}
             {put_aside}
             <p role="status">{live_text(move || said.get())}</p>
             <div class="actions">

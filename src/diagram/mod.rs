@@ -32,6 +32,7 @@ use crate::{
     new_cluster::NewCluster,
     panel::Panel,
     parts::{View, late},
+    router::Router,
     share::ShareButton,
     timeline::Timeline,
     workbench::{FillButton, Layout, Pane, Tab, TabList, piece},
@@ -63,7 +64,11 @@ pub fn ClusterPane() -> impl IntoView {
     let world: WorldLink = expect_context();
     let layout: Layout = expect_context();
     let listing = RwSignal::new(dom::reduced_motion());
-    let chosen = RwSignal::new(DIAGRAM);
+    // An embedded page can show a single view as a figure.
+    let router: Router = expect_context();
+    let figure = router.asked("view=").filter(|_| router.embedded);
+    let figure = VIEWS.iter().position(|(id, _)| id.strip_prefix("view-") == figure.as_deref());
+    let chosen = RwSignal::new(figure.unwrap_or(DIAGRAM));
     let query = RwSignal::new(key_view::first_query());
     let objects = RwSignal::<protocol::objects::ObjectsQuery>::default();
     let shows = move |view: usize| Signal::derive(move || chosen.get() == view);
@@ -87,7 +92,7 @@ pub fn ClusterPane() -> impl IntoView {
         }
     };
     view! {
-        <section class="cluster" class:presented=live_flag(move || world.playback.is_presented.get()) aria-label="Cluster" on:fullscreenchange=on(leave)>
+        <section class=if figure.is_some() { "cluster single-view" } else { "cluster" } class:presented=live_flag(move || world.playback.is_presented.get()) aria-label="Cluster" on:fullscreenchange=on(leave)>
             <div class="pane-bar">
                 <h2 class="pane-title">"Cluster"</h2>
                 <div class="views">

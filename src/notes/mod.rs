@@ -4,7 +4,7 @@
 
 pub mod catalog;
 mod enhance;
-mod fetch;
+pub mod fetch;
 mod json;
 mod nav;
 pub mod prerendered;
@@ -16,6 +16,7 @@ use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{
     component::named,
     embed::{self, Event},
+    parts::{Author, View, late},
     practice::{CONTROLS, PageWithControls},
     route::Route,
     router::{Router, TEXT},
@@ -34,6 +35,8 @@ enum Page {
     Loading,
     /// The tour, a note, a lab or a list of them, as HTML.
     Opened(String),
+    /// A lab from the address.
+    Foreign,
     Missing,
     Failed(String),
 }
@@ -86,6 +89,7 @@ fn draw(page: Page, catalog: Catalog) -> AnyView {
         Page::Loading => view! { <Body html=LOADING.to_owned() class="note note-loading" /> }.into_any(),
         Page::Opened(html) if html.contains(CONTROLS) => view! { <PageWithControls html=html /> }.into_any(),
         Page::Opened(html) => view! { <Body html=html class="note" /> }.into_any(),
+        Page::Foreign => late(View::Author(Author::ForeignLab)),
         Page::Missing => view! { <Body html=MISSING.to_owned() class="note" /> }.into_any(),
         Page::Failed(reason) => view! {
             <div class="note">
@@ -142,7 +146,8 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             Route::Tour | Route::Cluster | Route::Console => "tour".to_owned(),
             Route::Notes => "lists/notes".to_owned(),
             Route::Labs => "lists/labs".to_owned(),
-            Route::NotFound => return show(Page::Missing),
+            Route::NotFound | Route::Write => return show(Page::Missing),
+            route if router.is_foreign(&route) => return show(Page::Foreign),
             // Hosts answer unknown addresses with this same page, so only the index shows which pages exist.
             ref route @ (Route::Note(ref slug) | Route::Lab(ref slug)) => {
                 let is_lab = matches!(route, Route::Lab(_));

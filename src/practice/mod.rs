@@ -220,7 +220,7 @@ pub fn LabControls() -> impl IntoView {
                 >
                     {live_text(start_words)}
                 </button>
-                {with_active("Leave the lab", WorldLink::leave_lab)}
+                {(slug.get_value() != crate::route::FOREIGN).then(|| with_active("Leave the lab", WorldLink::leave_lab))}
             </div>
             <p role="status" class=live_text(move || verdict().0)>
                 {live_text(move || verdict().1)}

@@ -83,7 +83,8 @@ impl Layout {
         let layout = Self {
             narrow: Memo::new(move |_| narrow.get() && !alone()),
             tab: RwSignal::new(Pane::Notes),
-            below: RwSignal::new(false),
+            // In a narrow frame, the goal and the console stay together.
+            below: RwSignal::new(router.is_foreign(&router.route.get_untracked())),
             notes_fill: RwSignal::new(false),
             with_console: router.embedded && router.asks_for("console"),
             purpose: expect_context::<Arrangement>().0,

@@ -31,7 +31,7 @@ use std::rc::Rc;
 use story::Playback;
 pub use story::{REPLAY_PARAMETER, Scene, Shot};
 use terminals::Terminals;
-use worker::{Report, WorldWorker};
+pub use worker::{Report, WorldWorker};
 
 /// The state of the world.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -270,6 +270,9 @@ impl WorldLink {
         let spawned = WorldWorker::spawn(&script, self.modules(), move |report| self.handle_report(report));
         match spawned {
             Ok(worker) => self.inner.update_value(|inner| {
+                if crate::storage::is_lasting() {
+                    worker.allow_checkpoints();
+                }
                 // Dropping the old worker ends it.
                 inner.worker = Some(worker);
             }),

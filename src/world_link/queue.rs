@@ -4,7 +4,7 @@
 
 use super::WorldLink;
 use leptos::prelude::{UpdateValue, WithValue};
-use protocol::{Input, PromptState, Setup, ToWorld};
+use protocol::{Input, PromptState, Setup, TerminalId, ToWorld};
 
 /// The most scripts in the queue; more can only be a mistake.
 const LIMIT: usize = 200;
@@ -50,6 +50,12 @@ impl WorldLink {
         self.count_queued(None);
         self.send(&ToWorld::Input(Input::Interrupt { terminal: self.terminal() }));
         self.watch_interrupt();
+    }
+
+    /// Whether a line for a terminal has been sent, but has not taken effect yet.
+    pub fn is_submitting(self, to: TerminalId) -> bool {
+        let is_line = |input: &Input| matches!(input, Input::Submit { terminal, .. } if *terminal == to);
+        self.inner.with_value(|inner| inner.sent.iter().any(is_line))
     }
 
     /// Clears the queue for a new world.

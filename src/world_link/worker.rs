@@ -77,11 +77,13 @@ impl WorldWorker {
         };
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-        if crate::storage::is_lasting() {
-            // Without them, a replay only takes longer.
-            let _ = worker.post_message(&CHECKPOINTS.into());
-        }
         Ok(Self { worker, modules, alive, _on_message: on_message, _on_error: on_error })
+    }
+
+    /// Lets it store checkpoints in the browser.
+    pub fn allow_checkpoints(&self) {
+        // Without them, a replay only takes longer.
+        let _ = self.worker.post_message(&CHECKPOINTS.into());
     }
 
     /// Sends a message.

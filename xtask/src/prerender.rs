@@ -110,6 +110,12 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
         route("labs.html", Some("lists/labs"), "Labs", lists::LABS),
         route("cluster.html", None, "Cluster", "A simulated cluster, drawn as a diagram to click, break and follow."),
         route("console.html", None, "Console", "A console in which etcdctl behaves as the real one does."),
+        route(
+            "write.html",
+            None,
+            "Write a lab",
+            "Write a Kubernetes lab in Markdown, prove it, and put it into your page.",
+        ),
     ];
     routes.extend(
         index

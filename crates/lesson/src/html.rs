@@ -4,6 +4,7 @@
 use crate::block::{Align, Block, Choice, Inline, Quiz, Run, Target};
 use crate::figure;
 use crate::glossary::Glossary;
+use crate::lab::Move;
 use crate::note::Note;
 
 /// The parts of the site's configuration that the renderer needs.
@@ -38,6 +39,27 @@ pub fn body(context: &Context<'_>, note: &Note) -> String {
         }
     }
     out + "</div>"
+}
+
+/// Renders the hints of a lab.
+pub fn hints(context: &Context<'_>, hints: &[Vec<Block>]) -> String {
+    let items: String = hints.iter().map(|hint| format!("<li>{}</li>", blocks(context, hint))).collect();
+    format!(
+        "<section class=\"hints\" aria-labelledby=\"hints\"><h2 id=\"hints\">Hints</h2><ol \
+         class=\"prose\">{items}</ol></section>"
+    )
+}
+
+/// Renders the solution of a lab: the commands, and the buttons on the diagram.
+pub fn solution(moves: &[Move]) -> String {
+    let step = |step: &Move| match step {
+        Move::Commands(text) => format!("<figure class=\"typed\"><pre><code>{}</code></pre></figure>", escape(text)),
+        Move::Press { component, fault } => {
+            let words = Move::press_words(component, *fault);
+            format!("<p class=\"pressed\">In the diagram: <strong>{}</strong></p>", escape(&words))
+        }
+    };
+    moves.iter().map(step).collect()
 }
 
 /// Renders spans.

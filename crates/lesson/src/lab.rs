@@ -157,7 +157,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
     if !before.is_empty() {
         return Err(ParseError::new(first_line, "a lab begins with `## Situation`"));
     }
-    for part in parts {
+    for (part, first_line) in parts.into_iter().zip(parsed.section_lines) {
         match part.title.as_str() {
             "Situation" => lab.situation = part.body,
             "Goal" => lab.goal = part.body,

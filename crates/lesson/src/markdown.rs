@@ -22,6 +22,8 @@ pub(crate) struct Body {
     pub(crate) blocks: Vec<Block>,
     pub(crate) references: Vec<Reference>,
     pub(crate) warnings: Vec<ParseError>,
+    /// The lines of the second-level headings at which `sections::split` divides the blocks.
+    pub(crate) section_lines: Vec<u32>,
 }
 
 /// Parses Markdown that begins at line `first_line` of the file.
@@ -34,7 +36,7 @@ pub(crate) fn parse(source: &str, first_line: u32) -> Result<Body, ParseError> {
         // Only an unmatched end event could stop the reader here, and the parser does not emit any.
         reader.events.next();
     }
-    Ok(Body { blocks, references: reader.references, warnings: reader.warnings })
+    Ok(Body { blocks, references: reader.references, warnings: reader.warnings, section_lines: reader.section_lines })
 }
 
 struct Reader<'a, 'i> {
@@ -45,6 +47,7 @@ struct Reader<'a, 'i> {
     ids: &'i mut BTreeSet<String>,
     references: Vec<Reference>,
     warnings: Vec<ParseError>,
+    section_lines: Vec<u32>,
     depth: u32,
     /// The line of the last event.
     line: u32,
@@ -60,6 +63,7 @@ impl<'a, 'i> Reader<'a, 'i> {
             ids,
             references: Vec::new(),
             warnings: Vec::new(),
+            section_lines: Vec::new(),
             depth: 0,
             line: first_line,
         }
@@ -117,6 +121,9 @@ impl<'a, 'i> Reader<'a, 'i> {
                 out.push(Block::Paragraph(spans));
             }
             Some(Event::Start(Tag::Heading { level, .. })) => {
+                if level == HeadingLevel::H2 && self.depth == 0 {
+                    self.section_lines.push(self.line);
+                }
                 let spans = self.spans_to_end()?;
                 let id = self.unique_id(&text::inline_text(&spans));
                 out.push(Block::Heading { level: level_number(level), id, text: spans });

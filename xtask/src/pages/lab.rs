@@ -6,8 +6,8 @@ use std::path::Path;
 
 use base64::{Engine, engine::general_purpose::STANDARD};
 use lesson::folder::Content;
-use lesson::html::{Context, blocks, escape, href};
-use lesson::{Index, IndexEntry, Lab, Move, Note, Target};
+use lesson::html::{Context, blocks, escape, hints, href, solution};
+use lesson::{Index, IndexEntry, Lab, Note, Target};
 
 use super::{CONTROLS, head, lists, neighbours};
 
@@ -37,11 +37,8 @@ fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) ->
         escape(&lab.check),
         blocks(context, &lab.goal)
     );
-    page.push_str("<section class=\"hints\" aria-labelledby=\"hints\"><h2 id=\"hints\">Hints</h2><ol class=\"prose\">");
-    for hint in &lab.hints {
-        let _ = write!(page, "<li>{}</li>", blocks(context, hint));
-    }
-    page.push_str("</ol></section><details class=\"solution\"><summary>Solution</summary>");
+    page.push_str(&hints(context, &lab.hints));
+    page.push_str("<details class=\"solution\"><summary>Solution</summary>");
     page.push_str(&solution(&lab.solution));
     page.push_str(&explanation(context, lab, note));
     page.push_str("</details><footer class=\"note-footer\">");
@@ -61,23 +58,6 @@ fn explanation(context: &Context<'_>, lab: &Lab, note: Option<&Note>) -> String 
         let _ = write!(out, "<p>Read more: <a href=\"{}\">{}</a></p>", escape(&address), escape(&note.title));
     }
     out.push_str("</div>");
-    out
-}
-
-/// The commands, and the buttons on the diagram.
-fn solution(moves: &[Move]) -> String {
-    let mut out = String::new();
-    for step in moves {
-        let _ = match step {
-            Move::Commands(text) => {
-                write!(out, "<figure class=\"typed\"><pre><code>{}</code></pre></figure>", escape(text))
-            }
-            Move::Press { component, fault } => {
-                let words = Move::press_words(component, *fault);
-                write!(out, "<p class=\"pressed\">In the diagram: <strong>{}</strong></p>", escape(&words))
-            }
-        };
-    }
     out
 }
 

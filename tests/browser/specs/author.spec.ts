@@ -1,0 +1,143 @@
+// For authors: the editor, and their own labs, manifests and buttons in a plain page of another origin.
+import { button, expect, test, violations } from '../support/site';
+import { readFileSync } from 'node:fs';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import type { Page } from '@playwright/test';
+
+test.use({ expectedComplaints: [/^request to http:\/\/127\.0\.0\.1:\d+$|status of 404|^console: <kubarium-/] });
+
+/** The files of the author's site, by path. */
+const files = new Map<string, string>();
+let host: Server;
+
+test.beforeAll(async () => {
+  host = createServer((request, reply) => {
+    const text = files.get(request.url ?? '');
+    if (text === undefined) return void reply.writeHead(404).end();
+    reply.setHeader('Content-Type', `text/${request.url === '/' ? 'html' : 'plain'}; charset=utf-8`).end(text);
+  });
+  await new Promise<void>((listening) => host.listen(0, '127.0.0.1', listening));
+});
+
+test.afterAll(() => host.close());
+
+/** Opens the author's page. It lists the events that reach it in its title. */
+async function publish(page: Page, body: string) {
+  const listen = `for (const type of ['solved', 'error']) addEventListener('kubarium-' + type, ({ detail }) =>
+    (document.title += ' | ' + type + ' ' + (detail.name ?? detail.message)))`;
+  files.set('/', `<!doctype html><html lang="en"><title>A course</title><script>${listen}</script>${body}`);
+  await page.goto(`http://127.0.0.1:${(host.address() as AddressInfo).port}/`);
+}
+
+const script = (baseURL?: string) => `<script type="module" src="${baseURL}elements.js"></script>`;
+
+const sh = (text: string) => `\`\`\`sh\n${text}\n\`\`\``;
+const LAB = `---
+title: Open the door
+summary: Change a key.
+members: 1
+---
+## Situation
+The door is <b>shut</b>.
+## Goal
+- The key \`door\` has the value \`open\`.
+## Hints
+- Use \`etcdctl put\`.
+## Setup
+${sh('etcdctl put door shut')}
+## Check
+${sh('test "$(etcdctl get door --print-value-only)" = open || { echo "The door is not open."; exit 1; }')}
+## Solution
+${sh('etcdctl put door open')}
+`;
+
+test('a lab is written, proved, embedded in another site and solved there', async ({ page, baseURL, site: _ }) => {
+  await page.addInitScript((lab) => window === top && location.pathname.endsWith('write') && localStorage.setItem('kubarium.draft', lab), LAB.replace('## Hints', '## Tips'));
+  await page.goto('write');
+  const editor = page.getByRole('textbox', { name: 'The lab in Markdown' });
+  await expect(page.getByRole('listitem').filter({ hasText: 'unknown section' })).toContainText('Line 10');
+  expect(await violations(page)).toEqual([]);
+
+  const proof = page.getByRole('status', { name: 'Proof' });
+  for (const [text, result] of [
+    [LAB.replace('put door shut', 'putt door shut'), /Not proved: the setup succeeds\. Block 1 ends with the exit code 1\.[^]*unknown command/],
+    [LAB.replace('put door open', 'put door ajar'), /Not proved: the solution reaches it\. The check still says: The door is not open/],
+    [LAB, /The lab is proved/],
+  ] as const) {
+    await editor.fill(text);
+    await button(page, 'Prove the lab').click();
+    await expect(proof).toContainText(result, { timeout: 90_000 });
+  }
+  await expect(page.frameLocator('iframe').getByText('The door is <b>shut</b>.')).toBeVisible();
+
+  await button(page, 'Share').click();
+  const link = await page.getByRole('textbox', { name: 'Link to this lab' }).inputValue();
+  const snippet = await page.getByRole('textbox', { name: 'HTML for your page' }).inputValue();
+  const [download] = await Promise.all([page.waitForEvent('download'), button(page, 'Download the lab').click()]);
+  files.set(`/${download.suggestedFilename()}`, readFileSync(await download.path(), 'utf8'));
+
+  await publish(page, snippet);
+  const frame = page.frameLocator('kubarium-lab iframe');
+  await expect(frame.getByText('This lab is not part of Kubarium.')).toBeVisible();
+  await expect(frame.getByText("now show this lab's cluster")).toBeVisible({ timeout: 60_000 });
+  const input = frame.getByRole('textbox', { name: 'Console input' });
+  await input.fill('etcdctl put door open');
+  await input.press('Enter');
+  await expect(page).toHaveTitle('A course | solved open-the-door');
+
+  // The session goes along with the lab, into a page of the site's own origin that stores nothing.
+  const [opened] = await Promise.all([page.context().waitForEvent('page'), frame.getByRole('link', { name: 'Open in Kubarium' }).click()]);
+  await page.close();
+  expect(opened.url().split('#')[1]).toContain(`${link.split('#')[1]}&s=`);
+  await expect(opened.getByText(/^Solved\./)).toBeVisible({ timeout: 60_000 });
+  await opened.goto(`${baseURL}robots.txt`);
+  const stored = await opened.evaluate(async () => [Object.keys(localStorage), Object.keys(sessionStorage), await indexedDB.databases()]);
+  expect(stored).toEqual([['kubarium.draft'], [], []]);
+});
+
+test('a tutorial gets its manifest, Run buttons, a live figure and run()', async ({ page, baseURL, site: _ }) => {
+  files.set('/app.yaml', 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: menu\ndata:\n  price: $5\n');
+  await publish(page, `${script(baseURL)}
+    <pre><code class="language-console">$ kubectl get configmap menu \\\n  -o jsonpath={.data.price}\nnot a command</code></pre>
+    <pre><code class="language-yaml">not: shell</code></pre>
+    <div class="language-sh"><pre>echo begun; sleep 1000</pre></div>
+    <kubarium-cluster manifest="app.yaml" run-blocks view="objects"></kubarium-cluster>`);
+  const [first, second] = [0, 1].map((at) => page.locator('kubarium-run').nth(at));
+  await expect(button(page, 'Run')).toHaveCount(2);
+  await first.getByRole('button').click();
+  await expect(first.getByRole('status')).toHaveText('Done', { timeout: 90_000 });
+  await expect(first.locator('pre')).toHaveText('$5');
+  await second.getByRole('button').click();
+  await expect(second.locator('pre')).toHaveText('begun');
+  await button(page, 'Stop').click();
+  await expect(second.getByRole('status')).toHaveText('Ended with exit code 130');
+
+  const commands = ['echo "open', 'kubectl create deployment shop --image=nginx\nsleep 0.2\necho two', 'cat missing'];
+  const results = await page.locator('kubarium-cluster').evaluate(
+    (element: HTMLElement & { run(command: string): Promise<string> }, all) => Promise.all(all.map((command) => element.run(command).catch(String))),
+    commands,
+  );
+  expect(results).toEqual([expect.stringContaining('incomplete'), 'deployment.apps/shop created\ntwo\n', 'cat: missing: No such file or directory\n']);
+  const frame = page.frameLocator('iframe');
+  await expect(frame.getByRole('button', { name: /Deployment shop/ })).toBeVisible();
+  await expect(frame.getByRole('tab')).toHaveCount(0);
+});
+
+test('commands that are sent before the cluster is ready get their own output', async ({ page, baseURL, site: _ }) => {
+  await publish(page, `${script(baseURL)}<kubarium-cluster world="etcd-1" view="keys"></kubarium-cluster>`);
+  const results = await page.locator('kubarium-cluster').evaluate(
+    (element: HTMLElement & { run(command: string): Promise<string> }, all) => Promise.all(all.map((command) => element.run(command))),
+    ['etcdctl put a b', '# nothing', 'seq 30000'],
+  );
+  expect(results).toEqual(['OK\n', '', Array.from({ length: 30_000 }, (_, at) => `${at + 1}\n`).join('')]);
+});
+
+test('mistakes in the files of a page are named', async ({ page, baseURL, site: _ }) => {
+  files.set('/broken.md', LAB.replace('members: 1', 'colour: red'));
+  await publish(page, `${script(baseURL)}<kubarium-lab src="broken.md"></kubarium-lab>
+    <kubarium-cluster manifest="lost.yaml"></kubarium-cluster><kubarium-cluster view="pods"></kubarium-cluster>`);
+  await expect(page.locator('kubarium-cluster [role=alert]')).toHaveText([/“lost.yaml” could not be used: the server answered 404/, /no view “pods”/]);
+  await expect(page.frameLocator('kubarium-lab iframe').getByRole('alert')).toContainText('Line 4: unknown header key');
+  await expect(page).toHaveTitle(/error The lab “broken” cannot start\. Line 4/);
+});
