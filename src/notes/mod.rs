@@ -16,6 +16,7 @@ use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{
     component::named,
     embed::{self, Event},
+    parts::{Author, View, late},
     practice::{CONTROLS, PageWithControls},
     route::Route,
     router::{Router, TEXT},
@@ -35,6 +36,8 @@ enum Page {
     /// The tour, a note, a lab or a list of them, as HTML.
     Opened(String),
     Exam,
+    /// A lab from the address.
+    Foreign,
     Missing,
     Failed(String),
 }
@@ -88,6 +91,7 @@ fn draw(page: Page, catalog: Catalog) -> AnyView {
         Page::Opened(html) if html.contains(CONTROLS) => view! { <PageWithControls html=html /> }.into_any(),
         Page::Opened(html) => view! { <Body html=html class="note" /> }.into_any(),
         Page::Exam => crate::parts::late(crate::parts::View::Exam),
+        Page::Foreign => late(View::Author(Author::ForeignLab)),
         Page::Missing => view! { <Body html=MISSING.to_owned() class="note" /> }.into_any(),
         Page::Failed(reason) => view! {
             <div class="note">
@@ -145,7 +149,8 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             Route::Notes => "lists/notes".to_owned(),
             Route::Labs => "lists/labs".to_owned(),
             Route::Exam => return show(Page::Exam),
-            Route::NotFound => return show(Page::Missing),
+            Route::NotFound | Route::Write => return show(Page::Missing),
+            route if router.is_foreign(&route) => return show(Page::Foreign),
             // Hosts answer unknown addresses with this same page, so only the index shows which pages exist.
             ref route @ (Route::Note(ref slug) | Route::Lab(ref slug)) => {
                 let is_lab = matches!(route, Route::Lab(_));

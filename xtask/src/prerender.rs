@@ -116,6 +116,12 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
         ),
         route("cluster.html", None, "Cluster", "A simulated cluster, drawn as a diagram to click, break and follow."),
         route("console.html", None, "Console", "A console in which etcdctl behaves as the real one does."),
+        route(
+            "write.html",
+            None,
+            "Write a lab",
+            "Write a Kubernetes lab in Markdown, prove it, and put it into your page.",
+        ),
     ];
     routes.extend(
         index
