@@ -177,6 +177,7 @@ fn HeaderLink(route: Route, label: &'static str, #[prop(optional)] class: &'stat
     let current = move || {
         let shown = router.route.get();
         let here = match &shown {
+            Route::Incidents => route == Route::Labs,
             Route::Note(_) => route == Route::Notes,
             Route::Lab(_) => route == Route::Labs,
             shown => *shown == route,
@@ -209,6 +210,7 @@ fn title(router: Router, catalog: Catalog) {
             Route::Note(_) | Route::Lab(_) if catalog.index.with(|index| *index == Loaded::Loading) => return,
             Route::Notes => Some("Notes".to_owned()),
             Route::Note(slug) => Some(catalog.title(&slug).unwrap_or(slug)),
+            Route::Incidents => Some("Incidents".to_owned()),
             Route::Labs => Some("Labs".to_owned()),
             Route::Lab(slug) => Some(catalog.lab_title(&slug).unwrap_or(slug)),
             Route::Cluster => Some("Cluster".to_owned()),

@@ -39,6 +39,7 @@ pub enum View {
     Replay(Story),
     /// The latest messages on the diagram.
     Messages(RwSignal<Vec<WireMessage>>),
+    Incidents,
     /// The controls of a lab.
     LabControls,
     /// The mock exam and the filters above the list of labs.
@@ -76,6 +77,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Panel(name) => view! { <panel::Open name=name /> }.into_any(),
         View::Trace(waterfall) => view! { <waterfall::Tree waterfall=waterfall /> }.into_any(),
         View::Messages(shown) => view! { <diagram::MessageList shown=shown /> }.into_any(),
+        View::Incidents => view! { <practice::incidents::Page /> }.into_any(),
         View::Replay(story) => view! { <story::Replay story=story /> }.into_any(),
         View::LabControls => view! { <practice::LabControls /> }.into_any(),
         View::Labs => view! { <practice::Offer /><practice::Filters /> }.into_any(),

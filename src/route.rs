@@ -9,6 +9,8 @@ pub enum Route {
     Notes,
     /// `/notes/SLUG`: one note.
     Note(String),
+    /// `/incidents`: the incidents, or the one that the part after `#` names.
+    Incidents,
     /// `/labs`: every lab by section.
     Labs,
     /// `/labs/SLUG`: one lab.
@@ -20,6 +22,9 @@ pub enum Route {
     /// Anything else.
     NotFound,
 }
+
+/// The beginning of the names of the incidents' sessions.
+pub const INCIDENT: &str = "incidents#";
 
 /// The maximum length of a slug; longer ones cannot exist and cause no request.
 const SLUG_LIMIT: usize = 80;
@@ -33,6 +38,7 @@ impl Route {
             (None, ..) => Self::Tour,
             (Some("notes"), None, _) => Self::Notes,
             (Some("notes"), Some(slug), None) if is_slug(slug) => Self::Note(slug.to_owned()),
+            (Some("incidents"), None, _) => Self::Incidents,
             (Some("labs"), None, _) => Self::Labs,
             (Some("labs"), Some(slug), None) if is_slug(slug) => Self::Lab(slug.to_owned()),
             (Some("cluster"), None, _) => Self::Cluster,
@@ -47,6 +53,7 @@ impl Route {
             Self::Tour | Self::NotFound => String::new(),
             Self::Notes => "notes".to_owned(),
             Self::Note(slug) => format!("notes/{slug}"),
+            Self::Incidents => "incidents".to_owned(),
             Self::Labs => "labs".to_owned(),
             Self::Lab(slug) => format!("labs/{slug}"),
             Self::Cluster => "cluster".to_owned(),
@@ -127,6 +134,7 @@ mod tests {
         check("notes/", &Route::Notes);
         check("notes/etcd", &Route::Note("etcd".into()));
         check("notes/kube-apiserver/index.html", &Route::Note("kube-apiserver".into()));
+        check("incidents", &Route::Incidents);
         check("labs/", &Route::Labs);
         check("labs/first-steps", &Route::Lab("first-steps".into()));
         check("labs/first-steps.html", &Route::Lab("first-steps".into()));

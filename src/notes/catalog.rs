@@ -61,7 +61,8 @@ impl Catalog {
 
     /// The title of a lab, in the same way.
     pub fn lab_title(self, slug: &str) -> Option<String> {
-        self.look(|index| index.lab(slug).map(|lab| lab.title.clone()))
+        let incident = || slug.strip_prefix(crate::route::INCIDENT).map(|ticket| ["Incident ", ticket].concat());
+        self.look(|index| index.lab(slug).map(|lab| lab.title.clone())).or_else(incident)
     }
 
     /// The name and title of the next lab that is not solved yet.

@@ -4,7 +4,7 @@
 
 pub mod catalog;
 mod enhance;
-mod fetch;
+pub mod fetch;
 mod json;
 mod nav;
 pub mod prerendered;
@@ -36,6 +36,7 @@ enum Page {
     Opened(String),
     Missing,
     Failed(String),
+    Incidents,
 }
 
 #[component]
@@ -83,6 +84,7 @@ pub fn NotesPane() -> impl IntoView {
 
 fn draw(page: Page, catalog: Catalog) -> AnyView {
     match page {
+        Page::Incidents => crate::parts::late(crate::parts::View::Incidents),
         Page::Loading => view! { <Body html=LOADING.to_owned() class="note note-loading" /> }.into_any(),
         Page::Opened(html) if html.contains(CONTROLS) => view! { <PageWithControls html=html /> }.into_any(),
         Page::Opened(html) => view! { <Body html=html class="note" /> }.into_any(),
@@ -140,6 +142,7 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             // The notes are unchanged behind a pane that fills the screen; on the first visit, they show the tour.
             Route::Cluster | Route::Console if page.with_untracked(|page| *page != Page::Loading) => return,
             Route::Tour | Route::Cluster | Route::Console => "tour".to_owned(),
+            Route::Incidents => return show(Page::Incidents),
             Route::Notes => "lists/notes".to_owned(),
             Route::Labs => "lists/labs".to_owned(),
             Route::NotFound => return show(Page::Missing),

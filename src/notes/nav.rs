@@ -18,7 +18,7 @@ pub fn NotesNav() -> impl IntoView {
     Effect::new(move |_| open.set(matches!(router.route.get(), Route::Notes)));
     let is_collapsed = dom::follow_media(COLLAPSED);
     // On lab pages, the list contains the labs.
-    let labs = Memo::new(move |_| matches!(router.route.get(), Route::Labs | Route::Lab(_)));
+    let labs = Memo::new(move |_| matches!(router.route.get(), Route::Labs | Route::Lab(_) | Route::Incidents));
     // A phone only shows the list on request.
     let is_needed = Memo::new(move |_| open.get() || !is_collapsed.get());
     view! {

@@ -3,6 +3,7 @@
 
 mod exam;
 pub mod hints;
+pub mod incidents;
 mod list;
 pub mod progress;
 mod ticks;
@@ -238,9 +239,9 @@ pub fn AwayFromLab() -> impl IntoView {
     let catalog: Catalog = expect_context();
     live_view(move || {
         let name = world.lab.get()?;
-        let route = Route::Lab(name.clone());
+        let route = if name.starts_with(crate::route::INCIDENT) { Route::Incidents } else { Route::Lab(name.clone()) };
         // Other labs say so themselves.
-        if matches!(router.route.get(), Route::Lab(_)) {
+        if matches!(router.route.get(), Route::Lab(_)) || router.route.get() == route {
             return None;
         }
         let title = catalog.lab_title(&name).unwrap_or(name);

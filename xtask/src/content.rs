@@ -19,7 +19,9 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
         format!("the content has mistakes:\n{}", lines.join("\n"))
     })?;
     // The site only needs the tasks as one file, without their other solutions.
-    for file in site::files(&source)?.into_iter().filter(|file| !file.starts_with("exam")) {
+    for file in
+        site::files(&source)?.into_iter().filter(|file| !file.starts_with("exam") && !file.starts_with("incidents"))
+    {
         let to = out.join(&file);
         if let Some(folder) = to.parent() {
             std::fs::create_dir_all(folder).map_err(say)?;
@@ -31,6 +33,7 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
     std::fs::write(out.join("index.json"), index).map_err(say)?;
     std::fs::write(out.join("search.txt"), lesson::search::write(&content.passages())).map_err(say)?;
     std::fs::write(out.join("exam.txt"), content.pool.to_text()).map_err(say)?;
+    std::fs::write(out.join("incidents.txt"), content.incidents.to_text()).map_err(say)?;
     Ok(content)
 }
 

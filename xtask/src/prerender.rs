@@ -114,6 +114,7 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
             "Mock exam",
             "A mock CKA or CKAD exam in a simulated cluster, with a score by domain.",
         ),
+        route("incidents.html", None, "Incidents", "You are on call: find and repair faults in a simulated cluster."),
         route("cluster.html", None, "Cluster", "A simulated cluster, drawn as a diagram to click, break and follow."),
         route("console.html", None, "Console", "A console in which etcdctl behaves as the real one does."),
     ];

@@ -36,6 +36,9 @@ beside it: `serve` finds the site there.
 Commands for authors:
   labs DIR [NAME...]               prove the labs and exam tasks of a content folder; `exam/` names all tasks
        [--sample N] [--seed N]     prove only N tasks and N other solutions of labs, which the seed chooses
+  incidents DIR [NAME...]          prove incidents with these faults; `faults/` names all, `hard-7` one incident
+       [--seeds N] [--from SEED]   prove the incidents of N seeds, with the levels in turn
+       [--verbose]                 also print their chains of causes
   runs DIR [NAME...]               prove the run blocks of a content folder
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare
   bench [NAME]                     time the simulation

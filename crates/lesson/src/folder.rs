@@ -12,6 +12,7 @@ use crate::component::{Components, parse_components};
 use crate::error::ParseError;
 use crate::exam::{Pool, parse_task};
 use crate::glossary::{Glossary, parse_glossary};
+use crate::incident::{self, Stock};
 use crate::index::Index;
 use crate::lab::{Lab, parse_lab};
 use crate::note::{Note, parse_note};
@@ -24,6 +25,8 @@ pub struct Content {
     pub labs: Vec<(String, Lab)>,
     /// The tasks of the mock exam.
     pub pool: Pool,
+    /// What incidents are drawn from.
+    pub incidents: Stock,
     pub tour: Tour,
     pub glossary: Glossary,
     pub components: Components,
@@ -68,14 +71,31 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     }
     let tasks: Vec<_> = pages(root, "exam", parse_task, &mut problems).into_iter().map(|(_, task)| task).collect();
     let pool = Pool { common: fs::read_to_string(root.join("exam/common.sh")).unwrap_or_default(), tasks };
+    let incidents = incidents(root, &mut problems);
     let tour = single(root, "tour.md", parse_tour, &mut problems);
     let glossary = single(root, "glossary.md", parse_glossary, &mut problems);
     let components = single(root, "components.md", parse_components, &mut problems);
     match (tour, glossary, components) {
         (Some(tour), Some(glossary), Some(components)) if problems.is_empty() => {
-            Ok(Content { notes, labs, pool, tour, glossary, components })
+            Ok(Content { notes, labs, pool, incidents, tour, glossary, components })
         }
         _ => Err(problems),
+    }
+}
+
+/// The files in `incidents/`, if it exists.
+fn incidents(root: &Path, problems: &mut Vec<Problem>) -> Stock {
+    fn all<T>(pages: Vec<(String, T)>) -> Vec<T> {
+        pages.into_iter().map(|(_, page)| page).collect()
+    }
+    if !root.join("incidents").exists() {
+        return Stock::default();
+    }
+    Stock {
+        system: single(root, "incidents/system.md", incident::files::system, problems).unwrap_or_default(),
+        applications: all(pages(root, "incidents/applications", incident::files::application, problems)),
+        distractions: all(pages(root, "incidents/distractions", incident::files::distraction, problems)),
+        faults: all(pages(root, "incidents/faults", incident::files::fault, problems)),
     }
 }
 
@@ -128,6 +148,10 @@ impl Content {
         for task in &self.pool.tasks {
             let note = Reference { line: 1, target: Target::Note { slug: task.note.clone(), heading: None } };
             checker.references(&format!("exam/{}.md", task.slug), None, &[note]);
+        }
+        for fault in &self.incidents.faults {
+            let note = Reference { line: 1, target: Target::Note { slug: fault.note.clone(), heading: None } };
+            checker.references(&format!("incidents/faults/{}.md", fault.slug), None, &[note]);
         }
         checker.references("tour.md", None, &self.tour.references);
         checker.warnings("tour.md", &self.tour.warnings);

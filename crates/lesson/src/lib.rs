@@ -24,6 +24,7 @@ mod front;
 mod glossary;
 pub mod goals;
 pub mod html;
+pub mod incident;
 mod index;
 mod lab;
 mod markdown;

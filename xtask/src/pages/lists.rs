@@ -30,7 +30,10 @@ pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Res
         let words = if facts.is_empty() { facts } else { format!("<p class=\"lab-facts\">{facts}</p>") };
         link(&format!("{base}labs/{}", entry.slug), entry, &lab.map(marks).unwrap_or_default(), &words)
     };
-    let before = format!("{CONTROLS}{}", filters(&content.labs));
+    let before = format!(
+        "<p class=\"prose\">To find faults without being told the subject, take an <a href=\"{base}incidents\">incident</a>.</p>{CONTROLS}{}",
+        filters(&content.labs)
+    );
     let labs = list("Labs", LABS, "all-notes all-labs", &before, index.lab_sections(), lab);
     std::fs::write(folder.join("labs.html"), labs).map_err(say)
 }

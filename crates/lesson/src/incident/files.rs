@@ -1,0 +1,113 @@
+//! Parses the files in `content/incidents`.
+
+use super::{AREAS, Application, Distraction, Fault, PARTS, System};
+use crate::block::Block;
+use crate::error::ParseError;
+use crate::exam::Values;
+use crate::front::{self, Front};
+use crate::glossary::Glossary;
+use crate::note::normalize;
+use crate::sections::{self, Section};
+use crate::{goals, html, lab, markdown};
+
+/// The seconds that a fault takes to show, unless its file says otherwise.
+const WAIT: u32 = 25;
+
+/// A file with exactly the expected sections.
+struct File {
+    slug: String,
+    front: Front,
+    sections: Vec<Section>,
+}
+
+impl File {
+    fn parse(path: &str, text: &str, keys: &[&str], titles: &[&str]) -> Result<Self, ParseError> {
+        let text = normalize(text)?;
+        let (front, body, first_line) = front::split(&text, keys)?;
+        let parsed = markdown::parse(body, first_line)?;
+        if let Some(warning) = parsed.warnings.into_iter().next() {
+            return Err(warning);
+        }
+        let (before, sections) = sections::split(parsed.blocks);
+        let found = sections.iter().filter(|one| !one.body.is_empty()).map(|one| one.title.as_str());
+        if !before.is_empty() || !found.eq(titles.iter().copied()) {
+            return Err(ParseError::new(first_line, format!("the sections have to be {}", titles.join(", "))));
+        }
+        let slug = path.rsplit('/').next().unwrap_or(path).trim_end_matches(".md").to_owned();
+        Ok(Self { slug, front, sections })
+    }
+
+    fn blocks(&self, title: &str) -> &[Block] {
+        self.sections.iter().find(|one| one.title == title).map(|one| one.body.as_slice()).unwrap_or_default()
+    }
+
+    fn html(&self, title: &str) -> String {
+        render(self.blocks(title))
+    }
+
+    fn script(&self, title: &str) -> String {
+        lab::script(self.blocks(title))
+    }
+
+    fn values(&self) -> Result<String, ParseError> {
+        let values = self.front.require("values")?;
+        Values::draw(&values, 0).map(|_| values).map_err(|what| ParseError::new(self.front.line("values"), what))
+    }
+
+    fn one_of(&self, key: &str, known: &[&str]) -> Result<String, ParseError> {
+        let refuse = || ParseError::new(self.front.line(key), format!("`{key}` is one of {}", known.join(", ")));
+        self.front.get(key).filter(|value| known.contains(value)).map(str::to_owned).ok_or_else(refuse)
+    }
+}
+
+fn render(blocks: &[Block]) -> String {
+    html::blocks(&html::Context { base: "", glossary: &Glossary::default() }, blocks)
+}
+
+pub(crate) fn system(text: &str) -> Result<System, ParseError> {
+    let file = File::parse("", text, &["values"], &["Runbook", "Goal", "Functions", "Setup", "Check"])?;
+    Ok(System {
+        values: file.values()?,
+        runbook: file.html("Runbook"),
+        goal: file.html("Goal"),
+        functions: file.script("Functions"),
+        setup: file.script("Setup"),
+        check: goals::script(&file.script("Check")).0,
+    })
+}
+
+pub(crate) fn application(path: &str, text: &str) -> Result<Application, ParseError> {
+    let file = File::parse(path, text, &["title", "values"], &["Story"])?;
+    let (title, values, story) = (file.front.require("title")?, file.values()?, file.html("Story"));
+    Ok(Application { slug: file.slug, title, values, story })
+}
+
+pub(crate) fn distraction(path: &str, text: &str) -> Result<Distraction, ParseError> {
+    let file = File::parse(path, text, &["title"], &["Setup", "Explanation"])?;
+    Ok(Distraction { setup: file.script("Setup"), explanation: file.html("Explanation"), slug: file.slug })
+}
+
+pub(crate) fn fault(path: &str, text: &str) -> Result<Fault, ParseError> {
+    let keys = ["title", "area", "part", "breaks", "wait", "ask", "answer", "note"];
+    let file = File::parse(path, text, &keys, &["Symptom", "Setup", "Hints", "Solution", "Explanation"])?;
+    let hints = match file.blocks("Hints") {
+        [Block::List { items, .. }] if items.len() >= 2 => items,
+        _ => return Err(ParseError::new(1, "`## Hints` is a list with at least two items")),
+    };
+    Ok(Fault {
+        title: file.front.require("title")?,
+        area: file.one_of("area", &AREAS)?,
+        part: file.one_of("part", &PARTS)?,
+        breaks: file.front.number("breaks", 1)?,
+        wait: file.front.number("wait", WAIT)?,
+        ask: file.front.get("ask").unwrap_or_default().to_owned(),
+        answer: file.front.require("answer")?,
+        note: file.front.require("note")?,
+        symptom: file.html("Symptom"),
+        hints: hints.iter().flat_map(|hint| ["<li>".to_owned(), render(hint), "</li>".to_owned()]).collect(),
+        setup: file.script("Setup"),
+        solution: file.script("Solution"),
+        explanation: file.html("Explanation"),
+        slug: file.slug,
+    })
+}

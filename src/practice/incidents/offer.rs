@@ -1,0 +1,43 @@
+//! The incidents to choose from.
+
+use super::{LEVELS, href, random_ticket, resolved};
+use crate::reactive::{each, live_view};
+use crate::{route::INCIDENT, router::Router, world_link::WorldLink};
+use leptos::prelude::*;
+use lesson::incident::Ticket;
+
+pub fn view() -> AnyView {
+    let (router, world): (Router, WorldLink) = (expect_context(), expect_context());
+    let (date, resolved) = (js_sys::Date::new_0(), resolved());
+    let today = Ticket::of_day(date.get_full_year(), date.get_month() + 1, date.get_date());
+    let card = move |ticket: Ticket, title: &str, about: String| {
+        view! { <li><a href=href(router, ticket)>{title.to_owned()}</a><p>{about}</p></li> }
+    };
+    let open = move || {
+        let ticket = Ticket::parse(world.lab.get()?.strip_prefix(INCIDENT)?)?;
+        Some(card(ticket, "Continue your incident", format!("The console shows the cluster of {ticket}.")))
+    };
+    let level = |(at, (name, faults)): (usize, (&str, &str))| {
+        let about = match resolved.iter().filter(|ticket| ticket.level() == at).count() {
+            0 => format!("{faults}."),
+            count => format!("{faults}. You have resolved {count}."),
+        };
+        card(random_ticket(at), name, about)
+    };
+    let state =
+        if resolved.contains(&today) { "You have resolved it." } else { "Everyone gets the same two faults today." };
+    view! {
+        <h1 id="incident-title" tabindex="-1">"Incidents"</h1>
+        <p class="summary">"You are on call. You get a symptom and a cluster, and nobody tells you what is wrong."</p>
+        <div class="prose">
+            <p>
+                "Find the cause, repair it, and name it. A fault can be anywhere from a probe to etcd, and not everything "
+                "that looks wrong matters. Afterward, you see the chain of causes, and your commands beside a short repair."
+            </p>
+        </div>
+        <ul class="cards">{live_view(open)}{card(today, "Incident of the day", state.to_owned())}</ul>
+        <h2>"New incident"</h2>
+        <ul class="cards levels">{each(LEVELS.into_iter().enumerate().map(level))}</ul>
+    }
+    .into_any()
+}

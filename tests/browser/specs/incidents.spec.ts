@@ -1,0 +1,26 @@
+// Incidents: from a symptom to the repair, the cause and the debrief.
+import { button, expect, test, violations } from '../support/site';
+
+test('an incident shows its symptom, accepts a repair, and explains its cause', async ({ site, page }) => {
+  await page.goto('incidents');
+  await expect(page.getByRole('link', { name: 'Incident of the day' })).toHaveAttribute('href', /incidents#medium-20\d{6}$/);
+  await page.goto('incidents#easy-35');
+  // A new fault can take over this seed. Then `kubarium incidents content no-replicas` finds another one.
+  await button(page, 'Take the incident').click();
+  const work = page.getByRole('region', { name: 'Your work' });
+  await expect(work.getByRole('status')).toHaveText(/^A request to worker1:\d+ returns 502\.$/, { timeout: 90_000 });
+
+  const repair = 'kubectl -n freight scale deployment routes --replicas=2';
+  await site.outputOf(repair);
+  await site.outputOf('kubectl -n freight rollout status deployment routes; sleep 2');
+  await button(page, 'Check').click();
+  await page.getByRole('radio', { name: 'routes is scaled to zero' }).check();
+  await button(page, 'Name the cause').click();
+  const debrief = page.getByRole('region', { name: 'Resolved' });
+  await expect(debrief.getByRole('listitem').last()).toContainText('from 2 to 0');
+  await expect(debrief.locator('pre').first()).toContainText(repair);
+  expect(await violations(page, '.incidents')).toEqual([]);
+
+  await page.getByRole('link', { name: 'Incidents', exact: true }).click();
+  await expect(page.getByText('One fault. You have resolved 1.')).toBeVisible();
+});
