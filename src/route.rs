@@ -9,6 +9,8 @@ pub enum Route {
     Notes,
     /// `/notes/SLUG`: one note.
     Note(String),
+    /// `/incidents`: the incidents, or the one that the part after `#` names.
+    Incidents,
     /// `/labs`: every lab by section.
     Labs,
     /// `/labs/SLUG`: one lab.
@@ -25,6 +27,9 @@ pub enum Route {
     NotFound,
 }
 
+/// The beginning of the names of the incidents' sessions.
+pub const INCIDENT: &str = "incidents#";
+
 /// The maximum length of a slug; longer ones cannot exist and cause no request.
 const SLUG_LIMIT: usize = 80;
 
@@ -37,6 +42,7 @@ impl Route {
             (None, ..) => Self::Tour,
             (Some("notes"), None, _) => Self::Notes,
             (Some("notes"), Some(slug), None) if is_slug(slug) => Self::Note(slug.to_owned()),
+            (Some("incidents"), None, _) => Self::Incidents,
             (Some("labs"), None, _) => Self::Labs,
             (Some("labs"), Some(slug), None) if is_slug(slug) => Self::Lab(slug.to_owned()),
             (Some("exam"), None, _) => Self::Exam,
@@ -53,6 +59,7 @@ impl Route {
             Self::Tour | Self::NotFound => String::new(),
             Self::Notes => "notes".to_owned(),
             Self::Note(slug) => format!("notes/{slug}"),
+            Self::Incidents => "incidents".to_owned(),
             Self::Labs => "labs".to_owned(),
             Self::Lab(slug) => format!("labs/{slug}"),
             Self::Exam => "exam".to_owned(),
@@ -140,6 +147,7 @@ mod tests {
         check("notes/", &Route::Notes);
         check("notes/etcd", &Route::Note("etcd".into()));
         check("notes/kube-apiserver/index.html", &Route::Note("kube-apiserver".into()));
+        check("incidents", &Route::Incidents);
         check("labs/", &Route::Labs);
         check("labs/first-steps", &Route::Lab("first-steps".into()));
         check("labs/first-steps.html", &Route::Lab("first-steps".into()));
