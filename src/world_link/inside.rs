@@ -2,7 +2,7 @@
 
 use crate::reactive::RwSignal;
 use protocol::objects::{ObjectsView, Packed};
-use protocol::{Inside, KeysView, RaftView, Subscription, WatchView, Why};
+use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};
 
 /// The signals for the views of the internals; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -14,6 +14,8 @@ pub struct InsideSignals {
     pub objects: RwSignal<Packed<ObjectsView>>,
     /// The latest chain of causes.
     pub why: RwSignal<Option<Why>>,
+    /// The latest account of a lab.
+    pub debrief: RwSignal<Option<Debrief>>,
     pub watches: RwSignal<Vec<WatchView>>,
     /// The result of the last input that affected a message; empty if there was none.
     pub outcome: RwSignal<String>,
@@ -27,6 +29,7 @@ impl InsideSignals {
             keys: RwSignal::default(),
             objects: RwSignal::default(),
             why: RwSignal::default(),
+            debrief: RwSignal::default(),
             watches: RwSignal::default(),
             outcome: RwSignal::default(),
         }
@@ -48,6 +51,7 @@ impl InsideSignals {
         self.keys.set(KeysView::default());
         self.objects.set(Packed::default());
         self.why.set(None);
+        self.debrief.set(None);
         self.watches.set(Vec::new());
         self.outcome.set(String::new());
     }

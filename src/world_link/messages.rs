@@ -45,6 +45,7 @@ impl WorldLink {
             }
             FromWorld::Inside(inside) => self.inside.take(inside),
             FromWorld::Why(why) => self.inside.why.set(Some(why)),
+            FromWorld::Debrief(debrief) => self.inside.debrief.set(Some(debrief)),
             FromWorld::Story(story) => self.show_story(story),
             FromWorld::Verdict { id, verdict } => self.show_verdict(id, verdict),
             FromWorld::Fetching(fetching) => self.fetching.set(fetching),

@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+mod debrief;
 mod input;
 mod inside;
 mod kubernetes;
@@ -17,6 +18,7 @@ mod view;
 mod waterfall;
 mod why;
 
+pub use debrief::{Debrief, Finding};
 pub use input::{Fault, Input, TERMINALS_MAX, TerminalId};
 pub use inside::{
     Child, Folder, Happening, History, Inside, KeysQuery, KeysView, LeaseView, RaftMember, RaftView, SLOW,
@@ -64,6 +66,8 @@ pub enum ToWorld {
     Hidden(bool),
     /// Requests the causes of an object's state; answered by [`FromWorld::Why`].
     Why(Subject),
+    /// Requests the account of a lab, given the text of its task and solution; answered by [`FromWorld::Debrief`].
+    Debrief(String),
 }
 
 /// Controls of the world's clock.
@@ -121,6 +125,8 @@ pub enum FromWorld {
     Story(Option<Story>),
     /// The answer to [`ToWorld::Why`].
     Why(Why),
+    /// The answer to [`ToWorld::Debrief`].
+    Debrief(Debrief),
 }
 
 /// A completion candidate.

@@ -164,12 +164,12 @@ impl Case<'_> {
     }
 }
 
-fn at<'a>(object: &'a Value, pointer: &str) -> &'a Value {
+pub(crate) fn at<'a>(object: &'a Value, pointer: &str) -> &'a Value {
     object.pointer(pointer).unwrap_or(&Value::Null)
 }
 
 /// Describes the smallest part of a field that contains all differences between two of its values.
-fn change(pointer: &str, before: &Value, after: &Value, title: &str) -> String {
+pub(crate) fn change(pointer: &str, before: &Value, after: &Value, title: &str) -> String {
     let parts: Vec<String> = match (before, after) {
         (Value::Object(one), Value::Object(other)) => {
             let names = one.keys().chain(other.keys().filter(|name| !one.contains_key(name)));

@@ -11,6 +11,7 @@ mod blame;
 mod case;
 mod containers;
 mod control_plane;
+mod debrief;
 mod ingresses;
 mod journal;
 mod logs;
@@ -32,6 +33,7 @@ mod storage;
 mod words;
 mod workloads;
 
+pub use debrief::{Tally, debrief};
 pub use journal::Journal;
 pub use scene::{Member, Process, Scene};
 

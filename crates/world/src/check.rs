@@ -2,7 +2,7 @@
 
 use crate::World;
 use machine_api::Job;
-use protocol::Verdict;
+use protocol::{Debrief, Verdict};
 
 /// The world time a check may take, in microseconds. A client that reaches no server gives up after five seconds, and a
 /// check makes several requests.
@@ -28,13 +28,23 @@ impl World {
         let mut check = Check::start(self, script);
         check.advance().unwrap_or_else(|| check.verdict())
     }
+
+    /// What the learner's commands have done in a lab with this task and solution. It is empty without Kubernetes,
+    /// because the journal does not record changes of keys.
+    pub fn debrief(&self, lab: &str) -> Debrief {
+        self.supervision.map(|supervision| (supervision.visiting.debrief)(self, lab)).unwrap_or_default()
+    }
 }
 
 impl Check {
     /// Starts a check of the current world.
     pub fn start(world: &World, script: &str) -> Self {
         let mut fork = world.fork();
-        let job = fork.begin(script);
+        // A script cannot find out what has happened before it began.
+        let job = match world.supervision.and_then(|supervision| (supervision.visiting.failed)(world)) {
+            Some(failed) => fork.begin(&format!("FAILED_REQUESTS={failed}\n{script}")),
+            None => fork.begin(script),
+        };
         Self { limit: fork.now() + LIMIT, fork, job, turns: TURNS }
     }
 

@@ -226,6 +226,7 @@ impl Driver {
                 self.reporter.iter_mut().for_each(|reporter| reporter.subscribe(&look));
                 self.observer.set_view(look);
             }
+            ToWorld::Debrief(lab) => out.push(FromWorld::Debrief(self.world.debrief(&lab))),
             ToWorld::Follow(command) => out.push(FromWorld::Waterfall(self.world.waterfall(command))),
             ToWorld::Replay(command) => out.push(FromWorld::Story(self.story(command))),
             ToWorld::Why(subject) => out.push(FromWorld::Why(self.world.why_of(subject))),

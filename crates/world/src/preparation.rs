@@ -47,6 +47,8 @@ enum Task {
     Press(String, Fault),
     Place(Components),
     Rest(Kubernetes),
+    /// Begins the requests to a Service, by namespace and name.
+    Traffic(String, String),
 }
 
 /// What the current step waits for.
@@ -180,6 +182,12 @@ impl Preparation {
                 world.press(&component, fault);
                 (Wait::Nothing, 0)
             }
+            Task::Traffic(namespace, name) => {
+                if !world.supervision.is_some_and(|it| (it.visiting.begin)(world, &namespace, &name)) {
+                    self.failure.get_or_insert_with(|| format!("there is no Service {name} for its traffic"));
+                }
+                (Wait::Nothing, 0)
+            }
             Task::Place(components) => {
                 let nodes = world.cluster.setup().nodes;
                 components(world, nodes);
@@ -250,6 +258,10 @@ fn task(line: &str) -> Result<Task, String> {
     let task = match (op.as_str(), args.as_slice()) {
         ("wait", []) => Some(Task::Settle),
         ("sleep", [seconds]) => seconds.parse::<u32>().ok().map(|seconds| Task::Pass(u64::from(seconds) * SECOND)),
+        ("traffic", [service]) => {
+            let (namespace, name) = service.split_once('/').unwrap_or(("default", service));
+            Some(Task::Traffic(namespace.into(), name.into()))
+        }
         ("cut-off", [name]) => Some(Task::Press(name.clone(), Fault::CutOff)),
         _ => Operation::parse(&op, &args).map(Task::Operate),
     };

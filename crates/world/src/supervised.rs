@@ -57,11 +57,13 @@ pub(crate) struct Supervision {
     note_manifests: fn(&mut World, &str, &Files),
     /// Starts or ends the traffic to a Service, by namespace and name.
     pub send_traffic: fn(&mut World, &str, &str, bool),
+    pub visiting: crate::kubernetes::Visiting,
 }
 
 impl Supervision {
     pub const NODES: Self = Self {
         send_traffic: crate::kubernetes::send_traffic,
+        visiting: crate::kubernetes::Visiting::SERVICES,
         execute_order: World::execute_on_node,
         execute_request: World::execute_request,
         review: World::review_write,

@@ -38,6 +38,8 @@ pub struct World {
     pub(crate) writes: Vec<u64>,
     /// What was done to the world, for "Why?".
     pub(crate) journal: why::Journal,
+    /// The requests that go on for the whole of a lab.
+    pub(crate) visitors: Option<crate::kubernetes::Visitors>,
     now: u64,
 }
 
@@ -58,6 +60,7 @@ impl World {
             supervision: None,
             writes: Vec::new(),
             journal: why::Journal::default(),
+            visitors: None,
             now: 0,
         };
         world.create_data_dirs();
@@ -225,6 +228,11 @@ impl World {
             }
         }
         self.forward_member_events();
+        if self.visitors.as_ref().is_some_and(|visitors| visitors.due <= self.now)
+            && let Some(supervision) = self.supervision
+        {
+            (supervision.visiting.count)(self);
+        }
     }
 
     /// Passes the tasks from the nodes' container runtimes to the machine; `false` if the machine is still loading.
@@ -361,6 +369,7 @@ impl World {
             supervision: self.supervision,
             writes: Vec::new(),
             journal: self.journal.clone(),
+            visitors: self.visitors.clone(),
             now: self.now,
         }
     }

@@ -11,6 +11,7 @@ mod registry;
 mod services;
 mod story;
 mod traffic;
+mod visitors;
 
 use crate::{
     World,
@@ -23,6 +24,7 @@ use registry::Registry;
 pub(crate) use registry::{store, stored, stored_revision};
 use sorted::SortedMap;
 pub(crate) use traffic::send_traffic;
+pub(crate) use visitors::{Visiting, Visitors};
 
 /// Adds the components of a cluster with these nodes to a world that already has their etcd members.
 pub type Components = fn(&mut World, Nodes);

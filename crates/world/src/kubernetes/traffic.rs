@@ -20,12 +20,21 @@ const PROXIES: [&str; 3] = ["ingress-nginx/controller", "nginx-gateway-fabric/ng
 
 /// Starts or ends the requests from the console's node to a Service. Does nothing if the Service has no address.
 pub(crate) fn send_traffic(world: &mut World, namespace: &str, service: &str, is_on: bool) {
+    let to = address_of(&world.cluster, namespace, service).filter(|_| is_on);
+    send_load(world, Load { namespace: namespace.into(), service: service.into(), to });
+}
+
+/// The [`address`] of the Service with this name.
+pub(super) fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> Option<SocketAddrV4> {
     let key = format!("/registry/services/specs/{namespace}/{service}");
-    let found = stored(&world.cluster, &key).into_iter().find(|kv| kv.key.as_slice() == key.as_bytes());
-    let to = found.and_then(|kv| address(&object(&kv.value)?)).filter(|_| is_on);
+    let found = stored(cluster, &key).into_iter().find(|kv| kv.key.as_slice() == key.as_bytes());
+    found.and_then(|kv| address(&object(&kv.value)?))
+}
+
+/// Passes a load to the console's node.
+pub(super) fn send_load(world: &mut World, load: Load) {
     let name = format!("{}{}", kube_cluster::MACHINE, world.cluster.setup().nodes.name(0));
     let Some(host) = world.cluster.node(&name) else { return };
-    let load = Load { namespace: namespace.into(), service: service.into(), to };
     world.cluster.run_until(world.now());
     world.cluster.send_to(host, Msg::from(HostMsg::Load(load)));
 }

@@ -4,6 +4,7 @@ mod at_work;
 mod bare_nodes;
 mod basics;
 mod checkpoints;
+mod debrief;
 mod decisions;
 mod deployment;
 mod drills;
