@@ -139,6 +139,7 @@ fn SiteNav() -> impl IntoView {
     view! {
         <nav class="site-nav" aria-label="Site">
             <HeaderLink route=Route::Tour label="Tour" />
+            <HeaderLink route=Route::Tracks label="Tracks" />
             <HeaderLink route=Route::Notes label="Notes" />
             <HeaderLink route=Route::Labs label="Labs" />
             <HeaderLink route=Route::Cluster label="Cluster" class="has-tab" />
@@ -177,6 +178,7 @@ fn HeaderLink(route: Route, label: &'static str, #[prop(optional)] class: &'stat
     let current = move || {
         let shown = router.route.get();
         let here = match &shown {
+            Route::Track(_) | Route::Review => route == Route::Tracks,
             Route::Note(_) => route == Route::Notes,
             Route::Lab(_) => route == Route::Labs,
             shown => *shown == route,
@@ -206,7 +208,14 @@ fn title(router: Router, catalog: Catalog) {
         let place = match router.route.get() {
             Route::Tour => None,
             // Until the index has loaded, the prerendered title is the better one.
-            Route::Note(_) | Route::Lab(_) if catalog.index.with(|index| *index == Loaded::Loading) => return,
+            Route::Note(_) | Route::Lab(_) | Route::Track(_)
+                if catalog.index.with(|index| *index == Loaded::Loading) =>
+            {
+                return;
+            }
+            Route::Tracks => Some("Tracks".to_owned()),
+            Route::Track(slug) => Some(catalog.track_title(&slug).unwrap_or(slug)),
+            Route::Review => Some("Review".to_owned()),
             Route::Notes => Some("Notes".to_owned()),
             Route::Note(slug) => Some(catalog.title(&slug).unwrap_or(slug)),
             Route::Labs => Some("Labs".to_owned()),

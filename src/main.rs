@@ -10,6 +10,7 @@ mod diagram;
 mod dom;
 mod embed;
 mod key_view;
+mod learning;
 mod library;
 mod new_cluster;
 mod notes;

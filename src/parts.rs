@@ -150,7 +150,7 @@ impl Parts {
 }
 
 /// Enables the styles of all parts. They load with the page, but do not block it (`index.html`).
-fn use_styles() {
+pub fn use_styles() {
     let styles = crate::dom::document().and_then(|page| page.query_selector("link[media='not all']").ok()?);
     if let Some(styles) = styles {
         let _ = styles.remove_attribute("media");

@@ -5,6 +5,12 @@
 pub enum Route {
     /// `/`: the tour.
     Tour,
+    /// `/tracks`: every track.
+    Tracks,
+    /// `/tracks/SLUG`: one track.
+    Track(String),
+    /// `/review`: the questions that are due again.
+    Review,
     /// `/notes`: every note by section.
     Notes,
     /// `/notes/SLUG`: one note.
@@ -31,6 +37,9 @@ impl Route {
         let mut parts = path.split('/').filter(|part| !part.is_empty() && *part != "index");
         match (parts.next(), parts.next(), parts.next()) {
             (None, ..) => Self::Tour,
+            (Some("tracks"), None, _) => Self::Tracks,
+            (Some("tracks"), Some(slug), None) if is_slug(slug) => Self::Track(slug.to_owned()),
+            (Some("review"), None, _) => Self::Review,
             (Some("notes"), None, _) => Self::Notes,
             (Some("notes"), Some(slug), None) if is_slug(slug) => Self::Note(slug.to_owned()),
             (Some("labs"), None, _) => Self::Labs,
@@ -45,6 +54,9 @@ impl Route {
     pub fn path(&self) -> String {
         match self {
             Self::Tour | Self::NotFound => String::new(),
+            Self::Tracks => "tracks".to_owned(),
+            Self::Track(slug) => format!("tracks/{slug}"),
+            Self::Review => "review".to_owned(),
             Self::Notes => "notes".to_owned(),
             Self::Note(slug) => format!("notes/{slug}"),
             Self::Labs => "labs".to_owned(),
@@ -123,6 +135,7 @@ mod tests {
         check("", &Route::Tour);
         check("/", &Route::Tour);
         check("index.html", &Route::Tour);
+        check("tracks/cka", &Route::Track("cka".into()));
         check("notes", &Route::Notes);
         check("notes/", &Route::Notes);
         check("notes/etcd", &Route::Note("etcd".into()));

@@ -11,7 +11,8 @@ const HEAD: &str = "kubarium-backup 1";
 pub const BYTES_MAX: usize = 256 << 20;
 /// The keys of `localStorage` that belong to it.
 pub const PROGRESS: &str = "kubarium.progress";
-pub const VALUES: [&str; 4] = [PROGRESS, "kubarium.exam", "kubarium.labs", "kubarium.theme"];
+pub const VALUES: [&str; 5] =
+    [PROGRESS, crate::learning::record::KEY, "kubarium.exam", "kubarium.labs", "kubarium.theme"];
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Backup {

@@ -2,6 +2,7 @@
 
 use super::backup::{self, Backup};
 use super::{Entry, Origin, Request, ask};
+use crate::learning::record::{self, Record};
 use crate::practice::progress::Progress;
 use crate::reactive::{RwSignal, each, live_text, live_view, on};
 use crate::{
@@ -77,6 +78,8 @@ impl Shelf {
         for (key, value) in backup.values {
             if key == backup::PROGRESS {
                 self.progress.import(&value)?;
+            } else if key == record::KEY {
+                Record::change(|record| record.merge(&value));
             } else if storage::read(key).is_none() {
                 storage::write(key, &value);
             }

@@ -2,7 +2,7 @@
 
 use super::{
     prerendered::Prerendered,
-    quiz, run_in_console,
+    run_in_console,
     worlds::{self, Lack},
 };
 pub use crate::dom::all;
@@ -35,6 +35,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             body.set_inner_html(&html);
         }
         enliven(&body);
+        crate::learning::add_to(&body);
     });
     Effect::new(move |_| {
         // Measuring at once would cause an additional layout.
@@ -188,9 +189,6 @@ fn enliven(body: &Element) {
     }
     for section in all(body, ".hints") {
         hints::build(&section);
-    }
-    for section in all(body, ".quiz") {
-        quiz::build(&section);
     }
 }
 

@@ -13,6 +13,7 @@ pub fn index(text: &str) -> Result<Index, String> {
     Ok(Index {
         notes: list(&value, "notes").iter().map(entry).collect(),
         labs: list(&value, "labs").iter().map(entry).collect(),
+        tracks: list(&value, "tracks").iter().map(entry).collect(),
     })
 }
 

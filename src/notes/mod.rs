@@ -4,11 +4,10 @@
 
 pub mod catalog;
 mod enhance;
-mod fetch;
+pub mod fetch;
 mod json;
 mod nav;
 pub mod prerendered;
-mod quiz;
 pub mod search;
 pub mod worlds;
 
@@ -140,20 +139,26 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             // The notes are unchanged behind a pane that fills the screen; on the first visit, they show the tour.
             Route::Cluster | Route::Console if page.with_untracked(|page| *page != Page::Loading) => return,
             Route::Tour | Route::Cluster | Route::Console => "tour".to_owned(),
+            Route::Tracks => "lists/tracks".to_owned(),
+            Route::Review => "lists/review".to_owned(),
             Route::Notes => "lists/notes".to_owned(),
             Route::Labs => "lists/labs".to_owned(),
             Route::NotFound => return show(Page::Missing),
             // Hosts answer unknown addresses with this same page, so only the index shows which pages exist.
-            ref route @ (Route::Note(ref slug) | Route::Lab(ref slug)) => {
-                let is_lab = matches!(route, Route::Lab(_));
-                let name = if is_lab { format!("labs/{slug}") } else { slug.clone() };
+            ref route @ (Route::Note(ref slug) | Route::Lab(ref slug) | Route::Track(ref slug)) => {
+                let name = if matches!(route, Route::Note(_)) { slug.clone() } else { route.path() };
                 match catalog.index.get() {
                     Loaded::Loading => return show(prerendered.html(&name).map_or(Page::Loading, Page::Opened)),
                     Loaded::Failed(reason) => {
                         return show(prerendered.html(&name).map_or(Page::Failed(reason), Page::Opened));
                     }
                     Loaded::Here(index) => {
-                        if (if is_lab { index.lab(slug) } else { index.note(slug) }).is_none() {
+                        let entry = match route {
+                            Route::Lab(_) => index.lab(slug),
+                            Route::Track(_) => index.track(slug),
+                            _ => index.note(slug),
+                        };
+                        if entry.is_none() {
                             return show(Page::Missing);
                         }
                         name

@@ -1,6 +1,7 @@
 //! Practice: labs, each with a goal in its own world. A check of that world's state decides whether the goal is
 //! reached.
 
+mod debrief;
 mod exam;
 pub mod hints;
 mod list;
@@ -99,7 +100,7 @@ fn after_lab(slug: &str, router: Router, catalog: Catalog, progress: Progress) -
     });
     Some(view! {
         <section class="solved-card" aria-label="After the lab">
-            <Body html=why.unwrap_or_default() class="lab-part" />
+            <Body html=why.unwrap_or_default() + crate::learning::STEP_PLACE class="lab-part" />
             {next}
         </section>
     })
@@ -225,6 +226,7 @@ pub fn LabControls() -> impl IntoView {
             <p role="status" class=live_text(move || verdict().0)>
                 {live_text(move || verdict().1)}
             </p>
+            <debrief::Debrief active=active />
             {live_view(after)}
         </section>
     }

@@ -1,5 +1,6 @@
 //! The started and solved labs: stored in the browser, and exported as a file.
 
+use crate::learning::record::{self, Record};
 use crate::reactive::RwSignal;
 use crate::{route::is_slug, storage};
 
@@ -46,9 +47,9 @@ impl Progress {
         self.merge(&[(lab.to_owned(), solved)]);
     }
 
-    /// Formats the progress as a file.
+    /// Formats the progress as a file: the labs, and then the tracks and quizzes.
     pub fn to_text(self) -> String {
-        self.labs.with(|labs| write(labs))
+        self.labs.with(|labs| write(labs)) + &Record::read().to_text()
     }
 
     /// Merges the progress in a file, and returns the number of labs in it.
@@ -56,7 +57,11 @@ impl Progress {
     /// # Errors
     /// If the text is not a valid progress file.
     pub fn import(self, text: &str) -> Result<usize, String> {
-        let read = parse(text)?;
+        let (labs, learning) = text.split_once(record::HEAD).unwrap_or((text, ""));
+        let read = parse(labs)?;
+        if !learning.is_empty() {
+            Record::change(|record| record.merge(learning));
+        }
         self.merge(&read);
         Ok(read.len())
     }

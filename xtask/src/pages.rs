@@ -3,6 +3,7 @@
 
 mod lab;
 pub mod lists;
+pub mod tracks;
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -28,6 +29,7 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<(), String>
     }
     lab::write(&context, content, &index, &folder.join("labs"))?;
     lists::write(content, &index, base, &folder.join("lists"))?;
+    tracks::write(content, &index, base, folder)?;
     std::fs::write(folder.join("tour.html"), tour(&context, &content.tour)).map_err(say)?;
     let components: String = content.components.components.values().map(|found| component(base, found)).collect();
     std::fs::write(folder.join("components.html"), components).map_err(say)
@@ -100,7 +102,7 @@ fn tour(context: &Context<'_>, tour: &Tour) -> String {
     let _ = write!(
         page,
         "<footer class=\"note-footer\"><nav class=\"neighbours\" aria-label=\"Reading order\"><a class=\"after\" \
-         href=\"{}notes\"><span class=\"direction\">Next</span><span>All notes</span></a></nav></footer>",
+         href=\"{}tracks\"><span class=\"direction\">Next</span><span>Choose a track</span></a></nav></footer>",
         escape(context.base)
     );
     page

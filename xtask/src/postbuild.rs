@@ -68,7 +68,7 @@ fn headers(page: &str, base: &str) -> Result<String, String> {
     );
     // Hosts combine the headers of all rules that match an address, so a rule for every address could not be relaxed
     // for one of them. Therefore, each route has its own rule for embedding.
-    for route in ["", "index.html", "notes*", "labs*", "cluster*", "console*", "exam*", "404*"] {
+    for route in ["", "index.html", "tracks*", "review*", "notes*", "labs*", "cluster*", "console*", "exam*", "404*"] {
         let ancestors = ancestors(route);
         text.push_str(&format!("{base}{route}\n  Content-Security-Policy: {policy}; {ancestors}\n"));
     }

@@ -12,7 +12,7 @@ use lesson::html::escape;
 use lesson::{Index, IndexEntry};
 use static_server::EMBED;
 
-use crate::pages::lists;
+use crate::pages::{lists, tracks};
 use crate::postbuild::{read, write};
 use crate::site;
 
@@ -106,6 +106,8 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
     let tour = &content.tour;
     let mut routes = vec![
         route("index.html", Some("tour"), "a Kubernetes cluster in your browser", &tour.summary),
+        route("tracks.html", Some("lists/tracks"), "Tracks", tracks::TRACKS),
+        route("review.html", Some("lists/review"), "Review", tracks::REVIEW),
         route("notes.html", Some("lists/notes"), "Notes", lists::NOTES),
         route("labs.html", Some("lists/labs"), "Labs", lists::LABS),
         route(
@@ -126,6 +128,10 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
     routes.extend(index.labs.iter().map(|lab| {
         let name = format!("labs/{}", lab.slug);
         route(&format!("{name}.html"), Some(&name), &lab.title, &lab.summary)
+    }));
+    routes.extend(index.tracks.iter().map(|track| {
+        let name = format!("tracks/{}", track.slug);
+        route(&format!("{name}.html"), Some(&name), &track.title, &track.summary)
     }));
     routes
 }
@@ -153,9 +159,14 @@ fn replace_between(page: &str, from: &str, to: &str, words: &str) -> Result<Stri
 /// the site takes over.
 fn shell(index: &Index, base: &str, shown: Option<&str>, body: &str) -> String {
     let mut links = String::new();
-    for (path, label) in
-        [("", "Tour"), ("notes", "Notes"), ("labs", "Labs"), ("cluster", "Cluster"), ("console", "Console")]
-    {
+    for (path, label) in [
+        ("", "Tour"),
+        ("tracks", "Tracks"),
+        ("notes", "Notes"),
+        ("labs", "Labs"),
+        ("cluster", "Cluster"),
+        ("console", "Console"),
+    ] {
         let class = if matches!(path, "cluster" | "console") { " class=\"has-tab\"" } else { "" };
         let _ = write!(links, "<a{class} href=\"{}{path}\">{label}</a>", escape(base));
     }

@@ -32,7 +32,7 @@ fn is_before_first_answer(file: &Path) -> bool {
     let is_later = name.starts_with(worker::ETCD)
         || name == worker::rest(worker::KUBERNETES)
         || name == worker::CHECKPOINTS
-        || ["views", "library"].iter().any(|part| name == format!("{}_{part}.wasm", site::MODULE))
+        || ["views", "library", "learning"].iter().any(|part| name == format!("{}_{part}.wasm", site::MODULE))
         || LATER_PARTS.iter().any(|part| name == format!("{}_{part}.wasm", worker::MACHINE));
     !is_later && (is_first_load(file) || styles::is_later(file) || site::is_part(file) || worker::owns(file))
 }

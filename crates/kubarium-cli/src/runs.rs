@@ -197,6 +197,7 @@ mod tests {
             kubernetes: None,
             with_pods: false,
             clean_up: None,
+            prediction: None,
         };
         let found = prove_alone(&run);
         match expected {
@@ -230,6 +231,7 @@ mod tests {
             kubernetes: None,
             with_pods: false,
             clean_up: Some(clean_up.into()),
+            prediction: None,
         };
         assert_eq!(prove_alone(&run("rm -r made")), Ok(()));
         assert!(prove_alone(&run("true")).is_err_and(|problem| problem.contains("when it is run again")));
@@ -247,6 +249,7 @@ mod tests {
             kubernetes,
             with_pods: false,
             clean_up: None,
+            prediction: None,
         };
         assert_eq!(prove_alone(&run(Some(Nodes::FEW))), Ok(()));
         assert!(prove_alone(&run(None)).is_err_and(|problem| problem.contains("command not found")));
@@ -261,6 +264,7 @@ mod tests {
             kubernetes: None,
             with_pods: false,
             clean_up: None,
+            prediction: None,
         };
         let (first, second) = (run("etcdctl put k 1; cd /tmp", "OK"), run("etcdctl get k; pwd", "/root"));
         let problems = prove_together(&[("a.md", &first), ("b.md", &second)]);

@@ -125,6 +125,16 @@ pub struct Run {
     pub with_pods: bool,
     /// The commands that remove what the script has created. They have a button of their own.
     pub clean_up: Option<String>,
+    /// A question about the output, which the reader answers before the block runs.
+    pub prediction: Option<Prediction>,
+}
+
+/// A question with one right choice, as plain text.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Prediction {
+    pub question: String,
+    /// Each with whether it is the right one.
+    pub choices: Vec<(String, bool)>,
 }
 
 /// A question with choices. If several choices are right, all of them have to be selected.

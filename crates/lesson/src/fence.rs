@@ -1,12 +1,16 @@
 //! The fenced blocks `run` and `quiz`.
 
-use crate::block::{Choice, Inline, Quiz, Run};
+use crate::block::{Choice, Inline, Prediction, Quiz, Run};
 use crate::error::ParseError;
 use protocol::Nodes;
 
 /// Parses the text of a `run` fence, which begins at line `line` of the file: commands, then a line `---` and their
-/// expected output, then a line `--- clean up` and more commands.
+/// expected output, then a line `--- clean up` and more commands. A line `predict:` can come first.
 pub(crate) fn run(text: &str, line: u32, kubernetes: Option<Nodes>) -> Result<Run, ParseError> {
+    let (prediction, text, line) = match text.strip_prefix("predict:").and_then(|rest| rest.split_once('\n')) {
+        Some((words, text)) => (Some(prediction(words, line)?), text, line + 1),
+        None => (None, text, line),
+    };
     let (text, clean_up) = match text.split_once("\n--- clean up\n") {
         Some((text, commands)) => (text, Some(commands.trim().to_owned())),
         None => (text, None),
@@ -31,7 +35,27 @@ pub(crate) fn run(text: &str, line: u32, kubernetes: Option<Nodes>) -> Result<Ru
     if expect.as_deref() == Some("") {
         return Err(ParseError::new(line, "nothing follows `---`: leave the line out, or say what is printed"));
     }
-    Ok(Run { line, script, expect, kubernetes, with_pods: false, clean_up })
+    if prediction.is_some() && expect.is_none() {
+        return Err(ParseError::new(line, "a block with `predict:` needs its output after `---`"));
+    }
+    Ok(Run { line, script, expect, kubernetes, with_pods: false, clean_up, prediction })
+}
+
+/// Parses `Question? [x] right [ ] wrong`.
+fn prediction(words: &str, line: u32) -> Result<Prediction, ParseError> {
+    let mut marks: Vec<(usize, &str)> = words.match_indices("[x]").chain(words.match_indices("[ ]")).collect();
+    marks.sort_unstable();
+    let ends = marks.iter().skip(1).map(|(start, _)| *start).chain([words.len()]);
+    let choice = |(&(start, mark), end): (&(usize, &str), usize)| {
+        (words[start + mark.len()..end].trim().to_owned(), mark == "[x]")
+    };
+    let choices: Vec<(String, bool)> = marks.iter().zip(ends).map(choice).collect();
+    let question = words[..marks.first().map_or(0, |(start, _)| *start)].trim().to_owned();
+    let has_one_answer = choices.iter().filter(|(_, is_right)| *is_right).count() == 1;
+    if question.is_empty() || choices.len() < 2 || !has_one_answer || choices.iter().any(|(text, _)| text.is_empty()) {
+        return Err(ParseError::new(line, "write `predict: A question? [x] the right choice [ ] another one`"));
+    }
+    Ok(Prediction { question, choices })
 }
 
 /// Parses the text of a `quiz` fence: the question, choices as `- [ ]` and `- [x]`, then the explanation. `inlines`

@@ -17,6 +17,7 @@ use crate::lab::{Lab, parse_lab};
 use crate::note::{Note, parse_note};
 use crate::search::{self, Passage};
 use crate::tour::{Tour, parse_tour};
+use crate::track::{Track, parse_track};
 
 /// All parsed files under `content/`. Pages have their path relative to it, with forward slashes.
 pub struct Content {
@@ -27,6 +28,7 @@ pub struct Content {
     pub tour: Tour,
     pub glossary: Glossary,
     pub components: Components,
+    pub tracks: Vec<(String, Track)>,
 }
 
 /// A mistake in a file.
@@ -44,7 +46,7 @@ impl fmt::Display for Problem {
 }
 
 /// Reads and parses the folder: `notes/**/*.md`, `labs/**/*.md`, `tour.md`, `glossary.md`, `components.md`, and
-/// `anchors.txt` and `exam/` if they exist.
+/// `anchors.txt`, `tracks/` and `exam/` if they exist.
 ///
 /// # Errors
 /// All files that cannot be read or parsed.
@@ -71,9 +73,10 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let tour = single(root, "tour.md", parse_tour, &mut problems);
     let glossary = single(root, "glossary.md", parse_glossary, &mut problems);
     let components = single(root, "components.md", parse_components, &mut problems);
+    let tracks = pages(root, "tracks", parse_track, &mut problems);
     match (tour, glossary, components) {
         (Some(tour), Some(glossary), Some(components)) if problems.is_empty() => {
-            Ok(Content { notes, labs, pool, tour, glossary, components })
+            Ok(Content { notes, labs, pool, tour, glossary, components, tracks })
         }
         _ => Err(problems),
     }
@@ -82,7 +85,8 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
 impl Content {
     /// The data that the first load needs.
     pub fn index(&self) -> Index {
-        Index::new(&self.notes, &self.labs)
+        let tracks = self.tracks.iter().map(|(_, track)| track.entry()).collect();
+        Index { tracks, ..Index::new(&self.notes, &self.labs) }
     }
 
     /// The run blocks of the tour and of all notes in reading order, each with the path of its file.
@@ -132,6 +136,9 @@ impl Content {
         checker.references("tour.md", None, &self.tour.references);
         checker.warnings("tour.md", &self.tour.warnings);
         checker.references("components.md", None, &self.components.references);
+        for (path, track) in &self.tracks {
+            checker.references(path, None, &track.references());
+        }
         checker.components();
         checker.problems
     }

@@ -176,7 +176,18 @@ fn write_run(out: &mut String, run: &Run) {
         Some(_) => " data-world=\"kubernetes\"",
     };
     out.push_str(&format!("<figure class=\"run\"{world}>{}", commands(&run.script)));
-    if let Some(expect) = &run.expect {
+    if let (Some(prediction), Some(expect)) = (&run.prediction, &run.expect) {
+        let choice = |(text, is_right): &(String, bool)| {
+            format!("<li{}>{}</li>", if *is_right { " data-right" } else { "" }, escape(text))
+        };
+        out.push_str(&format!(
+            "<div class=\"predict\"><p>{}</p><ul>{}</ul></div><details class=\"outcome\"><summary>It prints</summary><pre \
+             class=\"expect\"><samp>{}</samp></pre></details>",
+            escape(&prediction.question),
+            prediction.choices.iter().map(choice).collect::<String>(),
+            escape(expect)
+        ));
+    } else if let Some(expect) = &run.expect {
         out.push_str("<figcaption>It prints</figcaption><pre class=\"expect\"><samp>");
         out.push_str(&escape(expect));
         out.push_str("</samp></pre>");

@@ -13,6 +13,8 @@ pub struct Index {
     pub notes: Vec<IndexEntry>,
     /// Labs in their order.
     pub labs: Vec<IndexEntry>,
+    /// Tracks in their order, without sections.
+    pub tracks: Vec<IndexEntry>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -42,6 +44,7 @@ impl Index {
         Index {
             notes: notes.into_iter().map(entry_of_note).collect(),
             labs: labs.into_iter().map(entry_of_lab).collect(),
+            tracks: Vec::new(),
         }
     }
 
@@ -61,6 +64,10 @@ impl Index {
 
     pub fn lab(&self, slug: &str) -> Option<&IndexEntry> {
         self.labs.iter().find(|lab| lab.slug == slug)
+    }
+
+    pub fn track(&self, slug: &str) -> Option<&IndexEntry> {
+        self.tracks.iter().find(|track| track.slug == slug)
     }
 
     /// The notes before and after a note in reading order.

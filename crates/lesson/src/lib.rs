@@ -32,9 +32,10 @@ pub mod search;
 mod sections;
 mod text;
 mod tour;
+pub mod track;
 
 pub use attempt::Attempt;
-pub use block::{Align, Block, Callout, Choice, Inline, Quiz, Reference, Run, Target};
+pub use block::{Align, Block, Callout, Choice, Inline, Prediction, Quiz, Reference, Run, Target};
 pub use component::{Component, Components, parse_components};
 pub use error::ParseError;
 pub use figure::Figure;

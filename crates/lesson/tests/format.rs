@@ -130,6 +130,18 @@ fn a_run_block_can_end_with_commands_that_clean_up() {
 }
 
 #[test]
+fn a_run_block_can_ask_for_a_prediction() {
+    let blocks = body("```run\npredict: How many? [ ] one [x] two\necho 2\n---\n2\n```\n");
+    let [Block::Run(run)] = &blocks[..] else { panic!("{blocks:?}") };
+    let choices = vec![("one".into(), false), ("two".into(), true)];
+    assert_eq!(run.prediction, Some(lesson::Prediction { question: "How many?".into(), choices }));
+    assert_eq!(run.script, "echo 2");
+    for wrong in ["Q [x] a [ ] b\nls", "Q [ ] a [ ] b\nls\n---\na", "[x] a [ ] b\nls\n---\na", "Q [x] a\nls\n---\na"] {
+        assert!(parse_note("notes/01-t.md", &format!("{HEADER}```run\npredict: {wrong}\n```\n")).is_err(), "{wrong}");
+    }
+}
+
+#[test]
 fn an_expectation_leaves_room_where_it_has_an_ellipsis() {
     let fits = |expect: &str, output: &str| {
         Run {
@@ -139,6 +151,7 @@ fn an_expectation_leaves_room_where_it_has_an_ellipsis() {
             kubernetes: None,
             with_pods: false,
             clean_up: None,
+            prediction: None,
         }
         .fits(output)
     };
@@ -158,8 +171,16 @@ fn an_expectation_leaves_room_where_it_has_an_ellipsis() {
         assert_eq!(fits(expect, output), expected, "{expect:?} {output:?}");
     }
     assert!(
-        Run { line: 1, script: "x".into(), expect: None, kubernetes: None, with_pods: false, clean_up: None }
-            .fits("anything")
+        Run {
+            line: 1,
+            script: "x".into(),
+            expect: None,
+            kubernetes: None,
+            with_pods: false,
+            clean_up: None,
+            prediction: None
+        }
+        .fits("anything")
     );
 }
 

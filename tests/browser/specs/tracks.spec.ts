@@ -1,0 +1,46 @@
+// The learner's path: a track with its next steps, the home page, predictions, and the review of wrong answers.
+import { button, excess, expect, test, violations } from '../support/site';
+
+const DAY = 24 * 60 * 60 * 1000;
+
+test('a track continues where you were, and a wrong answer comes back', async ({ site, page }) => {
+  // The progress of a release without tracks counts.
+  await page.addInitScript(() => localStorage.setItem('kubarium.progress', 'kubarium-progress 1\nsolved first-steps\n'));
+  await site.ready();
+  await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Tracks' }).click();
+  await page.locator('.note').getByRole('link', { name: 'etcd', exact: true }).click();
+  await expect(page.getByText(/^1 of \d+ steps done$/)).toBeVisible();
+  expect(await violations(page, '.note')).toEqual([]);
+  await page.getByRole('link', { name: /^Continue/ }).click();
+
+  const quiz = page.locator('.quiz').filter({ hasText: 'Two of three members are down' });
+  await quiz.getByRole('radio', { name: /^accept writes/ }).check();
+  await quiz.getByRole('button', { name: 'Check the answer' }).click();
+  await expect(quiz).toContainText('comes back in your review tomorrow');
+  await page.getByRole('link', { name: /^Next step/ }).click();
+
+  const block = page.locator('.run').filter({ hasText: 'letter/a' });
+  await expect(block.getByRole('group', { name: /Which keys/ })).toBeVisible();
+  await expect(block.getByText('It prints')).toBeHidden();
+  await block.getByRole('button', { name: 'Run in console' }).click();
+  await expect(block.getByText(/^Choose what you expect/)).toBeVisible();
+  await expect(site.log).not.toContainText('letter/');
+  await block.getByRole('radio', { name: 'all three' }).check();
+  await block.getByRole('button', { name: 'Run in console' }).click();
+  await expect(block).toContainText('The answer: letter/a and letter/b');
+  await expect(site.log).toContainText(/OK\s+letter\/a\s+letter\/b/);
+  // The lab between the two notes is already solved.
+  await expect(page.getByRole('link', { name: /^Next step/ })).toContainText('quick start');
+
+  await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
+  await page.setViewportSize({ width: 390, height: 844 });
+  await site.open('');
+  const resume = page.getByRole('region', { name: 'Where you were' });
+  await expect(resume.getByRole('link', { name: /^Continue/ })).toContainText('key-value store');
+  await expect(resume).toContainText(/2 of \d+ steps done/);
+  expect(await excess(page)).toBeLessThanOrEqual(0);
+  await resume.getByRole('link', { name: 'Review 1 question' }).click();
+  await page.getByRole('radio', { name: /^keep its data/ }).check();
+  await button(page, 'Check the answer').click();
+  await expect(quiz).toContainText('comes back in your review in 3 days');
+});

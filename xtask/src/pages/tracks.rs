@@ -1,0 +1,104 @@
+//! The pages of the tracks, their list, and the review. The page's script adds the learner's progress to the elements
+//! with the class `learning` (`src/learning`).
+
+use std::fmt::Write as _;
+use std::path::Path;
+
+use lesson::folder::Content;
+use lesson::html::escape;
+use lesson::track::{Page, Track};
+use lesson::{Index, Note};
+
+use super::head;
+
+/// The introductions to the list of tracks and to the review, which are also their descriptions.
+pub const TRACKS: &str = "A track leads you through notes and labs in small steps, and remembers where you are.";
+pub const REVIEW: &str = "Questions that you got wrong come back after 1, 3, 7 and 21 days.";
+
+const WORDS_PER_MINUTE: usize = 200;
+
+/// Writes `tracks/SLUG.html`, `lists/tracks.html`, `lists/review.html` and the outlines in `tracks.txt` to `folder`.
+pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
+    let say = |error: std::io::Error| format!("{}: {error}", folder.display());
+    std::fs::create_dir_all(folder.join("tracks")).map_err(say)?;
+    let (mut cards, mut outlines) = (String::new(), String::new());
+    for (_, track) in &content.tracks {
+        let file = folder.join(format!("tracks/{}.html", track.slug));
+        std::fs::write(file, page(content, index, base, track)).map_err(say)?;
+        outlines.push_str(&track.outline_text(index));
+        let _ = write!(
+            cards,
+            "<li data-track=\"{slug}\"><a href=\"{}tracks/{slug}\">{}</a><p>{}</p><p class=\"lab-facts\">{}</p></li>",
+            escape(base),
+            escape(&track.title),
+            escape(&track.summary),
+            extent(content, track),
+            slug = track.slug,
+        );
+    }
+    let list = format!(
+        "<h1>Tracks</h1><p class=\"summary\">{TRACKS}</p><div class=\"learning all-notes\"><h2>Choose a track</h2><ul \
+         class=\"cards\">{cards}</ul><h2>Remember what you have learned</h2><ul class=\"cards\"><li class=\"to-review\"><a \
+         href=\"{}review\">Review</a><p>{REVIEW}</p></li></ul></div>",
+        escape(base)
+    );
+    let review = format!("<h1>Review</h1><p class=\"summary\">{REVIEW}</p><div class=\"learning prose\"></div>");
+    for (name, text) in [("lists/tracks.html", list), ("lists/review.html", review), ("tracks.txt", outlines)] {
+        std::fs::write(folder.join(name), text).map_err(say)?;
+    }
+    Ok(())
+}
+
+fn page(content: &Content, index: &Index, base: &str, track: &Track) -> String {
+    let mut out = head("Track", &track.title, &track.summary, &[]);
+    let first = track.pages().next().map(|page| track.step(page, index).path).unwrap_or_default();
+    let _ = write!(
+        out,
+        "<p class=\"lab-facts\">{}</p><div class=\"learning all-notes\"><div class=\"track-state neighbours\"><a \
+         href=\"{}\">Start the track</a></div>",
+        extent(content, track),
+        escape(&format!("{base}{first}"))
+    );
+    for stage in &track.stages {
+        let (title, about) = (escape(&stage.title), escape(&stage.about));
+        let _ = write!(out, "<section><h2>{title}</h2><p>{about}</p><ol class=\"cards\">");
+        for (_, page) in &stage.steps {
+            let step = track.step(page, index);
+            let (id, address) = (escape(&step.id), escape(&format!("{base}{}", step.path)));
+            let facts = match page {
+                Page::Note(_) => format!("Note · {} minutes", minutes(content, page)),
+                Page::Lab(_) => format!("Lab · {} minutes", minutes(content, page)),
+                Page::Link { .. } => "Practice".to_owned(),
+            };
+            let _ = write!(
+                out,
+                "<li data-step=\"{id}\"><a href=\"{address}\">{}</a><p class=\"lab-facts\">{facts}</p></li>",
+                escape(&step.title)
+            );
+        }
+        out.push_str("</ol></section>");
+    }
+    out + "</div>"
+}
+
+/// The number of steps, and the time for the notes and labs among them.
+fn extent(content: &Content, track: &Track) -> String {
+    let time = match track.pages().map(|page| minutes(content, page)).sum::<usize>() {
+        minutes @ ..90 => format!("{} minutes", (minutes + 2) / 5 * 5),
+        minutes => format!("{} hours", (minutes + 30) / 60),
+    };
+    format!("{} steps · about {time}", track.pages().count())
+}
+
+fn minutes(content: &Content, page: &Page) -> usize {
+    // Running a block and reading its output takes about half a minute.
+    let reading = |note: &Note| {
+        lesson::plain_text(&note.body).split_whitespace().count().div_ceil(WORDS_PER_MINUTE) + note.runs().len() / 2
+    };
+    let minutes = match page {
+        Page::Note(slug) => content.notes.iter().find(|(_, note)| note.slug == *slug).map(|(_, note)| reading(note)),
+        Page::Lab(slug) => content.labs.iter().find(|(_, lab)| lab.slug == *slug).map(|(_, lab)| lab.minutes as usize),
+        Page::Link { .. } => None,
+    };
+    minutes.unwrap_or(0)
+}
