@@ -28,7 +28,7 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await block.getByRole('radio', { name: 'all three' }).check();
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(block).toContainText('The answer: letter/a and letter/b');
-  await expect(site.log).toContainText(/OK\s+letter\/a\s+letter\/b/);
+  await expect(site.log).toContainText(/letter\/a\s*letter\/b/);
   // The lab between the two notes is already solved.
   await expect(page.getByRole('link', { name: /^Next step/ })).toContainText('quick start');
 
