@@ -12,6 +12,7 @@ mod dom;
 mod embed;
 mod files;
 mod key_view;
+mod learning;
 mod library;
 mod new_cluster;
 mod notes;

@@ -2,7 +2,7 @@
 
 use super::{
     prerendered::Prerendered,
-    quiz, run_in_console,
+    run_in_console,
     worlds::{self, Lack},
 };
 pub use crate::dom::all;
@@ -37,6 +37,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             body.set_inner_html(&html);
         }
         enliven(&body);
+        crate::learning::add_to(&body);
     });
     Effect::new(move |_| {
         // Measuring at once would cause an additional layout.
@@ -195,9 +196,6 @@ fn enliven(body: &Element) {
     }
     for section in all(body, ".hints") {
         hints::build(&section);
-    }
-    for section in all(body, ".quiz") {
-        quiz::build(&section);
     }
 }
 

@@ -2,7 +2,7 @@
 
 use crate::reactive::RwSignal;
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
-use protocol::{Inside, KeysView, RaftView, Subscription, WatchView, Why};
+use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};
 
 /// The signals for the views of the internals; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -18,6 +18,8 @@ pub struct InsideSignals {
     pub figures: RwSignal<usize>,
     /// The latest chain of causes.
     pub why: RwSignal<Option<Why>>,
+    /// The latest account of a lab.
+    pub debrief: RwSignal<Option<Debrief>>,
     pub watches: RwSignal<Vec<WatchView>>,
     /// The result of the last input that affected a message; empty if there was none.
     pub outcome: RwSignal<String>,
@@ -33,6 +35,7 @@ impl InsideSignals {
             objects_query: RwSignal::default(),
             figures: RwSignal::default(),
             why: RwSignal::default(),
+            debrief: RwSignal::default(),
             watches: RwSignal::default(),
             outcome: RwSignal::default(),
         }
@@ -55,6 +58,7 @@ impl InsideSignals {
         self.objects.set(Packed::default());
         self.objects_query.set(ObjectsQuery::default());
         self.why.set(None);
+        self.debrief.set(None);
         self.watches.set(Vec::new());
         self.outcome.set(String::new());
     }

@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+mod debrief;
 pub mod files;
 mod input;
 mod inside;
@@ -18,6 +19,7 @@ mod view;
 mod waterfall;
 mod why;
 
+pub use debrief::{Debrief, Finding};
 pub use input::{Fault, Input, TERMINALS_MAX, TerminalId};
 pub use inside::{
     Child, Folder, Happening, History, Inside, KeysQuery, KeysView, LeaseView, RaftMember, RaftView, SLOW,
@@ -67,6 +69,8 @@ pub enum ToWorld {
     Why(Subject),
     /// Looks at files; answered by [`files::FileNews::Answer`] with the same `id`.
     Files { id: u64, query: objects::Packed<files::FileQuery> },
+    /// Requests the account of a lab, given the text of its task and solution; answered by [`FromWorld::Debrief`].
+    Debrief(String),
 }
 
 /// Controls of the world's clock.
@@ -126,6 +130,8 @@ pub enum FromWorld {
     Why(Why),
     /// News about files and downloads.
     Files(objects::Packed<files::FileNews>),
+    /// The answer to [`ToWorld::Debrief`].
+    Debrief(Debrief),
 }
 
 /// A completion candidate.

@@ -40,6 +40,8 @@ pub struct World {
     pub(crate) journal: why::Journal,
     /// Messages for real clients; `None` if nobody takes them.
     pub(crate) outbound: Option<Vec<crate::Outbound>>,
+    /// The requests that go on for the whole of a lab.
+    pub(crate) visitors: Option<crate::kubernetes::Visitors>,
     now: u64,
 }
 
@@ -61,6 +63,7 @@ impl World {
             writes: Vec::new(),
             journal: why::Journal::default(),
             outbound: None,
+            visitors: None,
             now: 0,
         };
         world.create_data_dirs();
@@ -229,6 +232,11 @@ impl World {
             }
         }
         self.forward_member_events();
+        if self.visitors.as_ref().is_some_and(|visitors| visitors.due <= self.now)
+            && let Some(supervision) = self.supervision
+        {
+            (supervision.visiting.count)(self);
+        }
     }
 
     /// Passes the tasks from the nodes' container runtimes to the machine; `false` if the machine is still loading.
@@ -367,6 +375,7 @@ impl World {
             writes: Vec::new(),
             journal: self.journal.clone(),
             outbound: None,
+            visitors: self.visitors.clone(),
             now: self.now,
         }
     }
