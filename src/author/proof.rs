@@ -194,7 +194,7 @@ impl Trial {
             match report {
                 None | Some(Report::CanAnswer) => TimeoutFuture::new(5).await,
                 Some(Report::Died(reason)) => return Err(format!("The cluster stopped: {reason}.")),
-                Some(Report::Message(message)) => return self.note(*message),
+                Some(Report::Message(message)) => return self.note(protocol::decode(&message)?),
             }
         }
         Err("The proof was cancelled.".to_owned())

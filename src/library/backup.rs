@@ -11,8 +11,15 @@ const HEAD: &str = "kubarium-backup 1";
 pub const BYTES_MAX: usize = 256 << 20;
 /// The keys of `localStorage` that belong to it.
 pub const PROGRESS: &str = "kubarium.progress";
-pub const VALUES: [&str; 6] =
-    [PROGRESS, crate::learning::record::KEY, "kubarium.exam", "kubarium.exams", "kubarium.labs", "kubarium.theme"];
+pub const VALUES: [&str; 7] = [
+    PROGRESS,
+    crate::learning::record::KEY,
+    crate::practice::incidents::KEY,
+    "kubarium.exam",
+    "kubarium.exams",
+    "kubarium.labs",
+    "kubarium.theme",
+];
 
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Backup {

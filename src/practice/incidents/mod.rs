@@ -15,7 +15,7 @@ use lesson::incident::{Stock, Ticket};
 use std::sync::Arc;
 
 /// The tickets of the incidents that you have resolved, one on each line.
-const KEY: &str = "kubarium.incidents";
+pub const KEY: &str = "kubarium.incidents";
 /// The name of each level, and its number of faults.
 const LEVELS: [(&str, &str); 3] = [("Easy", "One fault"), ("Medium", "Two faults"), ("Hard", "Three faults")];
 

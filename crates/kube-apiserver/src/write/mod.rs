@@ -111,9 +111,9 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
     }
     match (&request.verb, request.subresource.as_ref()) {
         (Verb::Create, "") if resource.plural == "bindings" && resource.group.is_empty() => {
-            let pods = kube_api::built_in().iter().find(|known| known.kind == "Pod").ok_or_else(not_allowed)?;
+            let pods = kube_api::built_in().into_iter().find(|known| known.kind == "Pod").ok_or_else(not_allowed)?;
             let name = request.body.as_ref().map_or("", |binding| binding.name()).to_owned();
-            pods::bind(context, &Request { resource: "pods".into(), name: name.into(), ..request.clone() }, pods)
+            pods::bind(context, &Request { resource: "pods".into(), name: name.into(), ..request.clone() }, &pods)
         }
         (Verb::Create, "") => create::plan(context, request, resource),
         (Verb::Create, "binding") if resource.plural == "pods" => pods::bind(context, request, resource),
