@@ -26,7 +26,9 @@ pub fn write_script(out: &Path) -> Result<(), String> {
 pub fn is_kept(file: &Path) -> bool {
     let shown = ["index.html", "favicon.svg", "manifest.webmanifest"].iter().any(|name| file == Path::new(name));
     let hashed = ["site-", "style-", "start-"].iter().any(|begin| file.to_string_lossy().starts_with(begin));
-    shown || hashed && !file_scripts::is_bundle(file) || file.starts_with("content") || worker::owns(file)
+    // The site reads the rendered pages, never their Markdown.
+    let is_source = ["content/notes", "content/labs", "content/tracks"].iter().any(|folder| file.starts_with(folder));
+    shown || hashed && !file_scripts::is_bundle(file) || file.starts_with("content") && !is_source || worker::owns(file)
 }
 
 fn script(text: &str, build: u64, files: &[PathBuf]) -> String {
@@ -64,7 +66,8 @@ mod tests {
         ] {
             check(file, true);
         }
-        for file in ["notes/quorum.html", "404.html", "_headers", "robots.txt", "site-files-1/codemirror.js"] {
+        for file in ["notes/quorum.html", "404.html", "_headers", "content/labs/10-a.md", "site-files-1/codemirror.js"]
+        {
             check(file, false);
         }
     }
