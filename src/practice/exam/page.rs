@@ -103,7 +103,7 @@ fn copy(event: &MouseEvent, said: RwSignal<String>) {
 fn task(desk: Desk, pool: Arc<Pool>, at: usize) -> AnyView {
     let Some(exam) = desk.last(Exam::clone).filter(|exam| at < exam.sheets.len()) else { return ().into_any() };
     let (sheet, count, session) = (exam.sheets[at].clone(), exam.sheets.len(), exam.session(at));
-    let share = sheet.weight * 100 / exam.sheets.iter().map(|sheet| sheet.weight).sum::<u32>().max(1);
+    let share = exam.share(&sheet);
     let text = pool.task(&sheet.task).map(|task| task.values(sheet.seed).fill(&task.text));
     let text = text.unwrap_or_else(|| "<p>This version of the site no longer has this task.</p>".to_owned());
     let text = text.replace("<code>", "<button type=\"button\" class=\"copyable\" title=\"Copy\"><code>");

@@ -64,6 +64,12 @@ pub fn score<'a>(sheets: impl Iterator<Item = &'a Sheet>) -> u32 {
 }
 
 impl Exam {
+    /// The weight of one of its tasks in percent, rounded.
+    pub fn share(&self, sheet: &Sheet) -> u32 {
+        let all = self.sheets.iter().map(|sheet| sheet.weight).sum::<u32>().max(1);
+        (sheet.weight * 100 + all / 2) / all
+    }
+
     /// The name of a task's session, which is also its id in the library.
     pub fn session(&self, at: usize) -> String {
         format!("{SESSIONS}{}/{}", self.began_at, at + 1)

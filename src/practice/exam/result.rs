@@ -2,7 +2,7 @@
 
 use super::desk::Desk;
 use super::record::{Exam, score};
-use super::{PASS, clock, scoring::judge, start::Start};
+use super::{PASS, scoring::judge, start::Start};
 use crate::notes::{Body, catalog::Catalog};
 use crate::reactive::{RwSignal, each, live_flag, live_text, live_view, on};
 use crate::workbench::{Layout, Pane};
@@ -58,7 +58,7 @@ fn outcome(desk: Desk, pool: &Arc<Pool>, exam: &Exam) -> AnyView {
     let total = score(exam.sheets.iter());
     let verdict = if total >= PASS { "You passed." } else { "You did not pass this time." };
     let solved = exam.sheets.iter().filter(|sheet| sheet.is_solved()).count();
-    let (count, time) = (exam.sheets.len(), clock(exam.ends_at.saturating_sub(exam.began_at) / 1000));
+    let (count, time) = (exam.sheets.len(), duration(exam.ends_at.saturating_sub(exam.began_at) / 1000));
     let domains = DOMAINS.iter().filter_map(|domain| {
         let sheets = || exam.sheets.iter().filter(|sheet| sheet.domain == domain.id);
         sheets().next().map(|_| bar(domain.name.into_any(), score(sheets())))
@@ -118,15 +118,24 @@ fn check_again(desk: Desk, pool: &Arc<Pool>, task: &Task, seed: u64, session: St
     .into_any()
 }
 
+/// A time in seconds, with its units.
+fn duration(seconds: u64) -> String {
+    if seconds < 60 { format!("{seconds} s") } else { format!("{} min {} s", seconds / 60, seconds % 60) }
+}
+
 fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView> {
     let layout: Layout = expect_context();
     let sheet = exam.sheets.get(at)?;
     let task = pool.task(&sheet.task)?;
     let values = task.values(sheet.seed);
     let (reached, all) = sheet.goals();
-    let points = if all == 0 { "not attempted".to_owned() } else { format!("{reached} of {all} goals") };
+    let points = match all {
+        0 => "not attempted".to_owned(),
+        1 => format!("{reached} of 1 goal"),
+        _ => format!("{reached} of {all} goals"),
+    };
     let flagged = if sheet.is_flagged { " · flagged" } else { "" };
-    let facts = format!("{points} · weight {} · {}{flagged}", sheet.weight, clock(sheet.spent / 1000));
+    let facts = format!("{points} · weight {} % · {}{flagged}", exam.share(sheet), duration(sheet.spent / 1000));
     let solution = values.fill(&format!(
         "<figure class=\"typed\"><pre><code>{}</code></pre></figure><div class=\"prose\">{}</div>",
         escape(&task.solution),

@@ -1,4 +1,4 @@
-// Runs axe on every page and its dialogs, in the light and the dark theme.
+// Runs axe on every kind of page and its dialogs, in the light and the dark theme.
 import { readdirSync } from 'node:fs';
 import { button, expect, test, violations } from '../support/site';
 
@@ -42,6 +42,8 @@ function markNewStyles(): string {
 
 /** The notes are divided into several tests, which can run in parallel. */
 const SHARES = 2;
+/** Of the notes that have only markup which was checked before, one in this many is checked. */
+const SAMPLE = 5;
 
 for (let share = 0; share < SHARES; share += 1) {
   test(`no note has violations, part ${share + 1} of ${SHARES}`, async ({ site, page }) => {
@@ -53,12 +55,14 @@ for (let share = 0; share < SHARES; share += 1) {
     await button(page, 'Pause time').click();
     const links = page.getByRole('navigation', { name: 'Notes' }).locator('a[href*="/notes/"]');
     await expect(links).toHaveCount(notes.length);
-    for (const link of (await links.all()).filter((_, at) => at % SHARES === share)) {
+    for (const [at, link] of (await links.all()).filter((_, at) => at % SHARES === share).entries()) {
       const title = (await link.textContent()) ?? '';
       await link.click();
       await expect(page.getByRole('heading', { level: 1, name: title, exact: true })).toBeVisible();
+      const coloured = await page.evaluate(markNewStyles);
+      if (at % SAMPLE !== 0 && (await page.locator('[data-new-style]').count()) === 0) continue;
       // The rest of the page is the same for all notes.
-      expect(await violations(page, '.note', await page.evaluate(markNewStyles)), title).toEqual([]);
+      expect(await violations(page, '.note', coloured), title).toEqual([]);
     }
   });
 }

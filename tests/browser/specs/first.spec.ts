@@ -31,10 +31,10 @@ test('etcd dies and comes back while the pods run on', async ({ site }) => {
   expect(await site.outputOf('grep -c Running pods')).toEqual(['3']);
 });
 
-test('a shell in a container shows what is typed there', async ({ site }) => {
+test('a shell in a container shows what is typed there', async ({ site, page }) => {
   await site.ready('');
   await site.run('kubectl exec -it deploy/web -- sh');
-  await expect(site.input).toHaveAttribute('placeholder', /^Input for the running program/);
+  await expect(page.locator('.console-line .prompt')).toContainText('root@web-');
   await site.run("echo fr''om inside");
   await expect(site.log).toContainText("echo fr''om inside");
   await expect(site.log).toContainText('from inside');

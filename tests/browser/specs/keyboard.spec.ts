@@ -96,7 +96,7 @@ test.describe('at 200 %', () => {
 
   test('a page is read and its commands are run without a pointer', async ({ site, page }) => {
     await site.open('');
-    const text = page.locator('.note-scroll');
+    const text = page.locator('#text-pane');
     // The keys scroll the text once the script has started.
     await expect
       .poll(async () => {

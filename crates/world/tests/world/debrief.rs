@@ -14,6 +14,8 @@ until curl -sm 1 $(kubectl get service web -o 'jsonpath={.spec.clusterIP}'); do 
 fn enter(world: &mut World, text: &str, seconds: u64) {
     world.apply(&Input::Submit { terminal: TERMINAL, text: text.into() });
     world.run_until(world.now() + seconds * SECOND);
+    // A terminal reports its commands with their output.
+    world.take_console(usize::MAX);
 }
 
 fn commands(findings: &[Finding]) -> Vec<&str> {
