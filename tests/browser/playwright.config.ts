@@ -25,6 +25,8 @@ export default defineConfig({
   forbidOnly: true,
   use: {
     baseURL: url,
+    // Otherwise, a missing button uses up all the time of its test.
+    actionTimeout: 90_000,
     // Tests cannot intercept the requests of a service worker. Only its own test allows it.
     serviceWorkers: 'block',
     viewport: { width: 1280, height: 800 },

@@ -64,9 +64,13 @@ async function titles(site: Site, page: Page, kubernetes: boolean): Promise<stri
   return found.filter((title) => known.has(title) === kubernetes);
 }
 
-async function openLab(page: Page, title: string) {
-  // The layout for a running lab folds the list.
+/** The layout for a running lab folds the list. */
+async function showList(page: Page) {
   if (await page.locator('.workbench.practice').count()) await page.getByRole('button', { name: 'Read', exact: true }).click();
+}
+
+async function openLab(page: Page, title: string) {
+  await showList(page);
   await page.getByRole('navigation', { name: 'Labs' }).getByRole('link', { name: title, exact: true }).click();
   await expect(page.getByRole('heading', { level: 1, name: title })).toBeVisible();
 }
@@ -84,6 +88,7 @@ async function solveEach(site: Site, page: Page, kubernetes: boolean, { first, o
       await one();
     });
   }
+  await showList(page);
   await page.getByRole('link', { name: 'All labs' }).click();
   await expect(page.getByText(new RegExp(`^${labs.length} of \\d+ solved$`))).toBeVisible();
 }
