@@ -59,6 +59,9 @@ impl Readiness {
                 let (pods, running) = (self.pods.len(), count(&self.pods));
                 if ready < all {
                     Some(format!("{ready} of {all} nodes are ready"))
+                } else if !self.pods.keys().any(|pod| pod.contains("coredns")) {
+                    // The nodes are ready before the controllers have created any pod.
+                    Some("the controllers start".to_owned())
                 } else {
                     (running < pods).then(|| format!("{running} of {pods} pods are running"))
                 }
@@ -91,8 +94,9 @@ mod tests {
             ready: (0, 1),
             ..PodView::default()
         };
-        let (nodes, pods) = (vec![node("worker1", "Ready")], vec![pod(PodPhase::Pending)]);
-        readiness.hear(&KubernetesNews { nodes, pods, ..KubernetesNews::default() });
+        readiness.hear(&KubernetesNews { nodes: vec![node("worker1", "Ready")], ..KubernetesNews::default() });
+        lacks(&readiness, Some("the controllers start"));
+        readiness.hear(&KubernetesNews { pods: vec![pod(PodPhase::Pending)], ..KubernetesNews::default() });
         lacks(&readiness, Some("0 of 1 pods are running"));
         readiness.hear(&KubernetesNews { pods: vec![pod(PodPhase::Running)], ..KubernetesNews::default() });
         lacks(&readiness, None);
