@@ -1,8 +1,10 @@
 //! The cluster's etcd. kubeadm connects to the members' client ports with the certificate for health checks
 //! (`cmd/kubeadm/app/util/etcd`).
 
-use etcd::rpc::{Member, MemberAddRequest, MemberListRequest, MemberPromoteRequest, MemberRemoveRequest, RangeRequest};
-use etcd::rpc::{Request, Response};
+use etcd_api::rpc::{
+    Member, MemberAddRequest, MemberListRequest, MemberPromoteRequest, MemberRemoveRequest, RangeRequest,
+};
+use etcd_api::rpc::{Request, Response};
 use shell::{Either, race};
 
 use crate::pki::DIR;
@@ -55,9 +57,9 @@ impl<'a> Etcd<'a> {
         let url = Url::parse(url, "https").ok_or_else(|| format!("invalid endpoint {url}"))?;
         let to = Endpoint { host: url.host.clone(), port: url.port, tls: Some(self.tls()) };
         let process = &self.cli.process;
-        let call = Call { command: process.command_id(), to, token: None, request };
+        let call = Call { command: process.command_id(), to, token: None, request: request.into() };
         match race(self.cli.transport.call(call), process.sleep(ANSWER)).await {
-            Either::First(Ok(response)) => Ok(response),
+            Either::First(Ok(response)) => response.into_etcd().map_err(|status| status.message),
             Either::First(Err(CallError::Status(status))) => Err(status.message),
             Either::First(Err(CallError::Tls(why))) => Err(why),
             Either::First(Err(_)) => Err(format!("dial tcp {}: connect: connection refused", url.authority())),

@@ -8,7 +8,7 @@ use shell::{Os, Vfs};
 
 use crate::{VERSION, pki};
 use cmd_kubectl::testing::{Server, Wire};
-use etcd::rpc::Response;
+use net::Response;
 use program::Environment;
 use program::Node;
 use program::testing::{Nobody, Typed, environment, install, typed};

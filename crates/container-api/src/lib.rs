@@ -21,9 +21,9 @@ pub mod wire;
 pub use health::Health;
 pub use image::{Base, BuiltIn, Command, Image, Rest, base_name, find, flag, images, rest, short};
 pub use log::{error_line, first_lines, watch_failure};
+pub use net::dns::{Answer, Query, QueryKind, Record, ServiceRecord};
 pub use packet::{
-    Answer, CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Query, QueryKind, Record, Reply, SECURED,
-    ServiceRecord, TLS_ALERT, TLS_VERSIONS,
+    CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Reply, SECURED, TLS_ALERT, TLS_VERSIONS,
 };
 pub use registry::{Missing, look_up, name_error, reference};
 pub use stand_in::{STAND_IN, StandIn};

@@ -24,7 +24,7 @@ fn put(sim: &mut Sim<Server>, number: u64) {
         value: vec![b'x'; 256].into(),
         ..Default::default()
     });
-    let msg = Msg::Call { id: number, token: None, request };
+    let msg = Msg::Net(net::Message::Call { id: number, token: None, request: request.into() });
     sim.inject(CLIENT, NodeId(0), msg, Cause::default());
 }
 
@@ -47,7 +47,7 @@ fn measure(members: u32, clients: u64, total: u64) {
     while done < total {
         sim.step();
         for mail in sim.take_mail() {
-            if let Input::Message { msg: Msg::Reply { .. }, .. } = mail.input {
+            if let Input::Message { msg: Msg::Net(net::Message::Reply { .. }), .. } = mail.input {
                 done += 1;
                 put(&mut sim, sent);
                 sent += 1;

@@ -6,9 +6,9 @@ pub mod apply;
 pub mod auth;
 pub mod invariants;
 pub mod lease;
-pub mod rpc;
 pub mod server;
 pub mod store;
 pub mod v2;
 
+pub use etcd_api::rpc;
 pub use shared_bytes::Bytes;

@@ -1,7 +1,7 @@
 //! The API server's client for etcd (`staging/src/k8s.io/apiserver/pkg/storage/etcd3`).
 
 use etcd::rpc::*;
-use etcd::server::Msg as EtcdMsg;
+use net::Message;
 use sim::{Cause, Input, Micros, NodeId, Time};
 use sorted::SortedMap;
 
@@ -105,7 +105,7 @@ impl Backend {
             if let Some(purpose) = purpose {
                 self.calls.insert(id, Call { member, purpose, cause: out.cause(), sent: self.now });
             }
-            out.send(member, EtcdMsg::Call { id, token: None, request }.into());
+            out.send(member, Message::Call { id, token: None, request: request.into() }.into());
         }
         id
     }
@@ -154,7 +154,7 @@ impl Backend {
     pub(super) fn request_progress(&mut self, out: &mut Out) {
         if let Some((id, member)) = self.watch {
             let request = Request::Watch(WatchRequest::Progress(WatchProgressRequest {}));
-            out.send(member, EtcdMsg::StreamSend { id, request }.into());
+            out.send(member, Message::StreamSend { id, request: request.into() }.into());
         }
     }
 
@@ -168,8 +168,13 @@ impl Backend {
     pub(super) fn handle_input(&mut self, input: Input<Msg>) -> Vec<EtcdEvent> {
         let lost = || Status::new(Code::Unavailable, REFUSED);
         match input {
-            Input::Message { msg: Msg::Etcd(EtcdMsg::Reply { id, result }), .. } => self.handle_reply(id, result),
-            Input::Message { msg: Msg::Etcd(EtcdMsg::StreamItem { id, response: Response::Watch(watch) }), .. } => {
+            Input::Message { msg: Msg::Net(Message::Reply { id, result }), .. } => {
+                self.handle_reply(id, result.and_then(net::Response::into_etcd))
+            }
+            Input::Message {
+                msg: Msg::Net(Message::StreamItem { id, response: net::Response::Etcd(Response::Watch(watch)) }),
+                ..
+            } => {
                 if !self.is_watch(id) {
                     return Vec::new();
                 }
@@ -178,8 +183,8 @@ impl Backend {
                 }
                 vec![EtcdEvent::Watch(watch)]
             }
-            Input::Message { msg: Msg::Etcd(EtcdMsg::StreamEnd { id, .. }), .. } => self.end_of_watch(id),
-            Input::Refused { msg: Msg::Etcd(EtcdMsg::Call { id, .. } | EtcdMsg::StreamSend { id, .. }), .. } => {
+            Input::Message { msg: Msg::Net(Message::StreamEnd { id, .. }), .. } => self.end_of_watch(id),
+            Input::Refused { msg: Msg::Net(Message::Call { id, .. } | Message::StreamSend { id, .. }), .. } => {
                 let mut events = self.end_of_watch(id);
                 events.extend(self.handle_reply(id, Err(lost())));
                 events

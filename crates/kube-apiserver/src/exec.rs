@@ -7,10 +7,8 @@
 
 use std::sync::Arc;
 
-use etcd::rpc::Response;
-use etcd::server::Msg as EtcdMsg;
 use json::{Value, json};
-use net::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse, Message, Response};
 use sim::NodeId;
 
 use crate::audit::Stage;
@@ -88,7 +86,7 @@ impl Server {
                 // The kubelet's message is returned unchanged.
                 if let Caller::Http { node, id } = task.caller {
                     let response = HttpResponse::new(404, "text/plain; charset=utf-8", &why);
-                    let reply = EtcdMsg::Reply { id, result: Ok(Response::Http(response)) };
+                    let reply = Message::Reply { id, result: Ok(Response::Http(response)) };
                     out.with_cause(task.cause, |out| out.send(node, reply.into()));
                     self.remove_task(number);
                     return;
@@ -137,12 +135,12 @@ impl Server {
             if !has_started {
                 let mut head = HttpResponse::new(101, "", "").with("Upgrade", "websocket".to_owned());
                 head.more = true;
-                out.send(node, EtcdMsg::StreamItem { id, response: head.into() }.into());
+                out.send(node, Message::StreamItem { id, response: head.into() }.into());
             }
             if !text.is_empty() {
                 let frame = [&[channel], text.as_bytes()].concat();
                 let part = HttpResponse { body: frame.into(), more: true, ..HttpResponse::default() };
-                out.send(node, EtcdMsg::StreamItem { id, response: part.into() }.into());
+                out.send(node, Message::StreamItem { id, response: part.into() }.into());
             }
         });
     }

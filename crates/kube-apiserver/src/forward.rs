@@ -5,10 +5,8 @@
 
 use std::sync::Arc;
 
-use etcd::rpc::Response;
-use etcd::server::Msg as EtcdMsg;
 use json::{Value, json};
-use net::HttpResponse;
+use net::{HttpResponse, Message, Response};
 
 use crate::cache::Cache;
 use crate::read;
@@ -292,7 +290,7 @@ impl Server {
             let response = HttpResponse::new(code, "", body);
             let headers = headers.map(|(name, value)| (name.to_owned(), value.to_owned())).collect();
             let response = HttpResponse { headers, ..response };
-            out.send(node, EtcdMsg::Reply { id, result: Ok(Response::Http(response)) }.into());
+            out.send(node, Message::Reply { id, result: Ok(Response::Http(response)) }.into());
             self.remove_task(number);
             return;
         }

@@ -56,14 +56,13 @@ use sim::{Actor, Input, NodeId, Out, Time};
 use admission::Plugins;
 use audit::Audit;
 use encryption::Encryption;
-use etcd::rpc::Request as EtcdRequest;
-use etcd::server::Msg as EtcdMsg;
 use kube_api::{User, cel, defaults, patch, quantity, schema, selector, strategy, table, validate};
 use kube_runtime::Invocation;
 use kube_runtime::Log;
 use kube_runtime::flags::{ETCD_PATIENCE, NO_ETCD};
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
+use net::Message;
 use server::Server;
 use sorted::SortedMap;
 
@@ -184,7 +183,7 @@ impl ApiServer {
     fn count(&mut self, input: &Input<Msg>) {
         let verb = match input {
             Input::Message { msg: Msg::Call { request, .. }, .. } => request.verb.name(),
-            Input::Message { msg: Msg::Etcd(EtcdMsg::Call { request: EtcdRequest::Http(request), .. }), .. } => {
+            Input::Message { msg: Msg::Net(Message::Call { request: net::Request::Http(request), .. }), .. } => {
                 &request.method
             }
             _ => return,

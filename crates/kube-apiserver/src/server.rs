@@ -4,8 +4,8 @@
 use std::sync::Arc;
 
 use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp};
-use etcd::server::Msg as EtcdMsg;
 use json::json;
+use net::Message;
 use sim::{Cause, Input, NodeId, Random, Time};
 use sorted::{SortedMap, SortedSet};
 
@@ -156,19 +156,16 @@ impl Server {
                 self.register_component(from, &request);
                 self.start_task(Caller::Component { node: from, id }, request, out);
             }
-            Input::Message {
-                from,
-                msg: Msg::Etcd(EtcdMsg::Call { id, request: etcd::rpc::Request::Http(request), .. }),
-            } => {
+            Input::Message { from, msg: Msg::Net(Message::Call { id, request: net::Request::Http(request), .. }) } => {
                 self.http(from, id, &request, out);
             }
-            Input::Message { from, msg: Msg::Cancel { id } | Msg::Etcd(EtcdMsg::Cancel { id }) } => {
+            Input::Message { from, msg: Msg::Cancel { id } | Msg::Net(Message::Cancel { id }) } => {
                 self.cancel(from, id, out);
             }
-            Input::Message { from, msg: Msg::Etcd(EtcdMsg::Dial { id }) } => {
-                out.send(from, EtcdMsg::Accepted { id }.into());
+            Input::Message { from, msg: Msg::Net(Message::Dial { id }) } => {
+                out.send(from, Message::Accepted { id }.into());
             }
-            Input::Message { from: machine_api::LEARNER, msg: Msg::Etcd(EtcdMsg::Reply { id, result }) } => {
+            Input::Message { from: machine_api::LEARNER, msg: Msg::Net(Message::Reply { id, result }) } => {
                 self.handle_loopback_response(id, result, out);
             }
             Input::Disconnected { peer } if !self.backend.is_member(peer) => self.forget_client(peer, out),
@@ -176,7 +173,7 @@ impl Server {
             Input::Message { from, msg: Msg::Host(msg) } => self.handle_exec_message(from, msg.message().clone(), out),
             Input::Message {
                 from,
-                msg: Msg::Etcd(EtcdMsg::StreamSend { id, request: etcd::rpc::Request::Http(request) }),
+                msg: Msg::Net(Message::StreamSend { id, request: net::Request::Http(request) }),
             } => self.forward_input(from, id, &request, out),
             Input::Message { from, msg: msg @ (Msg::Answer { .. } | Msg::Event { .. } | Msg::End { .. }) } => {
                 self.handle_kubelet_response(from, msg, out);

@@ -3,10 +3,9 @@
 use std::cell::RefCell;
 use std::fmt;
 
-use etcd::rpc::Response;
-use etcd::server::{Config as EtcdConfig, Msg as EtcdMsg, Server as EtcdServer};
+use etcd::server::{Config as EtcdConfig, Server as EtcdServer};
 use json::Value;
-use net::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse, Message, Response};
 use sim::{Actor, Cause, EventId, Fault, Input, Micros, NodeId, Out, Sim, Time};
 
 use crate::{ApiServer, Config};
@@ -98,16 +97,7 @@ impl Actor for Member {
     type Note = Note;
 
     fn handle(&mut self, now: Time, input: Input<Msg>, out: &mut Out<Msg, Note>) {
-        let input = match input {
-            Input::Start => Input::Start,
-            Input::Stop => Input::Stop,
-            Input::Wakeup => Input::Wakeup,
-            Input::DiskDone { token } => Input::DiskDone { token },
-            Input::Disconnected { peer } => Input::Disconnected { peer },
-            Input::Message { from, msg: Msg::Etcd(msg) } => Input::Message { from, msg },
-            Input::Refused { peer, msg: Msg::Etcd(msg) } => Input::Refused { peer, msg },
-            _ => return,
-        };
+        let Some(input) = Msg::for_etcd(input) else { return };
         out.nested(|out| self.0.handle(now, input, out));
     }
     fn next_wakeup(&self) -> Option<Time> {
@@ -350,10 +340,10 @@ impl World {
             body: body.into(),
             ..HttpRequest::default()
         };
-        let id = self.inject(|id| EtcdMsg::Call { id, token: None, request: request.into() }.into());
-        let of = |msg: &Msg| matches!(msg, Msg::Etcd(EtcdMsg::Reply { id: of, .. }) if *of == id);
+        let id = self.inject(|id| Message::Call { id, token: None, request: request.into() }.into());
+        let of = |msg: &Msg| matches!(msg, Msg::Net(Message::Reply { id: of, .. }) if *of == id);
         match self.take(of) {
-            Some(Msg::Etcd(EtcdMsg::Reply { result: Ok(Response::Http(response)), .. })) => response,
+            Some(Msg::Net(Message::Reply { result: Ok(Response::Http(response)), .. })) => response,
             other => panic!("no answer over HTTP: {other:?}"),
         }
     }
@@ -364,12 +354,12 @@ impl World {
         let admin = "CN=kubernetes-admin,O=kubeadm:cluster-admins,issuer=kubernetes";
         let headers = vec![("x-client-certificate".to_owned(), admin.to_owned())];
         let request = HttpRequest { method: method.into(), target: target.into(), headers, ..HttpRequest::default() };
-        let call = self.inject(|id| EtcdMsg::Call { id, token: None, request: request.into() }.into());
+        let call = self.inject(|id| Message::Call { id, token: None, request: request.into() }.into());
         self.run(length);
         let mut parts = Vec::new();
         self.mail.retain(|input| match input {
-            Input::Message { msg: Msg::Etcd(EtcdMsg::Reply { id, result: Ok(Response::Http(part)) }), .. }
-            | Input::Message { msg: Msg::Etcd(EtcdMsg::StreamItem { id, response: Response::Http(part) }), .. }
+            Input::Message { msg: Msg::Net(Message::Reply { id, result: Ok(Response::Http(part)) }), .. }
+            | Input::Message { msg: Msg::Net(Message::StreamItem { id, response: Response::Http(part) }), .. }
                 if *id == call =>
             {
                 parts.push(part.clone());

@@ -5,11 +5,9 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use certificate::Certificate;
 use container_api::{CERTIFICATE, SECURED};
-use etcd::rpc::{Response, Status};
-use etcd::server::Msg as EtcdMsg;
 use json::Value;
 use machine_api::{LEARNER, Outside};
-use net::HttpRequest;
+use net::{HttpRequest, Message, Response, Status};
 use sim::Micros;
 
 use crate::cache::Cache;
@@ -130,7 +128,7 @@ impl Server {
                     ..HttpRequest::default()
                 };
                 self.forwarded.insert(number, pending);
-                out.send(LEARNER, EtcdMsg::Call { id: number, token: None, request: request.into() }.into());
+                out.send(LEARNER, Message::Call { id: number, token: None, request: request.into() }.into());
                 return Ok(());
             }
             return Err(client.failure(&match host.parse::<std::net::IpAddr>() {

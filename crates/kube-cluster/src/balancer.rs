@@ -3,13 +3,11 @@
 //! healthy server, and forwards the data. Health checks request `/readyz`. If no server is healthy, it uses all that
 //! listen, like load balancers of cloud providers, so that clients receive the servers' own errors.
 
-use etcd::rpc::{Code, Request, Response, Status};
-use etcd::server::Msg as EtcdMsg;
 use kube_runtime::Clock;
 use kube_runtime::Log;
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
-use net::HttpRequest;
+use net::{Code, HttpRequest, Message, Request, Response, Status};
 use sim::{Actor, Input, Micros, NodeId, Out, Time};
 use sorted::SortedMap;
 
@@ -79,9 +77,9 @@ enum Effect {
 /// The request id in a client's message, and the effect of the message.
 fn client_message(msg: &mut Msg) -> Option<(&mut u64, Effect)> {
     Some(match msg {
-        Msg::Call { id, .. } | Msg::Etcd(EtcdMsg::Call { id, .. } | EtcdMsg::Dial { id }) => (id, Effect::Opens),
-        Msg::Etcd(EtcdMsg::StreamSend { id, .. }) => (id, Effect::Continues),
-        Msg::Cancel { id } | Msg::Etcd(EtcdMsg::Cancel { id }) => (id, Effect::Closes),
+        Msg::Call { id, .. } | Msg::Net(Message::Call { id, .. } | Message::Dial { id }) => (id, Effect::Opens),
+        Msg::Net(Message::StreamSend { id, .. }) => (id, Effect::Continues),
+        Msg::Cancel { id } | Msg::Net(Message::Cancel { id }) => (id, Effect::Closes),
         _ => return None,
     })
 }
@@ -89,9 +87,9 @@ fn client_message(msg: &mut Msg) -> Option<(&mut u64, Effect)> {
 /// The request id in a server's message, and the effect of the message.
 fn server_message(msg: &mut Msg) -> Option<(&mut u64, Effect)> {
     Some(match msg {
-        Msg::Event { id, .. } | Msg::Etcd(EtcdMsg::StreamItem { id, .. }) => (id, Effect::Continues),
+        Msg::Event { id, .. } | Msg::Net(Message::StreamItem { id, .. }) => (id, Effect::Continues),
         Msg::Answer { id, .. } | Msg::End { id } => (id, Effect::Closes),
-        Msg::Etcd(EtcdMsg::Reply { id, .. } | EtcdMsg::StreamEnd { id, .. } | EtcdMsg::Accepted { id }) => {
+        Msg::Net(Message::Reply { id, .. } | Message::StreamEnd { id, .. } | Message::Accepted { id }) => {
             (id, Effect::Closes)
         }
         _ => return None,
@@ -128,7 +126,7 @@ impl Balancer {
 
     /// Forwards a message from a client.
     fn forward_to_server(&mut self, client: NodeId, mut msg: Msg, out: &mut Out<Msg, Note>) {
-        let alone = matches!(msg, Msg::Etcd(_));
+        let alone = matches!(msg, Msg::Net(_));
         let Some((id, effect)) = client_message(&mut msg) else { return };
         let client_id = *id;
         if effect != Effect::Opens {
@@ -161,7 +159,7 @@ impl Balancer {
         match alone {
             true => {
                 let status = Status::new(Code::Unavailable, "EOF");
-                out.send(client, Msg::Etcd(EtcdMsg::StreamEnd { id, status }));
+                out.send(client, Msg::Net(Message::StreamEnd { id, status }));
             }
             false => out.hang_up(client),
         }
@@ -234,8 +232,8 @@ impl Balancer {
                 body: net::Bytes::default(),
                 ..HttpRequest::default()
             };
-            let message = EtcdMsg::Call { id: self.last, token: None, request: Request::Http(request) };
-            out.send(self.backends[index].server.node, Msg::Etcd(message));
+            let message = Message::Call { id: self.last, token: None, request: Request::Http(request) };
+            out.send(self.backends[index].server.node, Msg::Net(message));
         }
     }
 
@@ -289,7 +287,7 @@ impl Actor for Balancer {
             }
             Input::Stop => out.exit(0),
             Input::Wakeup if self.next_check <= now => self.start_health_checks(now, out),
-            Input::Message { msg: Msg::Etcd(EtcdMsg::Reply { id, ref result }), .. }
+            Input::Message { msg: Msg::Net(Message::Reply { id, ref result }), .. }
                 if self.checked_backend(id).is_some() =>
             {
                 let Some(index) = self.checked_backend(id) else { return };

@@ -1,17 +1,15 @@
 //! The health endpoints that every component serves on its own port (`component-base`, `healthz`).
 
 use crate::{Msg, Note};
-use etcd::rpc::{Request, Response};
-use etcd::server::Msg as EtcdMsg;
-use net::HttpResponse;
+use net::{HttpResponse, Message, Request, Response};
 use sim::{Input, Out};
 
 /// Answers health requests and returns whether the input was one. kube-proxy also returns its mode.
 pub fn answer(input: &Input<Msg>, mode: &str, out: &mut Out<Msg, Note>) -> bool {
-    let Input::Message { from, msg: Msg::Etcd(msg) } = input else { return false };
+    let Input::Message { from, msg: Msg::Net(msg) } = input else { return false };
     match msg {
-        EtcdMsg::Dial { id } => out.send(*from, EtcdMsg::Accepted { id: *id }.into()),
-        EtcdMsg::Call { id, request: Request::Http(request), .. } => {
+        Message::Dial { id } => out.send(*from, Message::Accepted { id: *id }.into()),
+        Message::Call { id, request: Request::Http(request), .. } => {
             let path = request.target.split(['?', '#']).next().unwrap_or_default();
             let (code, words) = match path {
                 "/healthz" | "/livez" | "/readyz" => (200, "ok"),
@@ -19,7 +17,7 @@ pub fn answer(input: &Input<Msg>, mode: &str, out: &mut Out<Msg, Note>) -> bool 
                 _ => (404, "404 page not found\n"),
             };
             let answer = HttpResponse::new(code, "text/plain; charset=utf-8", words);
-            out.send(*from, EtcdMsg::Reply { id: *id, result: Ok(Response::Http(answer)) }.into());
+            out.send(*from, Message::Reply { id: *id, result: Ok(Response::Http(answer)) }.into());
         }
         _ => return false,
     }

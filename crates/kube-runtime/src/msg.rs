@@ -4,15 +4,16 @@ use crate::Invocation;
 use crate::host::HostMessage;
 use kube_api::{EventKind, Object, Request, Status};
 use machine_api::node::{RuntimeVerb, UnitVerb};
-use sim::{Digest, NodeId, Payload};
+use sim::{Digest, Input, NodeId, Payload};
 use std::fmt;
 use std::sync::Arc;
 
 /// A message. The `id` of a call is unique for its client, and identifies a watch by the call that opened it.
 #[derive(Clone, Debug)]
 pub enum Msg {
-    /// To, from and between members of etcd. HTTP clients of the API server, such as `kubectl` on the learner's
-    /// machine, also use etcd's envelope for HTTP.
+    /// Between a client and a server of HTTP, DNS or etcd.
+    Net(net::Message),
+    /// Between members of etcd. Their messages to and from clients are [`Msg::Net`].
     Etcd(etcd::server::Msg),
     /// Client to API server: a request.
     Call { id: u64, request: Arc<Request> },
@@ -48,9 +49,29 @@ pub enum Msg {
 }
 
 impl Msg {
+    /// Converts an input for a member of etcd; `None` for a message that members do not understand.
+    pub fn for_etcd(input: Input<Self>) -> Option<Input<etcd::server::Msg>> {
+        let convert = |msg| match msg {
+            Self::Net(message) => Some(etcd::server::Msg::Net(message)),
+            Self::Etcd(msg) => Some(msg),
+            _ => None,
+        };
+        Some(match input {
+            Input::Start => Input::Start,
+            Input::Stop => Input::Stop,
+            Input::Message { from, msg } => Input::Message { from, msg: convert(msg)? },
+            Input::Refused { peer, msg } => Input::Refused { peer, msg: convert(msg)? },
+            Input::Ended { node, code } => Input::Ended { node, code },
+            Input::Wakeup => Input::Wakeup,
+            Input::DiskDone { token } => Input::DiskDone { token },
+            Input::Disconnected { peer } => Input::Disconnected { peer },
+        })
+    }
+
     /// The type of the message.
     pub fn kind(&self) -> &'static str {
         match self {
+            Self::Net(msg) => msg.kind(),
             Self::Etcd(msg) => msg.kind(),
             Self::Call { request, .. } => request.verb.name(),
             Self::Cancel { .. } => "cancel",
@@ -73,13 +94,23 @@ impl Msg {
 
 impl From<etcd::server::Msg> for Msg {
     fn from(msg: etcd::server::Msg) -> Self {
-        Self::Etcd(msg)
+        match msg {
+            etcd::server::Msg::Net(message) => Self::Net(message),
+            msg => Self::Etcd(msg),
+        }
+    }
+}
+
+impl From<net::Message> for Msg {
+    fn from(message: net::Message) -> Self {
+        Self::Net(message)
     }
 }
 
 impl Payload for Msg {
     fn digest(&self, digest: &mut Digest) {
         match self {
+            Self::Net(msg) => msg.digest(digest),
             Self::Etcd(msg) => msg.digest(digest),
             // Tags that etcd's messages do not use.
             Self::Call { id, request } => {
@@ -152,6 +183,7 @@ impl Payload for Msg {
 
     fn size(&self) -> u64 {
         match self {
+            Self::Net(msg) => msg.size(),
             Self::Etcd(msg) => msg.size(),
             Self::Host(msg) => msg.size(),
             // Two kilobytes is the typical size of an object. Serializing each object to measure it would be expensive.
@@ -172,6 +204,7 @@ impl Payload for Msg {
 impl fmt::Display for Msg {
     fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
         match self {
+            Self::Net(msg) => msg.fmt(f),
             Self::Etcd(msg) => msg.fmt(f),
             Self::Call { request, .. } => request.fmt(f),
             Self::Cancel { .. } => f.write_str("cancel"),

@@ -1,8 +1,8 @@
 //! Messages between programs and members, and between the program `etcd` and its own member.
 
 use crate::{Names, ServerTls, node};
-use etcd::rpc::{Request, Response, Status};
-use etcd::server::{Config, LogView};
+use etcd_api::{Config, log::LogView};
+use net::{Request, Response, Status};
 use serde::{Deserialize, Serialize};
 use sim::NodeId;
 

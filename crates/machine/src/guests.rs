@@ -2,8 +2,8 @@
 //! machine with `ssh`. A machine is created on first use, so unused workers cost nothing.
 
 use crate::{Code, hosting::Hosting, net::Net, node::Node, provision, ssh};
-use etcd::rpc::Response;
 use machine_api::{HOME, Setup};
+use net::Response;
 use program::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Transport};
 use program::web::Web;
 use protocol::Nodes;

@@ -5,9 +5,9 @@
 
 use crate::presented::{API_PORT, Presented};
 use container_api::{CERTIFICATE, DESTINATION, TLS_ALERT};
-use etcd::rpc::{Code, Member, MemberListResponse, Request, Response};
+use etcd_api::rpc::{self, Member, MemberListResponse};
 use machine_api::{Arrival, Certificate, Listener, Message, Names, Sending, ServerTls, is_own, resolves};
-use net::{HttpRequest, HttpResponse};
+use net::{Code, HttpRequest, HttpResponse, Request, Response};
 use program::downloads::Downloads;
 use program::tls;
 use program::transport::{
@@ -179,7 +179,7 @@ impl State {
         let Some(Listener::Client(node)) = self.names.find(&to.host, to.port) else { return None };
         self.tls.get(&node)?.client_authority.as_ref()?;
         let (certificate, _) = to.tls.as_ref()?.identity.as_ref()?;
-        Some(etcd::auth::token_of_certificate(&Certificate::read(certificate)?.subject))
+        Some(rpc::token_of_certificate(&Certificate::read(certificate)?.subject))
     }
 
     /// The port of an endpoint if a program of this machine listens on it.
@@ -343,7 +343,7 @@ impl Net {
         let ClientCall { command, mut to, mut token, mut request } = call;
         let forwarded = self.0.borrow().forwarded(&to);
         if let Some((end, member)) = forwarded {
-            if let (Some(member), Request::MemberList(_)) = (member, &request) {
+            if let (Some(member), Request::Etcd(rpc::Request::MemberList(_))) = (member, &request) {
                 let list = MemberListResponse { members: vec![member], ..MemberListResponse::default() };
                 return self.end(command, Ok(Some(list.into())));
             }

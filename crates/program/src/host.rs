@@ -1,7 +1,7 @@
 //! The machine's interface for the program `etcd`, besides files and streams: ports, and the process of a member. The
 //! machine implements [`Host`] in the simulation.
 
-use etcd::server::Config;
+use etcd_api::Config;
 pub use machine_api::Event;
 use machine_api::node::{Request, Response};
 

@@ -2,9 +2,7 @@
 
 use std::rc::Rc;
 
-use etcd::rpc::{Request, Response};
-use net::Bytes;
-use net::{HttpRequest, HttpResponse};
+use net::{Bytes, HttpRequest, HttpResponse, Request, Response};
 use shell::Process;
 
 use crate::downloads::may_be_download;

@@ -8,7 +8,7 @@ use crate::Environment;
 use crate::Release;
 use crate::tool::{Machines, Package};
 use crate::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Transport};
-use etcd::rpc::Response;
+use net::Response;
 
 /// The result of a script.
 pub struct Typed {

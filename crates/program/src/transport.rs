@@ -5,9 +5,9 @@ use std::any::Any;
 use std::pin::Pin;
 
 use container_api::{Answer, QueryKind};
-use etcd::rpc::{Member, Status};
-pub use etcd::rpc::{Request, Response};
-use net::{HttpRequest, HttpResponse};
+use etcd_api::rpc::Member;
+use net::{HttpRequest, HttpResponse, Status};
+pub use net::{Request, Response};
 
 use crate::downloads::Downloads;
 use crate::web::Web;

@@ -1,8 +1,8 @@
 //! The running world as connections see it: servers that take calls.
 
 use crate::simulation::{Job, Simulation};
-use etcd::rpc::{Code, Request, Response, Status};
 use machine_api::{Arrival, Message, Outside};
+use net::{Code, Request, Response, Status};
 use sim::NodeId;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -129,6 +129,11 @@ impl Call {
             _ if self.is_answered => Ok(None),
             _ => Err(Status::new(Code::Unavailable, "error reading from server: EOF")),
         }
+    }
+
+    /// The next response of etcd; `None` after the last one.
+    pub async fn next_of_etcd(&mut self) -> Result<Option<etcd::rpc::Response>, Status> {
+        self.next().await?.map(Response::into_etcd).transpose()
     }
 
     /// Sends another request on the stream. It waits for the world, so that a client cannot flood it.

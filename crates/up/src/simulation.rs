@@ -114,7 +114,7 @@ impl Simulation {
 
     /// Makes a message an input of the session.
     pub fn send(&mut self, message: &Outside) {
-        if let Ok(encoded) = protocol::encode(message) {
+        if let Some(encoded) = message.encode() {
             self.tell(ToWorld::Input(Input::Outside(encoded)));
         }
     }

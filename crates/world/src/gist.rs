@@ -1,8 +1,9 @@
 //! The few words that travel with a message on the diagram.
 
-use etcd::{rpc::Request as EtcdRequest, server::Msg as EtcdMsg};
+use etcd::rpc::Request as EtcdRequest;
 use kube_api::{EventKind, Request, Verb};
 use kube_runtime::Msg;
+use net::Message;
 use protocol::Gist;
 
 /// Summarizes a message.
@@ -18,10 +19,10 @@ pub(crate) fn of(msg: &Msg) -> Gist {
             };
             (format!("{} {what}", object.kind()), !matches!(object.kind(), "Lease" | "Event"))
         }
-        Msg::Etcd(EtcdMsg::Call { request: EtcdRequest::Http(http), .. }) => {
+        Msg::Net(Message::Call { request: net::Request::Http(http), .. }) => {
             over_http(&http.method, &http.target).unwrap_or_default()
         }
-        Msg::Etcd(EtcdMsg::Call { request, .. }) => {
+        Msg::Net(Message::Call { request: net::Request::Etcd(request), .. }) => {
             let is_write = matches!(request, EtcdRequest::Put(_) | EtcdRequest::DeleteRange(_) | EtcdRequest::Txn(_));
             (request.name().to_owned(), is_write)
         }

@@ -4,7 +4,6 @@ use crate::{WorldSetup, cluster::Cluster};
 use etcd::{
     Bytes,
     rpc::{PutRequest, Request},
-    server::Msg as EtcdMsg,
 };
 use kube_runtime::Msg;
 use machine_api::{LEARNER, Listener, Message, Sending};
@@ -48,7 +47,7 @@ impl PutLoad {
         let key = format!("key-{:08}", self.sent % 100_000);
         let request =
             Request::Put(PutRequest { key: key.as_str().into(), value: self.value.clone(), ..Default::default() });
-        let message = Message::Call { id: self.sent, token: None, request };
+        let message = Message::Call { id: self.sent, token: None, request: request.into() };
         self.cluster.inject(Sending { to: self.target, message, command: 0 });
     }
 
@@ -58,7 +57,7 @@ impl PutLoad {
         while self.answered < until && self.cluster.next_event().is_some() {
             self.cluster.step();
             for mail in self.cluster.take_messages() {
-                if let Input::Message { msg: Msg::Etcd(EtcdMsg::Reply { result, .. }), .. } = mail.input {
+                if let Input::Message { msg: Msg::Net(net::Message::Reply { result, .. }), .. } = mail.input {
                     debug_assert_eq!(mail.to, LEARNER);
                     self.answered += 1;
                     self.failed += u64::from(result.is_err());

@@ -1,13 +1,12 @@
 //! The learner's machine on the simulated network: converts the messages of its programs to and from those of the
-//! members.
+//! servers.
 
-use crate::node::of_etcd;
-use etcd::server::Msg;
 use kube_runtime::Msg as Carried;
 use machine_api::{Arrival, Message};
+use net::Message as Msg;
 use sim::{Input, Mail, NodeId};
 
-/// Converts a program's message to one for a member.
+/// Converts a program's message to one for a server.
 pub(crate) fn for_member(message: Message) -> Msg {
     match message {
         Message::Call { id, token, request } => Msg::Call { id, token, request },
@@ -31,14 +30,15 @@ pub(crate) fn machine_request(mail: &Mail<Carried>) -> Option<(NodeId, Carried)>
 
 /// Converts mail to an event for a program; `None` if it is not for a program.
 pub(crate) fn arrival(mail: Mail<Carried>) -> Option<Arrival> {
-    Some(match of_etcd(mail.input)? {
-        Input::Message { msg: Msg::Reply { id, result }, .. } => Arrival::Answer { id, result },
-        Input::Message { msg: Msg::Accepted { id }, .. } => Arrival::Accepted { id },
-        Input::Message { msg: Msg::StreamItem { id, response }, .. } => Arrival::Item { id, response },
-        Input::Message { msg: Msg::StreamEnd { id, status }, .. } => Arrival::End { id, status },
-        Input::Refused { msg: Msg::Call { id, .. } | Msg::StreamSend { id, .. } | Msg::Dial { id }, .. } => {
-            Arrival::Refused { id }
-        }
+    Some(match mail.input {
+        Input::Message { msg: Carried::Net(Msg::Reply { id, result }), .. } => Arrival::Answer { id, result },
+        Input::Message { msg: Carried::Net(Msg::Accepted { id }), .. } => Arrival::Accepted { id },
+        Input::Message { msg: Carried::Net(Msg::StreamItem { id, response }), .. } => Arrival::Item { id, response },
+        Input::Message { msg: Carried::Net(Msg::StreamEnd { id, status }), .. } => Arrival::End { id, status },
+        Input::Refused {
+            msg: Carried::Net(Msg::Call { id, .. } | Msg::StreamSend { id, .. } | Msg::Dial { id }),
+            ..
+        } => Arrival::Refused { id },
         Input::Disconnected { peer } => Arrival::Disconnected { peer },
         _ => return None,
     })

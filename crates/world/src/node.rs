@@ -73,7 +73,7 @@ impl Actor for Node {
         match self {
             Self::Member(server, pipe) => {
                 // Members do not understand messages about objects, and no component sends them any.
-                if let Some(input) = of_etcd(input) {
+                if let Some(input) = Msg::for_etcd(input) {
                     out.nested(|out| server.handle(now, input, out));
                 }
                 if let Some((reader, printed)) = pipe.as_mut().and_then(|pipe| pipe.print(now, server)) {
@@ -104,19 +104,4 @@ impl Actor for Node {
             Self::Component(component) => component.wipe(),
         }
     }
-}
-
-/// Converts an input for an etcd member or a program on the learner's machine; `None` for messages about objects.
-pub(crate) fn of_etcd(input: Input<Msg>) -> Option<Input<etcd::server::Msg>> {
-    Some(match input {
-        Input::Start => Input::Start,
-        Input::Stop => Input::Stop,
-        Input::Message { from, msg: Msg::Etcd(msg) } => Input::Message { from, msg },
-        Input::Refused { peer, msg: Msg::Etcd(msg) } => Input::Refused { peer, msg },
-        Input::Message { .. } | Input::Refused { .. } => return None,
-        Input::Ended { node, code } => Input::Ended { node, code },
-        Input::Wakeup => Input::Wakeup,
-        Input::DiskDone { token } => Input::DiskDone { token },
-        Input::Disconnected { peer } => Input::Disconnected { peer },
-    })
 }

@@ -3,9 +3,9 @@
 
 use crate::World;
 use etcd::apply::MEMORY_QUOTA;
-use etcd::rpc::{Request, Response};
 use etcd::server::Server;
 use machine_api::{Arrival, Message};
+use net::{Request, Response};
 
 /// The most writes that wait for their response. A client that has gone leaves its call behind.
 const WRITES_MAX: usize = 64;

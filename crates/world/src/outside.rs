@@ -1,11 +1,9 @@
 //! Real clients and webhooks on your own computer. They share the address of the learner's machine.
 
 use crate::World;
-use etcd::rpc::{Code, Request, Status};
-use etcd::server::Msg as EtcdMsg;
 use kube_runtime::Msg;
 use machine_api::{Arrival, Listener, Outside, Sending};
-use net::{HttpRequest, Url};
+use net::{Code, HttpRequest, Message, Request, Status, Url};
 use sim::{Input, Mail, NodeId};
 
 const API_PORT: u16 = 6443;
@@ -40,13 +38,13 @@ impl World {
 
     /// Applies a [`protocol::Input::Outside`]. A damaged one has no effect.
     pub(crate) fn receive_from_outside(&mut self, encoded: &[u8]) {
-        match protocol::decode(encoded) {
-            Ok(Outside::Client { to, message }) if self.cluster.sim.power(to).is_some() => {
+        match Outside::decode(encoded) {
+            Some(Outside::Client { to, message }) if self.cluster.sim.power(to).is_some() => {
                 self.send(vec![Sending { to, message, command: 0 }]);
             }
-            Ok(Outside::Webhook { to, id, result }) if self.cluster.sim.power(to).is_some() => {
+            Some(Outside::Webhook { to, id, result }) if self.cluster.sim.power(to).is_some() => {
                 self.cluster.run_until(self.now());
-                self.cluster.send_to(to, EtcdMsg::Reply { id, result }.into());
+                self.cluster.send_to(to, Message::Reply { id, result: result.map(net::Response::Http) }.into());
             }
             _ => {}
         }
@@ -65,7 +63,7 @@ impl World {
 
     /// Handles mail if it is the call of a webhook. In a replay, the response is among the inputs.
     pub(crate) fn call_webhook(&mut self, mail: &Mail<Msg>) {
-        let Input::Message { from, msg: Msg::Etcd(EtcdMsg::Call { id, request: Request::Http(request), .. }) } =
+        let Input::Message { from, msg: Msg::Net(Message::Call { id, request: Request::Http(request), .. }) } =
             &mail.input
         else {
             return;
@@ -76,7 +74,7 @@ impl World {
             let port = Url::parse(&request.target, "https").map_or(443, |url| url.port);
             let refused =
                 Status::new(Code::Unavailable, format!("dial tcp 127.0.0.1:{port}: connect: connection refused"));
-            self.cluster.send_to(*from, EtcdMsg::Reply { id: *id, result: Err(refused) }.into());
+            self.cluster.send_to(*from, Message::Reply { id: *id, result: Err(refused) }.into());
         }
     }
 }

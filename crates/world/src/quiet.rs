@@ -2,10 +2,7 @@
 //! written.
 
 use crate::{World, cluster::Cluster};
-use etcd::{
-    rpc::{Request, RequestOp, TxnRequest},
-    server::Msg as EtcdMsg,
-};
+use etcd::rpc::{Request, RequestOp, TxnRequest};
 use kube_runtime::Msg;
 use sim::{EventId, Kind};
 
@@ -37,7 +34,7 @@ pub(crate) fn written(cluster: &Cluster, cursor: &mut u64) -> Option<u64> {
     let trace = cluster.sim.trace();
     let writes = trace.since(EventId(*cursor)).filter(|record| match &record.kind {
         Kind::Sent { msg, .. } => match &**msg {
-            Msg::Etcd(EtcdMsg::Call { request: Request::Txn(txn), .. }) => changes(txn),
+            Msg::Net(net::Message::Call { request: net::Request::Etcd(Request::Txn(txn)), .. }) => changes(txn),
             _ => false,
         },
         _ => false,

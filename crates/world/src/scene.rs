@@ -1,11 +1,11 @@
 //! Connects the rules of "Why?" to the world: shows them the scene, and keeps their journal.
 
 use crate::{Operation, World, cluster::MIRROR, kubernetes, view};
-use etcd::rpc::{Request as Call, Response as Reply};
 use etcd::store::Store;
 use machine_api::node::{Request, Response};
 use machine_api::why::Question;
 use machine_api::{Arrival, Message, Sending};
+use net::{Request as Call, Response as Reply};
 use protocol::{CommandView, Fault, Nodes, Step, Subject, Why};
 use why::{Journal, Member, Process, Scene};
 

@@ -79,6 +79,7 @@ fn drawn_at(name: &str) -> String {
 pub(crate) fn kind(msg: &Msg) -> Option<WireKind> {
     Some(match msg {
         msg if kube_node::kubelet::is_local_probe(msg) => return None,
+        Msg::Net(message) => kind_of_net(message),
         Msg::Etcd(msg) => return kind_of_etcd(msg),
         Msg::Call { .. } | Msg::Cancel { .. } => WireKind::Request,
         Msg::Answer { .. } | Msg::End { .. } => WireKind::Reply,
@@ -100,18 +101,22 @@ pub(crate) fn kind(msg: &Msg) -> Option<WireKind> {
     })
 }
 
+fn kind_of_net(message: &net::Message) -> WireKind {
+    use net::Message::*;
+    match message {
+        Dial { .. } | Rejected { .. } | Call { .. } | StreamSend { .. } | Cancel { .. } => WireKind::Request,
+        Accepted { .. } | Reply { .. } | StreamEnd { .. } => WireKind::Reply,
+        StreamItem { .. } => WireKind::Event,
+    }
+}
+
 fn kind_of_etcd(msg: &EtcdMsg) -> Option<WireKind> {
     use EtcdMsg as Msg;
     Some(match msg {
         Msg::LinkHeartbeat { .. } => return None,
-        Msg::Dial { .. }
-        | Msg::Rejected { .. }
-        | Msg::Call { .. }
-        | Msg::StreamSend { .. }
-        | Msg::Cancel { .. }
-        | Msg::Forward { .. } => WireKind::Request,
-        Msg::Accepted { .. } | Msg::Reply { .. } | Msg::StreamEnd { .. } | Msg::Forwarded { .. } => WireKind::Reply,
-        Msg::StreamItem { .. } => WireKind::Event,
+        Msg::Net(message) => kind_of_net(message),
+        Msg::Forward { .. } => WireKind::Request,
+        Msg::Forwarded { .. } => WireKind::Reply,
         Msg::Peer(peer) => match peer.message.kind {
             MessageKind::App => WireKind::Append,
             MessageKind::AppResp => WireKind::AppendAnswer,
@@ -132,8 +137,6 @@ fn kind_of_etcd(msg: &EtcdMsg) -> Option<WireKind> {
 pub(crate) fn label(msg: &Msg) -> String {
     match msg {
         Msg::Etcd(msg @ EtcdMsg::Peer(_)) => format!("{} ({msg})", msg.kind()),
-        Msg::Etcd(EtcdMsg::Dial { .. } | EtcdMsg::Rejected { .. }) => "connect".into(),
-        Msg::Etcd(EtcdMsg::Accepted { .. }) => "connected".into(),
         other => other.to_string(),
     }
 }

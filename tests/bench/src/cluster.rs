@@ -58,7 +58,12 @@ impl Cluster {
         if self.calls.is_multiple_of(1_000) {
             self.headroom.keep();
         }
-        self.sim.inject(CLIENT, LEADER, Msg::Call { id: self.calls, token: None, request }, Cause::default());
+        self.sim.inject(
+            CLIENT,
+            LEADER,
+            Msg::Net(net::Message::Call { id: self.calls, token: None, request: request.into() }),
+            Cause::default(),
+        );
     }
 
     fn put(&mut self, key: &str) {
@@ -72,11 +77,17 @@ impl Cluster {
         let mut heard = Heard::default();
         for mail in self.sim.take_mail() {
             match mail.input {
-                Input::Message { msg: Msg::Reply { result, .. }, .. } => {
-                    heard.answer = Some(result.map_err(|status| status.message)?);
+                Input::Message { msg: Msg::Net(net::Message::Reply { result, .. }), .. } => {
+                    heard.answer = Some(result.and_then(net::Response::into_etcd).map_err(|status| status.message)?);
                     heard.answers += 1;
                 }
-                Input::Message { msg: Msg::StreamItem { response: Response::Watch(response), .. }, .. } => {
+                Input::Message {
+                    msg:
+                        Msg::Net(net::Message::StreamItem {
+                            response: net::Response::Etcd(Response::Watch(response)), ..
+                        }),
+                    ..
+                } => {
                     heard.watches_created += u64::from(response.created);
                     heard.watch_events += response.events.len() as u64;
                 }

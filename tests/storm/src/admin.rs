@@ -86,9 +86,10 @@ impl Admin {
 
     pub(crate) fn receive(&mut self, scene: &mut Scene, machines: &mut Machines, input: Input<Msg>) {
         match input {
-            Input::Message { msg: Msg::Reply { id, result }, .. } => match self.asked.remove(&id) {
+            Input::Message { msg: Msg::Net(net::Message::Reply { id, result }), .. } => match self.asked.remove(&id) {
                 Some(Asked::Compaction { call, .. }) => {
-                    let outcome = wire::outcome(&scene.history.calls[call].op, result);
+                    let outcome =
+                        wire::outcome(&scene.history.calls[call].op, result.and_then(net::Response::into_etcd));
                     scene.end(call, outcome);
                 }
                 Some(Asked::Membership) => {
@@ -98,7 +99,7 @@ impl Admin {
                 }
                 None => {}
             },
-            Input::Refused { msg: Msg::Call { id, .. }, .. } => {
+            Input::Refused { msg: Msg::Net(net::Message::Call { id, .. }), .. } => {
                 if let Some(Asked::Compaction { call, .. }) = self.asked.remove(&id) {
                     scene.end(call, Outcome::Void);
                 }

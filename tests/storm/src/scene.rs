@@ -76,7 +76,7 @@ impl Scene {
     /// Sends a request and returns the id that its response will have.
     pub(crate) fn ask(&mut self, client: u32, to: NodeId, request: Request) -> u64 {
         let id = self.fresh_message();
-        self.send(client, to, Msg::Call { id, token: None, request });
+        self.send(client, to, Msg::Net(net::Message::Call { id, token: None, request: request.into() }));
         id
     }
 

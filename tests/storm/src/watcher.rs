@@ -46,12 +46,16 @@ impl Watcher {
                 let restless = !scene.calm && self.random.below(8) == 0;
                 if now - stream.heard_at > PATIENCE || restless {
                     let (id, to) = (stream.id, stream.to);
-                    scene.send(self.role.client, to, Msg::Cancel { id });
+                    scene.send(self.role.client, to, Msg::Net(net::Message::Cancel { id }));
                     self.open(scene);
                 } else if stream.created {
                     let (id, to) = (stream.id, stream.to);
                     let request = Request::Watch(WatchRequest::Progress(WatchProgressRequest {}));
-                    scene.send(self.role.client, to, Msg::StreamSend { id, request });
+                    scene.send(
+                        self.role.client,
+                        to,
+                        Msg::Net(net::Message::StreamSend { id, request: request.into() }),
+                    );
                 }
             }
         }
@@ -90,15 +94,18 @@ impl Watcher {
         let now = scene.now();
         let Some(stream) = &mut self.stream else { return };
         match input {
-            Input::Message { msg: Msg::StreamItem { id, response: Response::Watch(response) }, .. }
-                if id == stream.id =>
-            {
+            Input::Message {
+                msg: Msg::Net(net::Message::StreamItem { id, response: net::Response::Etcd(Response::Watch(response)) }),
+                ..
+            } if id == stream.id => {
                 stream.heard_at = now;
                 stream.created |= response.created;
                 self.told(scene, &response);
             }
-            Input::Message { msg: Msg::StreamEnd { id, .. }, .. } if id == stream.id => self.close(scene),
-            Input::Refused { msg: Msg::Call { id, .. }, .. } if id == stream.id => self.close(scene),
+            Input::Message { msg: Msg::Net(net::Message::StreamEnd { id, .. }), .. } if id == stream.id => {
+                self.close(scene)
+            }
+            Input::Refused { msg: Msg::Net(net::Message::Call { id, .. }), .. } if id == stream.id => self.close(scene),
             Input::Disconnected { peer } if peer == stream.to => self.close(scene),
             _ => {}
         }

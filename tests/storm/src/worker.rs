@@ -50,7 +50,7 @@ impl Worker {
             // It gives up, and sometimes cancels the request.
             let (message, to) = (pending.message, pending.to);
             if self.random.below(2) == 0 {
-                scene.send(self.role.client, to, Msg::Cancel { id: message });
+                scene.send(self.role.client, to, Msg::Net(net::Message::Cancel { id: message }));
             }
             self.settle(scene, None);
             return;
@@ -93,15 +93,20 @@ impl Worker {
         let Some(pending) = &self.pending else { return };
         let message = pending.message;
         match input {
-            Input::Message { msg: Msg::Reply { id, result }, .. } if id == message => self.answered(scene, result),
-            Input::Message { from, msg: Msg::StreamItem { id, response } } if id == message => {
-                scene.send(self.role.client, from, Msg::Cancel { id });
+            Input::Message { msg: Msg::Net(net::Message::Reply { id, result }), .. } if id == message => {
+                self.answered(scene, result.and_then(net::Response::into_etcd))
+            }
+            Input::Message {
+                from,
+                msg: Msg::Net(net::Message::StreamItem { id, response: net::Response::Etcd(response) }),
+            } if id == message => {
+                scene.send(self.role.client, from, Msg::Net(net::Message::Cancel { id }));
                 self.renewed(scene, &response);
             }
-            Input::Message { msg: Msg::StreamEnd { id, status }, .. } if id == message => {
+            Input::Message { msg: Msg::Net(net::Message::StreamEnd { id, status }), .. } if id == message => {
                 self.answered(scene, Err(status));
             }
-            Input::Refused { msg: Msg::Call { id, .. }, .. } if id == message => {
+            Input::Refused { msg: Msg::Net(net::Message::Call { id, .. }), .. } if id == message => {
                 self.settle(scene, Some(Outcome::Void));
             }
             Input::Disconnected { peer } if peer == pending.to => self.settle(scene, None),

@@ -26,7 +26,9 @@ const FLOORS: &[&[(&[&str], May)]] = &[
         &["calendar", "editor", "getopt", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"],
         LIBRARIES,
     )],
-    &[(&["certificate", "go-compat", "net", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
+    &[(&["certificate", "go-compat", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
+    &[(&["etcd-api"], May::Any)],
+    &[(&["net"], May::Only(&["etcd-api", "shared-bytes", "sim"]))],
     &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES), (&["cobra"], May::Only(&["go-compat"]))],
     &[(&["container-api", "machine-api"], CLUSTER)],
     &[(&["kube-runtime"], CLUSTER), (&["program"], PROGRAMS)],
@@ -83,7 +85,7 @@ pub fn planted_bugs_in_storms_only() -> Result<Vec<String>, String> {
 
 const PLANTED: &str = "planted-bugs";
 /// The crates that can have a feature with that name, and refer to it in other features.
-const MAY_PLANT: [&str; 3] = ["kubarium-storm", "kubarium-etcd", "kubarium-raft"];
+const MAY_PLANT: [&str; 4] = ["kubarium-storm", "kubarium-etcd", "kubarium-etcd-api", "kubarium-raft"];
 
 fn planted_bugs(package: &Package) -> Vec<String> {
     let name = &package.name;

@@ -184,7 +184,7 @@ impl Client {
                 return Err(Status::new(Code::ResourceExhausted, text));
             }
             match self.0.transport.call(self.call_to(&picked, request.clone())).await {
-                Ok(response) => return Ok(response),
+                Ok(response) => return response.into_etcd(),
                 Err(error) => match self.0.balancer.note(&picked, error) {
                     Failure::NotSent => {}
                     Failure::Status(status) => return Err(status),
@@ -198,7 +198,7 @@ impl Client {
             command: self.0.process.command_id(),
             to: picked.endpoint.clone(),
             token: self.0.token.borrow().clone(),
-            request,
+            request: request.into(),
         }
     }
 
@@ -249,14 +249,14 @@ struct OpenStream {
 
 impl OpenStream {
     fn send(&mut self, request: impl Into<Request>) {
-        self.stream.send(request.into());
+        self.stream.send(net::Request::Etcd(request.into()));
     }
 
     /// The next message; `Ok(None)` after the stream has ended normally. A failed connection counts as a broken one,
     /// because the stream is opened again in both cases.
     async fn recv(&mut self) -> Result<Option<Response>, Status> {
         let error = match self.stream.recv().await {
-            Ok(message) => return Ok(message),
+            Ok(message) => return message.map(net::Response::into_etcd).transpose(),
             Err(error) => error,
         };
         match self.client.0.balancer.note(&self.picked, error) {

@@ -250,7 +250,6 @@ impl ToWire for Response {
             }
             Response::Snapshot(r) => header(e, &r.header).uint(2, r.remaining_bytes).bytes(3, &r.blob),
             Response::Authenticate(r) => header(e, &r.header).bytes(2, r.token.as_bytes()),
-            Response::Http(_) => e,
         )
     }
 }

@@ -2,16 +2,15 @@
 
 use std::rc::Rc;
 
-use container_api::{QueryKind, Record};
-use json::Value;
-use net::HttpRequest;
+use net::dns::{PORT, Query, QueryKind, Record};
+use net::{Request, Response};
 use shell::{Either, Process, race};
 
 use super::hosts::listed;
 use super::text;
 use crate::busybox::names::kind_of_option;
 use program::Environment;
-use program::http::{Url, exchange};
+use program::transport::{Call, Endpoint, dialled};
 use shell::options::Spec;
 use shell::read_options;
 
@@ -19,7 +18,6 @@ const HOST: Spec = Spec::new("-t TYPE").inert("-W SECONDS, -4, -T, -R COUNT").un
 
 /// The timeout of a query in microseconds.
 const PATIENCE: u64 = 5_000_000;
-const PORT: u16 = 53;
 
 /// The response of a name server.
 struct Found {
@@ -82,35 +80,18 @@ async fn ask(process: &Process, found: &Rc<Environment>, question: &Question) ->
         records.retain(|(_, known, _)| *known == kind || kind == QueryKind::Any);
         return Found { server, status: status.into(), records, additional: Vec::new() };
     }
-    // Queries use HTTP (RFC 8484) instead of UDP, because this machine only sends HTTP.
-    let url = Url::parse(&format!("http://{server}:{PORT}/dns-query"), "http");
-    let mut answer = Value::Null;
-    if let Some(url) = url {
-        let headers =
-            vec![("Host".to_owned(), url.authority()), ("Accept".to_owned(), "application/dns-json".to_owned())];
-        let target = format!("/dns-query?name={name}&type={}", kind.name());
-        let request = HttpRequest { method: "GET".into(), target, headers, ..HttpRequest::default() };
-        let asked = exchange(&found.transport, process.command_id(), &url, None, request);
-        if let Either::First(Ok(mut response)) = race(asked, process.sleep(PATIENCE)).await {
-            answer = json::from_slice(&response.body().await).unwrap_or_default();
-        }
+    let to = Endpoint { host: dialled(&server).to_owned(), port: PORT, tls: None };
+    let request = Request::Dns { server: to.host.clone(), query: Query { name: name.clone(), kind } };
+    let asked = found.transport.call(Call { command: process.command_id(), to, token: None, request });
+    match race(asked, process.sleep(PATIENCE)).await {
+        Either::First(Ok(Response::Dns(answer))) => Found {
+            server,
+            status: answer.status().into(),
+            records: answer.records(&name),
+            additional: answer.additional(),
+        },
+        _ => Found { server, status: String::new(), records: Vec::new(), additional: Vec::new() },
     }
-    let status = match answer["Status"].as_u64() {
-        None => "",
-        Some(0) => "NOERROR",
-        Some(3) => "NXDOMAIN",
-        Some(_) => "SERVFAIL",
-    };
-    let record = |one: &Value| {
-        let text = |field: &str| one[field].as_str().unwrap_or_default().to_owned();
-        let kind = one["type"].as_u64().and_then(QueryKind::numbered).unwrap_or(QueryKind::A);
-        // A record without a name belongs to the requested name.
-        let owner = text("name");
-        (if owner.is_empty() { name.clone() } else { owner }, kind, text("data"))
-    };
-    let [records, additional] =
-        ["Answer", "Additional"].map(|list| answer[list].as_array().into_iter().flatten().map(record).collect());
-    Found { server, status: status.into(), records, additional }
 }
 
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {

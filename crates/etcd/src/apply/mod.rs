@@ -32,6 +32,8 @@ pub struct Applied {
     /// for entries that were already applied. Only the revision and the term of the header are set; the server fills in
     /// the rest.
     pub result: Option<Result<Response, Status>>,
+    /// The response for a client of version 2, which uses HTTP.
+    pub page: Option<net::HttpResponse>,
     /// Changes to send to watchers, all of one revision.
     pub changes: Vec<ChangeId>,
     /// Changes to send to watchers of version 2.
@@ -135,12 +137,12 @@ impl StateMachine {
             Op::V2(r) => {
                 let outcome = self.v2.apply(r);
                 applied.key_changes = outcome.notices;
-                applied.result = outcome.result.map(|result| Ok(v2::answer(r, &result, index, term).into()));
+                applied.page = outcome.result.map(|result| v2::answer(r, &result, index, term));
                 return applied;
             }
             Op::V2Auth(change) => {
                 let answer = self.v2.apply_auth(change);
-                applied.result = Some(Ok(v2::auth_answer(answer).into()));
+                applied.page = Some(v2::auth_answer(answer));
                 return applied;
             }
             Op::LeaseCheckpoint(r) => {
@@ -158,7 +160,7 @@ impl StateMachine {
             }
         };
         applied.result = Some(result.map(|mut response| {
-            let Some(header) = response.header_mut() else { return response };
+            let header = response.header_mut();
             header.raft_term = term;
             if header.revision == 0 {
                 header.revision = self.store.revision();

@@ -25,7 +25,7 @@ use tokens::Tokens;
 pub use check::Access;
 pub use password::hash_password;
 pub(crate) use password::matches as password_matches;
-pub use tokens::{token_of_certificate, token_prefix};
+pub use tokens::token_prefix;
 
 /// The user without which authentication cannot be enabled.
 const ROOT_USER: &str = "root";

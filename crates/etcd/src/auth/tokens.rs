@@ -45,15 +45,6 @@ pub fn token_prefix(mut random: impl FnMut() -> u64) -> String {
     (0..PREFIX_LENGTH).map(|_| char::from(LETTERS[(random() % 52) as usize])).collect()
 }
 
-/// The prefix of tokens for a client certificate's common name. HTTP headers cannot contain it, so clients cannot forge
-/// such a token.
-const OF_CERTIFICATE: char = '\0';
-
-/// The token of a request that is authenticated by its client certificate (etcd: `AuthInfoFromTLS`).
-pub fn token_of_certificate(name: &str) -> String {
-    format!("{OF_CERTIFICATE}{name}")
-}
-
 impl Auth {
     /// Checks a password before the login is proposed. Returns the revision at which it was checked (etcd:
     /// `CheckPassword`).
@@ -102,7 +93,7 @@ impl Auth {
         let Some(token) = token.filter(|_| self.kept.enabled) else { return Ok(AuthInfo::default()) };
         let token = token.strip_prefix("Bearer ").unwrap_or(token);
         let revision = self.kept.revision;
-        if let Some(name) = token.strip_prefix(OF_CERTIFICATE) {
+        if let Some(name) = crate::rpc::certificate_name(token) {
             return Ok(AuthInfo { username: name.to_owned(), revision });
         }
         match self.tokens.0.get(token) {

@@ -87,6 +87,9 @@ impl Process {
             self.raise_no_space(out);
         }
         let Some(waiting) = self.proposals.settle(command.id) else { return };
+        if let (Waiter::Caller(caller), Some(page)) = (&waiting.waiter, applied.page) {
+            return self.http_answer(caller, page, out);
+        }
         match (waiting.waiter, applied.result) {
             (Waiter::Caller(caller), Some(result)) => self.answer(&caller, result, out),
             // The response to a downgrade request contains the previous version.
@@ -183,11 +186,10 @@ impl Process {
             let code = result.as_ref().map_or_else(|status| status.code, |_| Code::Ok);
             self.http.counts.called(caller.method, Some(code));
         }
-        let result = self.translated(caller, result);
         let msg = if caller.forwarded {
             Msg::Forwarded { id: caller.call, result }
         } else {
-            Msg::Reply { id: caller.call, result }
+            net::Message::Reply { id: caller.call, result: self.translated(caller, result) }.into()
         };
         out.with_cause(cause_of_answer(out, caller), |out| out.send(caller.node, msg));
     }
@@ -207,7 +209,7 @@ impl Process {
             _ => self.machine.store.revision(),
         };
         let raft_term = self.term();
-        let Some(header) = response.header_mut() else { return };
+        let header = response.header_mut();
         header.cluster_id = self.identity.cluster;
         header.member_id = self.identity.member;
         header.raft_term = raft_term;

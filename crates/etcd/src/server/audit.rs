@@ -1,8 +1,9 @@
 //! The log lines about the work of administrators: users and roles, defragmentation, snapshots (etcd 3.5.30:
 //! server/auth/store.go, server/etcdserver/api/v3rpc/maintenance.go, server/mvcc/backend/backend.go).
 
+use super::Fields;
 use super::process::Process;
-use super::say::{Fields, go_duration, humanized};
+use super::say::{go_duration, humanized};
 use crate::apply::Op;
 
 /// The simulated duration of a defragmentation, in microseconds.

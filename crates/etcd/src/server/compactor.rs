@@ -2,13 +2,12 @@
 
 use std::collections::VecDeque;
 
-use serde::{Deserialize, Serialize};
 use sim::{Micros, Time};
 
-use super::Effects;
 use super::process::Process;
 use super::proposals::Waiter;
-use super::say::{Fields, go_duration};
+use super::say::go_duration;
+use super::{AutoCompaction, Effects, Fields};
 use crate::apply::Op;
 use crate::rpc::{CompactionRequest, Response, Status, errors};
 
@@ -19,31 +18,12 @@ const LONGEST: Micros = Micros::secs(3600);
 /// How many revisions are recorded between two compactions (etcd: periodic.go, `retryDivisor`).
 const NOTES: u64 = 10;
 
-/// The combination of `--auto-compaction-mode` and `--auto-compaction-retention`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum AutoCompaction {
-    /// Retention 0: the whole history is kept.
-    #[default]
-    Off,
-    /// Mode `periodic`: history up to this age is kept.
-    Periodic(Micros),
-    /// Mode `revision`: this many revisions are kept.
-    Revisions(i64),
-}
-
-impl AutoCompaction {
-    /// Keeps history up to this age in nanoseconds.
-    pub fn of_age(nanos: u64) -> Self {
-        Self::Periodic(Micros(nanos / 1_000))
-    }
-
-    /// The interval between two checks.
-    fn interval(self) -> Micros {
-        match self {
-            Self::Off => LONGEST,
-            Self::Periodic(period) => Micros((period.min(LONGEST).0 / NOTES).max(1)),
-            Self::Revisions(_) => BY_REVISIONS,
-        }
+/// The interval between two checks.
+fn interval(how: AutoCompaction) -> Micros {
+    match how {
+        AutoCompaction::Off => LONGEST,
+        AutoCompaction::Periodic(period) => Micros((period.min(LONGEST).0 / NOTES).max(1)),
+        AutoCompaction::Revisions(_) => BY_REVISIONS,
     }
 }
 
@@ -93,10 +73,10 @@ impl Compactor {
 
     /// Schedules the next check, and records the current revision.
     fn wait(&mut self, how: AutoCompaction, now: Time, revision: i64) {
-        self.due = Some(now + how.interval());
+        self.due = Some(now + interval(how));
         if let AutoCompaction::Periodic(period) = how {
             self.noted.push_back(revision);
-            while self.noted.len() as u64 > period.0 / how.interval().0 + 1 {
+            while self.noted.len() as u64 > period.0 / interval(how).0 + 1 {
                 self.noted.pop_front();
             }
         }
@@ -151,7 +131,7 @@ impl Process {
             AutoCompaction::Periodic(period) => fields.text("compact-period", &go_duration(period.0)),
             AutoCompaction::Off => fields,
         };
-        let retry = go_duration(how.interval().0);
+        let retry = go_duration(interval(how).0);
         let (level, verb, line, fields) = match stage {
             Stage::Starting => ("info", "starting", lines[0], fields),
             Stage::Completed(took) => ("info", "completed", lines[1], fields.text("took", &go_duration(took.0))),

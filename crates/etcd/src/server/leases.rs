@@ -5,8 +5,8 @@ use sorted::SortedMap;
 
 use sim::{NodeId, Time};
 
+use super::PlantedBug;
 use super::note::Note;
-use super::planted::PlantedBug;
 use super::process::Process;
 use super::proposals::{Caller, Waiter};
 use super::reads::Read;
@@ -213,9 +213,7 @@ impl Process {
     fn settle_forward(&mut self, purpose: Purpose, result: Result<Response, Status>, out: &mut Effects) {
         // The response header names the member that the client asked, not the leader.
         let result = result.map(|mut response| {
-            if let Some(header) = response.header_mut() {
-                *header = ResponseHeader::default();
-            }
+            *response.header_mut() = ResponseHeader::default();
             response
         });
         match purpose {

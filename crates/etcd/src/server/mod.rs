@@ -10,7 +10,6 @@ mod applying;
 mod audit;
 mod boot;
 mod compactor;
-mod config;
 mod data_dir;
 mod election;
 mod http;
@@ -25,7 +24,6 @@ mod membership;
 mod msg;
 mod note;
 mod peers;
-mod planted;
 mod process;
 mod proposals;
 mod proposing;
@@ -40,18 +38,16 @@ use std::sync::Arc;
 
 use sim::{Actor, Input, Out, Time};
 
-pub use compactor::AutoCompaction;
-pub use config::Config;
 pub use data_dir::{DataDir, RestoreError, RestoreOptions};
+pub use etcd_api::log::{Fields, LogView, log_line, log_line_of};
+pub use etcd_api::{AutoCompaction, Config, PlantedBug};
 pub use image::Image;
 pub use inside::{Inside, WatchStream};
 pub use inspect::Inspection;
 pub use members::{MemberId, Members, cluster_id, member_id};
 pub use msg::{Msg, PeerMessage};
 pub use note::Note;
-pub use planted::PlantedBug;
-pub use say::{Fields, log_line, log_line_of};
-pub use view::{EntryView, LogView, ProgressView, View};
+pub use view::{EntryView, ProgressView, View};
 
 use joining::Joining;
 use process::Process;

@@ -7,72 +7,13 @@ use sim::{Digest, Payload};
 
 use super::image::Image;
 use super::members::{MemberId, Members};
-use crate::rpc::{
-    CompareTarget, KeyValue, PutRequest, Request, RequestOp, Response, ResponseOp, Status, TxnRequest, TxnResponse,
-};
+use crate::rpc::{Request, Response, Status};
 
-/// A message. A call's `id` is unique for its client. A stream is identified by the id of the call that opened it.
+/// A message that a member sends or receives.
 #[derive(Clone, Debug)]
 pub enum Msg {
-    /// Client to member: a call, or the request that opens a stream (`Watch`, `LeaseKeepAlive`, `Snapshot`).
-    Call {
-        /// The id for the response.
-        id: u64,
-        /// The token of an authenticated user.
-        token: Option<String>,
-        /// The request.
-        request: Request,
-    },
-    /// Client to member: another request on an open stream.
-    StreamSend {
-        /// The id of the stream.
-        id: u64,
-        /// The request.
-        request: Request,
-    },
-    /// Client to member: cancels a call or closes a stream.
-    Cancel {
-        /// The id of the call.
-        id: u64,
-    },
-    /// Member to client: the response to a call.
-    Reply {
-        /// The id of the call.
-        id: u64,
-        /// The response.
-        result: Result<Response, Status>,
-    },
-    /// Member to client: one message of a stream.
-    StreamItem {
-        /// The id of the stream.
-        id: u64,
-        /// The message.
-        response: Response,
-    },
-    /// Member to client: the end of a stream, with code `Ok` if there was no error.
-    StreamEnd {
-        /// The id of the stream.
-        id: u64,
-        /// The reason.
-        status: Status,
-    },
-    /// Client to member: opens a connection without sending a request yet.
-    Dial {
-        /// The id for the response.
-        id: u64,
-    },
-    /// Client to member: a connection whose TLS handshake the member rejects.
-    Rejected {
-        /// The client's address.
-        address: String,
-        /// The member's error.
-        error: String,
-    },
-    /// Member to client: the connection is accepted.
-    Accepted {
-        /// The id of the `Dial`.
-        id: u64,
-    },
+    /// To or from a client.
+    Net(net::Message),
     /// Member to member: a Raft message.
     Peer(Arc<PeerMessage>),
     /// Member to member: a heartbeat of the connection (etcd: rafthttp's link heartbeat).
@@ -108,6 +49,12 @@ pub enum Msg {
     },
 }
 
+impl From<net::Message> for Msg {
+    fn from(message: net::Message) -> Self {
+        Self::Net(message)
+    }
+}
+
 /// A Raft message between members.
 #[derive(Clone, Debug)]
 pub struct PeerMessage {
@@ -119,146 +66,6 @@ pub struct PeerMessage {
     pub image: Option<Arc<Image>>,
     /// Whether the message also confirms that the receiver's last snapshot has arrived.
     pub snapshot_arrived: bool,
-}
-
-/// Hashes a call for the trace. Calls are hashed by their `Debug` output: there are a hundred kinds of requests and
-/// responses, and each already derives this canonical form.
-struct Hashing<'a>(&'a mut Digest);
-
-impl fmt::Write for Hashing<'_> {
-    fn write_str(&mut self, text: &str) -> fmt::Result {
-        self.0.str(text);
-        Ok(())
-    }
-}
-
-fn hash_words(digest: &mut Digest, value: &impl fmt::Debug) {
-    use fmt::Write;
-    // Writing to a hash cannot fail.
-    let _ = write!(Hashing(digest), "{value:?}");
-}
-
-fn hash_request(digest: &mut Digest, request: &Request) {
-    match request {
-        // The most frequent requests are hashed without formatting.
-        Request::Put(put) => hash_put(digest, put),
-        Request::Range(range) if range.range_end.is_empty() && range.revision == 0 => {
-            digest.u8(2);
-            digest.bytes(&range.key);
-            digest.bool(range.serializable);
-        }
-        Request::Txn(txn) => {
-            digest.u8(3);
-            hash_txn(digest, txn);
-        }
-        other => hash_words(digest, other),
-    }
-}
-
-fn hash_txn(digest: &mut Digest, txn: &TxnRequest) {
-    digest.u64(txn.compare.len() as u64);
-    for compare in &txn.compare {
-        digest.bytes(&compare.key);
-        digest.bytes(&compare.range_end);
-        digest.u8(compare.result as u8);
-        match &compare.target {
-            CompareTarget::Value(value) => digest.bytes(value),
-            CompareTarget::Version(number) => digest.u64(number.cast_unsigned() << 2),
-            CompareTarget::Create(number) => digest.u64(number.cast_unsigned() << 2 | 1),
-            CompareTarget::Mod(number) => digest.u64(number.cast_unsigned() << 2 | 2),
-            CompareTarget::Lease(number) => digest.u64(number.cast_unsigned() << 2 | 3),
-        }
-    }
-    for ops in [&txn.success, &txn.failure] {
-        digest.u64(ops.len() as u64);
-        for op in ops {
-            match op {
-                RequestOp::Put(put) => hash_put(digest, put),
-                RequestOp::Txn(inner) => hash_txn(digest, inner),
-                other => hash_words(digest, other),
-            }
-        }
-    }
-}
-
-fn hash_put(digest: &mut Digest, put: &PutRequest) {
-    digest.u8(1);
-    digest.bytes(&put.key);
-    digest.bytes(&put.value);
-    digest.i64(put.lease);
-    digest.u8(u8::from(put.prev_kv) | u8::from(put.ignore_value) << 1 | u8::from(put.ignore_lease) << 2);
-}
-
-fn hash_key_value(digest: &mut Digest, kv: &KeyValue) {
-    digest.bytes(&kv.key);
-    digest.bytes(&kv.value);
-    for number in [kv.create_revision, kv.mod_revision, kv.version, kv.lease] {
-        digest.i64(number);
-    }
-}
-
-fn hash_response(digest: &mut Digest, response: &Response) {
-    let header = response.header();
-    digest.u64(header.member_id);
-    digest.i64(header.revision);
-    digest.u64(header.raft_term);
-    match response {
-        Response::Put(put) if put.prev_kv.is_none() => digest.u8(1),
-        Response::Range(range) => {
-            digest.u8(2);
-            digest.i64(range.count);
-            for kv in &range.kvs {
-                digest.bytes(&kv.key);
-                digest.bytes(&kv.value);
-                digest.i64(kv.mod_revision);
-            }
-        }
-        Response::Watch(watch) => {
-            digest.u8(4);
-            digest.i64(watch.watch_id);
-            digest.u8(u8::from(watch.created) | u8::from(watch.canceled) << 1 | u8::from(watch.fragment) << 2);
-            digest.i64(watch.compact_revision);
-            digest.str(&watch.cancel_reason);
-            digest.u64(watch.events.len() as u64);
-            for event in &watch.events {
-                digest.u8(event.r#type as u8 | u8::from(event.prev_kv.is_some()) << 1);
-                hash_key_value(digest, &event.kv);
-                event.prev_kv.iter().for_each(|kv| hash_key_value(digest, kv));
-            }
-        }
-        Response::Snapshot(part) => {
-            digest.u8(3);
-            digest.u64(part.remaining_bytes);
-            digest.bytes(&part.blob);
-        }
-        Response::Txn(txn) => {
-            digest.u8(5);
-            hash_txn_answer(digest, txn);
-        }
-        other => hash_words(digest, other),
-    }
-}
-
-fn hash_txn_answer(digest: &mut Digest, txn: &TxnResponse) {
-    digest.bool(txn.succeeded);
-    digest.u64(txn.responses.len() as u64);
-    for response in &txn.responses {
-        match response {
-            ResponseOp::Put(put) if put.prev_kv.is_none() => digest.u8(1),
-            ResponseOp::Txn(inner) => hash_txn_answer(digest, inner),
-            other => hash_words(digest, other),
-        }
-    }
-}
-
-fn hash_result(digest: &mut Digest, result: &Result<Response, Status>) {
-    match result {
-        Ok(response) => hash_response(digest, response),
-        Err(status) => {
-            digest.u8(status.code.number());
-            digest.str(&status.message);
-        }
-    }
 }
 
 fn hash_raft(digest: &mut Digest, message: &raft::Message) {
@@ -296,29 +103,7 @@ impl Payload for Msg {
             digest.u64(id);
         };
         match self {
-            Msg::Call { id, token, request } => {
-                head(1, *id);
-                digest.bool(token.is_some());
-                hash_request(digest, request);
-            }
-            Msg::StreamSend { id, request } => {
-                head(2, *id);
-                hash_request(digest, request);
-            }
-            Msg::Cancel { id } => head(3, *id),
-            Msg::Reply { id, result } => {
-                head(4, *id);
-                hash_result(digest, result);
-            }
-            Msg::StreamItem { id, response } => {
-                head(5, *id);
-                hash_response(digest, response);
-            }
-            Msg::StreamEnd { id, status } => {
-                head(6, *id);
-                digest.u8(status.code.number());
-                digest.str(&status.message);
-            }
+            Msg::Net(message) => message.digest(digest),
             Msg::Peer(peer) => {
                 head(7, peer.cluster);
                 hash_raft(digest, &peer.message);
@@ -329,11 +114,14 @@ impl Payload for Msg {
             }
             Msg::Forward { id, request } => {
                 head(9, *id);
-                hash_request(digest, request);
+                request.digest(digest);
             }
             Msg::Forwarded { id, result } => {
                 head(10, *id);
-                hash_result(digest, result);
+                match result {
+                    Ok(response) => response.digest(digest),
+                    Err(status) => status.digest(digest),
+                }
             }
             Msg::Removed { member } => head(13, *member),
             Msg::AskMembers => head(14, 0),
@@ -341,44 +129,22 @@ impl Payload for Msg {
                 head(15, members.cluster);
                 members.ids().for_each(|id| digest.u64(id));
             }
-            Msg::Dial { id } => head(11, *id),
-            Msg::Accepted { id } => head(12, *id),
-            Msg::Rejected { address, error } => {
-                head(16, 0);
-                digest.str(address);
-                digest.str(error);
-            }
         }
     }
 
     /// Approximates what gRPC and rafthttp would send: the payload and some framing.
     fn size(&self) -> u64 {
-        const FRAME: u64 = 64;
-        let request_size = |request: &Request| match request {
-            Request::Put(put) => put.key.len() as u64 + put.value.len() as u64,
-            Request::Range(range) => range.key.len() as u64 + range.range_end.len() as u64,
-            _ => FRAME,
-        };
-        let response_size = |response: &Response| match response {
-            Response::Range(range) => {
-                range.kvs.iter().map(|kv| kv.key.len() as u64 + kv.value.len() as u64 + 16).sum::<u64>()
+        let content = match self {
+            Msg::Net(message) => return message.size(),
+            Msg::Forward { request, .. } => request.size(),
+            Msg::Forwarded { result, .. } => result.as_ref().map_or(0, Response::size),
+            Msg::Peer(peer) => {
+                let entries: u64 = peer.message.entries.iter().map(raft::Entry::encoded_size).sum();
+                entries + peer.image.as_ref().map_or(0, |image| image.size())
             }
-            Response::Snapshot(part) => part.blob.len() as u64,
-            _ => FRAME,
+            _ => 0,
         };
-        FRAME
-            + match self {
-                Msg::Call { request, .. } | Msg::StreamSend { request, .. } | Msg::Forward { request, .. } => {
-                    request_size(request)
-                }
-                Msg::Reply { result, .. } | Msg::Forwarded { result, .. } => result.as_ref().map_or(0, response_size),
-                Msg::StreamItem { response, .. } => response_size(response),
-                Msg::Peer(peer) => {
-                    let entries: u64 = peer.message.entries.iter().map(raft::Entry::encoded_size).sum();
-                    entries + peer.image.as_ref().map_or(0, |image| image.size())
-                }
-                _ => 0,
-            }
+        net::FRAME + content
     }
 
     /// Raft does not need reliable delivery: it retransmits lost messages, and etcd drops what a broken peer connection
@@ -406,28 +172,15 @@ fn entries_label(entries: &[raft::Entry]) -> String {
 /// A short label for the diagram: `MsgApp idx 9 (1 entry)`, `Put`, `PutResponse`.
 impl fmt::Display for Msg {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let answer = |f: &mut fmt::Formatter<'_>, result: &Result<Response, Status>| match result {
-            Ok(response) => write!(f, "{}Response", response.name()),
-            Err(status) => write!(f, "error: {}", status.message),
-        };
         match self {
-            Msg::Call { request, .. } | Msg::StreamSend { request, .. } => f.write_str(request.name()),
-            Msg::Cancel { .. } => f.write_str("Cancel"),
-            Msg::Reply { result, .. } => answer(f, result),
-            Msg::StreamItem { response: Response::Watch(watch), .. } if !watch.events.is_empty() => {
-                write!(f, "WatchResponse ({} events)", watch.events.len())
-            }
-            Msg::StreamItem { response, .. } => write!(f, "{}Response", response.name()),
-            Msg::StreamEnd { status, .. } if status.message.is_empty() => f.write_str("end of stream"),
-            Msg::StreamEnd { status, .. } => write!(f, "end: {}", status.message),
+            Msg::Net(message) => fmt::Display::fmt(message, f),
             Msg::Removed { .. } => f.write_str("removed from the cluster"),
             Msg::AskMembers => f.write_str("who are the members?"),
             Msg::TellMembers(_) => f.write_str("members"),
-            Msg::Dial { .. } | Msg::Rejected { .. } => f.write_str("connect"),
-            Msg::Accepted { .. } => f.write_str("connected"),
             Msg::LinkHeartbeat { .. } => f.write_str("link heartbeat"),
             Msg::Forward { request, .. } => write!(f, "{} (forwarded)", request.name()),
-            Msg::Forwarded { result, .. } => answer(f, result),
+            Msg::Forwarded { result: Ok(response), .. } => write!(f, "{}Response", response.name()),
+            Msg::Forwarded { result: Err(status), .. } => write!(f, "error: {status}"),
             Msg::Peer(peer) => {
                 use raft::MessageKind::{App, AppResp, Heartbeat, Prop, Snap};
                 let message = &peer.message;
@@ -456,12 +209,7 @@ impl Msg {
     pub fn kind(&self) -> &'static str {
         use raft::MessageKind::*;
         match self {
-            Msg::Call { .. }
-            | Msg::StreamSend { .. }
-            | Msg::Cancel { .. }
-            | Msg::Dial { .. }
-            | Msg::Rejected { .. } => "client request",
-            Msg::Reply { .. } | Msg::StreamItem { .. } | Msg::StreamEnd { .. } | Msg::Accepted { .. } => "answer",
+            Msg::Net(message) => message.kind(),
             Msg::LinkHeartbeat { .. } => "link heartbeat",
             Msg::Removed { .. } | Msg::AskMembers | Msg::TellMembers(_) => "membership notice",
             Msg::Forward { .. } => "forwarded request",

@@ -18,13 +18,12 @@ use super::members::{MemberId, Members};
 use super::msg::{Msg, PeerMessage};
 use super::note::Note;
 use super::peers::Peers;
-use super::planted::PlantedBug;
 use super::proposals::Proposals;
 use super::reads::Reads;
 use super::streams::Streams;
-use super::view::{LogLines, LogView};
+use super::view::LogLines;
 use super::wal::Wal;
-use super::{Config, Effects};
+use super::{Config, Effects, LogView, PlantedBug};
 use crate::apply::StateMachine;
 
 /// Why a process ended by itself.
@@ -89,7 +88,7 @@ pub(crate) struct Process {
     pub(crate) leave_at: Option<Time>,
     pub(crate) ended: Option<Ended>,
     /// Requests that arrived before the member was ready for clients.
-    pub(crate) held: Vec<(Cause, NodeId, Msg)>,
+    pub(crate) held: Vec<(Cause, NodeId, net::Message)>,
     /// Log lines that have not been read yet.
     pub(crate) lines: Vec<LogView>,
 }
@@ -264,9 +263,8 @@ impl Process {
             Msg::Removed { member } if member == self.me() => self.told_removed(),
             Msg::Forwarded { id, result } => self.forwarded(id, result, out),
             Msg::Forward { id, request } => self.forward_request(from, id, request, out),
-            Msg::Dial { id } => out.send(from, Msg::Accepted { id }),
-            Msg::Rejected { address, error } => self.say_rejected(&address, &error),
-            other => self.client_message(from, other, out),
+            Msg::Net(message) => self.client_message(from, message, out),
+            Msg::Removed { .. } | Msg::TellMembers(_) => {}
         }
     }
 

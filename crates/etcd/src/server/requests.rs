@@ -1,12 +1,13 @@
 //! Routes the requests of clients: to the log, to a confirmed read, to a stream, or to an immediate response (etcd:
 //! server/etcdserver/api/v3rpc).
 
+use net::Message;
 use sim::NodeId;
 
+use super::Effects;
 use super::process::Process;
 use super::proposals::Caller;
 use super::reads::Read;
-use super::{Effects, Msg};
 use crate::apply::{Op, is_read_only, is_serializable, validate};
 use crate::auth::{AuthInfo, hash_password, token_prefix};
 use crate::rpc::*;
@@ -22,11 +23,11 @@ pub(crate) struct Call {
 impl Process {
     /// Whether a message has to wait until this member serves clients. Before that, the member listens but does not
     /// respond (etcd: server/embed/serve.go, `ReadyNotify`). Its other ports serve requests from the beginning.
-    fn is_early(&self, msg: &Msg) -> bool {
-        let is_elsewhere = |request: &Request| matches!(request, Request::Http(request) if request.at_peer_port || request.at_metrics_port);
+    fn is_early(&self, msg: &Message) -> bool {
+        let is_elsewhere = |request: &net::Request| matches!(request, net::Request::Http(request) if request.at_peer_port || request.at_metrics_port);
         match msg {
-            Msg::Call { request, .. } => !self.published && !is_elsewhere(request),
-            Msg::StreamSend { .. } => !self.published,
+            Message::Call { request, .. } => !self.published && !is_elsewhere(request),
+            Message::StreamSend { .. } => !self.published,
             _ => false,
         }
     }
@@ -40,19 +41,26 @@ impl Process {
         }
     }
 
-    pub(crate) fn client_message(&mut self, from: NodeId, msg: Msg, out: &mut Effects) {
+    pub(crate) fn client_message(&mut self, from: NodeId, msg: Message, out: &mut Effects) {
         if self.is_early(&msg) {
             return self.held.push((out.cause(), from, msg));
         }
         match msg {
-            Msg::Call { id, token, request } => {
+            Message::Call { id, token, request } => {
                 let caller = Caller { node: from, call: id, forwarded: false, method: "", cause: out.cause() };
-                self.call(Call { caller, token, request }, out);
+                match request {
+                    net::Request::Etcd(request) => self.call(Call { caller, token, request }, out),
+                    net::Request::Http(request) => self.http(caller, &request, out),
+                    net::Request::Dns { .. } => {}
+                }
             }
-            Msg::StreamSend { id, request } => self.stream_send(from, id, request, out),
-            Msg::Cancel { id } => {
-                let is_it =
-                    |msg: &Msg| matches!(msg, Msg::Call { id: of, .. } | Msg::StreamSend { id: of, .. } if *of == id);
+            Message::Dial { id } => out.send(from, Message::Accepted { id }.into()),
+            Message::Rejected { address, error } => self.say_rejected(&address, &error),
+            Message::StreamSend { id, request: net::Request::Etcd(request) } => {
+                self.stream_send(from, id, request, out)
+            }
+            Message::Cancel { id } => {
+                let is_it = |msg: &Message| matches!(msg, Message::Call { id: of, .. } | Message::StreamSend { id: of, .. } if *of == id);
                 self.held.retain(|(_, client, msg)| *client != from || !is_it(msg));
                 self.proposals.cancel(from, id);
                 self.reads.cancel(from, id);
@@ -76,9 +84,6 @@ impl Process {
 
     pub(crate) fn call(&mut self, call: Call, out: &mut Effects) {
         let Call { mut caller, token, request } = call;
-        if let Request::Http(request) = &request {
-            return self.http(caller, request, out);
-        }
         caller.method = request.name();
         self.http.counts.called(caller.method, None);
         if self.is_learner() && !Self::learner_answers(&request) {
@@ -98,7 +103,7 @@ impl Process {
     fn refuse(&mut self, caller: &Caller, request: &Request, status: Status, out: &mut Effects) {
         match request {
             Request::Watch(_) | Request::LeaseKeepAlive(_) | Request::Snapshot(_) => {
-                out.send(caller.node, Msg::StreamEnd { id: caller.call, status });
+                out.send(caller.node, Message::StreamEnd { id: caller.call, status }.into());
             }
             _ => self.answer(caller, Err(status), out),
         }

@@ -1,76 +1,19 @@
 //! A member's log output, in etcd's words (etcd 3.5.30: server/etcdserver, api/membership, mvcc, auth; Raft's own lines
 //! come from the raft crate). The fields after a message are stored as JSON in the format of zap's encoder.
 
-use std::fmt::Write;
-
+use etcd_api::log::{Fields, LogView, RAFT_CALLER};
 use sim::Micros;
 
 use super::Server;
 use super::members::MemberChange;
 use super::process::Process;
-use super::view::LogView;
 use crate::rpc::Member;
-
-/// The source location that the logger shows for Raft's lines.
-pub(crate) const RAFT_CALLER: &str = "etcdserver/zap_raft.go:77";
 
 /// The duration from which on a log write is reported as slow (etcd: wal.go, `warnSyncDuration`).
 const SLOW_SYNC: Micros = Micros::secs(1);
 
 /// The simulated duration of a compaction.
 const COMPACTION: Micros = Micros(1_200);
-
-/// The fields of a line, each as `,"key":value`.
-#[derive(Clone, Debug, Default)]
-pub struct Fields(String);
-
-impl Fields {
-    /// Adds a field with a JSON value.
-    pub fn raw(mut self, key: &str, json: impl core::fmt::Display) -> Fields {
-        // Writing to a `String` cannot fail.
-        let _ = write!(self.0, ",\"{key}\":{json}");
-        self
-    }
-
-    /// Adds a field with a text.
-    pub fn text(self, key: &str, value: &str) -> Fields {
-        self.raw(key, quoted(value))
-    }
-
-    /// Adds an id in hexadecimal, as text.
-    pub fn id(self, key: &str, id: u64) -> Fields {
-        self.raw(key, format_args!("\"{id:x}\""))
-    }
-
-    /// Adds a list of texts.
-    pub fn texts(self, key: &str, values: &[String]) -> Fields {
-        let list: Vec<String> = values.iter().map(|value| quoted(value)).collect();
-        self.raw(key, format_args!("[{}]", list.join(",")))
-    }
-
-    /// All fields, beginning with a comma unless there are none.
-    pub fn finish(self) -> String {
-        self.0
-    }
-}
-
-/// Formats a line of a member like zap. `at` is in microseconds since 1970.
-pub fn log_line(at: i64, level: &str, caller: &str, text: &str, fields: &str) -> String {
-    let logger = if caller == RAFT_CALLER { "raft" } else { "" };
-    log_line_of(logger, at, level, caller, text, fields)
-}
-
-/// The same for the logger with this name, which can be empty.
-pub fn log_line_of(logger: &str, at: i64, level: &str, caller: &str, text: &str, fields: &str) -> String {
-    let logger = if logger.is_empty() { String::new() } else { format!("\"logger\":\"{logger}\",") };
-    let (at, text) = (calendar::rfc3339::shortest(at), quoted(text));
-    format!("{{\"level\":\"{level}\",\"ts\":\"{at}\",{logger}\"caller\":\"{caller}\",\"msg\":{text}{fields}}}")
-}
-
-/// A JSON string. Unlike Go's own encoder, zap does not escape `<`, `>` and `&`.
-fn quoted(text: &str) -> String {
-    json::Value::from(text).to_string()
-}
 
 /// `3.5` of `3.5.0`.
 pub(super) fn minor(version: &str) -> &str {

@@ -1,14 +1,15 @@
 //! Streams between clients and this member: watches, lease renewals, snapshots (etcd: server/etcdserver/api/v3rpc,
 //! `watch.go`, `lease.go`, `interceptor.go`).
 
+use net::Message;
 use sorted::SortedMap;
 
 use sha2::{Digest, Sha256};
 use sim::{NodeId, Time};
 
+use super::Effects;
 use super::process::Process;
 use super::proposals::Caller;
-use super::{Effects, Msg};
 use crate::Bytes;
 use crate::apply::StateMachine;
 use crate::rpc::*;
@@ -166,7 +167,7 @@ impl Process {
         if self.streams.in_json.contains_key(&(node, call)) {
             return self.http_stream_part(node, call, Ok(response), out);
         }
-        out.send(node, Msg::StreamItem { id: call, response });
+        out.send(node, Message::StreamItem { id: call, response: response.into() }.into());
     }
 
     pub(crate) fn end_stream(&mut self, node: NodeId, call: u64, status: Status, out: &mut Effects) {
@@ -174,7 +175,7 @@ impl Process {
             return self.http_stream_part(node, call, Err(status), out);
         }
         self.streams.close(node, call);
-        out.send(node, Msg::StreamEnd { id: call, status });
+        out.send(node, Message::StreamEnd { id: call, status }.into());
     }
 
     /// Runs the periodic tasks of streams: catching up, progress reports, and ending them when the leader is lost.
@@ -242,6 +243,6 @@ impl Process {
     fn snapshot_part(&self, caller: &Caller, remaining_bytes: u64, blob: Bytes, out: &mut Effects) {
         // The real server does not set the header here.
         let response = SnapshotResponse { remaining_bytes, blob, ..Default::default() };
-        out.send(caller.node, Msg::StreamItem { id: caller.call, response: response.into() });
+        out.send(caller.node, Message::StreamItem { id: caller.call, response: response.into() }.into());
     }
 }

@@ -5,10 +5,10 @@ use std::collections::VecDeque;
 use serde::{Deserialize, Serialize};
 use sim::Time;
 
-use super::Server;
 use super::members::MemberId;
 use super::membership::membership_words;
 use super::process::Process;
+use super::{LogView, Server};
 use crate::apply::{Command, Op};
 use crate::rpc::{AlarmMember, AlarmType, Member};
 
@@ -16,34 +16,6 @@ use crate::rpc::{AlarmMember, AlarmType, Member};
 const ENTRIES: usize = 50;
 /// The number of log lines that a member keeps, and the most in a view.
 const LINES: usize = 200;
-
-/// A line of a member's log.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LogView {
-    /// The time in microseconds.
-    pub at: u64,
-    /// `info`, `warn`, `fatal` and so on.
-    pub level: String,
-    /// The message.
-    pub text: String,
-    /// The position in etcd's source that logs this line; empty for lines that do not exist there.
-    pub caller: String,
-    /// The fields after the message as JSON, each as `,"key":value`.
-    pub fields: String,
-}
-
-impl LogView {
-    /// The line in the format of the log. `epoch` is the time when the world began, in seconds since 1970.
-    pub fn json(&self, epoch: u64) -> String {
-        let at = epoch.saturating_mul(1_000_000).saturating_add(self.at).cast_signed();
-        if self.caller.is_empty() {
-            // Fatal errors are printed by the program that contains the member.
-            let fields = super::Fields::default().text("error", &self.text).finish();
-            return super::log_line(at, &self.level, "etcdmain/etcd.go:204", "discovery failed", &fields);
-        }
-        super::log_line(at, &self.level, &self.caller, &self.text, &self.fields)
-    }
-}
 
 /// The latest lines of a member's log. They outlive its process, like the output in a terminal or a journal.
 #[derive(Clone, Debug, Default)]

@@ -205,7 +205,12 @@ fn a_dead_member_refuses_its_clients() {
     let mut cluster = cluster(3, 1);
     cluster.fault(kill(2));
     assert_eq!(cluster.put(2, "a", "1").expect_err("nobody is there"), "refused");
-    assert!(!cluster.mail.iter().any(|input| matches!(input, Input::Message { msg: Msg::Reply { .. }, .. })));
+    assert!(
+        !cluster
+            .mail
+            .iter()
+            .any(|input| matches!(input, Input::Message { msg: Msg::Net(net::Message::Reply { .. }), .. }))
+    );
 }
 
 #[test]

@@ -72,13 +72,13 @@ impl Storm {
         let request = PutRequest { key: key.to_string().into(), value: id.to_string().into(), ..Default::default() };
         self.open.insert(id, id);
         self.acknowledged.entry(key).or_default().1.push(id);
-        let msg = Msg::Call { id, token: None, request: request.into() };
+        let msg = Msg::Net(net::Message::Call { id, token: None, request: request.into() });
         self.cluster.sim.inject(CLIENT, to, msg, Cause::default());
     }
 
     fn receive(&mut self, input: Input<Msg>) {
         match input {
-            Input::Message { msg: Msg::Reply { id, result }, .. } => {
+            Input::Message { msg: Msg::Net(net::Message::Reply { id, result }), .. } => {
                 let was_open = self.open.remove(&id).is_some();
                 if was_open && result.is_ok() {
                     let (last, maybe) = self.acknowledged.entry(id % KEYS).or_default();
@@ -86,7 +86,7 @@ impl Storm {
                     maybe.retain(|other| *other != id);
                 }
             }
-            Input::Refused { msg: Msg::Call { id, .. }, .. } => {
+            Input::Refused { msg: Msg::Net(net::Message::Call { id, .. }), .. } => {
                 self.open.remove(&id);
             }
             Input::Disconnected { .. } => self.open.clear(),

@@ -11,10 +11,8 @@ mod route;
 #[cfg(test)]
 mod tests;
 
-use etcd::rpc::{Code, Response, Status as RpcStatus};
-use etcd::server::Msg as EtcdMsg;
 use json::{Value, json};
-use net::{HttpRequest, HttpResponse};
+use net::{Code, HttpRequest, HttpResponse, Message, Response, Status as RpcStatus};
 use sim::NodeId;
 
 use crate::authz::{self, Attributes};
@@ -121,7 +119,7 @@ impl Server {
     pub(super) fn http_watch(&self, (node, id): (NodeId, u64), request: &Request, lines: &str, out: &mut Out) {
         let mut head = self.with_warnings(HttpResponse::json(200, lines), request);
         head.more = true;
-        out.send(node, EtcdMsg::StreamItem { id, response: head.into() }.into());
+        out.send(node, Message::StreamItem { id, response: head.into() }.into());
     }
 
     /// Adds a warning header for deprecated versions, regardless of the result (`pkg/endpoints/handlers/…`,
@@ -155,22 +153,22 @@ pub(super) fn error_line(status: &Status) -> String {
 pub(super) fn begin_text(node: NodeId, id: u64, text: &str, out: &mut Out) {
     let mut head = HttpResponse::new(200, "text/plain", text);
     head.more = true;
-    out.send(node, EtcdMsg::StreamItem { id, response: head.into() }.into());
+    out.send(node, Message::StreamItem { id, response: head.into() }.into());
 }
 
 /// Sends another part of a watch's body.
 pub(super) fn send_lines(node: NodeId, id: u64, lines: String, out: &mut Out) {
     let part = HttpResponse { body: lines.into(), more: true, ..HttpResponse::default() };
-    out.send(node, EtcdMsg::StreamItem { id, response: part.into() }.into());
+    out.send(node, Message::StreamItem { id, response: part.into() }.into());
 }
 
 /// Ends the body of a watch.
 pub(super) fn end(node: NodeId, id: u64, out: &mut Out) {
-    out.send(node, EtcdMsg::StreamEnd { id, status: RpcStatus::new(Code::Ok, "") }.into());
+    out.send(node, Message::StreamEnd { id, status: RpcStatus::new(Code::Ok, "") }.into());
 }
 
 fn reply(node: NodeId, id: u64, response: HttpResponse, out: &mut Out) {
-    out.send(node, EtcdMsg::Reply { id, result: Ok(Response::Http(response)) }.into());
+    out.send(node, Message::Reply { id, result: Ok(Response::Http(response)) }.into());
 }
 
 fn json_response(code: u16, value: &Value) -> HttpResponse {

@@ -453,7 +453,7 @@ impl Actor for Host {
         match input {
             Input::Message { from, msg: Msg::Host(msg) } => self.handle_message(from, msg.message().clone(), out),
             Input::Message { msg: Msg::Shim(bytes), .. } => self.handle_container_event(&bytes, out),
-            Input::Message { from, msg: Msg::Etcd(msg) } => self.handle_server_message(from, msg, out),
+            Input::Message { from, msg: Msg::Net(msg) } => self.handle_server_message(from, msg, out),
             Input::Refused { peer, msg: Msg::Host(msg) }
                 if peer == self.config.kubelet
                     && matches!(msg.message(), HostMsg::Printed { .. } | HostMsg::Ended { .. })
@@ -462,7 +462,7 @@ impl Actor for Host {
                 self.backlog.push_back(msg.message().clone());
             }
             Input::Disconnected { peer } => self.handle_server_loss(peer, out),
-            Input::Refused { msg: Msg::Etcd(msg), .. } => self.handle_server_refusal(&msg, out),
+            Input::Refused { msg: Msg::Net(msg), .. } => self.handle_server_refusal(&msg, out),
             Input::Refused { msg: Msg::Host(msg), .. } => {
                 if let HostMsg::Scrape { flow } | HostMsg::Visit(Packet { flow, .. }) = msg.message() {
                     self.handle_answer(*flow, PacketAnswer::Refused, out);

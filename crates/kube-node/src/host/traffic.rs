@@ -5,15 +5,13 @@ use super::outside::send_outside;
 use super::policy::Connection;
 use super::{FLOWS, Host};
 use container_api::{Answer, BuiltIn, Channel, Packet, PacketAnswer, PacketRequest, Task};
-use etcd::rpc::{Request, Response};
-use etcd::server::Msg as EtcdMsg;
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
 use kube_runtime::host::HostMsg;
 use kube_runtime::journal::Fate;
 use kube_runtime::netfilter::{Header, RuleContext, Verdict};
 use machine_api::firewall::Target;
-use net::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse, Message, Request, Response};
 use sim::{Micros, NodeId, Time};
 use sorted::SortedMap;
 use std::sync::Arc;
@@ -378,39 +376,42 @@ impl Host {
         let id = packet.flow;
         let msg = match packet.request {
             PacketRequest::Http(request) => {
-                EtcdMsg::Call { id, token: None, request: Request::Http(Arc::unwrap_or_clone(request)) }
+                Message::Call { id, token: None, request: Request::Http(Arc::unwrap_or_clone(request)) }
             }
             PacketRequest::Connect
             | PacketRequest::Query(_)
             | PacketRequest::Command(_)
             | PacketRequest::Text(_)
-            | PacketRequest::Rules(_) => EtcdMsg::Dial { id },
+            | PacketRequest::Rules(_) => Message::Dial { id },
         };
-        out.send(server, Msg::Etcd(msg));
+        out.send(server, Msg::Net(msg));
     }
 
-    pub(super) fn handle_server_message(&mut self, from: NodeId, msg: EtcdMsg, out: &mut Out) {
+    pub(super) fn handle_server_message(&mut self, from: NodeId, msg: Message, out: &mut Out) {
         match msg {
-            EtcdMsg::Reply { id, result: Ok(Response::Http(response)) } => {
+            Message::Reply { id, result: Ok(Response::Http(response)) } => {
                 self.handle_answer(id, PacketAnswer::Http(response.into()), out);
             }
             // A watch without events so far.
-            EtcdMsg::StreamItem { response: Response::Http(response), .. }
+            Message::StreamItem { response: Response::Http(response), .. }
                 if response.more && response.body.is_empty() => {}
-            EtcdMsg::StreamEnd { id, .. } => {
+            Message::StreamEnd { id, .. } => {
                 self.handle_answer(id, PacketAnswer::Http(HttpResponse::json(200, "").into()), out)
             }
-            EtcdMsg::StreamItem { id, response: Response::Http(mut response) } if self.flows.contains_key(&id) => {
+            Message::StreamItem { id, response: Response::Http(mut response) } if self.flows.contains_key(&id) => {
                 // Only the first part of a streamed response is returned.
                 response.more = false;
                 self.handle_answer(id, PacketAnswer::Http(response.into()), out);
-                out.send(from, Msg::Etcd(EtcdMsg::Cancel { id }));
+                out.send(from, Msg::Net(Message::Cancel { id }));
             }
-            EtcdMsg::Accepted { id } => self.handle_answer(id, PacketAnswer::Connected, out),
-            EtcdMsg::Call { id, request: Request::Http(request), .. } => {
+            Message::Accepted { id } => self.handle_answer(id, PacketAnswer::Connected, out),
+            Message::Call { id, request: Request::Http(request), .. } => {
                 self.handle_outside_request(from, id, request, out)
             }
-            EtcdMsg::Dial { id } => out.send(from, Msg::Etcd(EtcdMsg::Accepted { id })),
+            Message::Call { id, request: Request::Dns { server, query }, .. } => {
+                self.send_from_outside(from, id, (&server, net::dns::PORT), PacketRequest::Query(query), out);
+            }
+            Message::Dial { id } => out.send(from, Msg::Net(Message::Accepted { id })),
             _ => {}
         }
     }
@@ -423,8 +424,8 @@ impl Host {
         }
     }
 
-    pub(super) fn handle_server_refusal(&mut self, msg: &EtcdMsg, out: &mut Out) {
-        if let EtcdMsg::Call { id, .. } | EtcdMsg::Dial { id } = msg {
+    pub(super) fn handle_server_refusal(&mut self, msg: &Message, out: &mut Out) {
+        if let Message::Call { id, .. } | Message::Dial { id } = msg {
             self.handle_answer(*id, PacketAnswer::Refused, out);
         }
     }

@@ -4,12 +4,10 @@
 use super::actor::Kubelet;
 use super::probes::port;
 use crate::listeners::{Listener, listener};
-use etcd::rpc::{Request, Response};
-use etcd::server::Msg as EtcdMsg;
 use json::Value;
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
-use net::HttpRequest;
+use net::{HttpRequest, Message, Request, Response};
 use sim::{Input, Micros, NodeId, Time};
 
 /// The ids of these requests begin here, so that they differ from those of the client for the API server.
@@ -18,8 +16,8 @@ const FIRST_ID: u64 = 1 << 62;
 /// Whether a message belongs to a probe of a process on the same machine.
 pub fn is_local_probe(msg: &Msg) -> bool {
     match msg {
-        Msg::Etcd(
-            EtcdMsg::Dial { id } | EtcdMsg::Accepted { id } | EtcdMsg::Call { id, .. } | EtcdMsg::Reply { id, .. },
+        Msg::Net(
+            Message::Dial { id } | Message::Accepted { id } | Message::Call { id, .. } | Message::Reply { id, .. },
         ) => *id >= FIRST_ID,
         _ => false,
     }
@@ -125,11 +123,11 @@ impl Kubelet {
                     at_metrics_port: listener.is_for_metrics,
                     ..HttpRequest::default()
                 };
-                EtcdMsg::Call { id, token: None, request: Request::Http(request) }
+                Message::Call { id, token: None, request: Request::Http(request) }
             }
-            None => EtcdMsg::Dial { id },
+            None => Message::Dial { id },
         };
-        out.send(process, Msg::Etcd(msg));
+        out.send(process, Msg::Net(msg));
         let until = now + Micros::secs(settings["timeoutSeconds"].as_u64().unwrap_or(1).max(1));
         self.streams.local_probes.insert(id, Pending { probe, process, target, until });
     }
@@ -142,10 +140,10 @@ impl Kubelet {
     /// Handles a response to a probe, or a broken connection.
     pub(super) fn local_probe_answered(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) {
         match input {
-            Input::Message { msg: Msg::Etcd(EtcdMsg::Accepted { id }), .. } => {
+            Input::Message { msg: Msg::Net(Message::Accepted { id }), .. } => {
                 self.end_probe(now, *id, |_| Ok(()), out);
             }
-            Input::Message { msg: Msg::Etcd(EtcdMsg::Reply { id, result }), .. } => {
+            Input::Message { msg: Msg::Net(Message::Reply { id, result }), .. } => {
                 let status = match result {
                     Ok(Response::Http(response)) => response.status,
                     _ => 500,
@@ -154,7 +152,7 @@ impl Kubelet {
                 let why = || format!("HTTP probe failed with statuscode: {status}");
                 self.end_probe(now, *id, |_| if is_good { Ok(()) } else { Err(why()) }, out);
             }
-            Input::Refused { msg: Msg::Etcd(EtcdMsg::Call { id, .. } | EtcdMsg::Dial { id }), .. } => {
+            Input::Refused { msg: Msg::Net(Message::Call { id, .. } | Message::Dial { id }), .. } => {
                 self.end_probe(now, *id, |target| Err(target.refused()), out);
             }
             Input::Disconnected { peer } => {

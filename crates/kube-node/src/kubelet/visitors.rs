@@ -4,15 +4,13 @@
 use super::actor::Kubelet;
 use super::server::{Reply, TEXT, not_found, parts};
 use container_api::{CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, SECURED};
-use etcd::rpc::{Request, Response};
-use etcd::server::Msg as EtcdMsg;
 use json::{Value, json};
 use kube_api::{Object, Status};
 use kube_runtime::Msg;
 use kube_runtime::client::{Out, kinds};
 use kube_runtime::files::{AUTHORITY, authority};
 use kube_runtime::host::HostMsg;
-use net::{HttpRequest, HttpResponse};
+use net::{HttpRequest, HttpResponse, Message, Request, Response};
 use sim::{Input, NodeId, Time};
 use sorted::SortedMap;
 
@@ -112,7 +110,7 @@ impl Kubelet {
 
     /// Handles a request that a machine has sent to the kubelet's process. Returns whether the input was one.
     pub(super) fn visit_directly(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) -> bool {
-        let Input::Message { from, msg: Msg::Etcd(EtcdMsg::Call { id, request: Request::Http(request), .. }) } = input
+        let Input::Message { from, msg: Msg::Net(Message::Call { id, request: Request::Http(request), .. }) } = input
         else {
             return false;
         };
@@ -241,7 +239,7 @@ impl Kubelet {
         let (to, id) = visit.client;
         let msg = match visit.is_through_host {
             true => Msg::from(HostMsg::Answer { flow: id, answer: PacketAnswer::Http(response.into()) }),
-            false => Msg::Etcd(EtcdMsg::Reply { id, result: Ok(Response::Http(response)) }),
+            false => Msg::Net(Message::Reply { id, result: Ok(Response::Http(response)) }),
         };
         out.send(to, msg);
     }

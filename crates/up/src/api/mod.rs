@@ -97,7 +97,7 @@ async fn open(peer: &Peer, request: HttpRequest) -> Result<(HttpResponse, Call),
 }
 
 async fn next_part(call: &mut Call) -> Result<Option<HttpResponse>, Failure> {
-    Ok(call.next().await?.and_then(|part| if let etcd::rpc::Response::Http(part) = part { Some(part) } else { None }))
+    Ok(call.next().await?.and_then(|part| if let net::Response::Http(part) = part { Some(part) } else { None }))
 }
 
 /// Adds what only real clients need to a successful response: the paths of OpenAPI, and notices as warnings.

@@ -7,11 +7,10 @@ use crate::simulation::WebhookCall;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use bytes::Bytes;
-use etcd::rpc::{Code, Status};
 use http_body_util::{BodyExt, Full, Limited};
 use hyper_util::rt::TokioIo;
 use machine_api::Outside;
-use net::{HttpRequest, HttpResponse, Url};
+use net::{Code, HttpRequest, HttpResponse, Status, Url};
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::client::{WebPkiServerVerifier, verify_server_name};
 use rustls::pki_types::pem::PemObject;
@@ -34,7 +33,7 @@ pub async fn call_webhooks(mut calls: UnboundedReceiver<WebhookCall>, cluster: C
         let (cluster, ports) = (cluster.clone(), ports.clone());
         tokio::spawn(async move {
             if let Ok(result) = tokio::time::timeout(PATIENCE, call(request, &ports)).await {
-                let result = result.map(Into::into).map_err(|why| Status::new(Code::Unavailable, why.to_string()));
+                let result = result.map_err(|why| Status::new(Code::Unavailable, why.to_string()));
                 cluster.tell(move |simulation| simulation.send(&Outside::Webhook { to, id, result }));
             }
         });

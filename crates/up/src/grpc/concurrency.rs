@@ -70,8 +70,8 @@ pub async fn serve(exchange: &Exchange, f: &Fields<'_>) -> Result<(), Status> {
     Ok(())
 }
 
-async fn ask(exchange: &Exchange, request: impl Into<Request>) -> Result<Response, Status> {
-    exchange.member.peer.call(exchange.token.clone(), request).next().await?.ok_or_else(unexpected)
+async fn ask(exchange: &Exchange, request: impl Into<net::Request>) -> Result<Response, Status> {
+    exchange.member.peer.call(exchange.token.clone(), request).next_of_etcd().await?.ok_or_else(unexpected)
 }
 
 fn unexpected() -> Status {
@@ -120,7 +120,7 @@ async fn changed(exchange: &Exchange, name: &[u8], after: i64) -> Result<(), Sta
     let (key, range_end) = below(name);
     let watch = WatchCreateRequest { key, range_end, start_revision: after + 1, ..WatchCreateRequest::default() };
     let mut call = exchange.member.peer.call(exchange.token.clone(), WatchRequest::Create(watch));
-    while let Some(Response::Watch(response)) = call.next().await? {
+    while let Some(Response::Watch(response)) = call.next_of_etcd().await? {
         if response.canceled || !response.events.is_empty() {
             return Ok(());
         }

@@ -99,7 +99,7 @@ impl Exchange {
         let mut is_open = true;
         loop {
             tokio::select! {
-                response = call.next() => match response? {
+                response = call.next_of_etcd() => match response? {
                     Some(response) => self.send(self.with_real_urls(response).encode()).await,
                     None => return Ok(()),
                 },
@@ -114,7 +114,7 @@ impl Exchange {
     /// Real clients expect whole sectors before the checksum (etcd: `client/v3/snapshot`, `hasChecksum`).
     async fn relay_snapshot(&self, mut call: Call) -> Result<(), Status> {
         let mut file = Vec::new();
-        while let Some(Response::Snapshot(part)) = call.next().await? {
+        while let Some(Response::Snapshot(part)) = call.next_of_etcd().await? {
             file.extend_from_slice(&part.blob);
         }
         file.truncate(file.len().saturating_sub(Sha256::output_size()));

@@ -8,6 +8,7 @@ use etcd::{
     server::{Msg as EtcdMsg, Note as EtcdNote},
 };
 use kube_runtime::{Msg, Note};
+use net::Message;
 use protocol::{CommandView, STEPS_MAX};
 use raft::MessageKind;
 use sim::{EventId, Kind, NodeId, Record};
@@ -57,9 +58,8 @@ impl StoryBuilder<'_> {
             Kind::Sent { to, msg, .. } => {
                 match &**msg {
                     // Opening a connection is not worth a step.
-                    Msg::Etcd(EtcdMsg::Dial { .. } | EtcdMsg::Accepted { .. } | EtcdMsg::Rejected { .. }) => return,
-                    Msg::Etcd(msg) => self.message(here, *to, msg, record.at.as_micros()),
-                    _ => {}
+                    Msg::Net(Message::Dial { .. } | Message::Accepted { .. } | Message::Rejected { .. }) => return,
+                    msg => self.message(here, *to, msg, record.at.as_micros()),
                 }
                 if let Some(step) = self.steps.last_mut() {
                     step.add_message(self.cluster, record);
@@ -106,16 +106,16 @@ impl StoryBuilder<'_> {
         }
     }
 
-    fn message(&mut self, from: NodeId, to: NodeId, msg: &EtcdMsg, at: u64) {
+    fn message(&mut self, from: NodeId, to: NodeId, msg: &Msg, at: u64) {
         let (sender, receiver) = (self.name(from), self.name(to));
         match msg {
-            EtcdMsg::Call { request, .. } if is_learner(self.cluster, from) => {
+            Msg::Net(Message::Call { request, .. }) if is_learner(self.cluster, from) => {
                 // A new request starts with the first phase.
                 (self.completed, self.answers) = (Vec::new(), 0);
                 let words = format!("{} asks {receiver} {}", self.program, describe_request(request));
                 self.begin_step(Phase::Asked, &words, &[LEARNER_NAME.to_owned(), receiver], at);
             }
-            EtcdMsg::Reply { result, .. } if is_learner(self.cluster, to) => {
+            Msg::Net(Message::Reply { result, .. }) if is_learner(self.cluster, to) => {
                 self.commit(at);
                 let words = match result {
                     Ok(_) => format!("{sender} answers {}", self.program),
@@ -123,7 +123,7 @@ impl StoryBuilder<'_> {
                 };
                 self.begin_step(Phase::Answered, &words, &[sender, LEARNER_NAME.to_owned()], at);
             }
-            EtcdMsg::StreamItem { .. } if is_learner(self.cluster, to) => {
+            Msg::Net(Message::StreamItem { .. }) if is_learner(self.cluster, to) => {
                 self.begin_step(
                     Phase::Answered,
                     &format!("{sender} tells {} what happens", self.program),
@@ -131,7 +131,7 @@ impl StoryBuilder<'_> {
                     at,
                 );
             }
-            EtcdMsg::Peer(peer) => match peer.message.kind {
+            Msg::Etcd(EtcdMsg::Peer(peer)) => match peer.message.kind {
                 // The leader sends its commit index to the other members.
                 MessageKind::App if peer.message.entries.is_empty() => self.commit(at),
                 MessageKind::Prop => {
@@ -202,7 +202,12 @@ impl StoryBuilder<'_> {
 }
 
 /// Describes a request, as a phrase after "asks etcd-0".
-fn describe_request(request: &Request) -> String {
+fn describe_request(request: &net::Request) -> String {
+    let request = match request {
+        net::Request::Etcd(request) => request,
+        net::Request::Http(http) => return format!("for {}", http.target.split('?').next().unwrap_or_default()),
+        net::Request::Dns { query, .. } => return format!("for the name {}", query.name),
+    };
     match request {
         Request::Put(put) => format!("to store the key {}", put.key.to_lossy()),
         Request::Range(range) if range.range_end.is_empty() => format!("for the key {}", range.key.to_lossy()),
@@ -213,7 +218,6 @@ fn describe_request(request: &Request) -> String {
         Request::Status(_) => "for its status".into(),
         Request::MoveLeader(_) => "to hand over its leadership".into(),
         Request::Watch(_) => "to report changes".into(),
-        Request::Http(http) => format!("for {}", http.target.split('?').next().unwrap_or_default()),
         other => format!("for {}", other.name()),
     }
 }

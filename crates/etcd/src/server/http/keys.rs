@@ -1,10 +1,9 @@
 //! `/v2/keys`: reads, writes and watches keys of version 2 (etcd: v2http/client.go, `keysHandler`).
 
 use super::pending::Pending;
-use super::{Asked, SYNC_INTERVAL, allowing_all_origins, check_method};
+use super::{Asked, SYNC_INTERVAL, allowing_all_origins, check_method, send_part};
 use crate::apply::Op;
 use crate::auth::AuthInfo;
-use crate::rpc::Response;
 use crate::server::Effects;
 use crate::server::process::Process;
 use crate::server::proposals::Caller;
@@ -64,12 +63,12 @@ impl Process {
         let head = indexed(HttpResponse::json(200, ""), watch.start_index, self.applied.index, self.term());
         let mut head = HttpResponse { more: true, ..allowing_all_origins(head) };
         self.name_cluster(&mut head);
-        self.stream_item(caller.node, caller.call, Response::Http(head), out);
+        send_part(&caller, head, out);
         match watch.known {
             // A stream that begins in the past only reports a single change, as in etcd.
             Some(event) if request.stream => {
                 self.http.watches.insert(id, caller);
-                self.stream_item(caller.node, caller.call, Response::Http(part(&event, true)), out);
+                send_part(&caller, part(&event, true), out);
                 None
             }
             Some(event) => Some(part(&event, false)),
@@ -87,7 +86,7 @@ impl Process {
                 let part = part(&notice.event, keeps_watching);
                 if keeps_watching {
                     if let Some(caller) = self.http.watches.get(&id).copied() {
-                        self.stream_item(caller.node, caller.call, Response::Http(part), out);
+                        send_part(&caller, part, out);
                     }
                 } else if let Some(caller) = self.http.watches.remove(&id) {
                     self.http_answer(&caller, part, out);

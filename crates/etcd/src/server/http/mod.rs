@@ -18,13 +18,14 @@ use sorted::SortedMap;
 use sim::{Micros, NodeId, Time};
 
 use super::Effects;
+use super::applying::cause_of_answer;
 use super::process::Process;
 use super::proposals::Caller;
 use super::requests::Call;
 use crate::rpc::*;
 use crate::store::{ChangeId, Store};
 use crate::v2::{CLUSTER_ID, WatchHub, WatchId, clean};
-use net::{HttpRequest, HttpResponse, status_text};
+use net::{HttpRequest, HttpResponse, Message, status_text};
 
 use metrics::Histogram;
 use pending::Pending;
@@ -207,8 +208,14 @@ impl Process {
         self.http.waiting.insert((caller.node, caller.call), Waiting { pending, caller, until });
     }
 
-    fn http_answer(&mut self, caller: &Caller, response: HttpResponse, out: &mut Effects) {
-        self.answer(caller, Ok(Response::Http(response)), out);
+    /// Sends a response, or the last part of one.
+    pub(crate) fn http_answer(&mut self, caller: &Caller, mut response: HttpResponse, out: &mut Effects) {
+        if self.http.waiting.remove(&(caller.node, caller.call)).is_some() {
+            response = allowing_all_origins(response);
+        }
+        self.name_cluster(&mut response);
+        let reply = Message::Reply { id: caller.call, result: Ok(response.into()) };
+        out.with_cause(cause_of_answer(out, caller), |out| out.send(caller.node, reply.into()));
     }
 
     /// Whether a call only checks if this member can serve, which requires no permission.
@@ -218,18 +225,17 @@ impl Process {
     }
 
     /// Converts the response to a call to HTTP, if the call came that way.
-    pub(crate) fn translated(&mut self, caller: &Caller, result: Result<Response, Status>) -> Result<Response, Status> {
-        if caller.forwarded {
-            return result;
-        }
-        let mut result = match self.http.waiting.remove(&(caller.node, caller.call)) {
-            Some(waiting) => Ok(Response::Http(allowing_all_origins(waiting.pending.translate(result)))),
-            None => result,
+    pub(crate) fn translated(
+        &mut self,
+        caller: &Caller,
+        result: Result<Response, Status>,
+    ) -> Result<net::Response, Status> {
+        let Some(waiting) = self.http.waiting.remove(&(caller.node, caller.call)) else {
+            return result.map(net::Response::Etcd);
         };
-        if let Ok(Response::Http(response)) = &mut result {
-            self.name_cluster(response);
-        }
-        result
+        let mut response = allowing_all_origins(waiting.pending.translate(result));
+        self.name_cluster(&mut response);
+        Ok(response.into())
     }
 
     fn name_cluster(&self, response: &mut HttpResponse) {
@@ -260,6 +266,11 @@ impl Process {
     fn unix_micros(&self) -> u64 {
         self.config.epoch * 1_000_000 + self.now.as_micros()
     }
+}
+
+/// Sends a part of a response that is not its last.
+fn send_part(caller: &Caller, part: HttpResponse, out: &mut Effects) {
+    out.send(caller.node, Message::StreamItem { id: caller.call, response: part.into() }.into());
 }
 
 /// Removes empty and dotted segments from a path, but keeps its trailing slash (Go: net/http, `cleanPath`).

@@ -27,7 +27,6 @@ impl Pending {
     pub(super) fn translate(self, result: Result<Response, Status>) -> HttpResponse {
         match self {
             Pending::Keys => match result {
-                Ok(Response::Http(response)) => response,
                 Ok(_) => raft_error("received response with no Event/Watcher"),
                 Err(status) => raft_error(&status.message),
             },

@@ -17,10 +17,6 @@ use matcher::Matcher;
 /// The interval at which unsynced watchers catch up, in microseconds (etcd: `watchResyncPeriod`).
 pub const SYNC_INTERVAL: u64 = 100_000;
 
-/// The default interval of progress notifications for idle watchers, in microseconds (etcd: `progressReportInterval`,
-/// to which it adds up to a tenth at random).
-pub const PROGRESS_INTERVAL: u64 = 600_000_000;
-
 /// The id in responses for all watchers of a stream, or for none.
 const NO_WATCHER: i64 = -1;
 

@@ -64,20 +64,20 @@ impl Cluster {
         self.sim.actor(NodeId(node)).expect("the node exists")
     }
 
-    pub fn send(&mut self, node: u32, request: impl Into<Request>) -> u64 {
+    pub fn send(&mut self, node: u32, request: impl Into<net::Request>) -> u64 {
         self.send_as(node, None, request)
     }
 
-    pub fn send_as(&mut self, node: u32, token: Option<&str>, request: impl Into<Request>) -> u64 {
+    pub fn send_as(&mut self, node: u32, token: Option<&str>, request: impl Into<net::Request>) -> u64 {
         self.last_call += 1;
         let id = self.last_call;
-        let msg = Msg::Call { id, token: token.map(str::to_owned), request: request.into() };
+        let msg = Msg::Net(net::Message::Call { id, token: token.map(str::to_owned), request: request.into() });
         self.sim.inject(CLIENT, NodeId(node), msg, Cause { event: EventId::NONE, root: id });
         id
     }
 
-    pub fn stream_send(&mut self, node: u32, id: u64, request: impl Into<Request>) {
-        let msg = Msg::StreamSend { id, request: request.into() };
+    pub fn stream_send(&mut self, node: u32, id: u64, request: impl Into<net::Request>) {
+        let msg = Msg::Net(net::Message::StreamSend { id, request: request.into() });
         self.sim.inject(CLIENT, NodeId(node), msg, Cause { event: EventId::NONE, root: id });
     }
 
@@ -85,12 +85,14 @@ impl Cluster {
     pub fn take_reply(&mut self, id: u64) -> Option<Result<Response, String>> {
         self.collect();
         let at = self.mail.iter().position(|input| match input {
-            Input::Message { msg: Msg::Reply { id: of, .. }, .. } => *of == id,
-            Input::Refused { msg: Msg::Call { id: of, .. }, .. } => *of == id,
+            Input::Message { msg: Msg::Net(net::Message::Reply { id: of, .. }), .. } => *of == id,
+            Input::Refused { msg: Msg::Net(net::Message::Call { id: of, .. }), .. } => *of == id,
             _ => false,
         })?;
         Some(match self.mail.remove(at) {
-            Input::Message { msg: Msg::Reply { result, .. }, .. } => result.map_err(|status| status.message),
+            Input::Message { msg: Msg::Net(net::Message::Reply { result, .. }), .. } => {
+                result.and_then(net::Response::into_etcd).map_err(|status| status.message)
+            }
             _ => Err("refused".into()),
         })
     }
@@ -112,7 +114,7 @@ impl Cluster {
         }
     }
 
-    pub fn call(&mut self, node: u32, request: impl Into<Request>) -> Result<Response, String> {
+    pub fn call(&mut self, node: u32, request: impl Into<net::Request>) -> Result<Response, String> {
         let id = self.send(node, request);
         self.wait(id, Micros::secs(20))
     }
@@ -164,6 +166,24 @@ impl Cluster {
         panic!("no leader after 20 s");
     }
 
+    /// Takes the parts of an HTTP response that have arrived.
+    pub fn take_pages(&mut self, call: u64) -> Vec<net::HttpResponse> {
+        use net::Message::{Reply, StreamItem};
+        use net::Response::Http;
+        self.collect();
+        let mut pages = Vec::new();
+        for input in std::mem::take(&mut self.mail) {
+            match input {
+                Input::Message {
+                    msg: Msg::Net(Reply { id, result: Ok(Http(page)) } | StreamItem { id, response: Http(page) }),
+                    ..
+                } if id == call => pages.push(page),
+                other => self.mail.push(other),
+            }
+        }
+        pages
+    }
+
     /// Takes the messages of a stream that have arrived.
     pub fn take_stream(&mut self, id: u64) -> Vec<Result<Response, String>> {
         self.collect();
@@ -171,10 +191,11 @@ impl Cluster {
         let mut rest = Vec::new();
         for input in self.mail.drain(..) {
             match input {
-                Input::Message { msg: Msg::StreamItem { id: of, response }, .. } if of == id => {
-                    items.push(Ok(response))
-                }
-                Input::Message { msg: Msg::StreamEnd { id: of, status }, .. } if of == id => {
+                Input::Message {
+                    msg: Msg::Net(net::Message::StreamItem { id: of, response: net::Response::Etcd(response) }),
+                    ..
+                } if of == id => items.push(Ok(response)),
+                Input::Message { msg: Msg::Net(net::Message::StreamEnd { id: of, status }), .. } if of == id => {
                     items.push(Err(status.message));
                 }
                 other => rest.push(other),

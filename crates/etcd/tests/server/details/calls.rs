@@ -61,7 +61,9 @@ fn disconnect(cluster: &mut Cluster, node: u32, peer: NodeId) {
 fn metric(cluster: &mut Cluster, node: u32, name: &str) -> String {
     let request =
         HttpRequest { method: "GET".into(), target: "/metrics".into(), at_metrics_port: true, ..Default::default() };
-    let Ok(Response::Http(page)) = cluster.call(node, request) else { panic!("there are no metrics") };
+    let id = cluster.send(node, request);
+    cluster.run(Micros::millis(5));
+    let page = cluster.take_pages(id).pop().expect("there are metrics");
     page.body.to_lossy().lines().find_map(|line| line.strip_prefix(name)).expect("the metric exists").trim().to_owned()
 }
 
@@ -73,7 +75,7 @@ fn a_client_cancels_only_the_call_that_it_names() {
         cluster.run(Micros::millis(10));
         for (client, calls) in [(CLIENT, canceled), (OTHER_CLIENT, kept)] {
             for id in calls {
-                cluster.sim.inject(client, NodeId(2), Msg::Cancel { id }, Cause::default());
+                cluster.sim.inject(client, NodeId(2), Msg::Net(net::Message::Cancel { id }), Cause::default());
             }
         }
         cluster.fault(start(1));
@@ -113,10 +115,10 @@ fn the_watches_of_a_client_end_when_it_disconnects() {
     let names = ["etcd_debugging_mvcc_watcher_total", "etcd_debugging_store_watchers"];
     disconnect(&mut cluster, 0, OTHER_CLIENT);
     assert_eq!(names.map(|name| metric(&mut cluster, 0, name)), ["2", "1"]);
-    cluster.take_stream(in_json);
+    cluster.take_pages(in_json);
     cluster.put(0, "a", "1").expect("the member runs");
     cluster.run(Micros::millis(10));
-    assert!(matches!(cluster.take_stream(in_json)[..], [Ok(Response::Http(_))]));
+    assert_eq!(cluster.take_pages(in_json).len(), 1);
     disconnect(&mut cluster, 0, CLIENT);
     assert_eq!(names.map(|name| metric(&mut cluster, 0, name)), ["0", "0"]);
 }
@@ -278,7 +280,7 @@ fn each_answer_belongs_to_the_trace_of_its_own_call() {
     let mut roots = Vec::new();
     for record in cluster.sim.records_since(mark) {
         if let Kind::Sent { msg, .. } = &record.kind
-            && let Msg::Reply { id, .. } = **msg
+            && let Msg::Net(net::Message::Reply { id, .. }) = **msg
         {
             roots.push((id, record.cause.root));
         }
@@ -337,7 +339,8 @@ fn a_health_check_fails_if_the_leader_does_not_answer_in_time() {
         disconnect(&mut cluster, 2, OTHER_CLIENT);
         cluster.run(Micros::millis(millis - 300));
         assert_eq!(cluster.take_reply(id), None);
-        let Ok(Response::Http(page)) = cluster.wait(id, Micros::millis(300)) else { panic!("no answer") };
+        cluster.run(Micros::millis(300));
+        let page = cluster.take_pages(id).pop().expect("there is an answer");
         assert_eq!((page.status, page.body.to_lossy().trim_end()), (503, body));
     }
 }

@@ -12,16 +12,16 @@ use sim::{Digest, Payload};
 
 use super::put;
 
-fn call(request: impl Into<Request>) -> Msg {
-    Msg::Call { id: 1, token: None, request: request.into() }
+fn call(request: impl Into<net::Request>) -> Msg {
+    Msg::Net(net::Message::Call { id: 1, token: None, request: request.into() })
 }
 
-fn reply(response: impl Into<Response>) -> Msg {
-    Msg::Reply { id: 1, result: Ok(response.into()) }
+fn reply(response: impl Into<net::Response>) -> Msg {
+    Msg::Net(net::Message::Reply { id: 1, result: Ok(response.into()) })
 }
 
-fn item(response: impl Into<Response>) -> Msg {
-    Msg::StreamItem { id: 1, response: response.into() }
+fn item(response: impl Into<net::Response>) -> Msg {
+    Msg::Net(net::Message::StreamItem { id: 1, response: response.into() })
 }
 
 fn peer(message: Message) -> Msg {
@@ -80,7 +80,7 @@ fn different_requests_have_different_digests() {
 
 #[test]
 fn different_responses_have_different_digests() {
-    let mut all = vec![Msg::Reply { id: 1, result: Err(errors::timeout()) }];
+    let mut all = vec![Msg::Net(net::Message::Reply { id: 1, result: Err(errors::timeout()) })];
     for prev_kv in [None, Some(pair("a", "1")), Some(pair("a", "2"))] {
         let response = PutResponse { prev_kv, ..Default::default() };
         all.push(reply(TxnResponse { responses: vec![ResponseOp::Put(response.clone())], ..Default::default() }));
@@ -115,13 +115,13 @@ fn different_raft_messages_and_notes_have_different_digests() {
 fn the_size_of_a_message_is_its_payload_and_a_frame() {
     let found = RangeResponse { kvs: vec![pair("key", "value"), pair("k", "")], ..Default::default() };
     let cases = [
-        (Msg::Cancel { id: 1 }, 0),
+        (Msg::Net(net::Message::Cancel { id: 1 }), 0),
         (call(put("key", "value")), 8),
         (call(range("key", "kz", 0)), 5),
         (call(StatusRequest {}), 64),
         (reply(found), 9 + 2 * 16),
         (reply(PutResponse::default()), 64),
-        (Msg::Reply { id: 1, result: Err(errors::timeout()) }, 0),
+        (Msg::Net(net::Message::Reply { id: 1, result: Err(errors::timeout()) }), 0),
         (item(SnapshotResponse { blob: "12345".into(), ..Default::default() }), 5),
         (with_entries(MessageKind::App, 2), 2 * 9),
     ];
@@ -152,8 +152,12 @@ fn every_message_has_a_label_and_a_kind() {
         (reply(PutResponse::default()), "PutResponse", "answer"),
         (item(WatchResponse::default()), "WatchResponse", "answer"),
         (item(WatchResponse { events, ..Default::default() }), "WatchResponse (2 events)", "answer"),
-        (Msg::StreamEnd { id: 1, status: Status::new(Code::Ok, "") }, "end of stream", "answer"),
-        (Msg::StreamEnd { id: 1, status: errors::no_leader() }, "end: etcdserver: no leader", "answer"),
+        (Msg::Net(net::Message::StreamEnd { id: 1, status: Status::new(Code::Ok, "") }), "end of stream", "answer"),
+        (
+            Msg::Net(net::Message::StreamEnd { id: 1, status: errors::no_leader() }),
+            "end: etcdserver: no leader",
+            "answer",
+        ),
         (plain(App), "MsgApp commit 5", "commit notice"),
         (with_entries(App, 1), "MsgApp idx 8 (1 entry)", "append entries"),
         (with_entries(App, 3), "MsgApp idx 8–10 (3 entries)", "append entries"),

@@ -5,11 +5,9 @@ use crate::{
     cluster::{Cluster, LEARNER_NAME},
     story::{Step, is_learner, program, sentence},
 };
-use etcd::rpc::{Request, Response};
-use etcd::server::Msg as EtcdMsg;
 use kube_api::{Verb, built_in, find};
 use kube_runtime::Msg;
-use net::HttpRequest;
+use net::{HttpRequest, Message, Request, Response};
 use protocol::{CommandView, STEPS_MAX};
 use sim::{EventId, Kind};
 
@@ -27,7 +25,7 @@ pub(super) fn steps(cluster: &Cluster, command: &CommandView) -> Vec<Step> {
         let (from, at) = (cluster.name_of(record.node), cluster.name_of(*to));
         let is_new = !pairs.contains(&(record.node, *to));
         match &**msg {
-            Msg::Etcd(EtcdMsg::Call { request: Request::Http(http), .. }) if is_learner(cluster, record.node) => {
+            Msg::Net(Message::Call { request: Request::Http(http), .. }) if is_learner(cluster, record.node) => {
                 let Some(what) = describe_request(http) else { continue };
                 steps.clear();
                 pairs.clear();
@@ -35,9 +33,9 @@ pub(super) fn steps(cluster: &Cluster, command: &CommandView) -> Vec<Step> {
                 begin(&mut steps, &words, [LEARNER_NAME, at]);
             }
             // Opening a connection is not worth a step.
-            Msg::Etcd(EtcdMsg::Dial { .. } | EtcdMsg::Accepted { .. } | EtcdMsg::Rejected { .. }) => continue,
+            Msg::Net(Message::Dial { .. } | Message::Accepted { .. } | Message::Rejected { .. }) => continue,
             _ if steps.is_empty() => continue,
-            Msg::Etcd(EtcdMsg::Reply { result: Ok(Response::Http(answer)), .. }) if is_learner(cluster, *to) => {
+            Msg::Net(Message::Reply { result: Ok(Response::Http(answer)), .. }) if is_learner(cluster, *to) => {
                 let words = match answer.status {
                     404 => "The API server answers: not found".to_owned(),
                     401 | 403 => "The API server refuses: this user has no permission".to_owned(),
@@ -48,7 +46,7 @@ pub(super) fn steps(cluster: &Cluster, command: &CommandView) -> Vec<Step> {
                     begin(&mut steps, &words, [from, LEARNER_NAME]);
                 }
             }
-            Msg::Etcd(EtcdMsg::Call { .. }) if is_new => {
+            Msg::Net(Message::Call { .. }) if is_new => {
                 begin(&mut steps, "The API server asks etcd whether its copy is up to date", [from, at]);
             }
             Msg::Call { request, .. } if is_new && request.verb != Verb::Watch => {

@@ -6,7 +6,6 @@ use crate::cluster::Cluster;
 use etcd::{
     Bytes,
     rpc::{Request as EtcdRequest, RequestOp, Response as EtcdResponse},
-    server::Msg as EtcdMsg,
 };
 use kube_api::Object;
 use kube_runtime::{Msg, Note};
@@ -49,12 +48,12 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> (i64, Vec<EtcdWrit
     let mut revisions: SortedMap<i64, usize> = SortedMap::default();
     for record in trace.since(EventId(0)).filter(|record| record.cause.root == command.id) {
         let Kind::Sent { to, msg, .. } = &record.kind else { continue };
-        let Msg::Etcd(msg) = &**msg else { continue };
+        let Msg::Net(msg) = &**msg else { continue };
         match msg {
-            EtcdMsg::Call { id, request: EtcdRequest::Txn(_), .. } => {
+            net::Message::Call { id, request: net::Request::Etcd(EtcdRequest::Txn(_)), .. } => {
                 open.insert((record.node, *id), record.id);
             }
-            EtcdMsg::Reply { id, result: Ok(EtcdResponse::Txn(done)) }
+            net::Message::Reply { id, result: Ok(net::Response::Etcd(EtcdResponse::Txn(done))) }
                 if done.succeeded && writes.len() < WRITES_MAX =>
             {
                 let Some(request) = open.remove(&(*to, *id)).and_then(|sent| trace.get(sent)) else { continue };
@@ -83,7 +82,9 @@ pub(super) fn of(cluster: &Cluster, command: &CommandView) -> (i64, Vec<EtcdWrit
 /// The key and the value that a transaction of the API server writes; the value is `None` for a deletion.
 fn written(record: &Record<Msg, Note>) -> Option<(Bytes, Option<Bytes>)> {
     let Kind::Sent { msg, .. } = &record.kind else { return None };
-    let Msg::Etcd(EtcdMsg::Call { request: EtcdRequest::Txn(txn), .. }) = &**msg else { return None };
+    let Msg::Net(net::Message::Call { request: net::Request::Etcd(EtcdRequest::Txn(txn)), .. }) = &**msg else {
+        return None;
+    };
     txn.success.iter().find_map(|op| match op {
         RequestOp::Put(put) => Some((put.key.clone(), Some(put.value.clone()))),
         RequestOp::DeleteRange(range) => Some((range.key.clone(), None)),
@@ -117,7 +118,7 @@ impl Origin {
                     (origin.by, origin.account, found) = (sent.node, request.user.name.clone(), true);
                     None
                 }
-                Msg::Etcd(EtcdMsg::Call { request: EtcdRequest::Http(http), .. }) if !found => {
+                Msg::Net(net::Message::Call { request: net::Request::Http(http), .. }) if !found => {
                     let agent = http.header("User-Agent").unwrap_or_default();
                     (origin.by, found) = (sent.node, true);
                     agent.split('/').next().unwrap_or_default().clone_into(&mut origin.account);

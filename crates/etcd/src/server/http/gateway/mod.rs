@@ -13,9 +13,9 @@ use sim::NodeId;
 use super::pending::{Pending, object};
 use super::{Asked, allowing_all_origins};
 use crate::rpc::*;
+use crate::server::Effects;
 use crate::server::process::Process;
 use crate::server::proposals::Caller;
-use crate::server::{Effects, Msg};
 use crate::v2::to_json_text;
 use net::{HttpResponse, status_text};
 
@@ -47,8 +47,8 @@ impl Process {
         };
         let token = asked.request.header("Authorization");
         if matches!(request, Request::Watch(_) | Request::LeaseKeepAlive(_)) {
-            let head = Response::Http(HttpResponse { more: true, ..allowing_all_origins(success("")) });
-            self.stream_item(caller.node, caller.call, head, out);
+            let head = HttpResponse { more: true, ..allowing_all_origins(success("")) };
+            super::send_part(&caller, head, out);
             self.streams.expect_json(&caller);
             self.open_stream(caller, token.map(str::to_owned), request, out);
             return None;
@@ -81,13 +81,13 @@ impl Process {
             }
         };
         let body = to_json_text(&json) + "\n";
-        let part = Response::Http(HttpResponse { body: body.into(), more, ..HttpResponse::default() });
+        let part = HttpResponse { body: body.into(), more, ..HttpResponse::default() };
+        let caller = Caller { node, call, forwarded: false, method: "", cause: out.cause() };
         if more {
-            out.send(node, Msg::StreamItem { id: call, response: part });
+            super::send_part(&caller, part, out);
         } else {
             self.streams.close(node, call);
-            let caller = Caller { node, call, forwarded: false, method: "", cause: out.cause() };
-            self.answer(&caller, Ok(part), out);
+            self.http_answer(&caller, part, out);
         }
     }
 }

@@ -13,7 +13,7 @@ pub enum PlantedBug {
 
 impl super::Config {
     /// Whether this member has the planted bug; always false without the feature.
-    pub(crate) fn has_planted(&self, bug: PlantedBug) -> bool {
+    pub fn has_planted(&self, bug: PlantedBug) -> bool {
         #[cfg(feature = "planted-bugs")]
         let planted = self.planted == Some(bug);
         #[cfg(not(feature = "planted-bugs"))]

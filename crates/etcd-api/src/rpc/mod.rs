@@ -11,6 +11,7 @@ pub mod errors;
 mod kv;
 mod lease;
 mod maintenance;
+mod payload;
 mod status;
 mod watch;
 
@@ -22,7 +23,6 @@ pub use maintenance::*;
 pub use status::{Code, Status};
 pub use watch::*;
 
-use net::{HttpRequest, HttpResponse};
 use serde::{Deserialize, Serialize};
 
 /// The metadata in every response: which member answered, and at which revision.
@@ -44,40 +44,38 @@ macro_rules! methods {
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
         pub enum Request {
             $($(#[$doc])* $name($request),)*
-            /// Plain HTTP, which shares the connections of gRPC. A stream if it waits for changes.
-            Http(HttpRequest),
         }
 
         /// The response to a [`Request`], in the variant with the same name.
         #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
         pub enum Response {
             $($(#[$doc])* $name($response),)*
-            /// Plain HTTP, which has no [`ResponseHeader`].
-            Http(HttpResponse),
         }
 
         impl Request {
+            /// The number of methods.
+            pub const METHODS: usize = [$(stringify!($name),)*].len();
+
             /// The method's name, as shown in the trace.
             pub fn name(&self) -> &'static str {
-                match self { $(Request::$name(_) => stringify!($name),)* Request::Http(_) => "Http" }
+                match self { $(Request::$name(_) => stringify!($name),)* }
             }
         }
 
         impl Response {
             /// The method's name, as shown in the trace.
             pub fn name(&self) -> &'static str {
-                match self { $(Response::$name(_) => stringify!($name),)* Response::Http(_) => "Http" }
+                match self { $(Response::$name(_) => stringify!($name),)* }
             }
 
-            /// The response header; all zeros for plain HTTP.
+            /// The response header.
             pub fn header(&self) -> &ResponseHeader {
-                const NONE: ResponseHeader = ResponseHeader { cluster_id: 0, member_id: 0, revision: 0, raft_term: 0 };
-                match self { $(Response::$name(r) => &r.header,)* Response::Http(_) => &NONE }
+                match self { $(Response::$name(r) => &r.header,)* }
             }
 
-            /// The response header, for the server to fill in; `None` for plain HTTP.
-            pub fn header_mut(&mut self) -> Option<&mut ResponseHeader> {
-                match self { $(Response::$name(r) => Some(&mut r.header),)* Response::Http(_) => None }
+            /// The response header, for the server to fill in.
+            pub fn header_mut(&mut self) -> &mut ResponseHeader {
+                match self { $(Response::$name(r) => &mut r.header,)* }
             }
         }
 
@@ -175,18 +173,6 @@ methods! {
     RoleGrantPermission(AuthRoleGrantPermissionRequest, AuthRoleGrantPermissionResponse),
     /// Auth: revoke a permission from a role.
     RoleRevokePermission(AuthRoleRevokePermissionRequest, AuthRoleRevokePermissionResponse),
-}
-
-impl From<HttpRequest> for Request {
-    fn from(request: HttpRequest) -> Self {
-        Request::Http(request)
-    }
-}
-
-impl From<HttpResponse> for Response {
-    fn from(response: HttpResponse) -> Self {
-        Response::Http(response)
-    }
 }
 
 /// The gRPC service of a method.

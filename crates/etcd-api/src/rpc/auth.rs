@@ -311,3 +311,17 @@ pub struct AuthRoleRevokePermissionResponse {
     /// The response header.
     pub header: ResponseHeader,
 }
+
+/// The prefix of tokens for a client certificate's common name. HTTP headers cannot contain it, so clients cannot forge
+/// such a token.
+const OF_CERTIFICATE: char = '\0';
+
+/// The token of a request that is authenticated by its client certificate (etcd: `AuthInfoFromTLS`).
+pub fn token_of_certificate(name: &str) -> String {
+    format!("{OF_CERTIFICATE}{name}")
+}
+
+/// The common name in a token of [`token_of_certificate`].
+pub fn certificate_name(token: &str) -> Option<&str> {
+    token.strip_prefix(OF_CERTIFICATE)
+}

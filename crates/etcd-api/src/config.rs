@@ -5,8 +5,28 @@ use sorted::SortedMap;
 use serde::{Deserialize, Serialize};
 use sim::{Micros, NodeId};
 
-use super::AutoCompaction;
-use crate::store::watch::PROGRESS_INTERVAL;
+/// The default interval of progress notifications for idle watchers, in microseconds (etcd: `progressReportInterval`,
+/// to which it adds up to a tenth at random).
+const PROGRESS_INTERVAL: u64 = 600_000_000;
+
+/// The combination of `--auto-compaction-mode` and `--auto-compaction-retention`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AutoCompaction {
+    /// Retention 0: the whole history is kept.
+    #[default]
+    Off,
+    /// Mode `periodic`: history up to this age is kept.
+    Periodic(Micros),
+    /// Mode `revision`: this many revisions are kept.
+    Revisions(i64),
+}
+
+impl AutoCompaction {
+    /// Keeps history up to this age in nanoseconds.
+    pub fn of_age(nanos: u64) -> Self {
+        Self::Periodic(Micros(nanos / 1_000))
+    }
+}
 
 /// The configuration of one member, with the names of etcd's flags.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

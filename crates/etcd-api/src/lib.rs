@@ -1,0 +1,13 @@
+//! etcd from outside: its requests and responses, its configuration and its log lines. The network and the programs
+//! need only these, not the server.
+
+#![forbid(unsafe_code)]
+
+mod config;
+pub mod log;
+mod planted;
+pub mod rpc;
+
+pub use config::{AutoCompaction, Config};
+pub use planted::PlantedBug;
+pub use shared_bytes::Bytes;
