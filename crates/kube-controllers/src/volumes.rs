@@ -5,7 +5,7 @@ use crate::controller::{Controller, Enqueued, Plan, View, controller_key};
 use crate::pods;
 use json::{Value, json};
 use kube_api::Object;
-use kube_runtime::client::volumes::{capacity, claims, class, ephemeral_claim, fits, is_free, taken};
+use kube_runtime::client::volumes::{capacity, claims, class, ephemeral_claim, fits, is_for, is_free, taken};
 use kube_runtime::client::{Change, EventSpec, Key, key, kinds, split, units};
 use sim::Micros;
 
@@ -81,13 +81,15 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let kind = view.client.kind(change.kind);
     if *kind == kinds::CLAIMS {
         enqueued.push((key(object), Micros::ZERO));
-        let volume = object.text("/spec/volumeName");
-        if change.new.is_none() && !volume.is_empty() {
-            enqueued.push((Key::from(format!("/{volume}")), Micros::ZERO));
-        }
+        let volumes = view.client.cache(&kinds::VOLUMES).all().filter(|volume| is_for(volume, object));
+        let left = volumes.filter(|volume| change.new.is_none() || is_bound_elsewhere(object, volume));
+        enqueued.extend(left.map(|volume| (Key::from(format!("/{}", volume.name())), Micros::ZERO)));
     } else if *kind == kinds::VOLUMES {
         enqueued.push((Key::from(format!("/{}", object.name())), Micros::ZERO));
-        let waiting = view.client.cache(&kinds::CLAIMS).all().filter(|claim| claim.text("/spec/volumeName").is_empty());
+        let waiting = view.client.cache(&kinds::CLAIMS).all().filter(|claim| match claim.text("/spec/volumeName") {
+            "" => true,
+            name => name == object.name() && (change.new.is_none() || !is_for(object, claim)),
+        });
         enqueued.extend(waiting.map(|claim| (key(claim), Micros::ZERO)));
     }
 }
@@ -99,11 +101,8 @@ fn sync(view: &mut View, place: &str) -> Plan {
     }
 }
 
-fn is_for(volume: &Object, claim: &Object) -> bool {
-    let reference = |field: &str| volume.text(&format!("/spec/claimRef/{field}")).to_owned();
-    reference("namespace") == claim.namespace()
-        && reference("name") == claim.name()
-        && (reference("uid").is_empty() || reference("uid") == claim.uid())
+fn is_bound_elsewhere(claim: &Object, volume: &Object) -> bool {
+    !["", volume.name()].contains(&claim.text("/spec/volumeName"))
 }
 
 fn sync_claim(view: &mut View, place: &str) -> Plan {
@@ -117,6 +116,12 @@ fn sync_claim(view: &mut View, place: &str) -> Plan {
             None if phase == "Bound" => {
                 let message = "Bound claim has lost its PersistentVolume. Data on the volume is lost!";
                 plan.events.push(EventSpec::warning(claim, VOICE, "ClaimLost", message));
+                plan.then(kinds::CLAIMS.update_status(claim.edit(|claim| claim["status"]["phase"] = "Lost".into())));
+            }
+            Some(volume) if is_free(volume) => bind(claim, volume, &view.stamp(), &mut plan),
+            Some(volume) if phase == "Bound" && !is_for(volume, claim) => {
+                let message = "Two claims are bound to the same volume, this one is bound incorrectly";
+                plan.events.push(EventSpec::warning(claim, VOICE, "ClaimMisbound", message));
                 plan.then(kinds::CLAIMS.update_status(claim.edit(|claim| claim["status"]["phase"] = "Lost".into())));
             }
             Some(volume) if phase != "Bound" && is_for(volume, claim) => {
@@ -272,7 +277,11 @@ fn sync_volume(view: &mut View, name: &str) -> Plan {
             let claim = view.client.cache(&kinds::CLAIMS).get(text("namespace"), text("name"));
             match claim {
                 _ if text("uid").is_empty() => "Available",
-                Some(claim) if claim.uid() == text("uid") => "Bound",
+                Some(claim) if claim.uid() == text("uid") && !is_bound_elsewhere(claim, volume) => "Bound",
+                Some(claim) if claim.uid() == text("uid") && !is_disposable(volume) => {
+                    plan.then(kinds::VOLUMES.update(unbound(volume)));
+                    return plan;
+                }
                 _ => "Released",
             }
         }
@@ -287,6 +296,25 @@ fn sync_volume(view: &mut View, name: &str) -> Plan {
         plan.then(kinds::VOLUMES.delete(volume));
     }
     plan
+}
+
+/// Whether a volume was provisioned for its claim, and is deleted if the claim does not need it.
+fn is_disposable(volume: &Object) -> bool {
+    volume.annotation("pv.kubernetes.io/provisioned-by").is_some()
+        && volume.text("/spec/persistentVolumeReclaimPolicy") == "Delete"
+}
+
+/// A volume whose claim has got another one. A reservation that a user has made stays (`unbindVolume`).
+fn unbound(volume: &Object) -> Object {
+    let is_chosen = volume.annotation(BY_CONTROLLER).is_some();
+    volume.edit(|volume| {
+        if is_chosen {
+            volume["metadata"]["annotations"].make_object().remove(BY_CONTROLLER);
+            volume["spec"].make_object().remove("claimRef");
+        } else {
+            volume["spec"]["claimRef"].make_object().remove("uid");
+        }
+    })
 }
 
 fn with_phase(volume: &Object, phase: &str, now: &str) -> Object {

@@ -13,7 +13,9 @@ use kube_api::{Object, Patch, Status, User, Verb};
 use kube_runtime::Clock;
 use kube_runtime::Invocation;
 use kube_runtime::Log;
-use kube_runtime::client::volumes::{claims as claims_of, class, ephemeral_claim, fits, is_free, taken};
+use kube_runtime::client::volumes::{
+    claims as claims_of, class, ephemeral_claim, fits, is_for, is_for_one_pod, is_free, taken,
+};
 use kube_runtime::client::{
     Change, Client, Election, Elector, EventSpec, Key, Notification, Out, Rate, Settings, key, kinds,
 };
@@ -318,17 +320,27 @@ impl Scheduler {
                 };
                 return Err(format!("0/{count} nodes are available: {why}. not found"));
             };
+            if is_for_one_pod(claim) {
+                let uses =
+                    |other: &&Object| other.namespace() == pod.namespace() && claims_of(other).any(|one| one == name);
+                for node in self.nodes.all() {
+                    found.holders.extend(node.pods().filter(uses).map(|other| (node.name().to_owned(), key(other))));
+                }
+            }
             let class = self.client.cache(&kinds::STORAGE_CLASSES).get("", class(claim));
             if claim.text("/status/phase") == "Bound" {
                 found.bound.extend(volumes.get("", claim.text("/spec/volumeName")).cloned());
             } else if let Some(class) = class.filter(|class| class.text("/volumeBindingMode") == "WaitForFirstConsumer")
             {
-                let free = volumes.all().filter(|volume| is_free(volume) && fits(claim, volume));
-                let is_provisioned = class.text("/provisioner") != "kubernetes.io/no-provisioner";
+                // A volume that the claim names, or that is reserved for it, is its only candidate.
+                let named = claim.text("/spec/volumeName");
+                let reserved = volumes.get("", named).or_else(|| volumes.all().find(|volume| is_for(volume, claim)));
+                let has_choice = reserved.is_none() && named.is_empty();
+                let free = volumes.all().filter(|volume| has_choice && is_free(volume) && fits(claim, volume));
                 found.waiting.push(UnboundClaim {
                     claim: claim.clone(),
-                    volumes: free.cloned().collect(),
-                    is_provisioned,
+                    volumes: free.chain(reserved).cloned().collect(),
+                    is_provisioned: has_choice && class.text("/provisioner") != "kubernetes.io/no-provisioner",
                 });
             } else {
                 let why = "pod has unbound immediate PersistentVolumeClaims. not found";
@@ -343,6 +355,8 @@ impl Scheduler {
         let chosen = self.nodes.get(node).and_then(|node| volumes.choose(&node.object)).unwrap_or_default();
         for (claim, volume) in chosen {
             let request = match volume {
+                // The controller completes this binding.
+                Some(volume) if !is_free(volume) || claim.text("/spec/volumeName") == volume.name() => continue,
                 Some(volume) => kinds::VOLUMES.update(taken(volume, claim)),
                 None => {
                     let patch =

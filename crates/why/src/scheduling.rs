@@ -115,6 +115,7 @@ fn constraint(reason: &str) -> Option<(&'static str, &'static str)> {
             "/spec/topologySpreadConstraints",
             "Its topologySpreadConstraints rule out the remaining nodes.",
         ),
+        ("ReadWriteOncePod", "/spec/volumes", "Its claim is ReadWriteOncePod, and another pod uses it."),
         ("free ports", "/spec/containers", "It asks for a hostPort, which only one pod on each node can have."),
     ];
     all.into_iter().find(|(words, ..)| reason.contains(words)).map(|(_, field, rule)| (field, rule))

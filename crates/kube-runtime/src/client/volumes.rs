@@ -61,12 +61,27 @@ pub fn is_free(volume: &Object) -> bool {
     volume.pointer("/spec/claimRef").is_none_or(Value::is_null)
 }
 
+/// Whether a volume is bound to this claim, or reserved for it (`IsVolumeBoundToClaim`).
+pub fn is_for(volume: &Object, claim: &Object) -> bool {
+    volume.text("/spec/claimRef/name") == claim.name()
+        && volume.text("/spec/claimRef/namespace") == claim.namespace()
+        && ["", claim.uid()].contains(&volume.text("/spec/claimRef/uid"))
+}
+
+/// Whether only one pod at a time may use a claim.
+pub fn is_for_one_pod(claim: &Object) -> bool {
+    claim.list("/spec/accessModes").iter().any(|mode| mode == "ReadWriteOncePod")
+}
+
 /// The volume with a reference to a claim.
 pub fn taken(volume: &Object, claim: &Object) -> Object {
     let reference = json::json!({ "kind": "PersistentVolumeClaim", "namespace": claim.namespace(), "name": claim.name(),
         "uid": claim.uid(), "apiVersion": "v1", "resourceVersion": claim.resource_version() });
+    let is_chosen = is_free(volume);
     volume.edit(|volume| {
         volume["spec"]["claimRef"] = reference;
-        volume["metadata"]["annotations"]["pv.kubernetes.io/bound-by-controller"] = "yes".into();
+        if is_chosen {
+            volume["metadata"]["annotations"]["pv.kubernetes.io/bound-by-controller"] = "yes".into();
+        }
     })
 }

@@ -35,9 +35,10 @@ pub(super) enum Plugin {
     InterPodAffinity,
     VolumeBinding,
     DynamicResources,
+    VolumeRestrictions,
 }
 
-const PLUGINS: [Plugin; 10] = [
+const PLUGINS: [Plugin; 11] = [
     Plugin::NodeUnschedulable,
     Plugin::NodeName,
     Plugin::TaintToleration,
@@ -48,6 +49,7 @@ const PLUGINS: [Plugin; 10] = [
     Plugin::InterPodAffinity,
     Plugin::VolumeBinding,
     Plugin::DynamicResources,
+    Plugin::VolumeRestrictions,
 ];
 
 /// A change in the cluster that can make pods schedulable.
@@ -76,7 +78,11 @@ impl Plugin {
             Hint::NodeResources => self == Self::NodeResourcesFit,
             Hint::PodGone => matches!(
                 self,
-                Self::NodePorts | Self::NodeResourcesFit | Self::PodTopologySpread | Self::InterPodAffinity
+                Self::VolumeRestrictions
+                    | Self::NodePorts
+                    | Self::NodeResourcesFit
+                    | Self::PodTopologySpread
+                    | Self::InterPodAffinity
             ),
             Hint::PodPlaced => matches!(self, Self::PodTopologySpread | Self::InterPodAffinity),
             Hint::Claim => matches!(self, Self::VolumeBinding | Self::DynamicResources),
@@ -165,6 +171,7 @@ pub(super) fn run_filters(pod: &Object, node: &Node, counted: &PreFilterState) -
         on(ports::check(pod, node))?;
     }
     on(resources::check(&counted.requests, node))?;
+    on(counted.volumes.check_holders(node))?;
     on(counted.volumes.check(node))?;
     on(counted.spread.check(pod, node))?;
     on(counted.affinity.check(pod, node))?;

@@ -1,9 +1,10 @@
-//! The volumes of a pod's claims (`volumebinding`).
+//! The volumes of a pod's claims (`volumebinding`, `volumerestrictions`).
 
 use super::{Plugin, Rejection, term_matches};
 use crate::allocator::Devices;
 use crate::nodes::Node;
 use kube_api::Object;
+use kube_runtime::client::Key;
 use kube_runtime::client::volumes::capacity;
 use std::sync::Arc;
 
@@ -13,6 +14,8 @@ pub(in super::super) struct Volumes {
     /// The volumes of bound claims.
     pub(in super::super) bound: Vec<Object>,
     pub(in super::super) waiting: Vec<UnboundClaim>,
+    /// The other pods that use one of its `ReadWriteOncePod` claims, each after its node.
+    pub(in super::super) holders: Vec<(String, Key)>,
     /// Its claims for devices, if it has any.
     pub(in super::super) devices: Option<Arc<Devices>>,
 }
@@ -34,6 +37,15 @@ fn is_available_on(node: &Object, volume: &Object) -> bool {
 }
 
 impl Volumes {
+    /// A holder rules out every node. A preemption can only remove one from the node that it considers.
+    pub(super) fn check_holders(&self, node: &Node) -> Result<(), Rejection> {
+        if self.holders.iter().any(|(place, pod)| place != node.name() || node.pods.contains_key(pod)) {
+            let why = "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod";
+            return Err(Rejection::unless_preempted(Plugin::VolumeRestrictions, why));
+        }
+        Ok(())
+    }
+
     pub(super) fn check(&self, node: &Node) -> Result<(), Rejection> {
         if !self.bound.iter().all(|volume| is_available_on(&node.object, volume)) {
             return Err(Rejection::new(Plugin::VolumeBinding, "node(s) didn't match PersistentVolume's node affinity"));
