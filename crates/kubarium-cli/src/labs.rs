@@ -101,6 +101,7 @@ fn prove_attempt(lab: &Lab, attempt: &Attempt, seed: u64) -> Result<String, Stri
     world.run_until(world.now() + LOOK);
     solve(&mut world, &[Move::Commands(attempt.commands.clone())])?;
     let verdict = world.check(&lab.check);
+    invariants::check(&mut world)?;
     let says = verdict.says.lines().next().unwrap_or("");
     let problem = match (attempt.is_right, verdict.reached) {
         (true, true) => return Ok(format!("accepts: {}", attempt.about)),
@@ -150,11 +151,9 @@ fn prove_with(lab: &Lab, seed: u64) -> Result<String, String> {
     if !last.reached {
         return Err(format!("its own solution does not reach the goal: {}\n{}", last.says, transcript(&mut solving)));
     }
-    Ok(format!(
-        "solved in {:>3} s; before: {}",
-        (solving.now() - began) / SECOND,
-        first.says.lines().next().unwrap_or("")
-    ))
+    let took = solving.now() - began;
+    invariants::check(&mut waiting).and_then(|()| invariants::check(&mut solving))?;
+    Ok(format!("solved in {:>3} s; before: {}", took / SECOND, first.says.lines().next().unwrap_or("")))
 }
 
 fn open(seed: u64, lab_setup: &LabSetup) -> Result<World, String> {

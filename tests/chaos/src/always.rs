@@ -24,6 +24,8 @@ pub struct Checker {
 #[derive(Default)]
 struct Stored {
     pods: Cache,
+    nodes: Cache,
+    claims: Cache,
     services: Cache,
     workloads: [Cache; WORKLOADS.len()],
 }
@@ -48,6 +50,12 @@ impl Checker {
         let pods = self.stored.pods.read(world, "pods");
         for pod in pods.iter().filter(|pod| pod.revision > before) {
             self.keeps_its_word(pod)?;
+        }
+        if pods.iter().any(|pod| pod.revision > before) {
+            let others =
+                [self.stored.nodes.read(world, "minions"), self.stored.claims.read(world, "persistentvolumeclaims")];
+            let all = pods.iter().chain(others.iter().flatten()).map(|object| object.value.clone());
+            all.collect::<invariants::Objects>().check_always()?;
         }
         let pods = pods.iter().map(|pod| &**pod);
         unique("pods have the address", pods.filter(has_address), "/status/podIP")?;

@@ -103,7 +103,7 @@ fn command(random: &mut Random) -> Act {
     let replicas = random.below(6);
     let version = 20 + random.below(8);
     let worker = 1 + random.below(2);
-    Act::Command(match random.below(22) {
+    Act::Command(match random.below(28) {
         0..=4 => format!("kubectl create deployment d{n} --image=nginx --replicas={replicas}"),
         5..=6 => format!("kubectl scale deployment d{n} --replicas={replicas}"),
         7..=8 => format!("kubectl set image deployment/d{n} nginx=nginx:1.{version}"),
@@ -119,6 +119,9 @@ fn command(random: &mut Random) -> Act {
         18 => format!("kubectl taint nodes worker{worker} trouble=yes:NoExecute"),
         19 => set("StatefulSet", "s1", &format!("  serviceName: s1\n  replicas: {replicas}\n")),
         20 => set("DaemonSet", "e1", ""),
+        21..=23 => format!("replicas={replicas}\n{}", include_str!("shelves.sh")),
+        24 => include_str!("diary.sh").into(),
+        25..=26 => "kubectl delete pods -l 'app in (diary, shelves)' --wait=false".into(),
         _ => format!(
             "kubectl create namespace n{n}; kubectl create deployment d3 -n n{n} --image=nginx; kubectl delete namespace n{n} \
              --wait=false"

@@ -102,7 +102,12 @@ fn replay_with_kubernetes<'a>(sections: &'a Sections) -> Box<dyn Iterator<Item =
     assert!(world.wait_until_settled(30_000_000), "no leader");
     world.place(kube_cluster::placed(&world.etcd(), setup.epoch, kube_cluster::Layout::of(protocol::Nodes::FEW)));
     world.wait_until_quiet(3_000_000, 120_000_000);
-    Box::new(sections.iter().map(move |(title, transcript)| play(&mut world, title, transcript)))
+    Box::new(sections.iter().map(move |(title, transcript)| {
+        let shown = play(&mut world, title, transcript);
+        // The check can let time pass, which the next section must not notice.
+        invariants::check(&mut world.fork()).unwrap_or_else(|what| panic!("{title}: {what}"));
+        shown
+    }))
 }
 
 /// Runs the lines of a section, and returns them with their output.

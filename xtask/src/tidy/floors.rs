@@ -42,7 +42,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["kube-cluster"], CLUSTER)],
     // Only the native program uses `kube-wire`: on this floor, no crate of a wasm module can.
     &[(&["world"], CLUSTER), (&["kube-wire"], May::Only(&["calendar", "json", "kube-api"]))],
-    &[(&["up"], May::Any)],
+    &[(&["invariants", "up"], May::Any)],
     &[
         (&["wasm-cluster"], May::Only(&["machine-api", "protocol", "wasm-alloc", "world"])),
         (&["wasm-machine"], May::Only(&["cmd-", "internet", "machine", "machine-api", "program", "shell"])),

@@ -94,7 +94,9 @@ fn prove(incident: &Incident, is_verbose: bool) -> Result<String, String> {
         let verdict = world.check(&check);
         if verdict.reached {
             let causes = if is_verbose { format!("\n{causes}") } else { String::new() };
-            return Ok(format!("repaired in {} s; before: {symptom}{causes}", (world.now() - began) / SECOND));
+            let took = (world.now() - began) / SECOND;
+            invariants::check(&mut world)?;
+            return Ok(format!("repaired in {took} s; before: {symptom}{causes}"));
         }
         says = verdict.says;
     }

@@ -28,6 +28,7 @@ pub(super) fn prove(pool: &Pool, task: &Task, seed: u64) -> Result<String, Strin
         solve(&mut solving, &[Move::Commands(task.values(seed).fill(commands))])?;
         solving.run_until(solving.now() + SETTLE);
         let miss = task.misses(&solving.check(&pool.check(task, seed)).says).into_iter().flatten().next();
+        invariants::check(&mut solving).map_err(|what| format!("seed {seed} ({about}): {what}"))?;
         let problem = match (is_right, miss) {
             (true, None) => continue,
             (false, Some(reason)) => {
