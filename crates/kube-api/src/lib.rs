@@ -23,6 +23,7 @@ pub mod schedule;
 pub mod schema;
 pub mod selector;
 mod status;
+pub mod stored;
 pub mod strategy;
 pub mod table;
 pub mod validate;

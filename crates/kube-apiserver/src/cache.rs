@@ -281,7 +281,7 @@ impl Cache {
         } else {
             self.stale.remove(&key);
         }
-        let value: Value = kube_api::protobuf::read(&text).or_else(|| json::from_slice(&text).ok())?;
+        let value: Value = kube_api::stored::read(&text)?;
         value.is_object().then(|| with_resource_version(value.into(), kv.mod_revision))
     }
 

@@ -174,7 +174,8 @@ impl Server {
             (format!("{MASTER_LEASES}{address}"), endpoints(json!({ "generation": generation }), own)),
         ];
         for (key, value) in puts {
-            let put = PutRequest { key: key.into(), value: value.to_string().into(), lease, ..PutRequest::default() };
+            let value = kube_api::stored::write(&key, &value).into();
+            let put = PutRequest { key: key.into(), value, lease, ..PutRequest::default() };
             self.backend.send_request(Purpose::Nothing, put.into(), out);
         }
     }

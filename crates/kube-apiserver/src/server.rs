@@ -507,10 +507,7 @@ impl Server {
         let Change { key, revision, value, response, other_ops, other_revisions } = change;
         let mut ops = vec![match value {
             Some(value) => {
-                let encrypt = |text: &[u8]| self.config.encryption.encrypt(&key, text);
-                let is_secret = key.starts_with("/registry/secrets/");
-                let bytes =
-                    if is_secret { encrypt(&kube_api::protobuf::secret(&value)) } else { value.with_text(encrypt) };
+                let bytes = self.config.encryption.encrypt(&key, &kube_api::stored::write(&key, &value));
                 let lease = if key.starts_with("/registry/events/") { self.lease_for_event(out) } else { 0 };
                 let put = PutRequest { key: key.as_str().into(), value: bytes.clone(), lease, ..PutRequest::default() };
                 self.cache.add_pending(&key, number, bytes, value);

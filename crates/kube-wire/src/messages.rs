@@ -190,4 +190,45 @@ mod tests {
         }
         assert!(seen.len() > 400, "{}", seen.len());
     }
+
+    /// A field, after the numbers that lead to it through inlined structures.
+    fn find(message: &str, name: &str) -> Option<(String, &'static Field)> {
+        fields(message).iter().find_map(|field| match &field.kind {
+            Kind::Message(inner) if field.name.is_empty() => {
+                find(inner, name).map(|(numbers, found)| (format!("{}.{numbers}", field.number), found))
+            }
+            _ => (field.name == name).then(|| (field.number.to_string(), field)),
+        })
+    }
+
+    #[test]
+    fn the_short_table_for_stored_objects_is_up_to_date() {
+        let (mut open, mut lines) = (Vec::new(), BTreeMap::new());
+        for resource in kube_api::served("v1.999.0") {
+            let version = resource.api_version();
+            if version != "autoscaling/v1" && !kube_api::stored::JSON_GROUPS.contains(&&*resource.group) {
+                open.extend(of_kind(&version, &resource.kind).zip(types().name_of(&resource.group, &resource.kind)));
+            }
+        }
+        while let Some((message, name)) = open.pop() {
+            let Some(known) = types().get(name) else { continue };
+            let mut words = vec![name.to_owned()];
+            for field in &known.fields {
+                let found = find(message, field.name());
+                if let Some(Kind::Message(inner)) = found.as_ref().map(|(_, ours)| element(&ours.kind)) {
+                    open.push((inner, field.kind().trim_start_matches(['[', '{'])));
+                }
+                words.push(found.map_or("-".into(), |(numbers, _)| numbers));
+            }
+            assert_eq!(*lines.entry(name).or_insert(words.join(" ")), words.join(" "), "{message}");
+        }
+        let path = concat!(env!("CARGO_MANIFEST_DIR"), "/../kube-api/src/protobuf/numbers.txt");
+        let old = std::fs::read_to_string(path).unwrap();
+        let legend = old.lines().take_while(|line| line.starts_with('#'));
+        let new: String = legend.chain(lines.values().map(String::as_str)).flat_map(|line| [line, "\n"]).collect();
+        if std::env::var_os("KUBARIUM_REWRITE").is_some() {
+            return std::fs::write(path, new).unwrap();
+        }
+        assert!(old == new, "{path} is out of date; its first line says how to write it");
+    }
 }

@@ -14,8 +14,7 @@ const OWNERS_MAX: usize = 4;
 
 /// Parses a stored object; `None` if it is encrypted or was written by hand.
 pub fn parse(stored: &[u8]) -> Option<Object> {
-    let value = kube_api::protobuf::read(stored).or_else(|| json::from_slice(stored).ok());
-    value.map(Object::from).filter(|object| !object.name().is_empty())
+    kube_api::stored::read(stored).map(Object::from).filter(|object| !object.name().is_empty())
 }
 
 /// The resource that a CustomResourceDefinition defines.

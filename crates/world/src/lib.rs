@@ -10,6 +10,7 @@ mod checkpoint;
 mod clock_step;
 mod cluster;
 mod condition;
+mod deferred;
 mod driver;
 mod files;
 mod generated_words;

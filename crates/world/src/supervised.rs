@@ -51,6 +51,8 @@ pub(crate) struct Supervision {
     pub execute_request: fn(&mut World, NodeId, &Msg),
     /// Gives the notices for an object that a program has stored.
     pub review: fn(&mut World, &machine_api::Arrival),
+    /// Encodes the objects in a response of etcd.
+    pub encode: fn(&mut machine_api::Arrival),
     /// Answers "Why?".
     pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
     /// Notes the manifests of a node after a button has moved one.
@@ -67,6 +69,7 @@ impl Supervision {
         execute_order: World::execute_on_node,
         execute_request: World::execute_request,
         review: World::review_write,
+        encode: crate::deferred::encode,
         explain: |world, question| why::of_kubernetes(world, question),
         note_manifests: |world, node, files| world.note_manifests(None, node, files),
     };

@@ -222,8 +222,13 @@ impl World {
                 }
                 None => {
                     self.call_webhook(&mail);
-                    let Some(arrival) = messages::arrival(mail) else { continue };
+                    let is_of_member =
+                        matches!(mail.input, Input::Message { from, .. } if self.cluster.server(from).is_some());
+                    let Some(mut arrival) = messages::arrival(mail) else { continue };
                     if let Some(supervision) = self.supervision {
+                        if is_of_member {
+                            (supervision.encode)(&mut arrival);
+                        }
                         (supervision.review)(self, &arrival);
                     }
                     self.review_refusal(&arrival);

@@ -124,7 +124,11 @@ fn cluster_ip(
         },
         "spec": { "parentRef": parent },
     });
-    let put = PutRequest { key: key.as_str().into(), value: object.to_string().into(), ..PutRequest::default() };
+    let put = PutRequest {
+        key: key.as_str().into(),
+        value: kube_api::stored::write(&key, &object).into(),
+        ..PutRequest::default()
+    };
     allocated.other_ops.push(RequestOp::Put(put));
     allocated.other_revisions.push((key, 0));
 }

@@ -92,7 +92,11 @@ fn use_disruption(context: &Context, pod: &Object, plan: Plan) -> Result<Plan, S
     spent["status"]["disruptionsAllowed"] = (allowed - 1).into();
     spent["status"]["disruptedPods"][pod.name()] = context.clock.stamp(context.now).into();
     let key = format!("{prefix}{}", budget.name());
-    let put = PutRequest { key: key.as_str().into(), value: spent.to_string().into(), ..PutRequest::default() };
+    let put = PutRequest {
+        key: key.as_str().into(),
+        value: kube_api::stored::write(&key, &spent).into(),
+        ..PutRequest::default()
+    };
     Ok(plan.with(vec![RequestOp::Put(put)], vec![(key, budget.revision())]))
 }
 

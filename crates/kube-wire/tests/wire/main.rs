@@ -2,6 +2,7 @@
 
 mod openapi;
 mod protobuf;
+mod stored;
 
 use sim::Random;
 

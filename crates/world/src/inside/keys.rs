@@ -140,7 +140,7 @@ fn history(store: &Store, key: &[u8], limit: usize) -> History {
 fn version(record: &Record) -> VersionView {
     let kv = &record.kv;
     let decoded = kube_api::protobuf::read(&kv.value).map(|secret| secret.to_text());
-    let value = decoded.as_ref().map_or(&kv.value[..], String::as_bytes);
+    let value = decoded.as_ref().map_or(kube_api::stored::deferred(&kv.value).unwrap_or(&kv.value), String::as_bytes);
     let shown = &value[..value.len().min(VALUE_MAX)];
     VersionView {
         revision: kv.mod_revision,

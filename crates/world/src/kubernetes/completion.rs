@@ -17,7 +17,7 @@ fn containers(world: &World, namespace: &str, pod: &str) -> Vec<String> {
     let folder = format!("/registry/pods/{namespace}");
     let is_it = |kv: &&KeyValue| kv.key.rsplit(|byte| *byte == b'/').next() == Some(pod.as_bytes());
     let found = stored(&world.cluster, &folder);
-    let object = found.iter().find(is_it).and_then(|kv| json::from_slice(&kv.value).ok());
+    let object = found.iter().find(is_it).and_then(|kv| kube_api::stored::read(&kv.value));
     let spec = object.map(|object| object["spec"].clone()).unwrap_or_default();
     let lists = ["containers", "initContainers", "ephemeralContainers"];
     let all = lists.iter().flat_map(|list| spec[*list].as_array().into_iter().flatten());

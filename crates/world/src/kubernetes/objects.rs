@@ -9,10 +9,7 @@ use kube_api::{Object, pods};
 use protocol::{Details, Fact, NodeView, PodPhase, PodView};
 
 pub(super) fn object(stored: &[u8]) -> Option<Object> {
-    kube_api::protobuf::read(stored)
-        .or_else(|| json::from_slice(stored).ok())
-        .map(Object::from)
-        .filter(|object| !object.name().is_empty())
+    kube_api::stored::read(stored).map(Object::from).filter(|object| !object.name().is_empty())
 }
 
 /// The summary of a node.

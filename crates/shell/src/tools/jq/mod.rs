@@ -143,6 +143,9 @@ fn named(process: &Process, kind: &str, text: &str) -> Result<Value, String> {
     Ok(Value::array(all))
 }
 
+const PROTOBUF: &str = "This value is Protobuf, as on a real cluster, so jq cannot read it, and Kubarium has no decoder \
+    such as auger; pipe it through strings, or use kubectl get -o json.";
+
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         let options = match options(&process) {
@@ -156,7 +159,8 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                 return 2;
             }
         };
-        let Some(text) = &options.filter else {
+        let is_piped = !process.stdin_is_terminal() || !process.stdout_is_terminal();
+        let Some(text) = options.filter.as_deref().or(is_piped.then_some(".")) else {
             process.eprint(USAGE);
             return 2;
         };
@@ -218,6 +222,9 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
                     Some(Ok(value)) => value,
                     Some(Err(message)) => {
                         process.eprint(format!("parse error: {message}\n"));
+                        if data.split(|byte| *byte == b'\n').any(|line| line.starts_with(b"k8s\0")) {
+                            process.notice(PROTOBUF);
+                        }
                         code = 4;
                         break;
                     }
