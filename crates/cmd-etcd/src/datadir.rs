@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use etcd::apply::Snapshot;
 use etcd::server::DataDir;
 pub use machine_api::{IN_USE, WAL_FILE, database, snap_dir, wal_dir};
 use shell::{Files, FsError, Process};
@@ -40,7 +41,10 @@ pub fn clean(path: &str) -> String {
 pub fn write(files: &Files, dir: &str, wal: &str, data: &DataDir) -> Result<(), FsError> {
     files.mkdir_all(&snap_dir(dir))?;
     files.mkdir_all(wal)?;
-    files.write(&database(dir), data.snapshot().map(|s| s.encode()).unwrap_or_default())?;
+    files.write(&database(dir), data.snapshot().map(|s| s.to_file()).unwrap_or_default())?;
+    for (name, content) in data.snapshot_files() {
+        files.write(&format!("{}/{name}", snap_dir(dir)), content)?;
+    }
     let log = format!("{wal}/{WAL_FILE}");
     files.write(&log, data.to_bytes())?;
     [database(dir), log].iter().for_each(|path| protect(files, path));
@@ -56,7 +60,7 @@ pub fn protect(files: &Files, path: &str) {
         for private in [dir, &format!("{dir}/member"), &format!("{dir}/member/{folder}")] {
             let _ = vfs.chmod(private, 0o700);
         }
-        let _ = vfs.chmod(path, 0o600);
+        let _ = vfs.chmod(path, if path.ends_with(".snap") { 0o644 } else { 0o600 });
     });
 }
 
@@ -69,11 +73,25 @@ pub async fn read_unlocked(process: &Process, path: &str, mut words: &str) -> Re
     let (files, path) = (process.fs(), process.path(path));
     loop {
         match files.read(&path) {
-            Ok(content) if content.as_slice() == IN_USE => process.sleep(LOCK_WAIT).await,
+            Ok(content) if content.as_slice() == IN_USE || files.with(|vfs| vfs.is_locked(&path)) => {
+                process.sleep(LOCK_WAIT).await
+            }
             read => return read,
         }
         process.eprint(std::mem::take(&mut words));
     }
+}
+
+/// Refuses a file of the real etcd, with a notice.
+///
+/// # Errors
+/// If it is one.
+pub fn check_origin(process: &Process, file: &[u8]) -> Result<(), &'static str> {
+    if !Snapshot::is_foreign(file) {
+        return Ok(());
+    }
+    process.notice(machine_api::FOREIGN_DATABASE);
+    Err("this is a database of the real etcd, which Kubarium cannot read")
 }
 
 /// The interval between two checks of a locked database, in microseconds.

@@ -2,7 +2,10 @@
 //! directory. The world writes the disk of a stopped member there, and starts members from directories that `etcdutl
 //! snapshot restore` created.
 
-/// The content of a running member's files. The member owns its disk until it stops.
+/// The notice for a snapshot or database from outside.
+pub const FOREIGN_DATABASE: &str = "This file is from a real etcd, and Kubarium reads only its own snapshots and databases, \
+    so the error does not mean that the file is damaged; check it with the real etcdutl.";
+/// The content of a running member's files until a command looks at them.
 pub const IN_USE: &[u8] = b"in use by a running etcd\n";
 /// The only file of the write-ahead log.
 pub const WAL_FILE: &str = "0000000000000000-0000000000000000.wal";

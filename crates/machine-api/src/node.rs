@@ -31,6 +31,8 @@ pub enum Request {
     Kill(u32),
     /// A question of the tool `why`, which the world answers.
     Why(why::Question),
+    /// Brings the files of the etcd member with this data directory up to date.
+    DataDir(String),
     /// What the kernel would do with a connection.
     Route(why::Connection),
     /// What the name server in the pod with this address would answer.

@@ -84,6 +84,7 @@ impl Guests {
     fn install(&self, guest: &Guest, os: &Os) {
         let Cluster { setup, code, net, .. } = &*self.0;
         os.set_notices(net.notices());
+        crate::data_dirs::follow(os, &guest.node.hosting, net.notices());
         let transport = Rc::new(FromNode { net: net.clone(), address: guest.node.address.clone() });
         provision::install_programs(os, *code, transport, &guest.node, setup);
         ssh::install(os, &self.reach(), self.0.code.containers);

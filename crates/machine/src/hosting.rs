@@ -73,6 +73,17 @@ impl Hosting {
         (state.names, state.data_dirs) = (names, data_dirs);
     }
 
+    /// The data directories of running members. One on another machine than the learner's begins with `NAME:`.
+    pub fn data_dirs(&self) -> Vec<String> {
+        self.state.borrow().data_dirs.clone()
+    }
+
+    /// The path of such a directory on this machine, if it is here.
+    pub fn local_path<'a>(&self, dir: &'a str) -> Option<&'a str> {
+        let (machine, path) = dir.split_at(dir.find('/')?);
+        (machine.strip_suffix(':').unwrap_or(crate::provision::NAME) == &*self.node).then_some(path)
+    }
+
     /// Takes the requests of the programs since the last call.
     pub fn take_requests(&self) -> Vec<MachineRequest> {
         std::mem::take(&mut self.state.borrow_mut().requests)

@@ -6,6 +6,7 @@
 
 mod code;
 mod containers;
+mod data_dirs;
 mod files;
 mod guests;
 mod hosting;

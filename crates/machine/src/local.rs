@@ -70,6 +70,7 @@ impl Local {
         let (terminals, sessions, watched) = (SortedMap::new(), Vec::new(), SortedMap::new());
         let (containers, podman, pending_tasks) = (None, SharedPodman::default(), Vec::new());
         os.set_notices(net.notices());
+        crate::data_dirs::follow(&os, &hosting, net.notices());
         net.set_clock(os.clock(), setup.epoch.cast_signed());
         if setup.kubernetes {
             net.belong_to(os.files());
@@ -134,6 +135,16 @@ impl Local {
         match named.and_then(|name| Some((name, self.guests.files(name)?))) {
             Some((name, files)) => (files, &path[name.len() + 1..]),
             None => (self.os.files(), path),
+        }
+    }
+
+    /// Locks the databases in these data directories, and releases all others.
+    fn lock_databases(&self, held: &[String]) {
+        let before = self.hosting.data_dirs();
+        for dir in before.iter().chain(held).filter(|dir| before.contains(dir) != held.contains(dir)) {
+            let (files, path) = self.on_node(dir);
+            let database = machine_api::database(path);
+            files.with(|vfs| if held.contains(dir) { vfs.lock(&database) } else { vfs.unlock(&database) });
         }
     }
 
@@ -208,6 +219,7 @@ impl Machine for Local {
     }
 
     fn connect(&mut self, network: Network) {
+        self.lock_databases(&network.held);
         self.hosting.set_taken(network.taken, network.held);
         self.net.connect(network.names, network.tls);
     }

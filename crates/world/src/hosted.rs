@@ -66,6 +66,10 @@ impl World {
                     let answer = Response::Why(self.why(&question));
                     self.machine.notify(program, Event::Answer(Some(answer)));
                 }
+                MachineRequest::Ask { program, request: Request::DataDir(dir), .. } => {
+                    self.show_disk(&dir);
+                    self.machine.notify(program, Event::Answer(Some(Response::Done)));
+                }
                 request => match (self.supervision, request) {
                     (Some(supervision), request) => (supervision.execute_order)(self, request),
                     (None, MachineRequest::Ask { program, request, .. }) => {

@@ -10,6 +10,7 @@ mod checkpoint;
 mod clock_step;
 mod cluster;
 mod condition;
+mod data_dirs;
 mod deferred;
 mod driver;
 mod files;

@@ -1,11 +1,7 @@
 //! Operations on servers from outside the cluster: start, stop, move, replace the disk.
 
-use crate::{
-    World,
-    cluster::{Member, set_flag},
-};
-use etcd::{apply::Snapshot, server::DataDir};
-use machine_api::{HOME, IN_USE, WAL_FILE, database, wal_dir};
+use crate::{World, cluster::set_flag};
+use machine_api::{HOME, wal_dir};
 use protocol::Fault as Press;
 use sim::{Fault, NodeId};
 
@@ -215,74 +211,6 @@ impl World {
         self.cluster.share_addresses();
         self.start(name);
     }
-
-    /// Writes a stopped member's disk to files, except for those that were removed or changed meanwhile. A removed file
-    /// was only kept open by the process, and is now gone; a changed one stays as it is.
-    pub(crate) fn save_disk(&mut self, name: &str) {
-        let Some(member) = self.cluster.find(name) else { return };
-        let Some(disk) = self.cluster.server(member.node).and_then(|server| server.data_dir()) else { return };
-        let wal = disk.to_bytes();
-        let snapshot = disk.snapshot().map(|snapshot| snapshot.encode()).unwrap_or_default();
-        for (path, content) in [(wal_file(member), wal), (database(&member.data_dir), snapshot)] {
-            if self.machine.read(&path).is_some_and(|content| content == IN_USE) {
-                // If the disk is full, the marker stays: the member then starts from its own copy.
-                self.machine.write(&path, &content);
-            }
-        }
-    }
-
-    /// Loads the disk of a member that is about to start from its data directory.
-    ///
-    /// # Errors
-    /// etcd's error message if the files are unreadable.
-    fn load_disk(&mut self, name: &str) -> Result<(), String> {
-        let Some(member) = self.cluster.find(name).cloned() else { return Ok(()) };
-        let stored = match self.machine.read(&database(&member.data_dir)) {
-            Some(content) if content.is_empty() || content == IN_USE => None,
-            Some(content) => {
-                Some(Snapshot::decode_database(&content).ok_or("failed to open database: invalid database")?)
-            }
-            None => None,
-        };
-        let disk = match self.machine.read(&wal_file(&member)) {
-            Some(content) if content == IN_USE => None,
-            Some(content) => {
-                let mut disk = DataDir::from_bytes(&content).map_err(|error| error.to_string())?;
-                let known = disk.snapshot().map(|snapshot| snapshot.encode());
-                if let Some(stored) = stored.filter(|stored| known != Some(stored.encode())) {
-                    disk.replace_database(stored);
-                }
-                Some(disk)
-            }
-            None => Some(DataDir::default()),
-        };
-        if let (Some(disk), Some(server)) = (disk, self.cluster.server_mut(member.node)) {
-            server.set_data_dir(disk);
-        }
-        self.mark_data_dir_in_use(&member);
-        Ok(())
-    }
-
-    /// Creates the data directories of members that have just started.
-    pub(crate) fn create_data_dirs(&mut self) {
-        if self.cluster.is_bare() {
-            return;
-        }
-        for member in self.cluster.members().to_vec() {
-            self.mark_data_dir_in_use(&member);
-        }
-    }
-
-    fn mark_data_dir_in_use(&mut self, member: &Member) {
-        for path in [wal_file(member), database(&member.data_dir)] {
-            // If there is no room for the marker, the next start finds no data, as on a full disk.
-            self.machine.write(&path, IN_USE);
-        }
-    }
-}
-
-fn wal_file(member: &Member) -> String {
-    format!("{}/{WAL_FILE}", member.wal_dir)
 }
 
 /// The host and port of a URL.

@@ -25,6 +25,7 @@ pub struct World {
     pub(crate) machine: Box<dyn Machine>,
     /// Programs on the machine that have a member in the cluster.
     pub(crate) links: Links,
+    pub(crate) open_files: crate::data_dirs::OpenFiles,
     /// When the machine's next timer expires.
     next_timer: Option<u64>,
     /// Whether time is stopped because the code of a program on the learner's machine is loading.
@@ -61,6 +62,7 @@ impl World {
             cause: Cause::default(),
             supervision: None,
             writes: Vec::new(),
+            open_files: Vec::new(),
             journal: why::Journal::default(),
             outbound: None,
             visitors: None,
@@ -378,6 +380,7 @@ impl World {
             cause: Cause::default(),
             supervision: self.supervision,
             writes: Vec::new(),
+            open_files: self.open_files.clone(),
             journal: self.journal.clone(),
             outbound: None,
             visitors: self.visitors.clone(),

@@ -86,7 +86,7 @@ pub async fn defragment(invocation: &Invocation, dir: &str) -> Result<(), Exit> 
     fields.splice(4..4, [("current-db-size-in-use-bytes-diff", "0".to_owned())]);
     fields.push(("took", json_quote(&go_compat::format_duration(took))));
     let place = process.path(&path);
-    process.fs().write(&place, snapshot.encode()).map_err(|error| Exit::error(file_error("write", &path, error)))?;
+    process.fs().write(&place, snapshot.to_file()).map_err(|error| Exit::error(file_error("write", &path, error)))?;
     log::console(process, "info", "backend/backend.go:589", "finished defragmenting directory", &fields);
     Ok(())
 }

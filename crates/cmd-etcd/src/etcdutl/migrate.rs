@@ -91,6 +91,6 @@ async fn run(invocation: Invocation) -> Result<(), Exit> {
         }
     }
     snapshot.set_cluster_version(&format!("{target}.0"));
-    let written = process.fs().write(&process.path(&path), snapshot.encode());
+    let written = process.fs().write(&process.path(&path), snapshot.to_file());
     written.map_err(|error| Exit::error(file_error("write", &path, error)))
 }

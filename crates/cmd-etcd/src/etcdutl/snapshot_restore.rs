@@ -139,6 +139,7 @@ pub fn restore(invocation: &Invocation) -> Result<(), Exit> {
     if content.len() < HASH_SIZE {
         return Err(Exit::error(format!("seek {}: invalid argument", job.file)));
     }
+    datadir::check_origin(process, &content).map_err(Exit::error)?;
     let snap_dir = datadir::snap_dir(&data_dir);
     files.mkdir_all(&snap_dir).map_err(|e| Exit::error(file_error("mkdir", &job.data_dir, e)))?;
     let database = verified(&content, job.skip_hash_check)?;

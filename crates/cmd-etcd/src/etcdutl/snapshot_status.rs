@@ -62,6 +62,7 @@ pub async fn read(invocation: &Invocation, name: &str) -> Result<(Rc<Vec<u8>>, S
         Err(FsError::IsADirectory) => Rc::new(vec![0]),
         Err(error) => return Err(Exit::error(file_error("stat", name, error))),
     };
+    datadir::check_origin(&invocation.process, &file).map_err(Exit::error)?;
     let snapshot = Snapshot::decode(database(&file)).ok_or_else(|| Exit::error("invalid database"))?;
     Ok((file, snapshot))
 }

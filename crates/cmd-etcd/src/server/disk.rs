@@ -68,6 +68,10 @@ pub async fn open(
     let database = files.read(&datadir::database(data)).ok();
     let began = process.now();
     process.sleep(OPENING + database.as_ref().map_or(0, |file| file.len() as u64 / 500)).await;
+    database
+        .iter()
+        .try_for_each(|file| datadir::check_origin(process, file))
+        .map_err(|why| Ending::Failed(why.into()))?;
     // A killed process leaves a complete file. An empty file is replaced.
     let readable = |file: &[u8]| file.is_empty() || file == IN_USE || Snapshot::decode_database(file).is_some();
     if database.as_ref().is_some_and(|file| !readable(file)) {

@@ -27,6 +27,21 @@ pub struct Snapshot {
 }
 
 impl Snapshot {
+    /// The largest database whose file has its full size. Unused pages take memory in the browser.
+    pub const FILE_MAX: i64 = 32 << 20;
+
+    /// The content of `member/snap/db`: the encoding, and zeros up to the size that the member reports.
+    pub fn to_file(&self) -> Vec<u8> {
+        let (mut file, size) = (self.encode(), usize::try_from(self.store.db_size().min(Self::FILE_MAX)).unwrap_or(0));
+        file.resize(file.len().max(size).next_multiple_of(4_096), 0);
+        file
+    }
+
+    /// Whether a file is a database of the real etcd: its first page has the magic number of bbolt.
+    pub fn is_foreign(file: &[u8]) -> bool {
+        file.get(16..20) == Some(&0xED0C_DAED_u32.to_le_bytes())
+    }
+
     /// Encodes the snapshot in the format of `etcdctl snapshot save`.
     pub fn encode(&self) -> Vec<u8> {
         // Encoding to memory cannot fail: every type here has a known shape.

@@ -196,7 +196,10 @@ fn boot_from_disk(config: &Arc<Config>, disk: &DataDir, identity: Identity, now:
     }
     let applied = wal.start_from(image.map(Arc::as_ref));
     let raft = new_raft(config, identity.member, applied, wal)?;
-    Ok(Process::new(Arc::clone(config), identity, now, raft, machine, members))
+    let mut process = Process::new(Arc::clone(config), identity, now, raft, machine, members);
+    // A database from elsewhere can be ahead of the log.
+    process.applied = image.map_or(process.applied, |image| image.applied);
+    Ok(process)
 }
 
 impl Process {

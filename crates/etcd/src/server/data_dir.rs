@@ -54,6 +54,8 @@ pub enum RestoreError {
     NotADataDir,
     /// The bytes of the log were changed.
     CrcMismatch,
+    /// The database is older than the last snapshot of the log.
+    OutdatedDatabase,
     /// The member is not in the initial cluster.
     NotInCluster(String),
     /// Its URLs there differ from those it advertises.
@@ -66,6 +68,7 @@ impl fmt::Display for RestoreError {
             RestoreError::NotASnapshot => f.write_str("snapshot file is damaged or no snapshot"),
             RestoreError::NotADataDir => f.write_str("data directory is damaged or no data directory"),
             RestoreError::CrcMismatch => f.write_str("walpb: crc mismatch"),
+RestoreError::OutdatedDatabase => f.write_str("failed to recover v3 backend from snapshot: failed to find database snapshot file (snap: snapshot file doesn't exist)"),
             RestoreError::NotInCluster(name) => {
                 write!(f, "couldn't find local name \"{name}\" in the initial cluster configuration")
             }
@@ -108,8 +111,9 @@ impl DataDir {
         if let Some(backend) = whole.backend.take() {
             whole.wal.checkpoint(backend, u64::MAX);
         }
+        let is_downgrading = whole.wal.image().is_some_and(|image| image.members.is_downgrading);
         // Encoding to memory cannot fail.
-        let mut bytes = postcard::to_allocvec(&whole).unwrap_or_default();
+        let mut bytes = postcard::to_allocvec(&(&whole, &whole.wal.snapshots, is_downgrading)).unwrap_or_default();
         let crc = crc32c(&bytes);
         bytes.extend_from_slice(&crc.to_le_bytes());
         bytes
@@ -124,15 +128,41 @@ impl DataDir {
         if crc32c(content).to_le_bytes() != *crc {
             return Err(RestoreError::CrcMismatch);
         }
-        postcard::from_bytes(content).map_err(|_| RestoreError::NotADataDir)
+        let (mut disk, rest) = postcard::take_from_bytes::<DataDir>(content).map_err(|_| RestoreError::NotADataDir)?;
+        // The files of earlier releases end before these.
+        let (snapshots, is_downgrading): (Vec<EntryId>, bool) = postcard::from_bytes(rest).unwrap_or_default();
+        snapshots.into_iter().for_each(|at| disk.wal.note_snapshot(at));
+        if is_downgrading {
+            disk.backend = disk.wal.image().cloned();
+            disk.backend.iter_mut().for_each(|image| Arc::make_mut(image).members.is_downgrading = true);
+        }
+        Ok(disk)
+    }
+
+    /// The names and contents of the snapshot files. As in etcd, they contain the members but no keys.
+    pub fn snapshot_files(&self) -> Vec<(String, Vec<u8>)> {
+        let members = self.wal.image().map(|image| &image.members);
+        let file = |at: &EntryId| {
+            (
+                format!("{:016x}-{:016x}.snap", at.term, at.index),
+                postcard::to_allocvec(&(at, members)).unwrap_or_default(),
+            )
+        };
+        self.wal.snapshots.iter().map(file).collect()
     }
 
     /// Replaces the database, as when `member/snap/db` was replaced by hand. The log is applied from the end of that
     /// database.
-    pub fn replace_database(&mut self, state: apply::Snapshot) {
-        if let Some(known) = self.backend.as_ref().or(self.wal.image()) {
-            self.backend = Some(Arc::new(Image { state, ..(**known).clone() }));
-        }
+    ///
+    /// # Errors
+    /// If the log no longer reaches back to it (etcd: server/etcdserver/backend.go, `recoverSnapshotBackend`).
+    pub fn replace_database(&mut self, state: apply::Snapshot) -> Result<(), RestoreError> {
+        let Some(known) = self.backend.as_ref().or(self.wal.image()) else { return Ok(()) };
+        let is_recent = self.wal.snapshots.last().is_none_or(|last| last.index <= state.index);
+        let applied = self.wal.position(state.index.min(known.applied.index)).filter(|_| is_recent);
+        let applied = applied.ok_or(RestoreError::OutdatedDatabase)?;
+        self.backend = Some(Arc::new(Image { applied, state, ..(**known).clone() }));
+        Ok(())
     }
 
     /// A snapshot of the database, like a copy of `member/snap/db`: the state when the process died. `None` if no entry

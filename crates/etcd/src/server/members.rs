@@ -49,6 +49,9 @@ pub struct Members {
     pub cluster: u64,
     /// The version that all members support; `None` until the first leader has set it.
     pub version: Option<String>,
+    /// Whether the version was lowered for a downgrade that is not finished.
+    #[serde(skip)]
+    pub(crate) is_downgrading: bool,
     members: SortedMap<MemberId, Member>,
     removed: SortedSet<MemberId>,
 }

@@ -106,6 +106,11 @@ impl Server {
         self.process.is_none().then_some(&self.disk)
     }
 
+    /// A copy of the disk. For a running member, it is what a kill would leave now.
+    pub fn copy_data_dir(&self) -> DataDir {
+        self.process.clone().map_or_else(|| self.disk.clone(), |process| process.into_disk(false))
+    }
+
     /// Replaces the disk of a stopped member. Does nothing and returns `false` if the member is running.
     pub fn set_data_dir(&mut self, disk: DataDir) -> bool {
         let stopped = self.process.is_none();

@@ -465,6 +465,7 @@ impl Process {
         let image = Arc::new(self.image());
         self.say_snapshot(self.last_image, image.applied.index);
         self.last_image = image.applied.index;
+        self.raft.storage_mut().note_snapshot(image.applied);
         self.raft.storage_mut().checkpoint(image, self.config.snapshot_catch_up_entries);
     }
 

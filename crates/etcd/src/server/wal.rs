@@ -11,6 +11,9 @@ use serde::{Deserialize, Serialize};
 use super::image::Image;
 use super::members::{MemberChange, MemberId};
 
+/// The number of snapshot files that a member keeps (etcd: `--max-snapshots`).
+const SNAPSHOTS: usize = 5;
+
 /// Data that was written but is not durable yet.
 #[derive(Clone, Debug, Default)]
 struct Unsynced {
@@ -28,6 +31,9 @@ pub(crate) struct Wal {
     /// The entry before the first one that is kept.
     before: EntryId,
     entries: Vec<Entry>,
+    /// The positions of the latest images, each of which has a file in `member/snap`.
+    #[serde(skip)]
+    pub(crate) snapshots: Vec<EntryId>,
     #[serde(skip)]
     unsynced: Unsynced,
     /// The membership at the index from which the process started to apply entries.
@@ -38,7 +44,13 @@ pub(crate) struct Wal {
 impl Wal {
     /// Creates a log that begins at an image, for example after restoring a snapshot.
     pub(crate) fn from_image(image: Image, hard_state: HardState) -> Wal {
-        Wal { hard_state, before: image.applied, image: Some(Arc::new(image)), ..Wal::default() }
+        Wal {
+            hard_state,
+            before: image.applied,
+            snapshots: vec![image.applied],
+            image: Some(Arc::new(image)),
+            ..Wal::default()
+        }
     }
 
     /// Whether it has never been written to.
@@ -130,6 +142,7 @@ impl Wal {
     pub(crate) fn sync(&mut self) -> Result<(), StorageError> {
         let Unsynced { hard_state, entries, image } = core::mem::take(&mut self.unsynced);
         if let Some(image) = image {
+            self.note_snapshot(image.applied);
             self.before = image.applied;
             self.entries.clear();
             self.hard_state.commit = self.hard_state.commit.max(image.applied.index);
@@ -162,6 +175,17 @@ impl Wal {
             self.entries.drain(..self.offset(compact) + 1);
             self.before = EntryId { term, index: compact };
         }
+    }
+
+    /// Adds a snapshot file, and purges the oldest one.
+    pub(crate) fn note_snapshot(&mut self, at: EntryId) {
+        self.snapshots.push(at);
+        self.snapshots.drain(..self.snapshots.len().saturating_sub(SNAPSHOTS));
+    }
+
+    /// The position of a kept entry, or of the one before them.
+    pub(crate) fn position(&self, index: u64) -> Option<EntryId> {
+        self.term(index).ok().map(|term| EntryId { term, index })
     }
 
     fn append(&mut self, entries: Vec<Entry>) -> Result<(), StorageError> {

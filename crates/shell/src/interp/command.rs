@@ -69,6 +69,7 @@ impl Shell {
         if function.is_none() && builtin.is_none() {
             let env = self.command_env(&simple.assignments, io).await?;
             self.trace_words(&argv, io).await;
+            self.catch_up_for(argv.iter().map(String::as_str)).await;
             return self.external(argv, env, io, last).await;
         }
         let saved = self.assign_for_command(&simple.assignments, io).await?;

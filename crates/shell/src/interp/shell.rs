@@ -235,10 +235,17 @@ impl Shell {
 
     /// Refreshes mirrored files, if the text that is about to run may use them.
     pub(crate) async fn catch_up(&self, text: &str) {
+        self.catch_up_for(text.split([' ', '\t', '\n', ';', '&', '|', '<', '>', '(', ')', '"', '\''])).await;
+    }
+
+    /// The same for the words of commands.
+    pub(super) async fn catch_up_for(&self, words: impl Iterator<Item = &str>) {
         let mirrors = self.kernel().mirrors.borrow().clone();
-        for (folder, refresh) in mirrors {
-            if text.contains(folder) || self.session.borrow().cwd().starts_with(folder) {
-                refresh().await;
+        let words: Vec<&str> = if mirrors.is_empty() { Vec::new() } else { words.collect() };
+        for mirror in mirrors {
+            let update = mirror(self.session.borrow().cwd(), &words);
+            if let Some(update) = update {
+                update.await;
             }
         }
     }

@@ -20,8 +20,9 @@ use std::task::{Context, Poll, Waker};
 /// The maximum number of processes. Beyond it, `fork` fails.
 pub(crate) const MAX_PROCESSES: usize = 256;
 
-/// Updates the files of a mirrored directory.
-pub(crate) type Refresh = Rc<dyn Fn() -> LocalBoxFuture<'static, ()>>;
+/// Keeps files up to date that show other data. It gets the working directory and the words of commands that are about to
+/// run, and returns the update if they may use those files.
+pub type Mirror = Rc<dyn Fn(&str, &[&str]) -> Option<LocalBoxFuture<'static, ()>>>;
 
 pub(crate) struct Kernel {
     pub now: Cell<u64>,
@@ -50,8 +51,7 @@ pub(crate) struct Kernel {
     pub seed: u64,
     /// The user of its first processes; `None` is root.
     pub user: RefCell<Option<Rc<User>>>,
-    /// Directories whose files mirror other data, each with the function that updates them.
-    pub mirrors: RefCell<Vec<(&'static str, Refresh)>>,
+    pub mirrors: RefCell<Vec<Mirror>>,
     /// The processes that run outside this kernel.
     pub outside: RefCell<Option<Rc<dyn super::Outside>>>,
     /// Whether its tools are those of BusyBox.

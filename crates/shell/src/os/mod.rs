@@ -235,7 +235,19 @@ impl Os {
     /// Mirrors other data in a directory. `refresh` updates the files before a command runs that names the directory or
     /// runs in it.
     pub fn set_mirror(&self, folder: &'static str, refresh: Rc<dyn Fn() -> LocalBoxFuture<'static, ()>>) {
-        self.0.kernel.mirrors.borrow_mut().push((folder, refresh));
+        self.add_mirror(Rc::new(move |cwd, words| {
+            (cwd.starts_with(folder) || words.iter().any(|word| word.contains(folder))).then(&*refresh)
+        }));
+    }
+
+    /// Mirrors other data in files that have no fixed place.
+    pub fn add_mirror(&self, mirror: kernel::Mirror) {
+        self.0.kernel.mirrors.borrow_mut().push(mirror);
+    }
+
+    /// Brings mirrored files up to date for a command that another machine runs on a mount of them.
+    pub fn catch_up(&self, cwd: &str, words: &[&str]) -> Option<LocalBoxFuture<'static, ()>> {
+        self.0.kernel.mirrors.borrow().iter().find_map(|mirror| mirror(cwd, words))
     }
 
     /// Sets where the notices of its programs go. A fork does not inherit this.

@@ -6,6 +6,7 @@ mod disk;
 mod error;
 mod files;
 mod links;
+mod locks;
 pub(crate) mod mode;
 mod mount;
 pub mod path;
@@ -36,6 +37,8 @@ pub struct Vfs {
     clock: u64,
     mounts: Vec<mount::Mount>,
     read_only: bool,
+    /// The locked files, each with its path at that time and its id.
+    locks: Vec<(String, u64)>,
     /// The user of the current operation.
     user: Rc<User>,
     /// The number of changes so far.

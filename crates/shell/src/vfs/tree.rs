@@ -14,9 +14,22 @@ impl Vfs {
     pub fn empty(limit: u64) -> Self {
         let nodes = Rc::default();
         let (mounts, read_only, user) = (Vec::new(), false, Rc::default());
-        let (used, disk, has_large, share, clock, changes) = Default::default();
-        let mut vfs =
-            Self { nodes, next_id: 1, used, limit, disk, has_large, share, clock, mounts, read_only, user, changes };
+        let (used, disk, has_large, share, clock, locks, changes) = Default::default();
+        let mut vfs = Self {
+            nodes,
+            next_id: 1,
+            used,
+            limit,
+            disk,
+            has_large,
+            share,
+            clock,
+            mounts,
+            read_only,
+            locks,
+            user,
+            changes,
+        };
         vfs.put("/", 0o755, Body::Dir);
         vfs
     }

@@ -1,0 +1,155 @@
+//! The disks of etcd members as files. A running member keeps its data in memory. The files are written when it stops or
+//! a command may look at them, and read when it starts.
+
+use crate::{World, cluster::Member};
+use etcd::{apply::Snapshot, server::DataDir};
+use machine_api::{FOREIGN_DATABASE, IN_USE, WAL_FILE, database, snap_dir};
+use sim::{Digest, NodeId};
+
+/// The files that members have open: the member, the path, and the digest of what the file last showed.
+pub(crate) type OpenFiles = Vec<(NodeId, String, Digest)>;
+
+const TOO_LARGE: &str = "Kubarium does not update the files of a running etcd whose database is larger than 32 MiB or does \
+    not fit on the disk; use etcdctl endpoint status for its size, and etcdctl snapshot save for a copy.";
+const STALE_CACHES: &str = "Kubarium's API server notices that etcd went back in time and reloads everything, while a real \
+    one keeps serving outdated watches and can serve outdated lists; restart the control plane and the kubelets after a \
+    restore, or restore with --bump-revision and --mark-compacted.";
+
+impl World {
+    /// Writes a stopped member's disk to its files, and closes them.
+    pub(crate) fn save_disk(&mut self, name: &str) {
+        let Some(member) = self.cluster.find(name).cloned() else { return };
+        if let Some(disk) = self.cluster.server(member.node).and_then(|server| server.data_dir().cloned()) {
+            self.write_disk(&member, &disk);
+        }
+    }
+
+    /// Brings the files of the running member with this data directory up to date.
+    pub(crate) fn show_disk(&mut self, dir: &str) {
+        let is_it = |member: &&Member| member.data_dir == dir && self.cluster.is_running(member.node);
+        let Some(member) = self.cluster.members().iter().find(is_it).cloned() else { return };
+        let Some(disk) = self.cluster.server(member.node).map(|server| server.copy_data_dir()) else { return };
+        let is_large = disk.snapshot().is_some_and(|state| state.store().db_size() > Snapshot::FILE_MAX);
+        if is_large || !self.write_disk(&member, &disk) {
+            self.machine.notice(TOO_LARGE.to_owned());
+        }
+    }
+
+    /// Writes the files that a member has open; `false` if they do not fit. A file that was removed or changed meanwhile
+    /// stays as it is.
+    fn write_disk(&mut self, member: &Member, disk: &DataDir) -> bool {
+        let (db, mut fits) = (database(&member.data_dir), true);
+        for path in [wal_file(member), db.clone()] {
+            if !self.machine.read(&path).is_some_and(|content| self.is_open(member, &path, &content)) {
+                continue;
+            }
+            let content = if path == db {
+                self.write_snapshots(&snap_dir(&member.data_dir), disk);
+                disk.snapshot().map(|state| state.to_file()).unwrap_or_default()
+            } else {
+                disk.to_bytes()
+            };
+            self.open_files.retain(|(_, known, _)| *known != path);
+            if !self.machine.write(&path, &content) {
+                // The member then starts from its own copy.
+                self.machine.write(&path, IN_USE);
+                fits = false;
+            } else if self.cluster.is_running(member.node) {
+                self.open_files.push((member.node, path, digest(&content)));
+            }
+        }
+        fits
+    }
+
+    fn write_snapshots(&mut self, folder: &str, disk: &DataDir) {
+        let (present, wanted) = (self.machine.list(folder), disk.snapshot_files());
+        for old in
+            present.iter().filter(|old| old.name.ends_with(".snap") && wanted.iter().all(|(name, _)| *name != old.name))
+        {
+            self.machine.remove(&format!("{folder}/{}", old.name));
+        }
+        for (name, content) in wanted.iter().filter(|(name, _)| present.iter().all(|old| old.name != *name)) {
+            self.machine.write(&format!("{folder}/{name}"), content);
+        }
+    }
+
+    /// Whether a file with this content only stands for the data that a member has in memory.
+    fn is_open(&self, member: &Member, path: &str, content: &[u8]) -> bool {
+        content == IN_USE || self.open_files.contains(&(member.node, path.to_owned(), digest(content)))
+    }
+
+    /// Loads the disk of a member that is about to start from its data directory.
+    ///
+    /// # Errors
+    /// etcd's error message if the files are unreadable.
+    pub(crate) fn load_disk(&mut self, name: &str) -> Result<(), String> {
+        let Some(member) = self.cluster.find(name).cloned() else { return Ok(()) };
+        let (db, wal) = (database(&member.data_dir), wal_file(&member));
+        let content =
+            self.machine.read(&db).filter(|content| !content.is_empty() && !self.is_open(&member, &db, content));
+        if content.as_deref().is_some_and(Snapshot::is_foreign) {
+            self.machine.notice(FOREIGN_DATABASE.to_owned());
+        }
+        let decode =
+            |content: Vec<u8>| Snapshot::decode_database(&content).ok_or("failed to open database: invalid database");
+        let stored = content.map(decode).transpose()?;
+        let disk = match self.machine.read(&wal) {
+            Some(content) if self.is_open(&member, &wal, &content) => None,
+            Some(content) => {
+                let mut disk = DataDir::from_bytes(&content).map_err(|error| error.to_string())?;
+                let known = disk.snapshot().map(|snapshot| snapshot.encode());
+                if let Some(stored) = stored.filter(|stored| known != Some(stored.encode())) {
+                    disk.replace_database(stored).map_err(|error| error.to_string())?;
+                }
+                self.review_restore(&member, &disk);
+                Some(disk)
+            }
+            None => Some(DataDir::default()),
+        };
+        if let (Some(disk), Some(server)) = (disk, self.cluster.server_mut(member.node)) {
+            server.set_data_dir(disk);
+        }
+        self.open_data_dir(&member);
+        Ok(())
+    }
+
+    /// Gives a notice if a member returns to an earlier revision under a running API server.
+    fn review_restore(&mut self, member: &Member, disk: &DataDir) {
+        let revision = |disk: &DataDir| disk.snapshot().map(|state| state.store().revision());
+        let before = self.cluster.server(member.node).and_then(|server| revision(server.data_dir()?));
+        let nodes = self.cluster.setup().nodes;
+        let api_server =
+            nodes.index(&member.name).and_then(|_| self.cluster.node(&nodes.process("kube-apiserver", &member.name)));
+        if revision(disk) < before && api_server.is_some_and(|node| self.cluster.is_running(node)) {
+            self.machine.notice(STALE_CACHES.to_owned());
+        }
+    }
+
+    /// Creates the data directories of members that have just started.
+    pub(crate) fn create_data_dirs(&mut self) {
+        if self.cluster.is_bare() {
+            return;
+        }
+        for member in self.cluster.members().to_vec() {
+            self.open_data_dir(&member);
+        }
+    }
+
+    fn open_data_dir(&mut self, member: &Member) {
+        self.open_files.retain(|(node, ..)| *node != member.node);
+        for path in [wal_file(member), database(&member.data_dir)] {
+            // If there is no room for the marker, the next start finds no data, as on a full disk.
+            self.machine.write(&path, IN_USE);
+        }
+    }
+}
+
+fn wal_file(member: &Member) -> String {
+    format!("{}/{WAL_FILE}", member.wal_dir)
+}
+
+fn digest(content: &[u8]) -> Digest {
+    let mut digest = Digest::new();
+    digest.bytes(content);
+    digest
+}
