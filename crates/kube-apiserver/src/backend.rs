@@ -21,8 +21,8 @@ type Out = sim::Out<Msg, Note>;
 pub(super) enum Purpose {
     /// List all objects for the cache.
     List,
-    /// Get the current revision for these tasks.
-    Probe(Vec<u64>),
+    /// Get the current revision for these tasks. The number is the revision of the cache when the request is sent.
+    Probe(Vec<u64>, i64),
     /// Run the transaction of a task.
     Txn(u64),
     /// Grant a lease for the server's own keys.
@@ -117,10 +117,10 @@ impl Backend {
     }
 
     /// Gets the current revision with the cheapest linearizable read.
-    pub(super) fn probe(&mut self, tasks: Vec<u64>, out: &mut Out) {
+    pub(super) fn probe(&mut self, tasks: Vec<u64>, cached: i64, out: &mut Out) {
         let range = RangeRequest { key: "/registry/health".into(), keys_only: true, ..RangeRequest::default() };
         self.probes += 1;
-        self.call(Some(Purpose::Probe(tasks)), range.into(), out);
+        self.call(Some(Purpose::Probe(tasks, cached)), range.into(), out);
     }
 
     pub(super) fn is_probing(&self) -> bool {
@@ -147,6 +147,13 @@ impl Backend {
         };
         if let Some(member) = self.member() {
             self.watch = Some((self.call(None, Request::Watch(WatchRequest::Create(create)), out), member));
+        }
+    }
+
+    /// Closes the watch, if it is open.
+    pub(super) fn stop_watching(&mut self, out: &mut Out) {
+        if let Some((id, member)) = self.watch.take() {
+            out.send(member, Message::Cancel { id }.into());
         }
     }
 
@@ -210,7 +217,7 @@ impl Backend {
 
     fn handle_reply(&mut self, id: u64, result: Result<Response, Status>) -> Vec<EtcdEvent> {
         let call = self.calls.remove(&id);
-        if let Some(Call { purpose: Purpose::Probe(_), .. }) = &call {
+        if let Some(Call { purpose: Purpose::Probe(..), .. }) = &call {
             self.probes -= 1;
         }
         call.map(|call| EtcdEvent::Reply(call.purpose, call.cause, result)).into_iter().collect()

@@ -43,11 +43,16 @@ impl Server {
                 self.lacks_etcd = is_first && result.is_err_and(|status| status.message == REFUSED);
                 self.backend.switch_member(self.now);
             }
-            EtcdEvent::Reply(Purpose::Probe(tasks), _, Ok(response)) => {
+            EtcdEvent::Reply(Purpose::Probe(tasks, cached), _, Ok(response)) if response.header().revision < cached => {
+                self.need_revision.extend(tasks);
+                self.follow_restore(out);
+            }
+            EtcdEvent::Reply(Purpose::Probe(tasks, _), _, Ok(response)) => {
                 let revision = response.header().revision;
                 self.wait_for_revision(revision, tasks, out);
             }
-            EtcdEvent::Reply(Purpose::Probe(tasks), ..) => {
+            EtcdEvent::Reply(Purpose::Probe(tasks, _), ..) if tasks.is_empty() => {}
+            EtcdEvent::Reply(Purpose::Probe(tasks, _), ..) => {
                 self.need_revision.extend(tasks);
                 self.backend.switch_member(self.now);
             }
@@ -194,6 +199,28 @@ impl Server {
         request.options.send_initial_events = false;
         let task = Task::new(watcher.caller, request.into(), watcher.cause, self.now);
         self.add_task(Task { is_resumed: true, ..task }, out);
+    }
+
+    /// Reloads the cache because etcd is at an earlier revision. A real server reads etcd itself for a request without a
+    /// resource version, so it answers with the restored objects, too.
+    fn follow_restore(&mut self, out: &mut Out) {
+        if !self.ready {
+            return;
+        }
+        self.backend.stop_watching(out);
+        self.cache.compacted = 0;
+        while let Some((_, tasks)) = self.waiting_for_revision.pop_first() {
+            self.need_revision.extend(tasks);
+        }
+        for watcher in self.watchers.take_all() {
+            let status = Status::new(Reason::Expired, format!("too old resource version: {}", watcher.since));
+            match watcher.caller {
+                // After a plain end, it would resume at a revision that no longer exists.
+                Caller::Component { node, id } => out.send(node, Msg::Answer { id, result: Err(status) }),
+                caller => fail_watch(caller, &status, out),
+            }
+        }
+        self.relist(out);
     }
 
     /// The cache has missed changes that were compacted. It lists all objects again, and so must all watchers.

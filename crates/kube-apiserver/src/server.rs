@@ -340,6 +340,8 @@ impl Server {
                 self.backend.list(out);
             } else if !self.backend.is_watching() {
                 self.backend.watch(self.cache.revision(), out);
+                // etcd may have been restored meanwhile.
+                self.backend.probe(Vec::new(), self.cache.revision(), out);
             }
         }
         self.send_bookmarks(out);
@@ -373,7 +375,7 @@ impl Server {
         }
         let tasks = std::mem::take(&mut self.need_revision);
         let cause = tasks.iter().find_map(|number| self.tasks.get(number)).map_or(Cause::default(), |task| task.cause);
-        out.with_cause(cause, |out| self.backend.probe(tasks, out));
+        out.with_cause(cause, |out| self.backend.probe(tasks, self.cache.revision(), out));
     }
 
     pub(super) fn process(&mut self, number: u64, out: &mut Out) {
