@@ -64,6 +64,10 @@ pub struct Config {
     /// `--watch-progress-notify-interval`: the interval of progress notifications for idle watches that request them,
     /// in microseconds.
     pub watch_progress: u64,
+    /// `--experimental-initial-corrupt-check`: compare the data with that of the other members after a restart.
+    pub initial_corrupt_check: bool,
+    /// `--corrupt-check-time`: how often the leader compares the data, in microseconds; 0 for never.
+    pub corrupt_check_time: u64,
     /// `--max-txn-ops`.
     pub max_txn_ops: usize,
     /// `--strict-reconfig-check`.
@@ -111,6 +115,8 @@ impl Default for Config {
             max_request_bytes: 1_572_864,
             enable_v2: false,
             watch_progress: PROGRESS_INTERVAL,
+            initial_corrupt_check: false,
+            corrupt_check_time: 0,
             max_txn_ops: 128,
             strict_reconfig_check: true,
             version: "3.5.30".into(),

@@ -265,6 +265,11 @@ impl Run {
         if members.len() > 1 && members.iter().any(|(_, url)| is_elsewhere(url)) {
             self.process.notice("Kubarium runs the etcd members that you start only on this machine: those at other addresses never answer; give each member its own ports on 127.0.0.1.");
         }
+        if settings.values.bool("experimental-compact-hash-check-enabled") {
+            self.process.notice(
+                "Kubarium's etcd does not compare hashes after a compaction; use --experimental-corrupt-check-time.",
+            );
+        }
         if !settings.values.text("discovery").is_empty() || !settings.values.text("discovery-srv").is_empty() {
             return Err(Ending::Failed("this world has no discovery service; use --initial-cluster".into()));
         }

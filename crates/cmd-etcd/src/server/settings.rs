@@ -155,7 +155,9 @@ impl Settings {
             max_txn_ops: usize::try_from(values.uint("max-txn-ops")).unwrap_or(usize::MAX),
             strict_reconfig_check: values.bool("strict-reconfig-check"),
             enable_v2: values.bool("enable-v2"),
-            watch_progress: self.watch_progress(),
+            watch_progress: self.micros("experimental-watch-progress-notify-interval").max(100_000),
+            initial_corrupt_check: values.bool("experimental-initial-corrupt-check"),
+            corrupt_check_time: self.micros("experimental-corrupt-check-time"),
             force_new_cluster: values.bool("force-new-cluster"),
             data_dir: self.data_dir.clone(),
             version: release.version().to_owned(),
@@ -166,10 +168,9 @@ impl Settings {
         .with_timing(heartbeat, election)
     }
 
-    /// The interval of progress notifications for idle watches, in microseconds.
-    fn watch_progress(&self) -> u64 {
-        let nanos = go_compat::parse_duration(self.values.text("experimental-watch-progress-notify-interval"));
-        (nanos.unwrap_or_default().unsigned_abs() / 1_000).max(100_000)
+    /// The duration in a flag, in microseconds.
+    fn micros(&self, flag: &str) -> u64 {
+        go_compat::parse_duration(self.values.text(flag)).unwrap_or_default().unsigned_abs() / 1_000
     }
 
     /// The compaction mode and its retention. A plain number is hours or revisions (etcd: server/embed/etcd.go,

@@ -64,10 +64,8 @@ impl Process {
             Op::MemberAttributes { member_id, name, client_urls } => {
                 self.members.publish(*member_id, name, client_urls);
             }
-            Op::ClusterVersionSet { version } => {
-                version_before = self.members.version.replace(version.clone());
-                self.say_cluster_version(version);
-            }
+            Op::ClusterVersionSet { version } => version_before = self.set_cluster_version(version),
+            Op::DowngradeInfoSet { enabled, .. } => self.members.is_downgrading = *enabled,
             _ => {}
         }
         let auth_before = self.auth_before(&command.op);

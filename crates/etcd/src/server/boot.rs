@@ -50,6 +50,9 @@ impl Server {
         process.say_origin(restarted);
         process.say_started(restarted);
         process.started(out);
+        if restarted && self.config.initial_corrupt_check {
+            process.begin_initial_check(out);
+        }
         self.process = Some(process);
     }
 
@@ -189,6 +192,7 @@ fn boot_from_disk(config: &Arc<Config>, disk: &DataDir, identity: Identity, now:
     if members.is_removed(identity.member) {
         return Err("the member has been permanently removed from the cluster".into());
     }
+    super::versions::check_start(config, &members, &machine)?;
     let mut wal = disk.wal.clone();
     if config.force_new_cluster {
         let known = image.map(|image| image.conf_state.clone()).unwrap_or_default();

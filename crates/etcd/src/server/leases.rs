@@ -191,6 +191,7 @@ impl Process {
             Request::LeaseTimeToLive(r) if self.is_leader() => {
                 Ok(self.machine.lease_time_to_live(self.now.as_micros(), &r).into())
             }
+            Request::HashKv(r) => self.hash_kv(&r),
             Request::MemberPromote(r) => match self.member_promote(caller, r, out) {
                 Ok(()) => return,
                 Err(status) => Err(status),

@@ -33,7 +33,7 @@ impl Process {
             problems.push(format!("memberID:{} alarm:{} ", alarm.member_id, alarm.alarm.name()));
         }
         let is_3_6 = self.config.is_3_6();
-        let downgrade = self.members.version.clone().filter(|known| is_3_6 && *known != self.own_version());
+        let downgrade = self.members.version.clone().filter(|_| is_3_6 && self.members.is_downgrading);
         StatusResponse {
             storage_version: if is_3_6 { self.members.version.clone().unwrap_or_default() } else { String::new() },
             db_size_quota: if is_3_6 { self.config.quota() } else { 0 },
@@ -66,7 +66,7 @@ impl Process {
     }
 
     /// Validates, enables or cancels a downgrade (etcd: server/etcdserver/version/downgrade.go). The cluster version
-    /// changes immediately, and a version below the members' own means that a downgrade is in progress.
+    /// changes immediately.
     pub(crate) fn downgrade(
         &mut self,
         caller: Caller,
@@ -75,7 +75,7 @@ impl Process {
         out: &mut Effects,
     ) -> Result<Option<Response>, Status> {
         let known = self.members.version.clone().ok_or_else(errors::cluster_version_unavailable)?;
-        let is_on = known != self.own_version();
+        let is_on = self.members.is_downgrading;
         let target = match r.action {
             DowngradeAction::Cancel => self.own_version(),
             _ => {

@@ -10,6 +10,7 @@ mod applying;
 mod audit;
 mod boot;
 mod compactor;
+mod corruption;
 mod data_dir;
 mod election;
 mod http;
@@ -31,6 +32,7 @@ mod reads;
 mod requests;
 mod say;
 mod streams;
+mod versions;
 mod view;
 mod wal;
 

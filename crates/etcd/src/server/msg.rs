@@ -60,6 +60,8 @@ impl From<net::Message> for Msg {
 pub struct PeerMessage {
     /// The sender's cluster. Members of other clusters ignore the message.
     pub cluster: u64,
+    /// The minor release of the sender: 6 for 3.6.1 (etcd: the header `X-Server-Version`).
+    pub release: u8,
     /// The Raft message.
     pub message: raft::Message,
     /// The state that belongs to a snapshot message. It is passed by reference, but its full size counts as traffic.

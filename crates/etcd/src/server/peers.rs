@@ -4,8 +4,10 @@ use sorted::SortedMap;
 
 use sim::{Micros, NodeId, Time};
 
+use super::Fields;
 use super::members::{MemberId, Members};
 use super::process::Process;
+use super::say::go_duration;
 
 /// How long a peer may be silent before its connection counts as broken (etcd: rafthttp/peer.go, `ConnReadTimeout`).
 const READ_TIMEOUT: Micros = Micros::secs(5);
@@ -21,6 +23,10 @@ struct Peer {
     /// When the current connection was established.
     active_since: Option<Time>,
     sent: Option<Time>,
+    /// The term and the time of the last Raft heartbeat to it.
+    heartbeat: Option<(u64, Time)>,
+    /// Its minor release, according to its last Raft message.
+    release: Option<u8>,
 }
 
 /// The peers of one member.
@@ -40,8 +46,17 @@ impl Peers {
 
     pub(crate) fn broken(&mut self, peer: MemberId) {
         if let Some(peer) = self.0.get_mut(&peer) {
-            peer.active_since = None;
+            (peer.active_since, peer.release) = (None, None);
         }
+    }
+
+    pub(crate) fn set_release(&mut self, peer: MemberId, release: u8) {
+        self.0.entry(peer).or_default().release = Some(release);
+    }
+
+    /// The minor release of a connected peer.
+    pub(crate) fn release(&self, peer: MemberId) -> Option<u8> {
+        self.0.get(&peer).filter(|peer| peer.active_since.is_some())?.release
     }
 
     pub(crate) fn remove(&mut self, peer: MemberId) {
@@ -84,6 +99,22 @@ impl Peers {
 }
 
 impl Process {
+    /// Counts and logs a heartbeat that is more than one interval late (etcd: server/etcdserver/raft.go, `processMessages`).
+    pub(crate) fn time_heartbeat(&mut self, to: MemberId, term: u64) {
+        let last = self.peers.0.entry(to).or_default().heartbeat.replace((term, self.now));
+        let (interval, allowed) = (self.config.heartbeat, self.config.heartbeat.times(2));
+        let Some((_, last)) = last.filter(|(then, at)| *then == term && self.now - *at > allowed) else { return };
+        self.http.counts.late_heartbeats += 1;
+        let fields = Fields::default()
+            .id("to", to)
+            .text("heartbeat-interval", &go_duration(interval.0))
+            .text("expected-duration", &go_duration(allowed.0))
+            .text("exceeded-duration", &go_duration((self.now - last).0 - allowed.0));
+        let text =
+            "leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk";
+        self.say("warn", "etcdserver/raft.go:416", text, fields);
+    }
+
     /// Looks up the members' machines in advance instead of for every message. Call this when the members or the
     /// configuration have changed.
     pub(crate) fn locate_members(&mut self) {

@@ -8,6 +8,7 @@ use raft::{EntryId, Message, MessageKind, RawNode, Ready};
 use sim::{Cause, Input, Micros, NodeId, Time};
 
 use super::compactor::Compactor;
+use super::corruption::Comparison;
 use super::data_dir::{DataDir, Identity};
 use super::election::Leadership;
 use super::http::Http;
@@ -21,6 +22,7 @@ use super::peers::Peers;
 use super::proposals::Proposals;
 use super::reads::Reads;
 use super::streams::Streams;
+use super::versions::release_of;
 use super::view::LogLines;
 use super::wal::Wal;
 use super::{Config, Effects, LogView, PlantedBug};
@@ -73,6 +75,9 @@ pub(crate) struct Process {
     pub(crate) transfers: Vec<Transfer>,
     pub(crate) http: Http,
     pub(crate) compactor: Compactor,
+    pub(crate) comparison: Comparison,
+    /// The minor release of this process.
+    pub(crate) release: u8,
     /// The state from a snapshot message, until Raft decides whether to install it.
     incoming: Option<Arc<Image>>,
     /// The member to notify when the snapshot at an index has arrived.
@@ -133,6 +138,8 @@ impl Process {
             transfers: Vec::new(),
             http: Http::default(),
             compactor,
+            comparison: Comparison::new(now),
+            release: release_of(&config.version),
             incoming: None,
             snapshot_from: None,
             writing: None,
@@ -261,6 +268,7 @@ impl Process {
             }
             Msg::AskMembers => out.send(from, Msg::TellMembers(Arc::new(self.members.clone()))),
             Msg::Removed { member } if member == self.me() => self.told_removed(),
+            Msg::Forwarded { id, result } if self.comparison.has_asked(id) => self.compare(from, result, out),
             Msg::Forwarded { id, result } => self.forwarded(id, result, out),
             Msg::Forward { id, request } => self.forward_request(from, id, request, out),
             Msg::Net(message) => self.client_message(from, message, out),
@@ -280,6 +288,7 @@ impl Process {
             return;
         }
         self.hear(from);
+        self.peers.set_release(from, peer.release);
         if self.members.get(from).is_none() {
             self.remotes.insert(from, node);
         }
@@ -334,6 +343,8 @@ impl Process {
         self.check_peers(out);
         self.check_leases(out);
         self.check_compaction(out);
+        self.check_versions(out);
+        self.check_corruption(out);
         self.check_timeouts(out);
         self.check_streams(out);
         self.check_http(out);
@@ -499,12 +510,18 @@ impl Process {
         if message.kind == MessageKind::App {
             self.http.counts.sent_appends += 1;
         }
+        if message.kind == MessageKind::Heartbeat {
+            self.time_heartbeat(to, message.term);
+        }
         let answers = |(from, index): &mut (MemberId, u64)| *from == to && message.index >= *index;
         let is_answer = message.kind == MessageKind::AppResp && !message.reject;
         let snapshot_arrived = is_answer && self.snapshot_from.take_if(answers).is_some();
         self.peers.sent(to, self.now);
         let cluster = self.identity.cluster;
-        out.send(node, Msg::Peer(Arc::new(PeerMessage { cluster, message, image, snapshot_arrived })));
+        out.send(
+            node,
+            Msg::Peer(Arc::new(PeerMessage { cluster, release: self.release, message, image, snapshot_arrived })),
+        );
     }
 
     /// Writes Raft's events to the trace and its log lines to the log.

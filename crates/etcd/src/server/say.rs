@@ -203,10 +203,15 @@ impl Process {
         self.say("info", "etcdserver/server.go:2174", "published local member to cluster through raft", fields);
     }
 
-    pub(crate) fn say_cluster_version(&mut self, version: &str) {
+    pub(crate) fn say_cluster_version(&mut self, before: Option<&str>, version: &str) {
         let fields = || Fields::default().text("cluster-version", minor(version));
-        let here = self.here().text("cluster-version", minor(version));
-        self.say("info", "membership/cluster.go:605", "set initial cluster version", here);
+        if let Some(before) = before {
+            let here = self.here().text("from", minor(before)).text("to", minor(version));
+            self.say("info", "membership/cluster.go:597", "updated cluster version", here);
+        } else {
+            let here = self.here().text("cluster-version", minor(version));
+            self.say("info", "membership/cluster.go:605", "set initial cluster version", here);
+        }
         self.say("info", "api/capability.go:75", "enabled capabilities for version", fields());
         if self.is_leader() {
             self.say("info", "etcdserver/server.go:2757", "cluster version is updated", fields());

@@ -176,6 +176,12 @@ impl Process {
                 self.http.counts.deletes,
             ),
             ("etcd_server_has_leader", "gauge", "Whether this member knows a leader.", u64::from(self.lead() != 0)),
+            (
+                "etcd_server_heartbeat_send_failures_total",
+                "counter",
+                "Number of heartbeats that this leader sent late, usually because of a slow disk.",
+                self.http.counts.late_heartbeats,
+            ),
             ("etcd_server_is_leader", "gauge", "Whether this member leads.", u64::from(self.is_leader())),
             ("etcd_server_is_learner", "gauge", "Whether this member does not vote.", u64::from(self.is_learner())),
             (

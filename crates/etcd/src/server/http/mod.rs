@@ -52,6 +52,7 @@ pub(crate) struct Counts {
     pub(crate) received_appends: u64,
     pub(crate) sent_appends: u64,
     pub(crate) failed_proposals: u64,
+    pub(crate) late_heartbeats: u64,
     /// The durations of disk syncs for the log and the database.
     flushes: Histogram,
     commits: Histogram,

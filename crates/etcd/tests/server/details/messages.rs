@@ -25,7 +25,7 @@ fn item(response: impl Into<net::Response>) -> Msg {
 }
 
 fn peer(message: Message) -> Msg {
-    Msg::Peer(Arc::new(PeerMessage { cluster: 1, message, image: None, snapshot_arrived: false }))
+    Msg::Peer(Arc::new(PeerMessage { release: 5, cluster: 1, message, image: None, snapshot_arrived: false }))
 }
 
 fn message(kind: MessageKind) -> Message {
@@ -134,8 +134,13 @@ fn the_size_of_a_message_is_its_payload_and_a_frame() {
 fn between_members_only_proposals_and_snapshots_travel_reliably() {
     let reliable: Vec<_> = MessageKind::ALL.into_iter().filter(|kind| peer(message(*kind)).reliable()).collect();
     assert_eq!(reliable, [MessageKind::Prop, MessageKind::Snap]);
-    let receipt =
-        PeerMessage { cluster: 1, message: message(MessageKind::AppResp), image: None, snapshot_arrived: true };
+    let receipt = PeerMessage {
+        release: 5,
+        cluster: 1,
+        message: message(MessageKind::AppResp),
+        image: None,
+        snapshot_arrived: true,
+    };
     assert!(Msg::Peer(Arc::new(receipt)).reliable());
     assert!(!Msg::LinkHeartbeat { member: 1, cluster: 1 }.reliable());
     assert!(call(put("a", "1")).reliable());
