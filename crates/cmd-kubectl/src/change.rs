@@ -74,7 +74,11 @@ pub async fn remove(cli: &Cli, path: &str, grace: i64) -> Result<(), Failure> {
     }
     let client = cli.client().await?;
     client.send("DELETE", path, Body::Json(&options)).await?;
+    let (began, limit) = (cli.process.now(), cli.flags.duration("timeout").unsigned_abs() / 1_000);
     while client.get(path).await.is_ok() {
+        if limit > 0 && cli.process.now() - began >= limit {
+            return Err(Failure::plain("context deadline exceeded"));
+        }
         cli.process.sleep(LOOK).await;
     }
     Ok(())

@@ -121,6 +121,10 @@ impl Tool<'_> {
             "verify" => request::verify(self, &options),
             "s_client" => client::run(self, &options).await,
             "rand" => self.random(&options),
+            // Without a cipher, it only copies.
+            "enc" if !options.has("-a") => {
+                self.output(options.value("--out"), self.input(options.value("--in")).await?, false)
+            }
             "enc" | "base64" => self.encode(&options).await,
             "dgst" | "sha256" => self.digest(&options).await,
             other => Err(format!("Invalid command '{other}'; type \"help\" for a list.")),

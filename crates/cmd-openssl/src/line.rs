@@ -59,7 +59,7 @@ const COMMANDS: [(&[&str], Spec); 10] = [
     (&["rand"], Spec::new("--hex, --base64, --out FILE")),
     (
         &["enc", "base64"],
-        Spec::new("--in FILE, --out FILE, -d, -A").inert("-e, -a --base64").unsupported("-K KEY, --iv HEX, -S SALT"),
+        Spec::new("--in FILE, --out FILE, -d, -A, -a --base64").inert("-e").unsupported("-K KEY, --iv HEX, -S SALT"),
     ),
     (
         &["dgst", "sha256"],

@@ -15,9 +15,9 @@ const USUAL: &str = "events {}\nhttp {\n include /etc/nginx/conf.d/*.conf;\n}\n"
 const DEEPEST: usize = 20;
 
 /// The latest patch release of each minor version in common use.
-const RELEASES: [&str; 14] = [
-    "1.14.2", "1.16.1", "1.18.0", "1.19.10", "1.20.2", "1.21.6", "1.22.1", "1.23.4", "1.24.0", "1.25.5", "1.26.3",
-    "1.27.5", "1.28.0", "1.29.3",
+const RELEASES: [&str; 22] = [
+    "1.7.12", "1.9.15", "1.10.3", "1.11.13", "1.12.2", "1.13.12", "1.14.2", "1.15.12", "1.16.1", "1.17.10", "1.18.0",
+    "1.19.10", "1.20.2", "1.21.6", "1.22.1", "1.23.4", "1.24.0", "1.25.5", "1.26.3", "1.27.5", "1.28.0", "1.29.3",
 ];
 const LATEST: &str = "1.31.0";
 
@@ -57,7 +57,7 @@ pub fn version(image: &str) -> String {
     let tag = tag.split(['-', '@']).next().unwrap_or_default();
     let of_tag = |release: &&&str| release.strip_prefix(tag).is_some_and(|rest| rest.starts_with('.'));
     match tag.matches('.').count() {
-        1 => (*RELEASES.iter().find(of_tag).unwrap_or(&LATEST)).to_owned(),
+        1 => RELEASES.iter().find(of_tag).map_or_else(|| format!("{tag}.0"), |release| (*release).to_owned()),
         2 => tag.to_owned(),
         _ => LATEST.to_owned(),
     }

@@ -25,6 +25,16 @@ pub fn is_settings(image: &str, path: &str) -> bool {
     folders(image).iter().any(|folder| path.starts_with(folder))
 }
 
+/// Whether a volume at this path covers the folder with the program of an image's server.
+pub fn hides_server(image: &str, path: &str) -> bool {
+    let servers: &[&str] = match path.trim_end_matches('/') {
+        "/usr/sbin" => &["nginx"],
+        "/usr/local" | "/usr/local/bin" => &["httpd-foreground", "redis-server", "valkey-server"],
+        _ => return false,
+    };
+    servers.contains(&find(image).server())
+}
+
 /// Whether the arguments of a server, or the limits of its container, require a process.
 pub(crate) fn must_run(program: &str, arguments: &[String], is_confined: bool) -> bool {
     match program {

@@ -132,10 +132,19 @@ pub enum Volume {
     Named(String),
     /// A path on the node's disk.
     Host(String),
+    /// The same for a `local` volume, to which a pod's `fsGroup` applies.
+    Local(String),
     /// The files of an image.
     Image(String),
     /// A pod's volume in memory, with its name as in `Named`, and its size in bytes.
     Memory(String, Option<u64>),
+}
+
+impl Volume {
+    /// Its path on the node's disk, if it is there.
+    pub fn on_node(&self) -> Option<&str> {
+        if let Self::Host(path) | Self::Local(path) = self { Some(path) } else { None }
+    }
 }
 
 /// A stream of a program.

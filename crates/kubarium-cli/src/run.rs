@@ -115,6 +115,8 @@ fn statements(world: &mut World, script: impl BufRead, json: bool) -> Result<Exi
 
 /// Lets time pass until a command has ended, and returns its exit code.
 fn finish(world: &mut World, job: &dyn Job) -> i32 {
+    // A command that ends at once must not wait for the next event, of which an empty machine has none.
+    world.run_until(world.now());
     world.run_while(world.now() + LINE_LIMIT, &mut || job.code().is_none());
     if job.code().is_none() {
         output::complain("kubarium: interrupting a command that has run for an hour of the cluster's time\n");

@@ -23,6 +23,13 @@ pub(crate) fn of_object(object: &Value) -> Option<String> {
             "Kubarium does not estimate the cost of validation rules: it accepts a loop over a list without bounds, which a \
              real API server may refuse; set maxItems and maxLength."
         }
+        "APIService"
+            if object["spec"]["service"].is_object()
+                && ["caBundle", "insecureSkipTLSVerify"].iter().all(|field| object["spec"][*field].is_null()) =>
+        {
+            "Kubarium does not check the certificate of an APIService's server, while on a real cluster its requests fail \
+             without caBundle or insecureSkipTLSVerify."
+        }
         _ => return None,
     };
     Some(text.to_owned())

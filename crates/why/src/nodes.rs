@@ -25,6 +25,12 @@ pub fn node(case: &mut Case, node: &Object) -> Fault {
         case.say(&format!("the node {name} does not work, for the reasons above."));
         return question;
     }
+    if case.scene.process(&format!("kubelet {name}")).is_none() {
+        let sentence =
+            format!("the node {name} is only an object: no machine has this name, so no kubelet reports for it.");
+        case.show(&sentence, &describe(node));
+        return question;
+    }
     let (status, message) = condition(node, "Ready").map_or(("", ""), |of| (text(of, "/status"), text(of, "/message")));
     let since = condition(node, "Ready").and_then(|of| case.time(text(of, "/lastTransitionTime"))).unwrap_or(0);
     let sentence = match status {

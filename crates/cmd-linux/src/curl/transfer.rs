@@ -1,6 +1,7 @@
 //! Sends a request, follows redirects, and prints the response.
 
 use calendar::Moment;
+use std::cell::Cell;
 use std::rc::Rc;
 
 use base64::Engine;
@@ -77,19 +78,13 @@ const HELP: &str = "Usage: curl [options...] <url>
 ";
 
 async fn one(process: &Rc<Process>, transport: &Rc<dyn Transport>, options: &Options, url: &str) -> i32 {
-    let transfer = Transfer { process, transport, options };
+    let transfer = Transfer { process, transport, options, awaited: Cell::default() };
     let began = process.now();
     let ended = match options.max_time {
         None => transfer.run(url).await,
-        Some(limit) => match race(transfer.run(url), process.sleep(limit)).await {
+        Some(limit) => match race(transfer.run(url), transfer.time_out(limit)).await {
             Either::First(ended) => ended,
-            Either::Second(()) => {
-                let took = (process.now() - began) / 1_000;
-                Err(Failed(
-                    code::TIMED_OUT,
-                    format!("Operation timed out after {took} milliseconds with 0 bytes received"),
-                ))
-            }
+            Either::Second(failure) => Err(failure),
         },
     };
     let (exit, facts) = match ended {
@@ -107,10 +102,19 @@ async fn one(process: &Rc<Process>, transport: &Rc<dyn Transport>, options: &Opt
     exit
 }
 
+/// The time in which a reachable server accepts a connection, in microseconds.
+const HANDSHAKE: u64 = 100_000;
+
+fn not_connected(limit: u64) -> Failed {
+    Failed(code::TIMED_OUT, format!("Connection timed out after {} milliseconds", limit / 1_000 + 1))
+}
+
 struct Transfer<'a> {
     process: &'a Rc<Process>,
     transport: &'a Rc<dyn Transport>,
     options: &'a Options,
+    /// The server from which nothing has arrived yet.
+    awaited: Cell<Option<Endpoint>>,
 }
 
 impl Transfer<'_> {
@@ -138,9 +142,11 @@ impl Transfer<'_> {
             let request = self.request(&url, &method, body.clone());
             let (to, tls) = self.resolved(&url, tls.clone());
             self.say(|| format!("*   Trying {}:{}...\n", to.address(), to.port));
+            self.awaited.set(Some(Endpoint { host: to.host.clone(), port: to.port, tls: None }));
             self.connect(&to, tls.clone()).await?;
             let sent = self.options.verbose.then(|| request.clone());
             let answer = visit(self.process, self.transport, &to, tls, request).await;
+            self.awaited.set(None);
             if !answer.as_ref().is_err_and(HttpError::is_dial) {
                 self.say(|| format!("* Connected to {} ({}) port {}\n", url.host, to.address(), to.port));
             }
@@ -167,6 +173,24 @@ impl Transfer<'_> {
         }
     }
 
+    /// Waits for the end of `--max-time`. A connection and its request are one packet here, so a second connection tells
+    /// a silent server from one that cannot be reached.
+    async fn time_out(&self, limit: u64) -> Failed {
+        let (process, end) = (self.process, self.process.now().saturating_add(limit));
+        let rest = || process.sleep(end.saturating_sub(process.now()));
+        process.sleep(limit.saturating_sub(HANDSHAKE)).await;
+        if let Some(to) = self.awaited.take().filter(|to| !container_api::is_loopback(&to.host))
+            && let Either::Second(()) = race(self.transport.dial(process.command_id(), &to), rest()).await
+        {
+            return not_connected(limit);
+        }
+        rest().await;
+        Failed(
+            code::TIMED_OUT,
+            format!("Operation timed out after {} milliseconds with 0 bytes received", limit / 1_000),
+        )
+    }
+
     /// Applies `--resolve` to a URL. The certificate must still match the original host.
     fn resolved(&self, url: &Url, tls: Option<Tls>) -> (Url, Option<Tls>) {
         let wanted = format!("{}:{}:", url.host, url.port);
@@ -184,10 +208,7 @@ impl Transfer<'_> {
         match race(connected, self.process.sleep(limit)).await {
             // The request will report the reason for the failure.
             Either::First(_) => Ok(()),
-            Either::Second(()) => {
-                let words = format!("Connection timed out after {} milliseconds", limit / 1_000 + 1);
-                Err(Failed(code::TIMED_OUT, words))
-            }
+            Either::Second(()) => Err(not_connected(limit)),
         }
     }
 

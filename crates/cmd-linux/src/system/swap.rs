@@ -7,11 +7,11 @@ use super::resources::human;
 use super::text;
 
 const MKSWAP: Spec = Spec::new("").inert("-f --force, -c --check").unsupported("-L --label LABEL, -U --uuid UUID");
-const SWAPON: Spec = Spec::new("-a --all, -s --summary, --show, --noheadings, --bytes")
-    .inert("-e --ifexists")
+const SWAPON: Spec = Spec::new("-a --all, -s --summary, --show, --noheadings, --bytes, -e --ifexists")
     .unsupported("-v --verbose, -p --priority N, -d --discard");
 const SWAPOFF: Spec = Spec::new("-a --all").unsupported("-v --verbose");
 
+const COLUMNS: [&str; 5] = ["NAME", "TYPE", "SIZE", "USED", "PRIO"];
 const TABLE: &str = "/proc/swaps";
 const MEMORY: &str = "/proc/meminfo";
 /// The first page of a swap area ends with this signature.
@@ -134,6 +134,7 @@ pub fn swapon(process: &Process) -> i32 {
     if options.has("--all") || !options.operands.is_empty() {
         let mut paths = if options.has("--all") { listed(process) } else { Vec::new() };
         paths.retain(|path| !in_use.iter().any(|(known, _)| known == path));
+        paths.retain(|path| !options.has("--ifexists") || process.fs().exists(path));
         paths.extend(options.operands.iter().map(|name| process.path(name)));
         return conclude(process, paths.iter().map(|path| enable(process, path)), 255);
     }
@@ -142,13 +143,23 @@ pub fn swapon(process: &Process) -> i32 {
         process.stdout.put(text(process, TABLE));
         return 0;
     }
+    let named = process.args.iter().find_map(|word| word.strip_prefix("--show=")).unwrap_or("NAME,TYPE,SIZE,USED,PRIO");
+    let find = |name| COLUMNS.iter().position(|known| known.eq_ignore_ascii_case(name)).ok_or(name);
+    let columns: Vec<usize> = match named.split(',').map(find).collect() {
+        Ok(columns) => columns,
+        Err(name) => return conclude(process, std::iter::once(Err(format!("unknown column: {name}"))), 1),
+    };
+    let print = |row: [&str; 5]| {
+        let cell = |at: &usize| if *at == 0 { format!("{:<width$}", row[0]) } else { format!("{:>4}", row[*at]) };
+        process.stdout.put(format!("{}\n", columns.iter().map(cell).collect::<Vec<_>>().join(" ").trim_end()));
+    };
     if !options.has("--noheadings") {
-        process.stdout.put(format!("{:<width$} TYPE SIZE USED PRIO\n", "NAME"));
+        print(COLUMNS);
     }
     for (priority, (path, size)) in (2..).zip(&in_use) {
         let size =
             if options.has("--bytes") { (size << 10).to_string() } else { human(size << 10, "").replace(".0", "") };
-        process.stdout.put(format!("{path:<width$} file {size:>4}   0B {:>4}\n", -priority));
+        print([path, "file", &size, "0B", &format!("-{priority}")]);
     }
     0
 }

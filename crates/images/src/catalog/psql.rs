@@ -228,6 +228,9 @@ async fn read_statements(connection: &mut Connection<'_>, options: &Options, scr
     let is_shell = script.is_none() && process.stdin_is_terminal();
     let stops =
         !is_shell && options.values("-v --set").any(|pair| matches!(pair, "ON_ERROR_STOP=1" | "ON_ERROR_STOP=on"));
+    if options.values("-v --set").any(|pair| !pair.starts_with("ON_ERROR_STOP=")) {
+        process.notice("Kubarium's psql has no variables except ON_ERROR_STOP, so :NAME is a syntax error; let the shell put in the value.");
+    }
     if is_shell {
         process.print(format!("psql ({})\nType \"help\" for help.\n\n", release(connection.net.image()))).await;
     }

@@ -76,7 +76,6 @@ fn list_patch(
     if how == List::Atomic || !wanted.iter().chain(now).all(has_keys) {
         return (wanted != now).then(|| Value::Array(wanted.to_vec()));
     }
-    // Items can share their key, as the ports of DNS for UDP and TCP do. They must not be taken for each other then.
     if wanted == now && (before.is_empty() || before == wanted) {
         return None;
     }
@@ -88,12 +87,15 @@ fn list_patch(
         }
     };
     let mut items = Vec::new();
-    for item in wanted {
-        match find(now, item) {
+    for (at, item) in wanted.iter().enumerate() {
+        // Items can share their key, as the ports of DNS for UDP and TCP do. They are paired in their order.
+        let rank = wanted[..at].iter().filter(|earlier| how.is_same(earlier, item)).count();
+        let partner = |list: &[Value]| list.iter().filter(|known| how.is_same(known, item)).nth(rank).cloned();
+        match partner(now) {
             None => items.push(item.clone()),
             Some(known) if how != List::Set => {
                 let inside = place.map(|place| place.field(field));
-                let mut inner = three_way(&find(before, item).unwrap_or_default(), item, &known, inside);
+                let mut inner = three_way(&partner(before).unwrap_or_default(), item, &known, inside);
                 if !is_empty(&inner) {
                     retain(place, field, item, &mut inner);
                     for key in how.keys() {

@@ -13,6 +13,7 @@ pub(super) fn check(spec: &Value, container: &Value, place: &Path, volumes: &[&s
     devices(spec, container, place, volumes, faults);
     fields::check("Container/2", container, place, faults);
     resize_policy(spec, container, place, faults);
+    env_files(spec, container, place, faults);
     for (at, claim) in list(&container["resources"], "claims").iter().enumerate() {
         if list(spec, "resourceClaims").iter().all(|known| known["name"] != claim["name"]) {
             faults.not_found(&format!("{place}.resources.claims[{at}]"), text(claim, "name").into());
@@ -21,6 +22,21 @@ pub(super) fn check(spec: &Value, container: &Value, place: &Path, volumes: &[&s
     if container["securityContext"]["procMount"] == "Unmasked" && spec["hostUsers"] != false {
         let why = "`hostUsers` must be false to use `Unmasked`";
         faults.invalid(&format!("{place}.securityContext.procMount"), "Unmasked".into(), why);
+    }
+}
+
+/// Checks that the files with variables are in an `emptyDir` of the pod (`validateFileKeyRefVolumes`).
+fn env_files(spec: &Value, container: &Value, place: &Path, faults: &mut Faults) {
+    for (at, variable) in list(container, "env").iter().enumerate() {
+        let Some(name) = variable["valueFrom"]["fileKeyRef"]["volumeName"].as_str() else { continue };
+        let field = format!("{place}.env[{at}].valueFrom.fileKeyRef.volumeName");
+        match list(spec, "volumes").iter().find(|volume| volume["name"] == name) {
+            None => faults.not_found(&field, name.into()),
+            Some(volume) if volume["emptyDir"].is_null() => {
+                faults.invalid(&field, name.into(), "referenced volume must be of type emptyDir")
+            }
+            Some(_) => {}
+        }
     }
 }
 

@@ -276,11 +276,7 @@ fn a_network_policy_drops_what_it_does_not_allow() {
         policy(json!({ "podSelector": web, "policyTypes": ["Ingress"] })),
     );
     cluster.run(2);
-    says(
-        &mut cluster,
-        "curl -sS -m 3 web; echo $?",
-        "28\ncurl: (28) Operation timed out after 3000 milliseconds with 0 bytes received\n",
-    );
+    says(&mut cluster, "curl -sS -m 3 web; echo $?", "28\ncurl: (28) Connection timed out after 3001 milliseconds\n");
     let allowed = json!({ "podSelector": web, "policyTypes": ["Ingress"], "ingress": [{ "ports": [{ "port": 80 }] }] });
     let mut open = policy(allowed);
     open["metadata"]["name"] = "open".into();

@@ -91,7 +91,7 @@ pub struct Config {
 impl Config {
     /// Adds the files from the disk to a container's specification.
     fn with_disk(&self, spec: &container_api::Spec) -> Box<container_api::Spec> {
-        let sees_disk = spec.mounts.iter().any(|mount| matches!(mount.volume, container_api::Volume::Host(_)));
+        let sees_disk = spec.mounts.iter().any(|mount| mount.volume.on_node().is_some());
         let disk = if sees_disk { self.disk_files() } else { Vec::new() };
         Box::new(container_api::Spec { disk, ..spec.clone() })
     }

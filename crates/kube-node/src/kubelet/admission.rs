@@ -20,8 +20,11 @@ const ALSO_SAFE: [&str; 2] = ["net.ipv4.tcp_rmem", "net.ipv4.tcp_wmem"];
 /// The beginning of the message for a pod that the node did not start.
 pub(super) const REJECTED: &str = "Pod was rejected: ";
 
-/// The requests of a pod, in thousandths of a CPU or in bytes.
+/// The requests of a pod, in thousandths of a CPU, in bytes or in pods.
 pub(super) fn requests(pod: &Object, resource: &str) -> i64 {
+    if resource == "pods" {
+        return 1;
+    }
     let amount = Measure::Containers { which: "requests", resource }.amount(pod);
     i64::try_from(if resource == "cpu" { amount } else { amount / 1_000 }).unwrap_or(i64::MAX)
 }
@@ -86,7 +89,12 @@ impl Kubelet {
         let shortages = self.shortages(pod);
         let first = shortages.first()?;
         if !is_static && !is_critical(pod) {
-            return Some((if first.resource == "cpu" { "OutOfcpu" } else { "OutOfmemory" }, first.message()));
+            let reason = match first.resource {
+                "pods" => "OutOfpods",
+                "cpu" => "OutOfcpu",
+                _ => "OutOfmemory",
+            };
+            return Some((reason, first.message()));
         }
         let missing = self.preempt(now, &shortages, out).err()?;
         let why = format!(
@@ -134,7 +142,9 @@ impl Kubelet {
     /// The resources of which the node has too little for a pod.
     pub(super) fn shortages(&self, pod: &Object) -> Vec<Shortage> {
         let capacities = ["cpu", "memory"].map(|resource| (resource, self.config.allocatable(resource)));
-        let shortages = capacities.into_iter().filter_map(|(resource, capacity)| {
+        let may_be_full = self.workers.len() as u64 >= self.config.max_pods;
+        let places = may_be_full.then_some(("pods", self.config.max_pods.cast_signed()));
+        let shortages = places.into_iter().chain(capacities).filter_map(|(resource, capacity)| {
             let requested = Some(requests(pod, resource)).filter(|requested| *requested > 0)?;
             let others = self.workers.values().filter(|other| {
                 other.lifecycle < Lifecycle::Terminated && other.failure.is_none() && other.pod.uid() != pod.uid()

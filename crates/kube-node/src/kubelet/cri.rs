@@ -90,7 +90,7 @@ impl Kubelet {
 
     fn list_tasks(&self, now: Time) -> Vec<node::Task> {
         let mount = |mount: &container_api::Mount| {
-            let source = if let container_api::Volume::Host(path) = &mount.volume { Some(path.clone()) } else { None };
+            let source = mount.volume.on_node().map(str::to_owned);
             (mount.path.clone(), source, mount.read_only)
         };
         let task = |(uid, sandbox, one): (&str, &Sandbox, &Container)| {

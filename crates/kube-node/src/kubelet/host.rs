@@ -503,8 +503,11 @@ fn host_ports(spec: &Value) -> Vec<(u16, u16)> {
 /// The memory limit in bytes and the CPU limit in millicores, from the container or the whole pod.
 fn limits(pod: &Object, spec: &Value) -> (Option<u64>, Option<u64>) {
     let limit = |name: &str| {
-        let own = spec["resources"]["limits"].get(name);
-        own.or_else(|| pod.pointer("/spec/resources/limits")?.get(name))
+        // 0 means that there is no limit.
+        [spec, &pod["spec"]]
+            .into_iter()
+            .filter_map(|of| of["resources"]["limits"].get(name))
+            .find(|limit| milli(limit) > 0)
     };
     let memory = limit("memory").map(|limit| units(limit).unsigned_abs());
     (memory, limit("cpu").map(|limit| milli(limit).unsigned_abs()))

@@ -9,7 +9,7 @@ use kube_api::Object;
 
 impl Kubelet {
     /// Makes the server of a new container run if its start can fail or has effects: it has settings in a volume,
-    /// another container of the pod has its port, or a variable has grown too long.
+    /// a volume hides it, another container of the pod has its port, or a variable has grown too long.
     pub(super) fn wake_server(&mut self, uid: &str, name: &str, spec: &Value) {
         let made = self.runtime.sandbox(uid).and_then(|sandbox| sandbox.last(name));
         let (Some(worker), Some(made)) = (self.workers.get(uid), made) else { return };
@@ -17,6 +17,8 @@ impl Kubelet {
             return;
         }
         let mut paths = spec["volumeMounts"].as_array().into_iter().flatten().map(|mount| &mount["mountPath"]);
+        let is_hidden =
+            paths.clone().filter_map(Value::as_str).any(|path| container_api::hides_server(&made.image, path));
         let has_settings = paths.any(|path| container_api::is_settings(&made.image, path.as_str().unwrap_or_default()));
         let is_unusual = || {
             let container = self.container_of(uid, &made.id, &Tokens::default());
@@ -30,7 +32,7 @@ impl Kubelet {
             container.is_some_and(|one| one.spec.env.iter().any(|(_, value)| value.len() >= TOO_LONG))
         };
         let id = made.id.clone();
-        if must_run && container_api::find(&made.image).binds() || is_too_long {
+        if must_run && container_api::find(&made.image).binds() || is_too_long || is_hidden {
             self.runtime.by_id(&id).into_iter().for_each(|made| made.rest = None);
         }
     }

@@ -203,11 +203,9 @@ fn bound_volume<'a>(read: &'a Read, claim: &str) -> (&'a str, Option<&'a Object>
 /// The files of a claim's volume, which can be a folder on the node.
 fn claimed(read: &Read, claim: &str) -> Volume {
     let (name, volume) = bound_volume(read, claim);
-    let path = ["/spec/hostPath/path", "/spec/local/path"].into_iter().find_map(|path| {
-        let path = volume?.text(path);
-        (!path.is_empty()).then(|| path.to_owned())
-    });
-    path.map_or_else(|| Volume::Named(format!("persistent/{name}")), Volume::Host)
+    let path = |kind: &str| volume?["spec"][kind]["path"].as_str().map(str::to_owned);
+    let on_node = path("hostPath").map(Volume::Host).or_else(|| path("local").map(Volume::Local));
+    on_node.unwrap_or_else(|| Volume::Named(format!("persistent/{name}")))
 }
 
 /// The keys of a ConfigMap or Secret as files.

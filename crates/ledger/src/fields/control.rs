@@ -54,7 +54,7 @@ pub(super) static TYPES: &[Marks] = &[
     )
     .inert("admissionReviewVersions"),
     marks("CustomResourceDefinition", "spec"),
-    marks("CustomResourceDefinitionSpec", "conversion group names scope versions").inert("preserveUnknownFields"),
+    marks("CustomResourceDefinitionSpec", "conversion group names preserveUnknownFields scope versions"),
     marks("CustomResourceConversion", "strategy webhook"),
     marks("WebhookConversion", "clientConfig conversionReviewVersions"),
     marks("apiextensions.WebhookClientConfig", "caBundle service url"),
@@ -74,16 +74,19 @@ pub(super) static TYPES: &[Marks] = &[
          minLength minProperties minimum multipleOf not nullable oneOf pattern properties required title type \
          x-kubernetes-embedded-resource x-kubernetes-int-or-string x-kubernetes-list-map-keys \
          x-kubernetes-list-type x-kubernetes-map-type x-kubernetes-preserve-unknown-fields \
-         x-kubernetes-validations",
+         x-kubernetes-validations $ref additionalItems patternProperties",
     )
-    .inert("$ref $schema additionalItems externalDocs patternProperties uniqueItems"),
+    .inert("$schema externalDocs uniqueItems"),
     marks("ValidationRule", "fieldPath message messageExpression optionalOldSelf reason rule"),
     marks("SelectableField", "jsonPath"),
     marks("CustomResourceSubresources", "scale"),
     marks("CustomResourceSubresourceScale", "labelSelectorPath specReplicasPath statusReplicasPath"),
     marks("APIService", "spec"),
-    marks("APIServiceSpec", "caBundle group groupPriorityMinimum service version versionPriority")
-        .inert("insecureSkipTLSVerify"),
+    marks("APIServiceSpec", "caBundle group groupPriorityMinimum service version versionPriority").gaps(&[gap(
+        "insecureSkipTLSVerify",
+        "the certificate of the server is not checked",
+    )
+    .only("false")]),
     marks("apiregistration.ServiceReference", "name namespace port"),
     marks("TokenReview", "spec"),
     marks("TokenReviewSpec", "audiences token"),

@@ -117,8 +117,11 @@ pub(super) static TYPES: &[Marks] = &[
         "PodSecurityContext",
         "appArmorProfile fsGroup runAsGroup runAsNonRoot runAsUser seccompProfile supplementalGroups sysctls",
     )
-    .inert("fsGroupChangePolicy seLinuxChangePolicy supplementalGroupsPolicy windowsOptions")
-    .gaps(&[gap("seLinuxOptions", "containers have no such isolation here, so only admission checks it")]),
+    .inert("seLinuxChangePolicy supplementalGroupsPolicy windowsOptions")
+    .gaps(&[
+        gap("fsGroupChangePolicy", "the group of all files is set at every start").only("OnRootMismatch"),
+        gap("seLinuxOptions", "containers have no such isolation here, so only admission checks it"),
+    ]),
     marks("Sysctl", "name value"),
     marks("Toleration", "effect key operator tolerationSeconds value"),
     marks(

@@ -162,6 +162,19 @@ pub(super) fn install_own(os: &Os, spec: &Spec, name: &str, program: Rc<dyn Prog
     }
 }
 
+/// Removes an image's server if a volume covers its folder in the real image. The entrypoint then fails to find it.
+pub(super) fn hide_server(files: &Files, spec: &mut Spec) {
+    const ENTRYPOINT: &str = "/docker-entrypoint.sh";
+    if !spec.mounts.iter().any(|mount| container_api::hides_server(&spec.image, &mount.path)) {
+        return;
+    }
+    let server = find(&spec.image).server();
+    let _ = files.remove_file(&format!("/usr/bin/{server}"));
+    if spec.args.first().is_some_and(|program| program == server) && files.exists(ENTRYPOINT) {
+        spec.args.insert(0, ENTRYPOINT.to_owned());
+    }
+}
+
 /// Installs the programs that use the network. Returns the names of those that only exist in images.
 pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, code: Code) -> Vec<&'static str> {
     let image = find(&spec.image);

@@ -148,6 +148,7 @@ impl Containers {
                 Volume::Named(name) => volumes::named(&mut self.volumes, name, None, spec.fs_group, &self.pool),
                 Volume::Memory(name, size) => volumes::named(&mut self.volumes, name, *size, spec.fs_group, &self.pool),
                 Volume::Host(_) => volumes::of_node(machines(&spec.node).files(), &spec.disk),
+                Volume::Local(path) => volumes::local(machines(&spec.node).files(), path, &spec),
                 Volume::Image(image) => self.machine_of(image, &mut spec.clone()).0.files(),
             });
         }
@@ -157,6 +158,7 @@ impl Containers {
         container.os.files().with(crate::system::put_on_node_disk);
         container.join(&self.pool);
         chroot::install(&container.os, &container.spec, |name| Some(machines(name)));
+        volumes::follow_node(&container.os, &container.spec, |name| Some(machines(name)));
         let mut events = container.start_first();
         if is_published && container.spec.rests {
             // The node does not know the ports of a pushed image.
@@ -266,6 +268,7 @@ impl Runtime for Containers {
             let copy = container.copy(&mut copies, &fork.setup, code, &fork.net);
             copy.join(&fork.pool);
             chroot::install(&copy.os, &copy.spec, machine);
+            volumes::follow_node(&copy.os, &copy.spec, machine);
             fork.all.insert(key.clone(), copy);
         }
         // Volumes that are not mounted now can be mounted again later.
@@ -281,7 +284,7 @@ impl Container {
     /// are the files of the other containers that it can see.
     fn new(
         os: Os,
-        spec: Spec,
+        mut spec: Spec,
         volumes: Vec<Files>,
         neighbours: &[Files],
         (setup, code, net): (&Setup, Code, &crate::net::Net),
@@ -291,10 +294,7 @@ impl Container {
         files::provision(&files, &spec);
         let (mut filled, mut own) = (Vec::new(), Vec::new());
         for (mount, volume) in spec.mounts.iter().zip(volumes) {
-            let inside = match &mount.volume {
-                Volume::Host(path) => shell::path::resolve(path, &mount.sub_path),
-                _ => shell::path::resolve("/", &mount.sub_path),
-            };
+            let inside = shell::path::resolve(mount.volume.on_node().unwrap_or("/"), &mount.sub_path);
             // The path on the node or in the volume is created if it does not exist.
             volumes::make_directory(&volume, &inside);
             let _ = files.mount(&mount.path, &volume, &inside, mount.read_only);
@@ -314,6 +314,7 @@ impl Container {
         files::control_group(&os, &spec.image);
         let net = PodNet::new(&spec, &files, net);
         let tools = files::install(&os, &spec, &net, setup, code);
+        files::hide_server(&files, &mut spec);
         if spec.read_only {
             files.with(Vfs::set_read_only);
         }

@@ -1,7 +1,9 @@
 //! The files of volumes and their ownership.
 
-use shell::{Files, Kind, Pool, Vfs, path};
+use container_api::Spec;
+use shell::{Files, Kind, Os, Pool, Vfs, path};
 use sorted::SortedMap;
+use std::rc::Rc;
 
 /// The size of a volume, in bytes.
 const SIZE: u64 = 64 << 20;
@@ -51,6 +53,32 @@ pub(super) fn of_node(files: Files, disk: &[(String, String)]) -> Files {
         }
     }
     files
+}
+
+/// A node's disk, on which the `local` volume at a path now has the pod's group.
+pub(super) fn local(files: Files, at: &str, spec: &Spec) -> Files {
+    let files = of_node(files, &spec.disk);
+    give(&files, at, spec.fs_group, READ_WRITE);
+    files
+}
+
+/// Keeps the mirrored files of a node, such as its logs, up to date for a container that mounts them.
+pub(super) fn follow_node(os: &Os, spec: &Spec, machine: impl FnOnce(&str) -> Option<Os>) {
+    let ends = |mount: &container_api::Mount| {
+        Some((mount.path.clone(), path::resolve(mount.volume.on_node()?, &mount.sub_path)))
+    };
+    let mounts: Vec<(String, String)> = spec.mounts.iter().filter_map(ends).collect();
+    let Some(node) = mounts.first().and_then(|_| machine(&spec.node)) else { return };
+    os.add_mirror(Rc::new(move |cwd, words| {
+        let on_node = |word: &&str| {
+            let inside = path::resolve(cwd, word);
+            mounts
+                .iter()
+                .find_map(|(at, root)| Some(path::resolve(root, inside.strip_prefix(at)?.trim_start_matches('/'))))
+        };
+        let paths: Vec<String> = words.iter().filter_map(on_node).collect();
+        node.catch_up("/", &paths.iter().map(String::as_str).collect::<Vec<_>>())
+    }));
 }
 
 /// The volume with this name, which is created if it does not exist. Only a volume in memory has a size.

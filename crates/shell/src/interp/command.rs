@@ -41,6 +41,9 @@ impl Shell {
             None if declares => self.declaration_words(&simple.words, io).await?,
             None => self.words(&simple.words, io).await?,
         };
+        if argv.first().is_some_and(|name| self.builtin(name).is_none()) {
+            self.catch_up_for(argv.iter().map(String::as_str)).await;
+        }
         let inner;
         let io = if redirects.is_empty() {
             io
@@ -69,7 +72,6 @@ impl Shell {
         if function.is_none() && builtin.is_none() {
             let env = self.command_env(&simple.assignments, io).await?;
             self.trace_words(&argv, io).await;
-            self.catch_up_for(argv.iter().map(String::as_str)).await;
             return self.external(argv, env, io, last).await;
         }
         let saved = self.assign_for_command(&simple.assignments, io).await?;

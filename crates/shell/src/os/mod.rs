@@ -4,6 +4,7 @@ pub mod future;
 pub mod job;
 pub(crate) mod kernel;
 pub(crate) mod loader;
+mod mirrors;
 pub mod process;
 mod signal;
 pub mod usage;
@@ -232,24 +233,6 @@ impl Os {
         self.0.kernel.usage.is_out_of_memory()
     }
 
-    /// Mirrors other data in a directory. `refresh` updates the files before a command runs that names the directory or
-    /// runs in it.
-    pub fn set_mirror(&self, folder: &'static str, refresh: Rc<dyn Fn() -> LocalBoxFuture<'static, ()>>) {
-        self.add_mirror(Rc::new(move |cwd, words| {
-            (cwd.starts_with(folder) || words.iter().any(|word| word.contains(folder))).then(&*refresh)
-        }));
-    }
-
-    /// Mirrors other data in files that have no fixed place.
-    pub fn add_mirror(&self, mirror: kernel::Mirror) {
-        self.0.kernel.mirrors.borrow_mut().push(mirror);
-    }
-
-    /// Brings mirrored files up to date for a command that another machine runs on a mount of them.
-    pub fn catch_up(&self, cwd: &str, words: &[&str]) -> Option<LocalBoxFuture<'static, ()>> {
-        self.0.kernel.mirrors.borrow().iter().find_map(|mirror| mirror(cwd, words))
-    }
-
     /// Sets where the notices of its programs go. A fork does not inherit this.
     pub fn set_notices(&self, notices: crate::Notices) {
         self.0.kernel.notices.replace(notices);
@@ -316,6 +299,7 @@ impl Os {
         let program = loader::find(self.kernel(), &self.files_of_login(), &args, &env, &cwd).inspect_err(|error| {
             loader::explain(self.kernel(), command, args.first().map_or("", String::as_str), error)
         })?;
+        let program = self.after_catching_up(program, &cwd, &args);
         process::start(self.kernel(), program, Spec { args, env, cwd, stdio, group: None, command, parent: 1 })
     }
 

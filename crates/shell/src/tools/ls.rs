@@ -15,8 +15,8 @@ const OPTIONS: Spec = Spec::new(
      -i --inode, -g, -o, -L --dereference, -m, -Q, -X, -x, -c, -D --full-time, \
      --group-directories-first, -I --ignore VALUE, -w VALUE",
 )
-.inert("-k, -H, -q, -N, --color, -T VALUE")
-.unsupported("-U, -u, -f, -v");
+.inert("-k, -H, -N, --color, -T VALUE")
+.unsupported("-q, -U, -u, -f, -v");
 
 struct Listing<'a> {
     process: &'a Process,

@@ -15,7 +15,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         let (mut command_string, mut reads_script) = (false, false);
         while let Some(arg) = rest.first().cloned() {
             if arg == "--" || !(arg.starts_with('-') || arg.starts_with('+')) || arg.len() < 2 {
-                if arg == "--" {
+                if arg == "--" || arg == "-" {
                     rest.remove(0);
                 }
                 break;

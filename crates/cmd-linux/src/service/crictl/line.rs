@@ -37,8 +37,8 @@ const COMMANDS: [(&[&str], Spec); 10] = [
     (
         &["pull"],
         Spec::new("")
-            .inert("--creds PAIR, --auth TEXT, -u --username USER, --pull-timeout TIME")
-            .unsupported("--pod-config FILE, -a --annotation PAIR"),
+            .inert("--creds PAIR, --auth TEXT, --pull-timeout TIME")
+            .unsupported("-u --username USER, --pod-config FILE, -a --annotation PAIR"),
     ),
     (&["rmi"], Spec::new("-a --all, -q --prune")),
     (

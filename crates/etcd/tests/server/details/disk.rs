@@ -202,7 +202,7 @@ fn the_checker_notices_a_member_whose_database_was_replaced() {
     other.fault(kill(0));
     cluster.fault(kill(2));
     let mut replaced = disk(&cluster, 2);
-    replaced.replace_database(disk(&other, 0).snapshot().expect("it has data"));
+    replaced.replace_database(disk(&other, 0).snapshot().expect("it has data")).expect("the log is whole");
     cluster.server_mut(2).set_data_dir(replaced);
     cluster.fault(start(2));
     let mut checker = Checker::default();

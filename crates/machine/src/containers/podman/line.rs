@@ -57,13 +57,13 @@ const COMMANDS: [(&[&str], Spec); 16] = [
         )
         .inert(
             "-a --attach STREAM, --platform NAME, --pull POLICY, --cgroupns MODE, --cpu-shares N, \
-             --log-driver NAME, --log-opt PAIR, --expose PORT, --init",
+             --log-opt PAIR, --expose PORT, --init",
         )
         .unsupported(
             "--add-host PAIR, --annotation PAIR, --cap-add NAME, --cap-drop NAME, --device PATH, --dns ADDRESS, \
              --health-cmd COMMAND, --ip ADDRESS, -l --label PAIR, --memory-swap SIZE, --mount MOUNT, --pid MODE, \
              --restart POLICY, --security-opt PAIR, --shm-size SIZE, --stop-signal NAME, --stop-timeout SECONDS, \
-             --tmpfs PATH, --ulimit PAIR, --privileged, --replace, --pod NAME, -q --quiet",
+             --tmpfs PATH, --ulimit PAIR, --privileged, --replace, --pod NAME, -q --quiet, --log-driver NAME",
         )
         .until_operand(),
     ),

@@ -67,6 +67,10 @@ impl Podman for Engine {
     }
 }
 
+/// Commands of the real programs that are not simulated.
+const LACKING: &str = "attach buildx compose diff events generate info kube network pause play pod rename search secret \
+    stats system top unpause update volume";
+
 const HELP: &str = "Manage pods, containers and images
 
 Usage:
@@ -154,6 +158,9 @@ async fn perform(engine: &Engine, process: &Process) -> Result<i32, Failure> {
         "version" | "--version" | "-v" => process.print("podman version 5.4.2\n").await,
         "" | "help" | "--help" | "-h" => process.print(HELP).await,
         other => {
+            if LACKING.split(' ').any(|known| known == other) {
+                process.notice(format!("Kubarium's podman and docker have no command {other}, although the real ones do; podman --help lists the commands."));
+            }
             return fail(
                 125,
                 format!("unrecognized command `podman {other}`\nTry 'podman --help' for more information"),
