@@ -27,7 +27,7 @@ pub use print::{Encoder, ToWire};
 
 /// The tools of this crate.
 pub static TOOLS: &[Tool] = &[
-    Tool::new(&["etcd"], run_etcd).completing(|words, _| server::complete(words)).on_learners_machine().not_installed(),
+    Tool::new(&["etcd"], run_etcd).completing(|words, _| server::complete(words)).not_installed(),
     Tool::new(&["etcdctl"], etcdctl::run).completing(etcdctl::complete).also_in_containers(),
     Tool::new(&["etcdutl"], run_etcdutl)
         .completing(|words, environment| flags::complete(&etcdutl::etcdutl(environment.release.clone()), words))
@@ -35,7 +35,7 @@ pub static TOOLS: &[Tool] = &[
 ];
 
 fn run_etcd(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
-    let host = environment.host.clone().expect("the learner's machine has services");
+    let host = environment.host.clone().expect("every machine has services");
     let release = installed::etcd(&process, &environment.release);
     Box::pin(server::run(process, host, environment.transport.clone(), release))
 }

@@ -90,6 +90,8 @@ pub struct Config {
     pub data_dir: String,
     /// The machine that answers at each peer URL.
     pub addresses: SortedMap<String, NodeId>,
+    /// The addresses of host names on this member's machine.
+    pub hosts: Vec<(String, String)>,
     /// The bug planted in this member.
     #[cfg(feature = "planted-bugs")]
     #[serde(skip)]
@@ -127,6 +129,7 @@ impl Default for Config {
             force_new_cluster: false,
             data_dir: "default.etcd".into(),
             addresses: SortedMap::new(),
+            hosts: Vec::new(),
             #[cfg(feature = "planted-bugs")]
             planted: None,
         }
@@ -158,6 +161,14 @@ impl Config {
                 ..Config::default()
             })
             .collect()
+    }
+
+    /// The machine that answers at a peer URL, whose host can be a name.
+    pub fn node_at(&self, url: &str) -> Option<NodeId> {
+        let (scheme, place) = url.split_once("://")?;
+        let (host, port) = place.rsplit_once(':')?;
+        let address = self.hosts.iter().find(|(name, _)| name == host).map_or(host, |(_, address)| address);
+        self.addresses.get(&format!("{scheme}://{address}:{port}")).copied()
     }
 
     /// Changes the intervals, in milliseconds.

@@ -46,7 +46,7 @@ impl Guests {
         let guest = |number| {
             let name = setup.nodes.name(number);
             let can_control = number < u32::from(setup.nodes.control_planes);
-            let hosting = hosting.at(&name);
+            let hosting = hosting.at(&name, &Nodes::address(number));
             let node = Node { name, address: Nodes::address(number), can_control, hosting };
             Guest { node, os: OnceCell::new(), has_disk: Cell::new(false) }
         };
@@ -66,7 +66,7 @@ impl Guests {
     pub fn fork(&self, net: &Net, hosting: &Hosting, first: &Os) -> Self {
         let Cluster { setup, code, others, .. } = &*self.0;
         let guest = |guest: &Guest| {
-            let node = Node { hosting: hosting.at(&guest.node.name), ..guest.node.clone() };
+            let node = Node { hosting: hosting.at(&guest.node.name, &guest.node.address), ..guest.node.clone() };
             let os = guest.os.get().map(Os::fork_idle).map_or_else(OnceCell::new, OnceCell::from);
             Guest { node, os, has_disk: guest.has_disk.clone() }
         };

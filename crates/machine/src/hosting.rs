@@ -14,6 +14,8 @@ use std::{
     task::{Poll, Waker},
 };
 
+const LOOPBACK: &str = "127.0.0.1";
+
 /// The events that a program has not received yet.
 #[derive(Default)]
 struct Link {
@@ -39,27 +41,26 @@ pub(crate) struct Hosting {
     state: Rc<RefCell<State>>,
     /// The name of this machine's node.
     node: Rc<str>,
+    /// Its address, unless it is the learner's machine.
+    address: Option<Rc<str>>,
 }
 
 impl Hosting {
     /// The services of a node without running programs.
     pub fn new(node: &str) -> Self {
-        Self { state: Rc::default(), node: node.into() }
+        Self { state: Rc::default(), node: node.into(), address: None }
     }
 
     /// The services of another node.
-    pub fn at(&self, node: &str) -> Self {
-        Self { state: Rc::clone(&self.state), node: node.into() }
+    pub fn at(&self, node: &str, address: &str) -> Self {
+        Self { state: Rc::clone(&self.state), node: node.into(), address: Some(address.into()) }
     }
 
     /// The services of a copy of the machine, without running programs.
     pub fn fork(&self) -> Self {
         let state = self.state.borrow();
         let (names, data_dirs) = (state.names.clone(), state.data_dirs.clone());
-        Self {
-            state: Rc::new(RefCell::new(State { names, data_dirs, ..State::default() })),
-            node: Rc::clone(&self.node),
-        }
+        Self { state: Rc::new(RefCell::new(State { names, data_dirs, ..State::default() })), ..self.clone() }
     }
 
     /// The client for these services.
@@ -82,6 +83,12 @@ impl Hosting {
     pub fn local_path<'a>(&self, dir: &'a str) -> Option<&'a str> {
         let (machine, path) = dir.split_at(dir.find('/')?);
         (machine.strip_suffix(':').unwrap_or(crate::provision::NAME) == &*self.node).then_some(path)
+    }
+
+    /// What the world calls an address that is used here. Only the learner's machine has a separate loopback interface.
+    fn in_world(&self, host: &str) -> String {
+        let is_local = container_api::is_loopback(host) || matches!(host, "0.0.0.0" | "::");
+        self.address.as_deref().filter(|_| is_local).unwrap_or(host).to_owned()
     }
 
     /// Takes the requests of the programs since the last call.
@@ -111,17 +118,18 @@ impl Host for Hosting {
             tls::of_server(files)?;
         }
         let Listen { host, port, .. } = at;
-        if !is_own(host) {
+        let address = self.in_world(host);
+        if !self.address.as_deref().map_or(is_own(host), |own| own == address) {
             return Err(format!("listen tcp {host}:{port}: bind: cannot assign requested address"));
         }
-        match self.state.borrow().names.is_taken(host, *port) {
+        match self.state.borrow().names.is_taken(&address, *port) {
             true => Err(format!("listen tcp {host}:{port}: bind: address already in use")),
             false => Ok(()),
         }
     }
 
     fn holds(&self, data_dir: &str) -> bool {
-        self.state.borrow().data_dirs.iter().any(|taken| taken == data_dir)
+        self.state.borrow().data_dirs.iter().any(|taken| self.local_path(taken) == Some(data_dir))
     }
 
     fn ask(&self, request: node::Request) -> LocalBoxFuture<'static, Option<node::Response>> {
@@ -149,20 +157,26 @@ impl Host for Hosting {
         state.last += 1;
         let id = state.last;
         state.links.insert(id, Link::default());
-        state.requests.push(MachineRequest::Launch { program: id, launch: Box::new(ordered(launch)) });
+        state.requests.push(MachineRequest::Launch { program: id, launch: Box::new(ordered(self, launch)) });
         Box::new(Launched { hosting: self.clone(), id })
     }
 }
 
 /// Converts a launch for the world, with the content of certificates instead of their files.
-fn ordered(launch: Launch) -> machine_api::Launch {
-    let Launch { config, data_dir, wal_dir, clients, peers, metrics } = launch;
+fn ordered(hosting: &Hosting, launch: Launch) -> machine_api::Launch {
+    let Launch { mut config, data_dir, wal_dir, clients, peers, metrics } = launch;
+    let [data_dir, wal_dir] = [data_dir, wal_dir]
+        .map(|path| if hosting.address.is_some() { format!("{}:{path}", hosting.node) } else { path });
+    config.hosts.push((LOOPBACK.into(), LOOPBACK.into()));
+    config.hosts.iter_mut().for_each(|(_, address)| *address = hosting.in_world(address));
     // The program has already checked with `can_listen` that the certificates are valid.
     let secured = |listens: &[Listen]| {
         listens.iter().find_map(|listen| listen.tls.as_ref()).and_then(|files| tls::of_server(files).ok())
     };
     let (tls, peer_tls) = (secured(&clients), secured(&peers));
-    let sockets = |listens: Vec<Listen>| listens.into_iter().map(|listen| (listen.host, listen.port)).collect();
+    let sockets = |listens: Vec<Listen>| {
+        listens.into_iter().map(|listen| (hosting.in_world(&listen.host), listen.port)).collect()
+    };
     let (clients, peers, metrics) = (sockets(clients), sockets(peers), sockets(metrics));
     machine_api::Launch { config, data_dir, wal_dir, clients, tls, peers, peer_tls, metrics }
 }

@@ -109,12 +109,18 @@ pub fn is_address(name: &str) -> bool {
 
 /// The address of a name in `/etc/hosts`.
 pub fn listed(files: &Files, name: &str) -> Option<String> {
-    let text = text(files, "/etc/hosts");
-    text.lines().filter(|line| !line.starts_with('#')).find_map(|line| {
+    hosts(files).into_iter().find(|(known, _)| known == name).map(|(_, address)| address)
+}
+
+/// The names in `/etc/hosts` with their IPv4 addresses.
+pub fn hosts(files: &Files) -> Vec<(String, String)> {
+    let mut found = Vec::new();
+    for line in text(files, "/etc/hosts").lines().filter(|line| !line.starts_with('#')) {
         let mut words = line.split_whitespace();
-        let address = words.next().filter(|address| address.contains('.'))?;
-        words.any(|known| known == name).then(|| address.to_owned())
-    })
+        let Some(address) = words.next().filter(|address| address.contains('.')) else { continue };
+        found.extend(words.map(|name| (name.to_owned(), address.to_owned())));
+    }
+    found
 }
 
 /// Resolves a name like `getaddrinfo`: with `/etc/hosts`, then with the name server.

@@ -48,6 +48,14 @@ fn split_host_port(authority: &str) -> Result<(&str, &str), String> {
     Ok((host, port))
 }
 
+/// An endpoint with the address that its host has in `/etc/hosts`. The certificate must still contain the name.
+pub(super) fn resolved(process: &shell::Process, to: Endpoint) -> Endpoint {
+    let name = Some(&to.host).filter(|host| !machine_api::resolves(host));
+    let Some(address) = name.and_then(|name| program::resolver::listed(&process.fs(), name)) else { return to };
+    let tls = to.tls.map(|tls| Tls { server_name: tls.server_name.or(Some(to.host)), ..tls });
+    Endpoint { host: address, port: to.port, tls }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -89,7 +89,8 @@ impl Client {
     }
 
     fn over(process: &Rc<Process>, transport: &Rc<dyn Transport>, config: ClientConfig) -> Self {
-        let balancer = Balancer::new(process.clone(), transport.clone(), config.targets());
+        let targets = config.targets().into_iter().map(|target| target.map(|to| endpoint::resolved(process, to)));
+        let balancer = Balancer::new(process.clone(), transport.clone(), targets.collect());
         let (process, transport) = (process.clone(), transport.clone());
         Self(Rc::new(Inner { process, transport, config, balancer, token: RefCell::default() }))
     }

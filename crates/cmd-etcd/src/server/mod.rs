@@ -258,12 +258,13 @@ impl Run {
         let wal = self.process.path(&settings.wal_dir());
         let initialized = disk::has_log(&self.process, &wal);
         let members = if initialized { Vec::new() } else { settings.members().map_err(Ending::Failed)? };
-        let is_elsewhere = |url: &str| {
-            let host = url.rsplit("//").next().and_then(|place| place.split(':').next()).unwrap_or_default();
-            !machine_api::is_own(host)
+        let known = program::resolver::hosts(&self.process.fs());
+        let is_unknown = |url: &str| {
+            let host = parse::socket(url).0;
+            !machine_api::is_own(&host) && !known.iter().any(|(name, address)| [name, address].contains(&&host))
         };
-        if members.len() > 1 && members.iter().any(|(_, url)| is_elsewhere(url)) {
-            self.process.notice("Kubarium runs the etcd members that you start only on this machine: those at other addresses never answer; give each member its own ports on 127.0.0.1.");
+        if members.len() > 1 && members.iter().any(|(_, url)| is_unknown(url)) {
+            self.process.notice("Kubarium runs the etcd members that you start only on the machines of this world: those at other addresses never answer; give each member its own ports on 127.0.0.1, or use the nodes of a cluster.");
         }
         if settings.values.bool("experimental-compact-hash-check-enabled") {
             self.process.notice(

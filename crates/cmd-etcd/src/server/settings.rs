@@ -163,6 +163,7 @@ impl Settings {
             version: release.version().to_owned(),
             epoch: u64::try_from(epoch).unwrap_or(0),
             seed: process.random(),
+            hosts: program::resolver::hosts(&process.fs()),
             ..Config::default()
         }
         .with_timing(heartbeat, election)

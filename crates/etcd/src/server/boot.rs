@@ -176,7 +176,7 @@ pub(crate) fn join(config: &Arc<Config>, members: &Members, now: Time) -> Result
     let raft = new_raft(config, identity.member, 0, Wal::default())?;
     let nobody = Members::empty(members.cluster);
     let mut process = Process::new(Arc::clone(config), identity, now, raft, empty_machine(config), nobody);
-    let node = |urls: &[String]| urls.iter().find_map(|url| config.addresses.get(url).copied());
+    let node = |urls: &[String]| urls.iter().find_map(|url| config.node_at(url));
     process.remotes = members.list().iter().filter_map(|member| Some((member.id, node(&member.peer_urls)?))).collect();
     Ok(process)
 }

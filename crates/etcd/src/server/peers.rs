@@ -120,7 +120,7 @@ impl Process {
     pub(crate) fn locate_members(&mut self) {
         let node = |id| {
             let urls = &self.members.get(id)?.peer_urls;
-            Some((id, urls.iter().find_map(|url| self.config.addresses.get(url).copied())?))
+            Some((id, urls.iter().find_map(|url| self.config.node_at(url))?))
         };
         self.nodes = self.members.ids().filter_map(node).collect();
     }
