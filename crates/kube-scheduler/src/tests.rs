@@ -423,6 +423,7 @@ fn claim_gets_the_smallest_volume_that_is_available_on_the_node() {
         )
     };
     let two = |is_provisioned| Volumes {
+        holders: Vec::new(),
         bound: vec![],
         waiting: vec![waiting(is_provisioned), waiting(is_provisioned)],
         devices: None,

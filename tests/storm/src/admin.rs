@@ -93,7 +93,7 @@ impl Admin {
                     scene.end(call, outcome);
                 }
                 Some(Asked::Membership) => {
-                    if let Ok(Response::MemberAdd(added)) = result {
+                    if let Ok(Response::MemberAdd(added)) = result.and_then(net::Response::into_etcd) {
                         machines.join(scene, &added.members);
                     }
                 }

@@ -241,3 +241,14 @@ fn a_leader_without_outgoing_traffic_is_replaced() {
     drill.pass(3 * SECOND);
     assert_eq!(drill.out("etcdctl get a --print-value-only"), "b\n");
 }
+
+#[test]
+fn metrics_and_log_show_a_slow_disk() {
+    let mut drill = Drill::three();
+    let signs = "for n in 1 2 3; do etcdctl put a $n; done &> /dev/null; sleep 3; curl -s 127.0.0.1:2379/metrics | \
+        awk '/^etcd_disk_wal_fsync_duration_seconds_sum|^etcd_server_heartbeat_send_failures_total/ { print ($2 >= 1) }'";
+    assert_eq!(drill.out(signs), "0\n0\n");
+    drill.press("etcd-0", Fault::SlowDisk);
+    assert_eq!(drill.out(signs), "1\n1\n");
+    assert!(drill.lines("etcd-0").contains("slow fdatasync"));
+}

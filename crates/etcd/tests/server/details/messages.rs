@@ -136,7 +136,6 @@ fn between_members_only_proposals_and_snapshots_travel_reliably() {
     assert_eq!(reliable, [MessageKind::Prop, MessageKind::Snap]);
     let receipt = PeerMessage {
         release: 5,
-        release: 5,
         cluster: 1,
         message: message(MessageKind::AppResp),
         image: None,

@@ -4,7 +4,7 @@ use std::hash::{BuildHasher, BuildHasherDefault, DefaultHasher};
 
 use etcd::Bytes;
 use etcd::apply::{Command, Op, StateMachine};
-use etcd::auth::{Auth, AuthInfo, hash_password, token_of_certificate};
+use etcd::auth::{Auth, AuthInfo, hash_password};
 use etcd::rpc::*;
 use etcd::store::KeyRange;
 use etcd::v2::{self, KeyRequest, Method};
