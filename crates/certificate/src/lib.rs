@@ -2,13 +2,15 @@
 
 #![forbid(unsafe_code)]
 
+pub mod primes;
+pub mod tls;
 mod validity;
 mod x509;
 
 use serde::{Deserialize, Serialize};
 
 pub use validity::Validity;
-pub use x509::{key_of, short_key};
+pub use x509::{key_of, public_keys, short_key};
 
 /// The content of a certificate.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -68,8 +70,8 @@ impl Certificate {
 pub struct ServerTls {
     /// The certificate that the server presents.
     pub certificate: Certificate,
-    /// The authority that must have signed the certificates of clients (`--trusted-ca-file` with `--client-cert-auth`).
-    pub client_authority: Option<String>,
+    /// The authorities of which one must have signed the certificates of clients (`--trusted-ca-file`).
+    pub client_authority: Option<Vec<String>>,
 }
 
 /// A certificate as issued by kubeadm's authority for etcd, for the control plane node with this name and address.

@@ -187,6 +187,21 @@ pub fn short_key(pem: &[u8]) -> Option<String> {
     serde_json::from_slice::<PrivateKey>(&body("PRIVATE KEY", pem)?).ok().map(|key| key.of)
 }
 
+/// The fingerprints of all public keys, private keys and certificates in a file (client-go: `ParsePublicKeysPEM`).
+pub fn public_keys(pem: &[u8]) -> Vec<String> {
+    let key = |block: &str| {
+        let block = format!("-----BEGIN {block}").into_bytes();
+        let Some(body) = body("PUBLIC KEY", &block) else {
+            return key_of(&block).or_else(|| Some(Certificate::read(&block)?.key));
+        };
+        // The `sa.pub` of a world has the content of a certificate.
+        let whole = serde_json::from_slice(&body).ok().or_else(|| certificate(&body));
+        Some(whole.or_else(|| Some(of_subject(&[], inside(&body, SEQUENCE)?, None)))?.key)
+    };
+    let text = String::from_utf8_lossy(pem);
+    text.split("-----BEGIN ").skip(1).filter_map(key).map(|key| crate::primes::fingerprint(&key)).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -15,8 +15,6 @@ mod images;
 mod init;
 mod join;
 mod jws;
-mod kubeconfig;
-pub mod pki;
 mod preflight;
 mod registration;
 mod reset;
@@ -29,6 +27,8 @@ mod upgrade;
 mod user;
 mod version;
 
+use kube_api::kubeadm::kubeconfig;
+pub use kube_api::kubeadm::pki;
 use std::rc::Rc;
 
 use shell::{Candidate, LocalBoxFuture, Process};

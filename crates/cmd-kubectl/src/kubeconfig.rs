@@ -285,6 +285,12 @@ impl Session {
         let certificate = file(&user, "client-certificate");
         if server.scheme == "https" {
             let key = file(&user, "client-key");
+            if certificate.is_some() && key.is_none() && missing.borrow().is_empty() {
+                let why = "to use the clientCert authentication method.";
+                missing
+                    .borrow_mut()
+                    .push(format!("client-key-data or client-key must be specified for {user_name} {why}"));
+            }
             let ca = if skip { None } else { file(&cluster, "certificate-authority") };
             if let Some(subject) = certificate.as_deref().and_then(subject) {
                 headers.push(("x-client-certificate".to_owned(), subject));

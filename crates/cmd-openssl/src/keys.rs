@@ -1,54 +1,27 @@
 //! RSA keys. They are derived from the world's public seed, so they protect nothing, but they must be available
-//! immediately, even in a browser. Therefore the primes come from a table instead of a search: the first ones after
-//! √2·2¹⁰²³ and after √3·2¹⁰²³, and likewise for keys of twice the size.
+//! immediately, even in a browser. Therefore the primes come from a table.
 
+use ::certificate::primes;
 use rsa::pkcs1::{DecodeRsaPrivateKey, EncodeRsaPrivateKey};
 use rsa::pkcs8::{DecodePrivateKey, DecodePublicKey, EncodePrivateKey, EncodePublicKey, LineEnding};
 use rsa::{BoxedUint, PrivateKey, PublicKey};
 
 use crate::certificate::block;
 
-/// Two sequences for each key size. Each one contains the first prime and the halved differences between consecutive
-/// primes, in two bytes each.
-const PRIMES: &[u8] = include_bytes!("primes.bin");
-/// The size of a prime in bytes, and the number of primes in a sequence.
-const SIZES: [(usize, usize); 2] = [(128, 256), (256, 48)];
 const EXPONENT: u32 = 65_537;
-
-/// A prime from the table by key size, sequence and index.
-fn prime(size: usize, sequence: usize, place: usize) -> Option<BoxedUint> {
-    let (mut from, mut found) = (0, None);
-    for (index, (bytes, count)) in SIZES.into_iter().enumerate() {
-        for number in 0..2 {
-            let whole = PRIMES.get(from..from + bytes + 2 * count)?;
-            from += whole.len();
-            if (index, number) == (size, sequence) {
-                found = Some(whole.split_at(bytes));
-            }
-        }
-    }
-    let (first, gaps) = found?;
-    let steps = gaps.chunks(2).take(place + 1).map(|gap| u64::from(gap[0]) * 256 + u64::from(gap[1]));
-    let first = BoxedUint::from_be_slice(first, u32::try_from(first.len() * 8).ok()?).ok()?;
-    Some(first.wrapping_add(BoxedUint::from(steps.sum::<u64>() * 2)))
-}
 
 /// Derives a key from a random number. It has 2,048 bits, or 4,096 if more than 2,048 are requested.
 pub fn generate(bits: u64, random: u64) -> Option<PrivateKey> {
-    let size = usize::from(bits > 2_048);
-    let count = SIZES[size].1 as u64;
-    let (one, other) = (random % count, random / count % count);
-    let (p, q) = (prime(size, 0, one as usize)?, prime(size, 1, other as usize)?);
-    PrivateKey::from_p_q(p, q, BoxedUint::from(EXPONENT)).ok()
+    let [p, q] = primes::of_key(bits, random).map(|(first, more)| {
+        let first = BoxedUint::from_be_slice(first, u32::try_from(first.len() * 8).ok()?).ok()?;
+        Some(first.wrapping_add(BoxedUint::from(more)))
+    });
+    PrivateKey::from_p_q(p?, q?, BoxedUint::from(EXPONENT)).ok()
 }
 
 /// The key for a file in the short form, which only depends on the name.
 pub fn of_name(name: &str) -> Option<PrivateKey> {
-    // The FNV-1a hash.
-    let hash = name
-        .bytes()
-        .fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
-    generate(2_048, hash ^ (hash >> 29))
+    generate(2_048, primes::seed(name))
 }
 
 /// Parses a private key in PEM format.

@@ -32,8 +32,9 @@ pub use task::{Channel, Event, File, Mount, Neighbour, Profiles, Spec, Task, Use
 
 /// The file through which a node's machine reports the disk usage to the kubelet, in percent.
 pub const DISK_USAGE: &str = "/dev/vda1";
-/// The file through which a node's machine reports to the kubelet that the folder of network configurations is empty.
-pub const NO_NETWORK: &str = "/etc/cni/net.d/";
+/// The directory of network plugins, and those that the packages install there.
+pub const PLUGIN_FOLDER: &str = "/opt/cni/bin";
+pub const NETWORK_PLUGINS: [&str; 5] = ["bridge", "firewall", "host-local", "loopback", "portmap"];
 
 /// The release of the nodes' kernel.
 pub const KERNEL: &str = "6.12.48+deb13-amd64";

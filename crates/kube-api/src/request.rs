@@ -42,6 +42,17 @@ impl User {
     }
 }
 
+/// What a component shows to the API server, according to its kubeconfig.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Credentials {
+    /// A client certificate for the request's user, from the CA with this name.
+    Certificate {
+        issuer: String,
+    },
+    Token(String),
+    Anonymous,
+}
+
 /// The verb, as in RBAC.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Verb {
@@ -142,6 +153,8 @@ pub struct Options {
     pub deletion: Deletion,
     /// The id of the credential: `JTI=ID` for a token.
     pub credential: Words,
+    /// What the server still has to check. `None` for a ServiceAccount, and for a request that is already authenticated.
+    pub credentials: Option<Arc<Credentials>>,
 }
 
 /// A request for a resource.

@@ -1,49 +1,84 @@
 //! Authentication (`pkg/kubeapiserver/authenticator`): a client certificate, a bearer token, or an anonymous request.
 
+use certificate::tls::UNKNOWN_AUTHORITY;
+use kube_runtime::connection::{anonymous, certified};
 use std::sync::Arc;
 
 use net::HttpRequest;
 
 use crate::server::Server;
 use crate::tokens;
-use kube_api::{Reason, Status, User};
+use kube_api::{Credentials, Reason, Request, Status, User};
 
-/// The header with the client certificate, which replaces the TLS handshake.
-const CERTIFICATE: &str = "x-client-certificate";
+fn unauthorized() -> Status {
+    Status::new(Reason::Unauthorized, "Unauthorized")
+}
 
 impl Server {
     /// Authenticates an HTTP request. Returns the user, and the id of the credential.
     pub(super) fn authenticate(&self, request: &HttpRequest) -> Result<(Arc<User>, String), Status> {
-        // A client certificate takes precedence over a token.
-        let certificate = request.header(CERTIFICATE).filter(|_| self.certificate_error(request).is_none());
-        if let Some(bearer) = request.header("authorization").filter(|_| certificate.is_none()) {
-            let token = bearer.strip_prefix("Bearer ").unwrap_or_default().trim();
-            let unauthorized = || Status::new(Reason::Unauthorized, "Unauthorized");
-            if let Some((_, user)) = self.config.tokens.iter().find(|(known, _)| known == token) {
-                return Ok((self.impersonated(request, user.clone())?, String::new()));
+        let serving = &self.config.serving;
+        let certificate = serving.proxied(request).map(Ok).or_else(|| certified(request, &serving.authorities));
+        // A client certificate takes precedence over a token. A request with invalid credentials is not anonymous.
+        let (user, id) = match (certificate, request.header("authorization")) {
+            (Some(Ok(user)), _) => (user, String::new()),
+            (_, Some(bearer)) => {
+                self.bearer(bearer.strip_prefix("Bearer ").unwrap_or_default().trim()).ok_or_else(unauthorized)?
             }
-            let now = self.clock.seconds(self.now);
-            let (user, id) = tokens::user(&self.cache, token, tokens::ISSUER, now).ok_or_else(unauthorized)?;
-            return Ok((self.impersonated(request, user)?, id));
-        }
-        // A request with invalid credentials is not anonymous.
-        let is_open =
-            self.config.anonymous && self.config.serving.is_open(request) && request.header(CERTIFICATE).is_none();
-        let user = match certificate {
-            Some(subject) => of_certificate(subject),
-            None if !is_open => return Err(Status::new(Reason::Unauthorized, "Unauthorized")),
-            None => User::new("system:anonymous", vec!["system:unauthenticated".into()]),
+            (None, None)
+                if self.config.anonymous
+                    && serving.is_open(&request.target)
+                    && certified(request, &serving.proxies).is_none_or(|user| user.is_ok()) =>
+            {
+                (anonymous(), String::new())
+            }
+            _ => return Err(unauthorized()),
         };
-        Ok((self.impersonated(request, user)?, String::new()))
+        Ok((self.impersonated(request, user)?, id))
+    }
+
+    /// The user of a token, and the token's id.
+    fn bearer(&self, token: &str) -> Option<(User, String)> {
+        match self.config.tokens.iter().find(|(known, _)| known == token) {
+            Some((_, user)) => Some((user.clone(), String::new())),
+            None => tokens::user(&self.cache, &self.config.keys, token, tokens::ISSUER, self.clock.seconds(self.now)),
+        }
+    }
+
+    /// Checks the credentials in the request of a component.
+    pub(super) fn authenticate_component(&mut self, request: Arc<Request>) -> Result<Arc<Request>, Status> {
+        let config = &self.config;
+        let why = match request.options.credentials.as_deref() {
+            Some(Credentials::Certificate { issuer }) if config.serving.authorities.contains(issuer) => {
+                return Ok(request);
+            }
+            Some(Credentials::Certificate { .. }) => UNKNOWN_AUTHORITY,
+            Some(Credentials::Token(token)) => match self.bearer(token) {
+                Some((user, _)) => return Ok(Arc::new(Request { user: user.into(), ..(*request).clone() })),
+                None => "invalid bearer token",
+            },
+            Some(Credentials::Anonymous) if config.anonymous && config.serving.is_open(&request.path()) => {
+                return Ok(request);
+            }
+            Some(Credentials::Anonymous) => return Err(unauthorized()),
+            None if config.keys.accepts_own() || !request.user.name.starts_with("system:serviceaccount:") => {
+                return Ok(request);
+            }
+            None => "invalid bearer token",
+        };
+        self.log_refusal(why);
+        Err(unauthorized())
+    }
+
+    /// Logs why credentials do not count.
+    pub(super) fn log_refusal(&mut self, why: &str) {
+        self.errors.push(("authentication.go:75", format!("\"Unable to authenticate the request\" err={why:?}")));
     }
 
     /// Why the client's certificate does not count, if it has one.
     pub(super) fn certificate_error<'a>(&self, request: &'a HttpRequest) -> Option<&'a str> {
-        let (_, issuer) = request.header(CERTIFICATE)?.rsplit_once(",issuer=")?;
-        match issuer.split_once(",invalid=") {
-            Some((_, why)) => Some(why),
-            None => (!self.config.serving.trusts(issuer)).then_some("x509: certificate signed by unknown authority"),
-        }
+        let serving = &self.config.serving;
+        certified(request, &serving.authorities).or_else(|| certified(request, &serving.proxies))?.err()
     }
 
     /// Impersonation, as in `kubectl --as`, if the user is allowed to
@@ -108,18 +143,4 @@ pub(super) fn tokens_of_file(path: &str, text: &str) -> Result<Vec<(String, User
         ));
     }
     Ok(all)
-}
-
-/// `CN=jane,O=dev,O=ops,issuer=kubernetes`
-fn of_certificate(subject: &str) -> User {
-    let mut user = User::default();
-    for part in subject.split(',') {
-        match part.trim().split_once('=') {
-            Some(("CN", name)) => user.name = name.to_owned(),
-            Some(("O", group)) => user.groups.push(group.to_owned()),
-            _ => {}
-        }
-    }
-    user.groups.push("system:authenticated".into());
-    user
 }

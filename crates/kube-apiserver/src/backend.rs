@@ -54,7 +54,7 @@ pub(super) enum EtcdEvent {
 
 #[derive(Clone, Debug)]
 pub(super) struct Backend {
-    members: Vec<NodeId>,
+    pub(super) members: Vec<NodeId>,
     current: usize,
     last: u64,
     calls: SortedMap<u64, Call>,

@@ -205,7 +205,7 @@ mod tests {
             "apiVersion: apiserver.config.k8s.io/v1\nkind: EncryptionConfiguration\nresources:\n- resources: [secrets]\n  providers: {providers}\n"
         );
         let arguments = ["kube-apiserver", "--encryption-provider-config=/conf"].map(str::to_owned).into();
-        let files = Some([("/conf".to_owned(), text.into_bytes())].into());
+        let files = [("/conf".to_owned(), text.into())].into();
         Encryption::read(&Invocation { arguments, files, ..Invocation::default() })
     }
 

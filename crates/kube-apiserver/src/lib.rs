@@ -16,6 +16,7 @@ mod cache;
 mod cleanup;
 mod compaction;
 mod components;
+mod connections;
 mod conversion;
 mod custom;
 mod dial;
@@ -49,6 +50,7 @@ pub mod testing;
 #[cfg(test)]
 mod tests;
 
+use kube_runtime::connection::{ConnectError, Listener, Machine, Network, Target};
 use std::sync::Arc;
 
 use sim::{Actor, Input, NodeId, Out, Time};
@@ -68,15 +70,16 @@ use sorted::SortedMap;
 
 pub(crate) use authz::Modes;
 
-/// The log message about a failed connection to etcd.
-const ETCD_REFUSED: &str = "[core] grpc: addrConn.createTransport failed to connect to {Addr: \"127.0.0.1:2379\"}. Err: \
-    connection error: desc = \"transport: Error while dialing: dial tcp 127.0.0.1:2379: connect: connection refused\"";
-
 /// The flags of kube-apiserver.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Config {
-    /// `--etcd-servers`: the etcd members.
+    /// The etcd members of a server that is created without a command line.
     pub etcd: Vec<NodeId>,
+    /// `--etcd-servers` with `--etcd-cafile`, `--etcd-certfile` and `--etcd-keyfile`
+    pub etcd_servers: Vec<Target>,
+    pub kubelet_client: Option<connections::KubeletClient>,
+    pub machine: Machine,
+    pub keys: tokens::Keys,
     /// `--advertise-address`: the address for other components.
     pub address: String,
     /// The name of the machine.
@@ -115,10 +118,15 @@ pub struct Config {
     pub encryption: Arc<Encryption>,
 }
 
+/// The settings of a server without a command line. A command line replaces all that have a flag.
 impl Default for Config {
     fn default() -> Self {
         Self {
             etcd: Vec::new(),
+            etcd_servers: Vec::new(),
+            kubelet_client: None,
+            machine: Machine::default(),
+            keys: Default::default(),
             address: "172.18.0.10".into(),
             hostname: "controlplane".into(),
             service_cidr: "10.96.0.0/12".into(),
@@ -148,8 +156,11 @@ impl Default for Config {
 #[derive(Clone, Debug)]
 pub struct ApiServer {
     config: Arc<Config>,
-    /// The command line and the files of its last start.
-    invocation: Invocation,
+    network: Network,
+    /// Why its last attempt to connect to etcd has failed before it reached a member.
+    etcd_error: Option<ConnectError>,
+    /// The log message about its port.
+    serving: String,
     server: Option<Box<Server>>,
     log: Log,
     /// The number of requests since the start, by verb.
@@ -162,7 +173,9 @@ impl ApiServer {
         let log = Log::new(kube_runtime::Clock { epoch: config.epoch });
         Self {
             config: Arc::new(config),
-            invocation: Invocation::default(),
+            network: Network::default(),
+            etcd_error: None,
+            serving: String::new(),
             server: None,
             log,
             requests: SortedMap::new(),
@@ -203,10 +216,10 @@ impl ApiServer {
     ) {
         if is_ready && !was_ready {
             self.log.info(now, "cacher.go:489", "cacher: initialized");
-            self.log.info(now, "secure_serving.go:211", "Serving securely on [::]:6443");
+            self.log.info(now, "secure_serving.go:211", &self.serving);
         }
         if was_watching && !is_watching {
-            self.log.warn(now, "logging.go:55", ETCD_REFUSED);
+            self.log_etcd_error(now);
         }
     }
 
@@ -226,6 +239,8 @@ impl Actor for ApiServer {
                 let text = format!("Version: {}", self.config.version);
                 self.log.info(now, "server.go:150", &text);
                 let mut server = Box::new(Server::new(Arc::clone(&self.config)));
+                server.network = self.network.clone();
+                self.etcd_error = server.dial_etcd();
                 server.start(now, out);
                 self.server = Some(server);
             }
@@ -234,6 +249,9 @@ impl Actor for ApiServer {
                 self.count(&input);
                 let Some(server) = &mut self.server else { return };
                 let (before, lacked_etcd) = ((server.is_ready(), server.has_watch()), server.lacks_etcd);
+                if !server.has_watch() && matches!(input, Input::Wakeup) {
+                    self.etcd_error = server.dial_etcd();
+                }
                 server.handle_input(now, input, out);
                 let after = (server.is_ready(), server.has_watch());
                 let printed = std::mem::take(&mut server.printed);
@@ -244,9 +262,10 @@ impl Actor for ApiServer {
                 let gives_up = lacks_etcd && server.started + ETCD_PATIENCE <= now;
                 self.log_changes(now, before, after);
                 if lacks_etcd && !lacked_etcd {
-                    self.log.warn(now, "logging.go:55", ETCD_REFUSED);
+                    self.log_etcd_error(now);
                 }
                 if gives_up {
+                    self.log_etcd_error(now);
                     self.log.fatal(now, "instance.go:226", NO_ETCD);
                     out.exit(1);
                 }
@@ -269,14 +288,22 @@ impl Actor for ApiServer {
 impl Daemon for ApiServer {
     fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {
         self.config = Arc::new(options::read(&self.config, invocation)?);
-        self.invocation = invocation.clone();
+        self.serving = invocation.serving(6_443);
         Ok(())
     }
 
+    fn reload(&mut self, invocation: &Invocation) {
+        self.server.iter_mut().for_each(|server| server.reload(invocation));
+    }
+
+    fn on_listener(&mut self, process: NodeId, listener: &Arc<Listener>) {
+        self.network.add(process, listener);
+        self.server.iter_mut().for_each(|server| server.network.add(process, listener));
+    }
+
     fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {
-        match folder {
-            machine_api::firewall::PATH => files.iter().for_each(|(address, rules)| self.set_firewall(address, rules)),
-            _ => self.reload(files),
+        if folder == machine_api::firewall::PATH {
+            files.iter().for_each(|(address, rules)| self.set_firewall(address, rules));
         }
     }
 

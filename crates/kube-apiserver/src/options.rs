@@ -1,33 +1,18 @@
 //! The flags of kube-apiserver and the files that they name (`pkg/controlplane/apiserver/options`).
 
+use crate::connections::{KubeletClient, etcd_servers};
+use crate::tokens::Keys;
 use std::net::IpAddr;
 
 use crate::admission::Plugins;
 use crate::audit::Audit;
 use crate::authn::tokens_of_file;
 use crate::encryption::Encryption;
-use crate::gates::{Gates, parse_bool};
+use crate::gates::Gates;
 use crate::offered::Offered;
 use crate::serving::Serving;
 use crate::{Config, Modes};
 use kube_runtime::Invocation;
-
-/// Flags whose files must exist, in the order in which the files are opened. Their content is not used.
-const FILES: [&str; 13] = [
-    "tls-cert-file",
-    "tls-private-key-file",
-    "service-account-key-file",
-    "service-account-signing-key-file",
-    "client-ca-file",
-    "requestheader-client-ca-file",
-    "proxy-client-cert-file",
-    "proxy-client-key-file",
-    "kubelet-client-certificate",
-    "kubelet-client-key",
-    "etcd-cafile",
-    "etcd-certfile",
-    "etcd-keyfile",
-];
 
 /// Reads the configuration of an API server from its command line.
 ///
@@ -39,12 +24,16 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
     let mut noted = |result: Result<(), String>| wrong.extend(result.err());
     let mut config = Config {
         version: invocation.release_or(&before.version),
-        service_cidr: usual.service_cidr,
+        service_cidr: "10.0.0.0/24".into(),
+        machine: invocation.machine.clone(),
         node_ports: usual.node_ports,
-        anonymous: invocation.flag("anonymous-auth") != Some("false"),
-        extends_tokens: invocation.flag("service-account-extend-token-expiration") != Some("false"),
+        anonymous: invocation.switch("anonymous-auth") != Some(false),
+        extends_tokens: invocation.switch("service-account-extend-token-expiration") != Some(false),
         ..before.clone()
     };
+    if invocation.list("etcd-servers").is_empty() {
+        noted(Err("--etcd-servers must be specified".into()));
+    }
     if let Some(range) = invocation.flag("service-cluster-ip-range") {
         noted(network(range).map(|network| config.service_cidr = network));
     }
@@ -52,13 +41,15 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
         noted(ports(range).map(|ports| config.node_ports = ports));
     }
     noted(longest_token(invocation).map(|seconds| config.max_token_seconds = seconds));
-    noted(Modes::read(invocation.flag("authorization-mode")).map(|modes| config.modes = modes));
+    // `--authorization-config` is not simulated, and must not open the server to everybody.
+    let modes = invocation.flag("authorization-mode").or(invocation.flag("authorization-config").map(|_| "Node,RBAC"));
+    noted(Modes::read(modes).map(|modes| config.modes = modes));
     noted(Plugins::read(invocation).map(|plugins| config.plugins = plugins));
     noted(Gates::read(invocation).map(|gates| config.gates = gates));
     noted(Offered::read(invocation).map(|offered| config.offered = offered));
     noted(own_node_port(invocation, config.node_ports).map(|port| config.own_node_port = port));
     noted(duration(invocation, "event-ttl").map(|ttl| config.event_seconds = ttl.unwrap_or(usual.event_seconds)));
-    if is_on(invocation, crate::reload::FLAG) && invocation.flag("encryption-provider-config").is_none() {
+    if invocation.switch(crate::reload::FLAG) == Some(true) && invocation.flag("encryption-provider-config").is_none() {
         noted(Err(format!("--{} must be set with --encryption-provider-config", crate::reload::FLAG)));
     }
     match &wrong[..] {
@@ -66,11 +57,15 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
         [one] => return Err(one.clone()),
         all => return Err(format!("[{}]", all.join(", "))),
     }
-    for flag in FILES {
-        invocation.flag(flag).map_or(Ok(&[][..]), |path| invocation.read(path))?;
+    config.keys = Keys::read(invocation)?;
+    config.etcd_servers = etcd_servers(invocation)?;
+    config.kubelet_client = Some(KubeletClient::read(invocation)?);
+    if invocation.given("proxy-client-cert-file").and(invocation.given("proxy-client-key-file")).is_some() {
+        invocation.key_pair("proxy-client-cert-file", "proxy-client-key-file")?;
     }
     let (serving, anonymous) = Serving::read(invocation)?;
-    (config.serving, config.anonymous) = (serving, anonymous.unwrap_or(config.anonymous));
+    // `AlwaysAllow` turns anonymous requests off (`ApplyAuthorization`).
+    (config.serving, config.anonymous) = (serving, anonymous.unwrap_or(config.anonymous && !config.modes.all));
     config.plugins.configure(invocation)?;
     config.encryption = Encryption::read(invocation)?.into();
     config.tokens = invocation
@@ -78,14 +73,6 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
         .map_or(Ok(Vec::new()), |path| tokens_of_file(path, &String::from_utf8_lossy(invocation.read(path)?)))?;
     config.audit = Audit::read(invocation)?.into();
     Ok(config)
-}
-
-/// Whether a flag that needs no value is on.
-pub(super) fn is_on(invocation: &Invocation, name: &str) -> bool {
-    invocation
-        .flag(name)
-        .and_then(|value| parse_bool(value).ok())
-        .unwrap_or_else(|| invocation.arguments.iter().any(|word| word.strip_prefix("--") == Some(name)))
 }
 
 /// The value of a flag in seconds.
@@ -118,7 +105,7 @@ fn network(range: &str) -> Result<String, String> {
             Err("specified --service-cluster-ip-range is too large; for 32-bit addresses, the mask must be >= 12"
                 .into())
         }
-        Some((Ok(_), Ok(..=128))) => Ok(first.to_owned()),
+        Some((Ok(IpAddr::V4(_)), Ok(..=32)) | (Ok(IpAddr::V6(_)), Ok(..=128))) => Ok(first.to_owned()),
         _ => Err("service-cluster-ip-range[0] is not a valid cidr".into()),
     }
 }
@@ -152,24 +139,31 @@ fn ports(range: &str) -> Result<(i64, i64), String> {
 mod tests {
     use super::*;
 
-    fn check(flags: &str, expected: Result<(), &str>) {
-        let arguments = std::iter::once("kube-apiserver").chain(flags.split_whitespace()).map(str::to_owned).collect();
+    fn invocation(flags: &str) -> Invocation {
+        let required = "kube-apiserver --etcd-servers=http://localhost:2379 --service-account-issuer=a \
+            --service-account-key-file=/key --service-account-signing-key-file=/key";
+        let arguments = required.split(' ').chain(flags.split_whitespace()).map(str::to_owned).collect();
+        let (_, key) = certificate::Certificate::default().short();
         let files = [
+            ("/key", key.as_str()),
             ("/tokens", "abc,ann,u1,\"dev,ops\"\n"),
             ("/short", "abc,ann\n"),
             ("/policy", "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: Metadata\n"),
             ("/empty", "apiVersion: audit.k8s.io/v1\nkind: Policy\n"),
             ("/level", "apiVersion: audit.k8s.io/v1\nkind: Policy\nrules:\n- level: All\n"),
         ];
-        let files = files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec()));
-        let invocation = Invocation { arguments, files: Some(files.into()), ..Invocation::default() };
-        let found = read(&Config::default(), &invocation).map(|_| ());
+        let files = files.map(|(path, text)| (path.to_owned(), text.into()));
+        Invocation { arguments, files: files.into(), ..Invocation::default() }
+    }
+
+    fn check(flags: &str, expected: Result<(), &str>) {
+        let found = read(&Config::default(), &invocation(flags)).map(|_| ());
         assert_eq!(found.as_ref().copied().map_err(String::as_str), expected, "{flags}");
     }
 
     #[test]
     fn version_of_the_api_server_is_the_tag_of_its_image() {
-        let invocation = Invocation { release: "v1.35.1".into(), ..Invocation::default() };
+        let invocation = Invocation { release: "v1.35.1".into(), ..invocation("") };
         assert_eq!(read(&Config::default(), &invocation).map(|config| config.version), Ok("v1.35.1".into()));
     }
 

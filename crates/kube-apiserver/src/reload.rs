@@ -1,6 +1,7 @@
 //! The files that a running server reads again: the CAs of clients at once, and the encryption configuration every
 //! minute (`staging/src/k8s.io/apiserver/pkg/server/options/encryptionconfig/controller`).
 
+use kube_runtime::Invocation;
 use std::sync::Arc;
 
 use crate::ApiServer;
@@ -11,16 +12,6 @@ use machine_api::firewall::Firewall;
 pub(super) const FLAG: &str = "encryption-provider-config-automatic-reload";
 
 impl ApiServer {
-    /// Takes the current files in its volumes.
-    pub(super) fn reload(&mut self, files: &[(String, Vec<u8>)]) {
-        let Some(server) = &mut self.server else { return };
-        self.invocation.files = Some(files.iter().cloned().collect());
-        Arc::make_mut(&mut server.config).serving.read_authorities(&self.invocation);
-        if crate::options::is_on(&self.invocation, FLAG) {
-            server.next_encryption = Some(Encryption::read(&self.invocation));
-        }
-    }
-
     /// Takes the firewall of a node, which its connections to the kubelet there have to pass.
     pub(super) fn set_firewall(&mut self, address: &str, rules: &[u8]) {
         let firewall = Firewall::parse(&String::from_utf8_lossy(rules));
@@ -35,6 +26,15 @@ impl ApiServer {
 }
 
 impl Server {
+    /// Takes the current files in its volumes.
+    pub(super) fn reload(&mut self, invocation: &Invocation) {
+        // It keeps its CAs while their file is invalid.
+        let _ = Arc::make_mut(&mut self.config).serving.read_authorities(invocation);
+        if invocation.switch(FLAG) == Some(true) {
+            self.next_encryption = Some(Encryption::read(invocation));
+        }
+    }
+
     /// Uses the encryption configuration from the changed file. An invalid one only causes an error in the log.
     pub(super) fn reload_encryption(&mut self) {
         match self.next_encryption.take() {

@@ -1,6 +1,7 @@
 //! The running process: fills the cache, and processes requests by waiting for the cache, computing the result and
 //! storing it.
 
+use kube_runtime::connection::Network;
 use std::sync::Arc;
 
 use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp};
@@ -42,6 +43,7 @@ pub(super) struct Server {
     pub(super) cache: Cache,
     pub(super) watchers: Watchers,
     pub(super) backend: Backend,
+    pub(super) network: Network,
     pub(super) ready: bool,
     /// Whether etcd has refused the last connection since the start.
     pub(super) lacks_etcd: bool,
@@ -90,6 +92,7 @@ impl Server {
             watchers: Watchers::default(),
             backend: Backend::new(config.etcd.clone()),
             config,
+            network: Network::default(),
             ready: false,
             lacks_etcd: false,
             tasks: SortedMap::new(),
@@ -152,10 +155,13 @@ impl Server {
     pub(super) fn handle_input(&mut self, now: Time, input: Input<Msg>, out: &mut Out) {
         (self.now, self.backend.now) = (now, now);
         match input {
-            Input::Message { from, msg: Msg::Call { id, request } } => {
-                self.register_component(from, &request);
-                self.start_task(Caller::Component { node: from, id }, request, out);
-            }
+            Input::Message { from, msg: Msg::Call { id, request } } => match self.authenticate_component(request) {
+                Ok(request) => {
+                    self.register_component(from, &request);
+                    self.start_task(Caller::Component { node: from, id }, request, out);
+                }
+                Err(status) => out.send(from, Msg::Answer { id, result: Err(status) }),
+            },
             Input::Message { from, msg: Msg::Net(Message::Call { id, request: net::Request::Http(request), .. }) } => {
                 self.http(from, id, &request, out);
             }
@@ -401,7 +407,7 @@ impl Server {
                     let result = self.component_statuses(&request, resource);
                     self.finish(number, result, out);
                 }
-                (_, Ok(_)) if self.dials_in_vain(number) => {}
+                (_, Ok(_)) if self.dials_in_vain(number) || self.is_turned_away(number, &request, out) => {}
                 (Verb::Get, Ok(_)) if Self::is_log(&request) => self.forward_log_request(number, &request, out),
                 (_, Ok(_)) if Self::is_exec(&request) => self.forward_exec(number, &request, out),
                 (_, Ok(_)) if request.subresource == "proxy" => self.forward_proxy_request(number, &request, out),

@@ -1,24 +1,38 @@
 //! Whom the server accepts, before it looks at a token: versions of TLS, the CAs of client certificates, and anonymous
 //! requests (`pkg/kubeapiserver/options/authentication.go`, `staging/src/k8s.io/apiserver/pkg/server/options/serving.go`).
 
-use certificate::Certificate;
 use container_api::TLS_VERSIONS;
 use json::Value;
+use kube_api::User;
 use kube_runtime::Invocation;
+use kube_runtime::connection::certified;
 use kube_runtime::files::AUTHORITY;
 use net::HttpRequest;
 
 /// The oldest version of TLS that is allowed by default: 1.2.
 const USUAL_TLS: u8 = 2;
+/// The flags for a front proxy, without `--requestheader-`.
+const PROXY_FLAGS: [&str; 4] = ["allowed-names", "username-headers", "group-headers", "extra-headers-prefix"];
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Serving {
     /// `--tls-min-version`, where 3 means TLS 1.3.
     oldest_tls: Option<u8>,
     /// The common names in `--client-ca-file`.
-    authorities: Vec<String>,
+    pub(super) authorities: Vec<String>,
+    /// Those in `--requestheader-client-ca-file`.
+    pub(super) proxies: Vec<String>,
+    /// The values of [`PROXY_FLAGS`].
+    proxy: [Vec<String>; 4],
     /// The only paths for anonymous requests; empty for all paths.
     anonymous_paths: Vec<String>,
+}
+
+impl Default for Serving {
+    fn default() -> Self {
+        let (oldest_tls, proxies, proxy, anonymous_paths) = Default::default();
+        Self { oldest_tls, authorities: vec![AUTHORITY.into()], proxies, proxy, anonymous_paths }
+    }
 }
 
 impl Serving {
@@ -51,20 +65,35 @@ impl Serving {
                 "invalid authentication configuration: anonymous.conditions: Invalid value: {given}: {why}"
             ));
         }
-        let mut serving = Self { oldest_tls, authorities: Vec::new(), anonymous_paths };
-        serving.read_authorities(invocation);
+        let proxy = PROXY_FLAGS
+            .map(|flag| invocation.list(&format!("requestheader-{flag}")).into_iter().map(str::to_owned).collect());
+        let mut serving = Self { oldest_tls, authorities: Vec::new(), proxies: Vec::new(), proxy, anonymous_paths };
+        serving.read_authorities(invocation)?;
         Ok((serving, is_enabled))
     }
 
-    /// Reads the file of `--client-ca-file`, which the server also does whenever it changes.
-    pub(super) fn read_authorities(&mut self, invocation: &Invocation) {
-        let bundle = invocation.flag("client-ca-file").and_then(|path| invocation.read(path).ok()).unwrap_or_default();
-        self.authorities = Certificate::read_all(bundle).into_iter().map(|one| one.subject).collect();
+    /// Reads the files of CAs, which the server also does whenever they change.
+    pub(super) fn read_authorities(&mut self, invocation: &Invocation) -> Result<(), String> {
+        self.authorities = invocation.authorities("client-ca-file", "client-ca-bundle")?;
+        self.proxies = invocation.authorities("requestheader-client-ca-file", "request-header")?;
+        Ok(())
     }
 
-    /// Whether client certificates from a CA count. The controller manager always signs in the name of kubeadm's CA.
-    pub(super) fn trusts(&self, issuer: &str) -> bool {
-        issuer == AUTHORITY || self.authorities.iter().any(|known| known == issuer)
+    /// The user that a trusted front proxy names in the headers (`authentication/request/headerrequest`).
+    pub(super) fn proxied(&self, request: &HttpRequest) -> Option<User> {
+        let [allowed, names, groups, prefixes] = &self.proxy;
+        let mut user = User::new(names.iter().find_map(|header| request.header(header))?, Vec::new());
+        certified(request, &self.proxies)?.ok().filter(|proxy| allowed.is_empty() || allowed.contains(&proxy.name))?;
+        for (header, value) in &request.headers {
+            let header = header.to_ascii_lowercase();
+            if groups.iter().any(|known| known.eq_ignore_ascii_case(&header)) {
+                user.groups.push(value.clone());
+            }
+            let key = prefixes.iter().find_map(|prefix| header.strip_prefix(&prefix.to_ascii_lowercase()));
+            user.extra.extend(key.map(|key| (key.to_owned(), value.clone())));
+        }
+        user.groups.push("system:authenticated".into());
+        Some(user)
     }
 
     /// Whether the client has a version of TLS that the server allows.
@@ -74,8 +103,8 @@ impl Serving {
     }
 
     /// Whether anonymous requests for this path are allowed, if any are.
-    pub(super) fn is_open(&self, request: &HttpRequest) -> bool {
-        let path = request.target.split('?').next().unwrap_or_default();
+    pub(super) fn is_open(&self, target: &str) -> bool {
+        let path = target.split('?').next().unwrap_or_default();
         self.anonymous_paths.is_empty() || self.anonymous_paths.iter().any(|known| known == path)
     }
 }

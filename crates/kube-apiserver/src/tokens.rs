@@ -1,10 +1,11 @@
 //! Service account tokens (`pkg/serviceaccount`): JSON web tokens with the account, the expiry time, and the object
-//! they are bound to. The signature is a hash with a secret key instead of RSA.
+//! they are bound to. The signature is a hash with the key's fingerprint instead of RSA.
 
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use calendar::rfc3339;
 use json::{Value, json};
+use kube_runtime::Invocation;
 use sha2::{Digest, Sha256};
 
 use crate::cache::Cache;
@@ -14,8 +15,54 @@ use kube_api::{Object, User};
 pub(super) const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";
 /// The key of a token's id in the extra fields of its user.
 pub(super) const CREDENTIAL: &str = "authentication.kubernetes.io/credential-id";
-/// The key for signatures in this simulation, instead of `--service-account-signing-key-file`.
-const KEY: &[u8] = b"kubarium service account signing key";
+
+/// What the server needs to issue and accept tokens. A key is its fingerprint.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Keys {
+    /// `--service-account-signing-key-file`
+    signing: String,
+    /// `--service-account-key-file`
+    accepted: Vec<String>,
+    /// `--enable-bootstrap-token-auth`
+    bootstraps: bool,
+}
+
+impl Default for Keys {
+    fn default() -> Self {
+        Self { signing: String::new(), accepted: vec![String::new()], bootstraps: true }
+    }
+}
+
+impl Keys {
+    pub(super) fn read(invocation: &Invocation) -> Result<Self, String> {
+        let together = "--service-account-signing-key-file, --service-account-issuer, and --api-audiences should be specified together";
+        invocation
+            .given("service-account-issuer")
+            .ok_or_else(|| format!("[service-account-issuer is a required flag, {together}]"))?;
+        let signing = invocation.private_key(invocation.given("service-account-signing-key-file").ok_or(together)?);
+        let signing = signing.map_err(|why| format!("failed to parse service-account-issuer-key-file: {why}"))?;
+        let mut accepted = Vec::new();
+        for path in invocation.list("service-account-key-file") {
+            let keys = certificate::public_keys(invocation.read(path)?);
+            if keys.is_empty() {
+                let why = "data does not contain any valid RSA or ECDSA public keys";
+                return Err(format!("error reading public key file {path}: {why}"));
+            }
+            accepted.extend(keys);
+        }
+        if accepted.is_empty() {
+            return Err(
+                "either `--service-account-key-file` or `--service-account-signing-endpoint` must be set".into()
+            );
+        }
+        Ok(Self { signing, accepted, bootstraps: invocation.switch("enable-bootstrap-token-auth") == Some(true) })
+    }
+
+    /// Whether the server accepts the tokens that it issues.
+    pub(super) fn accepts_own(&self) -> bool {
+        self.accepted.contains(&self.signing)
+    }
+}
 
 /// The lifetime that pods request for the token of their account, in seconds, and the lifetime that the server gives such
 /// a token instead: a program that never reads the renewed file keeps working for a year
@@ -45,6 +92,7 @@ impl Validity {
 
 /// Issues a token for a service account. `bound` contains the objects that it is bound to, by their kind in lowercase.
 pub(super) fn issue(
+    keys: &Keys,
     account: &Object,
     audiences: &Value,
     validity: Validity,
@@ -68,29 +116,30 @@ pub(super) fn issue(
     });
     let part = |value: &Value| URL_SAFE_NO_PAD.encode(value.to_string());
     let signed = format!("{}.{}", part(&json!({ "alg": "RS256", "kid": "kubarium" })), part(&payload));
-    format!("{signed}.{}", signature(&signed))
+    format!("{signed}.{}", signature(&keys.signing, &signed))
 }
 
 /// The set of public keys (RFC 7517). It has the real format, but you cannot verify a token with it.
-pub(super) fn public_keys() -> Value {
-    json!({ "keys": [{ "use": "sig", "kty": "RSA", "kid": "kubarium", "alg": "RS256", "n": signature(""), "e": "AQAB" }] })
+pub(super) fn public_keys(keys: &Keys) -> Value {
+    let key = |key: &String| json!({ "use": "sig", "kty": "RSA", "kid": "kubarium", "alg": "RS256", "n": signature(key, ""), "e": "AQAB" });
+    json!({ "keys": keys.accepted.iter().map(key).collect::<Vec<_>>() })
 }
 
-fn signature(signed: &str) -> String {
+fn signature(key: &str, signed: &str) -> String {
     // As long as a signature with a 2048-bit RSA key, so that tokens have a realistic length.
-    let block = |number: u8| Sha256::new().chain_update(KEY).chain_update([number]).chain_update(signed).finalize();
+    let block = |number: u8| Sha256::new().chain_update(key).chain_update([number]).chain_update(signed).finalize();
     let bytes: Vec<u8> = (0..8).flat_map(block).collect();
     URL_SAFE_NO_PAD.encode(bytes)
 }
 
 /// The user of a token that is valid for an audience, with the pod and the node of a pod's token, and the token's id:
 /// `JTI=ID`.
-pub(super) fn user(cache: &Cache, token: &str, audience: &str, now: i64) -> Option<(User, String)> {
-    if let Some(user) = of_bootstrap(cache, token, now) {
+pub(super) fn user(cache: &Cache, keys: &Keys, token: &str, audience: &str, now: i64) -> Option<(User, String)> {
+    if let Some(user) = of_bootstrap(cache, token, now).filter(|_| keys.bootstraps) {
         return Some((user, String::new()));
     }
     let (signed, signature_of) = token.rsplit_once('.')?;
-    if signature(signed) != signature_of {
+    if keys.accepted.iter().all(|key| signature(key, signed) != signature_of) {
         return of_secret(cache, token).map(|user| (user, String::new()));
     }
     let (_, payload) = signed.split_once('.')?;

@@ -58,7 +58,7 @@ fn root_ca(view: &mut View, namespace: &str) -> Plan {
     if !is_active(view, namespace) {
         return plan;
     }
-    let data = json!({ "ca.crt": view.root_ca });
+    let data = json!({ "ca.crt": view.trust.root_ca });
     match view.client.cache(&kinds::CONFIG_MAPS).get(namespace, BUNDLE) {
         None => plan.then(kinds::CONFIG_MAPS.create(json!({ "kind": "ConfigMap", "apiVersion": "v1",
             "metadata": { "name": BUNDLE, "namespace": namespace,

@@ -33,7 +33,7 @@ pub(super) struct View<'a> {
     /// The error of the key's last attempt; empty after a success.
     pub(super) error: &'a str,
     /// The cluster's CA certificate in PEM format.
-    pub(super) root_ca: &'a str,
+    pub(super) trust: &'a crate::options::Trust,
     pub(super) ranges: Ranges,
     pub(super) monitoring: Monitoring,
 }

@@ -16,6 +16,7 @@ use kube_runtime::client::pods::is;
 use kube_runtime::client::{
     Change, Client, Election, Elector, EventSpec, Key, Kind, Notification, Out, Queue, Rate, Settings, kinds,
 };
+use kube_runtime::connection::Listener;
 use kube_runtime::files::{AUTHORITY, authority};
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
@@ -139,7 +140,7 @@ pub struct ControllerManager {
     calls: BTreeMap<u64, (usize, Key, Call)>,
     /// The service account of each controller, with its own rate limit.
     accounts: Vec<Arc<User>>,
-    root_ca: String,
+    trust: options::Trust,
     /// The version of its image.
     version: String,
     /// The address in its log on which it listens.
@@ -170,7 +171,7 @@ impl ControllerManager {
             states: vec![ControllerState::default(); CONTROLLERS.len()],
             calls: BTreeMap::new(),
             accounts,
-            root_ca: config.root_ca,
+            trust: options::Trust { root_ca: config.root_ca, signer: Some(AUTHORITY.into()) },
             version: RELEASE.into(),
             serving: Invocation::default().serving(PORT),
             is_on: vec![true; CONTROLLERS.len()],
@@ -245,9 +246,9 @@ impl ControllerManager {
                 let mut enqueued = Vec::new();
                 let all = self.states.iter_mut().zip(CONTROLLERS).zip(&self.is_on);
                 for ((state, controller), _) in all.filter(|(_, is_on)| **is_on) {
-                    let (memory, root_ca) = (&mut state.memory, self.root_ca.as_str());
+                    let (memory, trust) = (&mut state.memory, &self.trust);
                     let (ranges, monitoring) = (self.ranges, self.monitoring);
-                    let view = View { client: &self.client, now, memory, error: "", root_ca, ranges, monitoring };
+                    let view = View { client: &self.client, now, memory, error: "", trust, ranges, monitoring };
                     (controller.enqueue)(&view, &change, &mut enqueued);
                     for (key, after) in enqueued.drain(..) {
                         if after == Micros::ZERO {
@@ -384,10 +385,10 @@ impl ControllerManager {
                 }
                 let Some((key, cause)) = state.queue.next(now) else { continue };
                 is_idle = false;
-                let root_ca = self.root_ca.as_str();
+                let trust = &self.trust;
                 let error = state.errors.get(&key).map_or("", String::as_str);
                 let (memory, ranges, monitoring) = (&mut state.memory, self.ranges, self.monitoring);
-                let mut view = View { client: &self.client, now, memory, error, root_ca, ranges, monitoring };
+                let mut view = View { client: &self.client, now, memory, error, trust, ranges, monitoring };
                 let Plan { steps, requeue_after, events, failed, takes } = (controller.sync)(&mut view, &key);
                 state.items.insert(
                     key.clone(),
@@ -469,19 +470,17 @@ impl Daemon for ControllerManager {
     fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {
         self.version = invocation.release_or(&self.version);
         self.serving = invocation.serving(PORT);
-        self.elector.configure(LEASE, invocation.flag("leader-elect") != Some("false"));
+        self.elector.configure(LEASE, invocation.switch("leader-elect") != Some(false));
         self.is_on = options::controllers(invocation)?;
         self.ranges = options::Ranges::new(invocation)?;
         self.monitoring = options::Monitoring::new(invocation);
-        invocation.check_identity()?;
-        let root = invocation.flag("root-ca-file").map_or(Ok(&[][..]), |path| invocation.read(path));
-        let root = root.map_err(|why| {
-            format!("error reading root-ca-file at {}: {why}", invocation.flag("root-ca-file").unwrap_or_default())
-        })?;
-        if !root.is_empty() {
-            self.root_ca = String::from_utf8_lossy(root).into_owned();
-        }
+        self.client.configure(invocation, invocation.flag("kubeconfig"))?;
+        self.trust = options::Trust::new(invocation)?;
         Ok(())
+    }
+
+    fn on_listener(&mut self, process: NodeId, listener: &Arc<Listener>) {
+        self.client.on_listener(process, listener);
     }
 
     fn log(&mut self) -> Option<&mut Log> {

@@ -1,7 +1,10 @@
 //! The flags of kube-controller-manager (`cmd/kube-controller-manager/names`).
 
+use certificate::Certificate;
 use kube_runtime::Invocation;
 use kube_runtime::clock::parse_duration;
+use kube_runtime::invocation::NO_CERTIFICATES;
+use kube_runtime::kubeconfig::Kubeconfig;
 use sim::Micros;
 use std::net::Ipv4Addr;
 use std::str::FromStr;
@@ -58,12 +61,12 @@ fn is_called(names: &str, word: &str) -> bool {
     names.split(' ').any(|name| name == word || name.strip_suffix("-controller") == Some(word))
 }
 
-/// The enabled controllers. Without the flag, these are the ones that kubeadm enables.
+/// The enabled controllers.
 ///
 /// # Errors
 /// A name is unknown.
 pub(super) fn controllers(invocation: &Invocation) -> Result<Vec<bool>, String> {
-    let Some(flag) = invocation.flag("controllers") else { return Ok(vec![true; NAMES.len()]) };
+    let flag = invocation.flag("controllers").unwrap_or("*");
     let words = || flag.split(',').map(str::trim).filter(|word| !word.is_empty());
     let is_known = |word: &&str| {
         let name = word.trim_start_matches('-');
@@ -87,6 +90,43 @@ pub(super) fn controllers(invocation: &Invocation) -> Result<Vec<bool>, String> 
     Ok(NAMES.iter().map(|names| is_on(names)).collect())
 }
 
+/// The CAs of the controllers.
+#[derive(Clone, Debug)]
+pub(super) struct Trust {
+    /// The certificates that every namespace gets (`--root-ca-file`).
+    pub(super) root_ca: String,
+    /// The name of the CA that signs approved requests (`--cluster-signing-cert-file`).
+    pub(super) signer: Option<String>,
+}
+
+impl Trust {
+    /// # Errors
+    /// A file with a certificate or a key is missing or invalid.
+    pub(super) fn new(invocation: &Invocation) -> Result<Self, String> {
+        let key = invocation.given("service-account-private-key-file").map(|path| invocation.private_key(path));
+        key.transpose().map_err(|why| format!("error reading key for service account token controller: {why}"))?;
+        let root_ca = match (invocation.given("root-ca-file"), invocation.given("kubeconfig")) {
+            (Some(path), _) => {
+                let failed = |why: &str| format!("error parsing root-ca-file at {path}: {why}");
+                let pem = invocation.read(path).map_err(|why| failed(&why))?;
+                Certificate::read(pem).ok_or_else(|| failed(NO_CERTIFICATES))?;
+                String::from_utf8_lossy(pem).into_owned()
+            }
+            (None, Some(path)) => {
+                Kubeconfig::load(invocation, path)?.target.tls.roots.iter().map(|root| root.short().0).collect()
+            }
+            (None, None) => String::new(),
+        };
+        let (certificate, key) = ("cluster-signing-cert-file", "cluster-signing-key-file");
+        let Some(path) = invocation.given(key).and(invocation.given(certificate)) else {
+            return Ok(Self { root_ca, signer: None });
+        };
+        let step = "failed to start kubernetes.io/kubelet-serving certificate controller: error reading CA cert file";
+        let signer = invocation.key_pair(certificate, key).map_err(|why| format!("{step} {path:?}: {why}"))?;
+        Ok(Self { root_ca, signer: signer.map(|signer| signer.subject) })
+    }
+}
+
 /// The number of ranges in kubeadm's default, which grows with a large cluster.
 const MOST_RANGES: u32 = 1 << 16;
 
@@ -108,25 +148,25 @@ impl Default for Ranges {
 
 impl Ranges {
     /// # Errors
-    /// A node's range is larger than that of the cluster.
+    /// The cluster has no valid range, or a node's range is larger.
     pub(super) fn new(invocation: &Invocation) -> Result<Self, String> {
         let usual = Self::default();
-        let whole = invocation.flag("cluster-cidr").and_then(|range| range.split(',').next()?.split_once('/'));
-        let (first, whole) = whole
-            .and_then(|(first, bits)| Some((first.parse::<Ipv4Addr>().ok()?, bits.parse().ok()?)))
-            .map_or((usual.first, 16), |(first, bits): (_, u32)| (u32::from(first), bits));
+        if invocation.switch("allocate-node-cidrs") != Some(true) {
+            return Ok(Self { count: None, ..usual });
+        }
+        let range = invocation.list("cluster-cidr").first().copied().unwrap_or_default();
+        let parsed = range.split_once('/').and_then(|(first, bits)| {
+            Some((u32::from(first.parse::<Ipv4Addr>().ok()?), bits.parse::<u32>().ok().filter(|bits| *bits <= 32)?))
+        });
+        let (first, whole) = parsed.ok_or_else(|| format!("invalid CIDR[0]: <nil> (invalid CIDR address: {range})"))?;
         let flags = ["node-cidr-mask-size-ipv4", "node-cidr-mask-size"];
         let mask = flags.iter().find_map(|flag| invocation.flag(flag)?.parse().ok()).unwrap_or(usual.mask);
         if mask < whole || mask > 32 {
             return Err("the subnet mask size must be greater than or equal to the cluster CIDR mask size".into());
         }
-        let is_on = invocation.arguments.is_empty()
-            || invocation
-                .arguments
-                .iter()
-                .any(|word| matches!(word.as_str(), "--allocate-node-cidrs" | "--allocate-node-cidrs=true"));
+
         let count = if (first, whole) == (usual.first, 16) { MOST_RANGES } else { 1 << (mask - whole).min(16) };
-        Ok(Self { first, mask, count: is_on.then_some(count) })
+        Ok(Self { first, mask, count: Some(count) })
     }
 
     /// The range with this number. In large clusters, the numbers can exceed the cluster's range; the addresses then
@@ -225,6 +265,7 @@ mod tests {
     #[test]
     fn pod_cidr_of_a_node_is_a_subnet_of_the_cluster_cidr() {
         let part = |flags: &str, number| {
+            let flags = format!("--allocate-node-cidrs --cluster-cidr=10.244.0.0/16 {flags}");
             let arguments = flags.split(' ').map(str::to_owned).collect();
             Ranges::new(&Invocation { arguments, ..Invocation::default() }).map(|ranges| ranges.nth(number))
         };

@@ -44,7 +44,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
         return plan;
     }
     let token = token(secret, account);
-    let root_ca = view.root_ca;
+    let root_ca = view.trust.root_ca.as_str();
     plan.then(kinds::SECRETS.update(secret.edit(|secret| {
         secret["metadata"]["annotations"][UID] = account.uid().into();
         for (field, text) in [("ca.crt", root_ca), ("namespace", namespace), ("token", &token)] {

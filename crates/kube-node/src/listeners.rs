@@ -3,10 +3,6 @@
 
 use kube_runtime::invocation::value_of;
 
-/// The programs with `--secure-port`, and its default.
-const SECURE_PORTS: [(&str, &str); 3] =
-    [("kube-apiserver", "6443"), ("kube-controller-manager", "10257"), ("kube-scheduler", "10259")];
-
 /// A socket of a program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Listener {
@@ -26,10 +22,9 @@ pub(crate) fn listener(words: &[&str], host: &str, port: u16) -> Option<Listener
         let is_for_metrics = metrics.is_some();
         return metrics.or(client).map(|url| Listener { is_tls: url.starts_with("https://"), is_for_metrics });
     }
-    let (_, usual) = SECURE_PORTS.iter().find(|(name, _)| *name == program)?;
-    let own = value_of(words, "secure-port").unwrap_or(usual);
+    let own = value_of(words, "secure-port").map_or(Ok(kube_runtime::flags::secure_port(program)?), str::parse);
     let address = value_of(words, "bind-address").unwrap_or("0.0.0.0");
-    (own.parse() == Ok(port) && accepts(address, host)).then_some(Listener { is_tls: true, is_for_metrics: false })
+    (own == Ok(port) && accepts(address, host)).then_some(Listener { is_tls: true, is_for_metrics: false })
 }
 
 /// Whether a URL listens at an address and port.

@@ -1,10 +1,12 @@
 //! The interface of all components in a world.
 
 use crate::Invocation;
+use crate::connection::Listener;
 use crate::journal::{Journal, Load};
 use crate::{Log, Msg, Note};
 use machine_api::node::{Request, Response, RuntimeVerb};
 use sim::{Actor, Input, NodeId, Out, Time};
+use std::sync::Arc;
 
 /// The contents of a component's panel: its state as pairs of name and value, and the end of its log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -53,6 +55,17 @@ pub trait Daemon {
     fn configure(&mut self, _invocation: &Invocation) -> Result<(), String> {
         Ok(())
     }
+
+    /// Reads the files again that the real program watches while it runs.
+    fn reload(&mut self, _invocation: &Invocation) {}
+
+    /// The ports that it has opened at its last start.
+    fn listener(&self) -> Option<Listener> {
+        None
+    }
+
+    /// Takes note of the ports of a server to which it may connect.
+    fn on_listener(&mut self, _process: NodeId, _listener: &Arc<Listener>) {}
 
     /// Describes what it will do about a stopped process; `None` if it does not supervise that process.
     fn restart_plan(&self, _process: NodeId, _now: Time) -> Option<String> {

@@ -1,25 +1,19 @@
 //! The flags of the control plane components, as far as an invalid one prevents the start
 //! (`cmd/kube-apiserver/app/options`, `cmd/kube-controller-manager/app/options`, `cmd/kube-scheduler/app/options`).
 
-use crate::Log;
-use sim::{Micros, Time};
+use sim::Micros;
 
 /// How long the API server tries to connect to etcd before it exits, and its last message
 /// (`storage/storagebackend/factory`).
 pub const ETCD_PATIENCE: Micros = Micros::secs(20);
 pub const NO_ETCD: &str = "Error creating leases: error creating storage factory: context deadline exceeded";
-/// Whether an etcd member can run at a URL of `--etcd-servers`: on this node or another one.
-fn is_etcd(url: &str) -> bool {
-    let host = url.strip_prefix("https://").and_then(|rest| rest.trim_end_matches('/').strip_suffix(":2379"));
-    host.is_some_and(|host| matches!(host, "127.0.0.1" | "localhost") || host.starts_with("172.18.0."))
-}
 
 /// A program with the names of its flags. Flags without a value end in `!`.
 pub(super) struct Program {
     pub(super) name: &'static str,
     flags: &'static [&'static str],
-    /// Required flags.
-    needs: &'static [&'static str],
+    /// The default of `--secure-port`.
+    pub(super) port: Option<u16>,
 }
 
 const COMMON: &str = "authentication-kubeconfig authentication-skip-lookup! authentication-token-webhook-cache-ttl \
@@ -101,8 +95,6 @@ const KUBELET: &str = "address allowed-unsafe-sysctls anonymous-auth! applicatio
     system-reserved-cgroup tls-cert-file tls-cipher-suites tls-min-version tls-private-key-file topology-manager-policy \
     topology-manager-policy-options topology-manager-scope v version! vmodule volume-plugin-dir volume-stats-agg-period";
 
-static OF_KUBELET: Program = Program { name: "kubelet", flags: &[KUBELET], needs: &[] };
-
 const PROXY: &str = "cleanup! cluster-cidr config config-sync-period conntrack-max-per-core conntrack-min \
     conntrack-tcp-be-liberal! conntrack-tcp-timeout-close-wait conntrack-tcp-timeout-established conntrack-udp-timeout \
     conntrack-udp-timeout-stream detect-local-mode healthz-bind-address hostname-override init-only! \
@@ -111,11 +103,43 @@ const PROXY: &str = "cleanup! cluster-cidr config config-sync-period conntrack-m
     ipvs-udp-timeout masquerade-all! metrics-bind-address nodeport-addresses oom-score-adj pod-bridge-interface \
     pod-interface-name-prefix proxy-mode write-config-to";
 
-static PROGRAMS: [Program; 4] = [
-    Program { name: "kube-apiserver", flags: &[COMMON, API_SERVER], needs: &["etcd-servers"] },
-    Program { name: "kube-controller-manager", flags: &[COMMON, MANAGER], needs: &[] },
-    Program { name: "kube-scheduler", flags: &[COMMON, SCHEDULER], needs: &[] },
-    Program { name: "kube-proxy", flags: &[COMMON, PROXY], needs: &[] },
+/// Without the prefix `experimental-`, which many of them also have.
+const ETCD: &str = "advertise-client-urls auth-token auth-token-ttl auto-compaction-mode auto-compaction-retention auto-tls! \
+    backend-batch-interval backend-batch-limit backend-bbolt-freelist-type bcrypt-cost \
+    bootstrap-defrag-threshold-megabytes cert-file cipher-suites client-cert-allowed-hostname \
+    client-cert-auth! client-cert-file client-crl-file client-key-file compact-hash-check-enabled! \
+    compact-hash-check-time compaction-batch-limit compaction-sleep-interval config-file corrupt-check-time \
+    cors data-dir discovery discovery-endpoints discovery-fallback discovery-proxy discovery-srv \
+    discovery-srv-name discovery-token distributed-tracing-address downgrade-check-time election-timeout \
+    enable-distributed-tracing! enable-grpc-gateway! enable-lease-checkpoint! \
+    enable-lease-checkpoint-persist! enable-log-rotation! enable-pprof! enable-v2! feature-gates \
+    force-new-cluster! grpc-keepalive-interval grpc-keepalive-min-time grpc-keepalive-timeout \
+    heartbeat-interval host-whitelist initial-advertise-peer-urls initial-cluster initial-cluster-state \
+    initial-cluster-token initial-corrupt-check! initial-election-tick-advance! key-file \
+    listen-client-http-urls listen-client-urls listen-metrics-urls listen-peer-urls log-format log-level \
+    log-outputs log-rotation-config-json logger max-concurrent-streams max-learners max-request-bytes \
+    max-snapshots max-txn-ops max-wals memory-mlock! metrics name peer-auto-tls! peer-cert-allowed-cn \
+    peer-cert-allowed-hostname peer-cert-file peer-client-cert-auth! peer-client-cert-file \
+    peer-client-key-file peer-crl-file peer-key-file peer-skip-client-san-verification! peer-trusted-ca-file \
+    pre-vote! proxy quota-backend-bytes raft-read-timeout raft-write-timeout self-signed-cert-validity \
+    snapshot-catchup-entries snapshot-count socket-reuse-address! socket-reuse-port! \
+    stop-grpc-service-on-defrag! strict-reconfig-check! tls-max-version tls-min-version trusted-ca-file \
+    txn-mode-write-with-shared-buffer! unsafe-no-fsync! v2-deprecation version! wal-dir \
+    warning-apply-duration warning-unary-request-duration watch-progress-notify-interval";
+
+/// All directives of CoreDNS (`core/dnsserver/zdirectives.go`).
+pub const DIRECTIVES: &str = "acl any auto autopath azure bind bufsize cache cancel chaos clouddns debug dns64 dnssec dnstap erratic errors \
+    etcd file forward geoip grpc grpc_server header health hosts https https3 import k8s_external kubernetes loadbalance local log loop \
+    metadata minimal multisocket nomad nsid on pprof prometheus quic ready reload rewrite root route53 secondary sign template \
+    timeouts tls trace transfer tsig view whoami";
+
+static PROGRAMS: [Program; 6] = [
+    Program { name: "etcd", flags: &[ETCD], port: None },
+    Program { name: "kubelet", flags: &[KUBELET], port: None },
+    Program { name: "kube-apiserver", flags: &[COMMON, API_SERVER], port: Some(6_443) },
+    Program { name: "kube-controller-manager", flags: &[COMMON, MANAGER], port: Some(10_257) },
+    Program { name: "kube-scheduler", flags: &[COMMON, SCHEDULER], port: Some(10_259) },
+    Program { name: "kube-proxy", flags: &[COMMON, PROXY], port: None },
 ];
 
 /// Finds a program by name.
@@ -125,89 +149,58 @@ pub(super) fn program(name: &str) -> Option<&'static Program> {
 
 /// The names of all flags of a component; `None` for another program.
 pub fn names(name: &str) -> Option<impl Iterator<Item = &'static str> + use<>> {
-    let known = program(name).or((name == OF_KUBELET.name).then_some(&OF_KUBELET))?;
+    let known = program(name)?;
     Some(known.flags.iter().flat_map(|list| list.split_ascii_whitespace()).map(|flag| flag.trim_end_matches('!')))
 }
 
-/// Checks the command line of a kubelet.
+/// The default of a program's `--secure-port`, if it has one.
+pub fn secure_port(name: &str) -> Option<u16> {
+    program(name)?.port
+}
+
+/// Checks the command line of a component.
 ///
 /// # Errors
-/// The problem, in the words of the real kubelet.
-pub fn kubelet_flags(words: &[&str]) -> Result<(), String> {
-    let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
-    OF_KUBELET.check(&words).map_err(|failure| failure.first.trim_start_matches("Error: ").to_owned())
-}
-
-/// The reason why a program does not start.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct Failure {
-    /// How long it tries before it exits.
-    pub(super) after: Micros,
-    /// The first message, and the one with which it exits.
-    first: String,
-    last: String,
-}
-
-impl Failure {
-    fn immediate(why: String) -> Self {
-        Self { after: Micros::ZERO, first: why, last: String::new() }
-    }
-
-    /// The error of a program that fails before it runs.
-    pub(super) fn command(why: &str) -> Self {
-        Self::immediate(format!("\"command failed\" err={why:?}"))
-    }
-
-    pub(super) fn log_start(&self, now: Time, log: &mut Log) {
-        if self.after.0 > 0 {
-            log.warn(now, "logging.go:55", &self.first);
-        } else if self.first.starts_with("Error: ") {
-            log.raw(self.first.clone());
-        } else {
-            log.error(now, "run.go:72", &self.first);
-        }
-    }
-
-    pub(super) fn log_exit(&self, now: Time, log: &mut Log) {
-        log.fatal(now, "instance.go:226", &self.last);
-    }
+/// The problem, in the words of the real program.
+pub fn check(name: &str, arguments: &[String]) -> Result<(), String> {
+    program(name).map_or(Ok(()), |program| program.check(arguments))
 }
 
 impl Program {
-    /// Checks a command line, which begins with the program's name. An empty one stands for kubeadm's.
+    /// Checks a command line, which begins with the program's name.
     ///
     /// # Errors
     /// The program would not start.
-    pub(super) fn check(&self, arguments: &[String]) -> Result<(), Failure> {
-        let Some((_, arguments)) = arguments.split_first() else { return Ok(()) };
-        let mut given = Vec::new();
-        let mut words = arguments.iter();
+    pub(super) fn check(&self, arguments: &[String]) -> Result<(), String> {
+        let is_etcd = self.name == "etcd";
+        let mut words = arguments.iter().skip(1);
         while let Some(word) = words.next() {
-            let Some(flag) = word.strip_prefix("--") else { continue };
+            let flag = match word.strip_prefix("--") {
+                Some(flag) => flag,
+                None if word == "-v" => "v",
+                None if word.is_empty() || word.starts_with('-') => continue,
+                None if is_etcd => return Err(format!("{word:?} is not a valid flag")),
+                None if self.name == "kubelet" => return Err(format!("unknown command {word}")),
+                None => return Err(format!("{:?} does not take any arguments, got [{word:?}]", self.name)),
+            };
             let (name, value) = flag.split_once('=').map_or((flag, None), |(name, value)| (name, Some(value)));
-            let Some(takes_value) = self.takes_value(name) else {
-                return Err(Failure::immediate(format!("Error: unknown flag: --{name}")));
+            let takes_value = match is_etcd {
+                true => self
+                    .takes_value(name.trim_start_matches("experimental-"))
+                    .ok_or_else(|| format!("flag provided but not defined: -{name}"))?,
+                false => self.takes_value(name).ok_or_else(|| format!("unknown flag: --{name}"))?,
             };
             let value = match value {
                 Some(value) => value,
                 None if !takes_value => "true",
-                None => match words.next() {
-                    Some(value) => value,
-                    None => return Err(Failure::immediate(format!("Error: flag needs an argument: --{name}"))),
-                },
+                None => words.next().ok_or_else(|| format!("flag needs an argument: --{name}"))?,
             };
-            if !takes_value && !["true", "false", "1", "0", "t", "f"].contains(&value.to_lowercase().as_str()) {
-                let why = format!("strconv.ParseBool: parsing \"{value}\": invalid syntax");
-                return Err(Failure::immediate(format!(
-                    "Error: invalid argument \"{value}\" for \"--{name}\" flag: {why}"
-                )));
-            }
-            given.push((name, value));
+            check_value(name, takes_value, value).map_err(|why| match is_etcd {
+                true => format!("invalid value {value:?} for flag -{name}: parse error"),
+                false => format!("invalid argument {value:?} for \"--{name}\" flag: {why}"),
+            })?;
         }
-        if let Some(missing) = self.needs.iter().find(|need| !given.iter().any(|(name, _)| name == *need)) {
-            return Err(Failure::immediate(format!("\"command failed\" err=\"--{missing} must be specified\"")));
-        }
-        given.iter().try_for_each(|(name, value)| check_value(name, value))
+        Ok(())
     }
 
     /// Whether a flag needs a value; `None` for an unknown flag.
@@ -219,49 +212,45 @@ impl Program {
 }
 
 /// Checks the value of a flag.
-fn check_value(name: &str, value: &str) -> Result<(), Failure> {
-    if name == "etcd-servers" {
-        let Some(wrong) = value.split(',').find(|url| !is_etcd(url)) else {
-            return Ok(());
-        };
-        let address = wrong.split_once("://").map_or(wrong, |(_, address)| address);
-        let dial = format!("dial tcp {address}: connect: connection refused");
-        return Err(Failure {
-            after: ETCD_PATIENCE,
-            first: format!(
-                "[core] grpc: addrConn.createTransport failed to connect to {{Addr: \"{address}\", ServerName: \
-                 \"{address}\"}}. Err: connection error: desc = \"transport: Error while dialing: {dial}\""
-            ),
-            last: NO_ETCD.into(),
-        });
-    }
-    let why = match name {
-        "secure-port" if value.parse::<u16>().is_err() => {
-            format!("strconv.ParseInt: parsing \"{value}\": invalid syntax")
-        }
-        "node-eviction-rate" | "secondary-node-eviction-rate" | "unhealthy-zone-threshold"
-            if value.parse::<f32>().is_err() =>
-        {
-            format!("strconv.ParseFloat: parsing \"{value}\": invalid syntax")
-        }
-        "node-monitor-grace-period" | "node-monitor-period" => match calendar::duration::parse(value) {
-            Ok(_) => return Ok(()),
-            Err(why) => why,
-        },
-        _ => return Ok(()),
+fn check_value(name: &str, takes_value: bool, value: &str) -> Result<(), String> {
+    let parsed = |is_valid: bool, kind: &str| {
+        if is_valid { Ok(()) } else { Err(format!("strconv.Parse{kind}: parsing {value:?}: invalid syntax")) }
     };
-    Err(Failure::immediate(format!("Error: invalid argument \"{value}\" for \"--{name}\" flag: {why}")))
+    match name {
+        _ if !takes_value => {
+            parsed(["true", "false", "1", "0", "t", "f"].contains(&value.to_lowercase().as_str()), "Bool")
+        }
+        "secure-port" | "read-only-port" => parsed(value.parse::<u16>().is_ok(), "Int"),
+        "max-pods"
+        | "large-cluster-size-threshold"
+        | "node-cidr-mask-size"
+        | "node-cidr-mask-size-ipv4"
+        | "snapshot-count"
+        | "quota-backend-bytes"
+        | "max-request-bytes"
+        | "max-txn-ops" => parsed(value.parse::<i64>().is_ok(), "Int"),
+        "node-eviction-rate" | "secondary-node-eviction-rate" | "unhealthy-zone-threshold" => {
+            parsed(value.parse::<f32>().is_ok(), "Float")
+        }
+        "node-monitor-grace-period" | "node-monitor-period" | "watch-progress-notify-interval" => {
+            calendar::duration::parse(value).map(|_| ())
+        }
+        "bind-address" | "advertise-address" if !value.is_empty() && value.parse::<std::net::IpAddr>().is_err() => {
+            Err(format!("failed to parse IP: {value:?}"))
+        }
+        _ => Ok(()),
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn check(line: &str, expected: Result<(), (u64, &str)>) {
+    fn check(line: &str, expected: Result<(), &str>) {
         let arguments: Vec<String> = line.split_whitespace().map(str::to_owned).collect();
         let program = program(&arguments[0]).expect("it is known");
         let found = program.check(&arguments);
-        let found = found.as_ref().copied().map_err(|failure| (failure.after.as_secs(), failure.first.as_str()));
+        let found = found.as_ref().copied().map_err(String::as_str);
         assert_eq!(found, expected, "{line}");
     }
 
@@ -269,20 +258,16 @@ mod tests {
     fn invalid_flags_are_reported_with_the_real_messages() {
         check("kube-scheduler --leader-elect --bind-address=127.0.0.1", Ok(()));
         check("kube-scheduler --kubeconfig /etc/kubernetes/scheduler.conf", Ok(()));
-        check("kube-scheduler --leader-elekt=true", Err((0, "Error: unknown flag: --leader-elekt")));
-        check("kube-scheduler --kubeconfig", Err((0, "Error: flag needs an argument: --kubeconfig")));
+        check("kube-scheduler --leader-elekt=true", Err("unknown flag: --leader-elekt"));
+        check("kube-scheduler --kubeconfig", Err("flag needs an argument: --kubeconfig"));
         let parse = "strconv.ParseBool: parsing \"ja\": invalid syntax";
-        let bad = format!("Error: invalid argument \"ja\" for \"--leader-elect\" flag: {parse}");
-        check("kube-scheduler --leader-elect=ja", Err((0, &bad)));
+        let bad = format!("invalid argument \"ja\" for \"--leader-elect\" flag: {parse}");
+        check("kube-scheduler --leader-elect=ja", Err(&bad));
         let unit = "time: missing unit in duration \"20\"";
-        let bad = format!("Error: invalid argument \"20\" for \"--node-monitor-grace-period\" flag: {unit}");
-        check("kube-controller-manager --node-monitor-grace-period=20", Err((0, &bad)));
+        let bad = format!("invalid argument \"20\" for \"--node-monitor-grace-period\" flag: {unit}");
+        check("kube-controller-manager --node-monitor-grace-period=20", Err(&bad));
         check("kube-controller-manager --node-monitor-grace-period=20s --node-eviction-rate=0.5", Ok(()));
         check("kube-apiserver --etcd-servers=https://127.0.0.1:2379", Ok(()));
-        check("kube-apiserver --v=2", Err((0, "\"command failed\" err=\"--etcd-servers must be specified\"")));
-        let refused = "[core] grpc: addrConn.createTransport failed to connect to {Addr: \"127.0.0.1:2378\", ServerName: \
-            \"127.0.0.1:2378\"}. Err: connection error: desc = \"transport: Error while dialing: dial tcp 127.0.0.1:2378: \
-            connect: connection refused\"";
-        check("kube-apiserver --etcd-servers=https://127.0.0.1:2378", Err((20, refused)));
+        check("etcd --force-new-cluster --datadir=/a", Err("flag provided but not defined: -datadir"));
     }
 }

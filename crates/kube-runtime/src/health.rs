@@ -17,9 +17,23 @@ pub fn answer(input: &Input<Msg>, mode: &str, out: &mut Out<Msg, Note>) -> bool 
                 _ => (404, "404 page not found\n"),
             };
             let answer = HttpResponse::new(code, "text/plain; charset=utf-8", words);
-            out.send(*from, Message::Reply { id: *id, result: Ok(Response::Http(answer)) }.into());
+            reply((*from, *id), answer, out);
         }
         _ => return false,
     }
     true
+}
+
+/// The HTTP request in an input, with its sender and id.
+pub(crate) fn request(input: &Input<Msg>) -> Option<((sim::NodeId, u64), &net::HttpRequest)> {
+    let Input::Message { from, msg: Msg::Net(Message::Call { id, request: Request::Http(request), .. }) } = input
+    else {
+        return None;
+    };
+    Some(((*from, *id), request))
+}
+
+/// Responds to such a request.
+pub(crate) fn reply((to, id): (sim::NodeId, u64), response: HttpResponse, out: &mut Out<Msg, Note>) {
+    out.send(to, Message::Reply { id, result: Ok(Response::Http(response)) }.into());
 }

@@ -1,21 +1,27 @@
-//! The arguments and environment with which a control plane component starts.
+//! All that a component knows when it starts: its command line, and the files that it can read.
 
+use crate::connection::Machine;
+use certificate::{Certificate, primes, tls};
+use net::Bytes;
 use sorted::SortedMap;
 
 use kube_api::User;
 
-/// How a container runtime starts a program.
+/// The error for a file of CAs without one (client-go: `util/cert`).
+pub const NO_CERTIFICATES: &str = "data does not contain any valid RSA or ECDSA certificates";
+
+/// How systemd or a container runtime starts a program.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Invocation {
-    /// The command line, which begins with the program's name. An empty one stands for kubeadm's.
+    /// The command line, which begins with the program's name.
     pub arguments: Vec<String>,
     /// The tag of the container's image, which is the program's version: `v1.36.2`.
     pub release: String,
     /// The service account of the container, for a program without a kubeconfig.
     pub account: Option<User>,
-    /// The node's files in the container's volumes, by their paths in the container. `None` if nothing has changed
-    /// since the node was set up.
-    pub files: Option<SortedMap<String, Vec<u8>>>,
+    /// The files by path. A container only sees those in its volumes.
+    pub files: SortedMap<String, Bytes>,
+    pub machine: Machine,
     /// Volumes from the node: the path in the container and the path on the node.
     pub mounts: Vec<(String, String)>,
 }
@@ -24,6 +30,33 @@ impl Invocation {
     /// The value of a flag. The last occurrence wins.
     pub fn flag(&self, name: &str) -> Option<&str> {
         value_of(&self.arguments.iter().map(String::as_str).collect::<Vec<_>>(), name)
+    }
+
+    /// The value of a flag, unless it is empty.
+    pub fn given(&self, name: &str) -> Option<&str> {
+        self.flag(name).filter(|value| !value.is_empty())
+    }
+
+    /// All values of a flag that can be repeated, or list several with commas.
+    pub fn list(&self, name: &str) -> Vec<&str> {
+        let words: Vec<&str> = self.arguments.iter().map(String::as_str).collect();
+        let value = |at: usize| match words[at].strip_prefix("--")?.strip_prefix(name)? {
+            "" => words.get(at + 1).copied(),
+            rest => rest.strip_prefix('='),
+        };
+        (0..words.len())
+            .filter_map(value)
+            .flat_map(|value| value.split(','))
+            .filter(|value| !value.is_empty())
+            .collect()
+    }
+
+    /// The value of a flag that is true if it has none.
+    pub fn switch(&self, name: &str) -> Option<bool> {
+        self.arguments.iter().rev().find_map(|word| match word.strip_prefix("--")?.strip_prefix(name)? {
+            "" => Some(true),
+            rest => Some(rest.strip_prefix('=')?.starts_with(['t', 'T', '1'])),
+        })
     }
 
     /// The version, or `usual` for an image without a version tag.
@@ -38,59 +71,68 @@ impl Invocation {
         format!("Serving securely on {address}:{}", self.flag("secure-port").unwrap_or(&own))
     }
 
-    /// The content of a file. Files from kubeadm that nobody has changed are empty.
+    /// The content of a file.
     ///
     /// # Errors
     /// The file does not exist, in the words of the operating system.
     pub fn read(&self, path: &str) -> Result<&[u8], String> {
-        let found = match &self.files {
-            Some(files) => files.get(path).map(Vec::as_slice),
-            None => self.on_node(path).filter(|place| is_of_kubeadm(place)).map(|_| &[][..]),
-        };
-        found.ok_or_else(|| format!("open {path}: no such file or directory"))
+        self.files.get(path).map(Bytes::as_slice).ok_or_else(|| format!("open {path}: no such file or directory"))
     }
 
-    /// Checks that the kubeconfigs and certificates of a component exist.
+    /// The certificate in the file of one flag, with its key in that of another; `None` without both flags.
     ///
     /// # Errors
-    /// The first missing file, in the words of the real components.
-    pub fn check_identity(&self) -> Result<(), String> {
-        let read = |flag: &str| self.flag(flag).map_or(Ok(()), |path| self.read(path).map(|_| ()));
-        let stat = |flag: &str| read(flag).map_err(|why| why.replacen("open ", "stat ", 1));
-        stat("kubeconfig")?;
-        for (flag, what) in
-            [("authentication-kubeconfig", "authentication"), ("authorization-kubeconfig", "authorization")]
-        {
-            let why = format!("failed to get delegated {what} kubeconfig");
-            stat(flag).map_err(|cause| format!("{why}: {why}: {cause}"))?;
+    /// One flag or file is missing, or the files are no pair.
+    pub fn key_pair(&self, certificate: &str, key: &str) -> Result<Option<Certificate>, String> {
+        match (self.given(certificate), self.given(key)) {
+            (None, None) => Ok(None),
+            (Some(certificate), Some(key)) => tls::key_pair(self.read(certificate)?, self.read(key)?).map(Some),
+            _ => Err("missing filename for serving cert".into()),
         }
-        ["client-ca-file", "requestheader-client-ca-file", "tls-cert-file", "tls-private-key-file"]
-            .into_iter()
-            .try_for_each(read)
+    }
+
+    /// The names of the CAs in the file of a flag (`dynamiccertificates`). `purpose` is for the error.
+    ///
+    /// # Errors
+    /// The file is missing or has no certificate.
+    pub fn authorities(&self, flag: &str, purpose: &str) -> Result<Vec<String>, String> {
+        let Some(path) = self.given(flag) else { return Ok(Vec::new()) };
+        let found = Some(tls::authorities(self.read(path)?)).filter(|all| !all.is_empty());
+        found.ok_or_else(|| format!("error loading CA bundle for \"{purpose}::{path}\": {NO_CERTIFICATES}"))
+    }
+
+    /// The fingerprint of the private key in a file (client-go: `keyutil`).
+    ///
+    /// # Errors
+    /// The file is missing or has no such key.
+    pub fn private_key(&self, path: &str) -> Result<String, String> {
+        let why = "data does not contain a valid RSA or ECDSA private key";
+        let key = certificate::key_of(self.read(path)?).map(|key| primes::fingerprint(&key));
+        key.ok_or_else(|| format!("error reading private key file {path}: {why}"))
+    }
+
+    /// Replaces the content of its volumes from the node with these files of the node.
+    pub fn mount(&mut self, files: &mut dyn Iterator<Item = (&String, Bytes)>) {
+        let mounts = &self.mounts;
+        self.files.retain(|path, _| mounts.iter().all(|(inside, _)| beneath(path, inside).is_none()));
+        for (path, content) in files {
+            for (inside, outside) in mounts {
+                if let Some(rest) = beneath(path, outside) {
+                    self.files.insert(format!("{inside}{rest}"), content.clone());
+                }
+            }
+        }
     }
 
     /// The path on the node for a path in the container, if it is in a volume.
     pub fn on_node(&self, path: &str) -> Option<String> {
-        self.mounts.iter().find_map(|(inside, outside)| {
-            let rest = path.strip_prefix(inside.as_str()).filter(|rest| rest.is_empty() || rest.starts_with('/'))?;
-            Some(format!("{outside}{rest}"))
-        })
+        self.mounts.iter().find_map(|(inside, outside)| Some(format!("{outside}{}", beneath(path, inside)?)))
     }
 }
 
-/// Whether kubeadm creates this file on a control plane node.
-fn is_of_kubeadm(path: &str) -> bool {
-    let Some(name) = path.strip_prefix("/etc/kubernetes/") else { return false };
-    let names = match name.strip_prefix("pki/") {
-        None => "admin.conf super-admin.conf kubelet.conf controller-manager.conf scheduler.conf",
-        Some("sa.key" | "sa.pub") => return true,
-        Some(_) => {
-            "pki/ca pki/apiserver pki/apiserver-kubelet-client pki/apiserver-etcd-client pki/front-proxy-ca \
-             pki/front-proxy-client pki/etcd/ca pki/etcd/server pki/etcd/peer pki/etcd/healthcheck-client"
-        }
-    };
-    let name = name.strip_suffix(".crt").or(name.strip_suffix(".key")).unwrap_or(name);
-    names.split_whitespace().any(|known| known == name)
+/// The rest of a path that is a directory or in it.
+fn beneath<'a>(path: &'a str, folder: &str) -> Option<&'a str> {
+    path.strip_prefix(folder).filter(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
 /// The value of a flag on a command line. It can be the next word.

@@ -1,10 +1,12 @@
 //! A program of the control plane as a process: it is started with a command line, checks its flags first, and sends
 //! its log to the process that started it.
 
+use crate::Invocation;
 use crate::Log;
-use crate::flags::{self, Failure, Program};
+use crate::connection::{Listener, Port, Service};
+use crate::flags::{self, Program};
+use crate::secure_port::{self, Guard};
 use crate::{Component, Daemon, Summary};
-use crate::{Invocation, health};
 use crate::{Msg, Note};
 use sim::{Input, NodeId, Out, Time};
 use std::sync::Arc;
@@ -21,8 +23,6 @@ enum Stage {
     /// It has started. The first message contains its command line, if there is one.
     Started(Time),
     Runs,
-    /// Its flags prevent it from working. It tries until this time, and then ends.
-    Fails(Time),
 }
 
 /// A component with its command line.
@@ -31,6 +31,10 @@ pub struct Process {
     component: Box<dyn Component>,
     stage: Stage,
     invocation: Arc<Invocation>,
+    /// Its secure port, once it has started.
+    port: Option<Port>,
+    /// `None` for a program that answers HTTP itself.
+    guard: Option<Box<Guard>>,
     /// The process that started it, and the number of lines sent to it.
     starter: Option<NodeId>,
     lines_sent: u64,
@@ -40,36 +44,43 @@ impl Process {
     /// Creates the program with this name, whose function `component` provides; `None` if the name is unknown.
     pub fn of(name: &str, component: Box<dyn Component>) -> Option<Self> {
         let program = flags::program(name)?;
-        Some(Self { program, component, stage: Stage::Dead, invocation: Arc::default(), starter: None, lines_sent: 0 })
+        let guard =
+            matches!(name, "kube-controller-manager" | "kube-scheduler").then(|| Box::new(Guard::new(program.name)));
+        Some(Self {
+            program,
+            component,
+            port: None,
+            guard,
+            stage: Stage::Dead,
+            invocation: Arc::default(),
+            starter: None,
+            lines_sent: 0,
+        })
     }
 
     fn run(&mut self, now: Time, out: &mut Out<Msg, Note>) {
-        match self.program.check(&self.invocation.arguments).and_then(|()| self.configure()) {
-            Ok(()) => {
+        let checked = self.program.check(&self.invocation.arguments);
+        match (checked.map(|()| self.configure()), self.component.log()) {
+            (Ok(Ok(())), _) => {
                 self.stage = Stage::Runs;
-                self.component.handle(now, Input::Start, out);
+                return self.component.handle(now, Input::Start, out);
             }
-            Err(failure) => {
-                if let Some(log) = self.component.log() {
-                    failure.log_start(now, log);
-                }
-                if failure.after.0 == 0 {
-                    return out.exit(1);
-                }
-                self.stage = Stage::Fails(now + failure.after);
-            }
-        }
-    }
-
-    fn configure(&mut self) -> Result<(), Failure> {
-        self.component.configure(&self.invocation).map_err(|why| Failure::command(&why))
-    }
-
-    fn fail(&mut self, now: Time, out: &mut Out<Msg, Note>) {
-        if let (Err(failure), Some(log)) = (self.program.check(&self.invocation.arguments), self.component.log()) {
-            failure.log_exit(now, log);
+            (Ok(Err(why)), Some(log)) => log.error(now, "run.go:72", &format!("\"command failed\" err={why:?}")),
+            (Err(why), Some(log)) => log.raw(format!("Error: {why}")),
+            (_, None) => {}
         }
         out.exit(1);
+    }
+
+    fn configure(&mut self) -> Result<(), String> {
+        self.component.configure(&self.invocation)?;
+        self.guard.iter_mut().try_for_each(|guard| guard.configure(&self.invocation))?;
+        self.open_port()
+    }
+
+    fn open_port(&mut self) -> Result<(), String> {
+        self.port = self.program.port.map(|default| secure_port::open(&self.invocation, default)).transpose()?;
+        Ok(())
     }
 
     /// Sends new lines of the log to the process that started it, like a pipe.
@@ -96,11 +107,7 @@ impl Component for Process {
             }
             // After a start by hand, it has the previous flags.
             (Stage::Started(_), Input::Wakeup) => self.run(now, out),
-            (Stage::Fails(until), Input::Wakeup) if *until <= now => self.fail(now, out),
-            // The responses of these two over HTTP contain more.
-            (Stage::Runs, input)
-                if !["kube-apiserver", "kube-proxy"].contains(&self.program.name)
-                    && health::answer(&input, "", out) => {}
+            (Stage::Runs, input) if self.guard.as_mut().is_some_and(|guard| guard.handle(now, &input, out)) => {}
             (Stage::Runs, input) => self.component.handle(now, input, out),
             (_, Input::Stop) => out.exit(0),
             _ => {}
@@ -111,8 +118,11 @@ impl Component for Process {
     fn next_wakeup(&self) -> Option<Time> {
         match self.stage {
             Stage::Dead => None,
-            Stage::Started(at) | Stage::Fails(at) => Some(at),
-            Stage::Runs => self.component.next_wakeup(),
+            Stage::Started(at) => Some(at),
+            Stage::Runs => {
+                let review = self.guard.as_ref().and_then(|guard| guard.client.next_wakeup());
+                self.component.next_wakeup().into_iter().chain(review).min()
+            }
         }
     }
 
@@ -129,34 +139,46 @@ impl Component for Process {
         let Self { program, stage, invocation, starter, lines_sent, .. } = self;
         let component = self.component.fork();
         let (stage, invocation) = (stage.clone(), Arc::clone(invocation));
-        Box::new(Self { program, component, stage, invocation, starter: *starter, lines_sent: *lines_sent })
+        let (port, guard) = (self.port.clone(), self.guard.clone());
+        Box::new(Self {
+            program,
+            port,
+            guard,
+            component,
+            stage,
+            invocation,
+            starter: *starter,
+            lines_sent: *lines_sent,
+        })
     }
 }
 
 impl Daemon for Process {
     fn summary(&self) -> Summary {
-        let summary = self.component.summary();
-        match self.stage {
-            Stage::Fails(_) => {
-                Summary { facts: Vec::new(), ..summary }.with("Error", "its flags prevent it from working: see its log")
-            }
-            _ => summary,
-        }
+        self.component.summary()
+    }
+
+    fn listener(&self) -> Option<Listener> {
+        let service = if self.guard.is_some() { Service::Status } else { Service::Api };
+        Some(Listener { machine: self.invocation.machine.address.clone(), service, ports: vec![self.port.clone()?] })
+    }
+
+    fn on_listener(&mut self, process: NodeId, listener: &Arc<Listener>) {
+        self.guard.iter_mut().for_each(|guard| guard.client.on_listener(process, listener));
+        self.component.on_listener(process, listener);
     }
 
     fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {
         if folder != "/" {
             return self.component.on_disk(folder, files);
         }
-        // The program sees the files of its node that are in its volumes.
-        let mounted = self.invocation.mounts.iter().flat_map(|(inside, outside)| {
-            files.iter().filter_map(move |(path, content)| {
-                let rest =
-                    path.strip_prefix(outside.as_str()).filter(|rest| rest.is_empty() || rest.starts_with('/'))?;
-                Some((format!("{inside}{rest}"), content.clone()))
-            })
-        });
-        self.component.on_disk(folder, &mounted.collect::<Vec<_>>());
+        Arc::make_mut(&mut self.invocation)
+            .mount(&mut files.iter().map(|(path, content)| (path, content.as_slice().into())));
+        if self.stage == Stage::Runs {
+            // It keeps its certificate until the files are a valid pair again (`dynamiccertificates`).
+            let _ = self.open_port();
+            self.component.reload(&self.invocation);
+        }
     }
 
     fn log(&mut self) -> Option<&mut Log> {

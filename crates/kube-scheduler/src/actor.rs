@@ -19,6 +19,7 @@ use kube_runtime::client::volumes::{
 use kube_runtime::client::{
     Change, Client, Election, Elector, EventSpec, Key, Notification, Out, Rate, Settings, key, kinds,
 };
+use kube_runtime::connection::Listener;
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
 use sim::{Actor, Input, NodeId, Time};
@@ -529,13 +530,15 @@ impl Actor for Scheduler {
 impl Daemon for Scheduler {
     fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {
         self.profiles = Profiles::read(invocation)?.into();
-        if let Some(account) = invocation.account.clone().filter(|_| !self.profiles.is_somebody) {
-            self.client.act_as(account);
-        }
+        self.client.configure(invocation, self.profiles.kubeconfig.as_deref())?;
         self.elector.configure(self.profiles.lease.clone(), self.profiles.elects);
         self.version = invocation.release_or(&self.version);
         self.serving = invocation.serving(PORT);
         Ok(())
+    }
+
+    fn on_listener(&mut self, process: NodeId, listener: &Arc<Listener>) {
+        self.client.on_listener(process, listener);
     }
 
     fn summary(&self) -> Summary {

@@ -34,8 +34,8 @@ pub(super) struct Profiles {
     /// Whether it uses leader election, and the name of the lease.
     pub(super) elects: bool,
     pub(super) lease: Words,
-    /// Whether it has a kubeconfig with its identity.
-    pub(super) is_somebody: bool,
+    /// The path of its kubeconfig. With `--config`, the flag `--kubeconfig` is ignored.
+    pub(super) kubeconfig: Option<String>,
 }
 
 impl Default for Profile {
@@ -46,7 +46,7 @@ impl Default for Profile {
 
 impl Default for Profiles {
     fn default() -> Self {
-        Self { all: vec![Profile::default()], elects: true, lease: "kube-scheduler".into(), is_somebody: false }
+        Self { all: vec![Profile::default()], elects: true, lease: "kube-scheduler".into(), kubeconfig: None }
     }
 }
 
@@ -114,12 +114,13 @@ impl Profiles {
     /// # Errors
     /// The problem, in the words of the real scheduler.
     pub(super) fn read(invocation: &Invocation) -> Result<Self, String> {
-        let kubeconfig =
-            |path: &str| invocation.read(path).map(|_| ()).map_err(|why| why.replacen("open ", "stat ", 1));
-        let elects = invocation.flag("leader-elect") != Some("false");
+        let elects = invocation.switch("leader-elect") != Some(false);
         let Some(path) = invocation.flag("config") else {
-            invocation.check_identity()?;
-            return Ok(Self { elects, is_somebody: invocation.flag("kubeconfig").is_some(), ..Self::default() });
+            return Ok(Self {
+                elects,
+                kubeconfig: invocation.flag("kubeconfig").map(str::to_owned),
+                ..Self::default()
+            });
         };
         let text = String::from_utf8_lossy(invocation.read(path)?).into_owned();
         let config = yaml::documents(&text)?.into_iter().next().unwrap_or_default();
@@ -138,7 +139,6 @@ impl Profiles {
             return Err(format!("strict decoding error: unknown field {unknown:?}"));
         }
         let identity = config["clientConnection"]["kubeconfig"].as_str().filter(|path| !path.is_empty());
-        identity.map_or(Ok(()), kubeconfig)?;
         let election = &config["leaderElection"];
         let all: Vec<Profile> = config["profiles"].as_array().into_iter().flatten().map(Profile::read).collect();
         for (index, profile) in all.iter().enumerate() {
@@ -148,7 +148,7 @@ impl Profiles {
         }
         Ok(Self {
             all: if all.is_empty() { vec![Profile::default()] } else { all },
-            is_somebody: identity.is_some(),
+            kubeconfig: identity.map(str::to_owned),
             elects: election["leaderElect"].as_bool().unwrap_or(elects),
             lease: election["resourceName"].as_str().unwrap_or("kube-scheduler").to_owned().into(),
         })
@@ -161,7 +161,7 @@ mod tests {
 
     fn read(config: &str) -> Result<Profiles, String> {
         let arguments = ["kube-scheduler", "--config=/conf"].map(str::to_owned).into();
-        let files = Some([("/conf".to_owned(), config.as_bytes().to_vec())].into());
+        let files = [("/conf".to_owned(), config.into())].into();
         Profiles::read(&Invocation { arguments, files, ..Invocation::default() })
     }
 

@@ -90,7 +90,7 @@ fn leader_elect_flag_disables_leader_election() {
         let arguments =
             [&["kube-scheduler", "--config=/conf"], flags].concat().into_iter().map(str::to_owned).collect();
         let config = b"apiVersion: kubescheduler.config.k8s.io/v1\nkind: KubeSchedulerConfiguration\n".to_vec();
-        let files = Some([("/conf".to_owned(), config)].into());
+        let files = [("/conf".to_owned(), config.into())].into();
         Profiles::read(&Invocation { arguments, files, ..Invocation::default() }).expect("it is good").elects
     };
     assert!(elects(&[]) && elects(&["--leader-elect=true"]) && !elects(&["--leader-elect=false"]));
@@ -102,7 +102,7 @@ fn most_allocated_strategy_prefers_fuller_nodes() {
         - pluginConfig:\n  - name: NodeResourcesFit\n    args:\n      scoringStrategy:\n        type: MostAllocated\n\
         \x20       resources: [{ name: cpu, weight: 3 }, { name: memory, weight: 1 }]\n";
     let arguments = ["kube-scheduler", "--config=/conf"].map(str::to_owned).into();
-    let files = Some([("/conf".to_owned(), config.as_bytes().to_vec())].into());
+    let files = [("/conf".to_owned(), config.into())].into();
     let profiles = Profiles::read(&Invocation { arguments, files, ..Invocation::default() }).expect("it is good");
     let profile = profiles.find("default-scheduler").expect("a profile without a name has this one");
     let places = [(sized("4", "10000"), vec![]), (sized("6", "10000"), vec![])];

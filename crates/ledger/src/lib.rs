@@ -10,12 +10,15 @@ mod cases;
 mod fields;
 mod images;
 mod marks;
+mod nodes;
 mod objects;
 mod settings;
+mod spelling;
 
 pub use annotations::{ANNOTATIONS, GROUPS};
 pub use fields::fields;
 pub use images::{IMAGES, NGINX};
 pub use marks::{Gap, Mark, Marks, When};
+pub use nodes::of_node;
 pub use objects::{of_manifest, of_object};
 pub use settings::{FLAGS, SETTINGS, of_command_line, of_containerd, of_encryption, of_settings};

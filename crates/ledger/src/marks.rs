@@ -23,7 +23,7 @@ pub struct Gap {
     pub instead: &'static str,
 }
 
-/// The values that are not simulated. In a list of values, a `*` at the end stands for any text.
+/// The values that are not simulated. In a list of values, a `*` stands for any text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum When {
     /// Any value but an empty one, zero or `false`.
@@ -75,7 +75,9 @@ impl Gap {
             return items.iter().any(|item| self.covers(item));
         }
         let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-        let fits = |known: &str| known.strip_suffix('*').map_or(known == text, |start| text.starts_with(start));
+        let fits = |known: &str| {
+            known.split_once('*').map_or(known == text, |(start, end)| text.starts_with(start) && text.ends_with(end))
+        };
         match self.when {
             When::Set => is_set(value),
             When::Only(values) => values.split(' ').any(fits),

@@ -42,6 +42,11 @@ pub fn of_manifest(text: &str) -> Vec<String> {
         return Vec::new();
     };
     let mut found = of_object(&pod);
+    let resource = kube_api::built_in().into_iter().find(|resource| resource.is("", "pods") && pod["kind"] == "Pod");
+    let decoded =
+        resource.and_then(|resource| kube_api::schema::decode("Warn", &resource, pod.clone(), &Value::Null).ok());
+    let unknown = decoded.iter().flat_map(|(_, warnings)| warnings).filter_map(|warning| warning.split('"').nth(1));
+    found.extend(unknown.map(|field| crate::spelling::misspelt("a Pod", field, "")));
     for container in pod["spec"]["containers"].as_array().into_iter().flatten() {
         let lists = ["command", "args"].into_iter().filter_map(|field| container[field].as_array());
         found.extend(settings::of_command_line(&lists.flatten().filter_map(Value::as_str).collect::<Vec<_>>()));

@@ -1,22 +1,27 @@
 //! The marks for the flags and the configuration files of the components. The flags without a mark are not simulated;
 //! `kube_runtime::flags` lists them.
 
+use crate::nodes::{compare, flat, is_covered, of_kubeconfig, removal};
+use crate::spelling::{is_unknown, misspelt};
 use json::Value;
 
-use crate::marks::{Marks, fixed, gap, marks};
+use crate::marks::{Gap, Mark, Marks, When, fixed, gap, marks};
 
 /// Flags that tune buffers, caches and concurrency, in any component.
 const TUNING: &str = "log-flush-frequency contention-profiling kube-api-burst kube-api-qps kube-api-content-type \
     http2-max-streams-per-connection permit-address-sharing permit-port-sharing default-watch-cache-size watch-cache-sizes \
     delete-collection-workers audit-log-maxage audit-log-maxbackup audit-log-maxsize audit-log-compress min-resync-period \
     cluster-name pod-infra-container-image rotate-certificates";
-/// What happens with a key or a certificate that is not the one of kubeadm.
-const FILES: &str = "the component signs with the key that kubeadm creates";
+/// What happens with the files for a connection that has no handshake here.
+const FILES: &str = "the file is parsed, but nothing is signed or verified with it";
 
 const USUAL: &str = "containerd works as with its default";
 /// The most notices for containerd's configuration, of which people paste long ones.
 const MOST: usize = 3;
 
+/// The settings inside `authentication` and `authorization` of a kubelet.
+const ACCESS: &str =
+    "anonymous cacheAuthorizedTTL cacheTTL cacheUnauthorizedTTL clientCAFile enabled mode webhook x509";
 const GATES: &str = "the names are checked, but no feature changes";
 
 /// The flags, by program.
@@ -25,8 +30,8 @@ pub static FLAGS: &[Marks] = &[
         "kube-apiserver",
         "admission-control-config-file anonymous-auth audit-log-path audit-policy-file authorization-mode bind-address \
          client-ca-file disable-admission-plugins enable-admission-plugins encryption-provider-config etcd-cafile \
-         etcd-certfile etcd-keyfile etcd-servers kubelet-client-certificate kubelet-client-key proxy-client-cert-file \
-         proxy-client-key-file requestheader-allowed-names requestheader-client-ca-file requestheader-extra-headers-prefix \
+         etcd-certfile etcd-keyfile etcd-servers kubelet-client-certificate kubelet-client-key enable-bootstrap-token-auth \
+         kubelet-preferred-address-types requestheader-allowed-names requestheader-client-ca-file requestheader-extra-headers-prefix \
          requestheader-group-headers requestheader-username-headers secure-port service-account-extend-token-expiration \
          service-account-key-file service-account-max-token-expiration service-account-signing-key-file \
          service-cluster-ip-range service-node-port-range tls-cert-file tls-private-key-file token-auth-file \
@@ -35,9 +40,10 @@ pub static FLAGS: &[Marks] = &[
     )
     .inert(TUNING)
     .gaps(&[
-        fixed("allow-privileged enable-bootstrap-token-auth", "true"),
-        fixed("advertise-address", "172.18.0.*"),
-        fixed("kubelet-preferred-address-types", "InternalIP*"),
+        fixed("allow-privileged", "true"),
+        fixed("advertise-address", "172.18.0.10 172.18.0.11 172.18.0.12 172.18.0.13 172.18.0.14"),
+        gap("proxy-client-cert-file proxy-client-key-file", FILES).unless("/etc/kubernetes/pki/front-proxy-client.*"),
+gap("authorization-config", "the authorizers are Node and RBAC"),
         fixed("service-account-issuer", "https://kubernetes.default.svc*"),
         gap("feature-gates", "the names are checked and appear in /metrics, but no feature changes"),
         gap("oidc-issuer-url oidc-client-id", "no identity provider can be reached; use certificates or ServiceAccounts"),
@@ -47,23 +53,24 @@ pub static FLAGS: &[Marks] = &[
         "kube-controller-manager",
         "allocate-node-cidrs authentication-kubeconfig authorization-kubeconfig bind-address client-ca-file cluster-cidr \
          controllers kubeconfig large-cluster-size-threshold leader-elect node-cidr-mask-size node-cidr-mask-size-ipv4 node-eviction-rate \
-         node-monitor-grace-period node-monitor-period requestheader-client-ca-file root-ca-file secondary-node-eviction-rate \
-         secure-port service-cluster-ip-range tls-cert-file tls-private-key-file unhealthy-zone-threshold",
+         node-monitor-grace-period node-monitor-period root-ca-file secondary-node-eviction-rate \
+         cluster-signing-cert-file cluster-signing-key-file secure-port tls-cert-file tls-private-key-file unhealthy-zone-threshold",
     )
     .inert(TUNING)
     .gaps(&[
         fixed("use-service-account-credentials", "true"),
-        gap("cluster-signing-cert-file cluster-signing-key-file", FILES).unless("/etc/kubernetes/pki/ca.*"),
+        gap("requestheader-client-ca-file", FILES).unless("/etc/kubernetes/pki/front-proxy-ca.crt"),
+gap("service-cluster-ip-range", "nodes can get pod ranges that overlap with it").only("10.244.* 10.0.0.0/8"),
         gap("service-account-private-key-file", FILES).unless("/etc/kubernetes/pki/sa.key"),
         gap("profiling", "there is no /debug/pprof").unless("false"),
     ]),
     marks(
         "kube-scheduler",
         "authentication-kubeconfig authorization-kubeconfig bind-address client-ca-file config kubeconfig leader-elect \
-         requestheader-client-ca-file secure-port tls-cert-file tls-private-key-file",
+         secure-port tls-cert-file tls-private-key-file",
     )
     .inert(TUNING)
-    .gaps(&[gap("profiling", "there is no /debug/pprof").unless("false")]),
+    .gaps(&[gap("requestheader-client-ca-file", FILES).unless("/etc/kubernetes/pki/front-proxy-ca.crt"),gap("profiling", "there is no /debug/pprof").unless("false")]),
     marks(
         "kubelet",
         "allowed-unsafe-sysctls anonymous-auth authentication-token-webhook authorization-mode bootstrap-kubeconfig \
@@ -78,16 +85,17 @@ pub static FLAGS: &[Marks] = &[
     ]),
     marks(
         "etcd",
-        "advertise-client-urls cert-file data-dir enable-v2 force-new-cluster initial-cluster initial-cluster-state key-file \
-         listen-metrics-urls max-request-bytes max-txn-ops peer-cert-file peer-key-file peer-trusted-ca-file pre-vote \
+        "advertise-client-urls cert-file client-cert-auth data-dir enable-v2 force-new-cluster initial-cluster \
+         initial-cluster-state key-file listen-client-urls listen-metrics-urls max-request-bytes max-txn-ops pre-vote \
          quota-backend-bytes snapshot-count strict-reconfig-check trusted-ca-file",
     )
     .inert("initial-cluster-token watch-progress-notify-interval")
     .gaps(&[
-        fixed("client-cert-auth peer-client-cert-auth", "true"),
+        fixed("peer-client-cert-auth", "true"),
         fixed("feature-gates", "InitialCorruptCheck=true"),
-        fixed("initial-advertise-peer-urls listen-peer-urls", "https://172.18.0.*"),
-        fixed("listen-client-urls", "https://127.0.0.1:2379,https://172.18.0.*"),
+        fixed("initial-advertise-peer-urls listen-peer-urls", "https://172.18.0.1*:2380"),
+        gap("peer-cert-file peer-key-file", FILES).unless("/etc/kubernetes/pki/etcd/peer.*"),
+gap("peer-trusted-ca-file", FILES).unless("/etc/kubernetes/pki/etcd/ca.crt"),
         fixed("name", "controlplane*"),
     ]),
 ];
@@ -135,8 +143,13 @@ pub static SETTINGS: &[Marks] = &[
         gap("conf_dir", USUAL).unless("/etc/cni/net.d"),
         gap("config_path endpoint", "images come from their own registries, and never from a mirror"),
     ]),
-    marks("Corefile", "forward health hosts kubernetes log loop ready reload rewrite")
-        .inert("cache errors loadbalance"),
+    marks("Corefile", "fallthrough forward health hosts kubernetes log loop namespaces pods ready reload rewrite").inert("cache errors loadbalance max_concurrent"),
+marks("kubelet.service", "Service.Environment Service.EnvironmentFile Service.ExecStart Service.WorkingDirectory Unit.Description").inert("Unit.After Unit.Documentation Unit.Wants"),
+marks("containerd.service", "Unit.Description").inert("Unit.After Unit.Documentation"),
+marks("CNI", "cniVersion ipam name plugins ranges subnet type"),
+marks("kubeconfig", "apiVersion certificate-authority certificate-authority-data client-certificate client-certificate-data client-key \
+         client-key-data cluster clusters context contexts current-context insecure-skip-tls-verify kind name server \
+         tls-server-name token tokenFile user users").inert("namespace preferences"),
 ];
 
 /// The notices for the command line of a component, which starts with its program. A flag that the real program does not
@@ -145,14 +158,30 @@ pub fn of_command_line(words: &[&str]) -> Vec<String> {
     let Some((program, words)) = words.split_first() else { return Vec::new() };
     let program = program.rsplit('/').next().unwrap_or(program);
     let Some(marks) = FLAGS.iter().find(|marks| marks.subject == program) else { return Vec::new() };
-    let exists = |name: &str| kube_runtime::flags::names(program).is_none_or(|mut all| all.any(|known| known == name));
+    let exists = |name: &str| {
+        kube_runtime::flags::names(program)
+            .is_none_or(|mut all| all.any(|known| known == name.trim_start_matches("experimental-")))
+    };
     let notice = |(at, word): (usize, &&str)| {
         let flag = word.strip_prefix("--")?;
         let next = words.get(at + 1).copied().filter(|next| !next.starts_with('-'));
         let (name, value) = flag.split_once('=').unwrap_or((flag, next.unwrap_or("true")));
         marks.notice(name, &value.into(), &|| format!("the flag --{name} of {program}")).filter(|_| exists(name))
     };
-    words.iter().enumerate().filter_map(notice).collect()
+    // The simulation has kubeadm's value built in for a flag that it does not read.
+    let manifests = kube_api::kubeadm::MANIFESTS.iter().filter(|(file, _)| file.strip_suffix(".yaml") == Some(program));
+    let usual = manifests
+        .flat_map(|(_, text)| text.lines())
+        .filter_map(|line| line.trim().strip_prefix("- --")?.split('=').next());
+    let is_built_in = |name: &str| {
+        !is_covered(marks, name) && !matches!(marks.of(name), Mark::Gap(Gap { when: When::Only(_), .. }))
+            || name == "data-dir"
+    };
+    let is_given = |name: &str| words.iter().any(|word| word.trim_start_matches('-').split('=').next() == Some(name));
+    let starts = words.iter().filter_map(|word| word.strip_prefix("--")?.split('=').next()).all(exists);
+    let gone = usual.filter(|name| starts && is_built_in(name) && !is_given(name));
+    let gone = gone.map(|name| removal(&format!("the flag --{name} of {program}")));
+    words.iter().enumerate().filter_map(notice).chain(gone.take(MOST)).collect()
 }
 
 /// The notices for a configuration file in YAML.
@@ -161,9 +190,16 @@ pub fn of_settings(text: &str) -> Vec<String> {
     for file in yaml::documents(text).unwrap_or_default() {
         let Some(marks) = SETTINGS.iter().find(|marks| file["kind"] == marks.subject) else { continue };
         for (name, value) in file.as_object().into_iter().flatten() {
-            if !crate::fields::is_common(name) {
-                found.extend(marks.notice(name, value, &|| format!("the setting {name} of {}", marks.subject)));
+            if crate::fields::is_common(name) {
+                continue;
             }
+            found.extend(match is_unknown(marks, name) {
+                true => Some(misspelt(marks.subject, name, marks.simulated)),
+                false => marks.notice(name, value, &|| format!("the setting {name} of {}", marks.subject)),
+            });
+        }
+        for (name, _) in [flat(&file["authentication"]), flat(&file["authorization"])].concat() {
+            found.extend(ACCESS.split(' ').all(|known| known != name).then(|| misspelt(marks.subject, &name, ACCESS)));
         }
     }
     found
@@ -191,16 +227,36 @@ pub fn of_encryption(text: &str) -> Option<String> {
 /// The notices for a ConfigMap in `kube-system`, where kubeadm keeps the settings of components.
 pub(crate) fn of_config_map(object: &Value) -> Vec<String> {
     let text = |key: &str| object["data"][key].as_str().unwrap_or_default();
-    let mut found = [of_settings(text("config.conf")), of_settings(text("ClusterConfiguration"))].concat();
+    let mut found = [
+        of_kubeconfig(text("kubeconfig.conf")),
+        of_settings(text("config.conf")),
+        of_settings(text("ClusterConfiguration")),
+    ]
+    .concat();
     let Some(marks) = SETTINGS.iter().find(|marks| marks.subject == "Corefile") else { return found };
     // A plugin is the first word of a line directly inside a server block.
-    let mut depth = 0;
+    let (mut depth, mut plugin, mut properties) = (0, "", Vec::new());
     for line in text("Corefile").lines().filter_map(|line| line.split('#').next()) {
-        if let Some(name) = line.split_whitespace().next().filter(|name| depth == 1 && *name != "}") {
-            found.extend(marks.notice(name, &true.into(), &|| format!("the plugin {name} of CoreDNS")));
+        let mut words = line.split_whitespace();
+        match words.next().filter(|name| *name != "}") {
+            Some(name) if depth == 1 => {
+                plugin = name;
+                found.extend(match is_unknown(marks, name) {
+                    true => Some(misspelt(marks.subject, name, marks.simulated)),
+                    false => marks.notice(name, &true.into(), &|| format!("the plugin {name} of CoreDNS")),
+                });
+            }
+            Some(name) if depth == 2 && matches!(plugin, "forward" | "health" | "kubernetes" | "log" | "ready") => {
+                properties.push((name.to_owned(), words.collect()))
+            }
+            _ => {}
         }
         depth += line.matches('{').count().cast_signed() - line.matches('}').count().cast_signed();
     }
+    // These two of kubeadm have no effect that you could see here, so you can also leave them out.
+    let usual = [("lameduck", "5s"), ("ttl", "30")].map(|(name, value)| (name.to_owned(), value.to_owned()));
+    properties.extend(usual.clone());
+    found.extend(compare(marks.subject, &usual, &properties));
     found
 }
 
@@ -214,7 +270,7 @@ mod tests {
         let count = |line: &str| of_command_line(&line.split(' ').collect::<Vec<_>>()).len();
         assert_eq!(count("/usr/bin/kubelet --config /a --cpu-manager-policy static"), 1);
         assert_eq!(count("kubelet --no-such-flag=1"), 0);
-        assert_eq!(["true", "false"].map(|value| count(&format!("kube-apiserver --allow-privileged={value}"))), [0, 1]);
+        assert_eq!(["false", "true"].map(|value| count(&format!("kube-scheduler --profiling={value}"))), [0, 1]);
     }
 
     #[test]

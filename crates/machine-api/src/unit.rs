@@ -2,6 +2,8 @@
 
 /// The directories that are searched for unit files.
 const DIRECTORIES: [&str; 3] = ["/etc/systemd/system", "/run/systemd/system", "/lib/systemd/system"];
+/// The sections of a service.
+const SECTIONS: [&str; 3] = ["Unit", "Service", "Install"];
 
 /// Read access to the machine's files.
 pub trait Disk {
@@ -29,6 +31,14 @@ pub struct Unit {
     /// `Type=notify`: the program reports when it is ready.
     pub notify: bool,
     pub restart: String,
+    /// All assignments with their sections, in order: `Service.Restart` and `always`.
+    pub settings: Vec<(String, String)>,
+    /// What systemd logs about the lines that it ignores.
+    pub warnings: Vec<String>,
+    /// Whether an `EnvironmentFile` without a leading `-` is missing.
+    pub lacks_environment: bool,
+    /// The number of `ExecStart` lines in effect.
+    starts: usize,
 }
 
 impl Unit {
@@ -39,7 +49,7 @@ impl Unit {
         // A unit without a description uses its name (systemd: unit_description in src/core/unit.c).
         let path = format!("{directory}/{name}");
         let mut unit = Self { name: name.to_owned(), path, description: name.to_owned(), ..Self::default() };
-        unit.apply(disk, &text);
+        unit.apply(disk, &unit.path.clone(), &text);
         let mut drop_ins: Vec<(String, String)> = Vec::new();
         for directory in DIRECTORIES {
             let folder = format!("{directory}/{name}.d");
@@ -50,34 +60,93 @@ impl Unit {
         }
         drop_ins.sort();
         for (_, path) in drop_ins {
-            unit.apply(disk, &disk.read(&path).unwrap_or_default());
+            unit.apply(disk, &path, &disk.read(&path).unwrap_or_default());
             unit.drop_ins.push(path);
         }
         unit.command = unit.command.iter().flat_map(|word| unit.expand(word)).collect();
         Some(unit)
     }
 
-    fn apply(&mut self, disk: &dyn Disk, text: &str) {
-        let text = text.replace("\\\n", " ");
-        for line in text.lines().map(str::trim).filter(|line| !line.starts_with(['#', ';', '['])) {
-            let Some((key, value)) = line.split_once('=') else { continue };
-            let value = value.trim();
-            match key.trim() {
-                "Description" => value.clone_into(&mut self.description),
-                // An empty assignment resets earlier ones.
-                "ExecStart" => self.command = words(value.trim_start_matches(['-', '@'])),
-                "Environment" if value.is_empty() => self.environment.clear(),
-                "Environment" => self.environment.extend(words(value).iter().filter_map(|pair| assignment(pair))),
-                "EnvironmentFile" => {
-                    let file = disk.read(value.trim_start_matches('-')).unwrap_or_default();
-                    self.environment.extend(file.lines().filter(|line| !line.starts_with('#')).filter_map(assignment));
-                }
-                "WorkingDirectory" => self.directory = Some(value.to_owned()),
-                "User" => value.clone_into(&mut self.user),
-                "Type" => self.notify = value == "notify",
-                "Restart" => value.clone_into(&mut self.restart),
-                _ => {}
+    /// Why systemd refuses to load the unit, if it does (src/core/service.c, `service_verify`).
+    pub fn bad_setting(&self) -> Option<&'static str> {
+        match self.starts {
+            0 => Some("Service has no ExecStart=, ExecStop=, or SuccessAction=. Refusing."),
+            1 => None,
+            _ if self.setting("Service.Type") == Some("oneshot") => None,
+            _ => Some(
+                "Service has more than one ExecStart= setting, which is only allowed for Type=oneshot services. Refusing.",
+            ),
+        }
+    }
+
+    /// The last value of a setting.
+    pub fn setting(&self, name: &str) -> Option<&str> {
+        self.settings.iter().rfind(|(known, _)| known == name).map(|(_, value)| value.as_str())
+    }
+
+    /// The exit code and the log message if systemd cannot prepare the process (src/core/exec-invoke.c).
+    pub fn obstacle(&self, exists: &dyn Fn(&str) -> bool) -> Option<(i32, String)> {
+        let (code, what) = match &self.directory {
+            _ if self.lacks_environment => (1, "Failed to load environment files"),
+            Some(path) if path.starts_with('/') && !exists(path) => {
+                (200, "Changing to the requested working directory failed")
             }
+            _ => return None,
+        };
+        Some((code, format!("{}: {what}: No such file or directory", self.name)))
+    }
+
+    /// Applies a file (src/shared/conf-parser.c, `parse_line`).
+    fn apply(&mut self, disk: &dyn Disk, path: &str, text: &str) {
+        let (mut section, mut lines) = (
+            String::new(),
+            (1_usize..).zip(text.lines().map(str::trim)).filter(|(_, line)| !line.starts_with(['#', ';'])),
+        );
+        while let Some((number, first)) = lines.next() {
+            let mut line = first.to_owned();
+            while let Some(start) = line.strip_suffix('\\') {
+                line = format!("{start} {}", lines.next().map_or("", |(_, next)| next));
+            }
+            let mut warn = |text: &str| self.warnings.push(format!("{path}:{number}: {text}"));
+            match (line.strip_prefix('[').map(|rest| rest.strip_suffix(']')), line.split_once('=')) {
+                _ if line.is_empty() => {}
+                (Some(None), _) => return warn(&format!("Invalid section header '{line}'")),
+                (Some(Some(name)), _) => {
+                    if !SECTIONS.contains(&name) && !name.starts_with("X-") {
+                        warn(&format!("Unknown section '{name}'. Ignoring."));
+                    }
+                    name.clone_into(&mut section);
+                }
+                _ if section.is_empty() => warn("Assignment outside of section. Ignoring."),
+                _ if !SECTIONS.contains(&section.as_str()) => {}
+                (None, None) => warn("Missing '=', ignoring line."),
+                (None, Some((key, value))) => self.assign(disk, &format!("{section}.{}", key.trim()), value.trim()),
+            }
+        }
+    }
+
+    fn assign(&mut self, disk: &dyn Disk, name: &str, value: &str) {
+        self.settings.push((name.to_owned(), value.to_owned()));
+        match name {
+            "Unit.Description" => value.clone_into(&mut self.description),
+            "Service.ExecStart" => {
+                // An empty assignment resets earlier ones.
+                self.starts = if value.is_empty() { 0 } else { self.starts + 1 };
+                self.command = words(value.trim_start_matches(['-', '@']));
+            }
+            "Service.Environment" if value.is_empty() => self.environment.clear(),
+            "Service.Environment" => self.environment.extend(words(value).iter().filter_map(|pair| assignment(pair))),
+            "Service.EnvironmentFile" => {
+                let file = disk.read(value.trim_start_matches('-'));
+                self.lacks_environment |= file.is_none() && value.starts_with('/');
+                let file = file.unwrap_or_default();
+                self.environment.extend(file.lines().filter(|line| !line.starts_with('#')).filter_map(assignment));
+            }
+            "Service.WorkingDirectory" => self.directory = Some(value.to_owned()),
+            "Service.User" => value.clone_into(&mut self.user),
+            "Service.Type" => self.notify = value == "notify",
+            "Service.Restart" => value.clone_into(&mut self.restart),
+            _ => {}
         }
     }
 
@@ -90,13 +159,14 @@ impl Unit {
         if let Some(name) = word.strip_prefix('$').filter(|name| !name.starts_with('{')) {
             return words(value(name));
         }
-        let mut text = word.to_owned();
-        while let Some((before, rest)) = text.split_once("${")
-            && let Some((name, after)) = rest.split_once('}')
+        let (mut text, mut rest) = (String::new(), word);
+        while let Some((before, inside)) = rest.split_once("${")
+            && let Some((name, after)) = inside.split_once('}')
         {
-            text = format!("{before}{}{after}", value(name));
+            text.extend([before, value(name)]);
+            rest = after;
         }
-        vec![text]
+        vec![text + rest]
     }
 }
 
@@ -147,10 +217,10 @@ mod tests {
     fn drop_ins_override_a_unit() {
         let files: &[(&str, &str)] = &[
             ("/lib/systemd/system/a.service", "[Service]\nExecStart=/usr/bin/a\nRestart=always\n"),
-            ("/lib/systemd/system/a.service.d/10-a.conf", "Environment=\"ARGS=--x=1 --y\"\nExecStart=\n"),
+            ("/lib/systemd/system/a.service.d/10-a.conf", "[Service]\nEnvironment=\"ARGS=--x=1 --y\"\nExecStart=\n"),
             (
                 "/etc/systemd/system/a.service.d/20.conf",
-                "EnvironmentFile=-/etc/default/a\nExecStart=/bin/a $ARGS ${MORE}s $NONE",
+                "[Service]\nEnvironmentFile=-/etc/default/a\nExecStart=/bin/a $ARGS ${MORE}s $NONE",
             ),
             ("/etc/default/a", "MORE=\"two word\"\n"),
         ];

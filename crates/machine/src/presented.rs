@@ -42,13 +42,13 @@ impl Presented {
         Some((certificate, expiry))
     }
 
-    /// The TLS settings of a server. Those of this machine's control plane use the current certificate in their file.
+    /// The TLS settings of a server. The initial certificates of this machine's control plane get their dates here.
     pub fn server(&self, known: &ServerTls, to: &Endpoint) -> ServerTls {
         let read = |path: &str| Some(Certificate::read(&self.files.as_ref()?.read(path).ok()?)?.dated(self.began));
         let dates =
             |path: &str| read(path).map(|file| Certificate { validity: file.validity, ..known.certificate.clone() });
         let certificate = match (to.port, machine_api::is_own(&to.host)) {
-            (API_PORT, true) => read(API_CERTIFICATE),
+            (API_PORT, true) => Some(known.certificate.clone().dated(self.began)),
             // The load balancer passes on the certificate of an API server.
             (API_PORT, false) if to.host == Nodes::BALANCER => dates(API_CERTIFICATE),
             (ETCD_PORT, true) if known.certificate.validity.is_none() => dates(ETCD_CERTIFICATE),

@@ -1,11 +1,10 @@
 //! Sets up new machines: files, programs, and the logged-in user.
 
 use crate::{Code, hosting::Hosting, net::Net, node::Node};
-use cmd_kubeadm::identity;
+use cmd_kubeadm::{identity, pki};
 use machine_api::{HOME, Setup};
 use program::transport::Transport;
 use program::{Environment, Machines};
-use protocol::Nodes;
 use shell::{Files, Os, Session, Vfs};
 use std::rc::Rc;
 
@@ -16,8 +15,6 @@ const PKI: &str = "/etc/kubernetes/pki/etcd";
 /// The name of the learner's machine as a node.
 pub(crate) const NAME: &str = "controlplane";
 const ADDRESS: &str = "172.18.0.10";
-/// The plugins from the package with network plugins for containerd.
-const NETWORK_PLUGINS: [&str; 5] = ["bridge", "firewall", "host-local", "loopback", "portmap"];
 /// The socket of containerd.
 const SOCKET: &str = "/run/containerd/containerd.sock";
 /// The administrator's kubeconfig from kubeadm.
@@ -43,7 +40,7 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
     let _ = files.write("/etc/hostname", format!("{name}\n"));
     if setup.tls && !setup.bare {
         let _ = files.mkdir_all(PKI);
-        for (path, content) in pki(setup.nodes, NAME, ADDRESS) {
+        for (path, content) in pki::of_node(NAME, ADDRESS, &setup.nodes.endpoint(), false) {
             if path.starts_with(PKI) {
                 let _ = files.write(&path, content);
             }
@@ -75,18 +72,9 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
 pub(crate) fn set_up(files: &Files, setup: &Setup, name: &str, address: &str) {
     let is_worker = setup.nodes.index(name) >= Some(setup.nodes.control_planes.into());
     let _ = files.mkdir_all("/root/.kube");
-    // The kubelet of a worker uses the endpoint of the cluster; on the control plane, it uses the local API server.
-    let endpoint = setup.nodes.endpoint();
-    let address = if is_worker { &endpoint } else { address };
-    for (path, mut content) in pki(setup.nodes, name, address) {
-        // A worker has the authority's certificate, and the kubeconfig file of its kubelet. Only the first node has the
-        // emergency account.
-        let is_here = match path.as_str() {
-            KUBELET | "/etc/kubernetes/pki/ca.crt" => true,
-            "/etc/kubernetes/super-admin.conf" => name == NAME,
-            _ => !is_worker,
-        };
-        if !is_here {
+    for (path, mut content) in pki::of_node(name, address, &setup.nodes.endpoint(), is_worker) {
+        // Only the first node has the emergency account.
+        if path == "/etc/kubernetes/super-admin.conf" && name != NAME {
             continue;
         }
         if path == KUBELET {
@@ -146,8 +134,9 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
 
 /// Adds the files from the packages of containerd and its network plugins.
 pub(crate) fn add_runtime(files: &Files) {
-    for plugin in NETWORK_PLUGINS {
-        let _ = files.write_executable(&format!("/opt/cni/bin/{plugin}"), &Os::executable_image(plugin));
+    for plugin in container_api::NETWORK_PLUGINS {
+        let _ = files
+            .write_executable(&format!("{}/{plugin}", container_api::PLUGIN_FOLDER), &Os::executable_image(plugin));
     }
     let _ = files.mkdir_all("/usr/share/keyrings");
     let _ = files.mkdir_all(shell::path::parent(SOCKET)).and_then(|()| files.write(SOCKET, ""));
@@ -157,10 +146,4 @@ pub(crate) fn add_runtime(files: &Files) {
 /// The session of a new terminal.
 pub(crate) fn login_session() -> Session {
     Session::new(HOME)
-}
-
-/// The files that kubeadm creates on a control plane node.
-fn pki(nodes: Nodes, name: &str, address: &str) -> Vec<(String, String)> {
-    let at = cmd_kubeadm::pki::Place { name, address, endpoint: &format!("{}:6443", nodes.endpoint()) };
-    cmd_kubeadm::pki::all(&at, &machine_api::Certificate::short)
 }

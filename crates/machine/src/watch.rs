@@ -6,17 +6,25 @@ use shell::Files;
 use std::rc::Rc;
 
 /// Directories with files that the kubelet or its unit reads.
-const FOLDERS: [&str; 5] = [
+const FOLDERS: [&str; 8] = [
     "/etc/default",
     "/etc/systemd/system/kubelet.service.d",
     "/lib/systemd/system/kubelet.service.d",
+    "/etc/systemd/system/containerd.service.d",
     "/var/lib/kubelet",
+    "/var/lib/kubelet/pki",
     NETWORKS,
+    container_api::PLUGIN_FOLDER,
 ];
 /// The configuration of pod networks.
 const NETWORKS: &str = "/etc/cni/net.d";
-const UNITS: [&str; 3] =
-    ["/etc/systemd/system/kubelet.service", "/lib/systemd/system/kubelet.service", "/usr/bin/kubelet"];
+const UNITS: [&str; 5] = [
+    "/etc/systemd/system/containerd.service",
+    "/lib/systemd/system/containerd.service",
+    "/etc/systemd/system/kubelet.service",
+    "/lib/systemd/system/kubelet.service",
+    "/usr/bin/kubelet",
+];
 /// The configuration of a node's Kubernetes components. The manifests in it are watched separately.
 const KUBERNETES: &str = "/etc/kubernetes";
 /// Volumes of static pods that contain data instead of settings.
@@ -30,9 +38,9 @@ const CONFIG: &str = "/var/lib/kubelet/config.yaml";
 
 /// Single files that affect the kubelet or containerd.
 const SETTINGS: [&str; 4] =
-    ["/etc/containerd/config.toml", "/etc/resolv.conf", "/proc/swaps", "/proc/sys/vm/nr_hugepages"];
+    ["/etc/containerd/config.toml", "/etc/hosts", "/etc/resolv.conf", "/proc/sys/vm/nr_hugepages"];
 /// The flags and settings that are followed by the path of further settings.
-const POINTERS: [&str; 3] = ["--config", "--config-dir", "resolvConf:"];
+const POINTERS: [&str; 4] = ["EnvironmentFile", "--config", "--config-dir", "resolvConf:"];
 
 type Found = Vec<(String, Rc<Vec<u8>>)>;
 
@@ -93,8 +101,11 @@ fn pointed_to(found: &Found) -> Vec<String> {
             .split(|c: char| c.is_whitespace() || ['"', '\'', '='].contains(&c))
             .filter(|word| !word.is_empty())
             .collect();
-        let pairs = words.windows(2).filter(|pair| POINTERS.contains(&pair[0]) && pair[1].starts_with('/'));
-        paths.extend(pairs.map(|pair| pair[1].trim_end_matches('/').to_owned()).filter(|path| !path.is_empty()));
+        let named = words
+            .windows(2)
+            .filter(|pair| POINTERS.contains(&pair[0]))
+            .map(|pair| pair[1].trim_start_matches('-').trim_end_matches('/'));
+        paths.extend(named.filter(|path| path.starts_with('/')).map(str::to_owned));
     }
     paths
 }
@@ -108,8 +119,8 @@ fn folder_of_manifests(files: &Files) -> String {
     named.filter(|path| path.starts_with('/')).unwrap_or(MANIFESTS).to_owned()
 }
 
-/// The files that affect the start of a kubelet, with their contents. For files that only the other files name, the
-/// content does not matter and is empty.
+/// The files that affect the start of a kubelet, with their contents. Files that only the other files name are
+/// empty, unless they contain credentials.
 pub(crate) fn of_kubelet(files: &Files) -> Found {
     let in_folder = |folder: &&str| {
         let with_path = |(name, content)| (format!("{folder}/{name}"), content);
@@ -119,12 +130,9 @@ pub(crate) fn of_kubelet(files: &Files) -> Found {
     let (size, used) = files.with(|files| files.disk());
     let filled = used * 100 / size.max(1);
     let disk = (filled > 10).then(|| (container_api::DISK_USAGE.to_owned(), Rc::new(filled.to_string().into_bytes())));
-    // An empty folder means that somebody has removed the network's configuration. Before kubeadm's files are there, the
-    // folder does not exist.
-    let is_cleared = files.list(NETWORKS).is_ok_and(|inside| inside.is_empty());
-    let cleared = is_cleared.then(|| (container_api::NO_NETWORK.to_owned(), Rc::default()));
+
     let units = UNITS.iter().filter_map(|path| Some(((*path).to_owned(), files.read(path).ok()?)));
-    let mut found: Found = FOLDERS.iter().flat_map(in_folder).chain(units).chain(disk).chain(cleared).collect();
+    let mut found: Found = FOLDERS.iter().flat_map(in_folder).chain(units).chain(disk).collect();
     for folder in [KUBERNETES, container_api::SECCOMP_PROFILES, container_api::APPARMOR_PROFILES] {
         add_all(files, folder, &mut found);
     }
@@ -132,19 +140,38 @@ pub(crate) fn of_kubelet(files: &Files) -> Found {
     mounted(files).iter().for_each(|path| add_all(files, path.trim_end_matches('/'), &mut found));
     SETTINGS.iter().for_each(|path| add_all(files, path, &mut found));
     pointed_to(&found).iter().for_each(|path| add_all(files, path, &mut found));
-    let mut named: Vec<String> = Vec::new();
-    for (_, content) in &found {
-        let text = String::from_utf8_lossy(content);
-        let words = text.split(|c: char| c.is_whitespace() || ['"', '\'', '='].contains(&c));
-        named.extend(words.filter(|word| word.starts_with('/')).map(str::to_owned));
+    // A manifest can name a kubeconfig, which names certificates.
+    let mut named = [paths_in(&found), paths_in(&of_folder(files, MANIFESTS))].concat();
+    let is_new = |found: &Found, path: &str| found.len() < MOST && !found.iter().any(|(known, _)| known == path);
+    while let Some(path) = named.pop() {
+        if is_new(&found, &path)
+            && let Some(content) = credentials(files, &path)
+        {
+            found.push((path, content));
+            named.extend(paths_in(&found[found.len() - 1..]));
+        }
     }
-    named.sort();
-    named.dedup();
-    let is_new = |path: &String| !found.iter().any(|(known, _)| known == path);
-    let named = named.into_iter().filter(|path| is_new(path) && files.exists(path));
-    let named: Vec<_> = named.map(|path| (path, Rc::default())).collect();
-    found.extend(named);
+    for path in paths_in(&found) {
+        if is_new(&found, &path) && files.exists(&path) {
+            found.push((path, Rc::default()));
+        }
+    }
     found
+}
+
+/// The absolute paths that these files name.
+fn paths_in(found: &[(String, Rc<Vec<u8>>)]) -> Vec<String> {
+    let texts =
+        found.iter().filter_map(|(_, content)| str::from_utf8(content).ok()).filter(|text| !text.starts_with("-----"));
+    let words = texts.flat_map(|text| text.split([' ', '\t', '\r', '\n', '"', '\'', '=']));
+    words.filter(|word| word.starts_with('/')).map(str::to_owned).collect()
+}
+
+/// The content of a certificate, a key or a kubeconfig.
+fn credentials(files: &Files, path: &str) -> Option<Rc<Vec<u8>>> {
+    files.metadata(path).ok().filter(|about| (1..=LARGEST).contains(&about.size))?;
+    let is_credential = |text: &str| text.starts_with("-----BEGIN ") || text.contains("\nclusters:");
+    files.read(path).ok().filter(|content| str::from_utf8(content).is_ok_and(is_credential))
 }
 
 fn sent(found: &Found) -> Vec<(String, Vec<u8>)> {
@@ -159,7 +186,9 @@ impl Watched {
             return Vec::new();
         }
         let mut requests = Vec::new();
-        let others = of_kubelet(files);
+        // A machine exists before the files of its packages are on it.
+        let is_installed = !self.others.is_empty() || files.exists("/etc/machine-id");
+        let others = if is_installed { of_kubelet(files) } else { Vec::new() };
         if others != self.others {
             requests.push(MachineRequest::Disk { node: node.to_owned(), files: sent(&others) });
             self.others = others;

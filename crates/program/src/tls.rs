@@ -3,76 +3,28 @@
 
 use crate::host::ServerFiles;
 use crate::transport::Tls;
-use machine_api::{Certificate, ServerTls, key_of};
+use certificate::tls::{ClientTls, authorities};
+use machine_api::{Certificate, ServerTls};
 use net::HttpResponse;
 
 use container_api::{CERTIFICATE, SECURED, TLS_ALERT, TLS_VERSIONS};
 
-/// Parses a certificate and its key (Go: crypto/tls/tls.go, `X509KeyPair`).
-///
-/// # Errors
-/// With the messages of Go's TLS library if one of the files is invalid, or they do not match.
-pub fn key_pair(certificate: &[u8], key: &[u8]) -> Result<Certificate, String> {
-    let is_key = |pem: &[u8]| String::from_utf8_lossy(pem).contains("PRIVATE KEY-----");
-    let certificate = Certificate::read(certificate).ok_or(if is_key(certificate) {
-        "tls: failed to find certificate PEM data in certificate input, but did find a private key; PEM inputs may \
-         have been switched"
-    } else {
-        "tls: failed to find any PEM data in certificate input"
-    })?;
-    match key_of(key) {
-        // For some keys, the matching certificate is unknown.
-        Some(of) if of.is_empty() || certificate.key.is_empty() || of == certificate.key => Ok(certificate),
-        Some(_) => Err("tls: private key does not match public key".into()),
-        None if Certificate::read(key).is_some() => {
-            Err("tls: found a certificate rather than a key in the PEM for the private key".into())
-        }
-        None => Err("tls: failed to find any PEM data in key input".into()),
-    }
-}
+pub use certificate::tls::key_pair;
 
 /// Checks whether client and server can establish a connection.
 ///
 /// # Errors
 /// With the messages of Go's TLS library.
 pub fn handshake(client: Option<&Tls>, server: Option<&ServerTls>, host: &str) -> Result<(), String> {
-    let (client, server) = match (client, server) {
-        (None, None) => return Ok(()),
-        (None, Some(_)) => return Err("error reading server preface: EOF".into()),
-        (Some(_), None) => return Err("tls: first record does not look like a TLS handshake".into()),
-        (Some(client), Some(server)) => (client, server),
-    };
-    if !client.skip_verify {
-        let good = verify(client, &server.certificate, host);
-        good.map_err(|why| format!("tls: failed to verify certificate: {why}"))?;
-    }
-    let Some(authority) = &server.client_authority else { return Ok(()) };
-    let Some((certificate, key)) = &client.identity else {
-        return Err("remote error: tls: certificate required".into());
-    };
-    let certificate = key_pair(certificate, key)?;
-    if certificate.issuer != *authority {
-        return Err("remote error: tls: unknown certificate authority".into());
-    }
-    Ok(())
-}
-
-/// Checks the dates, the issuer and the names of a server's certificate.
-fn verify(client: &Tls, shown: &Certificate, host: &str) -> Result<(), String> {
-    let check_time = |certificate: &Certificate| client.now.map_or(Ok(()), |now| certificate.check_time(now));
-    check_time(shown)?;
-    let mut trusted = Certificate::read_all(client.ca.as_deref().unwrap_or_default());
-    // A trusted certificate requires no authority.
-    trusted.retain(|one| one.subject == shown.issuer || (&one.subject, &one.key) == (&shown.subject, &shown.key));
-    let first = trusted.first().ok_or("x509: certificate signed by unknown authority")?;
-    if trusted.iter().all(|one| check_time(one).is_err()) {
-        check_time(first)?;
-    }
-    let name = client.server_name.as_deref().unwrap_or(host);
-    if client.trusts_common_name && shown.hosts.is_empty() {
-        return Certificate { hosts: vec![shown.subject.clone()], ..Certificate::default() }.check_host(name);
-    }
-    shown.check_host(name)
+    let parsed = client.map(|client| ClientTls {
+        roots: Certificate::read_all(client.ca.as_deref().unwrap_or_default()),
+        identity: client.identity.as_ref().map(|(certificate, key)| key_pair(certificate, key)),
+        server_name: client.server_name.clone(),
+        skip_verify: client.skip_verify,
+        trusts_common_name: client.trusts_common_name,
+        now: client.now,
+    });
+    certificate::tls::handshake(parsed.as_ref(), server, host)
 }
 
 /// The client's certificate, if it has the matching key.
@@ -144,7 +96,7 @@ pub fn of_server(files: &ServerFiles) -> Result<ServerTls, String> {
     let wrong = || "tls: failed to find any PEM data in certificate input".to_owned();
     let certificate = key_pair(&files.identity.0, &files.identity.1)?;
     let client_authority = match &files.client_authority {
-        Some(authority) => Some(Certificate::read(authority).ok_or_else(wrong)?.subject),
+        Some(authority) => Some(Some(authorities(authority)).filter(|all| !all.is_empty()).ok_or_else(wrong)?),
         None => None,
     };
     Ok(ServerTls { certificate, client_authority })

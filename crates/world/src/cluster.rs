@@ -14,11 +14,16 @@ pub(crate) const LEARNER_NAME: &str = "learner";
 /// The only member of the second cluster.
 pub(crate) const MIRROR: &str = "mirror";
 
-/// The names and the address of the Service `kubernetes`, which the API server's certificate contains in addition to
-/// those of its node.
-const SERVICE: [&str; 5] =
-    ["kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local", "10.96.0.1"];
-
+/// The defaults of the flags in [`set_flag`] that matter after a member's first start.
+const DEFAULTS: [(&str, &str); 7] = [
+    ("force-new-cluster", "false"),
+    ("max-request-bytes", "1572864"),
+    ("max-txn-ops", "128"),
+    ("pre-vote", "true"),
+    ("quota-backend-bytes", "0"),
+    ("snapshot-count", "10000"),
+    ("strict-reconfig-check", "true"),
+];
 /// kubeadm's data directory for etcd.
 const DATA_DIR: &str = "/var/lib/etcd";
 
@@ -163,7 +168,14 @@ impl Cluster {
             member.peers = listens(&member.host, node, member.peer_port);
         }
         member.metrics.clear();
-        let flags = arguments.iter().filter_map(|argument| argument.strip_prefix("--")?.split_once('='));
+        let flags = arguments.iter().enumerate().filter_map(|(at, argument)| {
+            let (flag, next) =
+                (argument.strip_prefix("--")?, arguments.get(at + 1).filter(|next| !next.starts_with('-')));
+            Some(flag.split_once('=').unwrap_or((flag, next.map_or("true", String::as_str))))
+        });
+        // A flag that was removed has its default again.
+        let of_lab = self.setup.flags.iter().map(|(flag, value)| (flag.as_str(), value.as_str()));
+        let flags = DEFAULTS.into_iter().chain(of_lab).chain(flags);
         let machine = member.data_dir.split_once(':').map_or(String::new(), |(machine, _)| format!("{machine}:"));
         for (flag, value) in flags {
             if flag == "data-dir" {
@@ -240,9 +252,7 @@ impl Cluster {
             let own = machine_api::of_kubeadm(&name, &name, "controlplane", OWN_ADDRESSES[1]);
             let mut certificate = Certificate { issuer: "kubernetes".into(), ..own };
             certificate.hosts.extend(listens.iter().map(|(host, _)| host.clone()));
-            if name.starts_with("kube-apiserver") {
-                certificate.hosts.extend(SERVICE.map(str::to_owned));
-            }
+
             // A gateway forwards requests and has no TLS of its own; the ports of a kubelet and of kube-proxy are
             // simulated without TLS.
             let is_secure = listens.iter().any(|(_, port)| !matches!(*port, 0 | 10_248..=10_250 | 10_256));
@@ -254,11 +264,10 @@ impl Cluster {
         }
     }
 
-    /// Sets the certificate that a component presents from now on.
-    pub fn set_certificate(&mut self, name: &str, certificate: Certificate) {
-        let found = self.components.iter_mut().find(|component| component.name == name);
-        if let Some(tls) = found.and_then(|component| component.tls.as_mut()) {
-            tls.certificate = certificate;
+    /// Sets where a component listens, unless it is in the network of a pod.
+    pub fn set_port(&mut self, node: NodeId, listens: Vec<(String, u16)>, tls: Option<ServerTls>) {
+        if let Some(component) = self.components.iter_mut().find(|one| one.node == node && one.tls.is_some()) {
+            (component.listens, component.tls) = (listens, tls);
         }
     }
 
@@ -538,7 +547,7 @@ impl Cluster {
 fn server_tls(setup: &WorldSetup, name: &str, host: &str) -> Option<ServerTls> {
     let (node, address) = if setup.kubernetes { (name, host) } else { ("controlplane", OWN_ADDRESSES[1]) };
     let certificate = || machine_api::of_kubeadm("server", node, node, address);
-    setup.tls.then(|| ServerTls { certificate: certificate(), client_authority: Some("etcd-ca".into()) })
+    setup.tls.then(|| ServerTls { certificate: certificate(), client_authority: Some(vec!["etcd-ca".into()]) })
 }
 
 /// The address at which a member set up by kubeadm serves metrics.

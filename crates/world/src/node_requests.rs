@@ -11,11 +11,8 @@ use sim::NodeId;
 const KUBELET_LINE: &str = "/usr/bin/kubelet --bootstrap-kubeconfig=/etc/kubernetes/bootstrap-kubelet.conf \
     --kubeconfig=/etc/kubernetes/kubelet.conf --config=/var/lib/kubelet/config.yaml";
 
-/// The ports of the programs on a node.
-const PORTS: [(&str, &[(&str, u16)]); 6] = [
-    ("kube-apiserver", &[("*", 6_443)]),
-    ("kube-controller-manager", &[("127.0.0.1", 10_257)]),
-    ("kube-scheduler", &[("127.0.0.1", 10_259)]),
+/// The ports of the programs on a node that do not depend on their flags.
+const PORTS: [(&str, &[(&str, u16)]); 3] = [
     ("kubelet", &[("127.0.0.1", 10_248), ("*", 10_250)]),
     ("kube-proxy", &[("127.0.0.1", 10_249), ("*", 10_256)]),
     ("containerd", &[("127.0.0.1", 37_915)]),
@@ -123,6 +120,16 @@ impl World {
             let peer = peer.map(|port| (address.to_owned(), port));
             sockets.push(Socket { address: address.to_owned(), port, program: program.to_owned(), pid, peer });
         };
+        for program in ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] {
+            let process = self.cluster.node(&self.cluster.setup().nodes.process(program, node));
+            if let (Some(pid), Some(listener)) =
+                (self.pid(program, node), process.and_then(|process| self.cluster.listener(process)))
+            {
+                listener.ports.iter().for_each(|port| {
+                    add(if port.address == "0.0.0.0" { "*" } else { &port.address }, port.number, program, pid, None)
+                });
+            }
+        }
         for (program, places) in PORTS {
             if let Some(pid) = self.pid(program, node) {
                 places.iter().for_each(|(address, port)| add(address, *port, program, pid, None));

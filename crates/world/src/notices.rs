@@ -42,8 +42,11 @@ impl World {
         }
     }
 
-    /// Gives the notices for the settings of a node, other than those of its kubelet.
-    pub(crate) fn review_files(&mut self, files: &[(String, Vec<u8>)]) {
+    /// Gives the notices for the settings of a node.
+    pub(crate) fn review_files(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
+        let setup = self.cluster.setup();
+        let original = kube_runtime::files::of(setup.nodes, setup.nodes.index(node).unwrap_or_default(), true);
+        self.give_notices(ledger::of_node(files, &original));
         self.give_notices(kube_node::containerd_config(files).iter().flat_map(ledger::of_containerd).collect());
         let texts = files.iter().filter_map(|(_, content)| str::from_utf8(content).ok());
         self.give_notices(texts.filter_map(ledger::of_encryption).collect());

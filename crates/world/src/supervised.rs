@@ -5,9 +5,9 @@
 
 use crate::World;
 use kube_runtime::Msg;
-use machine_api::node::{Service, UnitVerb};
+use machine_api::node::UnitVerb;
 use machine_api::why::{Question, Why};
-use machine_api::{Certificate, Disk, Event, MANIFESTS, MachineRequest, Unit, firewall};
+use machine_api::{Event, MANIFESTS, MachineRequest, firewall};
 use sim::NodeId;
 
 /// The directory for manifests that are disabled.
@@ -15,26 +15,9 @@ const PARKED: &str = "/etc/kubernetes";
 /// The node that is the learner's machine, and runs its services.
 pub(crate) const HERE: &str = "controlplane";
 const KUBELET: &str = "kubelet controlplane";
-const COMMAND_LINE: &str = "/proc/self/cmdline";
-/// The certificate that an API server presents to its clients.
-const SERVED: &str = "/etc/kubernetes/pki/apiserver.crt";
 
 /// Files of a machine: path and content.
 type Files = [(String, Vec<u8>)];
-
-struct OnDisk<'a>(&'a Files);
-
-impl Disk for OnDisk<'_> {
-    fn read(&self, path: &str) -> Option<String> {
-        let (_, content) = self.0.iter().find(|(known, _)| known == path)?;
-        Some(String::from_utf8_lossy(content).into_owned())
-    }
-
-    fn list(&self, directory: &str) -> Vec<String> {
-        let name = |(path, _): &(String, Vec<u8>)| Some(path.strip_prefix(directory)?.strip_prefix('/')?.to_owned());
-        self.0.iter().filter_map(name).collect()
-    }
-}
 
 /// The path of a node's file on the learner's machine.
 fn on_node(node: &str, path: &str) -> String {
@@ -53,6 +36,8 @@ pub(crate) struct Supervision {
     pub review: fn(&mut World, &machine_api::Arrival),
     /// Encodes the objects in a response of etcd.
     pub encode: fn(&mut machine_api::Arrival),
+    /// Makes the ports of a process known that has started.
+    pub publish_ports: fn(&mut World, NodeId),
     /// Answers "Why?".
     pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
     /// Notes the manifests of a node after a button has moved one.
@@ -70,6 +55,7 @@ impl Supervision {
         execute_request: World::execute_request,
         review: World::review_write,
         encode: crate::deferred::encode,
+        publish_ports: World::publish_ports,
         explain: |world, question| why::of_kubernetes(world, question),
         note_manifests: |world, node, files| world.note_manifests(None, node, files),
     };
@@ -169,27 +155,14 @@ impl World {
     /// Handles a change in the files that determine how a node's kubelet starts. The kubelet reads them at its next
     /// start. The API server watches its certificate at all times (`dynamiccertificates`).
     fn disk_changed(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
-        let served = files.iter().find(|(path, _)| path == SERVED).and_then(|(_, pem)| Certificate::read(pem));
-        if let Some(certificate) = served {
-            let name = self.cluster.setup().nodes.process("kube-apiserver", node);
-            self.cluster.set_certificate(&name, certificate);
-            self.refresh_network();
-        }
+        self.reload_etcd(node, files);
         self.reload_files(node, files);
-        self.review_files(files);
+        self.review_files(node, files);
         let Some(kubelet) = self.cluster.node(&format!("kubelet {node}")) else { return };
-        let mut files = files.to_vec();
-        if let Some(unit) = Unit::load(&OnDisk(&files), Service::Kubelet.unit()) {
-            let words: Vec<&str> = unit.command.iter().map(String::as_str).collect();
-            self.give_notices(ledger::of_command_line(&words));
-            let config = container_api::flag(&unit.command, "config").and_then(|path| OnDisk(&files).read(path));
-            self.give_notices(config.as_deref().map(ledger::of_settings).unwrap_or_default());
-            let words = unit.command.iter().flat_map(|word| [word.as_bytes(), b"\0"]).flatten().copied();
-            files.push((COMMAND_LINE.to_owned(), words.collect()));
-        }
+
         for process in [Some(kubelet), self.cluster.node(&format!("container runtime {node}"))].into_iter().flatten() {
             if let Some(component) = self.cluster.component_mut(process) {
-                component.on_disk("/", &files);
+                component.on_disk("/", files);
             }
         }
     }
@@ -207,11 +180,12 @@ impl World {
         };
         pass(format!("machine {node}"), firewall::PATH, &rules);
         for other in 0..u32::from(nodes.control_planes) {
-            let server = nodes.process("kube-apiserver", &nodes.name(other));
-            pass(server.clone(), firewall::PATH, &rules);
-            if other == index {
-                pass(server, "/", files);
-            }
+            pass(nodes.process("kube-apiserver", &nodes.name(other)), firewall::PATH, &rules);
+        }
+        if index < nodes.control_planes.into() {
+            let server = nodes.process("kube-apiserver", node);
+            pass(server.clone(), "/", files);
+            self.cluster.node(&server).into_iter().for_each(|server| self.publish_ports(server));
         }
     }
 
@@ -283,6 +257,8 @@ impl World {
                 let arguments: Vec<String> = invocation.arguments.iter().map(on_node).collect();
                 self.cluster.set_flags(&node, &arguments);
                 if let Some(process) = self.cluster.node(&node) {
+                    self.etcd_pods.insert(process, invocation.clone());
+                    self.publish_ports(process);
                     self.cluster.pipe(process, kubelet, &invocation.arguments);
                 }
                 self.start(&node);

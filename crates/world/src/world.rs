@@ -39,6 +39,8 @@ pub struct World {
     pub(crate) writes: Vec<u64>,
     /// What was done to the world, for "Why?".
     pub(crate) journal: why::Journal,
+    /// What the etcd members in static pods were started with.
+    pub(crate) etcd_pods: sorted::SortedMap<sim::NodeId, std::sync::Arc<kube_runtime::Invocation>>,
     /// Messages for real clients; `None` if nobody takes them.
     pub(crate) outbound: Option<Vec<crate::Outbound>>,
     /// The requests that go on for the whole of a lab.
@@ -64,6 +66,7 @@ impl World {
             writes: Vec::new(),
             open_files: Vec::new(),
             journal: why::Journal::default(),
+            etcd_pods: Default::default(),
             outbound: None,
             visitors: None,
             now: 0,
@@ -210,6 +213,9 @@ impl World {
     /// Simulates the next event of the cluster, and delivers its messages to the learner's machine.
     fn step_cluster(&mut self) {
         self.cluster.step();
+        if let Some(supervision) = self.supervision {
+            self.cluster.sim.take_started().into_iter().for_each(|process| (supervision.publish_ports)(self, process));
+        }
         for mail in self.cluster.take_messages() {
             if let Input::Message { from, msg: Msg::Shim(task) } = &mail.input {
                 (self.cause, self.fetching) = (mail.cause, false);
@@ -382,6 +388,7 @@ impl World {
             writes: Vec::new(),
             open_files: self.open_files.clone(),
             journal: self.journal.clone(),
+            etcd_pods: self.etcd_pods.clone(),
             outbound: None,
             visitors: self.visitors.clone(),
             now: self.now,

@@ -98,6 +98,9 @@ impl<A: Actor> Sim<A> {
         if wipe {
             Arc::make_mut(&mut node.actor).wipe();
         }
+        if node.incarnation == 1 || !self.started.contains(&id) {
+            self.started.push(id);
+        }
         let cause = self.follow(id, cause, Kind::Started);
         self.input(id, Input::Start, cause);
     }

@@ -67,6 +67,8 @@ pub struct Sim<A: Actor> {
     pub(crate) makings: Makings,
     pub(crate) trace: Trace<A>,
     pub(crate) mail: Vec<Mail<A::Msg>>,
+    /// The processes that have started since [`Sim::take_started`].
+    pub(crate) started: Vec<NodeId>,
     pub(crate) changed: Changed,
     /// An empty buffer, reused for the effects of the next input.
     spare: Effects<A>,
@@ -85,6 +87,7 @@ impl<A: Actor> Clone for Sim<A> {
             makings: self.makings.clone(),
             trace: self.trace.clone(),
             mail: self.mail.clone(),
+            started: self.started.clone(),
             changed: self.changed,
             spare: Vec::new(),
         }
@@ -113,6 +116,7 @@ impl<A: Actor> Sim<A> {
             makings: Makings::new(seed),
             trace: Trace::new(TRACE_CAPACITY),
             mail: Vec::new(),
+            started: Vec::new(),
             changed: Changed::default(),
             spare: Vec::new(),
         }
@@ -223,6 +227,11 @@ impl<A: Actor> Sim<A> {
     /// Takes the inputs that arrived at outside addresses, oldest first.
     pub fn take_mail(&mut self) -> Vec<Mail<A::Msg>> {
         core::mem::take(&mut self.mail)
+    }
+
+    /// The processes that have started since the last call, each one once.
+    pub fn take_started(&mut self) -> Vec<NodeId> {
+        core::mem::take(&mut self.started)
     }
 
     /// Sends a message from an outside address and returns the record of its sending.

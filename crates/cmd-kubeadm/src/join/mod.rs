@@ -172,7 +172,9 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     // The kubelet now has a certificate, which replaces the token.
     let certificate = machine_api::Certificate {
         subject: format!("system:node:{}", node.name()),
-        issuer: "kubernetes".into(),
+        issuer: machine_api::Certificate::read(authority.as_bytes())
+            .ok_or_else(|| Failure::plain("the CA certificate is invalid"))?
+            .subject,
         hosts: Vec::new(),
         key: format!("kubelet-{}", node.name()),
         groups: vec!["system:nodes".into()],

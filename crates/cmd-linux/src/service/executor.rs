@@ -75,6 +75,10 @@ async fn once(process: &Process, unit: &Unit) -> i32 {
     env.extend(unit.environment.iter().cloned());
     let (reader, writer) = pipe();
     write(process, &unit.name, "systemd[1]", &format!("Starting {}...", unit.description));
+    if let Some((code, why)) = unit.obstacle(&|path| process.fs().exists(path)) {
+        write(process, &unit.name, "systemd[1]", &why);
+        return code;
+    }
     let user = if unit.user.is_empty() { None } else { shell::login(process, &unit.user) };
     if user.is_none() && !unit.user.is_empty() {
         let words = format!("{}: Failed to determine user credentials: No such process", unit.name);

@@ -168,6 +168,17 @@ async fn carry_out(process: &Process, node: &Services, line: &Line, command: &st
 }
 
 async fn change(process: &Process, node: &Services, verb: UnitVerb, unit: &Unit) -> i32 {
+    if verb != UnitVerb::Stop {
+        let name = &unit.name;
+        unit.warnings.iter().for_each(|line| executor::write(process, name, "systemd[1]", line));
+        if let Some(why) = unit.bad_setting() {
+            executor::write(process, name, "systemd[1]", &format!("{name}: {why}"));
+            let verb = if verb == UnitVerb::Start { "start" } else { "restart" };
+            process.eprint(format!("Failed to {verb} {name}: Unit {name} has a bad unit file setting.\n"));
+            process.eprint(format!("See system logs and 'systemctl status {name}' for details.\n"));
+            return 1;
+        }
+    }
     if let Some(service) = node.service(&unit.name) {
         node.control(service, verb).await;
         // Returns after the change has taken effect.
@@ -226,11 +237,7 @@ async fn start(process: &Process, unit: &Unit) -> i32 {
     if State::read(process, &unit.name).is_up() {
         return 0;
     }
-    if unit.command.is_empty() {
-        let name = &unit.name;
-        process.eprint(format!("Failed to start {name}: Unit {name} has a bad unit file setting.\nSee system logs and 'systemctl status {name}' for details.\n"));
-        return 1;
-    }
+
     State { active: "activating".into(), since: process.now(), ..State::default() }.write(process, &unit.name);
     let argv = vec![PATH.to_owned(), unit.name.clone()];
     // A service does not inherit the environment of the shell that starts it.
@@ -373,6 +380,8 @@ async fn status(process: &Process, unit: &Unit, node: &Services, line: &Line) ->
     let (result, how) = match state.code {
         0 => ("success", "code=exited, status=0/SUCCESS".to_owned()),
         1 => ("exit-code", "code=exited, status=1/FAILURE".to_owned()),
+        200 => ("exit-code", "code=exited, status=200/CHDIR".to_owned()),
+        217 => ("exit-code", "code=exited, status=217/USER".to_owned()),
         203 => ("exit-code", "code=exited, status=203/EXEC".to_owned()),
         137 => ("signal", "code=killed, status=9/KILL".to_owned()),
         code => ("exit-code", format!("code=exited, status={code}")),
@@ -389,8 +398,11 @@ async fn status(process: &Process, unit: &Unit, node: &Services, line: &Line) ->
         _ => format!("inactive (dead) since {since}; {ago}s ago"),
     };
     let described = if unit.description == unit.name { String::new() } else { format!(" - {}", unit.description) };
-    let mut text =
-        format!("{dot} {}{described}\n     Loaded: loaded ({}; {enabled}; preset: enabled)\n", unit.name, unit.path);
+    let loaded = match unit.bad_setting() {
+        Some(_) => format!("bad-setting (Reason: Unit {} has a bad unit file setting.)", unit.name),
+        None => format!("loaded ({}; {enabled}; preset: enabled)", unit.path),
+    };
+    let mut text = format!("{dot} {}{described}\n     Loaded: {loaded}\n", unit.name);
     for (number, path) in unit.drop_ins.iter().enumerate() {
         let folder = shell::path::parent(path);
         let is_new = number == 0 || shell::path::parent(&unit.drop_ins[number - 1]) != folder;
@@ -404,7 +416,7 @@ async fn status(process: &Process, unit: &Unit, node: &Services, line: &Line) ->
     let program = unit.command.first().map_or("", |path| shell::path::file_name(path));
     match state.active.as_str() {
         _ if state.pid > 0 => text.push_str(&format!("   Main PID: {} ({program})\n", state.pid)),
-        "failed" => text.push_str(&format!("    Process: (code=exited, status={})\n", state.code)),
+        "failed" => text.push_str(&format!("    Process: ExecStart={} ({how})\n", unit.command.join(" "))),
         "activating" if node.service(&unit.name).is_some() => {
             text.push_str(&format!("    Process: ExecStart={} ({how})\n", unit.command.join(" ")));
         }

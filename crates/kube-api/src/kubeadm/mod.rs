@@ -1,7 +1,9 @@
 //! What `kubeadm init` installs. The program and the worlds that start with a cluster use the same files.
 
-use base64::Engine;
-use base64::engine::general_purpose::STANDARD;
+pub mod kubeconfig;
+pub mod pki;
+
+use certificate::Certificate;
 
 /// The manifests of the first node, as `kubeadm init` writes them. `RELEASE` is a placeholder for the Kubernetes release.
 pub const MANIFESTS: [(&str, &str); 4] = [
@@ -16,8 +18,7 @@ pub const OBJECTS: &str = include_str!("objects.json");
 
 /// A CA certificate as PEM in the short form that new worlds use (`Certificate::short`).
 pub fn authority(name: &str) -> String {
-    let certificate = format!(r#"{{"subject":"{name}","issuer":"{name}","hosts":[],"key":"{name}-ca","groups":[]}}"#);
-    let text = STANDARD.encode(certificate);
-    let lines = text.as_bytes().chunks(64).map(|line| format!("{}\n", String::from_utf8_lossy(line)));
-    format!("-----BEGIN CERTIFICATE-----\n{}-----END CERTIFICATE-----\n", lines.collect::<String>())
+    Certificate { subject: name.into(), issuer: name.into(), key: format!("{name}-ca"), ..Certificate::default() }
+        .short()
+        .0
 }

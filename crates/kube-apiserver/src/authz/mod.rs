@@ -59,7 +59,7 @@ impl<'a> Attributes<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Modes {
     /// All requests are allowed (`AlwaysAllow`).
-    all: bool,
+    pub(super) all: bool,
     node: bool,
     rbac: bool,
 }
@@ -71,12 +71,12 @@ impl Default for Modes {
 }
 
 impl Modes {
-    /// Reads the flag. The default is kubeadm's, `Node,RBAC`.
+    /// Reads the flag. The default is `AlwaysAllow`.
     ///
     /// # Errors
     /// The mode is unknown, in the words of the real API server.
     pub(super) fn read(flag: Option<&str>) -> Result<Self, String> {
-        let Some(flag) = flag else { return Ok(Self::default()) };
+        let flag = flag.unwrap_or("AlwaysAllow");
         let mut modes = Self { all: false, node: false, rbac: false };
         for mode in flag.split(',') {
             match mode {

@@ -80,9 +80,11 @@ pub(super) fn answer(server: &Server, path: &str, query: &Query) -> Option<HttpR
     match which {
         "version" if check.is_empty() => Some(json_text(&kube_api::BUILD.info(&server.config.version, true))),
         ".well-known" if check == "openid-configuration" => Some(issuer(server)),
-        "openid" if check == "v1/jwks" => {
-            Some(HttpResponse::new(200, "application/jwk-set+json", crate::tokens::public_keys().to_string()))
-        }
+        "openid" if check == "v1/jwks" => Some(HttpResponse::new(
+            200,
+            "application/jwk-set+json",
+            crate::tokens::public_keys(&server.config.keys).to_string(),
+        )),
         "metrics" if check.is_empty() => Some(super::metrics::answer(server)),
         "healthz" | "livez" | "readyz" => health(server, which, check, query),
         _ => None,

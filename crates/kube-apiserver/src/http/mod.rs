@@ -40,8 +40,7 @@ impl Server {
             Ok(known) => known,
             Err(status) => {
                 if let Some(why) = self.certificate_error(request) {
-                    let text = format!("\"Unable to authenticate the request\" err={why:?}");
-                    self.errors.push(("authentication.go:75", text));
+                    self.log_refusal(why);
                 }
                 return reply(node, id, indented(status_response(&status), agent), out);
             }

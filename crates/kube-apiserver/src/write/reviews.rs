@@ -118,7 +118,8 @@ fn token_review(context: &Context, _: &Request, body: &Object) -> Value {
     if audiences.is_empty() {
         audiences.push(tokens::ISSUER);
     }
-    let user = |audience: &str| tokens::user(context.cache, body.text("/spec/token"), audience, now);
+    let user =
+        |audience: &str| tokens::user(context.cache, &context.config.keys, body.text("/spec/token"), audience, now);
     audiences.retain(|audience| user(audience).is_some());
     match audiences.first().and_then(|audience| user(audience)) {
         Some((user, id)) => {
@@ -168,7 +169,7 @@ pub(super) fn token(context: &mut Context, request: &Request, resource: &Resourc
     let from = context.clock.seconds(context.now);
     let validity = tokens::Validity::new(from, seconds, may_extend);
     let id = meta::uid(context.random);
-    let token = tokens::issue(&account, &audiences, validity, &objects, &id);
+    let token = tokens::issue(&context.config.keys, &account, &audiences, validity, &objects, &id);
     let until = context.now + Micros::secs(seconds.unsigned_abs());
     let mut spec = json!({ "audiences": audiences, "expirationSeconds": seconds, "boundObjectRef": bound });
     if spec["boundObjectRef"].is_null() {

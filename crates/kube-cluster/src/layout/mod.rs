@@ -104,8 +104,7 @@ impl Layout {
         node < self.control_planes
     }
 
-    /// The API server for a node's kubelet and kube-proxy. Kubelets on control plane nodes use their own one
-    /// (`ControlPlaneKubeletLocalMode`), and all others the cluster's endpoint.
+    /// The API server for programs in pods that have no kubeconfig.
     fn endpoint(self) -> (NodeId, String) {
         let node = if self.control_planes > 1 { IN_FRONT } else { NodeId(API_SERVER) };
         (node, format!("{}:{SECURE_PORT}", self.named().endpoint()))
@@ -127,7 +126,8 @@ pub fn placed(etcd: &[NodeId], epoch: u64, layout: Layout) -> Vec<Placed> {
     };
     let routes: Arc<[host::Route]> = (0..layout.nodes()).map(route).collect();
     let kubelets = (0..layout.nodes()).map(|node| (Nodes::address(node), NodeId(KUBELET + node))).collect();
-    let context = ClusterContext { etcd, epoch, layout, routes, kubelets };
+    let disks = files::Disks::new(layout.named(), layout.set_up);
+    let context = ClusterContext { etcd, disks, epoch, layout, routes, kubelets };
     let mut all: Vec<Placed> = (0..layout.control_planes).flat_map(|node| context.control_plane(node)).collect();
     all.extend(context.balancer());
     // In a world of bare nodes, the learner runs kubeadm.
@@ -152,6 +152,7 @@ fn placed_at(name: &str, node: NodeId, component: Box<dyn Component>) -> Placed 
 /// What the components need to know about each other.
 struct ClusterContext<'a> {
     etcd: &'a [NodeId],
+    disks: files::Disks,
     epoch: u64,
     layout: Layout,
     routes: Arc<[host::Route]>,
@@ -165,8 +166,6 @@ impl ClusterContext<'_> {
         let (name, address) = (layout.named().name(node), Nodes::address(node));
         let (local, server) = layout.local(node);
         let config = kube_apiserver::Config {
-            // Each API server uses the etcd member on its own node.
-            etcd: self.etcd.get(node as usize).copied().into_iter().collect(),
             address: address.clone(),
             hostname: name.clone(),
             kubelets: Arc::clone(&self.kubelets),
@@ -248,20 +247,13 @@ impl ClusterContext<'_> {
             disk: Some(disk),
         };
         let mut scheduler = kube_scheduler::Config::new(server, epoch, &name);
-        scheduler.address = endpoint.clone();
+        scheduler.address = endpoint;
         let scheduler = Process::of("kube-scheduler", Box::new(kube_scheduler::Scheduler::new(scheduler)));
         let scheduler = scheduler.map(|process| {
             let name = format!("{SCHEDULERS}{name}");
             Placed { starts: false, ..placed_at(&name, NodeId(ANOTHER_SCHEDULER + node), Box::new(process)) }
         });
-        let (server, endpoint) = if is_control_plane { layout.local(node) } else { (server, endpoint) };
-        let mut config = kubelet::Config::new(server, epoch, &name, &address, &network);
-        config.address = endpoint;
-        let servers = (0..layout.control_planes).flat_map(|node| {
-            [Nodes::address(node), layout.named().name(node)].map(|host| (host, layout.local(node).0))
-        });
-        let in_front = (layout.control_planes > 1).then(|| (Nodes::BALANCER.to_owned(), IN_FRONT));
-        config.servers = servers.chain(in_front).collect();
+        let mut config = kubelet::Config::new(self.disks.of(node), epoch, &name, &address, &network);
         if is_control_plane {
             config.processes = self.processes(node);
         }

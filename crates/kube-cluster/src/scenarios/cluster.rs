@@ -1,5 +1,6 @@
 //! A cluster of three nodes for tests.
 
+use certificate::{Certificate, ServerTls};
 use json::{Value, json};
 use kube_api::{EventKind, Object, Verb};
 use kube_apiserver::testing::{CLIENT, World, request};
@@ -7,7 +8,10 @@ use kube_controllers::ControllerManager;
 use kube_node::host::{self, Host};
 use kube_node::kubelet::{self, Kubelet};
 use kube_node::proxy::{self, Proxy};
+use kube_runtime::Daemon;
 use kube_runtime::Msg;
+use kube_runtime::connection::{Listener, Port, Service};
+use kube_runtime::files::Disks;
 use kube_scheduler::Scheduler;
 use sim::{EventId, Kind, Micros, NodeId, Time};
 
@@ -59,9 +63,18 @@ impl Cluster {
         let api = kube_apiserver::testing::API;
         world.add(MANAGER, ControllerManager::new(kube_controllers::Config::new(api, EPOCH, "controlplane")));
         world.add(SCHEDULER, Scheduler::new(kube_scheduler::Config::new(api, EPOCH, "controlplane")));
+        let disks = Disks::new(protocol::Nodes::FEW, true);
+        let certificate =
+            Certificate::read(&disks.of(0)["/etc/kubernetes/pki/apiserver.crt"]).expect("kubeadm has written it");
+        let port = Port {
+            address: "0.0.0.0".into(),
+            number: 6_443,
+            tls: Some(ServerTls { certificate, client_authority: None }),
+        };
+        let listener = Listener { machine: "172.18.0.10".into(), service: Service::Api, ports: vec![port] }.into();
         for (index, name) in ["controlplane", "worker1", "worker2"].into_iter().enumerate() {
             let (ip, network) = (format!("172.18.0.1{index}"), format!("10.244.{index}."));
-            let mut config = kubelet::Config::new(api, EPOCH, name, &ip, &network);
+            let mut config = kubelet::Config::new(disks.of(index as u32), EPOCH, name, &ip, &network);
             if index == 0 {
                 config.taints = vec![json!({ "key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule" })];
             }
@@ -78,7 +91,9 @@ impl Cluster {
                 };
                 world.add(PROXIES[index], Proxy::new(proxy));
             }
-            world.add(KUBELETS[index], Kubelet::new(config));
+            let mut kubelet = Kubelet::new(config);
+            kubelet.on_listener(api, &listener);
+            world.add(KUBELETS[index], kubelet);
         }
         world.run(Micros::secs(10));
         // A kubelet is not allowed to set the role of its node.

@@ -1,14 +1,13 @@
 //! The configuration of CoreDNS: server blocks with plugins, and the way in which each plugin answers a query
 //! (`github.com/coredns/caddy/caddyfile`, `plugin/rewrite`, `plugin/hosts`, `plugin/forward`).
 
+use kube_runtime::flags::DIRECTIVES;
 use regex_lite::Regex;
 use std::sync::Arc;
 
-/// All directives of CoreDNS (`core/dnsserver/zdirectives.go`).
-const DIRECTIVES: &str = "acl any auto autopath azure bind bufsize cache cancel chaos clouddns debug dns64 dnssec dnstap erratic errors \
-    etcd file forward geoip grpc grpc_server header health hosts https https3 import k8s_external kubernetes loadbalance local log loop \
-    metadata minimal multisocket nomad nsid on pprof prometheus quic ready reload rewrite root route53 secondary sign template \
-    timeouts tls trace transfer tsig view whoami";
+/// The other properties of the plugin `kubernetes` (`plugin/kubernetes/setup.go`).
+const PROPERTIES: &str = "apiserver_burst apiserver_max_inflight apiserver_qps endpoint endpoint_pod_names ignore kubeconfig \
+    labels multicluster namespace_labels noendpoints startup_timeout tls ttl";
 
 /// A configuration.
 #[derive(Clone, Debug)]
@@ -28,6 +27,12 @@ struct Server {
     kubernetes: Vec<String>,
     kubernetes_fall_through: Vec<String>,
     forwards: Vec<(String, String)>,
+    /// The only namespaces whose names exist; empty for all.
+    namespaces: Vec<String>,
+    /// Whether `kubernetes` answers for the addresses of pods.
+    has_pods: bool,
+    /// The ports of `health`, `ready` and `prometheus`.
+    http_ports: Vec<u16>,
     has_log: bool,
     has_loop: bool,
     has_reload: bool,
@@ -72,6 +77,8 @@ pub(super) enum Step {
     Cluster { name: String, zone: String },
     /// `forward`, to an address or to the name servers in a file.
     Forward { to: String, name: String },
+    /// `kubernetes`, for a name that its properties exclude.
+    Hidden,
     /// No plugin answers.
     Refuse,
 }
@@ -198,6 +205,11 @@ impl Corefile {
         self.servers.iter().any(|server| server.port == port)
     }
 
+    /// Whether a server block or a plugin has this port.
+    pub(super) fn listens_on(&self, port: u16) -> bool {
+        self.servers.iter().any(|server| server.port == port || server.http_ports.contains(&port))
+    }
+
     /// The zones that the plugin `loop` tests, each with its port and the target of `forward`.
     pub(super) fn tested_zones(&self) -> impl Iterator<Item = (&str, u16, &str)> {
         self.servers.iter().filter(|server| server.has_loop).filter_map(|server| {
@@ -234,7 +246,15 @@ impl Corefile {
             return vec![step];
         }
         if let Some(zone) = server.kubernetes.iter().filter(|zone| is_in(&name, zone)).max_by_key(|zone| zone.len()) {
-            steps.push(Step::Cluster { name: name.clone(), zone: zone.clone() });
+            let mut labels = name.strip_suffix(zone.as_str()).unwrap_or_default().rsplit('.').skip(1);
+            let is_hidden = match (labels.next(), labels.next()) {
+                (Some("pod"), Some(_)) if !server.has_pods => true,
+                (Some("pod" | "svc"), Some(namespace)) => {
+                    !server.namespaces.is_empty() && !server.namespaces.iter().any(|known| known == namespace)
+                }
+                _ => false,
+            };
+            steps.push(if is_hidden { Step::Hidden } else { Step::Cluster { name: name.clone(), zone: zone.clone() } });
             if !server.kubernetes_fall_through.iter().any(|zone| is_in(&name, zone)) {
                 return steps;
             }
@@ -292,6 +312,16 @@ impl Server {
         read: &dyn Fn(&str) -> Option<String>,
     ) -> Result<(), String> {
         match name {
+            "health" | "ready" | "prometheus" => {
+                let default = match name {
+                    "health" => ":8080",
+                    "ready" => ":8181",
+                    _ => ":9153",
+                };
+                let address = arguments.first().unwrap_or(&default);
+                let port = address.rsplit_once(':').and_then(|(_, port)| port.parse().ok());
+                self.http_ports.push(port.ok_or_else(|| format!("address {address}: missing port in address"))?);
+            }
             "log" => self.has_log = true,
             "loop" => self.has_loop = true,
             "reload" => self.has_reload = true,
@@ -302,10 +332,24 @@ impl Server {
                     arguments.iter().map(|argument| zone(argument)).collect()
                 };
                 self.kubernetes = zones;
-                for line in block.iter().filter(|line| line[0] == "fallthrough") {
-                    let all = [""];
-                    let zones = if line.len() == 1 { &all[..] } else { &line[1..] };
-                    self.kubernetes_fall_through.extend(zones.iter().map(|one| zone(one)));
+                for line in block {
+                    match line[..] {
+                        ["fallthrough"] => self.kubernetes_fall_through.push(String::new()),
+                        ["fallthrough", ref zones @ ..] => {
+                            self.kubernetes_fall_through.extend(zones.iter().map(|one| zone(one)))
+                        }
+                        ["namespaces", ref names @ ..] => self.namespaces.extend(names.iter().map(|name| zone(name))),
+                        ["pods", mode @ ("disabled" | "insecure" | "verified")] => self.has_pods = mode != "disabled",
+                        ["pods", mode] => {
+                            return Err(format!(
+                                "wrong value for pods: {mode},  must be one of: disabled, verified, insecure"
+                            ));
+                        }
+                        [name, ..] if !PROPERTIES.split(' ').any(|known| known == name) => {
+                            return Err(format!("unknown property '{name}'"));
+                        }
+                        _ => {}
+                    }
                 }
             }
             "hosts" => self.hosts = Some(Hosts::parse(arguments, block, &self.zones, read)),

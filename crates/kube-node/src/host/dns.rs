@@ -134,6 +134,11 @@ impl Dns {
         self.client.close(out);
     }
 
+    /// Whether it has opened a port, for queries or for HTTP.
+    pub(super) fn listens_on(&self, port: u16) -> bool {
+        self.config.listens_on(port)
+    }
+
     /// Whether it answers queries at a port.
     pub(super) fn serves(&self, port: u16) -> bool {
         self.config.serves(port)
@@ -190,6 +195,7 @@ impl Dns {
                 // A file without the record of a zone cannot answer that the name does not exist.
                 Step::Hosts(addresses) if addresses.is_empty() => Answer::ServerFailure,
                 Step::Hosts(addresses) => of_kind(Answer::Addresses(addresses), query.kind),
+                Step::Hidden => Answer::NoSuchName,
                 Step::Host(name) => of_kind(Answer::Name(name), query.kind),
                 Step::Cluster { name, .. } if name.ends_with(".in-addr.arpa") => {
                     of_kind(self.name_of(&name), query.kind)

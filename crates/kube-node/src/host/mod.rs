@@ -134,9 +134,10 @@ impl Running {
 
     /// Whether a program in it listens on a port.
     fn listens_on(&self, port: u16) -> bool {
-        self.spec.ports.contains(&port)
-            || self.listens.contains(&port)
-            || self.dns.as_ref().is_some_and(|dns| dns.serves(port))
+        match &self.dns {
+            Some(dns) => dns.listens_on(port),
+            None => self.spec.ports.contains(&port) || self.listens.contains(&port),
+        }
     }
 }
 

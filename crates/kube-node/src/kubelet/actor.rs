@@ -4,19 +4,22 @@ use super::backoff::Backoff;
 use super::config::Source;
 use super::eviction::Evictions;
 use super::host::Streams;
+use super::identity::Identity;
 use super::logs::Follower;
 use super::machine::Config;
 use super::node::NodeAgent;
 use super::runtime::Runtime;
 use super::serving::Serving;
 use super::setup::Setup;
+use super::startup::{Disk, Failure};
 use super::statics::{is_mirror, is_outlived};
 use super::status::{Place, status};
 use super::url_pods::UrlPods;
 use super::visitors::Visitors;
 use super::worker::{Lifecycle, PodWorker, Relist, Stage};
+use kube_runtime::addresses::NOBODY;
 
-use kube_api::{EventKind, Object, Reason, Status, User};
+use kube_api::{EventKind, Object, Reason, Status};
 use kube_runtime::Clock;
 use kube_runtime::Log;
 use kube_runtime::Msg;
@@ -24,16 +27,12 @@ use kube_runtime::Note;
 use kube_runtime::client::{Change, Client, Notification, Out, Settings, kinds};
 use kube_runtime::health;
 use kube_runtime::host::HostMsg;
-use sim::{Actor, Input, Micros, NodeId, Time};
+use sim::{Actor, Input, Micros, Time};
 use sorted::SortedMap;
 use std::sync::Arc;
 
 /// The interval at which statuses are compared with the stored ones, and rejected updates are repeated (`syncPeriod`).
 const STATUS_SYNC: Micros = Micros::secs(10);
-/// The port of the API servers.
-const SECURE_PORT: u16 = 6443;
-/// An address at which nothing listens.
-const NOBODY: NodeId = NodeId(u32::MAX - 1);
 
 /// The purpose of a call.
 #[derive(Clone, Debug)]
@@ -79,12 +78,12 @@ pub struct Kubelet {
 }
 
 impl Kubelet {
-    pub fn new(config: Config) -> Self {
-        let user = User::new(format!("system:node:{}", config.name), vec!["system:nodes".into()]);
+    pub fn new(mut config: Config) -> Self {
+        let disk = Disk::new(std::mem::take(&mut config.files), &config.ip);
         let client = Client::new(Settings {
-            server: config.server,
-            address: config.address.clone().into(),
-            user: Arc::new(user),
+            server: NOBODY,
+            address: "".into(),
+            user: Arc::default(),
             agent: "kubelet".into(),
             host: config.name.clone().into(),
             clock: Clock { epoch: config.epoch },
@@ -108,7 +107,7 @@ impl Kubelet {
             statuses_paused_until: None,
             log: Log::new(clock),
             streams: Streams::default(),
-            setup: Setup::default(),
+            setup: Setup::new(disk),
             evictions: Evictions::default(),
             serving: Serving::default(),
             visitors: Visitors::default(),
@@ -118,24 +117,19 @@ impl Kubelet {
 
     /// Starts as far as the files on the node allow it.
     fn come_up(&mut self, now: Time, out: &mut Out) {
-        let has_changed = !self.config.is_set_up || !self.setup.disk.is_empty();
-        if let Err(failure) =
-            if has_changed { self.setup.disk.check().and_then(|()| self.check_machine()) } else { Ok(()) }
-        {
-            match failure.code {
-                1 => self.log.error(now, "run.go:72", &failure.words),
-                _ => failure.words.lines().for_each(|line| self.log.raw(line.to_owned())),
+        let identity = match self.read_files(now) {
+            Ok(identity) => identity,
+            Err(failure) => {
+                match failure.words.starts_with("kubelet.service") {
+                    true => failure.words.lines().for_each(|line| self.log.raw(line.to_owned())),
+                    false => self.log.error(now, "run.go:72", &failure.words),
+                }
+                return out.exit(failure.code);
             }
-            return out.exit(failure.code);
-        }
-        self.go_by_kubeconfig();
-        let waits = !self.config.is_set_up && self.bootstrap(now);
-        if !self.setup.disk.is_empty() {
-            self.setup.settings = self.setup.disk.settings();
-            self.config.max_pods = self.setup.settings.max_pods;
-            self.open_ports(out);
-            self.url_pods.start(now, &self.setup.settings.pod_url);
-        }
+        };
+        self.config.max_pods = self.setup.settings.max_pods;
+        self.open_ports(out);
+        self.url_pods.start(now, &self.setup.settings.pod_url);
         if let Some(version) = self.setup.disk.version() {
             self.config.version = version;
         }
@@ -145,8 +139,13 @@ impl Kubelet {
         self.relist = Relist { first: now + Micros(out.random() % 1_000_000) };
         self.relisted = now;
         // Without a certificate, it only runs its static pods, which can include its own API server.
-        if !waits {
-            self.register(now, out);
+        match identity {
+            Identity::Own(kubeconfig) => {
+                self.client.connect(kubeconfig);
+                self.register(now, out);
+            }
+            Identity::Bootstrap(kubeconfig) => self.bootstrap(now, kubeconfig),
+            Identity::Standalone => self.log.info(now, "server.go:640", "\"Standalone mode, no API client\""),
         }
         self.read_manifests(now, out);
         self.adopt(now, out);
@@ -154,11 +153,12 @@ impl Kubelet {
         self.watch_runtime(out);
     }
 
-    /// Selects the server from its kubeconfig file.
-    fn go_by_kubeconfig(&mut self) {
-        let Some((host, port)) = self.setup.disk.endpoint() else { return };
-        let server = self.config.servers.iter().find(|(address, _)| *address == host && port == SECURE_PORT);
-        self.client.switch_server(server.map_or(NOBODY, |(_, server)| *server), format!("{host}:{port}").into());
+    fn read_files(&mut self, now: Time) -> Result<Identity, Failure> {
+        let settings = self.setup.disk.start()?;
+        let identity = self.identity(now, &settings)?;
+        self.check_machine(&settings.all)?;
+        self.setup.settings = settings;
+        Ok(identity)
     }
 
     /// Registers its node, and starts its watches.
@@ -336,7 +336,9 @@ impl Kubelet {
     fn handle_response(&mut self, now: Time, id: u64, result: Result<Object, Status>, out: &mut Out) {
         let then = self.calls.remove(&id);
         let is_status = matches!(then, Some(Call::Status(_) | Call::CreateMirror(_) | Call::DeleteMirror(_)));
-        if is_status && result.as_ref().is_err_and(|status| status.reason.code() >= 500) {
+        // A mirror pod that admission forbids must not delay the statuses of other pods.
+        let lasts = |code| code >= 500 || code == 401 || code == 403 && !matches!(then, Some(Call::CreateMirror(_)));
+        if is_status && result.as_ref().is_err_and(|status| lasts(status.reason.code())) {
             self.statuses_paused_until = Some(now + STATUS_SYNC);
         }
         match (then, result) {

@@ -7,12 +7,15 @@ use super::runtime::Container;
 use super::startup::Disk;
 use super::statics::{MANIFESTS, place};
 use super::worker::{Lifecycle, PodWorker, Stage};
+use certificate::{Certificate, ServerTls};
 use kube_runtime::Log;
 use kube_runtime::Msg;
+use kube_runtime::connection::{self, Listener, Port};
 use kube_runtime::process::number;
 use kube_runtime::{Daemon, Summary};
 use machine_api::node::{Process, Request, Response, RuntimeVerb, Service, Socket};
 use sim::{NodeId, Time};
+use std::sync::Arc;
 
 /// The maximum number of rows in a panel.
 const ROWS: usize = 30;
@@ -42,15 +45,32 @@ impl Daemon for Kubelet {
         } else if folder == BOOT_ID {
             self.config.boots += 1;
             self.runtime.reboot();
-        } else {
+        } else if files.is_empty() {
             // A node without its files has to be set up again.
-            self.config.is_set_up &= !files.is_empty();
+            (self.config.is_set_up, self.setup.certificate) = (false, None);
+        } else {
+            let files = files.iter().map(|(path, content)| (path.clone(), content.as_slice().into()));
+            let before = std::mem::replace(&mut self.setup.disk, Disk::new(files.collect(), &self.config.ip));
             // The runtime reloads the network configuration whenever the directory changes (`go-cni`,
-            // `pkg/cri/server/cni_conf_syncer.go`).
-            let is_gone = self.setup.put(Disk::new(files));
-            // A node that was reset gets its network back when it joins again.
-            self.config.has_network &= !is_gone || !self.config.is_set_up;
+            // `pkg/cri/server/cni_conf_syncer.go`). A node that was reset gets its network back when it joins again.
+            let is_gone = before.network.is_some() && self.setup.disk.network.is_none();
+            self.config.has_network &= !(is_gone && (self.config.is_set_up || self.node.node().is_some()));
         }
+    }
+
+    fn listener(&self) -> Option<Listener> {
+        let certificate = Certificate { subject: self.config.name.clone(), ..Certificate::default() };
+        let port = Port {
+            address: "0.0.0.0".into(),
+            number: super::visitors::SECURE_PORT,
+            tls: Some(ServerTls { certificate, client_authority: None }),
+        };
+        let service = connection::Service::Kubelet(self.setup.settings.access.clone());
+        Some(Listener { machine: self.config.ip.clone(), service, ports: vec![port] })
+    }
+
+    fn on_listener(&mut self, process: NodeId, listener: &Arc<Listener>) {
+        self.client.on_listener(process, listener);
     }
 
     fn restart_plan(&self, process: NodeId, now: Time) -> Option<String> {

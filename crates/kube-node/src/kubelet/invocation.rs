@@ -7,6 +7,7 @@ use container_api::File;
 use json::Value;
 use kube_api::User;
 use kube_runtime::Invocation;
+use kube_runtime::kubeconfig::ACCOUNT;
 
 impl Kubelet {
     /// The parameters for the program of a pod's container.
@@ -15,6 +16,7 @@ impl Kubelet {
         let mut invocation = Invocation {
             arguments: argv.iter().map(|word| (*word).to_owned()).collect(),
             release: release.to_owned(),
+            machine: self.setup.disk.process.machine.clone(),
             ..Invocation::default()
         };
         let Some(worker) = self.workers.get(uid) else { return invocation };
@@ -24,24 +26,26 @@ impl Kubelet {
             let name = format!("system:serviceaccount:{namespace}:{account}");
             invocation.account = Some(User::new(name, groups.into()));
         }
-        let mut files = (!self.setup.disk.is_empty()).then(Default::default);
+
         for mount in spec["volumeMounts"].as_array().into_iter().flatten() {
             let volume = worker.pod.list("/spec/volumes").iter().find(|volume| volume["name"] == mount["name"]);
             let (Some(inside), Some(volume)) = (mount["mountPath"].as_str(), volume) else { continue };
             let inside = inside.trim_end_matches('/');
             if let Some(outside) = volume["hostPath"]["path"].as_str() {
                 let outside = outside.trim_end_matches('/');
-                if let Some(files) = &mut files {
-                    self.setup.disk.beneath(outside, inside, files);
-                }
+
                 invocation.mounts.push((inside.to_owned(), outside.to_owned()));
+            } else if inside == ACCOUNT {
+                // The account stands for its token.
+                invocation.files.insert(format!("{ACCOUNT}/token"), Default::default());
+                invocation.files.insert(format!("{ACCOUNT}/ca.crt"), self.setup.settings.authority.clone().into());
             } else {
                 let content = keys(&worker.read, volume, 0o644).into_iter();
                 let path = |file: &File| format!("{inside}/{}", file.path);
-                files.get_or_insert_default().extend(content.map(|file| (path(&file), file.content)));
+                invocation.files.extend(content.map(|file| (path(&file), file.content.into())));
             }
         }
-        invocation.files = files;
+        invocation.mount(&mut self.setup.disk.process.files.iter().map(|(path, content)| (path, content.clone())));
         invocation
     }
 }

@@ -3,16 +3,15 @@
 use super::reserved::Resources;
 use super::statics::Program;
 use json::Value;
+use net::Bytes;
 use sim::NodeId;
 use sorted::SortedMap;
-use std::sync::Arc;
 
 /// The configuration of a kubelet.
 #[derive(Clone, Debug)]
 pub struct Config {
-    pub server: NodeId,
-    /// The server's address, as in messages.
-    pub address: String,
+    /// The files of its node in a new world, by path.
+    pub files: SortedMap<String, Bytes>,
     /// The Unix time at which the simulation starts, in seconds.
     pub epoch: u64,
     /// The node's name.
@@ -40,9 +39,8 @@ pub struct Config {
     pub containerd: Option<NodeId>,
     /// The process of the node's operating system, if it has one.
     pub host: Option<NodeId>,
-    /// The servers that a kubeconfig file can contain, by name and address.
-    pub servers: Arc<[(String, NodeId)]>,
-    /// Whether the node is already set up. Otherwise, the kubelet depends on the files that it finds.
+
+    /// Whether the node has belonged to the cluster from the beginning, so that other nodes have routes to its pods.
     pub is_set_up: bool,
     /// Whether there is a network for pods.
     pub has_network: bool,
@@ -54,10 +52,9 @@ pub struct Config {
 
 impl Config {
     /// A node with 4 CPUs and 8 GiB of memory.
-    pub fn new(server: NodeId, epoch: u64, name: &str, ip: &str, network: &str) -> Self {
+    pub fn new(files: SortedMap<String, Bytes>, epoch: u64, name: &str, ip: &str, network: &str) -> Self {
         Self {
-            server,
-            address: kube_runtime::addresses::API_SERVER_ADDRESS.into(),
+            files,
             epoch,
             name: name.into(),
             ip: ip.into(),
@@ -74,7 +71,7 @@ impl Config {
             processes: Vec::new(),
             containerd: None,
             host: None,
-            servers: Arc::default(),
+
             is_set_up: true,
             has_network: true,
             boots: 0,

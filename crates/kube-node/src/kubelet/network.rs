@@ -3,7 +3,6 @@
 
 use super::actor::Kubelet;
 use super::config::Source;
-use super::setup::NETWORKS;
 use super::volumes::keys;
 use super::worker::PodWorker;
 use json::Value;
@@ -15,7 +14,7 @@ use sim::Time;
 use std::net::Ipv4Addr;
 
 /// The first address of a range such as `10.244.1.0/24`, and the number of its addresses.
-fn parse(range: &str) -> Option<(u32, u32)> {
+pub(super) fn parse(range: &str) -> Option<(u32, u32)> {
     let (address, bits) = range.split_once('/')?;
     let size = 1_u32.checked_shl(32_u32.checked_sub(bits.parse().ok()?)?)?;
     Some((number(address)? & !(size - 1), size))
@@ -38,15 +37,6 @@ fn flannel_error(worker: &PodWorker, node: &str) -> Option<String> {
 }
 
 impl Kubelet {
-    /// The range in the first network configuration of the node, if it contains one.
-    fn configured_range(&self) -> Option<String> {
-        let (_, content) = self.setup.disk.inside(NETWORKS).find(|(path, _)| path.ends_with(".conflist"))?;
-        let config: Value = json::from_slice(content).ok()?;
-        let ipam = &config["plugins"][0]["ipam"];
-        let range = ipam["ranges"][0][0]["subnet"].as_str().or(ipam["subnet"].as_str());
-        range.filter(|range| parse(range).is_some()).map(str::to_owned)
-    }
-
     /// Chooses the address of a new sandbox.
     ///
     /// # Errors
@@ -54,8 +44,7 @@ impl Kubelet {
     pub(super) fn assign_address(&mut self, out: &mut Out) -> Result<String, String> {
         let initial = format!("{}0/24", self.config.network);
         // A node that was set up has a configuration with its initial range. Add-ons use the range of the Node.
-        let is_untouched = self.config.is_set_up && self.setup.disk.is_empty();
-        let configured = if is_untouched { Some(initial.clone()) } else { self.configured_range() };
+        let configured = super::cni::add(&self.setup.disk)?;
         if configured.is_none() && self.runtime.lacks_subnet {
             let why =
                 "failed to load flannel 'subnet.env' file: open /run/flannel/subnet.env: no such file or directory";

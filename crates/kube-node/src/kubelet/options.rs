@@ -19,7 +19,7 @@ enum Form {
 }
 
 /// Flags with their settings.
-const FLAGS: [(&str, &str, Form); 20] = [
+const FLAGS: [(&str, &str, Form); 22] = [
     ("allowed-unsafe-sysctls", "allowedUnsafeSysctls", Form::List),
     ("anonymous-auth", "authentication.anonymous.enabled", Form::Switch),
     ("authentication-token-webhook", "authentication.webhook.enabled", Form::Switch),
@@ -35,8 +35,10 @@ const FLAGS: [(&str, &str, Form); 20] = [
     ("kube-reserved", "kubeReserved", Form::Pairs('=')),
     ("manifest-url", "staticPodURL", Form::Text),
     ("max-pods", "maxPods", Form::Number),
+    ("pod-manifest-path", "staticPodPath", Form::Text),
     ("read-only-port", "readOnlyPort", Form::Number),
     ("resolv-conf", "resolvConf", Form::Text),
+    ("rotate-certificates", "rotateCertificates", Form::Switch),
     ("rotate-server-certificates", "serverTLSBootstrap", Form::Switch),
     ("seccomp-default", "seccompDefault", Form::Switch),
     ("system-reserved", "systemReserved", Form::Pairs('=')),
@@ -62,6 +64,33 @@ fn setting(words: &[&str], flag: &str, form: Form) -> Option<Value> {
         }
         Form::Text | Form::Switch => value.into(),
     })
+}
+
+/// Checks that the settings with a flag have the right type in a file.
+pub(super) fn check_types(config: &Value) -> Result<(), String> {
+    for (_, path, form) in FLAGS {
+        let found = match path.split('.').fold(config, |parent, name| &parent[name]) {
+            Value::Null => continue,
+            Value::Bool(_) => "bool",
+            Value::String(_) => "string",
+            Value::Array(_) => "array",
+            Value::Object(_) => "object",
+            _ => "number",
+        };
+        let (wanted, name) = match form {
+            Form::Switch => ("bool", "bool"),
+            Form::Number => ("number", "int32"),
+            Form::Text => ("string", "string"),
+            Form::List => ("array", "[]string"),
+            Form::Pairs(_) => ("object", "map[string]string"),
+        };
+        if found != wanted {
+            return Err(format!(
+                "json: cannot unmarshal {found} into Go struct field KubeletConfiguration.{path} of type {name}"
+            ));
+        }
+    }
+    Ok(())
 }
 
 impl Disk {

@@ -98,7 +98,7 @@ impl Kubelet {
     ///
     /// # Errors
     /// The kubelet cannot run on it.
-    pub(super) fn check_machine(&mut self) -> Result<(), Failure> {
+    pub(super) fn check_machine(&mut self, config: &Value) -> Result<(), Failure> {
         let (disk, wrong) = (&self.setup.disk, |why: &str| failed(&format!("failed to run Kubelet: {why}")));
         self.runtime.settings = disk.runtime();
         if self.runtime.settings.lacks_cri {
@@ -106,8 +106,7 @@ impl Kubelet {
             let why = "rpc error: code = Unimplemented desc = unknown service runtime.v1.RuntimeService";
             return Err(wrong(&format!("validate service connection: {step}: {why}")));
         }
-        self.config.resources =
-            Resources::of(&disk.configuration().unwrap_or_default(), disk).map_err(|why| wrong(&why))?;
+        self.config.resources = Resources::of(config, disk).map_err(|why| wrong(&why))?;
         let Some(resource) = RESERVABLE.into_iter().find(|resource| self.config.allocatable(resource) < 0) else {
             return Ok(());
         };

@@ -71,6 +71,7 @@ impl Kubelet {
         }
         match self.prepare(uid, &pod, out) {
             Ok(ip) => {
+                self.report_missing_dns(now, &pod, out);
                 self.runtime.run_sandbox(now, &pod, ip);
                 self.sync_status(now, uid, out);
                 self.sync_containers(now, uid, out);
@@ -89,6 +90,9 @@ impl Kubelet {
         if let Some(why) = self.device_error(uid) {
             return Err(failed("FailedPrepareDynamicResources", format!("Failed to prepare dynamic resources: {why}")));
         }
+        if let Some(why) = self.setup.disk.resolver_error(&self.setup.settings) {
+            return Err(no_sandbox(why));
+        }
         let worker = self.workers.get(uid);
         if let Some(why) = worker.and_then(|worker| config::runtime_error(&worker.read, pod, &self.runtime.settings)) {
             return Err(no_sandbox(why));
@@ -100,6 +104,20 @@ impl Kubelet {
             let id = uid.replace('-', "");
             no_sandbox(format!("rpc error: code = Unknown desc = failed to setup network for sandbox {id:?}: {why}"))
         })
+    }
+
+    /// Reports that a pod gets the name servers of the node (`pkg/kubelet/network/dns/dns.go`, `GetPodDNS`).
+    fn report_missing_dns(&mut self, now: Time, pod: &Object, out: &mut Out) {
+        let wants_it = match pod.text("/spec/dnsPolicy") {
+            "ClusterFirst" | "" => !pod.flag("/spec/hostNetwork"),
+            policy => policy == "ClusterFirstWithHostNet",
+        };
+        if wants_it && self.setup.settings.dns.is_empty() {
+            let why = "kubelet does not have ClusterDNS IP configured and cannot create Pod using \"ClusterFirst\" policy. \
+                Falling back to \"Default\" policy.";
+            let message = format!("pod: \"{}_{}({})\". {why}", pod.name(), pod.namespace(), pod.uid());
+            self.client.record_event(now, EventSpec::warning(pod, "", "MissingClusterDNS", message), out);
+        }
     }
 
     fn retry_sandbox(&mut self, now: Time, uid: &str, pause: Micros, event: EventSpec, out: &mut Out) {

@@ -7,9 +7,8 @@ use container_api::Channel;
 use json::{Value, json};
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
+use kube_runtime::feature_gates;
 use kube_runtime::host::{Exec, HostMsg};
-use kube_runtime::{feature_gates, files};
-use protocol::Nodes;
 use sim::{NodeId, Time};
 use sorted::SortedSet;
 
@@ -84,13 +83,9 @@ impl Kubelet {
 
     /// The configuration in use, with its defaults.
     fn configuration(&self) -> Value {
-        let own = self.setup.disk.configuration().unwrap_or_else(|| {
-            let all = files::of(Nodes::default(), 0, true);
-            let text = all.iter().find(|(path, _)| path == super::startup::CONFIG).map_or("", |(_, text)| text);
-            yaml::documents(text).unwrap_or_default().into_iter().next().unwrap_or_default()
-        });
+        let own = &self.setup.settings.all;
         let mut config = json::from_str(DEFAULTS).unwrap_or_default();
-        merge(&mut config, &own);
+        merge(&mut config, own);
         config["maxPods"] = self.config.max_pods.into();
         if !self.setup.settings.signs_serving && own.get("tlsCertFile").is_none() {
             config["tlsCertFile"] = "/var/lib/kubelet/pki/kubelet.crt".into();

@@ -7,35 +7,33 @@ use super::startup::{Disk, Settings};
 use super::worker::PodWorker;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use certificate::Certificate;
 use json::{Value, json};
-use kube_api::{Object, Request, Status, User, Verb};
+use kube_api::{Object, Request, Status, Verb};
 use kube_runtime::client::{Out, kinds};
+use kube_runtime::kubeconfig::Kubeconfig;
 use sim::{Micros, Time};
-use std::sync::Arc;
 
 /// The interval at which it checks for an issued certificate, and repeats rejected requests.
 const PERIOD: Micros = Micros::secs(1);
 /// The folder for the configuration of network plugins.
 pub(super) const NETWORKS: &str = "/etc/cni/net.d";
-/// The group of bootstrap tokens from kubeadm.
-const BOOTSTRAPPERS: &str = "system:bootstrappers:kubeadm:default-node-token";
 
 /// The files for the start of a kubelet, and the state of its certificate.
 #[derive(Clone, Debug, Default)]
 pub(super) struct Setup {
-    /// Empty if nothing has changed since the node was set up.
     pub(super) disk: Disk,
     /// The kubelet's configuration at its start.
     pub(super) settings: Settings,
-    /// Whether it has received a certificate, which is stored in `/var/lib/kubelet/pki`.
-    has_certificate: bool,
+    /// The certificate that it has received, which a real one stores in `/var/lib/kubelet/pki`.
+    pub(super) certificate: Option<Certificate>,
     asking: Option<Asking>,
 }
 
 /// A certificate request in progress.
 #[derive(Clone, Debug)]
 struct Asking {
-    user: Arc<User>,
+    kubeconfig: Box<Kubeconfig>,
     /// The request's name once it was created.
     name: Option<String>,
     call: Option<u64>,
@@ -43,14 +41,8 @@ struct Asking {
 }
 
 impl Setup {
-    /// Stores the files for the next start of the kubelet. Returns whether the network configuration was removed.
-    pub(super) fn put(&mut self, disk: Disk) -> bool {
-        self.has_certificate &= !disk.is_empty();
-        let has_network = |disk: &Disk| disk.holds(NETWORKS, "conflist");
-        let is_cleared = |disk: &Disk| disk.has(container_api::NO_NETWORK);
-        let is_gone = is_cleared(&disk) && !is_cleared(&self.disk) || has_network(&self.disk) && !has_network(&disk);
-        self.disk = disk;
-        is_gone
+    pub(super) fn new(disk: Disk) -> Self {
+        Self { disk, ..Self::default() }
     }
 
     pub(super) fn is_asking(&self) -> bool {
@@ -68,19 +60,15 @@ impl Setup {
 }
 
 impl Kubelet {
-    /// Starts to request a certificate, if one is required. Returns whether it is.
-    pub(super) fn bootstrap(&mut self, now: Time) -> bool {
-        let Some(token) = self.setup.disk.token().filter(|_| !self.setup.has_certificate) else { return false };
-        let id = token.split('.').next().unwrap_or_default();
-        let groups = ["system:bootstrappers", BOOTSTRAPPERS, "system:authenticated"].map(str::to_owned).to_vec();
-        let user = Arc::new(User::new(format!("system:bootstrap:{id}"), groups));
-        self.setup.asking = Some(Asking { user, name: None, call: None, at: Some(now) });
+    /// Starts to request a certificate.
+    pub(super) fn bootstrap(&mut self, now: Time, kubeconfig: Kubeconfig) {
+        self.client.connect(kubeconfig.clone());
+        self.setup.asking = Some(Asking { kubeconfig: Box::new(kubeconfig), name: None, call: None, at: Some(now) });
         self.log.info(
             now,
             "bootstrap.go:101",
             "\"Use the bootstrap credentials to request a cert, and set kubeconfig to point to the certificate dir\"",
         );
-        true
     }
 
     /// Continues to request the certificate.
@@ -97,7 +85,7 @@ impl Kubelet {
                 signing_request(&wanted, "kube-apiserver-client-kubelet", "client auth")
             }
         };
-        asking.call = Some(self.client.call_as(now, Arc::clone(&asking.user), request, out));
+        asking.call = Some(self.client.call(now, request, out));
     }
 
     /// Handles a response. Returns whether it belongs to this request, and the kubelet now has its certificate.
@@ -106,8 +94,11 @@ impl Kubelet {
         asking.call = None;
         match result {
             Ok(request) if !request.text("/status/certificate").is_empty() => {
+                let pem = STANDARD.decode(request.text("/status/certificate")).unwrap_or_default();
+                self.setup.certificate = Certificate::read(&pem);
+                self.setup.certificate.iter().for_each(|issued| asking.kubeconfig.identify(issued.clone()));
+                self.client.connect((*asking.kubeconfig).clone());
                 self.setup.asking = None;
-                self.setup.has_certificate = true;
                 self.log.info(
                     now,
                     "csr.go:261",
@@ -140,7 +131,7 @@ impl Kubelet {
             mounts && is_running(&self.runtime, uid, now)
         };
         // A network can also be configured by hand. Flannel's configuration is there even if Flannel fails.
-        if self.setup.disk.holds(NETWORKS, "conflist") || self.runtime.lacks_subnet || self.workers.iter().any(brings) {
+        if self.setup.disk.network.is_some() || self.runtime.lacks_subnet || self.workers.iter().any(brings) {
             self.config.has_network = true;
             self.node.sync_now(now);
         }

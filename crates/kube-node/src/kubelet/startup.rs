@@ -1,40 +1,57 @@
-//! The files that a kubelet reads when it starts: its command line, its configuration, and the kubeconfig with the API
-//! server's address. If they are invalid, the kubelet exits with the message of the real one
+//! The files that a kubelet reads when it starts: its unit with the command line, and its
+//! configuration. If they are invalid, the kubelet exits with the message of the real one
 //! (`cmd/kubelet/app/server.go`).
 
 use super::eviction::Thresholds;
-use super::visitors::Access;
 use crate::containerd;
-use json::Value;
-use kube_runtime::files;
-use kube_runtime::flags::kubelet_flags;
-use kube_runtime::invocation::value_of;
+use certificate::tls;
+use json::{Value, json};
+use kube_runtime::connection::{Access, Machine};
+use kube_runtime::invocation::NO_CERTIFICATES;
+use kube_runtime::{Invocation, flags};
+use machine_api::Unit;
+use machine_api::node::Service;
+use net::Bytes;
 use sorted::SortedMap;
 
-/// The default paths of its files.
-pub(super) const CONFIG: &str = "/var/lib/kubelet/config.yaml";
-const IDENTITY: &str = "/etc/kubernetes/kubelet.conf";
-pub(super) const BOOTSTRAP: &str = "/etc/kubernetes/bootstrap-kubelet.conf";
-/// Its command line; each word is followed by a zero byte.
-const COMMAND_LINE: &str = "/proc/self/cmdline";
+/// The CA that pods get. A real kubelet takes it from the ConfigMap `kube-root-ca.crt`.
 const AUTHORITY: &str = "/etc/kubernetes/pki/ca.crt";
-/// The path of the program.
-const PROGRAM: &str = "/usr/bin/kubelet";
 
 /// The files of the node that affect its start, by path. Files that only need to exist are empty.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Disk(SortedMap<String, Vec<u8>>);
+pub(super) struct Disk {
+    /// The files with the command line from the unit.
+    pub(super) process: Invocation,
+    /// Why systemd cannot start the unit.
+    obstacle: Option<Failure>,
+    /// The configuration of the pod network, if there is a valid one.
+    pub(super) network: Option<Value>,
+}
+
+impl machine_api::Disk for Disk {
+    fn read(&self, path: &str) -> Option<String> {
+        self.process.files.get(path).map(Bytes::to_lossy)
+    }
+
+    fn list(&self, directory: &str) -> Vec<String> {
+        self.inside(directory).filter_map(|(path, _)| path.rsplit('/').next()).map(str::to_owned).collect()
+    }
+}
 
 /// The exit code and the message of a failed start.
-#[derive(Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Failure {
     pub(super) code: i32,
     pub(super) words: String,
 }
 
 /// The settings in a kubelet's configuration that affect pods.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Settings {
+    /// The whole configuration, with drop-ins and flags.
+    pub(super) all: Value,
+    /// Whether it has a `staticPodPath`.
+    pub(super) reads_manifests: bool,
     /// `clusterDNS`
     pub(super) dns: Vec<String>,
     /// `clusterDomain`
@@ -61,59 +78,43 @@ pub(super) struct Settings {
     pub(super) resolver: String,
 }
 
-impl Default for Settings {
-    fn default() -> Self {
-        let (dns, domain) = (vec!["10.96.0.10".into()], "cluster.local".into());
-        let authority = files::authority(files::AUTHORITY).into_bytes();
-        let (thresholds, sysctls) = (Thresholds::default(), Vec::new());
-        Self {
-            dns,
-            domain,
-            max_pods: 110,
-            authority,
-            signs_serving: false,
-            thresholds,
-            sysctls,
-            seccomp_default: false,
-            pod_url: String::new(),
-            read_only_port: None,
-            access: Access::default(),
-            resolver: "nameserver 172.18.0.1\n".to_owned(),
-        }
-    }
-}
-
 pub(super) fn failed(why: &str) -> Failure {
     Failure { code: 1, words: format!("\"command failed\" err={why:?}") }
 }
 
 impl Disk {
-    pub(super) fn new(files: &[(String, Vec<u8>)]) -> Self {
-        Self(files.iter().cloned().collect())
-    }
-
-    pub(super) fn is_empty(&self) -> bool {
-        self.0.is_empty()
+    /// The files of the machine with this address.
+    pub(super) fn new(files: SortedMap<String, Bytes>, address: &str) -> Self {
+        let machine =
+            Machine { address: address.to_owned(), hosts: files.get("/etc/hosts").cloned().unwrap_or_default() };
+        let mut disk = Self { process: Invocation { files, machine, ..Invocation::default() }, ..Self::default() };
+        let unit = Unit::load(&disk, Service::Kubelet.unit()).unwrap_or_default();
+        let refusal = unit.bad_setting().map(|why| (1, format!("kubelet.service: {why}")));
+        let missing = unit.command.first().filter(|program| !disk.has(program)).map(|program| {
+            let why = "No such file or directory";
+            let locate = format!("kubelet.service: Unable to locate executable '{program}': {why}");
+            (203, format!("{locate}\nkubelet.service: Failed at step EXEC spawning {program}: {why}"))
+        });
+        let obstacle = refusal.or_else(|| unit.obstacle(&|path| disk.has(path))).or(missing);
+        disk.obstacle = obstacle.map(|(code, words)| Failure { code, words });
+        (disk.network, disk.process.arguments) = (super::cni::load(&disk), unit.command);
+        disk
     }
 
     pub(super) fn has(&self, path: &str) -> bool {
-        self.0.contains_key(path)
-    }
-
-    /// Whether a directory contains a file with this ending.
-    pub(super) fn holds(&self, folder: &str, ending: &str) -> bool {
-        self.0.keys().any(|path| path.starts_with(folder) && path.ends_with(ending))
+        self.process.files.contains_key(path)
     }
 
     pub(super) fn file(&self, path: &str) -> Option<&[u8]> {
-        self.0.get(path).map(Vec::as_slice)
+        self.process.files.get(path).map(Bytes::as_slice)
     }
 
     /// The files in a directory, by path.
     pub(super) fn inside<'a>(&'a self, folder: &'a str) -> impl Iterator<Item = (&'a str, &'a [u8])> {
         let is_inside =
             |path: &str| path.strip_prefix(folder.trim_end_matches('/')).is_some_and(|rest| rest.starts_with('/'));
-        self.0
+        self.process
+            .files
             .iter()
             .filter(move |(path, _)| is_inside(path))
             .map(|(path, content)| (path.as_str(), content.as_slice()))
@@ -124,80 +125,41 @@ impl Disk {
         containerd::Settings::of(self.file(containerd::CONFIG)).unwrap_or_default()
     }
 
-    /// Adds the file or directory at `path`, mounted at `inside`, to a container's files.
-    pub(super) fn beneath(&self, path: &str, inside: &str, into: &mut SortedMap<String, Vec<u8>>) {
-        let of_path = |(known, content): (&String, &Vec<u8>)| {
-            let rest = known.strip_prefix(path).filter(|rest| rest.is_empty() || rest.starts_with('/'))?;
-            Some((format!("{inside}{rest}"), content.clone()))
-        };
-        into.extend(self.0.iter().filter_map(of_path));
-    }
-
     pub(super) fn command_line(&self) -> Vec<&str> {
-        let line = self.0.get(COMMAND_LINE).and_then(|line| str::from_utf8(line).ok());
-        line.into_iter().flat_map(|line| line.split_terminator('\0')).collect()
+        self.process.arguments.iter().map(String::as_str).collect()
     }
 
     /// The version of the program. It is in the executable if a package has replaced it.
     pub(super) fn version(&self) -> Option<String> {
-        let program = String::from_utf8_lossy(self.0.get(PROGRAM)?).into_owned();
+        let program = String::from_utf8_lossy(self.file(self.process.arguments.first()?)?).into_owned();
         let version = program.lines().last().filter(|line| line.starts_with('v'));
         version.map(str::to_owned)
     }
 
-    /// The configuration with its drop-ins and flags, if the file exists.
-    pub(super) fn configuration(&self) -> Option<Value> {
-        let path = self.flag("config", CONFIG);
-        self.document(path).ok().filter(|_| self.has(path)).map(|config| self.with_options(config))
-    }
-
-    /// Whether its kubeconfig can be used, which refers to a client certificate in another file.
-    fn has_identity(&self) -> bool {
-        let path = self.flag("kubeconfig", IDENTITY);
-        let config = self.document(path).unwrap_or_default();
-        let certificate = config["users"][0]["user"]["client-certificate"].as_str();
-        self.has(path) && certificate.is_none_or(|certificate| self.has(certificate))
-    }
-
-    /// The value of a flag. The last occurrence wins.
-    fn flag<'a>(&'a self, name: &str, usual: &'a str) -> &'a str {
-        value_of(&self.command_line(), name).unwrap_or(usual)
-    }
-
     pub(super) fn document(&self, path: &str) -> Result<Value, String> {
-        let text = String::from_utf8_lossy(self.0.get(path).map_or(&[][..], Vec::as_slice)).into_owned();
+        let text = String::from_utf8_lossy(self.file(path).unwrap_or_default()).into_owned();
         let documents = yaml::documents(&text)?;
         Ok(documents.into_iter().next().unwrap_or_default())
     }
 
-    /// Checks all required files in the order of the real kubelet.
-    pub(super) fn check(&self) -> Result<(), Failure> {
-        let words = self.command_line();
-        if let Some(program) = words.first().filter(|program| !self.has(program)) {
-            let words = format!(
-                "kubelet.service: Unable to locate executable '{program}': No such file or directory\n\
-                 kubelet.service: Failed at step EXEC spawning {program}: No such file or directory"
-            );
-            return Err(Failure { code: 203, words });
-        }
-        kubelet_flags(&words).map_err(|why| failed(&format!("failed to parse kubelet flag: {why}")))?;
-        self.check_configuration(self.flag("config", CONFIG))?;
-        let identity = self.flag("kubeconfig", IDENTITY);
-        let bootstrap = self.flag("bootstrap-kubeconfig", BOOTSTRAP);
-        if !self.has_identity() && !self.has(bootstrap) {
-            let why = format!("unable to load bootstrap kubeconfig: stat {bootstrap}: no such file or directory");
-            return Err(failed(&format!("failed to run Kubelet: {why}")));
-        }
-        if self.has(identity)
-            && let Err(why) = self.document(identity)
-        {
-            let why = format!("invalid kubeconfig: error loading config file \"{identity}\": {why}");
-            return Err(failed(&format!("failed to run Kubelet: {why}")));
-        }
-        Ok(())
+    /// Reads the command line and the configuration, in the order of the real kubelet.
+    pub(super) fn start(&self) -> Result<Settings, Failure> {
+        self.obstacle.clone().map_or(Ok(()), Err)?;
+        flags::check("kubelet", &self.process.arguments)
+            .map_err(|why| failed(&format!("failed to parse kubelet flag: {why}")))?;
+        let config = self.with_options(match self.process.given("config") {
+            Some(path) => self.configuration(path)?,
+            // The flags have older defaults than the file (`applyLegacyDefaults`).
+            None => json!({ "authentication": { "anonymous": { "enabled": true }, "webhook": { "enabled": false } },
+                "authorization": { "mode": "AlwaysAllow" }, "readOnlyPort": 10_255 }),
+        });
+        self.check_options(&config)?;
+        let access = self.access(&config)?;
+        Self::check_runtime(&config)?;
+        Ok(self.settings(config, access))
     }
 
-    fn check_configuration(&self, path: &str) -> Result<(), Failure> {
+    fn configuration(&self, path: &str) -> Result<Value, Failure> {
         let wrong = |why: &str| {
             failed(&format!(
                 "failed to load kubelet config file, path: {path}, error: failed to load Kubelet config file {path}, error {why}"
@@ -217,15 +179,33 @@ impl Disk {
             };
             return Err(wrong(&format!("failed to decode: {why}")));
         }
-        let config = self.with_options(config);
-        self.check_options(&config)?;
-        let authority = &config["authentication"]["x509"]["clientCAFile"];
-        if let Some(authority) = authority.as_str().filter(|path| !path.is_empty() && !self.has(path)) {
-            let why = format!("open {authority}: no such file or directory");
-            return Err(failed(&format!(
-                "failed to construct kubelet dependencies: unable to load client CA file {authority}: {why}"
-            )));
+        super::options::check_types(&config).map_err(|why| wrong(&format!("failed to decode: {why}")))?;
+        Ok(config)
+    }
+
+    fn access(&self, config: &Value) -> Result<Access, Failure> {
+        let authentication = &config["authentication"];
+        let mut authorities = Vec::new();
+        if let Some(path) = authentication["x509"]["clientCAFile"].as_str().filter(|path| !path.is_empty()) {
+            let wrong = |why: &str| {
+                failed(&format!(
+                    "failed to construct kubelet dependencies: unable to load client CA file {path}: {why}"
+                ))
+            };
+            authorities = tls::authorities(self.process.read(path).map_err(|why| wrong(&why))?);
+            if authorities.is_empty() {
+                return Err(wrong(&format!("error creating pool from {path}: {NO_CERTIFICATES}")));
+            }
         }
+        Ok(Access {
+            authorities,
+            allows_anonymous: authentication["anonymous"]["enabled"] == true,
+            ignores_tokens: authentication["webhook"]["enabled"] == false,
+            allows_everything: config["authorization"]["mode"] == "AlwaysAllow",
+        })
+    }
+
+    fn check_runtime(config: &Value) -> Result<(), Failure> {
         let socket = config["containerRuntimeEndpoint"].as_str().unwrap_or_default();
 
         if !socket.is_empty() && !socket.ends_with("/run/containerd/containerd.sock") {
@@ -240,9 +220,7 @@ impl Disk {
     }
 
     /// The settings from its configuration.
-    pub(super) fn settings(&self) -> Settings {
-        let usual = Settings::default();
-        let Some(config) = self.configuration() else { return usual };
+    fn settings(&self, config: Value, access: Access) -> Settings {
         let servers = config["clusterDNS"].as_array().into_iter().flatten();
         let servers: Vec<String> = servers.filter_map(|server| server.as_str().map(str::to_owned)).collect();
         let resolver =
@@ -254,10 +232,11 @@ impl Disk {
             .collect();
         let configured = config["allowedUnsafeSysctls"].as_array().into_iter().flatten();
         Settings {
-            dns: if servers.is_empty() { usual.dns } else { servers },
-            domain: config["clusterDomain"].as_str().map_or(usual.domain, str::to_owned),
-            max_pods: config["maxPods"].as_u64().unwrap_or(usual.max_pods),
-            authority: self.file(AUTHORITY).filter(|file| !file.is_empty()).map_or(usual.authority, <[u8]>::to_vec),
+            dns: servers,
+            domain: config["clusterDomain"].as_str().unwrap_or_default().to_owned(),
+            max_pods: config["maxPods"].as_u64().filter(|most| *most > 0).unwrap_or(110),
+            authority: self.file(AUTHORITY).unwrap_or_default().to_vec(),
+            reads_manifests: config["staticPodPath"].as_str().is_some_and(|path| !path.is_empty()),
             thresholds: Thresholds::of(&config),
             signs_serving: config["serverTLSBootstrap"] == true,
             sysctls: configured.filter_map(|name| name.as_str().map(str::to_owned)).collect(),
@@ -267,29 +246,17 @@ impl Disk {
                 .as_u64()
                 .and_then(|port| u16::try_from(port).ok())
                 .filter(|port| *port > 0),
-            access: Access::of(&config),
-            resolver: if resolver.is_empty() { usual.resolver } else { resolver },
+            access,
+            resolver,
+            all: config,
         }
     }
 
-    /// The bootstrap token, if it has no certificate yet.
-    pub(super) fn token(&self) -> Option<String> {
-        if self.has_identity() {
-            return None;
-        }
-        let config = self.document(self.flag("bootstrap-kubeconfig", BOOTSTRAP)).ok()?;
-        config["users"][0]["user"]["token"].as_str().map(str::to_owned)
-    }
-
-    /// The host and port of the API server in its kubeconfig.
-    pub(super) fn endpoint(&self) -> Option<(String, u16)> {
-        let identity = self.flag("kubeconfig", IDENTITY);
-        let path = if self.has(identity) { identity } else { self.flag("bootstrap-kubeconfig", BOOTSTRAP) };
-        let config = self.document(path).ok()?;
-        let server = config["clusters"][0]["cluster"]["server"].as_str()?;
-        let place = server.split_once("://").map_or(server, |(_, place)| place).trim_end_matches('/');
-        let (host, port) = place.rsplit_once(':').unwrap_or((place, "443"));
-        Some((host.to_owned(), port.parse().unwrap_or(0)))
+    /// Why no sandbox can get its name servers, if the file in `resolvConf` is missing.
+    pub(super) fn resolver_error(&self, settings: &Settings) -> Option<String> {
+        let path =
+            Some(settings.all["resolvConf"].as_str().unwrap_or("/etc/resolv.conf")).filter(|path| !path.is_empty())?;
+        self.process.read(path).err()
     }
 }
 
@@ -299,27 +266,24 @@ mod tests {
 
     const GOOD: &str = "apiVersion: kubelet.config.k8s.io/v1beta1\nkind: KubeletConfiguration\n\
         authentication:\n  x509:\n    clientCAFile: /etc/kubernetes/pki/ca.crt\n";
-    const SERVER: &str = "clusters:\n- cluster:\n    server: https://controlplane:6443\n";
+    const USUAL: &str = "/usr/bin/kubelet --config=/var/lib/kubelet/config.yaml";
 
     fn check(line: &str, config: &str, expected: Option<&str>) {
-        let file = |path: &str, content: &str| (path.to_owned(), content.as_bytes().to_vec());
-        let disk = Disk::new(&[
-            file(COMMAND_LINE, &line.replace(' ', "\0")),
-            file(CONFIG, config),
-            file(IDENTITY, SERVER),
-            file("/etc/kubernetes/pki/ca.crt", ""),
-            file(PROGRAM, "program kubelet\nv1.36.3\n"),
-        ]);
-        let words = disk.check().err().map(|failure| failure.words).unwrap_or_default();
+        let file = |path: &str, content: &str| (path.to_owned(), content.into());
+        let files = [
+            file("/lib/systemd/system/kubelet.service", &format!("[Service]\nExecStart={line}")),
+            file("/var/lib/kubelet/config.yaml", config),
+            file(AUTHORITY, &kube_runtime::files::authority("own")),
+            file("/usr/bin/kubelet", ""),
+        ];
+        let words = Disk::new(files.into(), "").start().err().map(|failure| failure.words).unwrap_or_default();
         assert!(words.contains(expected.unwrap_or_default()) && words.is_empty() == expected.is_none(), "{words}");
-        assert_eq!(disk.endpoint(), Some(("controlplane".to_owned(), 6443)));
-        assert_eq!(disk.version().as_deref(), Some("v1.36.3"));
     }
 
     #[test]
     fn kubelet_reports_why_it_cannot_start() {
         check("/usr/bin/kubelet --config=/var/lib/kubelet/config.yaml --v=2", GOOD, None);
-        check("", GOOD, None);
+        check(USUAL, GOOD, None);
         check("/usr/local/bin/kubelet", GOOD, Some("Failed at step EXEC spawning /usr/local/bin/kubelet"));
         check(
             "/usr/bin/kubelet --kube-config=x",
@@ -328,8 +292,8 @@ mod tests {
         );
         check("/usr/bin/kubelet --config /tmp/none", GOOD, Some("open /tmp/none: no such file or directory"));
         let wrong = GOOD.replace("ca.crt", "client.crt");
-        check("", &wrong, Some("unable to load client CA file /etc/kubernetes/pki/client.crt: open /etc"));
-        check("", &GOOD.replace("KubeletC", "C"), Some("no kind \\\"Configuration\\\" is registered for version"));
-        check("", &GOOD.replace("authentication:", "authentication"), Some("failed to decode: "));
+        check(USUAL, &wrong, Some("unable to load client CA file /etc/kubernetes/pki/client.crt: open /etc"));
+        check(USUAL, &GOOD.replace("KubeletC", "C"), Some("no kind \\\"Configuration\\\" is registered for version"));
+        check(USUAL, &GOOD.replace("authentication:", "authentication"), Some("failed to decode: "));
     }
 }

@@ -7,13 +7,15 @@ use super::machine::Config;
 use super::runtime::Down;
 use super::worker::{Lifecycle, PodWorker, Stage};
 use json::{Value, json};
-use kube_api::Object;
+use kube_api::validate::{self, Faults};
+use kube_api::{Object, defaults, schema};
 use kube_runtime::Clock;
 use kube_runtime::Invocation;
 use kube_runtime::Msg;
 use kube_runtime::client::{Out, kinds};
+use kube_runtime::{etcd_ports, flags};
 use sim::{Micros, NodeId, Time};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 /// The manifest folder of kubeadm, which it sets in the kubelet's configuration (`staticPodPath`).
 pub(super) const MANIFESTS: &str = "/etc/kubernetes/manifests";
@@ -24,6 +26,8 @@ const SILENCE: Micros = Micros::millis(1);
 
 /// The exit code of a killed process.
 const KILLED: i64 = 137;
+static POD: LazyLock<Option<kube_api::Resource>> =
+    LazyLock::new(|| kube_api::built_in().into_iter().find(|resource| resource.is("", "pods")));
 
 /// A process that a pod can run.
 #[derive(Clone, Debug)]
@@ -41,7 +45,7 @@ impl Kubelet {
     /// Compares the manifests with the running static pods.
     pub(super) fn read_manifests(&mut self, now: Time, out: &mut Out) {
         let mut wanted: Vec<Object> = Vec::new();
-        for (file, content) in &self.config.manifests {
+        for (file, content) in self.config.manifests.iter().filter(|_| self.setup.settings.reads_manifests) {
             match manifest(content) {
                 Ok(manifest) => wanted.push(static_pod(&manifest, "file", &self.config, now)),
                 Err(why) => {
@@ -168,7 +172,7 @@ impl Kubelet {
 
     /// Starts a process.
     pub(super) fn launch(&mut self, now: Time, process: NodeId, invocation: Invocation, out: &mut Out) {
-        if let Some(why) = missing_file_of_etcd(&invocation) {
+        if let Some(why) = refusal_of_etcd(&invocation) {
             let time = Clock { epoch: self.config.epoch }.micros(now);
             let place = "etcdmain/etcd.go:183";
             let line = format!(
@@ -321,13 +325,10 @@ impl Kubelet {
     }
 }
 
-/// Why etcd cannot open its ports, if one of its certificates or keys is missing. The other components check their files
-/// themselves.
-fn missing_file_of_etcd(invocation: &Invocation) -> Option<String> {
+/// Why etcd does not start with its flags and files. The other components check theirs themselves.
+fn refusal_of_etcd(invocation: &Invocation) -> Option<String> {
     invocation.arguments.first().filter(|program| container_api::base_name(program) == "etcd")?;
-    let flags = ["peer-cert-file", "peer-key-file", "peer-trusted-ca-file", "cert-file", "key-file", "trusted-ca-file"];
-    let paths = flags.into_iter().filter_map(|flag| invocation.flag(flag)).filter(|path| !path.is_empty());
-    paths.into_iter().find_map(|path| invocation.read(path).err())
+    flags::check("etcd", &invocation.arguments).and_then(|()| etcd_ports::open(invocation)).err()
 }
 
 /// Whether a mirror pod has ended, but its static pod has not. A pod that has ended cannot start again.
@@ -346,15 +347,24 @@ pub(super) fn place(pod: &Object) -> String {
     format!("{}/{}", pod.namespace(), pod.name())
 }
 
-/// Parses a manifest.
+/// Parses a manifest, and validates it as the API server does (`pkg/kubelet/config/common.go`, `tryDecodeSinglePod`).
 pub(super) fn manifest(content: &[u8]) -> Result<Value, String> {
     let text = std::str::from_utf8(content).map_err(|_| "yaml: invalid leading UTF-8 octet".to_owned())?;
     let first = yaml::documents(text)?.into_iter().next().unwrap_or_default();
-    match (first["kind"].as_str(), first["metadata"]["name"].as_str()) {
-        (Some("Pod"), Some(_)) if first["spec"]["containers"].is_array() => Ok(first),
-        (Some("Pod"), _) => Err("invalid pod: metadata.name and spec.containers are required".into()),
-        _ => Err("couldn't parse as pod(Object 'Kind' is missing), please check config file".into()),
-    }
+    let unparsed = |why: &str| format!("couldn't parse as pod({why}), please check config file");
+    let [kind, version] = ["kind", "apiVersion"].map(|field| first[field].as_str().unwrap_or_default());
+    let resource = match POD.as_ref().filter(|_| (kind, version) == ("Pod", "v1")) {
+        Some(resource) => resource,
+        None if kind.is_empty() => return Err(unparsed("Object 'Kind' is missing")),
+        None => return Err(unparsed(&format!("no kind {kind:?} is registered for version {version:?}"))),
+    };
+    let (mut pod, _) = schema::decode("Ignore", resource, first.clone(), &Value::Null)
+        .map_err(|status| unparsed(status.message.split_once(": ").map_or(&status.message, |(_, why)| why)))?;
+    defaults::set(&mut pod["metadata"], "namespace", || "default".into());
+    defaults::apply(resource, &mut pod);
+    let mut faults = Faults::default();
+    validate::create(resource, &pod, &mut faults);
+    if faults.is_empty() { Ok(first) } else { Err(format!("invalid pod: [{}]", faults.texts().join(" "))) }
 }
 
 /// Creates the pod for a manifest on this node.

@@ -8,34 +8,15 @@ use json::{Value, json};
 use kube_api::{Object, Status};
 use kube_runtime::Msg;
 use kube_runtime::client::{Out, kinds};
-use kube_runtime::files::{AUTHORITY, authority};
+use kube_runtime::connection::certified;
+use kube_runtime::files::authority;
 use kube_runtime::host::HostMsg;
 use net::{HttpRequest, HttpResponse, Message, Request, Response};
 use sim::{Input, NodeId, Time};
 use sorted::SortedMap;
 
-const SECURE_PORT: u16 = 10_250;
+pub(super) const SECURE_PORT: u16 = 10_250;
 const HEALTH_PORT: u16 = 10_248;
-/// The header in which the network passes a client's certificate: `CN=name,O=group,issuer=name`.
-const CLIENT: &str = "x-client-certificate";
-
-/// Who may use the secure port.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) struct Access {
-    allows_anonymous: bool,
-    ignores_tokens: bool,
-    allows_everything: bool,
-}
-
-impl Access {
-    pub(super) fn of(config: &Value) -> Self {
-        Self {
-            allows_anonymous: config["authentication"]["anonymous"]["enabled"] == true,
-            ignores_tokens: config["authentication"]["webhook"]["enabled"] == false,
-            allows_everything: config["authorization"]["mode"] == "AlwaysAllow",
-        }
-    }
-}
 
 /// A request in progress.
 #[derive(Clone, Debug)]
@@ -72,16 +53,6 @@ fn subresources(parts: &[&str]) -> Vec<&'static str> {
         "configz" => vec!["configz", "proxy"],
         _ => vec!["proxy"],
     }
-}
-
-/// The user in a certificate from the cluster's authority.
-fn user_of(request: &HttpRequest) -> Option<Value> {
-    let fields = request.header(CLIENT)?.split(',');
-    let all = |name: &'static str| fields.clone().filter_map(move |field| field.strip_prefix(name));
-    all("issuer=").find(|issuer| *issuer == AUTHORITY)?;
-    let (name, groups) = (all("CN=").next()?, all("O=").chain(["system:authenticated"]));
-    let groups: Vec<Value> = groups.map(Value::from).collect();
-    Some(json!({ "username": name, "groups": groups }))
 }
 
 impl Kubelet {
@@ -132,17 +103,21 @@ impl Kubelet {
         out: &mut Out,
     ) {
         let parts = parts(&request.target);
+        let access = &self.setup.settings.access;
+        let certificate = certified(request, &access.authorities);
+        let user =
+            certificate.iter().flatten().next().map(|user| json!({ "username": user.name, "groups": user.groups }));
         let visit = Visit {
             client,
             is_through_host,
             is_secure: port == SECURE_PORT && request.header(SECURED).is_some(),
             target: request.target.clone(),
             verb: if request.method == "POST" { "create" } else { "get" },
-            user: user_of(request).unwrap_or_default(),
+            user: user.unwrap_or_default(),
             subresources: subresources(&parts),
             refused: 0,
         };
-        let access = self.setup.settings.access;
+
         let token = request.header("authorization").and_then(|header| header.strip_prefix("Bearer "));
         match (port, parts.first().copied().unwrap_or_default()) {
             (SECURE_PORT, _) if !visit.is_secure => {
@@ -154,7 +129,7 @@ impl Kubelet {
                     let call = self.client.call(now, kinds::TOKEN_REVIEWS.create(review), out);
                     self.visitors.reviews.insert(call, visit);
                 }
-                None if visit.user.is_null() && access.allows_anonymous => {
+                None if certificate.is_none() && access.allows_anonymous => {
                     let user = json!({ "username": "system:anonymous", "groups": ["system:unauthenticated"] });
                     self.authorize(now, Visit { user, ..visit }, out);
                 }

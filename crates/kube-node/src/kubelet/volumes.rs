@@ -289,11 +289,14 @@ fn resolver(pod: &Object, on_host: bool, settings: &Settings) -> String {
         "Default" => return own,
         "ClusterFirst" | "" if on_host => return own,
         "None" => options.clear(),
+        _ if settings.dns.is_empty() => return own,
         _ => {
             servers.clone_from(&settings.dns);
             let namespace = pod.namespace();
             let domain = &settings.domain;
-            search = vec![format!("{namespace}.svc.{domain}"), format!("svc.{domain}"), domain.clone()];
+            if !domain.is_empty() {
+                search = vec![format!("{namespace}.svc.{domain}"), format!("svc.{domain}"), domain.clone()];
+            }
         }
     }
     servers.extend(words("/spec/dnsConfig/nameservers"));

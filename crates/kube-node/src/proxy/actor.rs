@@ -5,6 +5,7 @@ use kube_api::User;
 use kube_runtime::Clock;
 use kube_runtime::Log;
 use kube_runtime::client::{Client, Notification, Out, Settings, kinds};
+use kube_runtime::connection::Listener;
 use kube_runtime::host::HostMsg;
 use kube_runtime::netfilter::Ruleset;
 use kube_runtime::{Daemon, Summary};
@@ -175,6 +176,7 @@ impl Actor for Proxy {
             _ => {}
         }
         let notifications = self.client.handle(now, &input, out);
+        self.client.log_failed_watch(now, &mut self.log);
         if notifications.iter().any(|notification| matches!(notification, Notification::Changed(_))) {
             self.changed.get_or_insert((now, out.cause()));
         }
@@ -203,15 +205,22 @@ impl Daemon for Proxy {
         let content = invocation.flag("config").map_or(Ok(&[][..]), |path| invocation.read(path));
         let content = String::from_utf8_lossy(content.map_err(|why| format!("failed complete: {why}"))?).into_owned();
         let config = yaml::documents(&content).map_err(|why| format!("failed complete: {why}"))?;
-        let kubeconfig = config.first().and_then(|config| config["clientConnection"]["kubeconfig"].as_str());
-        if let Some(path) = kubeconfig.filter(|path| !path.is_empty()) {
-            invocation.read(path).map_err(|why| why.replacen("open ", "stat ", 1))?;
-        }
-        let mode = config.first().and_then(|config| config["mode"].as_str()).or(invocation.flag("proxy-mode"));
-        let pods = config.first().map(|config| config["clusterCIDR"].as_str().unwrap_or_default());
-        if let Some(pods) = pods.or(invocation.flag("cluster-cidr")) {
-            self.pods = pods.split(',').next().unwrap_or_default().to_owned();
-        }
+        // The file replaces the flags (`cmd/kube-proxy/app/options.go`, `Complete`).
+        let [kubeconfig, mode, pods] = match config.first() {
+            None => ["kubeconfig", "proxy-mode", "cluster-cidr"].map(|flag| invocation.flag(flag)),
+            Some(file)
+                if file["kind"] != "KubeProxyConfiguration"
+                    || file["apiVersion"] != "kubeproxy.config.k8s.io/v1alpha1" =>
+            {
+                let [kind, version] = ["kind", "apiVersion"].map(|field| file[field].as_str().unwrap_or_default());
+                return Err(format!("failed complete: no kind {kind:?} is registered for version {version:?}"));
+            }
+            Some(file) => {
+                [&file["clientConnection"]["kubeconfig"], &file["mode"], &file["clusterCIDR"]].map(json::Value::as_str)
+            }
+        };
+        self.client.configure(invocation, kubeconfig)?;
+        pods.and_then(|pods| pods.split(',').next()).unwrap_or_default().clone_into(&mut self.pods);
         self.mode = match mode.unwrap_or_default() {
             "" => "iptables".into(),
             mode @ ("iptables" | "ipvs" | "nftables") => mode.into(),
@@ -221,6 +230,10 @@ impl Daemon for Proxy {
             }
         };
         Ok(())
+    }
+
+    fn on_listener(&mut self, process: NodeId, listener: &Arc<Listener>) {
+        self.client.on_listener(process, listener);
     }
 
     fn log(&mut self) -> Option<&mut Log> {

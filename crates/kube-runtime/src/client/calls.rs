@@ -3,6 +3,7 @@
 use super::event::Recorder;
 use super::informer::Informer;
 use super::limit::Limiter;
+use super::link::Link;
 use super::{Cache, Change, EventSpec, Kind, Out, Rate};
 use crate::Clock;
 use crate::Msg;
@@ -18,6 +19,7 @@ const PATIENCE: Micros = Micros::secs(64);
 /// The settings of a client.
 #[derive(Clone, Debug)]
 pub struct Settings {
+    /// The server for a client without a kubeconfig.
     pub server: NodeId,
     /// The server's address in messages: `172.18.0.10:6443`.
     pub address: Words,
@@ -52,6 +54,11 @@ struct Call {
 #[derive(Clone, Debug)]
 pub struct Client {
     settings: Settings,
+    /// The process at the other end of its connection.
+    pub(super) server: NodeId,
+    pub(super) link: Link,
+    /// The latest watch that has failed, with the error.
+    failed_watch: Option<(usize, String)>,
     next_id: u64,
     calls: SortedMap<u64, Call>,
     deadlines: SortedSet<(Time, u64)>,
@@ -73,6 +80,9 @@ impl Client {
         let limiter = Limiter::new(settings.rate);
         let recorder = Recorder::new(settings.agent.clone(), settings.host.clone(), settings.clock);
         Self {
+            server: settings.server,
+            link: Link::default(),
+            failed_watch: None,
             settings,
             next_id: 0,
             calls: SortedMap::new(),
@@ -87,11 +97,6 @@ impl Client {
         }
     }
 
-    /// Sends all further requests to another server. Pending requests get no response.
-    pub fn switch_server(&mut self, server: NodeId, address: Words) {
-        (self.settings.server, self.settings.address) = (server, address);
-    }
-
     /// Sends all further requests as another user.
     pub fn act_as(&mut self, user: User) {
         self.settings.user = user.into();
@@ -100,7 +105,14 @@ impl Client {
     /// The client of a restarted process with the same settings. Its ids continue, so late responses are ignored.
     #[must_use]
     pub fn restarted(&self) -> Self {
-        Self { next_id: self.next_id, is_indexed: self.is_indexed, ..Self::new(self.settings.clone()) }
+        let mut client = Self {
+            next_id: self.next_id,
+            is_indexed: self.is_indexed,
+            link: self.link.clone(),
+            ..Self::new(self.settings.clone())
+        };
+        client.dial();
+        client
     }
 
     /// Starts the ids of calls at `first`, for one of several clients in the same process.
@@ -118,7 +130,7 @@ impl Client {
     /// Cancels all watches when the process ends.
     pub fn close(&self, out: &mut Out) {
         for id in self.informers.iter().filter_map(Informer::watch) {
-            out.send(self.settings.server, Msg::Cancel { id });
+            out.send(self.server, Msg::Cancel { id });
         }
     }
 
@@ -151,7 +163,7 @@ impl Client {
     pub fn unwatch(&mut self, kind: &Kind, out: &mut Out) -> Vec<Change> {
         let Some(index) = self.informers.iter().position(|known| known.kind == *kind) else { return Vec::new() };
         if let Some(id) = self.informers[index].watch() {
-            out.send(self.settings.server, Msg::Cancel { id });
+            out.send(self.server, Msg::Cancel { id });
         }
         let gone = self.informers[index].end(index);
         self.check_synced();
@@ -228,12 +240,14 @@ impl Client {
     /// Handles an input. Returns what it means for the component.
     pub fn handle(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) -> Vec<Notification> {
         let mut notifications = Vec::new();
+        self.link.is_open |= matches!(input, Input::Message { from, .. } if *from == self.server);
         match input {
             Input::Message { msg: Msg::Answer { id, result }, .. } => {
                 if !self.calls.contains_key(id)
                     && let Some(index) = self.informer_of(*id)
                 {
                     let chance = out.random();
+                    self.failed_watch = result.as_ref().err().map(|status| (index, status.message.clone()));
                     self.pausing(index).failed(now, result.as_ref().err(), chance);
                 } else {
                     self.handle_response(*id, result.clone(), out, &mut notifications);
@@ -253,11 +267,13 @@ impl Client {
                     self.pausing(index).watch_closed(now);
                 }
             }
-            Input::Refused { msg: Msg::Call { id, .. }, .. } => {
-                let why = format!("dial tcp {}: connect: connection refused", self.settings.address);
+            Input::Refused { msg: Msg::Call { id, request }, .. } => {
+                self.dial();
+                let why = self.refusal(&request.path());
                 self.fail_calls(now, &[*id], &why, out, &mut notifications);
             }
-            Input::Disconnected { peer } if *peer == self.settings.server => {
+            Input::Disconnected { peer } if *peer == self.server => {
+                self.dial();
                 let waiting: SortedSet<u64> = self.waiting.iter().map(|(_, _, id)| *id).collect();
                 let watches = self.informers.iter().filter_map(Informer::watch);
                 let ids: Vec<u64> =
@@ -270,6 +286,14 @@ impl Client {
         self.open_watches(now, out);
         self.send_event(now, out);
         notifications
+    }
+
+    /// Logs the latest failure of a watch, if there is a new one.
+    pub fn log_failed_watch(&mut self, now: Time, log: &mut crate::Log) {
+        if let Some((index, why)) = self.failed_watch.take() {
+            let why = format!("failed to list *v1.{}: {why}", self.kind(index).kind);
+            log.error(now, "reflector.go:205", &format!("\"Failed to watch\" err={why:?}"));
+        }
     }
 
     pub fn next_wakeup(&self) -> Option<Time> {
@@ -286,7 +310,7 @@ impl Client {
         while let Some((at, id)) = self.deadlines.first().copied().filter(|(at, _)| *at <= now) {
             self.deadlines.remove(&(at, id));
             if self.calls.contains_key(&id) {
-                out.send(self.settings.server, Msg::Cancel { id });
+                out.send(self.server, Msg::Cancel { id });
                 let why = "net/http: request canceled (Client.Timeout exceeded while awaiting headers)";
                 self.fail_calls(now, &[id], why, out, notifications);
             }
@@ -298,6 +322,7 @@ impl Client {
         for id in ids {
             if let Some(index) = self.informer_of(*id) {
                 let chance = out.random();
+                self.failed_watch = Some((index, why.to_owned()));
                 self.pausing(index).failed(now, None, chance);
             } else {
                 self.handle_response(*id, Err(Status::new(Reason::ServiceUnavailable, why)), out, notifications);
@@ -374,8 +399,9 @@ impl Client {
                 self.next_id += 1;
                 let mut request = self.informers[index].open(self.next_id);
                 request.user = Arc::clone(&self.settings.user);
+                request.options.credentials.clone_from(&self.link.credentials);
                 request.agent = self.settings.agent.clone();
-                out.send(self.settings.server, Msg::Call { id: self.next_id, request: Arc::new(request) });
+                out.send(self.server, Msg::Call { id: self.next_id, request: Arc::new(request) });
             }
         }
         self.has_pauses = self.informers.iter().any(|informer| informer.next_wakeup().is_some());
@@ -390,6 +416,8 @@ impl Client {
 
     fn register_call(&mut self, now: Time, user: Arc<User>, mut request: Request, is_event: bool) -> u64 {
         self.next_id += 1;
+        // A controller has the token of its own ServiceAccount.
+        request.options.credentials = self.link.credentials.clone().filter(|_| Arc::ptr_eq(&user, &self.settings.user));
         request.user = user;
         request.agent = self.settings.agent.clone();
         let deadline = now + PATIENCE;
@@ -400,7 +428,7 @@ impl Client {
 
     fn send(&mut self, id: u64, out: &mut Out) {
         if let Some(call) = self.calls.get(&id) {
-            out.send(self.settings.server, Msg::Call { id, request: Arc::clone(&call.request) });
+            out.send(self.server, Msg::Call { id, request: Arc::clone(&call.request) });
         }
     }
 }

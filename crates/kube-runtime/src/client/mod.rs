@@ -9,6 +9,7 @@ mod informer;
 mod kind;
 mod leader;
 mod limit;
+mod link;
 pub mod pods;
 mod queue;
 pub mod volumes;

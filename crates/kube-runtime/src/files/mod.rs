@@ -1,8 +1,10 @@
 //! The files on the disks of nodes.
 
-use kube_api::kubeadm::MANIFESTS;
+use kube_api::kubeadm::{MANIFESTS, pki};
 use kube_api::{RELEASE, minor_release};
+use net::Bytes;
 use protocol::Nodes;
+use sorted::SortedMap;
 
 pub use kube_api::kubeadm::authority;
 
@@ -51,20 +53,59 @@ pub fn of(nodes: Nodes, node: u32, is_set_up: bool) -> Vec<(String, String)> {
         ("/etc/machine-id", machine_id(&name) + "\n"),
         ("/sys/class/net/eth0/address", interface + "\n"),
     ];
-    // Parses a list of files, each preceded by a line with its path.
-    let listed = |text: &str| {
-        let files = text.split("\n==> ").filter_map(|file| {
-            let (path, content) = file.trim_start_matches("==> ").split_once('\n')?;
-            Some((path.to_owned(), format!("{}\n", content.trim_end())))
-        });
-        files.collect::<Vec<_>>()
-    };
+
     let own = own.into_iter().map(|(path, text)| (path.to_owned(), text));
-    let of_kubeadm = if is_set_up { listed(include_str!("of-kubeadm.txt")) } else { Vec::new() };
-    let network = format!("10.{}.{}", (244 * 256 + node) / 256 % 256, node % 256);
-    let of_kubeadm = of_kubeadm.into_iter().map(|(path, text)| (path, text.replace("POD_NETWORK", &network)));
+    let of_kubeadm = if is_set_up { of_kubeadm(node) } else { Vec::new() };
     let of_packages = include_str!("of-packages.txt").replace("MINOR_RELEASE", minor_release());
     own.chain(listed(&of_packages)).chain(of_kubeadm).collect()
+}
+
+/// Parses a list of files, each preceded by a line with its path.
+fn listed(text: &str) -> Vec<(String, String)> {
+    let files = text.split("\n==> ").filter_map(|file| {
+        let (path, content) = file.trim_start_matches("==> ").split_once('\n')?;
+        Some((path.to_owned(), format!("{}\n", content.trim_end())))
+    });
+    files.collect()
+}
+
+fn of_kubeadm(node: u32) -> Vec<(String, String)> {
+    let network = format!("10.{}.{}", (244 * 256 + node) / 256 % 256, node % 256);
+    listed(&include_str!("of-kubeadm.txt").replace("POD_NETWORK", &network))
+}
+
+/// The files that components read on the nodes of a new world. The machine of a node is only created when you use it,
+/// and reports its files from then on.
+pub struct Disks {
+    nodes: Nodes,
+    is_set_up: bool,
+    /// The files that are the same on all nodes.
+    shared: SortedMap<String, Bytes>,
+}
+
+impl Disks {
+    /// The disks of these nodes, with kubeadm's files if the cluster `is_set_up`.
+    pub fn new(nodes: Nodes, is_set_up: bool) -> Self {
+        let read = ["/etc/hosts", "/etc/resolv.conf", "/etc/default/", "/lib/systemd/system/kubelet"];
+        let texts =
+            of(nodes, 0, false).into_iter().filter(|(path, _)| read.iter().any(|start| path.starts_with(start)));
+        let plugins = container_api::NETWORK_PLUGINS.map(|name| format!("{}/{name}", container_api::PLUGIN_FOLDER));
+        let programs = plugins.into_iter().chain(["/usr/bin/kubelet".to_owned()]).map(|path| (path, String::new()));
+        Self { nodes, is_set_up, shared: texts.chain(programs).map(|(path, text)| (path, text.into())).collect() }
+    }
+
+    /// The files of a node by path.
+    pub fn of(&self, node: u32) -> SortedMap<String, Bytes> {
+        let (nodes, mut files) = (self.nodes, self.shared.clone());
+        if self.is_set_up {
+            let is_worker = node >= u32::from(nodes.control_planes);
+            let credentials = pki::of_node(&nodes.name(node), &Nodes::address(node), &nodes.endpoint(), is_worker);
+            for (path, text) in credentials.into_iter().chain(of_kubeadm(node)) {
+                files.insert(path, text.into());
+            }
+        }
+        files
+    }
 }
 
 /// The content of `/etc/machine-id`.

@@ -1,9 +1,9 @@
 //! The certificates and kubeconfig files of a control plane node (`cmd/kubeadm/app/phases/certs/certlist.go`), with
 //! their names, CAs and paths.
 
-use machine_api::Certificate;
+use certificate::Certificate;
 
-use crate::kubeconfig;
+use super::kubeconfig;
 
 /// The directory of certificates.
 pub const DIR: &str = "/etc/kubernetes/pki";
@@ -230,6 +230,20 @@ pub fn service_accounts(issue: Issue) -> Vec<(String, String)> {
     let named = Certificate { key: "sa".into(), subject: "sa".into(), ..Certificate::default() };
     let (public, private) = issue(&named);
     vec![(format!("{DIR}/sa.key"), private), (format!("{DIR}/sa.pub"), public.replace("CERTIFICATE", "PUBLIC KEY"))]
+}
+
+/// The credentials on a node of a prepared world, in the short form. A worker only has the CA's certificate and the
+/// kubeconfig of its kubelet, which names the endpoint of the cluster instead of a local API server.
+pub fn of_node(name: &str, address: &str, endpoint: &str, is_worker: bool) -> Vec<(String, String)> {
+    let at = Place { name, address: if is_worker { endpoint } else { address }, endpoint: &format!("{endpoint}:6443") };
+    if !is_worker {
+        return all(&at, &Certificate::short);
+    }
+    let (authority, _) = AUTHORITIES[0].certificate(&at).short();
+    let kubelet = USERS.iter().filter(|user| user.file == "kubelet.conf");
+    let mut files: Vec<_> = kubelet.flat_map(|user| user.files(&at, &authority, &Certificate::short)).collect();
+    files.push((AUTHORITIES[0].path(), authority));
+    files
 }
 
 /// All files that `kubeadm init` creates.

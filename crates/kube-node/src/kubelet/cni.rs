@@ -1,0 +1,53 @@
+//! The configuration of the pod network and its plugins (`containerd/go-cni`, `opts.go`; `containernetworking/cni`).
+
+use super::setup::NETWORKS;
+use super::startup::Disk;
+use container_api::PLUGIN_FOLDER;
+use json::{Value, json};
+
+/// The versions of the specification that the plugins support.
+const VERSIONS: [&str; 7] = ["0.1.0", "0.2.0", "0.3.0", "0.3.1", "0.4.0", "1.0.0", "1.1.0"];
+
+/// The first configuration as a list of plugins; `None` if there is none, or if it is invalid.
+pub(super) fn load(disk: &Disk) -> Option<Value> {
+    let is_read = |path: &str| [".conf", ".conflist", ".json"].iter().any(|ending| path.ends_with(ending));
+    let (path, content) = disk.inside(NETWORKS).find(|(path, _)| is_read(path))?;
+    let mut config = json::from_slice(content).ok()?;
+    if !path.ends_with(".conflist") {
+        config = json!({ "name": config["name"], "cniVersion": config["cniVersion"], "plugins": [config] });
+    }
+    let plugins = config["plugins"].as_array().filter(|all| !all.is_empty())?;
+    (config["name"].is_string() && plugins.iter().all(|plugin| plugin["type"].is_string())).then_some(config)
+}
+
+/// Runs the plugins for a new sandbox. Returns the range from which `host-local` takes addresses; `None` without a file.
+///
+/// # Errors
+/// The message of the first plugin that fails.
+pub(super) fn add(disk: &Disk) -> Result<Option<String>, String> {
+    let Some(config) = &disk.network else { return Ok(None) };
+    let (version, mut range) = (config["cniVersion"].as_str().unwrap_or(VERSIONS[0]), None);
+    let loopback = json!({ "type": "loopback" });
+    for plugin in config["plugins"].as_array().into_iter().flatten().chain([&loopback]) {
+        let (ipam, failed) =
+            (&plugin["ipam"], |why: &str| format!("plugin type={} failed (add): {why}", plugin["type"]));
+        let mut programs = [plugin, ipam].into_iter().filter_map(|part| part["type"].as_str());
+        if let Some(name) = programs.find(|name| !disk.has(&format!("{PLUGIN_FOLDER}/{name}"))) {
+            return Err(failed(&format!("failed to find plugin {name:?} in path [{PLUGIN_FOLDER}]")));
+        }
+        if !VERSIONS.contains(&version) {
+            let supported = VERSIONS.join("\" \"");
+            return Err(failed(&format!(
+                "incompatible CNI versions; config is {version:?}, plugin supports [\"{supported}\"]"
+            )));
+        }
+        if ipam["type"] == "host-local" {
+            let subnet = ipam["ranges"][0][0]["subnet"].as_str().or(ipam["subnet"].as_str());
+            let subnet = subnet.ok_or_else(|| failed("no IP ranges specified"))?;
+            super::network::parse(subnet).ok_or_else(|| failed(&format!("invalid CIDR address: {subnet}")))?;
+            range.get_or_insert_with(|| subnet.to_owned());
+        }
+    }
+    // Only a container of an add-on can bring another plugin for addresses, and it leaves no file here.
+    range.map(Some).ok_or_else(|| "failed to find network info for sandbox".to_owned())
+}

@@ -1,0 +1,51 @@
+//! Which kubeconfig a kubelet uses (`cmd/kubelet/app/server.go`, `buildKubeletClientConfig`;
+//! `pkg/kubelet/certificate/bootstrap`, `LoadClientConfig`).
+
+use super::actor::Kubelet;
+use super::startup::{Failure, Settings, failed};
+use kube_runtime::kubeconfig::{Kubeconfig, document};
+use sim::Time;
+
+/// How a kubelet reaches the API server.
+pub(super) enum Identity {
+    /// It does not, and only runs static pods.
+    Standalone,
+    Own(Kubeconfig),
+    /// It has to request a certificate first.
+    Bootstrap(Kubeconfig),
+}
+
+impl Kubelet {
+    /// Reads the kubeconfigs on its command line.
+    pub(super) fn identity(&mut self, now: Time, settings: &Settings) -> Result<Identity, Failure> {
+        let process = &self.setup.disk.process;
+        let wrong = |why: &str| failed(&format!("failed to run Kubelet: {why}"));
+        let invalid = |why: String| wrong(&format!("invalid kubeconfig: {why}"));
+        let Some(path) = process.given("kubeconfig") else {
+            return match (settings.access.ignores_tokens, settings.access.allows_everything) {
+                (false, _) => Err(wrong("no client provided, cannot use webhook authentication")),
+                (_, false) => Err(wrong("no client provided, cannot use webhook authorization")),
+                _ => Ok(Identity::Standalone),
+            };
+        };
+        let own = Kubeconfig::load(process, path);
+        let Some(bootstrap) = process.given("bootstrap-kubeconfig") else {
+            return own.map(Identity::Own).map_err(invalid);
+        };
+        let why = match own {
+            Ok(own) if matches!(own.target.tls.identity, Some(Ok(_))) => return Ok(Identity::Own(own)),
+            Ok(own) => own.target.tls.identity.and_then(Result::err).unwrap_or_else(|| "it has no certificate".into()),
+            Err(why) => why,
+        };
+        if self.setup.disk.has(path) {
+            document(process, path).map_err(invalid)?;
+            let why = format!("unable to read existing bootstrap client config from {path}: {why}");
+            self.log.error(now, "bootstrap.go:241", &format!("\"Unhandled Error\" err={why:?}"));
+        }
+        let mut config = Kubeconfig::load(process, bootstrap)
+            .map_err(|why| wrong(&format!("unable to load bootstrap kubeconfig: {why}")))?;
+        let Some(certificate) = self.setup.certificate.clone() else { return Ok(Identity::Bootstrap(config)) };
+        config.identify(certificate);
+        Ok(Identity::Own(config))
+    }
+}
