@@ -16,6 +16,9 @@ pub(super) const ISSUER: &str = "https://kubernetes.default.svc.cluster.local";
 /// The key of a token's id in the extra fields of its user.
 pub(super) const CREDENTIAL: &str = "authentication.kubernetes.io/credential-id";
 
+/// The key of all clusters in earlier releases. Stored sessions contain pasted tokens with its signature.
+const EARLIER_KEY: &str = "kubarium service account signing key";
+
 /// What the server needs to issue and accept tokens. A key is its fingerprint.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Keys {
@@ -139,7 +142,8 @@ pub(super) fn user(cache: &Cache, keys: &Keys, token: &str, audience: &str, now:
         return Some((user, String::new()));
     }
     let (signed, signature_of) = token.rsplit_once('.')?;
-    if keys.accepted.iter().all(|key| signature(key, signed) != signature_of) {
+    let mut accepted = keys.accepted.iter().map(String::as_str).chain(keys.accepts_own().then_some(EARLIER_KEY));
+    if accepted.all(|key| signature(key, signed) != signature_of) {
         return of_secret(cache, token).map(|user| (user, String::new()));
     }
     let (_, payload) = signed.split_once('.')?;

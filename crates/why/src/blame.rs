@@ -146,6 +146,17 @@ impl Case<'_> {
                 continue;
             }
             let now = journal.file(node, path);
+            // A file that was moved away and back has only changed if it was edited in between.
+            let earlier = journal.latest().skip_while(|(other, _)| *other != index).skip(1).find_map(|(_, deed)| {
+                match &deed.what {
+                    What::File { node: of, path: same, before, .. } if of == node && same == path => before.as_ref(),
+                    _ => None,
+                }
+            });
+            let before = before.as_ref().or(earlier);
+            if before == after.as_ref() {
+                continue;
+            }
             let (predicate, shown) = match (before, after, now) {
                 (_, None, None) => (format!("removed {path}"), "ls"),
                 (None, Some(_), Some(_)) => (format!("created {path}"), "cat"),

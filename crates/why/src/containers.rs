@@ -121,7 +121,17 @@ fn creating(case: &mut Case, pod: &Object) {
     };
     let message = event.text("/message");
     case.show(&format!("the kubelet cannot prepare the pod {}: {}", pod.name(), quote(message)), &describe(pod));
-    if !missing(case, pod, message) && storage::claims_of(case, pod).is_none() {
+    let is_of_node = |path: &str| {
+        if message.contains("network for sandbox") {
+            path.contains("/cni/")
+        } else {
+            message.contains("sandbox: open") && path.contains("kubelet")
+        }
+    };
+    if !case.blame_files(pod.text("/spec/nodeName"), &is_of_node)
+        && !missing(case, pod, message)
+        && storage::claims_of(case, pod).is_none()
+    {
         let is_mount = event.text("/reason").contains("Mount") || event.text("/reason").contains("Volume");
         case.blame_pod(pod, if is_mount { "/spec/volumes" } else { "/spec" });
     }
@@ -211,10 +221,22 @@ fn end(case: &mut Case, container: &Container, end: &Value) {
                 &log.command,
             );
         }
-        if follow(case, container, &line).is_none() {
+        if follow(case, container, &line).is_none() && !blame_settings(case, container, &line) {
             container.blame(case, "");
         }
     }
+}
+
+/// Names the edit of a ConfigMap whose file is in a line of a container's log. Returns whether there is one.
+fn blame_settings(case: &mut Case, container: &Container, line: &str) -> bool {
+    let pod = container.pod;
+    let mounts = container.spec["volumeMounts"].as_array().into_iter().flatten();
+    mounts.filter(|mount| line.contains(text(mount, "/mountPath"))).any(|mount| {
+        let volume = pod.list("/spec/volumes").iter().find(|volume| volume["name"] == mount["name"]);
+        let map =
+            volume.and_then(|volume| case.get("ConfigMap", pod.namespace(), volume["configMap"]["name"].as_str()?));
+        map.is_some_and(|map| case.blame_since(&map, "/data", &|version| version["data"] == map["data"]))
+    })
 }
 
 /// The latest event about a failed probe of a kind such as `Liveness`.

@@ -5,6 +5,8 @@ use crate::processes::imposed;
 use crate::scene::Member;
 use crate::words::{count, on_node, quote};
 use crate::{logs, members, nodes};
+use kube_api::kubeadm::kubeconfig::ADMIN;
+use kube_runtime::client::pods::is;
 use machine_api::MANIFESTS;
 use machine_api::node::Container;
 use protocol::{Fault as Press, Nodes, Power};
@@ -107,9 +109,20 @@ pub fn leader(case: &mut Case, program: &str) -> Fault {
         return Some(question);
     }
     let hosts = hosts(case);
-    let Some(node) = hosts.iter().find(|node| works(case, program, node)) else {
-        return hosts.iter().fold(None, |fault, node| component(case, program, node).or(fault));
-    };
+    if hosts.iter().any(|node| works(case, program, node)) {
+        return idle(case, program);
+    }
+    hosts.iter().fold(None, |fault, node| component(case, program, node).or(fault))
+}
+
+/// Explains why the scheduler or the controller manager runs without doing its work, if it does.
+pub fn idle(case: &mut Case, program: &str) -> Fault {
+    let node = &hosts(case).into_iter().find(|node| works(case, program, node))?;
+    // Without an election, nobody renews the lease.
+    let manifest = case.scene.journal().file(node, &format!("{MANIFESTS}/{program}.yaml"));
+    if manifest.is_some_and(|text| text.to_lossy().contains("--leader-elect=false")) {
+        return None;
+    }
     let lease = case.get("Lease", "kube-system", program)?;
     if case.is_recent(lease.text("/spec/renewTime"), LEASE) {
         return None;
@@ -179,7 +192,10 @@ fn failure(case: &mut Case, program: &str, node: &str) -> bool {
     let manifest = format!("{MANIFESTS}/{program}.yaml");
     let mut error = String::new();
     if let Some(container) = containers(case, program, node).first() {
-        error = logs::complaint(&logs::lines(case, node, &container.id)).unwrap_or_default();
+        let mut lines = logs::lines(case, node, &container.id);
+        // The line before it has the cause.
+        lines.retain(|line| !line.ends_with(kube_runtime::flags::NO_ETCD));
+        error = logs::complaint(&lines).unwrap_or_default();
         let shown = on_node(node, &format!("crictl logs {}", container.id.get(..13).unwrap_or_default()));
         if !error.is_empty() {
             case.show(&format!("Its log says: {}", quote(&error)), &shown);
@@ -193,6 +209,55 @@ fn failure(case: &mut Case, program: &str, node: &str) -> bool {
             case.show(&format!("The kubelet's log says: {}", quote(&error)), &on_node(node, "journalctl -u kubelet"));
         }
     }
-    let kubeconfig = format!("/etc/kubernetes/{}.conf", program.trim_start_matches("kube-"));
-    case.blame_files(node, &|path| path == manifest || path == kubeconfig || error.contains(path)) || !error.is_empty()
+    let settings = case.scene.journal().file(node, &manifest).map(|text| text.to_lossy()).unwrap_or_default();
+    let is_known = case.blame_files(node, &|path| path == manifest || names(&settings, path) || error.contains(path));
+    is_known || server(case, if program == API_SERVER { "etcd" } else { API_SERVER }, &error) || !error.is_empty()
+}
+
+/// Whether a flag in a manifest names a file.
+fn names(manifest: &str, path: &str) -> bool {
+    manifest.lines().any(|line| line.split_once('=').is_some_and(|(_, value)| value.trim() == path))
+}
+
+/// Names the changes in the files of a server, if its client's error is about the connection.
+pub fn server(case: &mut Case, program: &str, error: &str) -> bool {
+    let manifest = format!("{MANIFESTS}/{program}.yaml");
+    let is_about_it = ["tls: ", "Unauthorized", "dial tcp"].iter().any(|words| error.contains(words));
+    is_about_it
+        && hosts(case).iter().any(|node| {
+            let settings = case.scene.journal().file(node, &manifest).map(|text| text.to_lossy()).unwrap_or_default();
+            case.blame_files(node, &|path| path == manifest || names(&settings, path))
+        })
+}
+
+/// Explains why clients cannot connect to an API server that runs, if they cannot.
+pub fn connection(case: &mut Case) -> Fault {
+    let error = case.scene.connection_error()?;
+    let shown = format!("kubectl --kubeconfig {ADMIN} get nodes");
+    case.show(
+        &format!("The API server runs, but a client with admin.conf cannot connect to it: {}", quote(&error)),
+        &shown,
+    );
+    if !(case.blame_files(&layout(case).name(0), &|path| path == ADMIN) || server(case, API_SERVER, &error)) {
+        case.give_up();
+    }
+    Some("Why can clients not connect to the API server?".into())
+}
+
+/// Explains why the probes of a component that runs keep failing, if they do.
+pub fn probes(case: &mut Case, program: &str, node: &str) -> Fault {
+    let pod = case
+        .get("Pod", "kube-system", &format!("{program}-{node}"))
+        .filter(|pod| works(case, program, node) && !is(pod, "Ready"))?;
+    let event =
+        case.warning(&pod, &|event| event.text("/reason") == "Unhealthy" && event.number("/count") > Some(2))?;
+    let title = title(case, program, node);
+    case.show(
+        &format!("{title} runs, but the kubelet reports: {}", quote(event.text("/message"))),
+        &crate::words::describe(&pod),
+    );
+    if !case.blame_files(node, &|path| path == format!("{MANIFESTS}/{program}.yaml")) {
+        case.give_up();
+    }
+    Some(format!("Why is {title} not ready?"))
 }

@@ -16,7 +16,7 @@ const WRITES_MAX: usize = 64;
 /// The most versions that an object gets while a request for it is on its way.
 const VERSIONS_MAX: usize = 16;
 /// The beginnings of the paths that matter to a node's components, besides the manifests.
-const SETTINGS: [&str; 11] = [
+const SETTINGS: [&str; 14] = [
     "/etc/cni/net.d/",
     "/etc/containerd/config.toml",
     "/etc/default/kubelet",
@@ -25,6 +25,9 @@ const SETTINGS: [&str; 11] = [
     "/lib/systemd/system/kubelet.service",
     "/var/lib/kubelet/config.yaml",
     "/var/lib/kubelet/kubeadm-flags.env",
+    "/var/lib/kubelet/pki/",
+    "/opt/cni/bin/",
+    "/etc/hosts",
     "/proc/swaps",
     "/usr/bin/kubelet",
     firewall::PATH,
@@ -211,8 +214,11 @@ impl Journal {
                     return;
                 }
                 // The machine creates its credentials and programs itself, so their first content is not known here.
-                let is_own =
-                    |path: &str| ["/etc/kubernetes/", "/proc/", "/usr/"].iter().any(|own| path.starts_with(own));
+                let is_own = |path: &str| {
+                    ["/etc/kubernetes/", "/opt/", "/proc/", "/usr/", "/var/lib/kubelet/pki/"]
+                        .iter()
+                        .any(|own| path.starts_with(own))
+                };
                 let own = now.iter().filter(|(path, _)| is_own(path)).map(|(path, text)| (path.clone(), text.clone()));
                 own.chain(known.into_iter().map(|(path, text)| (path, Bytes::from(text)))).collect()
             }

@@ -65,6 +65,12 @@ pub fn resolve(case: &mut Case, service: &Object, client: Option<&Object>) -> Fa
         return question;
     }
     if services::reach(case, &dns, &port, client).is_some() {
+        // The Corefile decides on which ports CoreDNS listens.
+        if let Some(settings) =
+            case.get("ConfigMap", SYSTEM, "coredns").filter(|map| !map.text("/data/Corefile").contains(":53 "))
+        {
+            case.blame_since(&settings, "/data", &|version| version["data"] == settings["data"]);
+        }
         return question;
     }
     let answer = match look_up(case, &name)? {

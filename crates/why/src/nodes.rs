@@ -166,6 +166,7 @@ fn service(case: &mut Case, node: &str, service: Service, process: &str) {
         _ => {
             case.show(&format!("{title} is stopped, and systemd does not start it by itself."), &shown);
             case.blame_fault(process, &title, &[Press::Stop])
+                | case.blame_files(node, &|path| path.contains(service.unit()))
         }
     };
     if !is_known {
@@ -183,14 +184,18 @@ fn complaint(case: &mut Case, node: &str, service: Service) -> bool {
         let shown = on_node(node, &format!("journalctl -u {}", unit(service)));
         case.show(&format!("Its log says: {}", quote(&error)), &shown);
     }
-    let matters = |path: &str| path.contains(unit(service)) || error.contains(path);
-    case.blame_files(node, &matters) || !error.is_empty()
+    let matters = |path: &str| {
+        path.contains(unit(service)) || error.contains(path) || path == "/etc/hosts" && error.contains("lookup")
+    };
+    case.blame_files(node, &matters)
+        || control_plane::server(case, control_plane::API_SERVER, &error)
+        || !error.is_empty()
 }
 
 /// Explains why a node has no network plugin.
 fn network(case: &mut Case, node: &str) -> bool {
     const FOLDER: &str = "/etc/cni/net.d";
-    let sentence = format!("The container runtime finds no configuration of a network plugin in {FOLDER}.");
+    let sentence = format!("The container runtime finds no valid configuration of a network plugin in {FOLDER}.");
     case.show(&sentence, &on_node(node, &format!("ls {FOLDER}")));
     case.blame_files(node, &|path| path.starts_with(FOLDER));
     let installs = |pod: &Object| {

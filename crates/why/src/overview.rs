@@ -54,11 +54,18 @@ pub fn cluster(case: &mut Case) -> Vec<Why> {
     // Without the API, the other components fail and the stored objects are out of date.
     ask(case, None, &mut control_plane::api);
     if control_plane::has_api(case) {
+        ask(case, None, &mut control_plane::connection);
         ask(case, None, &mut control_plane::etcd);
         for node in control_plane::hosts(case).iter().filter(|node| case.exists("Node", "", node)).collect::<Vec<_>>() {
             for program in [API_SERVER, CONTROLLER_MANAGER, SCHEDULER] {
                 ask(case, None, &mut |case| control_plane::component(case, program, node));
             }
+            for program in ["etcd", API_SERVER, CONTROLLER_MANAGER, SCHEDULER] {
+                ask(case, None, &mut |case| control_plane::probes(case, program, node));
+            }
+        }
+        for program in [CONTROLLER_MANAGER, SCHEDULER] {
+            ask(case, None, &mut |case| control_plane::idle(case, program));
         }
         for node in case.list("Node", "").iter() {
             ask(case, Some(node), &mut |case| others::object(case, node));

@@ -29,6 +29,8 @@ pub trait Scene {
     /// The answer of a node's services, even of those that are down.
     fn ask(&self, node: &str, request: &Request) -> Option<Response>;
 
+    /// Why a client with `admin.conf` gets no connection to the only API server, if it gets none.
+    fn connection_error(&self) -> Option<String>;
     /// The latest commands of all terminals.
     fn commands(&self) -> Vec<CommandView>;
 

@@ -2,6 +2,10 @@
 
 use crate::{Operation, World, cluster::MIRROR, kubernetes, view};
 use etcd::store::Store;
+use kube_api::kubeadm::kubeconfig::ADMIN;
+use kube_runtime::Invocation;
+use kube_runtime::connection::Network;
+use kube_runtime::kubeconfig::Kubeconfig;
 use machine_api::node::{Request, Response};
 use machine_api::why::Question;
 use machine_api::{Arrival, Message, Sending};
@@ -29,6 +33,19 @@ impl World {
         let failure =
             Why { subject, question: "Why?".into(), steps: answers.as_ref().err().map(steps).unwrap_or_default() };
         answers.ok().and_then(|mut answers| answers.pop()).unwrap_or(failure)
+    }
+
+    /// See [`Scene::connection_error`].
+    pub(crate) fn admin_error(&self) -> Option<String> {
+        let server = self.cluster.node("kube-apiserver")?;
+        let (listener, mut network, mut client) =
+            (self.cluster.listener(server)?, Network::default(), Invocation::default());
+        (client.machine.address, client.machine.hosts) =
+            (listener.machine.clone(), self.machine.read("/etc/hosts")?.into());
+        client.files.insert(ADMIN.into(), self.machine.read(ADMIN)?.into());
+        network.add(server, &listener.into());
+        let target = Kubeconfig::load(&client, ADMIN).ok()?.target;
+        Some(network.connect(&client.machine, &target).err()?.to_string())
     }
 
     /// Notes a request that may change an object.
@@ -124,6 +141,10 @@ impl Scene for World {
     fn ask(&self, node: &str, request: &Request) -> Option<Response> {
         let components = ["systemd", "kubelet", "machine", "container runtime"];
         components.iter().find_map(|name| self.cluster.answer(&format!("{name} {node}"), request))
+    }
+
+    fn connection_error(&self) -> Option<String> {
+        (self.supervision?.connection_error)(self)
     }
 
     fn commands(&self) -> Vec<CommandView> {

@@ -38,6 +38,7 @@ pub(crate) struct Supervision {
     pub encode: fn(&mut machine_api::Arrival),
     /// Makes the ports of a process known that has started.
     pub publish_ports: fn(&mut World, NodeId),
+    pub connection_error: fn(&World) -> Option<String>,
     /// Answers "Why?".
     pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
     /// Notes the manifests of a node after a button has moved one.
@@ -55,6 +56,7 @@ impl Supervision {
         execute_request: World::execute_request,
         review: World::review_write,
         encode: crate::deferred::encode,
+        connection_error: World::admin_error,
         publish_ports: World::publish_ports,
         explain: |world, question| why::of_kubernetes(world, question),
         note_manifests: |world, node, files| world.note_manifests(None, node, files),

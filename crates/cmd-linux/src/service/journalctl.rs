@@ -66,10 +66,15 @@ pub async fn of_unit(process: &Process, node: &Services, unit: &str) -> String {
     if unit == KERNEL {
         return of_kernel(process, node).await;
     }
-    if let Some(service) = node.service(unit) {
-        return of_node(process, node, service).await;
+    let own = String::from_utf8_lossy(&process.fs().read(&journal(unit)).unwrap_or_default()).into_owned();
+    let Some(service) = node.service(unit) else { return own };
+    // The file has what systemd says about the unit's files.
+    let simulated = of_node(process, node, service).await;
+    let mut lines: Vec<&str> = own.split_inclusive('\n').chain(simulated.split_inclusive('\n')).collect();
+    if !own.is_empty() {
+        lines.sort_by_key(|line| line.get(.."Jan 01 00:00:00".len()));
     }
-    String::from_utf8_lossy(&process.fs().read(&journal(unit)).unwrap_or_default()).into_owned()
+    lines.concat()
 }
 
 /// The selected output.

@@ -38,6 +38,7 @@ impl Host {
         };
         let there = || self.containers.values().filter(is_there);
         let mut ports: Vec<u16> = there().flat_map(|one| one.spec.ports.iter().chain(&one.listens)).copied().collect();
+        ports.retain(|port| there().any(|one| one.listens_on(*port)));
         ports.sort_unstable();
         ports.dedup();
         Route {

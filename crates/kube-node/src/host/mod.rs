@@ -6,7 +6,7 @@
 //! out. The programs themselves run on other machines: see [`tasks`].
 
 mod connections;
-mod corefile;
+pub(crate) mod corefile;
 mod daemons;
 mod dns;
 mod inspection;

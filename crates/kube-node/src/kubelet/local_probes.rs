@@ -60,7 +60,7 @@ impl Target {
         }
     }
 
-    fn refused(&self) -> String {
+    pub(super) fn refused(&self) -> String {
         self.error(&format!("dial tcp {}:{}: connect: connection refused", self.host, self.port))
     }
 
