@@ -4,21 +4,10 @@
 use machine_api::Certificate;
 use shell::Files;
 
-use crate::kubeconfig::decode;
+pub use crate::kubeconfig::referring;
+use crate::kubeconfig::{CURRENT, decode, embedded};
 
 const DIR: &str = "/var/lib/kubelet/pki";
-/// A link to the client certificate with its key. After each renewal, it leads to a new file.
-const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
-
-/// The PEM data in a line of a kubeconfig file, with the name of the field that refers to a file instead.
-fn embedded(line: &str) -> Option<(&'static str, &str)> {
-    let (name, data) = line.trim_start().split_once(": ")?;
-    match name {
-        "client-certificate-data" => Some(("client-certificate", data)),
-        "client-key-data" => Some(("client-key", data)),
-        _ => None,
-    }
-}
 
 /// Stores the certificates of a kubelet that starts at this time, in seconds since 1970. `config` is its kubeconfig
 /// file, which contains the client certificate.
@@ -47,14 +36,4 @@ pub fn store(files: &Files, node: &str, config: &str, now: i64) {
     }
     let _ = files.remove_file(CURRENT);
     let _ = files.with(|files| files.symlink(&client, CURRENT));
-}
-
-/// A kubeconfig file that refers to the stored client certificate instead of containing one
-/// (`cmd/kubeadm/app/cmd/phases/init/kubeletfinalize.go`).
-pub fn referring(config: &str) -> String {
-    let line = |line: &str| match embedded(line) {
-        Some((field, _)) => format!("    {field}: {CURRENT}\n"),
-        None => format!("{line}\n"),
-    };
-    config.lines().map(line).collect()
 }

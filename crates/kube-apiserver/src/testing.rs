@@ -176,6 +176,7 @@ impl World {
         world.run(Micros::secs(1));
         world.add(API, ApiServer::new(config));
         world.run(Micros::secs(1));
+        world.create("clusterrolebindings", "", kube_api::kubeadm::administrators());
         // A controller normally creates these service accounts. Without them, pods are rejected.
         for namespace in ["default", "kube-system"] {
             world.create("serviceaccounts", namespace, json::json!({ "metadata": { "name": "default" } }));

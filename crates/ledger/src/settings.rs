@@ -235,12 +235,16 @@ pub(crate) fn of_config_map(object: &Value) -> Vec<String> {
     .concat();
     let Some(marks) = SETTINGS.iter().find(|marks| marks.subject == "Corefile") else { return found };
     // A plugin is the first word of a line directly inside a server block.
-    let (mut depth, mut plugin, mut properties) = (0, "", Vec::new());
+    let (mut depth, mut plugin, mut properties, mut probed) = (0, "", Vec::new(), 0);
     for line in text("Corefile").lines().filter_map(|line| line.split('#').next()) {
         let mut words = line.split_whitespace();
         match words.next().filter(|name| *name != "}") {
             Some(name) if depth == 1 => {
                 plugin = name;
+                probed += usize::from(matches!(
+                    (name, words.next()),
+                    ("health", None | Some("{" | ":8080")) | ("ready", None | Some("{" | ":8181"))
+                ));
                 found.extend(match is_unknown(marks, name) {
                     true => Some(misspelt(marks.subject, name, marks.simulated)),
                     false => marks.notice(name, &true.into(), &|| format!("the plugin {name} of CoreDNS")),
@@ -252,6 +256,11 @@ pub(crate) fn of_config_map(object: &Value) -> Vec<String> {
             _ => {}
         }
         depth += line.matches('{').count().cast_signed() - line.matches('}').count().cast_signed();
+    }
+    if probed < 2 && object["metadata"]["name"] == "coredns" {
+        let text = "Kubarium's CoreDNS has no probes, so its pods stay ready; those of kubeadm need the plugin health on port \
+            8080 and the plugin ready on port 8181.";
+        found.push(text.to_owned());
     }
     // These two of kubeadm have no effect that you could see here, so you can also leave them out.
     let usual = [("lameduck", "5s"), ("ttl", "30")].map(|(name, value)| (name.to_owned(), value.to_owned()));

@@ -119,8 +119,7 @@ pub fn leader(case: &mut Case, program: &str) -> Fault {
 pub fn idle(case: &mut Case, program: &str) -> Fault {
     let node = &hosts(case).into_iter().find(|node| works(case, program, node))?;
     // Without an election, nobody renews the lease.
-    let manifest = case.scene.journal().file(node, &format!("{MANIFESTS}/{program}.yaml"));
-    if manifest.is_some_and(|text| text.to_lossy().contains("--leader-elect=false")) {
+    if manifest_of(case, program, node).contains("--leader-elect=false") {
         return None;
     }
     let lease = case.get("Lease", "kube-system", program)?;
@@ -209,9 +208,22 @@ fn failure(case: &mut Case, program: &str, node: &str) -> bool {
             case.show(&format!("The kubelet's log says: {}", quote(&error)), &on_node(node, "journalctl -u kubelet"));
         }
     }
-    let settings = case.scene.journal().file(node, &manifest).map(|text| text.to_lossy()).unwrap_or_default();
+    let settings = manifest_of(case, program, node);
     let is_known = case.blame_files(node, &|path| path == manifest || names(&settings, path) || error.contains(path));
     is_known || server(case, if program == API_SERVER { "etcd" } else { API_SERVER }, &error) || !error.is_empty()
+}
+
+/// The text of a manifest. The journal only has it once a manifest of the node has changed.
+fn manifest_of(case: &Case, program: &str, node: &str) -> String {
+    let file = format!("{program}.yaml");
+    let original =
+        || kube_api::kubeadm::MANIFESTS.iter().find(|(name, _)| *name == file).map(|(_, text)| (*text).to_owned());
+    case.scene
+        .journal()
+        .file(node, &format!("{MANIFESTS}/{file}"))
+        .map(|text| text.to_lossy())
+        .or_else(original)
+        .unwrap_or_default()
 }
 
 /// Whether a flag in a manifest names a file.
@@ -225,7 +237,7 @@ pub fn server(case: &mut Case, program: &str, error: &str) -> bool {
     let is_about_it = ["tls: ", "Unauthorized", "dial tcp"].iter().any(|words| error.contains(words));
     is_about_it
         && hosts(case).iter().any(|node| {
-            let settings = case.scene.journal().file(node, &manifest).map(|text| text.to_lossy()).unwrap_or_default();
+            let settings = manifest_of(case, program, node);
             case.blame_files(node, &|path| path == manifest || names(&settings, path))
         })
 }

@@ -209,11 +209,12 @@ impl Journal {
             None => {
                 let mut known = initial();
                 known.retain(|(path, _)| matters(path));
-                // A node's machine is created on first use, and reports its disk before the initial files are on it.
-                if !known.is_empty() && known.iter().all(|(path, _)| !now.contains_key(path)) {
-                    return;
-                }
-                // The machine creates its credentials and programs itself, so their first content is not known here.
+                let plugins =
+                    container_api::NETWORK_PLUGINS.map(|name| format!("{}/{name}", container_api::PLUGIN_FOLDER));
+                known.extend(
+                    plugins.into_iter().filter(|path| !now.contains_key(path)).map(|path| (path, String::new())),
+                );
+                // The machine creates its programs and a few other files itself, so their first content is not known here.
                 let is_own = |path: &str| {
                     ["/etc/kubernetes/", "/opt/", "/proc/", "/usr/", "/var/lib/kubelet/pki/"]
                         .iter()

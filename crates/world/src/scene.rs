@@ -2,7 +2,8 @@
 
 use crate::{Operation, World, cluster::MIRROR, kubernetes, view};
 use etcd::store::Store;
-use kube_api::kubeadm::kubeconfig::ADMIN;
+use kube_api::kubeadm::kubeconfig::{ADMIN, referring};
+use kube_api::kubeadm::pki;
 use kube_runtime::Invocation;
 use kube_runtime::connection::Network;
 use kube_runtime::kubeconfig::Kubeconfig;
@@ -76,9 +77,18 @@ impl World {
 
     /// Notes the other files that a node's components read.
     pub(crate) fn note_disk(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
-        let initial = || match self.cluster.answer(&format!("systemd {node}"), &Request::Disk) {
-            Some(Response::Disk(files)) => files,
-            _ => Vec::new(),
+        let (nodes, is_set_up) = (self.cluster.setup().nodes, !self.cluster.is_bare());
+        let Some(index) = nodes.index(node) else { return };
+        let initial = || {
+            let mut all = kube_runtime::files::of(nodes, index, is_set_up);
+            let credentials =
+                pki::of_node(node, &Nodes::address(index), &nodes.endpoint(), index >= nodes.control_planes.into());
+            for (path, text) in
+                credentials.into_iter().filter(|(path, _)| is_set_up && (index == 0 || !path.contains("super-admin")))
+            {
+                all.push((path.clone(), if path.ends_with("kubelet.conf") { referring(&text) } else { text }));
+            }
+            all
         };
         let now = self.now();
         self.journal.disk(now, node, files, &initial);

@@ -22,6 +22,7 @@ const LABELS: [&str; 2] =
     ["node-role.kubernetes.io/control-plane", "node.kubernetes.io/exclude-from-external-load-balancers"];
 
 pub async fn configuration(init: &Init) -> Result<(), Failure> {
+    super::wait::bind_administrators(init).await?;
     init.say("[upload-config] Storing the configuration used in ConfigMap \"kubeadm-config\" in the \"kube-system\" Namespace");
     if !init.settings.dry_run {
         config_map(init, "kubeadm-config", "ClusterConfiguration", &cluster_configuration(init)).await?;

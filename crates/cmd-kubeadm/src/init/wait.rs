@@ -1,6 +1,7 @@
 //! The phase `wait-control-plane` (`cmd/kubeadm/app/util/apiclient/wait.go`).
 
 use super::Init;
+use crate::connection::{of_file, put};
 use cmd_kubectl::failure::Failure;
 use go_compat::format_duration;
 use net::Bytes;
@@ -30,7 +31,19 @@ pub async fn control_plane(init: &Init) -> Result<(), Failure> {
         "[wait-control-plane] Waiting for the kubelet to boot up the control plane as static Pods from directory \"{dir}\""
     ));
     kubelet(init).await?;
-    components(init).await
+    components(init).await?;
+    bind_administrators(init).await
+}
+
+/// Gives `admin.conf` its permissions, if the node has the emergency account (`phases/kubeconfig`,
+/// `EnsureAdminClusterRoleBinding`).
+pub async fn bind_administrators(init: &Init) -> Result<(), Failure> {
+    let file = "/etc/kubernetes/super-admin.conf";
+    if init.settings.dry_run || !init.cli.process.fs().exists(file) {
+        return Ok(());
+    }
+    let client = of_file(&init.cli, file)?;
+    put(&client, super::rbac::CLUSTER_BINDINGS, &kube_api::kubeadm::administrators()).await
 }
 
 /// Waits for the control plane components of this node.

@@ -76,3 +76,26 @@ pub fn body(pem: &str) -> Vec<u8> {
 pub fn decode(data: &str) -> String {
     String::from_utf8(STANDARD.decode(data).unwrap_or_default()).unwrap_or_default()
 }
+
+/// A link to a kubelet's client certificate with its key. After each renewal, it leads to a new file.
+pub const CURRENT: &str = "/var/lib/kubelet/pki/kubelet-client-current.pem";
+
+/// The PEM data in a line of a kubeconfig file, with the name of the field that refers to a file instead.
+pub fn embedded(line: &str) -> Option<(&'static str, &str)> {
+    let (name, data) = line.trim_start().split_once(": ")?;
+    match name {
+        "client-certificate-data" => Some(("client-certificate", data)),
+        "client-key-data" => Some(("client-key", data)),
+        _ => None,
+    }
+}
+
+/// A kubeconfig file that refers to the stored client certificate instead of containing one
+/// (`cmd/kubeadm/app/cmd/phases/init/kubeletfinalize.go`).
+pub fn referring(config: &str) -> String {
+    let line = |line: &str| match embedded(line) {
+        Some((field, _)) => format!("    {field}: {CURRENT}\n"),
+        None => format!("{line}\n"),
+    };
+    config.lines().map(line).collect()
+}

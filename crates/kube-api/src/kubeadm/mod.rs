@@ -22,3 +22,13 @@ pub fn authority(name: &str) -> String {
         .short()
         .0
 }
+
+/// The ClusterRoleBinding that gives `admin.conf` its permissions. kubeadm creates it with `super-admin.conf`.
+pub fn administrators() -> json::Value {
+    let (name, group) = ("kubeadm:cluster-admins", "rbac.authorization.k8s.io");
+    json::json!({
+        "kind": "ClusterRoleBinding", "apiVersion": format!("{group}/v1"), "metadata": { "name": name },
+        "subjects": [{ "kind": "Group", "apiGroup": group, "name": name }],
+        "roleRef": { "apiGroup": group, "kind": "ClusterRole", "name": "cluster-admin" },
+    })
+}

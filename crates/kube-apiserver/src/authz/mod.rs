@@ -62,11 +62,13 @@ pub struct Modes {
     pub(super) all: bool,
     node: bool,
     rbac: bool,
+    /// `AlwaysDeny`, which only adds its reason.
+    denies: bool,
 }
 
 impl Default for Modes {
     fn default() -> Self {
-        Self { all: false, node: true, rbac: true }
+        Self { all: false, node: true, rbac: true, denies: false }
     }
 }
 
@@ -77,13 +79,13 @@ impl Modes {
     /// The mode is unknown, in the words of the real API server.
     pub(super) fn read(flag: Option<&str>) -> Result<Self, String> {
         let flag = flag.unwrap_or("AlwaysAllow");
-        let mut modes = Self { all: false, node: false, rbac: false };
+        let mut modes = Self { all: false, node: false, rbac: false, denies: false };
         for mode in flag.split(',') {
             match mode {
                 "AlwaysAllow" => modes.all = true,
                 "Node" => modes.node = true,
                 "RBAC" => modes.rbac = true,
-                "AlwaysDeny" => {}
+                "AlwaysDeny" => modes.denies = true,
                 "ABAC" => return Err("authorization-mode ABAC's authorization policy file not passed".into()),
                 "Webhook" => return Err("authorization-mode Webhook's authorization config file not passed".into()),
                 _ => return Err(format!("authorization-mode {mode:?} is not a valid mode")),
@@ -117,6 +119,7 @@ pub(super) fn decide(cache: &Cache, attributes: &Attributes) -> Result<(), Strin
     by_role.map_err(|roles| match by_node {
         Some(Err(node)) if roles.is_empty() => node,
         Some(Err(node)) => format!("{node}\n{roles}"),
+        _ if modes.denies && roles.is_empty() => "Everything is forbidden.".into(),
         _ => roles,
     })
 }

@@ -24,21 +24,7 @@ struct Entry<'a> {
 /// All roles and bindings.
 pub(super) fn objects() -> Vec<RequiredObject> {
     let entries = entries();
-    let mut wanted: Vec<RequiredObject> = entries.iter().map(|entry| object(entry, &entries)).collect();
-    // kubeadm creates this binding. Without it, a cluster has no administrator.
-    let admins = Entry {
-        kind: "ClusterRoleBinding",
-        namespace: "-",
-        name: "kubeadm:cluster-admins",
-        binds: vec!["ClusterRole", "cluster-admin", "Group|-|kubeadm:cluster-admins"],
-        ..Entry::default()
-    };
-    let mut admins = object(&admins, &[]);
-    if let Some(metadata) = admins.3["metadata"].as_object_mut() {
-        metadata.retain(|field, _| field == "name");
-    }
-    wanted.push(admins);
-    wanted
+    entries.iter().map(|entry| object(entry, &entries)).collect()
 }
 
 fn entries() -> Vec<Entry<'static>> {

@@ -6,7 +6,7 @@
 
 use super::bootstrap;
 use json::{Value, json};
-use kube_api::kubeadm::OBJECTS;
+use kube_api::kubeadm::{OBJECTS, administrators};
 use kube_api::{Patch, Reason, Request, User};
 use kube_runtime::Clock;
 use kube_runtime::client::{Client, Kind, Notification, Settings, kinds};
@@ -35,7 +35,9 @@ pub(super) struct Phases {
 impl Phases {
     /// `kubeadm init` for a cluster with these nodes. `server` is the API server of the first one.
     pub fn of_kubeadm(server: NodeId, epoch: u64, nodes: Nodes) -> Self {
-        Self::new(server, epoch, nodes, "kubeadm", steps(nodes))
+        let mut phases = Self::new(server, epoch, nodes, "kubeadm", steps(nodes));
+        phases.client.act_as(User::new("kubernetes-super-admin", vec!["system:masters".into()]));
+        phases
     }
 
     /// `kubectl create deployment web --image=nginx --replicas=3`, and if `is_exposed`, a Service for it. The Service is not
@@ -151,7 +153,11 @@ fn steps(nodes: Nodes) -> VecDeque<Request> {
     }
     objects.extend(bootstrap::objects(nodes));
     let create = |object: Value| Some(kind(object["kind"].as_str()?)?.create(object));
-    std::iter::once(mark(0)).chain(objects.into_iter().filter_map(create)).chain(others).collect()
+    [kinds::CLUSTER_ROLE_BINDINGS.create(administrators()), mark(0)]
+        .into_iter()
+        .chain(objects.into_iter().filter_map(create))
+        .chain(others)
+        .collect()
 }
 
 /// Sets the address of the load balancer in the configurations of the cluster and of kube-proxy.
@@ -199,7 +205,7 @@ mod tests {
     fn kubeadm_creates_every_object_of_the_list() {
         let objects = json::from_str(OBJECTS).expect("the list is JSON").into_items();
         let count = objects.len() + bootstrap::objects(Nodes::FEW).len();
-        assert_eq!(steps(Nodes::FEW).len(), count + 1);
-        assert_eq!(steps(Nodes::HIGHLY_AVAILABLE).len(), count + 3);
+        assert_eq!(steps(Nodes::FEW).len(), count + 2);
+        assert_eq!(steps(Nodes::HIGHLY_AVAILABLE).len(), count + 4);
     }
 }

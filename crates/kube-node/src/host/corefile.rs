@@ -117,11 +117,6 @@ fn is_in(name: &str, zone: &str) -> bool {
     zone.is_empty() || name == zone || name.strip_suffix(zone).is_some_and(|rest| rest.ends_with('.'))
 }
 
-/// Whether CoreDNS opens a port with this configuration; `None` if it is invalid.
-pub(crate) fn opens(text: &str, port: u16) -> Option<bool> {
-    Some(Corefile::parse("", text, &|_| None).ok()?.listens_on(port))
-}
-
 impl Corefile {
     /// Parses a configuration. `read` returns the files that it refers to.
     ///

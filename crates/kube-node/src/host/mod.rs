@@ -6,7 +6,7 @@
 //! out. The programs themselves run on other machines: see [`tasks`].
 
 mod connections;
-pub(crate) mod corefile;
+mod corefile;
 mod daemons;
 mod dns;
 mod inspection;

@@ -233,6 +233,14 @@ impl Kubelet {
         let ports = match inner.rests {
             false if container_api::find(&made.image).binds() => Vec::new(),
             true if has_settings && !usual.is_empty() => container_api::nginx::ports(&inner).unwrap_or(usual),
+            // The flags of the controller manager and the scheduler decide whether other machines reach them.
+            _ if worker.is_static && made.process.is_some() && container_api::find(&made.image).built_in.is_some() => {
+                let words: Vec<&str> = inner.args.iter().map(String::as_str).collect();
+                usual
+                    .into_iter()
+                    .filter(|port| crate::listeners::listener(&words, &self.config.ip, *port).is_some())
+                    .collect()
+            }
             _ => usual,
         };
         Some(Container {

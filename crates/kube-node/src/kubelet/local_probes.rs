@@ -60,7 +60,7 @@ impl Target {
         }
     }
 
-    pub(super) fn refused(&self) -> String {
+    fn refused(&self) -> String {
         self.error(&format!("dial tcp {}:{}: connect: connection refused", self.host, self.port))
     }
 

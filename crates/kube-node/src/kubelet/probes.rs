@@ -132,12 +132,7 @@ impl Kubelet {
             return self.record_result(now, uid, name, which, found, out);
         }
         let (command, port) = match handler(spec, &spec[which]) {
-            Handler::Nothing => {
-                let is_open = self.is_open_in_corefile(uid, spec, which) != Some(false);
-                let found =
-                    if is_open { Ok(()) } else { Err(Target::of(spec, &spec[which], &self.address_of(uid)).refused()) };
-                return self.record_result(now, uid, name, which, found, out);
-            }
+            Handler::Nothing => return self.record_result(now, uid, name, which, Ok(()), out),
             Handler::Command(command) => (command, None),
             Handler::Port(port, request) => (vec![request], Some(port)),
         };
@@ -154,13 +149,6 @@ impl Kubelet {
             };
             self.record_result(now, uid, name, which, found, out);
         }
-    }
-
-    /// Whether a container of CoreDNS has the port of a probe. Every cluster runs these probes, so they cost no packet.
-    fn is_open_in_corefile(&self, uid: &str, spec: &Value, which: &str) -> Option<bool> {
-        container_api::find(spec["image"].as_str()?).built_in.filter(|it| *it == container_api::BuiltIn::Dns)?;
-        let text = self.workers.get(uid)?.read.values().flatten().find_map(|map| map["data"]["Corefile"].as_str())?;
-        crate::host::corefile::opens(text, port(spec, &spec[which])?)
     }
 
     /// The address of a pod, which is that of the node in its network.

@@ -35,7 +35,7 @@ check 'addresses of pods' 'kubectl get pods -o wide | grep 10.244.0. && kubectl 
 check 'kubectl logs' 'kubectl logs deploy/probe'
 check Services 'kubectl exec deploy/probe -- wget -T 2 -O- probe && iptables-save | grep 10.244.0.0/16'
 check 'the range of Services' 'kubectl get service probe | grep -E " 10\.(9|1)[0-9]+\."'
-check 'other names' 'kubectl exec deploy/probe -- sh -c "nslookup kubernetes.io. && nslookup 10-244-0-9.default.pod.cluster.local."'
+check 'other names' 'kubectl exec deploy/probe -- sh -c "nslookup example.invalid. 2>&1 | grep NXDOMAIN && nslookup 10-244-0-9.default.pod.cluster.local."'
 check signing 'kubectl get csr ann | grep Issued'
 check 'the CA of pods' 'kubectl get configmap kube-root-ca.crt -o jsonpath="{.data.ca\.crt}" | cmp - pki/ca.crt'
 check 'bootstrap tokens' 'curl -fk -H "Authorization: Bearer $joining" $api/api && kubectl get cm -n kube-public cluster-info -o yaml | grep jws-'
