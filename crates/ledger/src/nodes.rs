@@ -38,8 +38,8 @@ pub fn of_node(files: &[(String, Vec<u8>)], original: &[(String, String)]) -> Ve
     let mut found = Vec::new();
     for name in ["kubelet.service", "containerd.service"] {
         let [old, unit] = [&before, &now].map(|disk| Unit::load(disk, name).unwrap_or_default());
-        // Without its package, a unit is gone as a whole.
-        if !unit.path.is_empty() {
+        // Without its package, a unit is gone as a whole. A redirection empties a file before it writes it.
+        if now.read(&unit.path).is_some_and(|text| !text.is_empty()) {
             found.extend(compare(name, &old.settings, &unit.settings));
         }
         found.extend(of_command_line(&unit.command.iter().map(String::as_str).collect::<Vec<_>>()));
@@ -52,6 +52,8 @@ pub fn of_node(files: &[(String, Vec<u8>)], original: &[(String, String)]) -> Ve
     };
     if let (Some(old), Some(new)) = (network(&before), network(&now)) {
         found.extend(compare("CNI", &old, &new));
+        found
+            .extend(new.iter().all(|(name, _)| name != "cniVersion").then(|| removal("the setting cniVersion of CNI")));
     }
     for name in ["controller-manager", "kubelet", "scheduler"] {
         found.extend(now.read(&format!("/etc/kubernetes/{name}.conf")).iter().flat_map(|text| of_kubeconfig(text)));

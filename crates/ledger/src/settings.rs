@@ -44,7 +44,7 @@ pub static FLAGS: &[Marks] = &[
         fixed("advertise-address", "172.18.0.10 172.18.0.11 172.18.0.12 172.18.0.13 172.18.0.14"),
         gap("proxy-client-cert-file proxy-client-key-file", FILES).unless("/etc/kubernetes/pki/front-proxy-client.*"),
 gap("authorization-config", "the authorizers are Node and RBAC"),
-        fixed("service-account-issuer", "https://kubernetes.default.svc*"),
+        fixed("service-account-issuer", "https://kubernetes.default.svc.cluster.local"),
         gap("feature-gates", "the names are checked and appear in /metrics, but no feature changes"),
         gap("oidc-issuer-url oidc-client-id", "no identity provider can be reached; use certificates or ServiceAccounts"),
         gap("profiling", "there is no /debug/pprof").unless("false"),
@@ -96,7 +96,7 @@ gap("service-cluster-ip-range", "nodes can get pod ranges that overlap with it")
         fixed("initial-advertise-peer-urls listen-peer-urls", "https://172.18.0.1*:2380"),
         gap("peer-cert-file peer-key-file", FILES).unless("/etc/kubernetes/pki/etcd/peer.*"),
 gap("peer-trusted-ca-file", FILES).unless("/etc/kubernetes/pki/etcd/ca.crt"),
-        fixed("name", "controlplane*"),
+        fixed("name", "controlplane controlplane2 controlplane3 controlplane4 controlplane5"),
     ]),
 ];
 
@@ -108,8 +108,7 @@ pub static SETTINGS: &[Marks] = &[
          evictionPressureTransitionPeriod failSwapOn kubeReserved maxPods readOnlyPort resolvConf seccompDefault \
          serverTLSBootstrap staticPodPath staticPodURL systemReserved",
     )
-    .inert("logging rotateCertificates")
-    .gaps(&[
+    .inert("logging").gaps(&[gap("rotateCertificates", "no kubelet renews its certificate, or needs to").only("false"),
         fixed("cgroupDriver", "systemd"),
         gap("featureGates", GATES),
         gap("memorySwap", "no container uses swap"),
@@ -198,8 +197,16 @@ pub fn of_settings(text: &str) -> Vec<String> {
                 false => marks.notice(name, value, &|| format!("the setting {name} of {}", marks.subject)),
             });
         }
-        for (name, _) in [flat(&file["authentication"]), flat(&file["authorization"])].concat() {
+        if marks.subject == "KubeProxyConfiguration" && file["clientConnection"]["kubeconfig"].is_null() {
+            found.push(removal("the setting clientConnection.kubeconfig of KubeProxyConfiguration"));
+        }
+        for (name, value) in [flat(&file["authentication"]), flat(&file["authorization"])].concat() {
             found.extend(ACCESS.split(' ').all(|known| known != name).then(|| misspelt(marks.subject, &name, ACCESS)));
+            if name.ends_with("TTL") && value != "\"0s\"" {
+                found.push(format!(
+                    "Kubarium does not simulate the setting {name} of the kubelet: it caches no decision."
+                ));
+            }
         }
     }
     found
@@ -261,6 +268,11 @@ pub(crate) fn of_config_map(object: &Value) -> Vec<String> {
         let text = "Kubarium's CoreDNS has no probes, so its pods stay ready; those of kubeadm need the plugin health on port \
             8080 and the plugin ready on port 8181.";
         found.push(text.to_owned());
+    }
+    let targets =
+        text("Corefile").lines().filter_map(|line| line.trim().strip_prefix("forward ")?.split_whitespace().nth(1));
+    for file in targets.filter(|to| to.starts_with('/') && *to != "/etc/resolv.conf") {
+        found.push(format!("Kubarium does not check that {file} exists: without it, a real CoreDNS does not start."));
     }
     // These two of kubeadm have no effect that you could see here, so you can also leave them out.
     let usual = [("lameduck", "5s"), ("ttl", "30")].map(|(name, value)| (name.to_owned(), value.to_owned()));

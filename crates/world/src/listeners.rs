@@ -19,13 +19,13 @@ fn addresses(machine: &str, port: &Port) -> Vec<(String, u16)> {
 
 /// The ports of a member that has not been started by a kubelet.
 fn of_member(member: &Member) -> Listener {
-    let is_here = machine_api::is_own(&member.host);
+    let other = member.clients.iter().map(|(address, _)| address).find(|address| !machine_api::is_own(address));
     let port = |(address, number): &(String, u16)| Port {
-        address: if is_here { address.clone() } else { "0.0.0.0".into() },
+        address: if other.is_none() { address.clone() } else { "0.0.0.0".into() },
         number: *number,
         tls: member.tls.clone(),
     };
-    let machine = if is_here { Nodes::address(0) } else { member.host.clone() };
+    let machine = other.cloned().unwrap_or_else(|| Nodes::address(0));
     Listener { machine, service: Service::Etcd, ports: member.clients.iter().map(port).collect() }
 }
 

@@ -38,6 +38,7 @@ pub(crate) struct Supervision {
     pub encode: fn(&mut machine_api::Arrival),
     /// Makes the ports of a process known that has started.
     pub publish_ports: fn(&mut World, NodeId),
+    /// Why `admin.conf` gets no connection.
     pub connection_error: fn(&World) -> Option<String>,
     /// Answers "Why?".
     pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,

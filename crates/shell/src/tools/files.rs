@@ -265,6 +265,8 @@ pub fn truncate(process: Process) -> Running {
                 let mut content = match vfs.read(&full) {
                     Err(FsError::NotFound) if options.has('c') => return Ok(()),
                     Err(FsError::NotFound) => Vec::new(),
+                    // A large file of zeros cannot be read.
+                    Err(_) if text == "0" => Vec::new(),
                     read => read?.to_vec(),
                 };
                 let size = match text.as_bytes().first() {

@@ -39,7 +39,7 @@ const LABS: &[(&str, &str, &str)] = &[
     ("lost-node", "why", "worker2|cut off from the network|setup of this lab cut"),
     ("silent-node", "why node/worker1", "NotReady|kubelet of worker1 is stopped|setup of this lab stopped"),
     ("kubelet-configuration", "why node/worker2", "exits|cluster-ca.crt|replaced|/var/lib/kubelet/config.yaml"),
-    ("network-plugin", "why node/worker1", "no configuration of a network plugin|removed /etc/cni/net.d/"),
+    ("network-plugin", "why node/worker1", "no valid configuration of a network plugin|removed /etc/cni/net.d/"),
     ("released-volume", "why deploy cookbook", "recipes-disk is Released|claimRef|deleted the PersistentVolumeClaim"),
     ("evicted", "why deploy thumbnails", "evicted|\"cache\"|sizeLimit of 10Mi"),
     ("no-controllers", "why deploy menu", "controller manager is not running|controllermanager.conf|replaced"),
