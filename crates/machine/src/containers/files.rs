@@ -168,7 +168,8 @@ pub(super) fn hide_server(files: &Files, spec: &mut Spec) {
     if !spec.mounts.iter().any(|mount| container_api::hides_server(&spec.image, &mount.path)) {
         return;
     }
-    let server = find(&spec.image).server();
+    let usual = container_api::Command { image: &spec.image, command: &[], args: &[], env: &[] }.words();
+    let Some(server) = usual.first() else { return };
     let _ = files.remove_file(&format!("/usr/bin/{server}"));
     if spec.args.first().is_some_and(|program| program == server) && files.exists(ENTRYPOINT) {
         spec.args.insert(0, ENTRYPOINT.to_owned());
