@@ -236,8 +236,7 @@ impl ControllerManager {
                 if *self.client.kind(change.kind) == kinds::CRDS {
                     self.watch_custom_resource(now, &change, out);
                 }
-                let needed = change.new.as_ref().map(|new| watches::needed_for(self.client.kind(change.kind), new));
-                for kind in needed.into_iter().flatten() {
+                for kind in watches::needed_for(self.client.kind(change.kind), change.new.as_ref()) {
                     if !self.client.watches(&kind) {
                         self.client.watch(now, kind, "", out);
                     }

@@ -88,7 +88,7 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
         enqueued.push((Key::from(format!("/{}", object.name())), Micros::ZERO));
         let waiting = view.client.cache(&kinds::CLAIMS).all().filter(|claim| match claim.text("/spec/volumeName") {
             "" => true,
-            name => name == object.name() && (change.new.is_none() || !is_for(object, claim)),
+            name => name == object.name() && (change.new.is_none() || !is_taken_by(object, claim)),
         });
         enqueued.extend(waiting.map(|claim| (key(claim), Micros::ZERO)));
     }
@@ -99,6 +99,11 @@ fn sync(view: &mut View, place: &str) -> Plan {
         Some(name) => sync_volume(view, name),
         None => sync_claim(view, place),
     }
+}
+
+/// Whether a volume is bound to a claim, and not only reserved for its name.
+fn is_taken_by(volume: &Object, claim: &Object) -> bool {
+    volume.text("/spec/claimRef/uid") == claim.uid()
 }
 
 fn is_bound_elsewhere(claim: &Object, volume: &Object) -> bool {
@@ -118,7 +123,9 @@ fn sync_claim(view: &mut View, place: &str) -> Plan {
                 plan.events.push(EventSpec::warning(claim, VOICE, "ClaimLost", message));
                 plan.then(kinds::CLAIMS.update_status(claim.edit(|claim| claim["status"]["phase"] = "Lost".into())));
             }
-            Some(volume) if is_free(volume) => bind(claim, volume, &view.stamp(), &mut plan),
+            Some(volume) if !is_taken_by(volume, claim) && (is_free(volume) || is_for(volume, claim)) => {
+                bind(claim, volume, &view.stamp(), &mut plan)
+            }
             Some(volume) if phase == "Bound" && !is_for(volume, claim) => {
                 let message = "Two claims are bound to the same volume, this one is bound incorrectly";
                 plan.events.push(EventSpec::warning(claim, VOICE, "ClaimMisbound", message));

@@ -59,7 +59,11 @@ pub(super) fn watched(release: &str) -> Vec<Kind> {
 }
 
 /// The kinds that are only watched once there is such an object, because most clusters never need them.
-pub(super) fn needed_for(kind: &Kind, object: &Object) -> Vec<Kind> {
+pub(super) fn needed_for(kind: &Kind, object: Option<&Object>) -> Vec<Kind> {
+    let Some(object) = object else {
+        // A deleted node leaves its CSINode to the garbage collector.
+        return if *kind == kinds::NODES { vec![kinds::CSI_NODES] } else { Vec::new() };
+    };
     if *kind == kinds::NAMESPACES && object.is_terminating() {
         vec![kinds::API_SERVICES]
     } else if *kind == kinds::VOLUMES && object["spec"]["csi"].is_object() {

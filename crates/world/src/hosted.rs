@@ -159,7 +159,9 @@ impl World {
             let mut events: Vec<Event> = lines.into_iter().map(Event::Line).collect();
             events.extend(member.filter(|_| !link.started).map(|id| Event::Started { id }));
             events.extend((published && !link.ready).then_some(Event::Ready));
-            events.extend(ended.then(|| self.cluster.exit_event(node)));
+            // A member whose disk is unusable never ran, so the trace does not have its end.
+            let refusal = server.failure().map(|_| Event::Ended { code: 1 });
+            events.extend(ended.then(|| refusal.unwrap_or_else(|| self.cluster.exit_event(node))));
             events.into_iter().for_each(|event| self.machine.notify(*program, event));
             link.cursor = cursor;
             link.started |= member.is_some();

@@ -33,6 +33,7 @@ pub(crate) async fn cri_dockerd(process: Process) -> i32 {
     if process.args.iter().any(|word| word == "--version") {
         return component(&process);
     }
+    process.notice("Kubarium's cri-dockerd only starts: it has no socket and no unit cri-docker.socket, and a kubelet that you point at it fails; keep containerd.");
     process.eprint("cri-dockerd: successfully notified init daemon\n");
     process.sleep(u64::MAX / 2).await;
     0

@@ -211,8 +211,8 @@ impl Process {
 
     /// Sends a response, or the last part of one.
     pub(crate) fn http_answer(&mut self, caller: &Caller, mut response: HttpResponse, out: &mut Effects) {
-        if self.http.waiting.remove(&(caller.node, caller.call)).is_some() {
-            response = allowing_all_origins(response);
+        if let Some(waiting) = self.http.waiting.remove(&(caller.node, caller.call)) {
+            response = allowing_all_origins(waiting.pending.complete(response));
         }
         self.name_cluster(&mut response);
         let reply = Message::Reply { id: caller.call, result: Ok(response.into()) };

@@ -24,6 +24,11 @@ pub(super) enum Pending {
 }
 
 impl Pending {
+    /// The response after an operation of version 2, which results in a page.
+    pub(super) fn complete(self, page: HttpResponse) -> HttpResponse {
+        if let Pending::Health { with_reason } = self { health_answer("", with_reason) } else { page }
+    }
+
     pub(super) fn translate(self, result: Result<Response, Status>) -> HttpResponse {
         match self {
             Pending::Keys => match result {
