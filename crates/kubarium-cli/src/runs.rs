@@ -126,7 +126,11 @@ fn open(seed: u64, setup: Setup) -> Result<World, String> {
     };
     world.open_terminal(TERMINAL);
     match setup {
-        Setup::Kubernetes(_) => world.wait_until_quiet(QUIET, BOOT_LIMIT),
+        Setup::Kubernetes(_) => {
+            // A cluster can be quiet while it waits for the first probes of its control plane.
+            world.run_until(world.now() + 10 * SECOND);
+            world.wait_until_quiet(QUIET, BOOT_LIMIT)
+        }
         _ => world.wait_until_settled(BOOT_LIMIT),
     };
     Ok(world)

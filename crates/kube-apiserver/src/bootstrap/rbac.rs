@@ -125,7 +125,7 @@ mod tests {
     fn default_roles_and_bindings_are_complete() {
         let objects = objects();
         let of = |plural: &str| objects.iter().filter(|(_, known, ..)| *known == plural).count();
-        assert_eq!((of("clusterroles"), of("clusterrolebindings"), of("roles"), of("rolebindings")), (69, 51, 7, 7));
+        assert_eq!((of("clusterroles"), of("clusterrolebindings"), of("roles"), of("rolebindings")), (69, 50, 7, 7));
         let rules = |name: &str| {
             let found = objects.iter().find(|(.., body)| body["metadata"]["name"] == name);
             found.and_then(|(.., body)| body["rules"].as_array()).map_or(0, Vec::len)

@@ -2,6 +2,7 @@
 
 use certificate::{Certificate, ServerTls};
 use json::{Value, json};
+use kube_api::kubeadm::pki;
 use kube_api::{EventKind, Object, Verb};
 use kube_apiserver::testing::{CLIENT, World, request};
 use kube_controllers::ControllerManager;
@@ -45,6 +46,27 @@ fn host_config(index: usize, name: &str) -> host::Config {
     }
 }
 
+/// A node with the files of kubeadm.
+pub fn kubelet_config(index: u32, name: &str, ip: &str, network: &str) -> kubelet::Config {
+    let mut files = Disks::new(protocol::Nodes::FEW, true).of(index);
+    for (path, text) in pki::of_node(name, ip, "172.18.0.10", true) {
+        files.insert(path, text.into());
+    }
+    kubelet::Config::new(files, EPOCH, name, ip, network)
+}
+
+/// A kubelet that knows the port of the API server.
+pub fn kubelet(config: kubelet::Config) -> Kubelet {
+    let certificate =
+        Certificate { issuer: "kubernetes".into(), hosts: vec!["172.18.0.10".into()], ..Certificate::default() };
+    let port =
+        Port { address: "0.0.0.0".into(), number: 6_443, tls: Some(ServerTls { certificate, client_authority: None }) };
+    let listener = Listener { machine: "172.18.0.10".into(), service: Service::Api, ports: vec![port] };
+    let mut kubelet = Kubelet::new(config);
+    kubelet.on_listener(kube_apiserver::testing::API, &listener.into());
+    kubelet
+}
+
 const EPOCH: u64 = 1_767_225_600;
 
 pub struct Cluster {
@@ -63,18 +85,10 @@ impl Cluster {
         let api = kube_apiserver::testing::API;
         world.add(MANAGER, ControllerManager::new(kube_controllers::Config::new(api, EPOCH, "controlplane")));
         world.add(SCHEDULER, Scheduler::new(kube_scheduler::Config::new(api, EPOCH, "controlplane")));
-        let disks = Disks::new(protocol::Nodes::FEW, true);
-        let certificate =
-            Certificate::read(&disks.of(0)["/etc/kubernetes/pki/apiserver.crt"]).expect("kubeadm has written it");
-        let port = Port {
-            address: "0.0.0.0".into(),
-            number: 6_443,
-            tls: Some(ServerTls { certificate, client_authority: None }),
-        };
-        let listener = Listener { machine: "172.18.0.10".into(), service: Service::Api, ports: vec![port] }.into();
+
         for (index, name) in ["controlplane", "worker1", "worker2"].into_iter().enumerate() {
             let (ip, network) = (format!("172.18.0.1{index}"), format!("10.244.{index}."));
-            let mut config = kubelet::Config::new(disks.of(index as u32), EPOCH, name, &ip, &network);
+            let mut config = kubelet_config(index as u32, name, &ip, &network);
             if index == 0 {
                 config.taints = vec![json!({ "key": "node-role.kubernetes.io/control-plane", "effect": "NoSchedule" })];
             }
@@ -91,9 +105,7 @@ impl Cluster {
                 };
                 world.add(PROXIES[index], Proxy::new(proxy));
             }
-            let mut kubelet = Kubelet::new(config);
-            kubelet.on_listener(api, &listener);
-            world.add(KUBELETS[index], kubelet);
+            world.add(KUBELETS[index], kubelet(config));
         }
         world.run(Micros::secs(10));
         // A kubelet is not allowed to set the role of its node.

@@ -1,9 +1,8 @@
 //! Larger clusters.
 
-use super::cluster::deployment;
+use super::cluster::{deployment, kubelet, kubelet_config};
 use kube_apiserver::testing::{API, World};
 use kube_controllers::ControllerManager;
-use kube_node::kubelet::{self, Kubelet};
 use kube_scheduler::Scheduler;
 use sim::{Micros, NodeId};
 
@@ -23,8 +22,8 @@ pub fn nodes(nodes: u32) -> World {
     world.add(NodeId(102), Scheduler::new(scheduler));
     for number in 0..nodes {
         let network = format!("10.{}.{}.", 244 + number / 256, number % 256);
-        let config = kubelet::Config::new(API, epoch, &format!("n{number}"), "172.18.0.99", &network);
-        world.add(NodeId(FIRST + number), Kubelet::new(config));
+        let config = kubelet_config(number, &format!("n{number}"), "172.18.0.99", &network);
+        world.add(NodeId(FIRST + number), kubelet(config));
     }
     world.run(Micros::secs(20));
     world

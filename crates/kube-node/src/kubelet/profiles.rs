@@ -138,7 +138,7 @@ mod tests {
                 r#"{"defaultAction":"SCMP_ACT_ERRNO","syscalls":[{"names":["execve","mkdir","unlink","rename","chmod"],"action":"SCMP_ACT_ALLOW"}]}"#,
             ),
         ];
-        let disk = Disk::new(&files.map(|(path, text)| (path.to_owned(), text.as_bytes().to_vec())));
+        let disk = Disk::new(files.map(|(path, text)| (path.to_owned(), text.into())).into(), "");
         let pod: Object = json!({ "spec": { "securityContext": context } }).into();
         let found = of(&pod, &json!({ "name": "a" }), &disk);
         let found = found.map(|found| (found.label, found.refused.join(" ")));
