@@ -154,7 +154,7 @@ impl Ranges {
         if invocation.switch("allocate-node-cidrs") != Some(true) {
             return Ok(Self { count: None, ..usual });
         }
-        let range = invocation.list("cluster-cidr").first().copied().unwrap_or_default();
+        let range = invocation.flag("cluster-cidr").and_then(|ranges| ranges.split(',').next()).unwrap_or_default();
         let parsed = range.split_once('/').and_then(|(first, bits)| {
             Some((u32::from(first.parse::<Ipv4Addr>().ok()?), bits.parse::<u32>().ok().filter(|bits| *bits <= 32)?))
         });

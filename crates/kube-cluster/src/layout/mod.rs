@@ -300,11 +300,13 @@ impl ClusterContext<'_> {
             Placed { starts: false, listens, ..placed }
         });
         // The disks of other nodes are created on first use.
-        let files = match (is_control_plane, layout.set_up) {
+        let mut files = match (is_control_plane, layout.set_up) {
             (true, true) => files::of_control_plane(layout.named(), node),
             (_, false) if node == 0 => files::of(layout.named(), node, false),
             _ => Vec::new(),
         };
+        // A machine compares its files after each write once it has an id, so that comes last.
+        files.sort_by_key(|(path, _)| path.ends_with("/etc/machine-id"));
         let placed = [
             Placed { listens: gateway, ..kernel },
             Placed { starts: false, files, listens, ..service },
