@@ -68,6 +68,12 @@ pub(super) fn needed_for(kind: &Kind, object: Option<&Object>) -> Vec<Kind> {
         vec![kinds::API_SERVICES]
     } else if *kind == kinds::VOLUMES && object["spec"]["csi"].is_object() {
         vec![kinds::ATTACHMENTS, kinds::CSI_DRIVERS]
+    } else if *kind == kinds::LEASES
+        && object.name() == "kube-controller-manager"
+        && object.number("/spec/leaseTransitions") > Some(0)
+    {
+        // A node may have been deleted while there was no leader.
+        vec![kinds::CSI_NODES]
     } else {
         Vec::new()
     }
