@@ -4,10 +4,10 @@ use crate::reactive::{Effect, RwSignal, live_option, live_text, live_view, on};
 use crate::{
     dom,
     embed::{self, Event},
+    layout::{Layout, Stage, piece, prerendered::Prerendered},
     new_cluster::World,
     notes::{
         catalog::{Catalog, Loaded},
-        prerendered::Prerendered,
         search::SearchButton,
         worlds,
     },
@@ -16,7 +16,7 @@ use crate::{
     route::Route,
     router::Router,
     theme::ThemeButton,
-    workbench::{Arrangement, LayoutSwitch, Stage, Workbench, piece},
+    workbench::{LayoutSwitch, Workbench},
     world_link::{Phase, REPLAY_PARAMETER, WorldLink},
 };
 use leptos::prelude::*;
@@ -82,7 +82,7 @@ fn Page() -> impl IntoView {
     provide_context(Progress::restore());
     let parts = Parts::new();
     provide_context(parts);
-    provide_context(Arrangement::new(router, world));
+    provide_context(Layout::new(router));
     Effect::new(move |_| {
         if world.phase.get() == Phase::Ready {
             parts.fetch(Part::Picture);

@@ -12,6 +12,7 @@ mod dom;
 mod embed;
 mod files;
 mod key_view;
+mod layout;
 mod learning;
 mod library;
 mod new_cluster;
@@ -43,7 +44,7 @@ fn main() {
 
 fn build_page() {
     leptos::mount::mount_to_body(|| {
-        let prerendered = notes::prerendered::Prerendered::read();
+        let prerendered = layout::prerendered::Prerendered::read();
         leptos::view! { <app::App prerendered=prerendered /> }
     });
 }

@@ -46,6 +46,7 @@ impl Route {
         let mut parts = path.split('/').filter(|part| !part.is_empty() && *part != "index");
         match (parts.next(), parts.next(), parts.next()) {
             (None, ..) => Self::Tour,
+            (Some("tour"), None, _) => Self::Tour,
             (Some("tracks"), None, _) => Self::Tracks,
             (Some("tracks"), Some(slug), None) if is_slug(slug) => Self::Track(slug.to_owned()),
             (Some("review"), None, _) => Self::Review,

@@ -19,10 +19,10 @@ pub use screen_output::ScreenOutput;
 use crate::reactive::{Effect, Memo, live_flag, live_text, live_view, on};
 use crate::{
     dom,
+    layout::{Layout, piece},
     parts::{View, late, once_loaded},
     timeline::Timeline,
     waterfall::WaterfallPane,
-    workbench::{FillButton, Layout, Pane, piece},
     world_link::{Phase, WorldLink},
 };
 use input::{InputLine, Keys};
@@ -222,7 +222,6 @@ pub fn Console() -> impl IntoView {
                 <button type="button" class="button small" title="Ctrl-L" on:click=on(move |_| output.clear())>
                     "Clear"
                 </button>
-                <FillButton pane=Pane::Console />
             </div>
             {piece(|| view! { <WaterfallPane /> }.into_any())}
             {once_loaded(View::Transfers)}

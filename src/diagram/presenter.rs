@@ -2,7 +2,7 @@
 
 use crate::{
     dom,
-    workbench::{Arrangement, Purpose},
+    layout::{Layout, Purpose},
     world_link::WorldLink,
 };
 use protocol::ClockControl;
@@ -11,7 +11,7 @@ use web_sys::{Element, KeyboardEvent};
 
 /// Page Down replays the latest change and steps through it, and Page Up goes back. Space pauses the cluster, and so
 /// do `b` and `.`, which the button for a blank screen sends.
-pub fn listen(world: WorldLink, Arrangement(purpose): Arrangement) {
+pub fn listen(world: WorldLink, Layout { purpose, .. }: Layout) {
     let Some(window) = dom::window() else { return };
     dom::listen(&window, "keydown", move |event: KeyboardEvent| {
         let playback = world.playback;

@@ -11,8 +11,8 @@ mod tree;
 
 pub use transfers::Transfers;
 
+use crate::layout::{Layout, Pane};
 use crate::reactive::{Effect, RwSignal, live_flag, live_view, on};
-use crate::workbench::{Layout, Pane};
 use crate::{dom, world_link::Phase};
 use document::Documents;
 use gloo_timers::future::TimeoutFuture;

@@ -2,8 +2,8 @@
 
 use super::hub::{Hub, Report};
 use super::{internet, scripts};
+use crate::layout::{Layout, Pane};
 use crate::reactive::{live_text, live_view, on};
-use crate::workbench::{Layout, Pane};
 use crate::{console, dom};
 use js_sys::Array;
 use leptos::prelude::*;

@@ -1,7 +1,6 @@
 //! The body of a page: the prerendered HTML with interactive elements.
 
 use super::{
-    prerendered::Prerendered,
     run_in_console,
     worlds::{self, Lack},
 };
@@ -10,9 +9,9 @@ use crate::reactive::{Effect, Memo, live_view, on};
 use crate::{
     component::{Family, named},
     dom,
+    layout::{Layout, Pane, Stage, prerendered::Prerendered},
     parts::{View, late},
     practice::hints,
-    workbench::{Layout, Pane, Stage},
     world_link::{Phase, WorldLink},
 };
 use leptos::prelude::*;

@@ -7,7 +7,6 @@ mod enhance;
 pub mod fetch;
 mod json;
 mod nav;
-pub mod prerendered;
 pub mod search;
 pub mod worlds;
 
@@ -15,18 +14,17 @@ use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{
     component::named,
     embed::{self, Event},
+    layout::{Layout, Stage, piece, prerendered::Prerendered},
     parts::{Author, View, late},
     practice::{CONTROLS, PageWithControls},
     route::Route,
     router::{Router, TEXT},
-    workbench::{FillButton, Layout, Pane, Stage, piece},
     world_link::WorldLink,
 };
 use catalog::{Catalog, Loaded};
 pub use enhance::{Body, all};
 use leptos::prelude::*;
 use nav::NotesNav;
-use prerendered::Prerendered;
 
 /// The visible page.
 #[derive(Clone, PartialEq)]
@@ -76,9 +74,6 @@ pub fn NotesPane() -> impl IntoView {
         <div class="notes">
             {piece(|| view! { <NotesNav /> }.into_any())}
             <div class="note-scroll" id=TEXT tabindex="-1" node_ref=pane>
-                <div class="note-tools">
-                    <FillButton pane=Pane::Notes />
-                </div>
                 {live_view(move || draw(page.get(), catalog))}
             </div>
         </div>

@@ -2,7 +2,7 @@
 
 use super::catalog::{Catalog, Loaded};
 use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on};
-use crate::{dom, practice::progress::Progress, route::Route, router::Router, workbench::piece};
+use crate::{dom, layout::piece, practice::progress::Progress, route::Route, router::Router};
 use leptos::prelude::*;
 use lesson::Index;
 

@@ -13,8 +13,8 @@ pub use figure::Figures;
 use crate::reactive::{Effect, Memo, RwSignal, on};
 use crate::{
     dom,
+    layout::{Layout, Pane},
     paint::{Painter, pressed},
-    workbench::{Layout, Pane},
     world_link::{Phase, WorldLink},
 };
 use details::Section;

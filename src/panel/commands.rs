@@ -1,8 +1,8 @@
 //! Suggested commands for an object: each button inserts one into the console.
 
 use crate::{
+    layout::{Layout, Pane},
     reactive::{each, on},
-    workbench::{Layout, Pane},
     world_link::WorldLink,
 };
 use leptos::prelude::*;

@@ -12,12 +12,12 @@ use crate::{
     component::{Family, LEARNER, content_ids, named, title},
     diagram::State,
     dom,
+    layout::{Layout, Pane},
     notes::{
         catalog::{Catalog, Loaded},
         worlds,
     },
     parts::{View, late},
-    workbench::{Layout, Pane},
     world_link::{Scene, WorldLink},
 };
 use actions::Actions;

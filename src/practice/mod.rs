@@ -17,12 +17,12 @@ use crate::{
     console::type_on_after_click,
     dom,
     embed::{self, Event},
+    layout::{once_built, piece},
     library::{Entry, Origin},
     notes::{Body, catalog::Catalog},
     parts::{View, late},
     route::Route,
     router::Router,
-    workbench::{once_built, piece},
     world_link::{CheckState, Phase, WorldLink},
 };
 use base64::{Engine, engine::general_purpose::STANDARD};

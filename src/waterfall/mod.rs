@@ -5,9 +5,9 @@ mod layout;
 use crate::reactive::{RwSignal, each, live_view, on};
 use crate::{
     component::{Family, title},
+    layout::{Layout, Pane},
     parts::{View, late},
     timeline::duration,
-    workbench::{Layout, Pane},
     world_link::{Followed, WorldLink},
 };
 use layout::{Row, rows};

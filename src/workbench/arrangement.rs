@@ -1,23 +1,12 @@
 //! The layouts of a wide screen, and the switch between them.
 
 use crate::{
-    reactive::{Effect, Memo, RwSignal, each, live_text, on},
+    layout::{Layout, Purpose},
+    reactive::{Effect, each, live_text, on},
     route::Route,
     router::Router,
-    world_link::WorldLink,
 };
 use leptos::prelude::*;
-
-/// What the screen is arranged for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Purpose {
-    /// The notes, beside the diagram above the console.
-    Read,
-    /// The task, beside a console of full height.
-    Practice,
-    /// The diagram beside the console, both large.
-    Teach,
-}
 
 /// Each purpose with its value in an address, its label and its explanation.
 const PURPOSES: [(Purpose, &str, &str, &str); 3] = [
@@ -26,42 +15,25 @@ const PURPOSES: [(Purpose, &str, &str, &str); 3] = [
     (Purpose::Teach, "teach", "Teach", "Large diagram and console. Page Down replays a command; Space pauses"),
 ];
 
-/// The current purpose; a handle that can be copied.
-#[derive(Clone, Copy)]
-pub struct Arrangement(pub RwSignal<Purpose>);
-
-impl Arrangement {
-    /// Begins with the layout in the address, and then follows the work.
-    pub fn new(router: Router, world: WorldLink) -> Self {
-        let asked = router.asked("layout=");
-        let asked = PURPOSES.iter().find(|(_, name, ..)| Some(*name) == asked.as_deref());
-        let purpose = RwSignal::new(asked.map_or(Purpose::Read, |(purpose, ..)| *purpose));
-        let is_in_lab = Memo::new(move |_| {
-            let is_at = |slug: &String| router.route.get() == Route::Lab(slug.clone());
-            !router.embedded && world.lab.with(|lab| lab.as_ref().is_some_and(is_at))
-        });
-        let mut was_in_lab = false;
-        Effect::new(move |_| {
-            let now = is_in_lab.get();
-            if std::mem::replace(&mut was_in_lab, now) != now && purpose.get_untracked() != Purpose::Teach {
-                purpose.set(if now { Purpose::Practice } else { Purpose::Read });
-            }
-        });
-        let mut seen = router.visits.get_untracked();
-        Effect::new(move |_| {
-            // A link leads to a page, which this layout would hide.
-            let visits = router.visits.get();
-            if std::mem::replace(&mut seen, visits) != visits && purpose.get_untracked() == Purpose::Teach {
-                purpose.set(Purpose::Read);
-            }
-        });
-        Self(purpose)
+/// Begins with the layout in the address.
+pub fn follow_address(router: Router, Layout { purpose, .. }: Layout) {
+    let asked = router.asked("layout=");
+    if let Some((asked, ..)) = PURPOSES.iter().find(|(_, name, ..)| Some(*name) == asked.as_deref()) {
+        purpose.set(*asked);
     }
+    let mut seen = router.visits.get_untracked();
+    Effect::new(move |_| {
+        // A link leads to a page, which this layout would hide.
+        let visits = router.visits.get();
+        if std::mem::replace(&mut seen, visits) != visits && purpose.get_untracked() == Purpose::Teach {
+            purpose.set(Purpose::Read);
+        }
+    });
 }
 
 #[component]
 pub fn LayoutSwitch() -> impl IntoView {
-    let Arrangement(current) = expect_context();
+    let Layout { purpose: current, .. } = expect_context();
     let router: Router = expect_context();
     let button = move |(purpose, _, label, about): (Purpose, &str, &'static str, &'static str)| {
         let choose = move |_| {

@@ -2,10 +2,10 @@
 
 use super::desk::Desk;
 use super::{clock, now};
+use crate::layout::{Layout, Pane, Purpose};
 use crate::parts::{Dialog, Parts};
 use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on};
 use crate::route::Route;
-use crate::workbench::{Arrangement, Layout, Pane, Purpose};
 use leptos::prelude::*;
 
 /// How often the time of the open task is stored, in milliseconds.
@@ -49,7 +49,7 @@ pub fn Bar() -> impl IntoView {
 
 /// Keeps the diagram and the other views of the cluster closed. `style/exam.css` hides the ways to them.
 fn keep_to_the_console(desk: Desk) {
-    let Arrangement(purpose) = expect_context();
+    let Layout { purpose, .. } = expect_context();
     let layout: Layout = expect_context();
     Effect::new(move |_| {
         if purpose.get() != Purpose::Practice {

@@ -3,9 +3,9 @@
 use super::desk::Desk;
 use super::record::Exam;
 use super::{PASS, now, result::Results, scoring::Scoring, start::Start};
+use crate::layout::{Layout, Purpose};
 use crate::notes::catalog::Loaded;
 use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on};
-use crate::workbench::{Arrangement, Layout, Purpose};
 use crate::{console::type_on_after_click, dom};
 use leptos::prelude::*;
 use lesson::exam::Pool;
@@ -37,7 +37,7 @@ pub fn Page() -> impl IntoView {
     let desk = Desk::get();
     let stage = Memo::new(move |_| desk.last(stage).unwrap_or(Stage::Rules));
     let layout: Layout = expect_context();
-    let Arrangement(purpose) = expect_context();
+    let Layout { purpose, .. } = expect_context();
     Effect::new(move |_| {
         let has_task = desk.world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(super::SESSIONS)));
         let is_running = matches!(stage.get(), Stage::Task(..));

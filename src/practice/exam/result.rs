@@ -3,9 +3,9 @@
 use super::desk::Desk;
 use super::record::{Exam, score};
 use super::{PASS, scoring::judge, start::Start};
+use crate::layout::{Layout, Pane};
 use crate::notes::{Body, catalog::Catalog};
 use crate::reactive::{RwSignal, each, live_flag, live_text, live_view, on};
-use crate::workbench::{Layout, Pane};
 use crate::{dom, route::Route};
 use leptos::prelude::*;
 use lesson::exam::{DOMAINS, Pool, Task};

@@ -1,9 +1,9 @@
 //! The page of one incident: the reports, the goal, the controls and the hints.
 
 use super::{LEVELS, debrief, href, watch::Watch};
+use crate::layout::{Layout, Pane, Purpose};
 use crate::library::{Entry, Origin};
 use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on};
-use crate::workbench::{Arrangement, Layout, Pane, Purpose};
 use crate::world_link::{Phase, WorldLink};
 use crate::{console::type_on_after_click, dom, notes::Body, route::Route, router::Router};
 use leptos::prelude::*;
@@ -54,7 +54,7 @@ pub fn view(incident: Incident) -> AnyView {
 
 /// Hides the diagram while you work, because it would show the fault.
 fn arrange(watch: Watch) {
-    let Arrangement(purpose) = expect_context();
+    let Layout { purpose, .. } = expect_context();
     let change = move |from, to| {
         if purpose.get_untracked() == from {
             purpose.set(to);

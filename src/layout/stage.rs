@@ -3,7 +3,7 @@
 //! The prerendered copy of the page covers the pieces until the last one is built, so nothing moves on the screen.
 
 use crate::dom;
-use crate::notes::prerendered::Prerendered;
+use crate::layout::prerendered::Prerendered;
 use crate::reactive::{Memo, RwSignal, live_view};
 use leptos::prelude::*;
 
