@@ -145,7 +145,13 @@ fn write_heading(out: &mut String, level: u8, id: &str, html: &str) {
 
 /// Each line is an element, so that a long one can wrap with an indent.
 fn commands(script: &str) -> String {
-    let lines: String = script.split_inclusive('\n').map(|line| format!("<span>{}</span>", escape(line))).collect();
+    // Browsers break a line after a hyphen, and a reader would type a space there.
+    let word = |piece: &str| match piece.split_at(piece.trim_end().len()) {
+        (word, space) if word.len() > 1 && word.contains('-') => format!("<span>{}</span>{space}", escape(word)),
+        _ => escape(piece),
+    };
+    let line = |line: &str| format!("<span>{}</span>", line.split_inclusive(' ').map(word).collect::<String>());
+    let lines: String = script.split_inclusive('\n').map(line).collect();
     format!("<pre class=\"script\"><code>{lines}</code></pre>")
 }
 
