@@ -16,12 +16,20 @@ const shown = new Promise((done) => {
 
 // The text scrolls inside the page, so the keys for scrolling would have no effect without a focused element.
 addEventListener('keydown', ({ key }) => {
-  const text = document.querySelector('.note-scroll');
+  const text = document.querySelector('.workbench.front, .note-scroll');
   if (text && document.activeElement === document.body && /^(Page|Arrow|Home|End| )/.test(key)) {
     text.tabIndex = -1;
     text.focus();
   }
 });
+
+// A button of the front page can be pressed before the site's code has loaded, which then takes it from here.
+for (const button of document.querySelectorAll('#shell [data-break]')) {
+  button.addEventListener('click', () => {
+    document.documentElement.dataset.break = button.dataset.break;
+    for (const other of button.parentElement.children) other.ariaCurrent = String(other === button);
+  });
+}
 
 // Wasm cannot import a script itself (src/files/scripts.rs).
 globalThis.loadScript = (path) => import(new URL(path, document.baseURI).href);

@@ -1,22 +1,20 @@
 //! The page: header, landmarks and workbench.
 
-use crate::reactive::{Effect, RwSignal, live_option, live_text, live_view, on};
+use crate::reactive::{Effect, RwSignal, live_text, live_view, on};
 use crate::{
     dom,
     embed::{self, Event},
+    header::{BrandMark, Header},
     layout::{Layout, Stage, piece, prerendered::Prerendered},
-    new_cluster::World,
     notes::{
         catalog::{Catalog, Loaded},
-        search::SearchButton,
         worlds,
     },
     parts::{Author, Dialogs, Part, Parts, View, late},
     practice::progress::Progress,
     route::Route,
     router::Router,
-    theme::ThemeButton,
-    workbench::{LayoutSwitch, Workbench},
+    workbench::Workbench,
     world_link::{Phase, REPLAY_PARAMETER, WorldLink},
 };
 use leptos::prelude::*;
@@ -82,7 +80,8 @@ fn Page() -> impl IntoView {
     provide_context(Progress::restore());
     let parts = Parts::new();
     provide_context(parts);
-    provide_context(Layout::new(router));
+    let layout = Layout::new(router);
+    provide_context(layout);
     Effect::new(move |_| {
         if world.phase.get() == Phase::Ready {
             parts.fetch(Part::Picture);
@@ -102,6 +101,7 @@ fn Page() -> impl IntoView {
         // An embedded page opens its session again after a reload.
         if world.open_link(&router.fragment.get()) && !router.embedded {
             router.drop_fragment();
+            layout.set_working(true);
         }
     });
     title(router, catalog);
@@ -119,39 +119,6 @@ fn Page() -> impl IntoView {
         <Dialogs />
     }
     .into_any()
-}
-
-#[component]
-fn Header() -> impl IntoView {
-    let router: Router = expect_context();
-    view! {
-        <a class="skip-link" href="#main">"Skip to the content"</a>
-        <a class="skip-link" href="#console-input">"Skip to the console"</a>
-        <header class="site-header">
-            <a class="brand" href=router.href(&Route::Tour)>
-                <BrandMark />
-                <span class="brand-name">"Kubarium"</span>
-            </a>
-            {piece(|| view! { <SiteNav /> }.into_any())}
-            {piece(|| view! { <LayoutSwitch /><World /> }.into_any())}
-            {piece(|| view! { <SearchButton /><ThemeButton /> }.into_any())}
-        </header>
-    }
-}
-
-/// The links to the main pages.
-#[component]
-pub fn SiteNav() -> impl IntoView {
-    view! {
-        <nav class="site-nav" aria-label="Site">
-            <HeaderLink route=Route::Tour label="Tour" />
-            <HeaderLink route=Route::Tracks label="Tracks" />
-            <HeaderLink route=Route::Notes label="Notes" />
-            <HeaderLink route=Route::Labs label="Labs" />
-            <HeaderLink route=Route::Cluster label="Cluster" class="has-tab" />
-            <HeaderLink route=Route::Console label="Console" class="has-tab" />
-        </nav>
-    }
 }
 
 /// The title bar of an embedded page, with a link to the full site that includes the current session.
@@ -178,43 +145,11 @@ fn EmbedBar(remote: RwSignal<bool>) -> impl IntoView {
     }
 }
 
-#[component]
-fn HeaderLink(route: Route, label: &'static str, #[prop(optional)] class: &'static str) -> impl IntoView {
-    let router: Router = expect_context();
-    let href = router.href(&route);
-    let current = move || {
-        let shown = router.route.get();
-        let here = match &shown {
-            Route::Incidents => route == Route::Labs,
-            Route::Track(_) | Route::Review => route == Route::Tracks,
-            Route::Note(_) => route == Route::Notes,
-            Route::Lab(_) | Route::Exam => route == Route::Labs,
-            shown => *shown == route,
-        };
-        here.then_some("page")
-    };
-    view! { <a href=href class=class aria-current=live_option(current)>{label}</a> }
-}
-
-/// The logo: three members.
-#[component]
-pub fn BrandMark() -> impl IntoView {
-    view! {
-        <svg class="brand-mark" viewBox="0 0 24 24" width="24" height="24" aria-hidden="true">
-            <rect x="1.5" y="1.5" width="21" height="21" rx="6" fill="none" stroke="currentColor" stroke-width="1.6" />
-            <path d="M12 8 8 15h8z" fill="none" stroke="currentColor" stroke-width="1.4" />
-            <circle class="leader" cx="12" cy="7.6" r="2.6" />
-            <circle cx="7.6" cy="15.4" r="2.1" />
-            <circle cx="16.4" cy="15.4" r="2.1" />
-        </svg>
-    }
-}
-
 /// Keeps the document's title in sync with the current page.
 fn title(router: Router, catalog: Catalog) {
     Effect::new(move |_| {
         let place = match router.route.get() {
-            Route::Tour | Route::Write => None,
+            Route::Front | Route::Write => None,
             route if router.is_foreign(&route) => return,
             // Until the index has loaded, the prerendered title is the better one.
             Route::Note(_) | Route::Lab(_) | Route::Track(_)
@@ -222,18 +157,14 @@ fn title(router: Router, catalog: Catalog) {
             {
                 return;
             }
-            Route::Tracks => Some("Tracks".to_owned()),
             Route::Track(slug) => Some(catalog.track_title(&slug).unwrap_or(slug)),
-            Route::Review => Some("Review".to_owned()),
-            Route::Notes => Some("Notes".to_owned()),
             Route::Note(slug) => Some(catalog.title(&slug).unwrap_or(slug)),
-            Route::Incidents => Some("Incidents".to_owned()),
-            Route::Labs => Some("Labs".to_owned()),
             Route::Lab(slug) => Some(catalog.lab_title(&slug).unwrap_or(slug)),
-            Route::Exam => Some("Mock exam".to_owned()),
-            Route::Cluster => Some("Cluster".to_owned()),
-            Route::Console => Some("Console".to_owned()),
-            Route::NotFound => Some("Not found".to_owned()),
+            Route::Tour => Some("Tour".to_owned()),
+            route => {
+                let page = lesson::site::at(&route.path()).filter(|_| route != Route::NotFound);
+                Some(page.map_or("Not found", |page| page.title).to_owned())
+            }
         };
         let title = match place {
             Some(place) => format!("{place} · Kubarium"),

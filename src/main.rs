@@ -11,6 +11,7 @@ mod diagram;
 mod dom;
 mod embed;
 mod files;
+mod header;
 mod key_view;
 mod layout;
 mod learning;

@@ -1,6 +1,6 @@
 //! The dialog that replaces the current cluster with a new one.
 
-use crate::reactive::{live_flag, live_text, on};
+use crate::reactive::{live_flag, on};
 use crate::{
     console::type_on_after_click,
     dom,
@@ -8,7 +8,7 @@ use crate::{
     world_link::WorldLink,
 };
 use leptos::prelude::*;
-use protocol::{Nodes, Session, Setup, WORKERS_MAX};
+use protocol::{Nodes, Setup, WORKERS_MAX};
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlDialogElement, HtmlInputElement, MouseEvent};
 
@@ -61,48 +61,7 @@ const FORM: &str = "<form method=dialog><h2 id=new-cluster>New cluster</h2><div 
     <div class=actions><button class='button primary' value=start>Start</button>\
     <button class=button value=''>Cancel</button></div></form>";
 
-/// Describes the current world in the dialog's words.
-fn words(setup: Setup) -> &'static str {
-    match setup {
-        Setup::Etcd { members: 1 } => "One etcd member",
-        Setup::Etcd { members: 5 } => "Five etcd members",
-        Setup::Etcd { .. } => "Three etcd members",
-        Setup::Bare => "A bare machine",
-        Setup::ControlPlane => "A kubeadm control plane",
-        Setup::BareNodes(_) => "Bare nodes",
-        _ => "Kubernetes",
-    }
-}
-
-/// The first name of a session in the library.
-pub fn name(session: &Session) -> String {
-    session.lab.as_ref().map_or_else(|| words(session.setup).to_owned(), |lab| lab.name.clone())
-}
-
-/// Shows the current world in the header, with a button to change it.
-#[component]
-pub fn World() -> impl IntoView {
-    let world: WorldLink = expect_context();
-    let parts: Parts = expect_context();
-    let words = move || {
-        // A new world begins with a new phase.
-        world.phase.track();
-        if world.lab.with(Option::is_some) { "A lab\u{2019}s cluster" } else { words(world.setup()) }
-    };
-    view! {
-        <div class="world">
-            <span class="world-name">{live_text(words)}</span>
-            <NewCluster />
-            <button type="button" class="icon-button new-cluster" aria-label="Your clusters" title="Your clusters" on:click=on(move |_: MouseEvent| parts.dialog.set(Some(Dialog::Clusters)))>
-                <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
-                    <path d="M3 8h14v9H3zM5 5.5h10M7 3h6" fill="none" stroke="currentColor" stroke-width="1.6" />
-                </svg>
-                <span>"Your clusters"</span>
-            </button>
-        </div>
-    }
-}
-
+/// The button of an embedded page, which has no header with a menu.
 #[component]
 pub fn NewCluster() -> impl IntoView {
     let world: WorldLink = expect_context();

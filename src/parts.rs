@@ -44,13 +44,13 @@ pub enum View {
     Replay(Story),
     /// The latest messages on the diagram.
     Messages(RwSignal<Vec<WireMessage>>),
+    /// The story of a button on the front page.
+    Captions,
     Incidents,
     /// The controls of a lab.
     LabControls,
-    /// The mock exam and the filters above the list of labs.
+    /// The learner's progress on the list of labs.
     Labs,
-    /// The learner's progress as a file, below the list.
-    Progress,
     /// The page of the mock exam, and the bar above all pages while one of its tasks is open.
     Exam,
     ExamBar,
@@ -107,11 +107,11 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Panel(name) => view! { <panel::Open name=name /> }.into_any(),
         View::Trace(waterfall) => view! { <waterfall::Tree waterfall=waterfall /> }.into_any(),
         View::Messages(shown) => view! { <diagram::MessageList shown=shown /> }.into_any(),
+        View::Captions => ().into_any(),
         View::Incidents => view! { <practice::incidents::Page /> }.into_any(),
         View::Replay(story) => view! { <story::Replay story=story /> }.into_any(),
         View::LabControls => view! { <practice::LabControls /> }.into_any(),
-        View::Labs => view! { <practice::Offer /><practice::Filters /> }.into_any(),
-        View::Progress => view! { <author::Invitation /><practice::Taken /> }.into_any(),
+        View::Labs => view! { <practice::List /> }.into_any(),
         View::Exam => view! { <practice::exam::Page /> }.into_any(),
         View::ExamBar => view! { <practice::exam::Bar /> }.into_any(),
         View::Dialog(Dialog::Search) => view! { <search::Search /> }.into_any(),
@@ -165,6 +165,11 @@ impl Parts {
             Part::Picture => self.picture,
             Part::Views => self.views,
         }
+    }
+
+    /// Whether a part has neither arrived nor failed.
+    pub fn is_coming(self, part: Part) -> bool {
+        matches!(self.state(part).get(), State::Away | State::Coming)
     }
 
     /// Loads a part, unless it is already loaded or loading.

@@ -3,8 +3,16 @@
 /// A page of the site.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Route {
-    /// `/`: the tour.
+    /// `/`: a cluster to break, and the ways to everything else.
+    Front,
+    /// `/tour`: the first steps.
     Tour,
+    /// `/learn`: the tour, the tracks and the notes.
+    Learn,
+    /// `/playground`: the editor beside the cluster.
+    Playground,
+    /// `/docs/SLUG`: the manual, or another document.
+    Document(String),
     /// `/tracks`: every track.
     Tracks,
     /// `/tracks/SLUG`: one track.
@@ -45,7 +53,10 @@ impl Route {
         let path = path.strip_suffix(".html").unwrap_or(path);
         let mut parts = path.split('/').filter(|part| !part.is_empty() && *part != "index");
         match (parts.next(), parts.next(), parts.next()) {
-            (None, ..) => Self::Tour,
+            (None, ..) => Self::Front,
+            (Some("learn"), None, _) => Self::Learn,
+            (Some("playground"), None, _) => Self::Playground,
+            (Some("docs"), Some(slug), None) if is_slug(slug) => Self::Document(slug.to_owned()),
             (Some("tour"), None, _) => Self::Tour,
             (Some("tracks"), None, _) => Self::Tracks,
             (Some("tracks"), Some(slug), None) if is_slug(slug) => Self::Track(slug.to_owned()),
@@ -63,10 +74,22 @@ impl Route {
         }
     }
 
+    /// Whether the page always has a cluster or its console. The others get the whole width.
+    pub fn has_cluster(&self) -> bool {
+        matches!(
+            self,
+            Self::Front | Self::Tour | Self::Note(_) | Self::Lab(_) | Self::Playground | Self::Cluster | Self::Console
+        )
+    }
+
     /// The path relative to the base, which ends with a slash.
     pub fn path(&self) -> String {
         match self {
-            Self::Tour | Self::NotFound => String::new(),
+            Self::Front | Self::NotFound => String::new(),
+            Self::Tour => "tour".to_owned(),
+            Self::Learn => "learn".to_owned(),
+            Self::Playground => "playground".to_owned(),
+            Self::Document(slug) => format!("docs/{slug}"),
             Self::Tracks => "tracks".to_owned(),
             Self::Track(slug) => format!("tracks/{slug}"),
             Self::Review => "review".to_owned(),
@@ -113,10 +136,19 @@ pub fn parameter<'a>(query: &'a str, name: &str) -> Option<&'a str> {
 pub fn of_page(path: &str, query: &str) -> Route {
     match embedded(path, query) {
         Some("") => Route::Cluster,
-        // The editor stores a draft, so other sites cannot show it.
-        Some(rest) => Some(Route::parse(rest)).filter(|route| *route != Route::Write).unwrap_or(Route::NotFound),
+        Some(rest) => match Route::parse(rest) {
+            // The editor stores a draft, so other sites cannot show it.
+            Route::Write => Route::NotFound,
+            Route::Front => Route::Tour,
+            route => route,
+        },
         None => Route::parse(path),
     }
+}
+
+/// Whether an address of the front page is meant for the tour, which earlier releases show at `/`.
+pub fn asks_for_tour(query: &str, fragment: &str) -> bool {
+    fragment.starts_with("step-") || parameter(query, "layout").is_some()
 }
 
 /// A slug becomes part of a request's path, so only the characters of a note's file name are allowed.
@@ -153,9 +185,9 @@ mod tests {
 
     #[test]
     fn every_route_has_an_address() {
-        check("", &Route::Tour);
-        check("/", &Route::Tour);
-        check("index.html", &Route::Tour);
+        check("", &Route::Front);
+        check("/", &Route::Front);
+        check("index.html", &Route::Front);
         check("tracks/cka", &Route::Track("cka".into()));
         check("notes", &Route::Notes);
         check("notes/", &Route::Notes);
@@ -169,6 +201,13 @@ mod tests {
         check("cluster", &Route::Cluster);
         check("console/", &Route::Console);
         check("write.html", &Route::Write);
+    }
+
+    #[test]
+    fn each_page_of_the_site_has_a_route() {
+        for page in &lesson::site::PAGES {
+            assert_eq!(Route::parse(page.path).path(), page.path);
+        }
     }
 
     #[test]
@@ -209,7 +248,7 @@ mod tests {
         check("embed.htm?theme=dark&page=labs/first-steps", Route::Lab("first-steps".into()));
         check("embed.htm?page=labs/First%20steps", Route::NotFound);
         assert_eq!((embedded("embedded", ""), of_page("embedded", "")), (None, Route::NotFound));
-        assert_eq!((embedded("", "page=labs"), of_page("", "page=labs")), (None, Route::Tour));
+        assert_eq!((embedded("", "page=labs"), of_page("", "page=labs")), (None, Route::Front));
     }
 
     #[test]

@@ -29,6 +29,8 @@ pub struct Router {
     pub fragment: RwSignal<String>,
     /// Incremented whenever a link is followed, even to the current page.
     pub visits: RwSignal<u32>,
+    /// Whether the browser's Back or Forward has led to the current page.
+    pub has_returned: RwSignal<bool>,
     /// The foreign lab of this page, as in the part of an address after `#`; empty if there is none.
     pub carried: RwSignal<String>,
 }
@@ -63,14 +65,18 @@ impl Router {
             base: StoredValue::new(base),
             start: StoredValue::new(start),
             embedded,
-            route: RwSignal::new(Route::Tour),
+            route: RwSignal::new(Route::Front),
             fragment: RwSignal::new(String::new()),
             visits: RwSignal::new(0),
+            has_returned: RwSignal::new(false),
             carried: RwSignal::new(String::new()),
         };
         router.read_address();
         if let Some(window) = dom::window() {
-            dom::listen(&window, "popstate", move |_: Event| router.read_address());
+            dom::listen(&window, "popstate", move |_: Event| {
+                router.has_returned.set(true);
+                router.read_address();
+            });
         }
         if let Some(document) = dom::document() {
             dom::listen(&document, "click", move |event: MouseEvent| router.follow_click(&event));
@@ -150,6 +156,7 @@ impl Router {
         if let Some(history) = dom::window().and_then(|window| window.history().ok()) {
             let _ = history.push_state_with_url(&JsValue::NULL, "", Some(address));
         }
+        self.has_returned.set(false);
         self.read_address();
         self.visits.update(|visits| *visits += 1);
     }
@@ -157,11 +164,15 @@ impl Router {
     fn read_address(self) {
         let Some(location) = dom::window().map(|window| window.location()) else { return };
         let pathname = location.pathname().unwrap_or_default();
-        let route = self.route_of(&pathname, &query());
+        let fragment = location.hash().unwrap_or_default().trim_start_matches('#').to_owned();
+        let route = match self.route_of(&pathname, &query()) {
+            Route::Front if route::asks_for_tour(&query(), &fragment) => Route::Tour,
+            route => route,
+        };
         if self.route.with_untracked(|shown| *shown != route) {
             self.route.set(route);
         }
-        self.fragment.set(location.hash().unwrap_or_default().trim_start_matches('#').to_owned());
+        self.fragment.set(fragment);
     }
 
     /// Handles a plain click on a link to a route of the site; everything else is left to the browser.

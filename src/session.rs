@@ -181,6 +181,24 @@ fn cost(logged: &Logged) -> usize {
     }
 }
 
+/// What people call a world.
+pub fn kind(setup: Setup) -> &'static str {
+    match setup {
+        Setup::Etcd { members: 1 } => "One etcd member",
+        Setup::Etcd { members: 5 } => "Five etcd members",
+        Setup::Etcd { .. } => "Three etcd members",
+        Setup::Bare => "A bare machine",
+        Setup::ControlPlane => "A kubeadm control plane",
+        Setup::BareNodes(_) => "Bare nodes",
+        _ => "Kubernetes",
+    }
+}
+
+/// The first name of a session in the library.
+pub fn name(session: &Session) -> String {
+    session.lab.as_ref().map_or_else(|| kind(session.setup).to_owned(), |lab| lab.name.clone())
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

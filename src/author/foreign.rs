@@ -7,7 +7,7 @@ use crate::{
     component::named,
     dom,
     library::{Entry, Origin},
-    practice::{CONTROLS, PageWithControls},
+    notes::{CONTROLS, PageWithControls},
     route::FOREIGN,
     router::Router,
     world_link::{CheckState, WorldLink},
@@ -56,8 +56,11 @@ pub fn ForeignLab() -> impl IntoView {
             .into_any(),
         ),
     };
+    // Only a page of this site, which is the editor, can be seen from inside its frame.
+    let frame = dom::window().and_then(|window| window.frame_element().ok()?);
+    let is_preview = frame.is_some_and(|frame| matches!(frame.closest("main.write"), Ok(Some(_))));
     view! {
-        <p class="foreign-mark" role="note">
+        <p class="foreign-mark" role="note" hidden=is_preview>
             <span><strong>"This lab is not part of Kubarium."</strong>" It cannot reach your clusters or your progress."</span>
             <a href=live_text(move || router.asset(&format!("write.html#{}", asked.get()))) target="_blank" rel="noopener">"Edit a copy"</a>
         </p>

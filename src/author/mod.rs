@@ -15,7 +15,7 @@ mod write;
 
 pub use foreign::ForeignLab;
 pub use remote::Remote;
-pub use snippet::{Invitation, SessionSnippet};
+pub use snippet::SessionSnippet;
 pub use write::Write;
 
 use js_sys::{Object, Reflect};

@@ -1,13 +1,7 @@
-//! The HTML that puts a session or a lab into another page, and the link to the editor.
+//! The HTML that puts a session or a lab into another page.
 
 use crate::reactive::RwSignal;
-use crate::{
-    dom,
-    route::{FOREIGN, Route},
-    router::Router,
-    share::CopyField,
-    world_link::WorldLink,
-};
+use crate::{dom, route::FOREIGN, router::Router, share::CopyField, world_link::WorldLink};
 use leptos::prelude::*;
 use lesson::html::escape;
 
@@ -46,21 +40,4 @@ pub fn SessionSnippet(link: String, said: RwSignal<String>) -> impl IntoView {
             <CopyField text what="snippet" label="HTML for your page" said />
         </details>
     }
-}
-
-/// The way from the list of labs to the editor.
-#[component]
-pub fn Invitation() -> impl IntoView {
-    let router: Router = expect_context();
-    (!router.embedded).then(|| {
-        view! {
-            <section class="taken" aria-labelledby="your-lab">
-                <h2 id="your-lab">"Your own lab"</h2>
-                <p>
-                    <a href=router.href(&Route::Write)>"Write a lab"</a>
-                    " in Markdown, prove that it can be solved, and share it as a link or embed it in your page."
-                </p>
-            </section>
-        }
-    })
 }

@@ -8,11 +8,11 @@ use super::proof::{self, CLAIMS, Proof};
 use super::{property, snippet, source};
 use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_text, live_view, on};
 use crate::{
-    app::{BrandMark, SiteNav},
     dom,
+    header::Doors,
     notes::catalog::{Catalog, Loaded},
     parts::opened_dialog,
-    route::{FOREIGN, FRAME, Route},
+    route::{FOREIGN, FRAME},
     router::Router,
     session::LINK_BYTES,
     share::{CopyField, chosen_text},
@@ -63,8 +63,7 @@ pub fn Write() -> impl IntoView {
     view! {
         <a class="skip-link" href="#lab-text">"Skip to the editor"</a>
         <header class="site-header" on:click=on(|_| tell_theme())>
-            <a class="brand" href=router.href(&Route::Tour)><BrandMark /><span class="brand-name">"Kubarium"</span></a>
-            <SiteNav />
+            <Doors />
             <ThemeButton />
         </header>
         <Origin draft />

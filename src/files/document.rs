@@ -89,13 +89,28 @@ impl Documents {
     /// Opens a file, which does not have to exist, and moves the focus into it.
     pub fn show(self, path: String) {
         spawn_local(async move {
-            self.trouble
-                .set(self.load_editor().await.err().map_or(String::new(), |why| format!("There is no editor: {why}.")));
-            let Some(document) = self.read(path).await else { return };
+            let Some(document) = self.prepare(path).await else { return };
             self.present(document);
             // The editor is hidden until the page is drawn again.
             dom::on_next_frame(move |_| self.editor.with_value(|editor| editor.iter().for_each(Editor::focus)));
         });
+    }
+
+    /// Opens a file unless one is open. If it does not exist, it begins with `example`, which is not saved.
+    pub fn suggest(self, path: String, example: &'static str) {
+        spawn_local(async move {
+            let Some(document) = self.prepare(path).await.filter(|_| self.path().is_none()) else { return };
+            if document.entry.is_none() && self.draft(&document.path).is_none() {
+                self.drafts.update(|drafts| drafts.push((document.path.clone(), example.to_owned())));
+            }
+            self.present(document);
+        });
+    }
+
+    async fn prepare(self, path: String) -> Option<Document> {
+        self.trouble
+            .set(self.load_editor().await.err().map_or(String::new(), |why| format!("There is no editor: {why}.")));
+        self.read(path).await
     }
 
     fn present(self, document: Document) {
@@ -175,7 +190,7 @@ impl Documents {
             let command = format!("kubectl apply -f {}", suggestion::word(&document.path));
             let saved = self.write(document).await;
             if let (Ok(()), Some(layout)) = (&saved, applies) {
-                layout.reveal(Pane::Console);
+                layout.reveal(if untrack(|| layout.is_playground()) { Pane::Cluster } else { Pane::Console });
                 self.hub.world.run(command);
             }
             self.trouble.set(saved.err().map_or(String::new(), |why| format!("The file is not saved: {why}.")));

@@ -32,7 +32,7 @@ const NAME_FIELD: &str = "new-file-name";
 pub fn Files(shown: Signal<bool>) -> impl IntoView {
     let (hub, layout): (Hub, Layout) = (Hub::get(), expect_context());
     let (tree, documents) = (Tree::new(hub), Documents::new(hub));
-    let is_visible = move || shown.get() && layout.shows(Pane::Cluster) && hub.world.phase.get() == Phase::Ready;
+    let is_visible = move || shown.get() && hub.world.phase.get() == Phase::Ready;
     let refresh = move || async move {
         tree.refresh().await;
         documents.refresh().await;
@@ -42,6 +42,11 @@ pub fn Files(shown: Signal<bool>) -> impl IntoView {
         tree.open.track();
         if is_visible() {
             spawn_local(refresh());
+        }
+    });
+    Effect::new(move |_| {
+        if layout.is_playground() && hub.world.phase.get() == Phase::Ready && hub.world.can_answer.get() {
+            documents.suggest(format!("{HOME}/app.yaml"), include_str!("example.yaml"));
         }
     });
     // Any program can change files at any time.

@@ -92,6 +92,22 @@ pub enum Breakage {
     StopEtcd,
 }
 
+/// Says that the cluster beside a page is not the one that the page is about, with a button that starts the right one.
+#[derive(Clone)]
+pub struct Invitation {
+    pub text: String,
+    pub covers: Covered,
+    pub accept: std::sync::Arc<dyn Fn() + Send + Sync>,
+}
+
+/// What an [`Invitation`] takes the place of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Covered {
+    Nothing,
+    Views,
+    ViewsAndConsole,
+}
+
 /// The visible panes; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Layout {
@@ -103,6 +119,10 @@ pub struct Layout {
     pub below: RwSignal<bool>,
     /// Whether the notes fill a wide screen.
     pub notes_fill: RwSignal<bool>,
+    /// The page that has asked for cluster and console, although it usually gets the whole width.
+    working: RwSignal<Option<Route>>,
+    /// The invitation, and the page that has made it.
+    invitation: RwSignal<Option<(Route, Invitation)>>,
     /// Whether an embedded cluster has the console below it.
     with_console: bool,
     pub purpose: RwSignal<Purpose>,
@@ -124,6 +144,8 @@ impl Layout {
             // In a narrow frame, the goal and the console stay together.
             below: RwSignal::new(router.is_foreign(&router.route.get_untracked())),
             notes_fill: RwSignal::new(false),
+            working: RwSignal::new(None),
+            invitation: RwSignal::new(None),
             with_console: router.embedded && router.asks_for("console"),
             purpose: RwSignal::new(Purpose::Read),
             view: RwSignal::new(ClusterView::Diagram),
@@ -139,13 +161,85 @@ impl Layout {
                 _ => Pane::Notes,
             });
         });
+        Effect::new(move |_| {
+            let route = router.route.get();
+            layout.working.update(|working| _ = working.take_if(|page| *page != route));
+            layout.invitation.update(|invitation| _ = invitation.take_if(|(page, _)| *page != route));
+            match route {
+                Route::Front => layout.view.set(ClusterView::Diagram),
+                Route::Playground => layout.view.set(ClusterView::Objects),
+                _ => {}
+            }
+        });
+        layout.follow_address();
         layout
+    }
+
+    /// Begins with the layout that the address asks for.
+    fn follow_address(self) {
+        if let Some(name) = self.router.asked("layout=") {
+            self.set_working(true);
+            self.purpose.set(match name.as_str() {
+                "practice" => Purpose::Practice,
+                "teach" => Purpose::Teach,
+                _ => Purpose::Read,
+            });
+        }
+        let mut seen = self.router.visits.get_untracked();
+        Effect::new(move |_| {
+            // A link leads to a page, which this layout would hide.
+            let visits = self.router.visits.get();
+            if std::mem::replace(&mut seen, visits) != visits && self.purpose.get_untracked() == Purpose::Teach {
+                self.purpose.set(Purpose::Read);
+            }
+        });
+    }
+
+    /// Whether this is the front page, which has the diagram and the console in a grid of its own on any screen.
+    pub fn is_front(self) -> bool {
+        self.router.route.with(|route| *route == Route::Front)
+    }
+
+    /// Whether the editor has the place of the notes.
+    pub fn is_playground(self) -> bool {
+        self.router.route.with(|route| *route == Route::Playground)
+    }
+
+    /// Whether the page has the whole width, and no cluster.
+    pub fn is_wide(self) -> bool {
+        self.router.route.with(|route| !route.has_cluster() && self.working.with(|page| page.as_ref() != Some(route)))
+    }
+
+    /// Whether the page has panes that you can arrange.
+    pub fn has_panes(self) -> bool {
+        !self.is_front() && !self.is_wide()
+    }
+
+    /// Whether the panes are tabs.
+    pub fn has_tabs(self) -> bool {
+        self.narrow.get() && self.has_panes()
+    }
+
+    /// Adds cluster and console to a page that usually gets the whole width, or removes them.
+    pub fn set_working(self, is_working: bool) {
+        self.working.set(is_working.then(|| self.router.route.get_untracked()));
+    }
+
+    /// Shows an invitation until the reader leaves the page, or withdraws it.
+    pub fn invite(self, invitation: Option<Invitation>) {
+        self.invitation.set(invitation.map(|invitation| (self.router.route.get_untracked(), invitation)));
+    }
+
+    pub fn invitation(self) -> Option<Invitation> {
+        self.invitation.get().map(|(_, invitation)| invitation)
     }
 
     /// The pane that fills a wide screen.
     pub fn filled(self) -> Option<Pane> {
         match self.router.route.get() {
+            _ if self.is_wide() => Some(Pane::Notes),
             _ if self.is_for(Purpose::Teach) => None,
+            Route::Front => None,
             Route::Cluster => Some(Pane::Cluster),
             Route::Console => Some(Pane::Console),
             _ => self.notes_fill.get().then_some(Pane::Notes),
@@ -153,6 +247,9 @@ impl Layout {
     }
 
     pub fn shows(self, pane: Pane) -> bool {
+        if !self.has_panes() {
+            return (pane == Pane::Notes) == self.is_wide();
+        }
         if self.narrow.get() {
             return self.tab.get() == pane || self.has_more_below();
         }
@@ -172,7 +269,7 @@ impl Layout {
 
     /// Whether a wide screen has the layout for a purpose.
     pub fn is_for(self, purpose: Purpose) -> bool {
-        !self.narrow.get() && self.purpose.get() == purpose
+        !self.narrow.get() && self.has_panes() && self.purpose.get() == purpose
     }
 
     /// The pane that makes room for the panel of a component, so that the panel never covers the diagram.
@@ -188,7 +285,7 @@ impl Layout {
 
     /// Whether cluster and console are visible below the notes.
     pub fn has_more_below(self) -> bool {
-        self.narrow.get() && self.tab.get() == Pane::Notes && self.below.get()
+        self.has_tabs() && self.tab.get() == Pane::Notes && self.below.get()
     }
 
     /// Makes the result of a command from the notes visible, while the notes stay visible.
@@ -202,6 +299,9 @@ impl Layout {
 
     /// Makes a pane visible with as few changes as possible.
     pub fn reveal(self, pane: Pane) {
+        if pane != Pane::Notes && untrack(|| self.is_wide()) {
+            self.set_working(true);
+        }
         if self.narrow.get_untracked() {
             self.tab.set(pane);
         } else if !untrack(move || self.shows(pane)) {
@@ -211,4 +311,23 @@ impl Layout {
             }
         }
     }
+}
+
+/// Gives the document's body a class while the calling view exists, for styles that reach beyond that view.
+pub fn mark_page(class: &'static str) {
+    thread_local! {
+        // A new view is drawn before or after the one that it replaces is cleaned up.
+        static MARKS: std::cell::RefCell<Vec<&'static str>> = const { std::cell::RefCell::new(Vec::new()) };
+    }
+    let apply = move || {
+        if let Some(body) = dom::document().and_then(|page| page.body()) {
+            let _ = body.class_list().toggle_with_force(class, MARKS.with_borrow(|marks| marks.contains(&class)));
+        }
+    };
+    MARKS.with_borrow_mut(|marks| marks.push(class));
+    apply();
+    on_cleanup(move || {
+        MARKS.with_borrow_mut(|marks| marks.iter().position(|mark| *mark == class).map(|at| marks.remove(at)));
+        apply();
+    });
 }

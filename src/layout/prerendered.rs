@@ -32,7 +32,7 @@ impl Prerendered {
     /// Removes the prerendered copy from the document, and remembers how far the reader has scrolled in it.
     pub fn remove(self) {
         let Some(shell) = dom::document().and_then(|page| page.get_element_by_id("shell")) else { return };
-        let scrolled = dom::query(&shell, ".note-scroll").map_or(0, |pane| pane.scroll_top());
+        let scrolled = dom::query(&shell, ".note-scroll, .front").map_or(0, |pane| pane.scroll_top());
         self.0.update_value(|page| page.iter_mut().for_each(|page| page.scrolled = scrolled));
         shell.remove();
     }

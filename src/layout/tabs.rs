@@ -2,7 +2,7 @@
 
 use super::{Layout, Pane};
 use crate::dom;
-use crate::reactive::{each, live_flag, live_text, on};
+use crate::reactive::{each, live_flag, live_text, live_view, on};
 use leptos::prelude::*;
 use web_sys::KeyboardEvent;
 
@@ -16,11 +16,15 @@ pub fn Tabs(layout: Layout) -> impl IntoView {
         (Pane::Cluster.id(), Pane::Cluster.label()),
         (Pane::Console.id(), Pane::Console.label()),
     ];
+    static WITH_EDITOR: [Tab; 3] = [(Pane::Notes.id(), "Editor"), PANES[1], PANES[2]];
     let chosen = Signal::derive(move || Pane::ALL.iter().position(|pane| *pane == layout.tab.get()).unwrap_or(0));
     let choose = Callback::new(move |index: usize| layout.tab.set(Pane::ALL[index]));
     view! {
-        <div class="pane-tabs" hidden=live_flag(move || !layout.narrow.get())>
-            <TabList label="Panes" tabs=&PANES chosen=chosen choose=choose />
+        <div class="pane-tabs" hidden=live_flag(move || !layout.has_tabs())>
+            {live_view(move || {
+                let tabs: &[Tab] = if layout.is_playground() { &WITH_EDITOR } else { &PANES };
+                view! { <TabList label="Panes" tabs chosen choose /> }.into_any()
+            })}
         </div>
     }
 }

@@ -1,4 +1,4 @@
-//! The top of the home page, which continues where the learner was.
+//! The card on the front page and the indexes that continues where the learner was.
 
 use super::{
     Page, add, count,
@@ -8,9 +8,15 @@ use super::{
 use crate::dom;
 
 pub(super) async fn build(page: &Page) -> Option<()> {
+    let place = dom::query(&page.body, ".resume-place").filter(|_| super::has_begun(page.progress))?;
     let (tracks, record) = (outlines(page).await.unwrap_or_default(), Record::read());
-    let card = dom::html(&page.body, "section", "resume")?;
-    page.body.insert_adjacent_element("afterbegin", &card).ok()?;
+    let is_solved = |path: &str| {
+        page.progress
+            .labs
+            .with_untracked(|labs| labs.iter().any(|(lab, solved)| *solved && path.strip_prefix("labs/") == Some(lab)))
+    };
+    place.set_text_content(None);
+    let card = dom::html(&place, "section", "resume")?;
     dom::set(&card, "aria-label", "Where you were");
     if let Some(track) = tracks.iter().find(|track| track.slug == record.track) {
         let way = Way::new(track, &record, page);
@@ -21,10 +27,9 @@ pub(super) async fn build(page: &Page) -> Option<()> {
             Some(step) => way.follow(&page.signpost(&card, &step.path, "Continue", &step.title)?, step),
             None => _ = page.signpost(&card, "tracks", "You have finished this track", "Choose another track")?,
         }
-    } else if let Some((path, title)) = &record.last {
+    } else if let Some((path, title)) = record.last.as_ref().filter(|(path, _)| !is_solved(path)) {
         page.signpost(&card, path, "Continue", title)?;
     } else {
-        // Earlier releases only recorded labs.
         let solved = page.progress.labs.with_untracked(|labs| labs.iter().filter(|(_, solved)| *solved).count());
         page.signpost(&card, "labs", &format!("You have solved {}", count(solved, "lab")), "Continue with the labs")?;
     }

@@ -17,9 +17,6 @@ use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
 use web_sys::Element;
 
-/// A place for the next step besides the footer of a page.
-pub const STEP_PLACE: &str = "<div class=\"step-place\"></div>";
-
 /// What is added to, and for whom.
 struct Page {
     body: Element,
@@ -31,20 +28,25 @@ struct Page {
 /// Adds the learner's path to a page, or to a piece of it.
 pub fn add_to(body: &Element) {
     let (Some(router), Some(progress)) = (use_context::<Router>(), use_context::<Progress>()) else { return };
-    // The tour is also shown behind the cluster and the console. A first visit does not need the part.
-    let is_tour = dom::query(body, "section.step").is_some();
-    let is_needed = if is_tour {
-        storage::read(record::KEY).is_some() || progress.labs.with_untracked(|labs| !labs.is_empty())
-    } else {
-        dom::query(body, ".note-footer, .quiz, .predict, .learning, .step-place").is_some()
+    let route = router.route.get_untracked();
+    let is_needed = match route {
+        // A first visit does not need the part.
+        Route::Front | Route::Notes => has_begun(progress) && dom::query(body, ".resume-place").is_some(),
+        // The tour is also shown behind the cluster and the console.
+        Route::Tour | Route::Cluster | Route::Console => false,
+        _ => dom::query(body, ".note-footer, .quiz, .predict, .learning, .step-place").is_some(),
     };
     if is_needed {
-        let route = if is_tour { Route::Tour } else { router.route.get_untracked() };
         let page = Page { body: body.clone(), route, router, progress };
         parts::use_styles();
         // The next page tries again if the part cannot be fetched.
         spawn_local(async move { _ = build(page).await });
     }
+}
+
+/// Whether the learner has opened a note or a lab before.
+fn has_begun(progress: Progress) -> bool {
+    storage::read(record::KEY).is_some() || progress.labs.with_untracked(|labs| !labs.is_empty())
 }
 
 #[wasm_split(learning, fallible)]
@@ -58,9 +60,9 @@ fn build(page: Page) -> Result<(), SplitLoaderError> {
     }
     if !page.router.embedded && page.body.is_connected() {
         spawn_local(async move {
+            home::build(&page).await;
             match &page.route {
-                Route::Tour => home::build(&page).await,
-                Route::Tracks => tracks::build_list(&page).await,
+                Route::Learn | Route::Tracks => tracks::build_list(&page).await,
                 Route::Track(slug) => tracks::build_track(&page, slug).await,
                 Route::Review => review::build(&page).await,
                 Route::Note(_) | Route::Lab(_) => steps::build(&page).await,

@@ -1,7 +1,7 @@
 //! Where the learner is in a track, and the link to the next step below a note or a lab.
 
 use super::{Page, add, record::Record};
-use crate::{dom, notes::fetch};
+use crate::{dom, notes::fetch, practice::progress::Trail, route::Route};
 use lesson::track::{Outline, Step, read_outlines};
 use web_sys::{Element, Event};
 
@@ -30,6 +30,12 @@ impl<'a> Way<'a> {
     /// The number of finished steps.
     pub fn finished(&self) -> usize {
         self.done.iter().filter(|is_done| **is_done).count()
+    }
+
+    fn trail(&self) -> Trail {
+        let step = |(step, is_done): (&Step, &bool)| (Route::parse(&step.path), step.title.clone(), *is_done);
+        let steps = self.track.steps.iter().zip(&self.done).map(step).collect();
+        Trail { slug: self.track.slug.clone(), title: self.track.title.clone(), steps }
     }
 
     fn position(&self, path: &str) -> Option<usize> {
@@ -84,7 +90,10 @@ pub(super) async fn build(page: &Page) -> Option<()> {
     let (tracks, record) = (outlines(page).await?, Record::read());
     let followed = tracks.iter().find(|track| track.slug == record.track);
     let mut way = followed.map(|track| Way::new(track, &record, page));
+    page.progress.trail.set(way.as_ref().map(Way::trail));
     if let Some((way, at)) = way.as_mut().and_then(|way| way.position(&path).map(|at| (way, at))) {
+        // In a track, its next step replaces the reading order.
+        dom::query(&place, ".neighbours, .next-lab").iter().for_each(Element::remove);
         return next_step(page, &place, way, at);
     }
     // The card of a solved lab already names the next lab.

@@ -84,7 +84,7 @@ pub fn old() -> Vec<(Left, Option<String>)> {
         let entry = match &session.lab {
             Some(lab) if is_current => Entry::new(Some(format!("lab/{}", lab.name)), lab.name.clone(), Origin::Lab),
             // Two tabs may move it at the same time.
-            _ => Entry::new(Some(format!("{:x}", session.digest().0)), crate::new_cluster::name(&session), Origin::Own),
+            _ => Entry::new(Some(format!("{:x}", session.digest().0)), session::name(&session), Origin::Own),
         };
         let draft = Draft::of(&entry, &session, None).ok()?;
         if is_current {

@@ -79,7 +79,8 @@ impl Catalog {
         })
     }
 
-    fn look<T>(self, find: impl FnOnce(&Index) -> Option<T>) -> Option<T> {
+    /// Looks something up in the index, if that has loaded.
+    pub fn look<T>(self, find: impl FnOnce(&Index) -> Option<T>) -> Option<T> {
         self.index.with(|index| match index {
             Loaded::Here(index) => find(index),
             _ => None,

@@ -1,7 +1,7 @@
 //! The body of a page: the prerendered HTML with interactive elements.
 
 use super::{
-    run_in_console,
+    hints, run_in_console,
     worlds::{self, Lack},
 };
 pub use crate::dom::all;
@@ -9,9 +9,10 @@ use crate::reactive::{Effect, Memo, live_view, on};
 use crate::{
     component::{Family, named},
     dom,
-    layout::{Layout, Pane, Stage, prerendered::Prerendered},
+    layout::{Covered, Invitation, Layout, Pane, Stage, prerendered::Prerendered},
     parts::{View, late},
-    practice::hints,
+    route::Route,
+    router::Router,
     world_link::{Phase, WorldLink},
 };
 use leptos::prelude::*;
@@ -28,6 +29,8 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
     let prerendered: Prerendered = expect_context();
     let body = NodeRef::<leptos::html::Div>::new();
     let stage: Stage = expect_context();
+    let router: Router = expect_context();
+    let is_note = move || router.route.with_untracked(|route| matches!(route, Route::Tour | Route::Note(_)));
     let has_figures = html.contains("<figure class=\"live\">");
     Effect::new(move |_| {
         // The reader sees the prerendered elements where they are until the page is built.
@@ -36,6 +39,9 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             body.set_inner_html(&html);
         }
         enliven(&body);
+        if let Some(run) = worlds::typical_block(&body).filter(|_| is_note()) {
+            world.prefer(worlds::of_block(&run));
+        }
         crate::learning::add_to(&body);
     });
     Effect::new(move |_| {
@@ -52,6 +58,9 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
         let stands = world.phase.get() == Phase::Ready;
         if let Some(body) = body.get().filter(|_| stands) {
             offer_world(world, layout, &body);
+            if is_note() {
+                layout.invite(invitation(world, &body));
+            }
         }
     });
     // A block that waits for the cluster says what it is waiting for.
@@ -70,6 +79,10 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             let Some(run) = button.closest(".run").ok().flatten() else { return };
             if suits(world, layout, &run) {
                 start(world, layout, &run);
+            } else if let Some(hint) = dom::query(&run, ".run-hint") {
+                dom::keep_in_sight(&hint);
+                dom::query(&hint, "button").iter().for_each(dom::focus_element);
+                let _ = hint.class_list().add_1("asks");
             }
         } else if let Ok(Some(button)) = target.closest(".clean-button") {
             let Some(run) = button.closest(".run").ok().flatten() else { return };
@@ -258,6 +271,17 @@ fn offer_world(world: WorldLink, layout: Layout, body: &Element) {
     if !waits && (dom::query(&run, ".run-hint button").is_some() || worlds::lack(world, &run).is_some()) {
         suits(world, layout, &run);
     }
+}
+
+/// Offers the cluster that a note is about, if the learner has work in another kind.
+fn invitation(world: WorldLink, body: &Element) -> Option<Invitation> {
+    let run = worlds::typical_block(body).filter(|_| world.lab.with_untracked(Option::is_none))?;
+    let needed = worlds::of_block(&run);
+    (worlds::lack(world, &run) == Some(Lack::World)).then(|| Invitation {
+        text: format!("This page is about {}. Your current cluster is kept.", worlds::called(needed)),
+        covers: Covered::Nothing,
+        accept: std::sync::Arc::new(move || world.start_fresh(needed)),
+    })
 }
 
 /// Shows or hides the explanation of a term right after it.

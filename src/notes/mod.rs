@@ -5,24 +5,26 @@
 pub mod catalog;
 mod enhance;
 pub mod fetch;
+mod hints;
 mod json;
+pub mod lab;
 mod nav;
 pub mod search;
 pub mod worlds;
 
-use crate::reactive::{Effect, RwSignal, live_view, on};
+use crate::reactive::{Effect, RwSignal, live_flag, live_view, on};
 use crate::{
     component::named,
     embed::{self, Event},
-    layout::{Layout, Stage, piece, prerendered::Prerendered},
+    layout::{ClusterView, Layout, Stage, piece, prerendered::Prerendered},
     parts::{Author, View, late},
-    practice::{CONTROLS, PageWithControls},
     route::Route,
     router::{Router, TEXT},
-    world_link::WorldLink,
+    world_link::{REPLAY_PARAMETER, WorldLink},
 };
 use catalog::{Catalog, Loaded};
 pub use enhance::{Body, all};
+pub use lab::{CONTROLS, PageWithControls};
 use leptos::prelude::*;
 use nav::NotesNav;
 
@@ -49,8 +51,19 @@ pub fn NotesPane() -> impl IntoView {
     follow_route(router, catalog, page);
     let stage: Stage = expect_context();
     let prerendered: Prerendered = expect_context();
-    // A new page is scrolled to its top, or to the heading in the address. Whoever is already reading the prerendered page
-    // keeps their place.
+    // How far each page was scrolled, in pixels. The browser only restores this for the window.
+    let places = StoredValue::new(Vec::<(Route, i32)>::new());
+    let remember = move |_: web_sys::Event| {
+        let (route, is_open) = (router.route.get_untracked(), page.with_untracked(|page| *page != Page::Loading));
+        if let Some(pane) = pane.get_untracked().filter(|_| is_open) {
+            places.update_value(|places| {
+                places.retain(|(of, _)| *of != route);
+                places.push((route, pane.scroll_top()));
+            });
+        }
+    };
+    // A new page is scrolled to its top, or to the heading in the address. If you return to a page, or are already reading
+    // its prerendered copy, you keep your place.
     Effect::new(move |_| {
         if !stage.is_built() {
             return;
@@ -59,7 +72,9 @@ pub fn NotesPane() -> impl IntoView {
             Page::Opened(html) => prerendered.take_scrolled(html),
             _ => 0,
         });
-        let fragment = router.fragment.get();
+        let (fragment, route) = (router.fragment.get(), router.route.get_untracked());
+        let left = places.with_value(|places| places.iter().find(|(of, _)| *of == route).map(|(_, top)| *top));
+        let top = left.filter(|_| router.has_returned.get_untracked()).unwrap_or(top);
         crate::dom::on_next_frame(move |_| {
             if fragment.is_empty() {
                 if let Some(pane) = pane.get_untracked() {
@@ -71,9 +86,9 @@ pub fn NotesPane() -> impl IntoView {
         });
     });
     view! {
-        <div class="notes">
+        <div class="notes" hidden=live_flag(move || router.route.get() == Route::Playground)>
             {piece(|| view! { <NotesNav /> }.into_any())}
-            <div class="note-scroll" id=TEXT tabindex="-1" node_ref=pane>
+            <div class="note-scroll" id=TEXT tabindex="-1" node_ref=pane on:scroll=on(remember)>
                 {live_view(move || draw(page.get(), catalog))}
             </div>
         </div>
@@ -109,18 +124,19 @@ const LOADING: &str = "<p class=\"visually-hidden\" role=\"status\">The page is 
 /// Relative addresses are resolved against the site's base.
 const MISSING: &str = "<h1>There is no such page</h1>\
     <p class=\"summary\">There is nothing at this address. Your cluster is still running.</p>\
-    <p class=\"prose\"><a href=\"notes\">All notes</a> · <a href=\"labs\">All labs</a> · <a href=\"./\">The tour</a></p>";
+    <ul class=\"tiles\"><li><a href=\"./\">Break a cluster</a></li><li><a href=\"notes\">All notes</a></li>\
+    <li><a href=\"labs\">All labs</a></li></ul>";
 
-/// The components listed in the head of a page.
-fn focus(html: &str) -> Vec<String> {
-    let ids = html.split_once("data-focus=\"").and_then(|(_, rest)| rest.split_once('"')).map_or("", |(ids, _)| ids);
-    ids.split_whitespace().map(named).collect()
+/// The value of an attribute in the head of a page, by the text before it.
+fn in_head<'a>(html: &'a str, before: &str) -> &'a str {
+    html.split_once(before).and_then(|(_, rest)| rest.split_once('"')).map_or("", |(value, _)| value)
 }
 
 /// Keeps `page` in sync with the address.
 fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
     let world: WorldLink = expect_context();
     let prerendered: Prerendered = expect_context();
+    let layout: Layout = expect_context();
     // Responses that arrive after the reader has left the page are ignored.
     let turn = StoredValue::new(0_u32);
     let show = move |shown: Page| {
@@ -129,7 +145,14 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
         }
         if let Page::Opened(html) = &shown {
             // The diagram highlights the components of the page.
-            world.highlighted.set(focus(html));
+            world.highlighted.set(in_head(html, "data-focus=\"").split_whitespace().map(named).collect());
+            // An embedded page may have been asked for a view, and a replay needs the diagram.
+            let may_choose = page.with_untracked(|page| *page != shown)
+                && router.route.with_untracked(|route| matches!(route, Route::Tour | Route::Note(_)))
+                && router.asked("view=").or(router.asked(REPLAY_PARAMETER)).is_none();
+            if let Some(view) = ClusterView::named(in_head(html, "data-view=\"")).filter(|_| may_choose) {
+                layout.view.set(view);
+            }
         }
         if page.with_untracked(|page| *page != shown) {
             page.set(shown);
@@ -142,6 +165,16 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             // The notes are unchanged behind a pane that fills the screen; on the first visit, they show the tour.
             Route::Cluster | Route::Console if page.with_untracked(|page| *page != Page::Loading) => return,
             Route::Tour | Route::Cluster | Route::Console => "tour".to_owned(),
+            Route::Front | Route::Playground => {
+                world.highlighted.set(Vec::new());
+                world.prefer(worlds::TOUR);
+                return show(Page::Loading);
+            }
+            route @ Route::Document(_) => match lesson::site::at(&route.path()) {
+                Some(page) => page.path.to_owned(),
+                None => return show(Page::Missing),
+            },
+            Route::Learn => "lists/learn".to_owned(),
             Route::Incidents => return show(Page::Incidents),
             Route::Tracks => "lists/tracks".to_owned(),
             Route::Review => "lists/review".to_owned(),

@@ -1,28 +1,60 @@
-//! The list of notes beside the page.
+//! The list beside a page: the steps of the learner's track, the labs of one subject, or all notes.
 
 use super::catalog::{Catalog, Loaded};
 use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on};
-use crate::{dom, layout::piece, practice::progress::Progress, route::Route, router::Router};
+use crate::{
+    dom,
+    layout::piece,
+    practice::progress::{Progress, Trail},
+    route::Route,
+    router::Router,
+};
 use leptos::prelude::*;
 use lesson::Index;
 
 /// On a screen of this width, the notes are too narrow for a list beside the text (`style/notes.css`).
 const COLLAPSED: &str = "(max-width: 36rem)";
 
+/// What the list shows.
+#[derive(Clone, PartialEq)]
+enum Listed {
+    Nothing,
+    Notes,
+    /// The labs with this subject.
+    Labs(Option<String>),
+    Track(Trail),
+}
+
 #[component]
 pub fn NotesNav() -> impl IntoView {
-    let catalog: Catalog = expect_context();
-    let router: Router = expect_context();
-    // In a narrow pane, the list is collapsed while a note is open.
+    let (catalog, router, progress): (Catalog, Router, Progress) =
+        (expect_context(), expect_context(), expect_context());
+    // In a narrow pane, the list is collapsed when a page opens.
     let open = RwSignal::new(false);
-    Effect::new(move |_| open.set(matches!(router.route.get(), Route::Notes)));
+    Effect::new(move |_| {
+        router.route.track();
+        open.set(false);
+    });
     let is_collapsed = dom::follow_media(COLLAPSED);
-    // On lab pages, the list contains the labs.
-    let labs = Memo::new(move |_| matches!(router.route.get(), Route::Labs | Route::Lab(_) | Route::Incidents));
+    let listed = Memo::new(move |_| {
+        let route = router.route.get();
+        let trail = progress.trail.get().filter(|trail| trail.steps.iter().any(|(step, ..)| *step == route));
+        match (route, trail) {
+            (Route::Note(_) | Route::Lab(_), Some(trail)) => Listed::Track(trail),
+            (Route::Lab(slug), _) => Listed::Labs(catalog.look(|index| Some(index.lab(&slug)?.subject().to_owned()))),
+            (Route::Tour | Route::Note(_) | Route::Cluster | Route::Console, _) => Listed::Notes,
+            _ => Listed::Nothing,
+        }
+    });
+    let label = move || match listed.get() {
+        Listed::Labs(_) => "Labs",
+        Listed::Track(_) => "Your track",
+        Listed::Notes | Listed::Nothing => "Notes",
+    };
     // A phone only shows the list on request.
     let is_needed = Memo::new(move |_| open.get() || !is_collapsed.get());
     view! {
-        <nav class="notes-nav" aria-label=live_text(move || if labs.get() { "Labs" } else { "Notes" }) class:open=live_flag(move || open.get())>
+        <nav class="notes-nav" aria-label=live_text(label) class:open=live_flag(move || open.get()) hidden=live_flag(move || listed.get() == Listed::Nothing)>
             <button
                 type="button"
                 class="notes-nav-toggle"
@@ -45,50 +77,55 @@ pub fn NotesNav() -> impl IntoView {
                             .into_any()
                     }
                     Loaded::Here(_) if !is_needed.get() => ().into_any(),
-                    Loaded::Here(index) => list(&index, labs.get(), router),
+                    Loaded::Here(index) => each(groups(&index, listed.get()).into_iter().map(draw)).into_any(),
                 })}
             </div>
         </nav>
     }
 }
 
-/// The mark after the name of a solved lab.
-#[component]
-fn SolvedMark() -> impl IntoView {
-    view! { <span class="solved-mark" role="img" aria-label="solved" title="Solved">"✓"</span> }
+/// A heading, if any, and its pages, each with its title and whether it has been read.
+type Group = (Option<String>, Vec<(Route, String, bool)>);
+
+fn groups(index: &Index, listed: Listed) -> Vec<Group> {
+    let page = |route, title: &str| (route, title.to_owned(), false);
+    let (top, sections, route): (_, _, fn(String) -> Route) = match listed {
+        Listed::Nothing => return Vec::new(),
+        Listed::Track(Trail { slug, title, steps }) => {
+            let top = vec![page(Route::Track(slug), "About the track"), page(Route::Notes, "All notes")];
+            return vec![(None, top), (Some(title), steps)];
+        }
+        Listed::Notes => {
+            (vec![page(Route::Tour, "Tour"), page(Route::Notes, "All notes")], index.sections(), Route::Note)
+        }
+        Listed::Labs(subject) => {
+            let mut sections = index.lab_sections();
+            sections.retain(|section| section.pages.first().map(|lab| lab.subject()) == subject.as_deref());
+            (vec![page(Route::Labs, "All labs")], sections, Route::Lab)
+        }
+    };
+    let sections = sections.iter().map(|section| {
+        let pages = section.pages.iter().map(|entry| page(route(entry.slug.clone()), &entry.title));
+        (Some(section.title.to_owned()), pages.collect())
+    });
+    std::iter::once((None, top)).chain(sections).collect()
 }
 
-fn list(index: &Index, labs: bool, router: Router) -> AnyView {
-    let progress: Progress = expect_context();
-    let link = move |route: Route, title: String, is_solved: bool| {
+fn draw((heading, pages): Group) -> AnyView {
+    let (router, progress): (Router, Progress) = (expect_context(), expect_context());
+    progress.labs.track();
+    let link = move |(route, title, is_read): (Route, String, bool)| {
+        let state = match &route {
+            Route::Lab(slug) => (progress.of(slug) == Some(true)).then_some("solved"),
+            _ => is_read.then_some("done"),
+        };
+        let mark = state.map(|state| view! { <span class="solved-mark" role="img" aria-label=state>"✓"</span> });
         let href = router.href(&route);
         let current = move || (router.route.get() == route).then_some("page");
-        let solved = is_solved.then(|| view! { <SolvedMark /> });
-        view! { <li><a href=href aria-current=live_option(current)>{title}</a>{solved}</li> }.into_any()
+        view! { <li><a href=href aria-current=live_option(current)>{title}</a>{mark}</li> }
     };
-    let (sections, route): (_, fn(String) -> Route) =
-        if labs { (index.lab_sections(), Route::Lab) } else { (index.sections(), Route::Note) };
-    let sections = each(sections.iter().map(|section| {
-        let title = section.title.to_owned();
-        let is_solved = |slug: &str| labs && progress.of(slug) == Some(true);
-        let pages =
-            section.pages.iter().map(|page| (route(page.slug.clone()), page.title.clone(), is_solved(&page.slug)));
-        let pages: Vec<_> = pages.collect();
-        piece(move || {
-            let links = each(pages.iter().cloned().map(|(route, title, is_solved)| link(route, title, is_solved)));
-            view! { <p class="nav-section">{title.clone()}</p><ul>{links}</ul> }.into_any()
-        })
-    }));
-    view! {
-        <ul>
-            {(!labs).then(|| link(Route::Tour, "Tour".to_owned(), false))}
-            {if labs {
-                link(Route::Labs, "All labs".to_owned(), false)
-            } else {
-                link(Route::Notes, "All notes".to_owned(), false)
-            }}
-        </ul>
-        {sections}
-    }
-    .into_any()
+    piece(move || {
+        let heading = heading.clone().map(|heading| view! { <p class="nav-section">{heading}</p> });
+        view! { {heading}<ul>{each(pages.iter().cloned().map(link))}</ul> }.into_any()
+    })
 }

@@ -1,4 +1,4 @@
-//! Ctrl-K: searches notes, labs and terms.
+//! Ctrl-K: searches the site's pages, notes, labs and terms.
 
 use super::catalog::Loaded;
 use super::{all, fetch};
@@ -39,7 +39,10 @@ pub fn SearchButton() -> impl IntoView {
         });
     }
     view! {
-        <button type="button" class="search-button" on:click=on(move |_| open())>
+        <button type="button" class="header-button search-button" on:click=on(move |_| open())>
+            <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true">
+                <path d="M13 13a6 6 0 1 0-.1.1L18 18" fill="none" stroke="currentColor" stroke-width="1.6" />
+            </svg>
             <span>"Search"</span>
             <kbd>"Ctrl K"</kbd>
         </button>
@@ -116,7 +119,7 @@ pub fn Search() -> impl IntoView {
     view! {
         <dialog
             class="search"
-            aria-label="Search notes and labs"
+            aria-label="Search the site"
             node_ref=dialog
             on:close=on(move |_: Event| parts.dialog.set(None))
             on:keydown=on(walk)
@@ -125,7 +128,7 @@ pub fn Search() -> impl IntoView {
                 <input
                     type="search"
                     aria-label="Search for"
-                    placeholder="Search notes and labs"
+                    placeholder="Search the site"
                     autofocus
                     prop:value=live_text(move || query.get())
                     on:input=on(move |event| query.set(event_target_value(&event)))
@@ -146,13 +149,15 @@ fn found(router: Router, hit: Hit, close: impl Fn() + Copy + 'static) -> impl In
     let Hit { passage, sentence } = hit;
     let page = passage.page.map(|page| {
         let anchor = if passage.anchor.is_empty() { String::new() } else { format!("#{}", passage.anchor) };
-        (page.starts_with("labs/"), router.asset(&page) + &anchor)
+        let kind = match page.split_once('/') {
+            Some(("notes", _)) => None,
+            Some(("labs", _)) => Some("Lab"),
+            Some(("tracks", _)) => Some("Track"),
+            _ => Some("Page"),
+        };
+        (kind, router.asset(&page) + &anchor)
     });
-    let kind = match page {
-        None => Some("Term"),
-        Some((true, _)) => Some("Lab"),
-        _ => None,
-    };
+    let kind = page.as_ref().map_or(Some("Term"), |(kind, _)| *kind);
     let words = view! {
         <strong>{passage.title}</strong>
         {(!passage.heading.is_empty()).then(|| view! { <span class="heading">{passage.heading}</span> })}

@@ -1,7 +1,7 @@
 //! The worlds for pages: the first page to be opened starts its own world, and a block says if it needs another one.
 
 use crate::{
-    dom, practice,
+    dom,
     world_link::{Known, WorldLink},
 };
 use protocol::{Nodes, Setup};
@@ -10,13 +10,19 @@ use web_sys::Element;
 /// The cluster of the tour, which is also the default for pages.
 pub const TOUR: Setup = Setup::Serving(Nodes::FEW);
 
-/// The world of the prerendered page: that of its lab, or of its first block.
+/// The world of the prerendered page: that of its lab, or of its blocks.
 pub fn first() -> Setup {
-    if let Some(lab) = practice::lab() {
+    if let Some(lab) = super::lab::setup() {
         return if lab.kubernetes.is_some() { TOUR } else { Setup::default() };
     }
-    let body = dom::document().and_then(|page| page.query_selector("#shell [data-page] .run").ok().flatten());
-    body.map_or(TOUR, |run| of_block(&run))
+    let page = dom::document().and_then(|page| page.query_selector("#shell [data-page]").ok()?);
+    page.and_then(|page| typical_block(&page)).map_or(TOUR, |run| of_block(&run))
+}
+
+/// The block whose world a page is about: the first, unless most blocks need Kubernetes and that one does not.
+pub fn typical_block(page: &Element) -> Option<Element> {
+    let (blocks, with_kubernetes) = (dom::all(page, ".run"), dom::all(page, ".run[data-world]"));
+    (if with_kubernetes.len() * 2 > blocks.len() { with_kubernetes } else { blocks }).into_iter().next()
 }
 
 /// The world that a block needs.

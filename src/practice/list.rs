@@ -12,58 +12,70 @@ use web_sys::{Element, Event, HtmlInputElement, HtmlSelectElement};
 /// The storage key of the selected filters, one per line.
 const KEY: &str = "kubarium.labs";
 
-/// The filters above the list.
+/// Brings the list to life, and adds what comes below it.
 #[component]
-pub fn Filters() -> impl IntoView {
+pub fn List() -> impl IntoView {
     let progress: Progress = expect_context();
-    let (solved, shown) = (RwSignal::new(String::new()), RwSignal::new(String::new()));
-    let draw = move || {
-        let Some(page) = page() else { return };
-        let chosen: Vec<String> = choices(&page).iter().map(HtmlSelectElement::value).collect();
-        let labs = all(&page, ".cards li");
-        let (mut done, mut fitting) = (0, 0);
-        for lab in &labs {
-            done += usize::from(mark(lab, progress));
-            let fits = fits(lab, &chosen);
-            fitting += usize::from(fits);
-            hide(lab, !fits);
-        }
-        for section in all(&page, ".all-labs section") {
-            hide(&section, dom::query(&section, "li:not([hidden])").is_none());
-        }
-        solved.set(format!("{done} of {} solved", labs.len()));
-        shown.set(if fitting == labs.len() { String::new() } else { format!("Labs that match: {fitting}") });
-    };
+    let redraw = move || _ = page().and_then(|page| draw(&page, progress));
     // The list is added to the page after this view.
     Effect::new(move |_| {
         progress.labs.track();
-        dom::on_next_frame(move |_| draw());
+        dom::on_next_frame(move |_| redraw());
     });
     dom::on_next_frame(move |_| {
         let Some(group) = page().and_then(|page| dom::query(&page, ".filters")) else { return };
-        let kept = storage::read(KEY).unwrap_or_default();
-        for (choice, value) in choices(&group).iter().zip(kept.lines()) {
+        let (choices, kept) = (choices(&group), storage::read(KEY).unwrap_or_default());
+        for (choice, value) in choices.iter().zip(kept.lines()) {
             choice.set_value(value);
         }
-        hide(&group, false);
-        let choices = choices(&group);
         dom::listen(&group, "change", move |_: Event| {
             storage::write(KEY, &choices.iter().map(HtmlSelectElement::value).collect::<Vec<_>>().join("\n"));
-            draw();
+            redraw();
         });
-        draw();
+        redraw();
     });
-    view! {
-        <p class="solved-count">{live_text(move || solved.get())}</p>
-        <p class="solved-count" aria-live="polite">{live_text(move || shown.get())}</p>
-    }
+    view! { <super::exam::EarlierExam /><Taken /> }
 }
 
 pub fn page() -> Option<Element> {
     dom::document()?.query_selector(".lab-page").ok()?
 }
 
-/// The filters for exam, level and time. The mock exam on the same page has choices of its own.
+/// Applies the filters and the learner's progress.
+fn draw(page: &Element, progress: Progress) -> Option<()> {
+    let chosen: Vec<String> = choices(page).iter().map(HtmlSelectElement::value).collect();
+    let is_filtered = chosen.iter().any(|choice| !choice.is_empty());
+    for section in all(page, ".all-labs section") {
+        let labs = all(&section, "li");
+        for lab in &labs {
+            mark(lab, progress);
+            hide(lab, !fits(lab, &chosen));
+        }
+        let solved = all(&section, "li.solved").len();
+        dom::set(&dom::query(&section, "progress")?, "value", &solved.to_string());
+        dom::query(&section, "progress + span")?.set_text_content(Some(&format!("{solved} of {}", labs.len())));
+        hide(&section, dom::query(&section, "li:not([hidden])").is_none());
+        // No lab that matches is folded away.
+        if let Some(more) = dom::query(&section, "summary").filter(|more| more.has_attribute("hidden") != is_filtered) {
+            hide(&more, is_filtered);
+            let _ = more.parent_element()?.toggle_attribute_with_force("open", is_filtered);
+        }
+    }
+    let count = |which: &str| all(page, &format!(".all-labs li{which}")).len();
+    let matching =
+        if is_filtered { format!("Labs that match: {} · ", count(":not([hidden])")) } else { String::new() };
+    let said = format!("{matching}{} of {} solved", count(".solved"), count(""));
+    dom::query(page, ".solved-count")?.set_text_content(Some(&said));
+
+    let first = |which: &str| dom::query(page, &format!(".all-labs li{which}:not([hidden]) a"));
+    let (next, signpost) = (first(".started").or_else(|| first(":not(.solved)")), dom::query(page, ".next-for-you a")?);
+    hide(&signpost, next.is_none());
+    dom::set(&signpost, "href", &next.as_ref()?.get_attribute("href")?);
+    signpost.last_element_child()?.set_text_content(next?.text_content().as_deref());
+    Some(())
+}
+
+/// The filters for exam, level, time and state.
 fn choices(root: &Element) -> Vec<HtmlSelectElement> {
     all(root, ".filters select").into_iter().filter_map(|found| found.dyn_into().ok()).collect()
 }
@@ -78,35 +90,25 @@ fn fits(lab: &Element, chosen: &[String]) -> bool {
     let minutes = lab.get_attribute("data-minutes").and_then(|minutes| minutes.parse::<u32>().ok()).unwrap_or(0);
     chosen.iter().filter(|choice| !choice.is_empty()).all(|choice| match choice.parse::<u32>() {
         Ok(most) => minutes > 0 && minutes <= most,
+        Err(_) if choice == "unsolved" => lab.class_name() != "solved",
         Err(_) => marks.split(' ').any(|mark| mark == choice),
     })
 }
 
-/// Shows the learner's progress after the title of a lab. Returns whether the lab is solved.
-fn mark(lab: &Element, progress: Progress) -> bool {
-    let Some(link) = dom::query(lab, "a") else { return false };
-    let address = link.get_attribute("href").unwrap_or_default();
-    let state = progress.of(address.rsplit('/').next().unwrap_or_default());
-    let words = match state {
-        Some(true) => "Solved",
-        Some(false) => "Started",
-        None => "",
+/// Shows whether a lab is started or solved.
+fn mark(lab: &Element, progress: Progress) -> Option<()> {
+    let (class, words) = match progress.of(dom::query(lab, "a")?.get_attribute("href")?.rsplit('/').next()?) {
+        Some(true) => ("solved", "Solved"),
+        Some(false) => ("started", "Started"),
+        None => ("", ""),
     };
-    let found = dom::query(lab, ".lab-state").or_else(|| {
-        let made = dom::html(lab, "span", "lab-state")?;
-        let _ = link.insert_adjacent_element("afterend", &made);
-        Some(made)
-    });
-    if let Some(found) = found {
-        found.set_text_content(Some(words));
-        let _ = found.class_list().toggle_with_force("solved", state == Some(true));
-    }
-    state == Some(true)
+    lab.set_class_name(class);
+    dom::query(lab, ".lab-state").map(|state| state.set_text_content(Some(words)))
 }
 
 /// Exports and imports the progress as a file.
 #[component]
-pub fn Taken() -> impl IntoView {
+fn Taken() -> impl IntoView {
     let progress: Progress = expect_context();
     let said = RwSignal::new(String::new());
     let import = move |event: Event| {

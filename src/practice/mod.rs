@@ -3,65 +3,35 @@
 
 pub mod debrief;
 pub mod exam;
-pub mod hints;
 pub mod incidents;
 mod list;
 pub mod progress;
 mod ticks;
 
-pub use exam::Offer;
-pub use list::{Filters, Taken};
+pub use list::List;
 
 use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on};
 use crate::{
     console::type_on_after_click,
     dom,
     embed::{self, Event},
-    layout::{once_built, piece},
+    layout::{Covered, Invitation, Layout},
     library::{Entry, Origin},
-    notes::{Body, catalog::Catalog},
+    notes::{
+        Body,
+        catalog::Catalog,
+        lab::{self, attribute},
+    },
     parts::{View, late},
     route::Route,
     router::Router,
     world_link::{CheckState, Phase, WorldLink},
 };
-use base64::{Engine, engine::general_purpose::STANDARD};
 use exam::of_labs::{Bar, Sitting};
 use leptos::prelude::*;
-use lesson::goals;
+use lesson::{goals, html::escape};
 use progress::Progress;
-use protocol::LabSetup;
-use std::cell::Cell;
-
-/// The placeholder in a lab's page for the parts that need the script.
-pub const CONTROLS: &str = "<!--controls-->";
-
-/// A lab or the list of labs, with the interactive parts inserted into the text.
-#[component]
-pub fn PageWithControls(html: String) -> impl IntoView {
-    let (before, after) = html.split_once(CONTROLS).unwrap_or((&html, ""));
-    let is_list = after.contains("class=\"filters\"");
-    let (before, after) = (before.to_owned(), after.to_owned());
-    view! {
-        <div class="note lab-page">
-            {piece(move || view! { <Body html=before.clone() class="lab-part" /> }.into_any())}
-            {once_built(move || late(if is_list { View::Labs } else { View::LabControls }))}
-            {piece(move || view! { <Body html=after.clone() class="lab-part" /> }.into_any())}
-            {is_list.then(|| late(View::Progress))}
-        </div>
-    }
-}
-
-/// An attribute that the build has added to the goal.
-fn attribute(name: &str) -> String {
-    let goal = dom::document().and_then(|page| page.query_selector(".goal").ok().flatten());
-    goal.and_then(|goal| goal.get_attribute(name)).unwrap_or_default()
-}
-
-/// The initial world of this page's lab.
-pub fn lab() -> Option<LabSetup> {
-    STANDARD.decode(attribute("data-world")).ok().and_then(|bytes| protocol::decode(&bytes).ok())
-}
+use std::{cell::Cell, sync::Arc};
 
 fn reached(judged: &CheckState) -> bool {
     matches!(judged, CheckState::Found(verdict) if verdict.reached)
@@ -97,12 +67,14 @@ fn verdict_line(verdict: &CheckState) -> (&'static str, String) {
 fn after_lab(slug: &str, router: Router, catalog: Catalog, progress: Progress) -> Option<impl IntoView + use<>> {
     let why = dom::document()?.query_selector(".solution .explanation").ok()?.map(|why| why.inner_html());
     let next = catalog.lab_after(slug, progress).map(|(name, title)| {
-        view! { <p class="next-lab">"Next: " <a href=router.href(&Route::Lab(name))>{title}</a></p> }
+        let (href, title) = (escape(&router.href(&Route::Lab(name))), escape(&title));
+        format!("<a class=\"signpost next-lab\" href=\"{href}\"><span class=\"direction\">Next lab</span><span>{title}</span></a>")
     });
+    // In a track, its next step takes the place of the next lab.
+    let html = format!("<div class=\"step-place\">{}</div>{}", next.unwrap_or_default(), why.unwrap_or_default());
     Some(view! {
         <section class="solved-card" aria-label="After the lab">
-            <Body html=why.unwrap_or_default() + crate::learning::STEP_PLACE class="lab-part" />
-            {next}
+            <Body html class="lab-part" />
         </section>
     })
 }
@@ -138,7 +110,7 @@ pub fn LabControls() -> impl IntoView {
     ticks::keep(world, slug.get_value(), move |marks| sitting.iter().for_each(|sitting| sitting.record(marks)));
 
     let begin = move || {
-        if let Some(lab) = lab() {
+        if let Some(lab) = lab::setup() {
             progress.note(&lab.name, false);
             let title = catalog.lab_title(&lab.name).unwrap_or_else(|| lab.name.clone());
             let entry = match sitting {
@@ -150,7 +122,7 @@ pub fn LabControls() -> impl IntoView {
         }
     };
     let start = move |_| {
-        if busy.get_untracked() {
+        if busy.get_untracked() && active.get_untracked() {
             return;
         }
         // Once the goal is reached, there is nothing to give up.
@@ -161,6 +133,11 @@ pub fn LabControls() -> impl IntoView {
         asking.set(false);
         begin();
     };
+    let layout: Layout = expect_context();
+    Effect::new(move |_| {
+        let text = "This lab has its own cluster. Yours is kept, and comes back when you leave.".to_owned();
+        layout.invite((!active.get()).then(|| Invitation { text, covers: Covered::Views, accept: Arc::new(begin) }));
+    });
     let start_words = move || match (asking.get(), active.get()) {
         (true, _) => "Yes, give it up",
         (false, true) => "Start over",
@@ -187,7 +164,8 @@ pub fn LabControls() -> impl IntoView {
         view! {
             <button
                 type="button"
-                class=if label == "Check" { "button primary check" } else { "button" }
+                class=if label == "Check" { "button check" } else { "button" }
+                class:primary=live_flag(move || label == "Check" && !world.verdict.with(reached))
                 hidden=live_flag(move || !active.get())
                 aria-disabled=live_text(move || (!ready.get()).to_string())
                 on:click=on(act)
@@ -217,7 +195,7 @@ pub fn LabControls() -> impl IntoView {
                     type="button"
                     class="button"
                     class:primary=live_flag(move || !active.get())
-                    aria-disabled=live_text(move || busy.get().to_string())
+                    aria-disabled=live_text(move || (busy.get() && active.get()).to_string())
                     on:click=on(start)
                 >
                     {live_text(start_words)}
@@ -227,8 +205,8 @@ pub fn LabControls() -> impl IntoView {
             <p role="status" class=live_text(move || verdict().0)>
                 {live_text(move || verdict().1)}
             </p>
-            <debrief::Debrief active=active />
             {live_view(after)}
+            <debrief::Debrief active=active />
         </section>
     }
 }
@@ -257,7 +235,7 @@ pub fn AwayFromLab() -> impl IntoView {
         Some(
             view! {
                 <section class="banner away" aria-label="The lab you are at">
-                    <p>"This is the cluster of the lab " <a href=href>{title}</a> "."</p>
+                    <p>"You are in the cluster of the lab " <a href=href>{title}</a> "."</p>
                     <div class="actions">
                         <button type="button" class="button small" on:click=on(move |_| world.leave_lab())>
                             "Leave the lab"

@@ -2,7 +2,10 @@
 
 use crate::learning::record::{self, Record};
 use crate::reactive::RwSignal;
-use crate::{route::is_slug, storage};
+use crate::{
+    route::{Route, is_slug},
+    storage,
+};
 
 const KEY: &str = "kubarium.progress";
 /// The first line of a progress file.
@@ -13,12 +16,23 @@ pub const BYTES_MAX: usize = 64 << 10;
 /// The name of a lab, and whether it was solved.
 pub type Entry = (String, bool);
 
+/// The track that the learner follows.
+#[derive(Clone, PartialEq)]
+pub struct Trail {
+    pub slug: String,
+    pub title: String,
+    /// The page and the title of each step, and whether it is finished.
+    pub steps: Vec<(Route, String, bool)>,
+}
+
 /// The learner's progress; a handle that can be copied.
 #[derive(Clone, Copy)]
 pub struct Progress {
     pub labs: RwSignal<Vec<Entry>>,
     /// Whether the browser could store it.
     pub kept: RwSignal<bool>,
+    /// Known once a note or a lab has been opened.
+    pub trail: RwSignal<Option<Trail>>,
 }
 
 impl Progress {
@@ -34,7 +48,7 @@ impl Progress {
                 }
             });
         }
-        Self { labs, kept: RwSignal::new(true) }
+        Self { labs, kept: RwSignal::new(true), trail: RwSignal::new(None) }
     }
 
     /// Whether a lab was solved; `None` if it was never started.

@@ -17,7 +17,7 @@ use leptos::prelude::*;
 use protocol::{MemberView, Power, Role, Subscription};
 
 /// The tabs for [`ClusterView::ALL`].
-const VIEWS: [Tab; 5] = [
+static VIEWS: [Tab; 5] = [
     ("view-diagram", "Diagram"),
     ("view-objects", "Objects"),
     ("view-raft", "Raft"),
@@ -64,9 +64,13 @@ pub fn ClusterPane() -> impl IntoView {
             <div class="pane-bar">
                 <h2 class="pane-title">"Cluster"</h2>
                 <div class="views">
-                    <TabList label="Cluster views" tabs=&VIEWS chosen=Signal::derive(move || chosen.get() as usize) choose=Callback::new(move |at: usize| chosen.set(ClusterView::ALL[at])) />
+                    {live_view(move || {
+                        // The Playground has the files in a pane of their own.
+                        let tabs: &[Tab] = if layout.is_playground() { &VIEWS[..VIEWS.len() - 1] } else { &VIEWS };
+                        view! { <TabList label="Cluster views" tabs chosen=Signal::derive(move || chosen.get() as usize) choose=Callback::new(move |at: usize| chosen.set(ClusterView::ALL[at])) /> }.into_any()
+                    })}
                 </div>
-                {piece(|| view! { <NewCluster /><ShareButton /> }.into_any())}
+                {router.embedded.then(|| view! { <NewCluster /><ShareButton /> })}
                 {piece(|| view! { <Timeline /> }.into_any())}
             </div>
             <div class="stage">
@@ -78,7 +82,8 @@ pub fn ClusterPane() -> impl IntoView {
                 </div>
                 {piece(move || inside("view-raft", shows(ClusterView::Raft), View::Raft(shows(ClusterView::Raft))).into_any())}
                 {piece(move || inside("view-keys", shows(ClusterView::Keys), View::Keys(shows(ClusterView::Keys), query)).into_any())}
-                {piece(move || inside("view-files", shows(ClusterView::Files), View::Files(shows(ClusterView::Files))).into_any())}
+                <div class="inside" id="view-files" role="tabpanel" aria-labelledby="tab-view-files" hidden=live_flag(move || chosen.get() != ClusterView::Files)></div>
+                {piece(super::front::poster)}
                 {piece(|| view! { <Starting /><Announcer /> }.into_any())}
                 {piece(move || view! { <Messages open=listing /><Panel beside=Pane::Cluster /> }.into_any())}
             </div>
@@ -100,7 +105,7 @@ fn inside(id: &'static str, shown: Signal<bool>, view: View) -> impl IntoView {
 }
 
 /// A view that is created when it is first shown. On a phone, even the diagram is not visible at first.
-fn once_opened(shown: Signal<bool>, view: View) -> impl IntoView {
+pub fn once_opened(shown: Signal<bool>, view: View) -> impl IntoView {
     let opened = RwSignal::new(false);
     Effect::new(move |_| {
         if shown.get() && !opened.get_untracked() {

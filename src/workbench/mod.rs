@@ -1,20 +1,20 @@
 //! The workbench: notes, diagram and console side by side, or a single pane if the route or the screen requires it.
 
-mod arrangement;
 mod banner;
 mod cluster;
+mod editor;
+mod front;
 mod separator;
 
 use crate::reactive::{Effect, RwSignal, live_flag, live_option, live_text, live_view, on};
 use crate::{
     console::{Console, PROMPT},
     dom,
-    layout::{HIGH, Layout, Pane, Purpose, Stage, Tabs, piece},
+    layout::{Covered, HIGH, Layout, Pane, Purpose, Stage, Tabs, piece},
     notes::NotesPane,
     panel::Panel,
     router::Router,
 };
-pub use arrangement::LayoutSwitch;
 use banner::Banner;
 use cluster::ClusterPane;
 use leptos::prelude::*;
@@ -24,7 +24,6 @@ use separator::{Axis, Separator};
 pub fn Workbench() -> impl IntoView {
     let router: Router = expect_context();
     let layout: Layout = expect_context();
-    arrangement::follow_address(router, layout);
     // The link that skips to the console works in any pane.
     let stage: Stage = expect_context();
     Effect::new(move |_| {
@@ -41,21 +40,29 @@ fn panes(layout: Layout) -> AnyView {
     let across = RwSignal::new(46);
     let down = RwSignal::new(if dom::matches_media(HIGH) { 67 } else { 70 });
     let hidden = move |pane: Pane| live_flag(move || !layout.shows(pane));
-    let role = move || layout.narrow.get().then_some("tabpanel");
-    let labelled = move |pane: Pane| live_option(move || layout.narrow.get().then(|| format!("tab-{}", pane.id())));
+    let role = move || layout.has_tabs().then_some("tabpanel");
+    let labelled = move |pane: Pane| live_option(move || layout.has_tabs().then(|| format!("tab-{}", pane.id())));
     let teaches = move || layout.is_for(Purpose::Teach);
-    let split = move || !layout.narrow.get() && layout.filled().is_none() && !teaches();
+    let split = move || !layout.narrow.get() && layout.has_panes() && layout.filled().is_none() && !teaches();
     // Without the notes, there is no heading above those of the panes.
     let alone = move || {
-        (!layout.shows(Pane::Notes)).then(|| if layout.shows(Pane::Cluster) { Pane::Cluster } else { Pane::Console })
+        (!layout.shows(Pane::Notes) && !layout.is_front())
+            .then(|| if layout.shows(Pane::Cluster) { Pane::Cluster } else { Pane::Console })
     };
     let both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
+    let covers = move |what| live_flag(move || layout.invitation().is_some_and(|invitation| invitation.covers == what));
+    let (above, below) = front::views(layout);
     view! {
         {piece(|| view! { <Banner /> }.into_any())}
         <main
             id="main"
             class="workbench"
             tabindex="-1"
+            class:front=live_flag(move || layout.is_front())
+            class:wide=live_flag(move || layout.is_wide())
+            class:playground=live_flag(move || layout.is_playground())
+            class:covers-views=covers(Covered::Views)
+            class:covers-all=covers(Covered::ViewsAndConsole)
             class:split=live_flag(split)
             class:teach=live_flag(teaches)
             class:practice=live_flag(move || layout.is_for(Purpose::Practice))
@@ -65,8 +72,10 @@ fn panes(layout: Layout) -> AnyView {
         >
             {piece(move || view! { <Tabs layout=layout /> }.into_any())}
             {live_view(move || alone().map(|pane| view! { <h1 class="visually-hidden">{pane.label()}</h1> }))}
+            {above}
             <div class="pane pane-notes" id=Pane::Notes.id() role=live_option(role) aria-labelledby=labelled(Pane::Notes) hidden=hidden(Pane::Notes)>
                 {piece(|| view! { <NotesPane /> }.into_any())}
+                {piece(move || editor::view(layout))}
                 <Panel beside=Pane::Notes />
             </div>
             <div class="separator-slot" hidden=live_flag(move || !split())>
@@ -80,6 +89,14 @@ fn panes(layout: Layout) -> AnyView {
                         </button>
                     }
                 }))}
+                {live_view(move || layout.invitation().map(|invitation| {
+                    view! {
+                        <section class="invitation" aria-label="This page has its own cluster">
+                            <p>{invitation.text}</p>
+                            <button type="button" class="button primary" on:click=on(move |_| (invitation.accept)())>"Start it"</button>
+                        </section>
+                    }
+                }))}
                 <div class="pane pane-cluster" class:alone=live_flag(move || !both()) id=Pane::Cluster.id() role=live_option(role) aria-labelledby=labelled(Pane::Cluster) hidden=hidden(Pane::Cluster)>
                     {piece(|| view! { <ClusterPane /> }.into_any())}
                 </div>
@@ -91,6 +108,7 @@ fn panes(layout: Layout) -> AnyView {
                     <Panel beside=Pane::Console />
                 </div>
             </div>
+            {below}
         </main>
     }
     .into_any()

@@ -99,6 +99,16 @@ impl WorldLink {
         }
     }
 
+    /// Starts the world that a page is about, unless the learner has chosen the current one or worked in it. The author
+    /// of an embedded page has always chosen it.
+    pub fn prefer(self, setup: Setup) {
+        let is_free = self.inner.with_value(|inner| inner.keeper.is_default(inner.first));
+        if is_free && !self.router.embedded && self.setup() != setup {
+            self.inner.update_value(|inner| inner.first = setup);
+            self.start_fresh(setup);
+        }
+    }
+
     /// Continues the session of a lab with this entry, or starts it.
     pub fn start_lab(self, lab: LabSetup, entry: Entry) {
         if self.entry().id == entry.id {

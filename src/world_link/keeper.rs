@@ -2,7 +2,6 @@
 
 use crate::{
     library::{Draft, Entry, Origin, heads},
-    new_cluster,
     session::{self, Record},
 };
 use protocol::{Digest, Frame, Input, Session, Setup, TerminalId};
@@ -33,7 +32,7 @@ impl Keeper {
     /// A session that is not in the library yet.
     pub fn unstored(session: Session, origin: Origin) -> Self {
         let standing = if origin == Origin::Opened { Standing::OnTrial } else { Standing::Current };
-        Self::new(Entry::new(None, new_cluster::name(&session), origin), session, standing)
+        Self::new(Entry::new(None, session::name(&session), origin), session, standing)
     }
 
     /// The session of the head under this key, or else a new one with the world `first`.
@@ -57,12 +56,17 @@ impl Keeper {
         is_worth.then(|| Draft::of(&self.entry, self.record.session(), self.base).ok()).flatten()
     }
 
+    /// Whether it is the world `first`, which a page has chosen, and has never had an input.
+    pub fn is_default(&self, first: Setup) -> bool {
+        let is_new = self.standing == Standing::Current && !self.is_touched() && self.base.is_none();
+        is_new && self.lab().is_none() && self.setup() == first
+    }
+
     /// Makes it the session that a reload opens. The world `first` without inputs leaves the choice to the next page.
     pub fn write_head(&self, first: Setup) {
-        let is_default = !self.is_touched() && self.base.is_none() && self.lab().is_none() && self.setup() == first;
         match self.standing {
             Standing::OnTrial => {}
-            Standing::Current if is_default => heads::write(None),
+            _ if self.is_default(first) => heads::write(None),
             _ => {
                 let inputs = self.entry.inputs.max(self.record.session().log.len() as u32);
                 heads::write(Some((&Entry { inputs, ..self.entry.clone() }, self.record.session())));

@@ -149,7 +149,7 @@ const PODS = '^pod default/web-[\\w-]+, Running$';
 async function tour(browser) {
   const says = (words) => async () => (await browser.run(inPage.console)).includes(words);
   const pods = (count) => async () => (await browser.run(inPage.count, PODS)) === count;
-  await browser.open(url);
+  await browser.open(`${url}tour`);
   await browser.run(inPage.watch);
   await until('the console takes commands', () => browser.run(inPage.isReady));
   await until('three pods run', pods(3));
@@ -177,7 +177,7 @@ async function tour(browser) {
   await browser.type('echo re""loaded\n');
   await until('the console goes on', says('\nreloaded'));
 
-  await browser.open(url);
+  await browser.open(`${url}tour`);
   await browser.run(inPage.watch);
   await until('the session is there after a reload', says('\nreloaded'));
   const [leaves, errors] = [await browser.run(inPage.leaves), await browser.run(inPage.errors)];

@@ -1,9 +1,11 @@
 //! Renders the notes as HTML fragments. Parsing Markdown in the browser would require every visitor to download a
 //! parser of about 45 kB. A page without its script uses the same fragments.
 
+mod docs;
+mod front;
 mod lab;
-pub mod lists;
-pub mod tracks;
+mod lists;
+mod tracks;
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -31,12 +33,17 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<(), String>
     lists::write(content, &index, base, &folder.join("lists"))?;
     tracks::write(content, &index, base, folder)?;
     std::fs::write(folder.join("tour.html"), tour(&context, &content.tour)).map_err(say)?;
+    std::fs::write(folder.join("front.html"), front::page(content, base)).map_err(say)?;
+    std::fs::create_dir_all(folder.join("docs")).map_err(say)?;
+    for page in docs::all() {
+        std::fs::write(folder.join(format!("{}.html", page.path)), docs::page(base, page)?).map_err(say)?;
+    }
     let components: String = content.components.components.values().map(|found| component(base, found)).collect();
     std::fs::write(folder.join("components.html"), components).map_err(say)
 }
 
 fn note(context: &Context<'_>, note: &Note, index: &Index) -> String {
-    let mut page = head(&note.section, &note.title, &note.summary, &note.focus);
+    let mut page = head(&note.section, &note.title, &note.summary, &note.focus, &note.view);
     let headings = note.headings();
     if headings.len() >= CONTENTS_FROM {
         page.push_str("<details class=\"contents\"><summary>On this page</summary><ul>");
@@ -68,15 +75,44 @@ fn neighbours(
     format!("<nav class=\"neighbours\" aria-label=\"Reading order\">{links}</nav>")
 }
 
-/// The head of a page, with the components that the diagram highlights.
-fn head(section: &str, title: &str, summary: &str, focus: &[String]) -> String {
+/// The head of a page, with the components that the diagram highlights and the view that it opens, if any.
+fn head(section: &str, title: &str, summary: &str, focus: &[String], view: &str) -> String {
     format!(
-        "<header data-focus=\"{}\"><p class=\"eyebrow\">{}</p><h1>{}</h1><p class=\"summary\">{}</p></header>",
+        "<header data-focus=\"{}\" data-view=\"{view}\"><p class=\"eyebrow\">{}</p><h1>{}</h1><p class=\"summary\">{}</p></header>",
         escape(&focus.join(" ")),
         escape(section),
         escape(title),
         escape(summary)
     )
+}
+
+/// The title and the introduction of an index.
+fn index_head(page: &lesson::site::Page) -> String {
+    format!("<h1>{}</h1><p class=\"summary\">{}</p>", page.title, page.summary)
+}
+
+/// An item of a list with the class `tiles`. `attributes` and `more` are HTML.
+fn card(attributes: &str, address: &str, title: &str, about: &str, more: &str) -> String {
+    format!("<li{attributes}><a href=\"{}\">{}</a><p>{}</p>{more}</li>", escape(address), escape(title), escape(about))
+}
+
+/// The large link that says what to do next, until the page's script knows the learner's progress.
+fn signpost(address: &str, above: &str, title: &str) -> String {
+    let (address, title) = (escape(address), escape(title));
+    format!("<a class=\"signpost\" href=\"{address}\"><span class=\"direction\">{above}</span><span>{title}</span></a>")
+}
+
+/// The links below the front page and the indexes.
+fn footer(base: &str) -> String {
+    let links = [
+        ("docs/manual", "Manual"),
+        ("notes/what-is-simulated", "What is simulated"),
+        ("docs/embed", "Embed it in your page"),
+        ("write", "Write a lab"),
+        ("docs/program", "The program for your terminal"),
+    ];
+    let links = links.map(|(path, title)| format!("<a href=\"{base}{path}\">{title}</a>")).concat();
+    format!("<nav class=\"site-footer\" aria-label=\"About Kubarium\">{links}</nav>")
 }
 
 fn neighbour(base: &str, target: &Target, title: &str, class: &str, direction: &str) -> String {
@@ -88,7 +124,7 @@ fn neighbour(base: &str, target: &Target, title: &str, class: &str, direction: &
 }
 
 fn tour(context: &Context<'_>, tour: &Tour) -> String {
-    let mut page = head("Tour", &tour.title, &tour.summary, &[]);
+    let mut page = head("Tour", &tour.title, &tour.summary, &[], "diagram");
     let _ = write!(page, "<div class=\"prose\">{}</div>", blocks(context, &tour.intro));
     for (number, step) in (1..).zip(&tour.steps) {
         let _ = write!(

@@ -69,10 +69,11 @@ fn headers(page: &str, base: &str) -> Result<String, String> {
     );
     // Hosts combine the headers of all rules that match an address, so a rule for every address could not be relaxed
     // for one of them. Therefore, each route has its own rule for embedding.
-    for route in
-        ["", "index.html", "tracks*", "review*", "notes*", "labs*", "cluster*", "console*", "exam*", "write*", "404*"]
-    {
-        let ancestors = ancestors(route);
+    let mut folders: Vec<&str> = lesson::site::PAGES.iter().filter_map(|page| page.path.split('/').next()).collect();
+    folders.dedup();
+    for folder in folders.into_iter().chain(["tour", "index", "404"]) {
+        let route = if folder.is_empty() { String::new() } else { format!("{folder}*") };
+        let ancestors = ancestors(&route);
         text.push_str(&format!("{base}{route}\n  Content-Security-Policy: {policy}; {ancestors}\n"));
     }
     for hashed in ["site-*", "start-*", "style-*", "worker-*"] {

@@ -2,17 +2,17 @@
 //! readers without JavaScript can read the notes.
 //!
 //! Each page is the `index.html` of `page.rs` with a different title and the same notes pane that the site draws. The
-//! site takes the text from there instead of fetching it (`src/notes/prerendered.rs`).
+//! site takes the text from there instead of fetching it (`src/layout/prerendered.rs`).
 
 use std::fmt::Write as _;
 use std::path::Path;
 
 use lesson::folder::Content;
 use lesson::html::escape;
+use lesson::site::{DOORS, PAGES};
 use lesson::{Index, IndexEntry};
 use static_server::EMBED;
 
-use crate::pages::{lists, tracks};
 use crate::postbuild::{read, write};
 use crate::site;
 
@@ -33,17 +33,23 @@ struct Route {
 pub fn write_all(content: &Content, out: &Path, base: &str) -> Result<(), String> {
     let page = read(&out.join("index.html"))?;
     let index = content.index();
+    let poster = read(&out.join("content/poster.html")).unwrap_or_default();
     // Hosts answer unknown addresses with this page, and the router shows that there is nothing.
     write(&out.join("404.html"), &page)?;
     for route in routes(content, &index) {
         let body = match &route.fragment {
             Some(name) => {
                 let fragment = read(&out.join("content/pages").join(format!("{name}.html")))?;
-                format!("<div class=\"note\" data-page=\"{name}\">{fragment}</div>")
+                let class = match name.as_str() {
+                    "front" => "front-part",
+                    name if name.starts_with("labs/") => "note lab-page",
+                    _ => "note",
+                };
+                format!("<div class=\"{class}\" data-page=\"{name}\">{fragment}</div>")
             }
             None => format!("<div class=\"note\"><h1>{}</h1></div>", escape(&route.title)),
         };
-        let shell = shell(&index, base, route.fragment.as_deref(), &body);
+        let shell = header(base) + &main(&index, base, &route, &body, &poster);
         write_page(out, &route.file, base, &fill(&page, &route, &shell)?)?;
         // Among the embeddable pages, an address without a name shows the cluster.
         let embedded = match route.file.as_str() {
@@ -104,28 +110,16 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
         summary: summary.to_owned(),
     };
     let tour = &content.tour;
-    let mut routes = vec![
-        route("index.html", Some("tour"), "a Kubernetes cluster in your browser", &tour.summary),
-        route("tracks.html", Some("lists/tracks"), "Tracks", tracks::TRACKS),
-        route("review.html", Some("lists/review"), "Review", tracks::REVIEW),
-        route("notes.html", Some("lists/notes"), "Notes", lists::NOTES),
-        route("labs.html", Some("lists/labs"), "Labs", lists::LABS),
-        route(
-            "exam.html",
-            None,
-            "Mock exam",
-            "A mock CKA or CKAD exam in a simulated cluster, with a score by domain.",
-        ),
-        route("incidents.html", None, "Incidents", "You are on call: find and repair faults in a simulated cluster."),
-        route("cluster.html", None, "Cluster", "A simulated cluster, drawn as a diagram to click, break and follow."),
-        route("console.html", None, "Console", "A console in which etcdctl behaves as the real one does."),
-        route(
-            "write.html",
-            None,
-            "Write a lab",
-            "Write a Kubernetes lab in Markdown, prove it, and put it into your page.",
-        ),
-    ];
+    let mut routes = vec![route("tour.html", Some("tour"), "Tour", &tour.summary)];
+    routes.extend(PAGES.iter().map(|page| {
+        let fragment = match page.path {
+            "" => Some("front".to_owned()),
+            "learn" | "tracks" | "review" | "notes" | "labs" => Some(format!("lists/{}", page.path)),
+            path => path.starts_with("docs/").then(|| path.to_owned()),
+        };
+        let name = if page.path.is_empty() { "index" } else { page.path };
+        route(&format!("{name}.html"), fragment.as_deref(), page.title, page.summary)
+    }));
     routes.extend(
         index
             .notes
@@ -146,7 +140,7 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
 /// Replaces the texts of index.html with those of the route.
 fn fill(page: &str, route: &Route, shell: &str) -> Result<String, String> {
     let title = match route.file.as_str() {
-        "index.html" => format!("Kubarium: {}", route.title),
+        "index.html" => "Kubarium: a Kubernetes cluster in your browser".to_owned(),
         _ => format!("{} · Kubarium", route.title),
     };
     let page = replace_between(page, "<title>", "</title>", &escape(&title))?;
@@ -162,34 +156,43 @@ fn replace_between(page: &str, from: &str, to: &str, words: &str) -> Result<Stri
     Ok(format!("{before}{from}{words}{to}{after}"))
 }
 
-/// The header, the list of notes and the page itself, with the site's classes, so that the layout does not shift when
-/// the site takes over.
-fn shell(index: &Index, base: &str, shown: Option<&str>, body: &str) -> String {
-    let mut links = String::new();
-    for (path, label) in [
-        ("", "Tour"),
-        ("tracks", "Tracks"),
-        ("notes", "Notes"),
-        ("labs", "Labs"),
-        ("cluster", "Cluster"),
-        ("console", "Console"),
-    ] {
-        let class = if matches!(path, "cluster" | "console") { " class=\"has-tab\"" } else { "" };
-        let _ = write!(links, "<a{class} href=\"{}{path}\">{label}</a>", escape(base));
-    }
+/// The site's header, as far as it works without a script.
+fn header(base: &str) -> String {
+    let links = DOORS.map(|(path, label)| format!("<a href=\"{base}{path}\">{label}</a>")).concat();
     format!(
-        "<header class=\"site-header\"><a class=\"brand\" href=\"{home}\">{MARK}<span \
-         class=\"brand-name\">Kubarium</span></a><nav class=\"site-nav\" \
-         aria-label=\"Site\">{links}</nav></header><main class=\"workbench split\"><div class=\"tabs shell-tabs\"></div><div \
-         class=\"pane pane-notes\"><div class=\"notes\"><nav class=\"notes-nav\" aria-label=\"Notes\"><p \
-         class=\"notes-nav-toggle\"><a href=\"{home}notes\">Contents</a></p><div class=\"notes-list\">{list}</div></nav><div \
-         class=\"note-scroll\">{body}</div></div></div></main>",
-        home = escape(base),
-        list = list(index, base, shown),
+        "<header class=\"site-header\"><a class=\"brand\" href=\"{base}\">{MARK}Kubarium</a><button type=\"button\" \
+         class=\"header-button nav-button\" popovertarget=\"shell-nav\">Menu</button><nav class=\"site-nav\" id=\"shell-nav\" \
+         popover aria-label=\"Site\">{links}</nav></header>"
     )
 }
 
-/// The logo, as in the site's header (`src/app.rs`).
+/// The page itself with the site's classes, so that the layout does not shift when the site takes over.
+fn main(index: &Index, base: &str, route: &Route, body: &str, poster: &str) -> String {
+    let path = route.file.trim_end_matches(".html");
+    if path == "index" {
+        return format!(
+            "<main class=\"workbench front\">{body}<div class=\"pane pane-cluster\"><div class=\"cluster\"><div \
+             class=\"stage\"><div class=\"poster\">{poster}</div></div><div class=\"timeline-place\"></div></div></div><div \
+             class=\"pane pane-console\"></div></main>"
+        );
+    }
+    let (class, nav) = if path == "tour" || path.starts_with("notes/") || path.starts_with("labs/") {
+        let nav = format!(
+            "<nav class=\"notes-nav\" aria-label=\"Notes\"><p class=\"notes-nav-toggle\"><a \
+             href=\"{base}notes\">Contents</a></p><div class=\"notes-list\">{}</div></nav>",
+            if path.starts_with("labs/") { String::new() } else { list(index, base, route.fragment.as_deref()) }
+        );
+        ("split", nav)
+    } else {
+        ("wide", String::new())
+    };
+    format!(
+        "<main class=\"workbench {class}\"><div class=\"tabs shell-tabs\"></div><div class=\"pane pane-notes\"><div \
+         class=\"notes\">{nav}<div class=\"note-scroll\">{body}</div></div></div></main>"
+    )
+}
+
+/// The logo, as in the site's header (`src/header.rs`).
 const MARK: &str = "<svg class=\"brand-mark\" viewBox=\"0 0 24 24\" width=\"24\" height=\"24\" aria-hidden=\"true\">\
     <rect x=\"1.5\" y=\"1.5\" width=\"21\" height=\"21\" rx=\"6\" fill=\"none\" stroke=\"currentColor\" stroke-width=\"1.6\"/>\
     <path d=\"M12 8 8 15h8z\" fill=\"none\" stroke=\"currentColor\" stroke-width=\"1.4\"/>\
@@ -203,7 +206,7 @@ fn list(index: &Index, base: &str, shown: Option<&str>) -> String {
     };
     let mut out = format!(
         "<ul>{}{}</ul>",
-        link("", "Tour", shown == Some("tour")),
+        link("tour", "Tour", shown == Some("tour")),
         link("notes", "All notes", shown == Some("lists/notes"))
     );
     for section in index.sections() {

@@ -125,6 +125,8 @@ impl Content {
         let mut labs: Vec<&Lab> = self.labs.iter().map(|(_, lab)| lab).collect();
         labs.sort_by_key(|lab| lab.order);
         let mut all = search::of_tour(&self.tour);
+        all.extend(crate::site::PAGES.iter().map(search::of_page));
+        all.extend(self.tracks.iter().map(|(_, track)| search::of_track(track)));
         all.extend(notes.into_iter().flat_map(search::of_note));
         all.extend(labs.into_iter().map(search::of_lab));
         all.extend(search::of_terms(&self.glossary));

@@ -34,6 +34,13 @@ pub struct IndexSection<'a> {
     pub pages: Vec<&'a IndexEntry>,
 }
 
+impl IndexEntry {
+    /// Its section without the details after a colon: `etcd` for `etcd: members`.
+    pub fn subject(&self) -> &str {
+        self.section.split_once(':').map_or(&self.section, |(subject, _)| subject)
+    }
+}
+
 impl Index {
     /// Builds the index. The pages have their paths under `content/` and can be in any order.
     pub fn new(notes: &[(String, Note)], labs: &[(String, Lab)]) -> Index {

@@ -31,6 +31,7 @@ mod markdown;
 mod note;
 pub mod search;
 mod sections;
+pub mod site;
 mod text;
 mod tour;
 pub mod track;

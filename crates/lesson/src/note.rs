@@ -6,7 +6,9 @@ use crate::block::{Block, Reference, Run};
 use crate::error::ParseError;
 use crate::{MAX_FILE_BYTES, front, markdown};
 
-const KEYS: [&str; 6] = ["title", "summary", "order", "section", "focus", "since"];
+const KEYS: [&str; 7] = ["title", "summary", "order", "section", "focus", "view", "since"];
+/// The views that a note can open. The first is the default.
+const VIEWS: [&str; 5] = ["diagram", "objects", "raft", "keys", "files"];
 
 /// One page of the course, parsed.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -22,6 +24,8 @@ pub struct Note {
     pub order: u32,
     /// The ids of the components that the diagram highlights while this page is open.
     pub focus: Vec<String>,
+    /// The view of the cluster that opens with this page.
+    pub view: String,
     /// The versions with which the page was tested, as text.
     pub since: String,
     pub body: Vec<Block>,
@@ -97,6 +101,13 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
     let summary = front.require("summary")?;
     let section = front.require("section")?;
     let order = front.number("order", number)?;
+    let view = front.get("view").unwrap_or(VIEWS[0]);
+    if !VIEWS.contains(&view) {
+        return Err(ParseError::new(
+            front.line("view"),
+            format!("there is no view `{view}`; use one of {}", VIEWS.join(", ")),
+        ));
+    }
     let body = markdown::parse(body, first_line)?;
     Ok(Note {
         slug: slug.to_string(),
@@ -105,6 +116,7 @@ pub fn parse_note(path: &str, text: &str) -> Result<Note, ParseError> {
         section,
         order,
         focus: front.list("focus"),
+        view: view.to_owned(),
         since: front.get("since").unwrap_or("").to_string(),
         body: body.blocks,
         references: body.references,

@@ -49,11 +49,11 @@ pub fn Bar() -> impl IntoView {
 
 /// Keeps the diagram and the other views of the cluster closed. `style/exam.css` hides the ways to them.
 fn keep_to_the_console(desk: Desk) {
-    let Layout { purpose, .. } = expect_context();
+    crate::layout::mark_page("in-exam");
     let layout: Layout = expect_context();
     Effect::new(move |_| {
-        if purpose.get() != Purpose::Practice {
-            purpose.set(Purpose::Practice);
+        if layout.purpose.get() != Purpose::Practice {
+            layout.purpose.set(Purpose::Practice);
         }
         if layout.tab.get() == Pane::Cluster {
             layout.tab.set(Pane::Console);
@@ -61,7 +61,7 @@ fn keep_to_the_console(desk: Desk) {
         if desk.world.selected.with(Option::is_some) {
             desk.world.selected.set(None);
         }
-        if desk.router.route.get() == Route::Cluster {
+        if matches!(desk.router.route.get(), Route::Front | Route::Playground | Route::Cluster) {
             desk.router.go(&Route::Exam);
         }
     });

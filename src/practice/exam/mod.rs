@@ -13,7 +13,7 @@ mod start;
 
 pub use bar::Bar;
 pub use page::Page;
-pub use start::Offer;
+pub use start::EarlierExam;
 
 /// The beginning of the names of the tasks' sessions.
 pub const SESSIONS: &str = "exam/";

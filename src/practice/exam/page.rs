@@ -37,14 +37,13 @@ pub fn Page() -> impl IntoView {
     let desk = Desk::get();
     let stage = Memo::new(move |_| desk.last(stage).unwrap_or(Stage::Rules));
     let layout: Layout = expect_context();
-    let Layout { purpose, .. } = expect_context();
     Effect::new(move |_| {
         let has_task = desk.world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(super::SESSIONS)));
         let is_running = matches!(stage.get(), Stage::Task(..));
-        layout.notes_fill.set(!(is_running || stage.get() == Stage::Result && has_task && !desk.is_scoring.get()));
-        purpose.set(if is_running { Purpose::Practice } else { Purpose::Read });
+        layout.set_working(is_running || stage.get() == Stage::Result && has_task && !desk.is_scoring.get());
+        layout.notes_fill.set(false);
+        layout.purpose.set(if is_running { Purpose::Practice } else { Purpose::Read });
     });
-    on_cleanup(move || layout.notes_fill.set(false));
     let load = move || spawn_local(async move { _ = desk.load_pool().await });
     let has_exam = Memo::new(move |_| stage.get() != Stage::Rules);
     Effect::new(move |_| {
@@ -66,7 +65,7 @@ pub fn Page() -> impl IntoView {
         (Stage::Scoring, Loaded::Here(_)) => view! { <Scoring /> }.into_any(),
         (Stage::Result, Loaded::Here(pool)) => view! { <Results pool=pool /> }.into_any(),
     };
-    view! { <div class="note exam-page">{live_view(shown)}</div> }
+    view! { <div class="note exam-page" class:without-task=live_flag(move || desk.world.lab.with(Option::is_none))>{live_view(shown)}</div> }
 }
 
 fn rules() -> AnyView {

@@ -183,7 +183,7 @@ fn advice(desk: Desk, pool: &Pool, exam: &Exam) -> Option<AnyView> {
     let item = |(note, points): &(&str, u32)| {
         let (slug, href) = ((*note).to_owned(), desk.router.href(&Route::Note((*note).to_owned())));
         let title = live_text(move || catalog.title(&slug).unwrap_or_else(|| slug.clone()));
-        view! { <li><a href=href>{title}</a> {format!(": {} % to gain", points / most)}</li> }
+        view! { <li><a href=href>{title}</a> {format!(": {} % to gain", (points + most / 2) / most)}</li> }
     };
     let items = each(lost.iter().take(ADVICE_MAX).map(item));
     let view = view! {

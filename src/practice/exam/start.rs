@@ -1,9 +1,9 @@
-//! Starts an exam, on the list of labs and on the page of the exam.
+//! Starts an exam.
 
 use super::desk::Desk;
-use super::record::{Exam, Sheet, score};
+use super::record::{Exam, Sheet};
 use super::{now, of_labs};
-use crate::reactive::{Memo, RwSignal, each, live_text, live_view, on};
+use crate::reactive::{RwSignal, each, live_text, live_view, on};
 use crate::{route::Route, world_link::random_seed};
 use leptos::prelude::*;
 use lesson::exam::{Drawn, Pool, draw};
@@ -16,42 +16,15 @@ const LENGTHS: [u32; 3] = [30, 60, REAL_LENGTH];
 const TASKS_IN_AN_HOUR: u32 = 8;
 const CANNOT_STORE: &str = "This browser cannot store an exam. Allow this site to store data, and try again.";
 
-/// The mock exam on the list of labs.
+/// An exam of labs that an earlier release has begun, if there is one.
 #[component]
-pub fn Offer() -> impl IntoView {
-    let desk = Desk::get();
-    let has_old = RwSignal::new(of_labs::exists());
-    let href = StoredValue::new(desk.router.href(&Route::Exam));
-    let state = Memo::new(move |_| {
-        desk.last(|exam| (exam.is_over, exam.unscored().is_none().then(|| score(exam.sheets.iter()))))
-    });
-    let left = move || desk.last(|exam| exam.ends_at.saturating_sub(desk.now.get()).div_ceil(60_000)).unwrap_or(0);
-    let link = move |words: &'static str| {
-        view! { <div class="actions"><a class="button primary" href=href.get_value()>{words}</a></div> }
-    };
-    let shown = move || {
-        match state.get() {
-        Some((false, _)) => view! {
-            <p>{live_text(move || format!("Your exam is running. Minutes left: {}.", left()))}</p>
-            {link("Continue")}
-        }
-        .into_any(),
-        Some((true, None)) => view! { <p>"Your exam has ended."</p> {link("See your result")} }.into_any(),
-        last => view! {
-            <p>"Solve tasks that you have not practiced, against the clock and without hints. At the end you see your score."</p>
-            <Start />
-            {last.and_then(|(_, score)| score).map(|score| view! { <p><a href=href.get_value()>{format!("Your last result: {score} %")}</a></p> })}
-        }
-        .into_any(),
-    }
-    };
-    let whole = move || {
-        if has_old.get() {
-            return view! { <of_labs::Offer is_kept=has_old /> }.into_any();
-        }
-        view! { <h2 id="mock-exam">"Mock exam"</h2> {shown()} }.into_any()
-    };
-    view! { <section class="exam" aria-labelledby="mock-exam">{live_view(whole)}</section> }
+pub fn EarlierExam() -> impl IntoView {
+    let is_kept = RwSignal::new(of_labs::exists());
+    live_view(move || {
+        is_kept
+            .get()
+            .then(|| view! { <section class="exam" aria-label="Mock exam"><of_labs::Offer is_kept /></section> })
+    })
 }
 
 fn new_exam(pool: &Pool, earlier: &[Exam], name: String, minutes: u32) -> Exam {

@@ -1,7 +1,7 @@
 //! The page of one incident: the reports, the goal, the controls and the hints.
 
 use super::{LEVELS, debrief, href, watch::Watch};
-use crate::layout::{Layout, Pane, Purpose};
+use crate::layout::{Covered, Invitation, Layout, Pane, Purpose};
 use crate::library::{Entry, Origin};
 use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on};
 use crate::world_link::{Phase, WorldLink};
@@ -98,8 +98,9 @@ fn status(watch: Watch) -> (&'static str, String) {
 fn controls(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSignal<bool>) -> AnyView {
     let Watch { world, is_active, is_ready, .. } = watch;
     // Disabling a button would lose the focus.
-    let is_busy = move || matches!(world.phase.get(), Phase::Waiting | Phase::Loading | Phase::Replaying(_));
-    let start = move |_| {
+    let is_busy =
+        move || is_active.get() && matches!(world.phase.get(), Phase::Waiting | Phase::Loading | Phase::Replaying(_));
+    let start = move || {
         if untrack(is_busy) {
             return;
         }
@@ -108,6 +109,13 @@ fn controls(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSigna
         world.start_lab(lab, Entry::new(Some(ticket.address()), format!("Incident {ticket}"), Origin::Lab));
         type_on_after_click();
     };
+    let layout: Layout = expect_context();
+    Effect::new(move |_| {
+        let text =
+            "You are on call. This incident has its own cluster, and yours comes back when you leave.".to_owned();
+        let accept = std::sync::Arc::new(start);
+        layout.invite((!is_active.get()).then_some(Invitation { text, covers: Covered::ViewsAndConsole, accept }));
+    });
     let button = move |label: &'static str, class: &'static str, act: fn(Watch)| {
         let act = move |_| {
             if is_ready.get_untracked() {
@@ -130,7 +138,7 @@ fn controls(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSigna
                     type="button"
                     class=live_text(move || if is_active.get() { "button" } else { "button primary" })
                     aria-disabled=live_text(move || is_busy().to_string())
-                    on:click=on(start)
+                    on:click=on(move |_| start())
                 >
                     {live_text(move || if is_active.get() { "Start over" } else { "Take the incident" })}
                 </button>

@@ -9,7 +9,7 @@ mod watch;
 
 use crate::notes::{catalog::Loaded, fetch};
 use crate::reactive::{Effect, RwSignal, live_view, on};
-use crate::{router::Router, storage};
+use crate::{layout::Layout, router::Router, storage};
 use leptos::prelude::*;
 use lesson::incident::{Stock, Ticket};
 use std::sync::Arc;
@@ -34,6 +34,17 @@ fn random_ticket(level: usize) -> Ticket {
     Ticket::new(level, (crate::world_link::random_seed() % 1_000_000) as u32)
 }
 
+/// The incident of the day, in the learner's time zone.
+fn today() -> Ticket {
+    let date = js_sys::Date::new_0();
+    Ticket::of_day(date.get_full_year(), date.get_month() + 1, date.get_date())
+}
+
+/// The incident in the part of an address after `#`.
+fn named(fragment: &str) -> Option<Ticket> {
+    if fragment == "today" { Some(today()) } else { Ticket::parse(fragment) }
+}
+
 /// The address of an incident.
 fn href(router: Router, ticket: Ticket) -> String {
     format!("{}#{ticket}", router.href(&crate::route::Route::Incidents))
@@ -42,10 +53,12 @@ fn href(router: Router, ticket: Ticket) -> String {
 #[component]
 pub fn Page() -> impl IntoView {
     let router: Router = expect_context();
-    let ticket = RwSignal::new(Ticket::parse(&router.fragment.get_untracked()));
+    let ticket = RwSignal::new(named(&router.fragment.get_untracked()));
+    let layout: Layout = expect_context();
+    Effect::new(move |_| layout.set_working(ticket.with(Option::is_some)));
     Effect::new(move |_| {
         let fragment = router.fragment.get();
-        let named = Ticket::parse(&fragment);
+        let named = named(&fragment);
         // The skip links have fragments of their own, and stay in the incident.
         if (named.is_some() || fragment.is_empty()) && named != ticket.get_untracked() {
             ticket.set(named);

@@ -8,14 +8,13 @@ use lesson::incident::Ticket;
 
 pub fn view() -> AnyView {
     let (router, world): (Router, WorldLink) = (expect_context(), expect_context());
-    let (date, resolved) = (js_sys::Date::new_0(), resolved());
-    let today = Ticket::of_day(date.get_full_year(), date.get_month() + 1, date.get_date());
+    let (today, resolved) = (super::today(), resolved());
     let card = move |ticket: Ticket, title: &str, about: String| {
         view! { <li><a href=href(router, ticket)>{title.to_owned()}</a><p>{about}</p></li> }
     };
     let open = move || {
         let ticket = Ticket::parse(world.lab.get()?.strip_prefix(INCIDENT)?)?;
-        Some(card(ticket, "Continue your incident", format!("The console shows the cluster of {ticket}.")))
+        Some(card(ticket, "Continue your incident", format!("The cluster of {ticket} is as you left it.")))
     };
     let level = |(at, (name, faults)): (usize, (&str, &str))| {
         let about = match resolved.iter().filter(|ticket| ticket.level() == at).count() {
@@ -35,9 +34,9 @@ pub fn view() -> AnyView {
                 "that looks wrong matters. Afterward, you see the chain of causes, and your commands beside a short repair."
             </p>
         </div>
-        <ul class="cards">{live_view(open)}{card(today, "Incident of the day", state.to_owned())}</ul>
-        <h2>"New incident"</h2>
-        <ul class="cards levels">{each(LEVELS.into_iter().enumerate().map(level))}</ul>
+        <ul class="tiles leading">{live_view(open)}{card(today, "Incident of the day", state.to_owned())}</ul>
+        <h2 class="index-title">"New incident"</h2>
+        <ul class="tiles">{each(LEVELS.into_iter().enumerate().map(level))}</ul>
     }
     .into_any()
 }

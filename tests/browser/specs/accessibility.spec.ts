@@ -1,6 +1,6 @@
 // Runs axe on every kind of page and its dialogs, in the light and the dark theme.
 import { readdirSync } from 'node:fs';
-import { button, expect, test, violations } from '../support/site';
+import { button, door, expect, test, violations } from '../support/site';
 
 const notes = readdirSync(new URL('../../../content/notes', import.meta.url)).filter((name) => name.endsWith('.md'));
 
@@ -13,10 +13,19 @@ test('the page has two looks, and neither has violations, wherever one is', asyn
     seen.add(await background());
   }
   expect(seen.size).toBe(2);
-  for (const place of ['Notes', 'Labs', 'Cluster', 'Console', 'Tour']) {
-    await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: place, exact: true }).click();
-    await expect(page.getByRole('heading', { level: 1 })).toBeAttached();
+  for (const place of ['Learn', 'Labs', 'Incidents', 'Exam', 'Playground']) {
+    await door(page, place).click();
+    await expect(page.getByRole('heading', { level: 1, name: place })).toBeVisible();
     expect(await violations(page), place).toEqual([]);
+  }
+  await button(page, 'Layout').click();
+  expect(await violations(page, '.site-header')).toEqual([]);
+  await button(page, 'Only the cluster').click();
+  expect(await violations(page), 'the cluster').toEqual([]);
+  for (const link of ['Kubarium', 'Manual']) {
+    await page.getByRole('link', { name: link, exact: true }).click();
+    await expect(page.getByRole('link', { name: 'Embed it in your page' })).toBeVisible();
+    expect(await violations(page), link).toEqual([]);
   }
   await site.open('nowhere');
   await expect(page.getByRole('heading', { level: 1, name: 'There is no such page' })).toBeVisible();

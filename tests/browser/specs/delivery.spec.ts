@@ -1,5 +1,5 @@
 // How the site is delivered: addresses, policies, and a base path other than the root.
-import { expect, hold, test } from '../support/site';
+import { choose, expect, hold, test } from '../support/site';
 
 test('the policy allows nothing inline and no eval', async ({ site, page }) => {
   const response = await page.goto('');
@@ -21,7 +21,7 @@ test('the worker is asked for only after the page has painted', async ({ site, p
 test('an address can be opened directly, and the browser goes back', async ({ site, page }) => {
   await site.open('notes/etcd-quick-start');
   await expect(page.getByRole('heading', { level: 1 })).toContainText(/quick start/i);
-  await page.getByRole('link', { name: 'Cluster' }).first().click();
+  await choose(page, 'Layout', 'Only the cluster');
   await expect(page).toHaveURL(/cluster$/);
   await page.goBack();
   await expect(page.getByRole('heading', { level: 1 })).toContainText(/quick start/i);
@@ -71,8 +71,8 @@ test.describe('under a path', () => {
 
   test('the site works where it is put', async ({ site, page }) => {
     await site.ready();
-    await page.getByRole('link', { name: 'Notes' }).first().click();
-    await expect(page).toHaveURL(`${elsewhere}notes`);
+    await page.getByRole('link', { name: 'Tour', exact: true }).click();
+    await expect(page).toHaveURL(`${elsewhere}tour`);
     await page.reload();
     await site.answers();
     await site.leader();

@@ -1,5 +1,5 @@
 // The Kubernetes diagram: Services without endpoints, a command as a story, and causes before effects.
-import { button, expect, test, violations } from '../support/site';
+import { button, choose, expect, test, violations } from '../support/site';
 
 const WORLD = '';
 const MACHINE = { name: /^your machine/ };
@@ -98,7 +98,7 @@ test('a link leads to a step of a replay, with the whole page for diagram and ca
     await page.keyboard.press('ArrowRight');
   }
   await expect(story).toContainText(caption);
-  await button(page, 'Share').click();
+  await choose(page, 'Clusters', 'Share');
   const link = await page.getByRole('textbox', { name: 'Link to this session' }).inputValue();
 
   const room = await context.newPage();

@@ -18,7 +18,7 @@ test('vi writes a file, and what was printed before is there again', async ({ si
 });
 
 test('an editor in a container has the keys and the screen as one here', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   await site.outputOf('kubectl run box --image=busybox -- sleep 1d; kubectl wait --for=condition=Ready pod/box', 60_000);
   await site.run('kubectl exec -it box -- sh');
   await expect(site.input).toHaveAttribute('placeholder', /^Input for the running program/);

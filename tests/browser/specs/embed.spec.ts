@@ -1,5 +1,5 @@
 // Embedded in another site: the cluster without the rest of the page, and a link to the full site with the session.
-import { button, expect, test } from '../support/site';
+import { button, choose, expect, test } from '../support/site';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { FrameLocator, Page } from '@playwright/test';
@@ -42,7 +42,7 @@ test('cluster and console stand in a frame, and what was done there goes along',
   await frame.getByRole('link', { name: 'Open in Kubarium' }).click();
   const here = await opened;
   await expect(here.getByRole('navigation', { name: 'Site' })).toBeVisible();
-  await here.getByRole('link', { name: 'Console', exact: true }).click();
+  await choose(here, 'Layout', 'Only the console');
   await expect(here.getByRole('log')).toContainText('etcdctl put from afar', { timeout: 30_000 });
 });
 

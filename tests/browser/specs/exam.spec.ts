@@ -13,7 +13,7 @@ test('an exam keeps the work on each task, and scores the final state', async ({
     const chosen = tasks.filter((task) => task.startsWith('paused-rollout') || task.startsWith('downward-api'));
     await route.fulfill({ body: [common, ...chosen].join('\x1e') });
   });
-  await site.open('labs');
+  await site.open('exam');
   await page.getByRole('combobox', { name: 'Exam to practise' }).selectOption('CKAD');
   await page.getByRole('combobox', { name: 'Length of the exam' }).selectOption('30 minutes');
   const bar = page.getByRole('region', { name: 'Mock exam' }).filter({ has: page.getByRole('timer') });

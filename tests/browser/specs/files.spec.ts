@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { deflateRawSync, crc32, gzipSync } from 'node:zlib';
-import { button, expect, test, violations } from '../support/site';
+import { button, choose, expect, test, violations } from '../support/site';
 
 const MAP = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: mine\n';
 
@@ -33,7 +33,7 @@ function zip(name: string, content: string): Buffer {
 }
 
 test('a dropped manifest is corrected in the editor, applied and downloaded', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   const view = await tab(page);
   await expect(view.getByRole('button', { name: '.kube', exact: true })).toBeVisible();
   // The page takes a drop once its script has loaded.

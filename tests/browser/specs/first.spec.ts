@@ -1,11 +1,11 @@
 // The first visit, and which cluster a page starts.
-import { button, expect, newCluster, test } from '../support/site';
+import { button, choose, expect, newCluster, test } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const pods = (page: Page) => page.getByRole('button', { name: /^pod default\/web-[\w-]+, Running$/ });
 
 test('the first page shows a cluster at work, and the tour can be walked', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   await expect(pods(page)).toHaveCount(3);
   const listed = await site.outputOf('kubectl get pods --no-headers');
   expect(listed.filter((line) => /^web-\S+ +1\/1 +Running +0 /.test(line))).toHaveLength(3);
@@ -25,14 +25,14 @@ test('the first page shows a cluster at work, and the tour can be walked', async
 });
 
 test('etcd dies and comes back while the pods run on', async ({ site }) => {
-  await site.ready('');
+  await site.ready('tour');
   await site.act('etcd controlplane', 'Kill');
   await site.outputOf('until kubectl get pods > pods 2> /dev/null; do sleep 1; done');
   expect(await site.outputOf('grep -c Running pods')).toEqual(['3']);
 });
 
 test('a shell in a container shows what is typed there', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   await site.run('kubectl exec -it deploy/web -- sh');
   await expect(page.locator('.console-line .prompt')).toContainText('root@web-');
   await site.run("echo fr''om inside");
@@ -54,7 +54,7 @@ test('a page that is opened first begins the cluster it is about, and offers it 
 });
 
 test('a cluster without the application of the tour is offered it', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   await newCluster(page, /^Kubernetes/);
   const block = page.locator('.run').first();
   await expect(block.getByRole('status')).toContainText('which your cluster does not have');
@@ -67,8 +67,8 @@ test('a cluster without the application of the tour is offered it', async ({ sit
 });
 
 test('the choice of clusters is grouped', async ({ site, page }) => {
-  await site.ready('');
-  await button(page, 'New cluster').click();
+  await site.ready('tour');
+  await choose(page, 'Clusters', 'New cluster');
   const groups = page.getByRole('dialog', { name: 'New cluster' }).getByRole('group');
   await expect(groups).toHaveCount(3);
   await expect(groups.filter({ hasText: 'Explore etcd' }).getByRole('radio')).toHaveCount(3);

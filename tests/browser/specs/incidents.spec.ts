@@ -1,12 +1,14 @@
 // Incidents: from a symptom to the repair, the cause and the debrief.
-import { button, expect, test, violations } from '../support/site';
+import { button, door, expect, test, violations } from '../support/site';
 
 test('an incident shows its symptom, accepts a repair, and explains its cause', async ({ site, page }) => {
   await page.goto('incidents');
   await expect(page.getByRole('link', { name: 'Incident of the day' })).toHaveAttribute('href', /incidents#medium-20\d{6}$/);
   await page.goto('incidents#easy-35');
   // A new fault can take over this seed. Then `kubarium incidents content no-replicas` finds another one.
-  await button(page, 'Take the incident').click();
+  await expect(button(page, 'Start it')).toBeInViewport();
+  await expect(site.input).toBeHidden();
+  await button(page, 'Start it').click();
   const work = page.getByRole('region', { name: 'Your work' });
   await expect(work.getByRole('status')).toHaveText(/^A request to worker1:\d+ returns 502\.$/, { timeout: 90_000 });
 
@@ -21,6 +23,6 @@ test('an incident shows its symptom, accepts a repair, and explains its cause', 
   await expect(debrief.locator('pre').first()).toContainText(repair);
   expect(await violations(page, '.incidents')).toEqual([]);
 
-  await page.getByRole('link', { name: 'Incidents', exact: true }).click();
+  await door(page, 'Incidents').click();
   await expect(page.getByText('One fault. You have resolved 1.')).toBeVisible();
 });

@@ -34,7 +34,7 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
 });
 
 test('the diagram is one tab stop, and a panel that a key opens gets the focus', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   await arrowTo(page, 'kubelet worker1', 'Shift+Tab');
   await page.keyboard.press('ArrowUp');
   await expect(page.locator('.diagram [tabindex="0"]')).toBeFocused();
@@ -95,7 +95,7 @@ test.describe('at 200 %', () => {
   test.use({ viewport: { width: 640, height: 400 } });
 
   test('a page is read and its commands are run without a pointer', async ({ site, page }) => {
-    await site.open('');
+    await site.open('tour');
     const text = page.locator('#text-pane');
     // The keys scroll the text once the script has started.
     await expect

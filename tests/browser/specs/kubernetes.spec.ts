@@ -1,5 +1,5 @@
 // A Kubernetes cluster: started by the learner, shown on the diagram, and described in the panels.
-import { arrowTo, button, excess, expect, newCluster, test, violations, type Site } from '../support/site';
+import { arrowTo, button, choose, excess, expect, newCluster, test, violations, type Site } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const NODES = ['controlplane', 'worker1', 'worker2'];
@@ -79,7 +79,7 @@ test('its modules are fetched for it alone, what was done is there after a reloa
   await page.reload();
   await expect(pods(page, 'lone', 'Running')).toHaveCount(1, { timeout: 60_000 });
 
-  await button(page, 'New cluster').click();
+  await choose(page, 'Clusters', 'New cluster');
   await expect(page.getByRole('radio', { name: /^Kubernetes/ })).toBeChecked();
   await page.getByRole('radio', { name: /^Three etcd members/ }).check();
   await button(page, 'Start').click();
@@ -91,7 +91,7 @@ test('its modules are fetched for it alone, what was done is there after a reloa
 
 test('a component is cut off and connected again by keys alone', async ({ site, page }) => {
   await begin(site, page);
-  await button(page, 'Share').focus();
+  await page.getByRole('tab', { name: 'Diagram', exact: true }).focus();
   await arrowTo(page, 'kube-scheduler');
   await page.keyboard.press('Enter');
   const panel = page.getByRole('region', { name: 'kube-scheduler details' });

@@ -1,6 +1,6 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
-import { button, excess, expect, test, violations, type Site } from '../support/site';
+import { button, door, excess, expect, test, violations, type Site } from '../support/site';
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -58,20 +58,18 @@ async function titles(site: Site, page: Page, kubernetes: boolean): Promise<stri
   // The site's code redraws the prerendered list when it starts.
   let found: string[] = [];
   await expect(async () => {
-    found = await page.locator('.all-labs .cards a').allTextContents();
+    found = await page.locator('.all-labs a').allTextContents();
     expect(found.length).toBeGreaterThanOrEqual(15 + known.size);
   }).toPass();
   return found.filter((title) => known.has(title) === kubernetes);
 }
 
-/** The layout for a running lab folds the list. */
-async function showList(page: Page) {
-  if (await page.locator('.workbench.practice').count()) await page.getByRole('button', { name: 'Read', exact: true }).click();
-}
-
 async function openLab(page: Page, title: string) {
-  await showList(page);
-  await page.getByRole('navigation', { name: 'Labs' }).getByRole('link', { name: title, exact: true }).click();
+  await door(page, 'Labs').click();
+  await expect(page.getByText(/\d+ solved$/)).toBeVisible();
+  const link = page.locator('.all-labs').getByText(title, { exact: true });
+  if (await link.isHidden()) await page.locator('details').filter({ has: page.getByText(title, { exact: true }) }).locator('summary').click();
+  await link.click();
   await expect(page.getByRole('heading', { level: 1, name: title })).toBeVisible();
 }
 
@@ -88,7 +86,6 @@ async function solveEach(site: Site, page: Page, kubernetes: boolean, { first, o
       await one();
     });
   }
-  await showList(page);
   await page.getByRole('link', { name: 'All labs' }).click();
   await expect(page.getByText(new RegExp(`^${labs.length} of \\d+ solved$`))).toBeVisible();
 }
@@ -132,7 +129,7 @@ for (const share of shares(2)) {
 
 test('a block of a note that needs Kubernetes offers to begin such a cluster, and runs there once its nodes are ready', async ({ site, page }) => {
   await site.ready();
-  await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Notes' }).click();
+  await door(page, 'Learn').click();
   await page.locator('#main').getByRole('link', { name: /^Cluster architecture/ }).first().click();
   const block = page.locator('.run').filter({ hasText: 'kubectl get nodes' });
   await block.getByRole('button', { name: 'Run in console' }).click();
@@ -159,9 +156,10 @@ test('a lab leaves the learner their own cluster, and a reload leaves them the l
   await check(page, /Not yet\. .*retries/);
   expect(await site.outputOf('etcdctl get /pay/currency')).toEqual(['/pay/currency', 'EUR']);
 
-  await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Notes' }).click();
+  await door(page, 'Learn').click();
   await expect(page.getByRole('region', { name: 'The lab you are at' })).toContainText('First steps');
   await button(page, 'Leave the lab').click();
+  await page.goBack();
   await site.answers();
   expect(await site.outputOf('etcdctl get mine')).toEqual(['mine', 'yes']);
 });
@@ -187,15 +185,15 @@ test('an input is undone, and work is given up only when asked twice', async ({ 
 test('labs are chosen by exam, level and time, and the choice stays', async ({ site, page }) => {
   await site.open('labs');
   const choices = page.getByRole('group', { name: 'Choose labs' });
-  const shown = page.locator('.all-labs .cards li:visible');
-  await expect(choices).toBeVisible();
+  const shown = page.locator('.all-labs li:visible');
+  await expect(page.getByText(/\d+ solved$/)).toBeVisible();
   const all = await shown.count();
   await choices.getByLabel('Exam').selectOption({ label: 'Storage' });
-  await expect(page.getByText(/^Labs that match: \d+$/)).toBeVisible();
+  await expect(page.getByText(/^Labs that match: \d+ /)).toBeVisible();
   const ofStorage = await shown.count();
   expect(ofStorage).toBeGreaterThan(0);
   expect(ofStorage).toBeLessThan(all);
-  await expect(shown.filter({ hasNotText: 'CKA: Storage' })).toHaveCount(0);
+  await expect(shown.and(page.locator(':not([data-marks~=cka-storage])'))).toHaveCount(0);
   await page.reload();
   await expect(shown).toHaveCount(ofStorage);
   await choices.getByLabel('Exam').selectOption({ label: 'Any' });
@@ -219,7 +217,7 @@ test('the items of a goal are ticked as they are reached, and what is solved is 
   await expect(after.getByRole('link')).toHaveCount(2);
   expect(await violations(page)).toEqual([]);
   // The next lab does not show the goals of this one as reached.
-  await after.getByRole('link').last().click();
+  await after.getByRole('link', { name: /^Next lab/ }).click();
   await expect(button(page, 'Start the lab')).toBeVisible();
   await expect(ticks).toHaveCount(0);
 });

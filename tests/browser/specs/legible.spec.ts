@@ -1,6 +1,6 @@
 // The diagram is legible in its main scenes at three sizes, and the layouts for practising and teaching work.
 import { atEachSize } from '../support/scenes';
-import { button, expect, test, type Site } from '../support/site';
+import { button, choose, expect, test, type Site } from '../support/site';
 import type { Page } from '@playwright/test';
 
 /** Texts that are too small, that overlap, that leave their box, or that an arrow crosses. Runs in the page. */
@@ -49,7 +49,7 @@ async function start(site: Site, page: Page, world: string, node: string) {
 }
 
 test('the first cluster is legible through a rollout, a stuck rollout and a lost node', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   await expect(pods(page)).toHaveCount(3);
   await check(page, 'first');
   await site.outputOf('kubectl set image deployment web nginx=nginx:1.27 && kubectl rollout pause deployment web');
@@ -94,16 +94,16 @@ test('an election is legible', async ({ site, page }) => {
 });
 
 test('pointing shows the partners, the diagram is saved, and a remote steps through the latest change', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   await site.component('etcd controlplane').hover();
   await expect(page.locator('.part[data-lit] .label')).toHaveText(['kube-apiserver', 'etcd']);
   const download = page.waitForEvent('download');
   await button(page, 'Save as image').click();
   expect((await download).suggestedFilename()).toBe('kubarium.png');
 
-  await button(page, 'Practice').click();
+  await choose(page, 'Layout', 'Practice');
   await expect(page.locator('.diagram')).toBeHidden();
-  await button(page, 'Teach').click();
+  await choose(page, 'Layout', 'Teach');
   await expect(page.getByRole('heading', { name: 'See the pods' })).toBeHidden();
   await site.run('kubectl scale deployment web --replicas=4');
   await expect(pods(page)).toHaveCount(4);

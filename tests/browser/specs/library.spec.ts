@@ -1,5 +1,5 @@
 // Your clusters: no tab, link, lab or failed write loses a session.
-import { button, ETCD, expect, newCluster, Site, test, violations } from '../support/site';
+import { button, choose, ETCD, expect, newCluster, Site, test, violations } from '../support/site';
 import { HOUR, sessionFile, sessionLink, WORLDS } from '../support/session';
 import type { Page } from '@playwright/test';
 
@@ -10,7 +10,7 @@ const mine = (site: Site) => site.outputOf('etcdctl get mine --print-value-only'
 
 /** Opens the list, which waits until the current session is written. */
 async function listed(page: Page, count: number) {
-  await button(page, 'Your clusters').click();
+  await choose(page, 'Clusters', 'Your clusters');
   await expect(dialog(page).getByRole('listitem')).toHaveCount(count);
 }
 

@@ -57,7 +57,7 @@ function check(page: Page, scene: string) {
 }
 
 test('traffic reaches the pods of a Service until a policy blocks it', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   const view = await objects(page);
   const service = view.getByRole('button', { name: /^Service website,/ });
   await expect(service).toContainText('3 ready endpoints');
@@ -78,7 +78,7 @@ test('traffic reaches the pods of a Service until a policy blocks it', async ({ 
 });
 
 test('the view is one tab stop, and the details offer their commands', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   const view = await objects(page);
   await expect(view.getByRole('button', { name: /^Pod web-/ })).toHaveCount(3);
   await expect(view.locator('button:not([tabindex="-1"])')).toHaveCount(1);
@@ -99,7 +99,7 @@ test('the view is one tab stop, and the details offer their commands', async ({ 
 });
 
 test('a claim, an autoscaler and broken references are legible', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   const view = await objects(page);
   await site.outputOf(`echo '${JSON.stringify(STORAGE)}' | kubectl apply -f -; kubectl patch deployment web -p '${JSON.stringify(MOUNT)}'`);
   await expect(view.getByRole('button', { name: /^PersistentVolumeClaim data,/ })).toContainText('Bound');

@@ -4,9 +4,9 @@ import { button, excess, expect, test } from '../support/site';
 test.use({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
 
 test('every page fits the screen, and its tabs a thumb', async ({ site, page }) => {
-  for (const path of ['', 'notes', 'notes/etcd-quick-start', 'cluster', 'console', 'nowhere']) {
+  for (const path of ['', 'learn', 'docs/embed', 'nowhere', 'playground', 'notes/etcd-quick-start', 'cluster']) {
     await site.open(path);
-    await expect(page.getByRole('tablist', { name: 'Panes' })).toBeVisible();
+    await expect(button(page, 'Clusters')).toBeVisible();
     expect(await excess(page), `/${path}`).toBeLessThanOrEqual(0);
   }
   for (const name of ['Notes', 'Cluster', 'Console']) {
@@ -28,12 +28,13 @@ test('reading, watching and typing are a tap apart', async ({ site, page }) => {
   await page.getByRole('tab', { name: 'Notes' }).tap();
   await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
   await page.getByRole('tab', { name: 'Console' }).tap();
+  await button(page, 'Menu').tap();
   await page.getByRole('link', { name: 'Labs', exact: true }).tap();
   await expect(page.getByRole('heading', { level: 1, name: 'Labs' })).toBeVisible();
 });
 
 test('what a command of the notes does is seen below them', async ({ site, page }) => {
-  await site.open('');
+  await site.open('tour');
   const block = page.locator('.run').filter({ hasText: 'kubectl get pods' }).first();
   await block.getByRole('button', { name: 'Run in console' }).tap();
   await expect(site.log).toContainText('1/1');

@@ -5,7 +5,7 @@ import { button, expect, test, violations } from '../support/site';
 test.use({ expectedComplaints: [/foreign-background.*Content Security Policy/] });
 
 test('minikube service shows the page of a Service, and q closes it', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   await site.run('kubectl expose deployment web --name=shop --type=NodePort --port=80; minikube service shop');
   const preview = page.getByRole('group', { name: 'Preview' });
   const frame = preview.getByTitle('The page').contentFrame();

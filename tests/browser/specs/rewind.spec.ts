@@ -1,5 +1,5 @@
 // Going back to before an input, and continuing differently from there.
-import { button, expect, tabTo, test, violations } from '../support/site';
+import { button, choose, expect, tabTo, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Go back to before…' });
@@ -28,7 +28,7 @@ test('the cluster goes back by keys alone, stands still, and takes another turn'
   expect(await site.outputOf('etcdctl get color --print-value-only')).toEqual(['red']);
 
   // The session with the later inputs can be restored.
-  await button(page, 'Share').click();
+  await choose(page, 'Clusters', 'Share');
   await page.getByRole('dialog', { name: 'Share this session' }).getByRole('button', { name: 'Bring it back' }).click();
   await site.answers();
   expect(await site.outputOf('etcdctl get color --print-value-only')).toEqual(['blue']);

@@ -4,13 +4,17 @@ import { expect, test } from '../support/site';
 test('a word of the text leads to its passage, other names and slips do as well', async ({ page }) => {
   await page.goto('notes/quorum-and-raft');
   await page.getByRole('button', { name: /^Search/ }).click();
-  const dialog = page.getByRole('dialog', { name: 'Search notes and labs' });
+  const dialog = page.getByRole('dialog', { name: 'Search the site' });
   const field = dialog.getByRole('searchbox', { name: 'Search for' });
   const first = dialog.getByRole('listitem').first();
   await field.fill('pvc');
   await expect(first).toContainText('PersistentVolumeClaim');
   await field.fill('deploymnet');
   await expect(first).toContainText('Deployment');
+  for (const [word, title] of [['incident', 'Incidents'], ['embed', 'Embed it in your page'], ['review', 'Review'], ['cka', 'CKA']]) {
+    await field.fill(word);
+    await expect(first.locator('strong')).toContainText(title);
+  }
   await field.fill('xyzzyxyzzy');
   await expect(dialog.getByText('Nothing found.')).toBeVisible();
   await field.fill('CrashLoopBackOff');

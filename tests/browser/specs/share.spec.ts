@@ -1,12 +1,12 @@
 // A session as a link and as a file. Opening another session loses nothing: the previous one can be restored.
-import { button, expect, test, violations } from '../support/site';
+import { button, choose, expect, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Share this session' });
 const about = (page: Page) => page.getByRole('status', { name: 'About your session' });
 
 async function link(page: Page): Promise<string> {
-  await button(page, 'Share').click();
+  await choose(page, 'Clusters', 'Share');
   const text = await dialog(page).getByRole('textbox', { name: 'Link to this session' }).inputValue();
   await page.keyboard.press('Escape');
   await expect(dialog(page)).toBeHidden();
@@ -18,7 +18,7 @@ test('a link holds the whole session, and is copied', async ({ site, page, conte
   await site.ready();
   await site.outputOf('etcdctl put greeting $RANDOM');
   const [value] = await site.outputOf('etcdctl get greeting --print-value-only');
-  await button(page, 'Share').click();
+  await choose(page, 'Clusters', 'Share');
   expect(await violations(page)).toEqual([]);
   await button(page, 'Copy the link').click();
   await expect(dialog(page).getByRole('status')).toHaveText('The link is copied.');
@@ -39,7 +39,7 @@ test('opening a link puts what was done here aside, from where it is brought bac
   await site.ready();
   await site.outputOf('etcdctl put mine first');
   const first = await link(page);
-  await button(page, 'New cluster').click();
+  await choose(page, 'Clusters', 'New cluster');
   await page.getByRole('dialog', { name: 'New cluster' }).getByRole('button', { name: 'Start' }).click();
   await site.answers();
   await site.outputOf('etcdctl put mine second');
@@ -48,7 +48,7 @@ test('opening a link puts what was done here aside, from where it is brought bac
   await expect(about(page)).toContainText('put aside');
   await site.answers();
   expect(await site.outputOf('etcdctl get mine --print-value-only')).toEqual(['first']);
-  await button(page, 'Share').click();
+  await choose(page, 'Clusters', 'Share');
   await dialog(page).getByRole('button', { name: 'Bring it back' }).click();
   await expect(dialog(page)).toBeHidden();
   await site.answers();
@@ -72,7 +72,7 @@ test('a link that is no session is refused in words, and nothing changes', async
 test('a session goes out as a file and comes back', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine kept');
-  await button(page, 'Share').click();
+  await choose(page, 'Clusters', 'Share');
   const download = page.waitForEvent('download');
   await button(page, 'Download it as a file').click();
   const file = await (await download).path();

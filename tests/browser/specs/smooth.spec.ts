@@ -1,5 +1,5 @@
 // The lab runs in a worker, so the page must always respond quickly.
-import { button, expect, test } from '../support/site';
+import { button, choose, expect, test } from '../support/site';
 import type { Browser, Page } from '@playwright/test';
 
 /** The goal is no task over 50 ms. The limit is twice as long, because other processes slow down the processor. */
@@ -49,8 +49,8 @@ test('the main thread never stalls while a thousand puts run', async ({ site, pa
 
 test('the main thread never stalls while a thousand pods start and stop', async ({ site, page, browser }) => {
   test.setTimeout(300_000);
-  await site.open('');
-  await button(page, 'New cluster').click();
+  await site.open('tour');
+  await choose(page, 'Clusters', 'New cluster');
   await page.getByRole('spinbutton', { name: 'Workers' }).fill('12');
   await button(page, 'Start').click();
   await site.answers();

@@ -1,5 +1,5 @@
 // The learner's path: a track with its next steps, the home page, predictions, and the review of wrong answers.
-import { button, excess, expect, test, violations } from '../support/site';
+import { button, door, excess, expect, test, violations } from '../support/site';
 
 const DAY = 24 * 60 * 60 * 1000;
 
@@ -7,11 +7,12 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   // The progress of a release without tracks counts.
   await page.addInitScript(() => localStorage.setItem('kubarium.progress', 'kubarium-progress 1\nsolved first-steps\n'));
   await site.ready();
-  await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Tracks' }).click();
-  await page.locator('.note').getByRole('link', { name: 'etcd', exact: true }).click();
+  await door(page, 'Learn').click();
+  await page.locator('.tiles').getByRole('link', { name: 'etcd', exact: true }).click();
   await expect(page.getByText(/^1 of \d+ steps done$/)).toBeVisible();
   expect(await violations(page, '.note')).toEqual([]);
   await page.getByRole('link', { name: /^Continue/ }).click();
+  await expect(page.getByRole('navigation', { name: 'Your track' }).getByRole('link', { name: 'First steps' })).toBeVisible();
 
   const quiz = page.locator('.quiz').filter({ hasText: 'Two of three members are down' });
   await quiz.getByRole('radio', { name: /^accept writes/ }).check();

@@ -1,5 +1,5 @@
 // Another cluster: selected by the learner, of a different kind, and still there after a reload.
-import { button, excess, expect, newCluster, tabTo, test, violations, type Site } from '../support/site';
+import { button, choose, door, excess, expect, newCluster, tabTo, test, violations, type Site } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'New cluster' });
@@ -14,23 +14,26 @@ async function begin(site: Site, page: Page, world: RegExp) {
 test('another cluster is begun by keys alone, and the old one can be downloaded', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine yes');
-  await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Console' }).focus();
+  await door(page, 'Playground').focus();
+  await tabTo(page, 'Clusters');
+  await page.keyboard.press('Enter');
   await tabTo(page, 'New cluster');
   await page.keyboard.press('Enter');
   await expect(dialog(page).getByRole('radio', { name: /^Three/ })).toBeFocused();
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Escape');
   await expect(dialog(page)).toBeHidden();
-  await expect(button(page, 'New cluster')).toBeFocused();
+  await expect(button(page, 'Clusters')).toBeFocused();
   expect(await site.outputOf('etcdctl get mine')).toEqual(['mine', 'yes']);
 
-  await button(page, 'New cluster').focus();
+  await button(page, 'Clusters').press('Enter');
+  await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
   await expect(dialog(page).getByRole('radio', { name: /^Three/ })).toBeChecked();
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('Enter');
-  await expect(button(page, 'New cluster')).toBeFocused();
+  await expect(button(page, 'Clusters')).toBeFocused();
   await site.answers();
   await site.leader(['etcd-0', 'etcd-1', 'etcd-2', 'etcd-3', 'etcd-4']);
   expect(await site.outputOf('etcdctl get mine')).toEqual([]);
@@ -101,16 +104,18 @@ test('an untouched world of another kind is there after a reload, without violat
   await page.reload();
   await expect(nobody(page)).toBeVisible();
   expect(await violations(page), 'a bare machine').toEqual([]);
-  await button(page, 'New cluster').click();
+  await choose(page, 'Clusters', 'New cluster');
   await expect(page.getByRole('radio', { name: /^A bare machine/ })).toBeChecked();
   expect(await violations(page), 'the choice').toEqual([]);
 });
 
 test('a lab begins again by its own button only', async ({ site, page }) => {
   await site.ready('labs/first-steps');
+  await button(page, 'Clusters').click();
   await expect(button(page, 'New cluster')).toBeVisible();
   await button(page, 'Start the lab').click();
   await expect(button(page, 'Start over')).toBeVisible();
+  await button(page, 'Clusters').click();
   await expect(button(page, 'New cluster')).toBeHidden();
 });
 
@@ -119,7 +124,7 @@ test.describe('on a phone', () => {
 
   test('the choice fits the screen', async ({ site, page }) => {
     await site.open('cluster');
-    await button(page, 'New cluster').tap();
+    await choose(page, 'Clusters', 'New cluster');
     await expect(button(page, 'Start')).toBeInViewport();
     await page.getByRole('radio', { name: /^A kubeadm/ }).tap();
     expect(await excess(page)).toBeLessThanOrEqual(0);

@@ -63,8 +63,6 @@ export class Site {
   /** Opens the panel of a component. */
   async inspect(name: string): Promise<Locator> {
     const panel = this.page.getByRole('region', { name: `${name} details` });
-    // The layout for a lab hides the diagram.
-    if (await this.page.locator('.workbench.practice').count()) await button(this.page, 'Read').click();
     if (!(await panel.isVisible())) await this.component(name).click();
     await expect(panel).toBeVisible();
     return panel;
@@ -108,9 +106,20 @@ export function button(page: Page, name: string): Locator {
   return page.getByRole('button', { name, exact: true });
 }
 
+/** Chooses an item of a menu in the header. */
+export async function choose(page: Page, menu: 'Clusters' | 'Layout', item: string) {
+  await button(page, menu).click();
+  await button(page, item).click();
+}
+
+/** A link of the header. */
+export function door(page: Page, name: string): Locator {
+  return page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name, exact: true });
+}
+
 /** Starts a world from the dialog with all worlds, without waiting until it is ready. */
 export async function newCluster(page: Page, world: RegExp) {
-  await button(page, 'New cluster').click();
+  await choose(page, 'Clusters', 'New cluster');
   const dialog = page.getByRole('dialog', { name: 'New cluster' });
   await dialog.getByRole('radio', { name: world }).check();
   await button(page, 'Start').click();

@@ -23,7 +23,7 @@ pub fn write(context: &Context<'_>, content: &Content, index: &Index, folder: &P
 }
 
 fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) -> Result<String, String> {
-    let mut page = head(&lab.section, &lab.title, &lab.summary, &lab.focus);
+    let mut page = head(&lab.section, &lab.title, &lab.summary, &lab.focus, "");
     let facts = lists::facts(lab);
     if !facts.is_empty() {
         let _ = write!(page, "<p class=\"lab-facts\">{facts}</p>");

@@ -6,59 +6,103 @@ use std::path::Path;
 use lesson::exam::{DOMAINS, LEVELS};
 use lesson::folder::Content;
 use lesson::html::escape;
-use lesson::{Index, IndexEntry, IndexSection, Lab};
+use lesson::site::{LABS, LEARN, NOTES};
+use lesson::{Index, IndexEntry, Lab};
 
-use super::CONTROLS;
+use super::{CONTROLS, card, footer, index_head, signpost, tracks};
 
-/// The introduction to the list of notes, which is also its description.
-pub const NOTES: &str = "How a Kubernetes cluster works, one component at a time.";
-pub const LABS: &str = "Each lab gives you a cluster and a goal. How you reach the goal is up to you.";
-
+/// How many labs of a subject are visible before you unfold it.
+const UNFOLDED: usize = 4;
 /// The choices for the maximum duration of a lab, in minutes.
 const MINUTES: [u32; 3] = [5, 10, 20];
 
-/// Writes `notes.html` and `labs.html` to `folder`.
+/// Writes `learn.html`, `notes.html` and `labs.html` to `folder`.
 pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
     let say = |error: std::io::Error| format!("{}: {error}", folder.display());
     std::fs::create_dir_all(folder).map_err(say)?;
-    let note = |entry: &IndexEntry| link(&format!("{base}notes/{}", entry.slug), entry, "", "");
-    let notes = list("Notes", NOTES, "all-notes", "", index.sections(), note);
-    std::fs::write(folder.join("notes.html"), notes).map_err(say)?;
-    let lab = |entry: &IndexEntry| {
-        let lab = content.labs.iter().map(|(_, lab)| lab).find(|lab| lab.slug == entry.slug);
-        let facts = lab.map(facts).unwrap_or_default();
-        let words = if facts.is_empty() { facts } else { format!("<p class=\"lab-facts\">{facts}</p>") };
-        link(&format!("{base}labs/{}", entry.slug), entry, &lab.map(marks).unwrap_or_default(), &words)
-    };
-    let before = format!(
-        "<p class=\"prose\">To find faults without being told the subject, take an <a href=\"{base}incidents\">incident</a>.</p>{CONTROLS}{}",
-        filters(&content.labs)
+    let learn = format!(
+        "{}{}{}<h2 class=\"index-title\">Or look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}",
+        index_head(&LEARN),
+        tracks::resume(base),
+        tracks::list(content, base),
+        subjects(index, base)
     );
-    let labs = list("Labs", LABS, "all-notes all-labs", &before, index.lab_sections(), lab);
-    std::fs::write(folder.join("labs.html"), labs).map_err(say)
+    let notes = index_head(&NOTES) + &tracks::resume(base) + &notes(index, base);
+    std::fs::write(folder.join("learn.html"), learn + &footer(base)).map_err(say)?;
+    std::fs::write(folder.join("notes.html"), notes + &footer(base)).map_err(say)?;
+    std::fs::write(folder.join("labs.html"), labs(content, index, base)).map_err(say)
 }
 
-fn list(
-    title: &str,
-    summary: &str,
-    class: &str,
-    before: &str,
-    sections: Vec<IndexSection<'_>>,
-    item: impl Fn(&IndexEntry) -> String,
-) -> String {
-    let mut out = format!("<h1>{title}</h1><p class=\"summary\">{summary}</p>{before}<div class=\"{class}\">");
-    for section in sections {
-        let _ = write!(out, "<section><h2>{}</h2><ul class=\"cards\">", escape(section.title));
-        section.pages.into_iter().for_each(|entry| out.push_str(&item(entry)));
+/// A link that shows the summary of its page to the pointer.
+fn link(folder: &str, entry: &IndexEntry) -> String {
+    format!("<a href=\"{folder}/{}\" title=\"{}\">{}</a>", entry.slug, escape(&entry.summary), escape(&entry.title))
+}
+
+/// The titles of all notes.
+fn subjects(index: &Index, base: &str) -> String {
+    let mut out = String::from("<div class=\"subjects\">");
+    for section in index.sections() {
+        let _ = write!(out, "<section><h3>{}</h3><ul>", escape(section.title));
+        for note in section.pages {
+            let _ = write!(out, "<li>{}</li>", link(&format!("{base}notes"), note));
+        }
         out.push_str("</ul></section>");
     }
-    out.push_str("</div>");
+    out + "</div>"
+}
+
+/// All notes with their summaries.
+fn notes(index: &Index, base: &str) -> String {
+    let mut out = String::new();
+    for section in index.sections() {
+        let note = |note: &IndexEntry| card("", &format!("{base}notes/{}", note.slug), &note.title, &note.summary, "");
+        let cards: String = section.pages.into_iter().map(note).collect();
+        let _ = write!(out, "<h2 class=\"index-title\">{}</h2><ul class=\"tiles\">{cards}</ul>", escape(section.title));
+    }
     out
 }
 
-fn link(address: &str, entry: &IndexEntry, marks: &str, more: &str) -> String {
-    let (address, title, summary) = (escape(address), escape(&entry.title), escape(&entry.summary));
-    format!("<li{marks}><a href=\"{address}\">{title}</a><p>{summary}</p>{more}</li>")
+fn labs(content: &Content, index: &Index, base: &str) -> String {
+    let mut out = index_head(&LABS);
+    if let Some(first) = index.labs.first() {
+        let next = signpost(&format!("{base}labs/{}", first.slug), "Next for you", &first.title);
+        let _ = write!(out, "<div class=\"next-for-you\">{next}</div>");
+    }
+    let _ = write!(out, "{}<div class=\"all-labs\">", filters(&content.labs));
+    let row = |entry: &IndexEntry| {
+        let (_, lab) = content.labs.iter().find(|(_, lab)| lab.slug == entry.slug)?;
+        let minutes = if lab.minutes > 0 { format!("{} min", lab.minutes) } else { String::new() };
+        let link = link(&format!("{base}labs"), entry);
+        Some(format!("<li{}>{link}<span class=\"lab-state\"></span><span>{minutes}</span></li>", marks(lab)))
+    };
+    for labs in index.labs.chunk_by(|one, next| one.subject() == next.subject()) {
+        let rows: Vec<String> = labs.iter().filter_map(row).collect();
+        let (count, (first, others)) = (rows.len(), rows.split_at(UNFOLDED.min(rows.len())));
+        let _ = write!(
+            out,
+            "<section><h2>{}</h2><p class=\"track-progress\"><progress max=\"{count}\" value=\"0\" \
+             aria-hidden=\"true\"></progress><span>0 of {count}</span></p><ul>{}</ul>",
+            escape(labs[0].subject()),
+            first.concat()
+        );
+        if !others.is_empty() {
+            let _ =
+                write!(out, "<details><summary>{} more</summary><ul>{}</ul></details>", others.len(), others.concat());
+        }
+        out.push_str("</section>");
+    }
+    let after = [
+        ("incident", "incidents", "Take an incident", "Find faults without being told the subject."),
+        ("mock-exam", "exam", "Take a mock exam", "Solve tasks that you have not seen, against the clock."),
+        ("your-lab", "write", "Write your own lab", "Write it in Markdown, prove it, and share or embed it."),
+    ];
+    let after = after
+        .map(|(id, path, title, about)| card(&format!(" id=\"{id}\""), &format!("{base}{path}"), title, about, ""));
+    let after = after.concat();
+    format!(
+        "{out}</div><h2 class=\"index-title\">After the labs</h2><ul class=\"tiles\">{after}</ul>{CONTROLS}{}",
+        footer(base)
+    )
 }
 
 /// The attributes that the page's filters compare: keywords for the choices, and the minutes.
@@ -100,10 +144,12 @@ fn filters(labs: &[(String, Lab)]) -> String {
     let levels = LEVELS.map(|level| option(level, level)).concat();
     let minutes = MINUTES.map(|most| option(&most.to_string(), &format!("up to {most} minutes"))).concat();
     format!(
-        "<div class=\"filters\" role=\"group\" aria-label=\"Choose labs\" hidden>{}{}{}</div>",
+        "<div class=\"filters\" role=\"group\" aria-label=\"Choose labs\">{}{}{}{}<p class=\"solved-count\" \
+         aria-live=\"polite\"></p></div>",
         choice("Exam", exams),
         choice("Level", levels),
-        choice("Time", minutes)
+        choice("Time", minutes),
+        choice("State", option("unsolved", "not solved"))
     )
 }
 

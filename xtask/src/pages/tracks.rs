@@ -6,14 +6,11 @@ use std::path::Path;
 
 use lesson::folder::Content;
 use lesson::html::escape;
+use lesson::site::{REVIEW, TRACKS};
 use lesson::track::{Page, Track};
 use lesson::{Index, Note};
 
-use super::head;
-
-/// The introductions to the list of tracks and to the review, which are also their descriptions.
-pub const TRACKS: &str = "A track leads you through notes and labs in small steps, and remembers where you are.";
-pub const REVIEW: &str = "Questions that you got wrong come back after 1, 3, 7 and 21 days.";
+use super::{card, footer, head, index_head, signpost};
 
 const WORDS_PER_MINUTE: usize = 200;
 
@@ -21,40 +18,44 @@ const WORDS_PER_MINUTE: usize = 200;
 pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
     let say = |error: std::io::Error| format!("{}: {error}", folder.display());
     std::fs::create_dir_all(folder.join("tracks")).map_err(say)?;
-    let (mut cards, mut outlines) = (String::new(), String::new());
+    let mut outlines = String::new();
     for (_, track) in &content.tracks {
         let file = folder.join(format!("tracks/{}.html", track.slug));
         std::fs::write(file, page(content, index, base, track)).map_err(say)?;
         outlines.push_str(&track.outline_text(index));
-        let _ = write!(
-            cards,
-            "<li data-track=\"{slug}\"><a href=\"{}tracks/{slug}\">{}</a><p>{}</p><p class=\"lab-facts\">{}</p></li>",
-            escape(base),
-            escape(&track.title),
-            escape(&track.summary),
-            extent(content, track),
-            slug = track.slug,
-        );
     }
-    let list = format!(
-        "<h1>Tracks</h1><p class=\"summary\">{TRACKS}</p><div class=\"learning all-notes\"><h2>Choose a track</h2><ul \
-         class=\"cards\">{cards}</ul><h2>Remember what you have learned</h2><ul class=\"cards\"><li class=\"to-review\"><a \
-         href=\"{}review\">Review</a><p>{REVIEW}</p></li></ul></div>",
-        escape(base)
-    );
-    let review = format!("<h1>Review</h1><p class=\"summary\">{REVIEW}</p><div class=\"learning prose\"></div>");
+    let list = [index_head(&TRACKS), resume(base), list(content, base), footer(base)].concat();
+    let review = index_head(&REVIEW) + "<div class=\"learning prose review\"></div>";
     for (name, text) in [("lists/tracks.html", list), ("lists/review.html", review), ("tracks.txt", outlines)] {
         std::fs::write(folder.join(name), text).map_err(say)?;
     }
     Ok(())
 }
 
+/// Where a newcomer begins. The page's script replaces it with where the learner was.
+pub fn resume(base: &str) -> String {
+    let tour = signpost(&format!("{base}tour"), "New here? Start with the tour", "Six steps with a running cluster");
+    format!("<div class=\"resume-place\">{tour}</div>")
+}
+
+/// The cards of the tracks and of the review.
+pub fn list(content: &Content, base: &str) -> String {
+    let track = |(_, track): &(String, Track)| {
+        let facts = format!("<p class=\"lab-facts\">{}</p>", extent(content, track));
+        let address = format!("{base}tracks/{}", track.slug);
+        card(&format!(" data-track=\"{}\"", track.slug), &address, &track.title, &track.summary, &facts)
+    };
+    let tracks: String = content.tracks.iter().map(track).collect();
+    let review = card(" class=\"to-review\"", &format!("{base}review"), REVIEW.title, REVIEW.summary, "");
+    format!("<h2 class=\"index-title\">Choose a track</h2><ul class=\"learning tiles\">{tracks}{review}</ul>")
+}
+
 fn page(content: &Content, index: &Index, base: &str, track: &Track) -> String {
-    let mut out = head("Track", &track.title, &track.summary, &[]);
+    let mut out = head("Track", &track.title, &track.summary, &[], "");
     let first = track.pages().next().map(|page| track.step(page, index).path).unwrap_or_default();
     let _ = write!(
         out,
-        "<p class=\"lab-facts\">{}</p><div class=\"learning all-notes\"><div class=\"track-state neighbours\"><a \
+        "<p class=\"lab-facts\">{}</p><div class=\"learning stages\"><div class=\"track-state neighbours\"><a \
          href=\"{}\">Start the track</a></div>",
         extent(content, track),
         escape(&format!("{base}{first}"))

@@ -10,13 +10,13 @@ mod words;
 
 pub use find::{Hit, Library};
 #[cfg(not(target_family = "wasm"))]
-pub(crate) use passages::{of_lab, of_note, of_terms, of_tour};
+pub(crate) use passages::{of_lab, of_note, of_page, of_terms, of_tour, of_track};
 
 /// The text under one heading of a page.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Passage {
-    /// The page's address relative to the site: `notes/quorum-and-raft`; empty for the tour. `None` for a glossary
-    /// term.
+    /// The page's address relative to the site: `notes/quorum-and-raft`; empty for the front page. `None` for a
+    /// glossary term.
     pub page: Option<String>,
     /// The title of the page, or the term.
     pub title: String,

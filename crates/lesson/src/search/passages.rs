@@ -34,11 +34,19 @@ pub(crate) fn of_lab(lab: &Lab) -> Passage {
 }
 
 pub(crate) fn of_tour(tour: &Tour) -> Vec<Passage> {
-    let intro = passage("", &tour.title, "", "", format!("{}\n{}", tour.summary, plain_text(&tour.intro)));
+    let intro = passage("tour", &tour.title, "", "", format!("{}\n{}", tour.summary, plain_text(&tour.intro)));
     let step = |(number, step): (usize, &crate::Step)| {
-        passage("", &tour.title, &format!("step-{number}"), &step.title, plain_text(&step.body))
+        passage("tour", &tour.title, &format!("step-{number}"), &step.title, plain_text(&step.body))
     };
     std::iter::once(intro).chain((1..).zip(&tour.steps).map(step)).collect()
+}
+
+pub(crate) fn of_page(page: &crate::site::Page) -> Passage {
+    passage(page.path, page.title, "", "", page.summary.to_owned())
+}
+
+pub(crate) fn of_track(track: &crate::track::Track) -> Passage {
+    passage(&format!("tracks/{}", track.slug), &track.title, "", "", track.summary.clone())
 }
 
 pub(crate) fn of_terms(glossary: &Glossary) -> Vec<Passage> {

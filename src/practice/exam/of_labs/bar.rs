@@ -99,6 +99,7 @@ pub fn Bar(sitting: Sitting) -> impl IntoView {
         world.check(attribute("data-check"), false);
         asking.set(true);
     };
+    crate::layout::mark_page("in-lab-exam");
     view! {
         <section class="exam-bar" aria-label="Mock exam">
             <p>

@@ -22,7 +22,7 @@ fn Running(exam: Exam) -> impl IntoView {
     let href = router.href(&next.map_or(Route::Labs, |task| Route::Lab(task.lab.clone())));
     let left = exam.left().unwrap_or(0).div_ceil(60);
     view! {
-        <h2 id="mock-exam">{format!("Mock {} exam", exam.name)}</h2>
+        <h2>{format!("Mock {} exam", exam.name)}</h2>
         <p>{format!("Your exam is running. Minutes left: {left}.")}</p>
         <div class="actions"><a class="button primary" href=href>"Continue"</a></div>
     }
@@ -47,7 +47,7 @@ fn Outcome(ended: Exam, is_kept: RwSignal<bool>) -> impl IntoView {
         is_kept.set(false);
     };
     view! {
-        <h2 id="mock-exam">{format!("Mock {} exam: {score} %", ended.name)}</h2>
+        <h2>{format!("Mock {} exam: {score} %", ended.name)}</h2>
         <p>{format!("{words} The real exam requires {PASS} %. Each lab now shows its hints and its solution.")}</p>
         <ol>{tasks}</ol>
         <div class="actions">

@@ -1,0 +1,67 @@
+// Each feature has a door, and each page decides what stands beside it.
+import { button, door, expect, hold, test } from '../support/site';
+
+test('the first screen has a picture before any code, and few controls', async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  const come = await hold(page, /site.*\.wasm/);
+  await page.goto('', { waitUntil: 'domcontentloaded' });
+  await expect(page.locator('.poster').getByText('kube-apiserver').filter({ visible: true })).toBeInViewport();
+  come();
+  await expect(site.input).toBeEditable();
+  await expect(page.locator('.poster')).toHaveCount(0);
+  const controls = await page.locator('a, button, input, textarea, select, summary, [role=slider]').evaluateAll((all) =>
+    all.filter((one) => {
+      const { top, bottom } = one.getBoundingClientRect();
+      return one.checkVisibility() && bottom > 0 && top < innerHeight && !one.closest('.diagram');
+    }).length,
+  );
+  expect(controls).toBeLessThanOrEqual(25);
+});
+
+test('a press before the code has loaded is remembered', async ({ site, page }) => {
+  const come = await hold(page, /site.*\.wasm/);
+  await page.goto('', { waitUntil: 'domcontentloaded' });
+  await page.getByRole('button', { name: /^Kill a pod/ }).click();
+  await expect(page.getByText('Your choice runs as soon as it is ready')).toBeVisible();
+  come();
+  await expect(site.log).toContainText(/pod "web-\S+" deleted/, { timeout: 60_000 });
+});
+
+test('the anchors of the tour still work on the front page, and Back returns to your place', async ({ site, page }) => {
+  await site.ready('#step-5');
+  await expect(page.getByRole('heading', { name: 'Stop a worker' })).toBeInViewport();
+  await page.getByRole('navigation', { name: 'Notes' }).getByRole('link', { name: 'Pods', exact: true }).click();
+  await expect(page.getByRole('heading', { level: 1, name: 'Pods' })).toBeInViewport();
+  const heading = page.locator('.note h2').nth(2);
+  await heading.scrollIntoViewIfNeeded();
+  await door(page, 'Labs').click();
+  await expect(page.getByRole('link', { name: /^Next for you/ })).toBeVisible();
+  await expect(site.input).toBeHidden();
+  await page.goBack();
+  await expect(page.getByRole('heading', { level: 1, name: 'Pods' })).toBeAttached();
+  await expect(heading).toBeInViewport();
+});
+
+test('a note opens its view and its cluster, but asks before it replaces your work', async ({ site, page }) => {
+  await site.open('');
+  await expect(site.input).toBeEditable();
+  await door(page, 'Learn').click();
+  await page.getByRole('link', { name: 'Quorum and Raft' }).click();
+  await expect(page.getByRole('tab', { name: 'etcd', selected: true })).toBeVisible();
+  await site.answers();
+  expect(await site.outputOf('etcdctl member list | wc -l')).toEqual(['3']);
+  await page.getByRole('navigation', { name: 'Notes' }).getByRole('link', { name: 'Deployments', exact: true }).click();
+  await expect(page.getByRole('tab', { name: 'Objects', selected: true })).toBeVisible();
+  await expect(site.log).toContainText('member list');
+  await button(page, 'Start it').click();
+  await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('website');
+  await expect(button(page, 'Start it')).toBeHidden();
+});
+
+test('the Playground shows the application of the manifest in its editor', async ({ site, page }) => {
+  await site.open('playground');
+  await button(page, 'Apply').click();
+  await expect(site.log).toContainText('service/cache created');
+  await expect(page.getByRole('tabpanel', { name: 'Objects' })).toContainText('shop');
+  await expect(button(page, 'Apply')).toBeVisible();
+});
