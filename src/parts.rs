@@ -38,8 +38,8 @@ pub enum View {
     Files(Signal<bool>),
     /// What the console says about files that come in.
     Transfers,
-    /// The panel of a component, by name.
-    Panel(String),
+    /// The panel of a component.
+    Panel(protocol::Part),
     Trace(Waterfall),
     Replay(Story),
     /// The latest messages on the diagram.

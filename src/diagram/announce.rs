@@ -6,12 +6,12 @@ use crate::{
     world_link::{Known, WorldLink},
 };
 use leptos::prelude::*;
+use protocol::PodState;
 
 /// A sentence for each workload whose pods are all ready.
 fn settled(known: &Known) -> Vec<String> {
     let workloads = known.pods.chunk_by(|a, b| a.workload == b.workload && a.namespace == b.namespace);
-    let ready = workloads
-        .filter(|pods| pods.iter().all(|pod| !is_own(pod) && pod.status == "Running" && pod.ready.0 == pod.ready.1));
+    let ready = workloads.filter(|pods| pods.iter().all(|pod| !is_own(pod) && pod.state == PodState::Ready));
     ready.filter_map(|pods| Some(format!("{}: {1} of {1} ready", pods.first()?.workload, pods.len()))).collect()
 }
 

@@ -11,7 +11,7 @@ use crate::{
     paint::{Node, el},
     world_link::Scene,
 };
-use protocol::{Power, Role};
+use protocol::{Part, Power, Role};
 
 /// The length of an arrowhead, and the radius of a bend.
 const HEAD: f32 = 7.5;
@@ -26,7 +26,7 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
     let (mut mood, mut has_head) = ("", true);
     if edge.is_between_members() {
         // Members only talk to the leader, or to one that wants to lead.
-        let rank = |name: &str| match scene.members.iter().find(|member| member.name == name) {
+        let rank = |part: &Part| match scene.members.iter().find(|member| part.member() == Some(&member.name)) {
             Some(member) if member.power != Power::Running => 0,
             Some(member) if matches!(member.role, Role::Candidate | Role::PreCandidate) => 2,
             Some(member) => u8::from(member.role == Role::Leader),
@@ -43,7 +43,7 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
     }
     match broken {
         Some(_) => mood = " broken",
-        None if states[1] == State::Absent && !edge.b.starts_with("pods ") => mood = " absent",
+        None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_)) => mood = " absent",
         None => {}
     }
     let mut group = el("g", &format!("edge {}{mood}", Family::of(&edge.a).class()));

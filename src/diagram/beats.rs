@@ -2,8 +2,8 @@
 //! milliseconds, so only its changes are shown, one after the other, each followed by its immediate effects.
 
 use super::schedule::{Slot, is_routine};
-use crate::component::{Family, LEARNER};
-use protocol::{WireFate, WireKind, WireMessage};
+use crate::component::Family;
+use protocol::{Part, WireFate, WireKind, WireMessage};
 
 /// The time from one change to the next, and the duration of a message, in milliseconds.
 const BEAT: f64 = 520.0;
@@ -34,13 +34,13 @@ pub struct Beats {
     /// The changes that are still to be seen, by their words.
     changes: Vec<String>,
     /// The senders and receivers of the effects of the latest change.
-    effects: Vec<(String, String)>,
+    effects: Vec<(Part, Part)>,
     next_sample: f64,
 }
 
 /// Whether a component or the learner sends a request to an API server.
 fn is_call(message: &WireMessage) -> bool {
-    let is_front = |name: &str| matches!(Family::of(name), Family::ApiServer | Family::Balancer);
+    let is_front = |part: &Part| matches!(Family::of(part), Family::ApiServer | Family::Balancer);
     message.kind == WireKind::Request && is_front(&message.to) && !is_front(&message.from)
 }
 
@@ -69,7 +69,7 @@ impl Beats {
             let writes = |other: &WireMessage| other.root == message.root && other.gist.is_change && is_call(other);
             return if all.iter().any(writes) { Choice::Omitted } else { Choice::Usual };
         }
-        if message.from == LEARNER && !message.gist.words.is_empty() {
+        if message.from == Part::Learner && !message.gist.words.is_empty() {
             return Choice::Usual;
         }
         let lane = (message.from.clone(), message.to.clone());
@@ -85,7 +85,7 @@ impl Beats {
 
     fn change(&mut self, message: &WireMessage, now: f64) -> Choice {
         // A new command is shown at once.
-        if self.next <= now || message.from == LEARNER && !self.changes.contains(&message.gist.words) {
+        if self.next <= now || message.from == Part::Learner && !self.changes.contains(&message.gist.words) {
             (self.next, self.changes) = (now, Vec::new());
         }
         if self.next > now + LAG || self.changes.contains(&message.gist.words) {
@@ -131,8 +131,8 @@ mod tests {
     #[test]
     fn each_kind_of_change_is_shown_once_and_in_order() {
         let all = [
-            call(LEARNER, "get deployments", 1),
-            call(LEARNER, "patch deployments/scale", 1),
+            call("learner", "get deployments", 1),
+            call("learner", "patch deployments/scale", 1),
             call("kube-controller-manager", "create pods", 1),
             call("kube-controller-manager", "create pods", 1),
             call("kube-scheduler", "bind pod to worker1", 1),

@@ -6,8 +6,8 @@ use super::{
     layout::{EDGE, Look, Picture, Point, Rect, TITLE, WIDE},
     workers,
 };
-use crate::component::{CONTROL_PLANE, LEARNER, named, title};
-use protocol::Nodes;
+use crate::component::title;
+use protocol::{Nodes, Part, Program};
 
 /// The size of a member's card.
 const CARD: Point = (134.0, 66.0);
@@ -23,6 +23,7 @@ const ASKS: &[&str] = &["reads and writes keys", "reads,\nwrites"];
 /// Lays out an etcd cluster with these members, for a space of this size in CSS pixels.
 pub fn picture(size: Point, members: &[String]) -> Picture {
     let mut picture = Picture::for_room(size);
+    let members: Vec<Part> = members.iter().cloned().map(Part::Member).collect();
     let width = picture.width - 2.0 * EDGE;
     let is_wide = picture.width >= WIDE;
     let (you, frame, absent) = if is_wide {
@@ -35,13 +36,13 @@ pub fn picture(size: Point, members: &[String]) -> Picture {
         let absent = Rect::new(EDGE, frame.bottom() + WATCHES + 6.0, width, ABSENT.1);
         (Rect::centered((frame.center().0, 22.0), 104.0, 40.0), frame, absent)
     };
-    picture.put(LEARNER, "You", "etcdctl", Look::Chip, you);
+    picture.put(&Part::Learner, "You", "etcdctl", Look::Chip, you);
     picture.frames.push(("cluster-frame", frame));
     picture.captions.push(("heading", (frame.x + 10.0, frame.y + 17.0), "etcd"));
     let area = Rect::new(frame.x + 12.0, frame.y + 28.0, frame.w - 24.0, frame.h - 40.0);
     let cards: Vec<Rect> = (0..members.len()).map(|index| card(area, index, members.len(), is_wide)).collect();
     for (member, card) in members.iter().zip(&cards) {
-        let label = if members.len() == 1 { title(member) } else { member.clone() };
+        let label = if members.len() == 1 { title(member) } else { member.to_string() };
         picture.put(member, &label, "", Look::Member, *card);
     }
     let (x, y) = you.center();
@@ -49,9 +50,9 @@ pub fn picture(size: Point, members: &[String]) -> Picture {
         let to = card.center();
         let bend = if is_wide { (x, to.1) } else { (to.0, y) };
         if index == 0 {
-            picture.arrow(LEARNER, member, ASKS, vec![you.exit(to), card.exit((x, y))]);
+            picture.arrow(&Part::Learner, member, ASKS, vec![you.exit(to), card.exit((x, y))]);
         } else if members.len() == 3 {
-            picture.arrow(LEARNER, member, &ASKS[..1], vec![you.exit(bend), bend, card.exit(bend)]);
+            picture.arrow(&Part::Learner, member, &ASKS[..1], vec![you.exit(bend), bend, card.exit(bend)]);
         }
         for (other, far) in members.iter().zip(&cards).skip(index + 1) {
             picture.arrow(member, other, REPLICATES, vec![card.exit(far.center()), far.exit(to)]);
@@ -94,13 +95,13 @@ fn outlines(picture: &mut Picture, within: Rect) {
     let mut y = within.y + FOLD;
     for index in 0..Nodes::FEW.count() {
         let node = Nodes::FEW.name(index);
-        let parts: &[&str] = if index == 0 { &CONTROL_PLANE } else { &[] };
+        let parts: &[Program] = if index == 0 { &Program::CONTROL_PLANE } else { &[] };
         let frame = Rect { y, h: TITLE + 28.0 * parts.len() as f32 + 32.0, ..within };
         let title = Rect::new(frame.x + 3.0, y + 2.0, frame.w - 6.0, FOLD);
-        picture.put(&named(&node), &node, "", Look::Node(title), frame);
+        picture.put(&Part::Node(node.clone()), &node, "", Look::Node(title), frame);
         let mut row = Rect { y: y + TITLE + 1.0, h: 24.0, ..frame.inset(7.0) };
         for part in parts {
-            picture.put(part, part, "", Look::Chip, row);
+            picture.put(&part.all(), part.name(), "", Look::Chip, row);
             row.y += 28.0;
         }
         workers::own(picture, &node, row);
@@ -114,7 +115,6 @@ mod tests {
         super::layout::tests::{ROOMS, check},
         *,
     };
-    use crate::component::ON_EVERY_NODE;
 
     fn cluster(size: Point, count: u8) -> Picture {
         picture(size, &(0..count).map(|index| format!("etcd-{index}")).collect::<Vec<_>>())
@@ -132,9 +132,10 @@ mod tests {
     #[test]
     fn every_component_in_the_notes_is_drawn() {
         for picture in ROOMS.map(|size| cluster(size, 3)) {
-            let own = ON_EVERY_NODE.map(|part| format!("{part} worker2"));
-            for name in own.iter().map(String::as_str).chain(CONTROL_PLANE).chain(["etcd-2", "node controlplane"]) {
-                assert!(picture.find(name).is_some(), "{name}");
+            let own = Program::ON_EVERY_NODE.map(|program| program.on("worker2"));
+            let others = ["etcd-2", "node controlplane"].map(Part::from);
+            for name in own.into_iter().chain(Program::CONTROL_PLANE.map(Program::all)).chain(others) {
+                assert!(picture.find(&name).is_some(), "{name}");
             }
         }
     }
@@ -142,10 +143,10 @@ mod tests {
     #[test]
     fn a_message_and_its_response_share_a_line() {
         let picture = cluster(ROOMS[0], 3);
-        let there = picture.way("etcd-0", "etcd-1").expect("members talk");
-        let mut back = picture.way("etcd-1", "etcd-0").expect("members talk");
+        let there = picture.way(&"etcd-0".into(), &"etcd-1".into()).expect("members talk");
+        let mut back = picture.way(&"etcd-1".into(), &"etcd-0".into()).expect("members talk");
         back.reverse();
         assert_eq!(there, back);
-        assert_eq!(picture.way("etcd-0", "nobody"), None);
+        assert_eq!(picture.way(&"etcd-0".into(), &"nobody".into()), None);
     }
 }

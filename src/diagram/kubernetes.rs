@@ -6,8 +6,7 @@ use super::{
     layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE, WIDE},
     workers,
 };
-use crate::component::{BALANCER, CONTROL_PLANE, LEARNER, ON_EVERY_NODE, named};
-use protocol::Nodes;
+use protocol::{Nodes, Part, Program};
 
 /// The requirements for the layout besides the components.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -61,7 +60,7 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let strip = if wants.services { STRIP } else { 0.0 };
     let top = bottom + reach;
     let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - strip - top);
-    let bottom = workers::place(&mut picture, nodes, within, (name, hub));
+    let bottom = workers::place(&mut picture, nodes, within, (&name, hub));
     picture.strip = wants.services.then(|| Rect::new(EDGE, bottom + 6.0, within.w, STRIP - 6.0));
     picture.finish(bottom + strip + EDGE)
 }
@@ -73,7 +72,7 @@ impl Town<'_> {
     }
 
     /// Places the learner, with an arrow to the hub, and the pods without a node; in a wide layout, in `waiting`.
-    fn outside(&mut self, name: &str, hub: Rect, waiting: Rect) {
+    fn outside(&mut self, name: &Part, hub: Rect, waiting: Rect) {
         let y = hub.center().1;
         let (you, way, pods) = if self.is_wide {
             let you = Rect::new(EDGE, y - 20.0, 60.0, 40.0);
@@ -83,8 +82,8 @@ impl Town<'_> {
             let waiting = Rect::new(COLUMN, EDGE, self.picture.width - COLUMN - EDGE, 52.0);
             (you, vec![(8.0, you.bottom()), (8.0, y), (hub.x, y)], waiting)
         };
-        self.picture.put(LEARNER, "You", "kubectl", Look::Chip, you);
-        self.picture.arrow(LEARNER, name, ASKS, way);
+        self.picture.put(&Part::Learner, "You", "kubectl", Look::Chip, you);
+        self.picture.arrow(&Part::Learner, name, ASKS, way);
         self.picture.rooms.push(Room { node: String::new(), pods, fold: None });
     }
 
@@ -94,7 +93,7 @@ impl Town<'_> {
         let fold = if frame.w >= 480.0 { 230.0 } else { 56.0 };
         let is_beside = self.is_wide || frame.w >= 480.0;
         let title = Rect::new(frame.x + 3.0, frame.y + 2.0, frame.w - if is_beside { fold + 12.0 } else { 6.0 }, FOLD);
-        self.picture.put(&named(node), label, job, Look::Node(title), frame);
+        self.picture.put(&Part::Node(node.into()), label, job, Look::Node(title), frame);
         let (inner, mut y) = (frame.inset(GAP), frame.y + TITLE + 2.0);
         let fold = if is_beside {
             Rect::new(inner.right() - fold, title.y, fold, FOLD)
@@ -112,7 +111,7 @@ impl Town<'_> {
         for row in others.chunks(((inner.w / 104.0) as usize).max(1)) {
             for (column, name) in (0_u8..).zip(row) {
                 let at = Rect::new(inner.x + 104.0 * f32::from(column), y, 98.0, 38.0);
-                self.picture.put(name, name, "", Look::Store, at);
+                self.picture.put(&Part::Member((*name).clone()), name, "", Look::Store, at);
             }
             y += 44.0;
         }
@@ -120,28 +119,28 @@ impl Town<'_> {
     }
 
     fn close(&mut self, node: &str, bottom: f32) {
-        let name = named(node);
-        if let Some(placed) = self.picture.placed.iter_mut().find(|placed| placed.name == name) {
+        let name = Part::Node(node.into());
+        if let Some(placed) = self.picture.placed.iter_mut().find(|placed| placed.part == name) {
             placed.rect.h = bottom - placed.rect.y;
         }
     }
 
-    /// Places a component of the control plane, with the longest name that fits. Returns its name.
-    fn process(&mut self, node: &str, index: usize, rect: Rect) -> String {
-        let (labels, job): (&[&str], _) = match index {
-            0 => (&[CONTROL_PLANE[0], "apiserver"], "checks every request; the only client of etcd"),
-            1 => (&[CONTROL_PLANE[1], "scheduler"], "picks a node for a pod"),
-            _ => (&[CONTROL_PLANE[2], "controller-manager", "controllers"], "keeps the desired state"),
+    /// Places a component of the control plane, with the longest name that fits.
+    fn process(&mut self, node: &str, program: Program, rect: Rect) -> Part {
+        let (labels, job): (&[&str], _) = match program {
+            Program::ApiServer => (&[program.name(), "apiserver"], "checks every request; the only client of etcd"),
+            Program::Scheduler => (&[program.name(), "scheduler"], "picks a node for a pod"),
+            _ => (&[program.name(), "controller-manager", "controllers"], "keeps the desired state"),
         };
-        let name = self.nodes.process(CONTROL_PLANE[index], node);
+        let name = self.nodes.part(program, node);
         let label = first_fitting(labels, 12.0 * BOLD, rect.w - 6.0);
-        self.picture.put(&name, label, job, if index == 0 { Look::Hub } else { Look::Chip }, rect);
+        self.picture.put(&name, label, job, if program == Program::ApiServer { Look::Hub } else { Look::Chip }, rect);
         name
     }
 
     /// Places the only control plane node. Returns the hub and the bottom of the node.
-    fn single(&mut self) -> (&'static str, Rect, f32) {
-        let (node, api) = (self.nodes.name(0), CONTROL_PLANE[0]);
+    fn single(&mut self) -> (Part, Rect, f32) {
+        let (node, api) = (self.nodes.name(0), Program::ApiServer.all());
         let (left, top) = self.corner(COLUMN);
         let frame = Rect::new(left, top, self.picture.width - EDGE - left, 0.0);
         let mut y = self.head(&node, ("Control plane", "controlplane"), frame);
@@ -154,23 +153,29 @@ impl Town<'_> {
         let hub = Rect { y: y + 38.0 + self.reach, h: 40.0, ..inner };
         let unit = (inner.w - 2.0 * GAP) / 100.0;
         let mut x = inner.x;
-        for (index, share, words) in [(2, 43.0, CONTROLS), (1, 32.0, SCHEDULES), (0, 25.0, STORES)] {
+        let callers = [
+            (Program::ControllerManager, 43.0, CONTROLS),
+            (Program::Scheduler, 32.0, SCHEDULES),
+            (Program::ApiServer, 25.0, STORES),
+        ];
+        for (program, share, words) in callers {
             let rect = Rect::new(x, y, unit * share, 38.0);
             let way = [(rect.center().0, rect.bottom()), (rect.center().0, hub.y)];
-            if index == 0 {
-                self.picture.put(&node, "etcd", "holds the state", Look::Store, rect);
-                self.picture.arrow(api, &node, words, vec![way[1], way[0]]);
+            if program == Program::ApiServer {
+                let store = Part::Member(node.clone());
+                self.picture.put(&store, "etcd", "holds the state", Look::Store, rect);
+                self.picture.arrow(&api, &store, words, vec![way[1], way[0]]);
             } else {
-                let name = self.process(&node, index, rect);
-                self.picture.arrow(&name, api, words, way.to_vec());
+                let name = self.process(&node, program, rect);
+                self.picture.arrow(&name, &api, words, way.to_vec());
             }
             x = rect.right() + GAP;
         }
-        self.process(&node, 0, hub);
+        self.process(&node, Program::ApiServer, hub);
         if self.is_wide {
             self.own_column(&node, hub);
         }
-        self.outside(api, hub, Rect::new(EDGE, 0.0, COLUMN - GAP, hub.y - 10.0));
+        self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - GAP, hub.y - 10.0));
         self.close(&node, hub.bottom() + GAP);
         (api, hub, hub.bottom() + GAP)
     }
@@ -179,21 +184,21 @@ impl Town<'_> {
     fn own_column(&mut self, node: &str, hub: Rect) {
         let at = |y: f32| Rect::new(hub.right() + 16.0, hub.y + y, 78.0, OWN);
         let rects = [at(-4.0), at(21.0), at(-44.0)];
-        let names = ON_EVERY_NODE.map(|part| format!("{part} {node}"));
+        let names = Program::ON_EVERY_NODE.map(|program| program.on(node));
         for ((name, label), rect) in names.iter().zip(workers::LABELS).zip(rects) {
             self.picture.put(name, label, "", Look::Minor, rect);
         }
         self.picture.captions.push(("caption", (rects[2].x + 4.0, rects[2].y - 6.0), "node agents"));
         for (name, rect) in names.iter().zip(&rects[..2]) {
             let y = rect.center().1;
-            self.picture.arrow(name, CONTROL_PLANE[0], &[], vec![(rect.x, y), (hub.right(), y)]);
+            self.picture.arrow(name, &Program::ApiServer.all(), &[], vec![(rect.x, y), (hub.right(), y)]);
         }
         let x = rects[0].center().0;
         self.picture.arrow(&names[0], &names[2], &[], vec![(x, rects[0].y), (x, rects[2].bottom())]);
     }
 
     /// Places several control plane nodes above their load balancer. Returns the hub and its bottom.
-    fn several(&mut self) -> (&'static str, Rect, f32) {
+    fn several(&mut self) -> (Part, Rect, f32) {
         let count = self.nodes.control_planes;
         let (left, top) = self.corner(0.0);
         let step = (self.picture.width - EDGE - left + 5.0) / f32::from(count);
@@ -205,12 +210,12 @@ impl Town<'_> {
         let bottom = stacks.iter().map(|(_, api)| api.bottom() + 6.0).fold(0.0, f32::max);
         let (from, to) = if self.is_wide { (COLUMN + 8.0, COLUMN + 6.0) } else { (left + GAP, EDGE) };
         let hub = Rect::new(from, bottom + self.reach - 10.0, self.picture.width - from - to, 24.0);
-        self.picture.put(BALANCER, BALANCER, "", Look::Hub, hub);
+        self.picture.put(&Part::Balancer, "load balancer", "", Look::Hub, hub);
         for (index, (node, (store, api))) in names.iter().zip(&stacks).enumerate() {
             self.close(node, bottom);
             let x = hub.center().0.clamp(api.x + 20.0, api.right() - 20.0);
             let way = vec![(x, hub.y), (x, api.bottom())];
-            self.picture.arrow(BALANCER, &self.nodes.process(CONTROL_PLANE[0], node), &["forwards"], way);
+            self.picture.arrow(&Part::Balancer, &Program::ApiServer.on(node), &["forwards"], way);
             for (before, (other, (to, _))) in names.iter().zip(&stacks).enumerate().take(index) {
                 let (y, lane) = (store.center().1, store.y - 7.0);
                 let (start, end) = (to.center().0, store.center().0);
@@ -218,11 +223,12 @@ impl Town<'_> {
                     1 => vec![(to.right(), y), (store.x, y)],
                     _ => vec![(start, to.y), (start, lane), (end, lane), (end, store.y)],
                 };
-                self.picture.arrow(other, node, if index - before == 1 { REPLICATES } else { &[] }, way);
+                let [a, b] = [other, node].map(|name| Part::Member(name.clone()));
+                self.picture.arrow(&a, &b, if index - before == 1 { REPLICATES } else { &[] }, way);
             }
         }
-        self.outside(BALANCER, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, 52.0));
-        (BALANCER, hub, hub.bottom())
+        self.outside(&Part::Balancer, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, 52.0));
+        (Part::Balancer, hub, hub.bottom())
     }
 
     /// Places the components of one of several control plane nodes. Returns the places of etcd and the API server.
@@ -231,7 +237,8 @@ impl Town<'_> {
         let y = workers::own(&mut self.picture, node, Rect { y, h: OWN, ..inner }) + 12.0;
         let (middle, is_narrow) = (inner.center().0, inner.w < 180.0);
         let store = Rect::new(middle - 42.0, y, 84.0, 36.0);
-        self.picture.put(node, "etcd", "", Look::Store, store);
+        let member = Part::Member(node.into());
+        self.picture.put(&member, "etcd", "", Look::Store, store);
         let y = store.bottom() + if is_narrow { 14.0 } else { 5.0 };
         let (controllers, scheduler) = if is_narrow {
             let upper = Rect::new(inner.x + 20.0, y, inner.w - 22.0, 24.0);
@@ -241,10 +248,12 @@ impl Town<'_> {
             (left, Rect { x: middle + 9.0, ..left })
         };
         let hub = Rect { y: scheduler.bottom() + 13.0, h: 24.0, ..inner };
-        let api = self.process(node, 0, hub);
+        let api = self.process(node, Program::ApiServer, hub);
         let lane = if is_narrow { controllers.right() - 6.0 } else { controllers.center().0 };
-        for (index, rect, x) in [(2, controllers, lane), (1, scheduler, scheduler.center().0)] {
-            let name = self.process(node, index, rect);
+        for (program, rect, x) in
+            [(Program::ControllerManager, controllers, lane), (Program::Scheduler, scheduler, scheduler.center().0)]
+        {
+            let name = self.process(node, program, rect);
             self.picture.arrow(&name, &api, &[], vec![(x, rect.bottom()), (x, hub.y)]);
         }
         let way = if is_narrow {
@@ -253,7 +262,7 @@ impl Town<'_> {
         } else {
             vec![(middle, hub.y), (middle, store.bottom())]
         };
-        self.picture.arrow(&api, node, &[], way);
+        self.picture.arrow(&api, &member, &[], way);
         (store, hub)
     }
 }
@@ -282,11 +291,11 @@ mod tests {
             let picture = cluster(control_planes, workers, size, &["controlplane".into()]);
             check(&picture, &about);
             for room in picture.rooms.iter().filter(|room| !room.node.is_empty()) {
-                let own = named(&room.node);
+                let own = Part::Node(room.node.clone());
                 let home = picture.find(&own).map(|placed| placed.rect);
                 assert!(home.is_some_and(|home| home.contains(room.pods)), "the pods leave {own}: {about}");
-                for placed in picture.placed.iter().filter(|placed| placed.name != own && room.pods.h > 0.0) {
-                    assert!(!room.pods.overlaps(placed.rect), "the pods of {own} lie on {}: {about}", placed.name);
+                for placed in picture.placed.iter().filter(|placed| placed.part != own && room.pods.h > 0.0) {
+                    assert!(!room.pods.overlaps(placed.rect), "the pods of {own} lie on {}: {about}", placed.part);
                 }
             }
         }
@@ -303,7 +312,7 @@ mod tests {
                 ("kubelet worker1", "kube-apiserver"),
                 ("kube-proxy worker1", "kube-apiserver"),
             ] {
-                let edge = picture.edges.iter().find(|edge| edge.a == a && edge.b == b);
+                let edge = picture.edges.iter().find(|edge| edge.a == a.into() && edge.b == b.into());
                 assert!(edge.is_some_and(|edge| edge.label.is_some()), "{a} to {b} in {size:?}");
             }
         }
@@ -319,7 +328,10 @@ mod tests {
     #[test]
     fn messages_from_a_crowd_take_the_shared_arrow() {
         let picture = cluster(3, 50, ROOMS[0], &[]);
-        let way = picture.way(BALANCER, "kubelet worker7").unwrap_or_default();
-        assert_eq!((way.len(), way.last().copied()), (3, picture.find("node worker7").map(|node| node.rect.center())));
+        let way = picture.way(&Part::Balancer, &Program::Kubelet.on("worker7")).unwrap_or_default();
+        assert_eq!(
+            (way.len(), way.last().copied()),
+            (3, picture.find(&"node worker7".into()).map(|node| node.rect.center()))
+        );
     }
 }

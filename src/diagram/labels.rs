@@ -120,8 +120,13 @@ mod tests {
     fn a_label_avoids_components_and_gets_shorter_if_it_has_to() {
         let label = |walls: &[f32]| {
             let mut picture = Picture { width: 400.0, height: 100.0, ..Picture::default() };
-            walls.iter().for_each(|x| picture.put("wall", "", "", Look::Chip, Rect::new(*x, 0.0, 10.0, 100.0)));
-            picture.arrow("a", "b", &["stores all objects", "stores"], vec![(150.0, 10.0), (150.0, 90.0)]);
+            walls.iter().for_each(|x| picture.put(&"wall".into(), "", "", Look::Chip, Rect::new(*x, 0.0, 10.0, 100.0)));
+            picture.arrow(
+                &"a".into(),
+                &"b".into(),
+                &["stores all objects", "stores"],
+                vec![(150.0, 10.0), (150.0, 90.0)],
+            );
             place(&mut picture);
             picture.edges[0].label.map(|(words, rect)| (words, rect.x > 150.0))
         };

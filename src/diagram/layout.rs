@@ -1,6 +1,7 @@
 //! The positions of everything on the diagram, in units of its view box. A unit is at least a pixel.
 
-use crate::component::{Family, ON_EVERY_NODE, is_meant, named};
+use crate::component::is_meant;
+use protocol::{Part, Program};
 
 /// A point on the diagram.
 pub type Point = (f32, f32);
@@ -85,8 +86,7 @@ pub enum Look {
 /// A component with its position.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Placed {
-    /// The name, as used in messages and accessible names.
-    pub name: String,
+    pub part: Part,
     /// The displayed label, without text that the surrounding box already contains.
     pub label: String,
     /// What it does, in a few words; shown if there is room.
@@ -95,11 +95,11 @@ pub struct Placed {
     pub rect: Rect,
 }
 
-/// An arrow from a caller `a` to `b`. An id of the notes, such as `kubelet`, stands for all components of its kind.
+/// An arrow from a caller `a` to `b`. A program without a node stands for all of its processes.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Edge {
-    pub a: String,
-    pub b: String,
+    pub a: Part,
+    pub b: Part,
     pub points: Vec<Point>,
     /// What the caller does: the best wording first, then shorter ones. A line break divides lines.
     pub words: &'static [&'static str],
@@ -108,18 +108,18 @@ pub struct Edge {
 }
 
 impl Edge {
-    pub fn new(a: &str, b: &str, points: Vec<Point>) -> Self {
-        Self { a: a.to_owned(), b: b.to_owned(), points, words: &[], label: None }
+    pub fn new(a: &Part, b: &Part, points: Vec<Point>) -> Self {
+        Self { a: a.clone(), b: b.clone(), points, words: &[], label: None }
     }
 
     /// Whether it stands for the arrows of all workers.
     pub fn is_shared(&self) -> bool {
-        ON_EVERY_NODE.contains(&self.a.as_str())
+        matches!(self.a, Part::Process(Program::Kubelet | Program::KubeProxy, None))
     }
 
     /// Whether it is between two etcd members, of which either can be the caller.
     pub fn is_between_members(&self) -> bool {
-        Family::of(&self.a) == Family::Etcd && Family::of(&self.b) == Family::Etcd
+        matches!((&self.a, &self.b), (Part::Member(_), Part::Member(_)))
     }
 }
 
@@ -172,31 +172,31 @@ impl Picture {
         self
     }
 
-    pub fn put(&mut self, name: &str, label: &str, job: &'static str, look: Look, rect: Rect) {
-        self.placed.push(Placed { name: name.to_owned(), label: label.to_owned(), job, look, rect });
+    pub fn put(&mut self, part: &Part, label: &str, job: &'static str, look: Look, rect: Rect) {
+        self.placed.push(Placed { part: part.clone(), label: label.to_owned(), job, look, rect });
     }
 
-    pub fn arrow(&mut self, a: &str, b: &str, words: &'static [&'static str], points: Vec<Point>) {
+    pub fn arrow(&mut self, a: &Part, b: &Part, words: &'static [&'static str], points: Vec<Point>) {
         self.edges.push(Edge { words, ..Edge::new(a, b, points) });
     }
 
-    pub fn find(&self, name: &str) -> Option<&Placed> {
-        self.placed.iter().find(|placed| placed.name == name)
+    pub fn find(&self, part: &Part) -> Option<&Placed> {
+        self.placed.iter().find(|placed| placed.part == *part)
     }
 
     /// Finds a component, or the node it runs on if that is in a crowd.
-    pub fn stands(&self, name: &str) -> Option<&Placed> {
-        self.find(name).or_else(|| self.find(&named(name.rsplit(' ').next()?)))
+    pub fn stands(&self, part: &Part) -> Option<&Placed> {
+        self.find(part).or_else(|| self.find(&Part::Node(part.node()?.into())))
     }
 
     /// The path of a message, which follows the arrow between the components, if there is one.
-    pub fn way(&self, from: &str, to: &str) -> Option<Vec<Point>> {
-        let forward = |from: &str, to: &str| {
-            let exact = self.edges.iter().find(|edge| edge.b == to && edge.a == from);
+    pub fn way(&self, from: &Part, to: &Part) -> Option<Vec<Point>> {
+        let forward = |from: &Part, to: &Part| {
+            let exact = self.edges.iter().find(|edge| edge.b == *to && edge.a == *from);
             if let Some(edge) = exact {
                 return Some(edge.points.clone());
             }
-            let shared = self.edges.iter().find(|edge| edge.b == to && is_meant(&edge.a, from))?;
+            let shared = self.edges.iter().find(|edge| edge.b == *to && is_meant(&edge.a, from))?;
             Some([&[self.stands(from)?.rect.center()], &shared.points[..]].concat())
         };
         let back = || forward(to, from).map(|way| way.into_iter().rev().collect());
@@ -255,17 +255,17 @@ pub mod tests {
     pub fn check(picture: &Picture, about: &str) {
         let whole = Rect::new(0.0, 0.0, picture.width, picture.height);
         for (index, a) in picture.placed.iter().enumerate() {
-            assert!(whole.contains(a.rect), "{} leaves the picture: {about}, {:?}", a.name, a.rect);
-            assert!(a.rect.h >= 22.0 && a.rect.w >= 24.0, "{} is too small: {about}", a.name);
+            assert!(whole.contains(a.rect), "{} leaves the picture: {about}, {:?}", a.part, a.rect);
+            assert!(a.rect.h >= 22.0 && a.rect.w >= 24.0, "{} is too small: {about}", a.part);
             let is_node = matches!(a.look, Look::Node(_));
             for b in &picture.placed[index + 1..] {
                 let holds = is_node && a.rect.contains(b.rect);
-                assert!(holds || !a.rect.inset(0.1).overlaps(b.rect), "{} lies on {}: {about}", a.name, b.name);
+                assert!(holds || !a.rect.inset(0.1).overlaps(b.rect), "{} lies on {}: {about}", a.part, b.part);
             }
             let solid = if let Look::Node(title) = a.look { title } else { a.rect };
             for edge in &picture.edges {
                 let crosses = super::super::labels::crosses(&edge.points, solid.inset(1.0));
-                assert!(!crosses, "the arrow from {} to {} crosses {}: {about}", edge.a, edge.b, a.name);
+                assert!(!crosses, "the arrow from {} to {} crosses {}: {about}", edge.a, edge.b, a.part);
             }
         }
     }

@@ -7,10 +7,10 @@ use super::{
     schedule::{Schedule, Slot, is_heartbeat},
 };
 use crate::{
-    component::{Family, LEARNER, is_meant},
+    component::{Family, is_meant},
     dom,
 };
-use protocol::{WireFate, WireKind, WireMessage};
+use protocol::{Part, WireFate, WireKind, WireMessage};
 use std::cell::RefCell;
 use std::rc::Rc;
 use web_sys::Element;
@@ -154,7 +154,7 @@ impl Packets {
 /// Whether a message is shown with its words: the requests of the learner, and those of components for a change.
 fn has_words(message: &WireMessage) -> bool {
     let is_change = message.gist.is_change && matches!(Family::of(&message.to), Family::ApiServer | Family::Balancer);
-    let is_wanted = message.from == LEARNER || is_change && Family::of(&message.from) != Family::Balancer;
+    let is_wanted = message.from == Part::Learner || is_change && Family::of(&message.from) != Family::Balancer;
     message.kind == WireKind::Request && is_wanted && !message.gist.words.is_empty()
 }
 

@@ -11,7 +11,7 @@ use crate::{
     paint::{Node, el},
     world_link::Known,
 };
-use protocol::{PodPhase, PodView};
+use protocol::{Part, PodState, PodView};
 use std::sync::Arc;
 
 /// The minimum size of a tile with a name and a state.
@@ -82,8 +82,10 @@ impl Homes {
     pub fn of(picture: &Picture) -> Self {
         let room = |name: &str| picture.rooms.iter().position(|room| room.node == name);
         let mut homes = Self { nodes: Vec::new(), elsewhere: room("") };
-        for name in picture.placed.iter().filter_map(|placed| placed.name.strip_prefix("node ")) {
-            if let Err(at) = homes.find(name) {
+        for placed in &picture.placed {
+            if let Part::Node(name) = &placed.part
+                && let Err(at) = homes.find(name)
+            {
                 homes.nodes.insert(at, (name.to_owned(), room(name)));
             }
         }
@@ -306,16 +308,14 @@ fn state(pod: &PodView, with_revision: bool, room: f32) -> String {
 
 /// The shape and the class for a pod, which show its phase and whether it is healthy.
 fn mark(pod: &PodView) -> (&'static str, &'static str) {
-    match pod.phase {
-        _ if pod.status == "Terminating" => ("leaves", BAR),
-        // The container runtime is retrying.
-        _ if pod.status.contains("BackOff") || pod.status.contains("Err") => ("fails", CROSS),
-        PodPhase::Pending => ("waits", DISC),
-        PodPhase::Running if pod.ready.0 < pod.ready.1 => ("waits", RING_AND_DOT),
-        PodPhase::Running => ("runs", DISC),
-        PodPhase::Succeeded => ("leaves", TICK),
-        PodPhase::Failed => ("fails", CROSS),
-        PodPhase::Unknown => ("waits", DIAMOND),
+    match pod.state {
+        PodState::Starting => ("waits", DISC),
+        PodState::Unschedulable => ("waits", DIAMOND),
+        PodState::NotReady => ("waits", RING_AND_DOT),
+        PodState::Ready => ("runs", DISC),
+        PodState::Failing => ("fails", CROSS),
+        PodState::Terminating => ("leaves", BAR),
+        PodState::Completed => ("leaves", TICK),
     }
 }
 
@@ -328,7 +328,8 @@ mod tests {
             namespace: namespace.into(),
             name: name.into(),
             node: node.into(),
-            phase: PodPhase::Running,
+            phase: protocol::PodPhase::Running,
+            state: PodState::Ready,
             status: "Running".into(),
             ready: (1, 1),
             workload: "web".into(),

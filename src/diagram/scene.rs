@@ -12,6 +12,7 @@ use crate::{
     reactive::RwSignal,
     world_link::{Known, Scene, WorldLink},
 };
+use protocol::Part;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -27,7 +28,7 @@ pub struct Stage {
     world: WorldLink,
     pub unfolded: RwSignal<Vec<String>>,
     /// The part under the pointer, or with the keyboard's focus.
-    pub pointed: RwSignal<Option<String>>,
+    pub pointed: RwSignal<Option<Part>>,
     shown: Rc<RefCell<Scene>>,
     /// The marks in the document, and the pods and Services for which they were set.
     marked: Rc<RefCell<Option<(Marks, Known)>>>,

@@ -3,8 +3,8 @@
 //! shown at once, but only a few at a time.
 
 use super::beats::{Beats, Choice};
-use crate::component::{Family, LEARNER};
-use protocol::{WireFate, WireKind, WireMessage};
+use crate::component::Family;
+use protocol::{Part, WireFate, WireKind, WireMessage};
 use std::collections::BTreeMap;
 
 /// Wall-clock milliseconds per microsecond of world time: the usual half millisecond is visible for 350 ms.
@@ -32,7 +32,7 @@ pub struct Slot {
 pub struct Schedule {
     /// The effects of commands, which wait for nothing else, and all other messages.
     stories: [Story; 2],
-    heartbeats: BTreeMap<(String, String), f64>,
+    heartbeats: BTreeMap<(Part, Part), f64>,
     beats: Beats,
 }
 
@@ -114,7 +114,7 @@ impl Story {
         self.ends.retain(|end| *end > now);
         let is_near = |before: u64| message.sent_at.checked_sub(before).is_some_and(|gap| gap <= GAP);
         let mut near = is_near(self.last_sent);
-        if message.from == LEARNER {
+        if message.from == Part::Learner {
             // A new request is shown at once, regardless of the effects of the previous one.
             if !is_near(self.last_asked) {
                 (near, self.last_start) = (false, now - SHORTEST);

@@ -43,7 +43,7 @@ pub fn draw(strip: Rect, known: &Known) -> Vec<Node> {
             .kid(el("tspan", "name").text(&name))
             .kid(el("tspan", "").with("dx", "7").text(&state));
         let id = service.part();
-        let body = button(rect("body", at, at.h / 2.0), &id, &id, &about);
+        let body = button(rect("body", at, at.h / 2.0), &id, &id.to_string(), &about);
         drawn.push(part(&format!("service {colour}"), &id).kid(body).kid(words));
         x = at.right() + 8.0;
     }

@@ -9,11 +9,11 @@ use super::{
     state::{State, role_word},
 };
 use crate::{
-    component::{Family, LEARNER, ON_EVERY_NODE, title},
+    component::{Family, title},
     paint::{Node, el},
     world_link::Scene,
 };
-use protocol::{MemberView, Power};
+use protocol::{MemberView, NodeView, Part, Power, Program};
 
 /// The number of log entries shown for each member.
 const CELLS: u64 = 12;
@@ -32,8 +32,9 @@ pub fn path_at(class: &str, d: &str, (x, y): Point) -> Node {
     el("path", class).with("d", d).with("transform", &format!("translate({} {})", tenths(x), tenths(y)))
 }
 
-/// Makes a shape the button that opens the panel of `name`. Arrow keys move between these buttons (`keys.rs`).
-pub fn button(shape: Node, name: &str, label: &str, about: &str) -> Node {
+/// Makes a shape the button that opens the panel of a part. Arrow keys move between these buttons (`keys.rs`).
+pub fn button(shape: Node, part: &Part, label: &str, about: &str) -> Node {
+    let name = &part.to_string();
     let id = format!("about-{}", name.replace([' ', '/'], "-"));
     shape
         .with("role", "button")
@@ -46,7 +47,8 @@ pub fn button(shape: Node, name: &str, label: &str, about: &str) -> Node {
 }
 
 /// The group of a part. A key from its name (FNV-1a) lets it keep its element and its focus.
-pub fn part(class: &str, name: &str) -> Node {
+pub fn part(class: &str, part: &Part) -> Node {
+    let name = &part.to_string();
     let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     el("g", &format!("part {class}")).key(name.bytes().fold(0xcbf2_9ce4_8422_2325, step)).with("data-part", name)
 }
@@ -64,24 +66,26 @@ pub fn sign(state: State, at: Point) -> Node {
 pub fn draw(placed: &Placed, scene: &Scene) -> Node {
     match placed.look {
         Look::Node(_) | Look::Tile => node(placed, scene),
-        Look::Chip | Look::Minor | Look::Hub => chip(placed, State::of(&placed.name, scene)),
+        Look::Chip | Look::Minor | Look::Hub => chip(placed, State::of(&placed.part, scene)),
         Look::Store | Look::Member => member(placed, scene),
     }
 }
 
 fn node(placed: &Placed, scene: &Scene) -> Node {
-    let Placed { name, label, rect: at, .. } = placed;
-    let status = scene.known.node(name).map(|node| node.status.as_str());
+    let Placed { part: name, label, rect: at, .. } = placed;
+    let view = name.node().and_then(|node| scene.known.node(node));
+    let status = view.map(NodeView::status);
+    let status = status.as_deref();
     let about = format!("node, {}", status.unwrap_or("not part of a cluster"));
-    let health = match status {
+    let health = match view {
         None => "absent",
-        Some("Ready") => "is-ready",
-        Some(status) if status.starts_with("Ready") => "is-cordoned",
-        Some(_) => "is-not-ready",
+        Some(view) if !view.is_ready() => "is-not-ready",
+        Some(view) if view.is_cordoned => "is-cordoned",
+        Some(_) => "is-ready",
     };
     let own = title(name);
     // A small node has no room for its components, so it shows their trouble itself.
-    let is_broken = || ON_EVERY_NODE.iter().any(|part| State::of(&format!("{part} {own}"), scene).is_broken());
+    let is_broken = || Program::ON_EVERY_NODE.iter().any(|program| State::of(&program.on(&own), scene).is_broken());
     let Look::Node(line) = placed.look else {
         let is_troubled = health == "is-not-ready" || is_broken();
         return part(&format!("node small c-node {health}{}", if is_troubled { " troubled" } else { "" }), name)
@@ -123,14 +127,14 @@ fn lines(group: Node, (x, y): Point, label: &str, second: (&str, &str)) -> Node 
 }
 
 fn chip(placed: &Placed, state: State) -> Node {
-    let Placed { name, rect: at, .. } = placed;
+    let Placed { part: name, rect: at, .. } = placed;
     let look = match placed.look {
         Look::Hub => "hub",
         Look::Minor => "chip minor",
         _ => "chip",
     };
     let size = if at.h >= 36.0 { " large" } else { "" };
-    let about = if name == LEARNER { "where kubectl and etcdctl run" } else { state.word() };
+    let about = if *name == Part::Learner { "where kubectl and etcdctl run" } else { state.word() };
     let second = match state.is_broken() {
         true if at.h >= 30.0 => ("word", state.word()),
         false if at.h >= 36.0 => ("job", first_fitting(&[placed.job, ""], SMALL, at.w - 6.0)),
@@ -143,9 +147,9 @@ fn chip(placed: &Placed, state: State) -> Node {
 }
 
 fn member(placed: &Placed, scene: &Scene) -> Node {
-    let Placed { name, rect: at, .. } = placed;
+    let Placed { part: name, rect: at, .. } = placed;
     let state = State::of(name, scene);
-    let member = scene.members.iter().find(|member| member.name == *name);
+    let member = scene.members.iter().find(|member| name.member() == Some(&member.name));
     let role = member.map_or("", role_word);
     let about = member.map_or_else(|| state.word().to_owned(), |member| describe(member, role));
     let is_store = placed.look == Look::Store;

@@ -1,10 +1,7 @@
 //! The state of a component, as the diagram shows it.
 
-use crate::{
-    component::{Family, LEARNER, named},
-    world_link::Scene,
-};
-use protocol::{MemberView, Power, Role};
+use crate::world_link::Scene;
+use protocol::{MemberView, Part, Power, Role};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum State {
@@ -20,16 +17,17 @@ pub enum State {
 
 impl State {
     /// The state of a process or of the learner.
-    pub fn of(name: &str, Scene { members, known }: &Scene) -> Self {
-        let member = || members.iter().find(|member| member.name == name);
-        let process = known.component(name).map(|component| (component.power, component.cut_off));
+    pub fn of(part: &Part, Scene { members, known }: &Scene) -> Self {
+        let member = || members.iter().find(|member| part.member() == Some(&member.name));
+        let process = known.component(part).map(|component| (component.power, component.cut_off));
         match process.or_else(|| member().map(|member| (member.power, member.cut_off))) {
             Some((Power::Stopped, _)) => Self::Stopped,
             Some((Power::Paused, _)) => Self::Paused,
             Some((Power::Running, true)) => Self::CutOff,
             Some((Power::Running, false)) => Self::Running,
-            None if name == LEARNER => Self::Running,
-            None if Family::of(name) != Family::Node && known.node(&named(node_of(name))).is_some() => Self::Missing,
+            None if *part == Part::Learner => Self::Running,
+            None if matches!(part, Part::Node(_) | Part::Pods(_)) => Self::Absent,
+            None if part.node().is_some_and(|node| known.node(node).is_some()) => Self::Missing,
             None => Self::Absent,
         }
     }
@@ -61,15 +59,6 @@ impl State {
     }
 }
 
-/// The node on which a component runs. With a single control plane node, the names of its processes omit it.
-pub fn node_of(name: &str) -> &str {
-    match name.rsplit_once(' ') {
-        Some((_, node)) => node,
-        None if name.starts_with("kube-") => "controlplane",
-        None => name,
-    }
-}
-
 /// The label for a member's role.
 pub fn role_word(member: &MemberView) -> &'static str {
     match (member.power, member.cut_off, member.role) {
@@ -88,7 +77,7 @@ pub fn role_word(member: &MemberView) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::{ComponentView, KubernetesNews, NodeView};
+    use protocol::{ComponentView, KubernetesNews, NodeState, NodeView};
 
     fn check(power: Power, cut_off: bool, role: Role, expected: &str) {
         let member = MemberView {
@@ -125,11 +114,17 @@ mod tests {
     fn a_process_that_never_ran_is_only_broken_on_a_node_of_the_cluster() {
         let mut scene = Scene::default();
         scene.known.take(KubernetesNews {
-            nodes: vec![NodeView { name: "worker1".into(), status: "NotReady".into() }],
-            components: vec![ComponentView { name: "kube-proxy worker1".into(), power: Power::Running, cut_off: true }],
+            nodes: vec![NodeView { name: "worker1".into(), state: NodeState::NotReady, is_cordoned: false }],
+            components: vec![ComponentView {
+                part: "kube-proxy worker1".into(),
+                power: Power::Running,
+                cut_off: true,
+                election: None,
+            }],
             ..KubernetesNews::default()
         });
-        let states = ["kubelet worker1", "kubelet worker2", "kube-proxy worker1"].map(|name| State::of(name, &scene));
+        let states =
+            ["kubelet worker1", "kubelet worker2", "kube-proxy worker1"].map(|name| State::of(&name.into(), &scene));
         assert_eq!(states, [State::Missing, State::Absent, State::CutOff]);
     }
 }

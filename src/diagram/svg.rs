@@ -6,7 +6,9 @@ use super::{
     kubernetes::{self, Wants},
     layout::Point,
     messages::SAVE,
-    pods, presenter,
+    pods,
+    pointing::part_of,
+    presenter,
     scene::Stage,
 };
 use crate::reactive::{Effect, Memo, RwSignal, on};
@@ -15,7 +17,7 @@ use crate::{
     world_link::{Known, WorldLink},
 };
 use leptos::prelude::*;
-use protocol::{Frame, MemberView, PodView};
+use protocol::{Frame, MemberView, Nodes, PodView};
 use std::sync::Arc;
 use wasm_bindgen::{JsCast, prelude::Closure};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
@@ -63,7 +65,7 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
         }
     });
     let point_at = move |part: Option<Element>| {
-        let name = part.and_then(|part| part.get_attribute("data-part"));
+        let name = part.as_ref().and_then(part_of);
         if pointed.get_untracked() != name {
             pointed.set(name);
         }
@@ -179,13 +181,13 @@ fn member_names(world: WorldLink) -> Vec<String> {
 /// The control plane nodes whose pods need more than one line: those with pods of the learner, and unfolded ones.
 fn open_nodes(known: &Known, unfolded: Vec<String>) -> Vec<String> {
     let mut open = unfolded;
-    let is_there = |pod: &&Arc<PodView>| pod.node.starts_with("controlplane") && !pods::is_own(pod);
+    let is_there = |pod: &&Arc<PodView>| Nodes::is_control_plane(&pod.node) && !pods::is_own(pod);
     for pod in known.pods.iter().filter(is_there) {
         if !open.contains(&pod.node) {
             open.push(pod.node.clone());
         }
     }
-    open.retain(|node| node.starts_with("controlplane"));
+    open.retain(|node| Nodes::is_control_plane(node));
     open.sort_unstable();
     open
 }
@@ -262,7 +264,7 @@ fn choose(world: WorldLink, unfolded: RwSignal<Vec<String>>, event: &Event) {
             None => all.push(node),
         });
     }
-    let name = group.get_attribute("data-part");
+    let name = part_of(&group);
     world.selected.update(|selected| *selected = if *selected == name { None } else { name });
 }
 

@@ -8,7 +8,7 @@ use super::{
     shapes::text,
 };
 use crate::paint::{Node, el};
-use protocol::WatchView;
+use protocol::{Part, WatchView};
 
 /// The distance between a watch and the line for messages.
 const ASIDE: f32 = 5.0;
@@ -17,9 +17,9 @@ const LABEL: usize = 27;
 
 /// Draws a line for each pair with watches between them, and below the members a key with the watched keys.
 pub fn lines(picture: &Picture, watches: &[WatchView]) -> Vec<Node> {
-    let mut pairs: Vec<(&str, &str)> = Vec::new();
+    let mut pairs: Vec<(&Part, &str)> = Vec::new();
     for watch in watches {
-        let pair = (watch.client.as_str(), watch.member.as_str());
+        let pair = (&watch.client, watch.member.as_str());
         if !pairs.contains(&pair) {
             pairs.push(pair);
         }
@@ -28,9 +28,9 @@ pub fn lines(picture: &Picture, watches: &[WatchView]) -> Vec<Node> {
     let (mut drawn, mut x, y) = (Vec::new(), strip.x + 4.0, strip.center().1 + 2.0);
     let dotted = |way: &[Point]| el("path", "watch").with("d", &arrows::line(way));
     for (client, member) in pairs {
-        let Some(way) = picture.way(client, member) else { continue };
+        let Some(way) = picture.way(client, &Part::Member(member.into())) else { continue };
         drawn.push(dotted(&way.iter().map(|(x, y)| (x + ASIDE, y + ASIDE)).collect::<Vec<_>>()));
-        let of = watches.iter().filter(|watch| watch.client == client && watch.member == member);
+        let of = watches.iter().filter(|watch| watch.client == *client && watch.member == member);
         let words = label(&of.collect::<Vec<_>>());
         let end = x + 26.0 + width(&words, SMALL);
         if end <= strip.right() {

@@ -6,10 +6,9 @@ use super::{
     labels::{BOLD, SMALL, first_fitting},
     layout::{Look, Picture, Point, Rect, Room, TITLE},
 };
-use crate::component::{ON_EVERY_NODE, named};
-use protocol::Nodes;
+use protocol::{Nodes, Part, Program};
 
-/// The labels of [`ON_EVERY_NODE`].
+/// The labels of [`Program::ON_EVERY_NODE`].
 pub const LABELS: [&str; 3] = ["kubelet", "kube-proxy", "runtime"];
 /// The height of a room in which pods are small squares.
 pub const DOTS: f32 = 6.0;
@@ -27,13 +26,8 @@ const WATCHES: &[&str] = &["watches\nServices"];
 const ALL_REPORT: &[&str] = &["each kubelet watches\nits pods, reports status", "kubelets\nreport"];
 const ALL_WATCH: &[&str] = &["each kube-proxy\nwatches Services", "proxies\nwatch"];
 
-/// The name of the end of an arrow to the pods of a node.
-pub fn pods_of(node: &str) -> String {
-    format!("pods {node}")
-}
-
 /// Places the workers, with arrows to the hub. Returns where they end, which can be below `within`.
-pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&str, Rect)) -> f32 {
+pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&Part, Rect)) -> f32 {
     let count = usize::from(nodes.workers).max(1);
     let node = |index: usize| nodes.name(u32::from(nodes.control_planes) + index as u32);
     let width = (within.w + GAP) / count as f32 - GAP;
@@ -43,12 +37,12 @@ pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&s
             let rect = Rect::new(within.x + (width + GAP) * index as f32, within.y, width, height);
             // The last one is mirrored, so that its arrows are below the hub.
             let callers = worker(picture, &node(index), rect, index > 0 && index + 1 == count);
-            for ((part, from), words) in ON_EVERY_NODE.iter().zip(callers).zip([REPORTS, WATCHES]) {
+            for ((part, from), words) in Program::ON_EVERY_NODE.iter().zip(callers).zip([REPORTS, WATCHES]) {
                 let (x, lane) = (from.center().0, within.y - 8.0);
                 let end = x.clamp(hub.x + 12.0, hub.right() - 12.0);
                 let bend = if end == x { vec![] } else { vec![(x, lane), (end, lane)] };
                 let way = [vec![(x, from.y)], bend, vec![(end, hub.bottom())]].concat();
-                picture.arrow(&format!("{part} {}", node(index)), name, words, way);
+                picture.arrow(&part.on(&node(index)), name, words, way);
             }
         }
         return within.y + height;
@@ -67,9 +61,9 @@ pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&s
     }
     let height = count.div_ceil(columns) as f32 * (size.1 + gap) - gap + 8.0;
     picture.frames.push(("crowd", Rect { h: height, ..within }));
-    for ((part, share), words) in ON_EVERY_NODE.iter().zip([0.42, 0.58]).zip([ALL_REPORT, ALL_WATCH]) {
+    for ((part, share), words) in Program::ON_EVERY_NODE.iter().zip([0.42, 0.58]).zip([ALL_REPORT, ALL_WATCH]) {
         let x = hub.x + hub.w * share;
-        picture.arrow(part, name, words, vec![(x, within.y), (x, hub.bottom())]);
+        picture.arrow(&part.all(), name, words, vec![(x, within.y), (x, hub.bottom())]);
     }
     within.y + height
 }
@@ -90,7 +84,7 @@ fn worker(picture: &mut Picture, node: &str, rect: Rect, is_mirrored: bool) -> [
     } else {
         (line, Rect { y: line.y - FOLD, h: FOLD, ..inner })
     };
-    picture.put(&named(node), node, "", Look::Node(title), rect);
+    picture.put(&Part::Node(node.into()), node, "", Look::Node(title), rect);
     let at = |x: f32, y: f32, w: f32| {
         Rect::new(if is_mirrored { inner.right() - x - w } else { inner.x + x }, inner.y + y, w, CHIP)
     };
@@ -109,18 +103,23 @@ fn worker(picture: &mut Picture, node: &str, rect: Rect, is_mirrored: bool) -> [
     let top = runtime.bottom() + 18.0;
     let tray = Rect { y: top, h: fold.y - top - 1.0, ..inner };
     let x = runtime.center().0;
-    picture.arrow(&names[2], &pods_of(node), &["runs containers", "runs"], vec![(x, runtime.bottom()), (x, top)]);
+    picture.arrow(
+        &names[2],
+        &Part::Pods(Some(node.into())),
+        &["runs containers", "runs"],
+        vec![(x, runtime.bottom()), (x, top)],
+    );
     picture.frames.push(("tray", tray));
     picture.rooms.push(Room { node: node.to_owned(), pods: tray.inset(3.0), fold: Some(fold) });
     [kubelet, proxy]
 }
 
-/// Places the components of [`ON_EVERY_NODE`], and returns their names.
-fn chips(picture: &mut Picture, node: &str, look: Look, rects: [Rect; 3]) -> [String; 3] {
+/// Places the components of [`Program::ON_EVERY_NODE`], and returns their names.
+fn chips(picture: &mut Picture, node: &str, look: Look, rects: [Rect; 3]) -> [Part; 3] {
     let size = if look == Look::Minor { SMALL } else { SMALL * BOLD };
-    let names = ON_EVERY_NODE.map(|part| format!("{part} {node}"));
-    for (((name, part), label), rect) in names.iter().zip(ON_EVERY_NODE).zip(LABELS).zip(rects) {
-        let label = first_fitting(&[part, label, label.trim_start_matches("kube-")], size, rect.w - 6.0);
+    let names = Program::ON_EVERY_NODE.map(|part| part.on(node));
+    for (((name, part), label), rect) in names.iter().zip(Program::ON_EVERY_NODE).zip(LABELS).zip(rects) {
+        let label = first_fitting(&[part.name(), label, label.trim_start_matches("kube-")], size, rect.w - 6.0);
         picture.put(name, label, "", look, rect);
     }
     names
@@ -143,11 +142,17 @@ pub fn own(picture: &mut Picture, node: &str, row: Rect) -> f32 {
 fn small(picture: &mut Picture, node: &str, rect: Rect) {
     let pods = if rect.h < 44.0 || rect.w < 76.0 {
         let short = node.replace("worker", "w");
-        picture.put(&named(node), first_fitting(&[node, &short], SMALL, rect.w - 18.0), "", Look::Tile, rect);
+        picture.put(
+            &Part::Node(node.into()),
+            first_fitting(&[node, &short], SMALL, rect.w - 18.0),
+            "",
+            Look::Tile,
+            rect,
+        );
         Rect::new(rect.x + 4.0, rect.bottom() - DOTS - 2.0, rect.w - 7.0, DOTS)
     } else {
         let title = Rect::new(rect.x + 1.0, rect.y + 2.0, rect.w - 2.0, FOLD);
-        picture.put(&named(node), node, "", Look::Node(title), rect);
+        picture.put(&Part::Node(node.into()), node, "", Look::Node(title), rect);
         Rect::new(rect.x + 5.0, rect.y + TITLE + 1.0, rect.w - 10.0, rect.h - TITLE - 5.0)
     };
     picture.rooms.push(Room { node: node.to_owned(), pods, fold: None });

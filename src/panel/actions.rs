@@ -3,7 +3,7 @@
 use crate::reactive::{Memo, each, live_view, on};
 use crate::world_link::WorldLink;
 use leptos::prelude::*;
-use protocol::{ComponentView, Fault, MemberView, Power};
+use protocol::{ComponentView, Fault, MemberView, Part, Power};
 
 /// The faults that apply to a process in this state.
 fn of_power(power: Power) -> Vec<(Fault, &'static str)> {
@@ -68,7 +68,7 @@ fn effect(fault: Fault) -> Option<&'static str> {
 }
 
 #[component]
-pub fn Actions(name: String) -> impl IntoView {
+pub fn Actions(name: Part) -> impl IntoView {
     let world: WorldLink = expect_context();
     let list = {
         let name = name.clone();
@@ -83,7 +83,7 @@ pub fn Actions(name: String) -> impl IntoView {
                 list
             };
             let of_etcd =
-                world.members.with(|members| members.iter().find(|member| member.name == name).map(of_member));
+                world.members.with(|members| members.iter().find(|member| member.part() == name).map(of_member));
             of_etcd.or_else(of_kubernetes).unwrap_or_default()
         })
     };
@@ -157,7 +157,7 @@ mod tests {
     #[test]
     fn kubernetes_components_can_be_stopped_and_cut_off() {
         let labels = |power, cut_off| {
-            let component = ComponentView { name: "kubelet worker1".into(), power, cut_off };
+            let component = ComponentView { part: "kubelet worker1".into(), power, cut_off, election: None };
             possible_of(&component).into_iter().map(|(_, label)| label).collect::<Vec<_>>()
         };
         assert_eq!(labels(Power::Running, false), ["Kill", "Stop", "Pause", "Cut off"]);

@@ -6,31 +6,32 @@ use crate::{
     world_link::WorldLink,
 };
 use leptos::prelude::*;
+use protocol::Part;
 
-/// The commands that show more about `pod NAMESPACE/NAME`, a Service or a node; none for anything else.
-fn commands(part: &str) -> Vec<String> {
-    let Some((kind, name)) = part.split_once(' ') else { return Vec::new() };
-    let (namespace, name) = name.split_once('/').unwrap_or(("default", name));
+/// The commands that show more about a pod, a Service or a node; none for anything else.
+fn commands(part: &Part) -> Vec<String> {
+    let (Part::Pod { namespace, name } | Part::Service { namespace, name }) = part else {
+        let Part::Node(name) = part else { return Vec::new() };
+        return vec![format!("kubectl describe node {name}"), format!("why node/{name}")];
+    };
     let at = if namespace == "default" { String::new() } else { format!(" -n {namespace}") };
-    match kind {
-        "pod" => vec![
+    match part {
+        Part::Pod { .. } => vec![
             format!("kubectl describe pod {name}{at}"),
             format!("kubectl logs {name}{at}"),
             format!("kubectl exec -it {name}{at} -- sh"),
             format!("why pod/{name}{at}"),
         ],
-        "service" => vec![
+        _ => vec![
             format!("kubectl describe service {name}{at}"),
             format!("kubectl get endpointslices -l kubernetes.io/service-name={name}{at}"),
             format!("why service/{name}{at}"),
         ],
-        "node" => vec![format!("kubectl describe node {name}"), format!("why node/{name}")],
-        _ => Vec::new(),
     }
 }
 
 #[component]
-pub fn Commands(name: String) -> impl IntoView {
+pub fn Commands(name: Part) -> impl IntoView {
     let world: WorldLink = expect_context();
     let layout: Layout = expect_context();
     let all = if world.has_kubernetes() { commands(&name) } else { Vec::new() };
@@ -71,9 +72,9 @@ mod tests {
 
     #[test]
     fn commands_contain_the_namespace_unless_it_is_the_default() {
-        assert_eq!(commands("pod default/web-1")[1], "kubectl logs web-1");
-        assert_eq!(commands("pod kube-system/dns")[0], "kubectl describe pod dns -n kube-system");
-        assert_eq!(commands("service shop/cart")[0], "kubectl describe service cart -n shop");
-        assert_eq!(commands("kubelet worker1"), Vec::<String>::new());
+        assert_eq!(commands(&"pod default/web-1".into())[1], "kubectl logs web-1");
+        assert_eq!(commands(&"pod kube-system/dns".into())[0], "kubectl describe pod dns -n kube-system");
+        assert_eq!(commands(&"service shop/cart".into())[0], "kubectl describe service cart -n shop");
+        assert_eq!(commands(&"kubelet worker1".into()), Vec::<String>::new());
     }
 }

@@ -9,7 +9,7 @@ mod watches;
 
 use crate::reactive::{Effect, Memo, live_view, on};
 use crate::{
-    component::{Family, LEARNER, content_ids, named, title},
+    component::{Family, content_ids, named, title},
     diagram::State,
     dom,
     layout::{Layout, Pane},
@@ -26,7 +26,7 @@ use leptos::prelude::*;
 use now::Now;
 use partners::Partners;
 use pods::Pods;
-use protocol::Setup;
+use protocol::{Part, Setup};
 use watches::Watches;
 use web_sys::KeyboardEvent;
 
@@ -43,7 +43,7 @@ pub fn Panel(beside: Pane) -> impl IntoView {
 }
 
 #[component]
-pub fn Open(name: String) -> impl IntoView {
+pub fn Open(name: Part) -> impl IntoView {
     let world: WorldLink = expect_context();
     let catalog: Catalog = expect_context();
     catalog.fetch_components();
@@ -75,13 +75,13 @@ pub fn Open(name: String) -> impl IntoView {
     let live = {
         let name = name.clone();
         Memo::new(move |_| {
-            let is_member = world.members.with(|members| members.iter().any(|member| member.name == name));
+            let is_member = world.members.with(|members| members.iter().any(|member| member.part() == name));
             let [acts, tells] = world.kubernetes.with(|known| [known.component(&name).is_some(), known.knows(&name)]);
             (is_member || acts, is_member || tells)
         })
     };
     let (acting, telling, absent) = (name.clone(), name.clone(), name.clone());
-    let is_object = name.starts_with("pod ") || name.starts_with("service ");
+    let is_object = matches!(name, Part::Pod { .. } | Part::Service { .. });
     let class = format!("panel {}", Family::of(&name).class());
     let label = format!("{shown} details");
     dom::after(0, || {
@@ -131,22 +131,22 @@ pub fn Open(name: String) -> impl IntoView {
 }
 
 /// Explains why there is no data about a component.
-fn away(name: &str, world: WorldLink) -> &'static str {
+fn away(name: &Part, world: WorldLink) -> &'static str {
     let setup = world.setup();
     let scene = Scene { members: Vec::new(), known: world.kubernetes.get_untracked() };
     let is_set_up = matches!(setup, Setup::Kubernetes(_) | Setup::AtWork(_) | Setup::Serving(_));
     match Family::of(name) {
         Family::Etcd => "This cluster does not have this member. The diagram shows the members that it has.",
-        Family::Kubelet if setup == Setup::ControlPlane && name.ends_with("controlplane") => {
+        Family::Kubelet if setup == Setup::ControlPlane && name.node() == Some(protocol::Nodes::FIRST) => {
             "In this cluster, the kubelet does only one thing: it starts the static pods in \
              /etc/kubernetes/manifests."
         }
         _ if State::of(name, &scene) == State::Missing => {
             "It should run on this node, but it does not. Find out why in the console."
         }
-        Family::Learner if name == LEARNER => "Its console is beside the diagram.",
-        _ if name.starts_with("pod ") => "This pod is gone.",
-        _ if name.starts_with("service ") => "This Service is gone.",
+        Family::Learner => "Its console is beside the diagram.",
+        _ if matches!(name, Part::Pod { .. }) => "This pod is gone.",
+        _ if matches!(name, Part::Service { .. }) => "This Service is gone.",
         Family::Node if is_set_up => "The API server does not know this node yet.",
         _ if is_set_up => "It is not running here yet. The notes describe it.",
         _ => "It does not run here, because this cluster has only etcd. Start a Kubernetes cluster to see it at work.",
@@ -154,13 +154,14 @@ fn away(name: &str, world: WorldLink) -> &'static str {
 }
 
 /// Whether a component that is only drawn in this world is simulated in another one.
-fn offers_kubernetes(name: &str, world: WorldLink) -> bool {
-    let of_kubernetes = !matches!(Family::of(name), Family::Etcd | Family::Learner) && !name.starts_with("pod ");
+fn offers_kubernetes(name: &Part, world: WorldLink) -> bool {
+    let of_kubernetes =
+        !matches!(Family::of(name), Family::Etcd | Family::Learner) && !matches!(name, Part::Pod { .. });
     of_kubernetes && !world.has_kubernetes() && world.lab.with(Option::is_none)
 }
 
 /// The button that starts that world and opens the same panel in it.
-fn begin_kubernetes(name: String, world: WorldLink) -> impl IntoView {
+fn begin_kubernetes(name: Part, world: WorldLink) -> impl IntoView {
     let begin = move |_| {
         world.start_fresh(worlds::TOUR);
         world.selected.set(Some(name.clone()));
@@ -173,7 +174,7 @@ fn begin_kubernetes(name: String, world: WorldLink) -> impl IntoView {
 
 /// The description from the content, with a link to the note.
 #[component]
-fn About(name: String) -> impl IntoView {
+fn About(name: Part) -> impl IntoView {
     let catalog: Catalog = expect_context();
     let html = move || match catalog.components.get() {
         Loaded::Loading => "<div class=\"bone\"></div>".to_owned(),

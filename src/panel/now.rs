@@ -3,13 +3,13 @@
 use crate::reactive::{Memo, each, live_view};
 use crate::{component::Family, world_link::WorldLink};
 use leptos::prelude::*;
-use protocol::{Details, Fact, LogEntry, PeerView};
+use protocol::{Details, Fact, LogEntry, Part, PeerView};
 
 #[component]
-pub fn Now(name: String) -> impl IntoView {
+pub fn Now(name: Part) -> impl IntoView {
     let world: WorldLink = expect_context();
     // The parts are compared individually, so that a heartbeat does not redraw the log.
-    let part = move |name: String| move || world.details.get().filter(|details| details.component == name);
+    let part = move |name: Part| move || world.details.get().filter(|details| details.component == name);
     let details = part(name);
     let details = Memo::new(move |_| details());
     let facts = Memo::new(move |_| details.with(|found| found.as_ref().map(|found| found.facts.clone())));
@@ -96,7 +96,7 @@ fn fact(fact: Fact) -> impl IntoView {
 
 fn peer(peer: PeerView) -> impl IntoView {
     let state = if peer.active { peer.state } else { format!("{}, silent", peer.state) };
-    let class = format!("of {}", Family::of(&peer.name).class());
+    let class = format!("of {}", Family::Etcd.class());
     view! {
         <tr>
             <th scope="row" class=class>{peer.name}</th>

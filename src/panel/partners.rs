@@ -1,31 +1,35 @@
 //! Whom a component talks to, and about what.
 
 use crate::{
-    component::{BALANCER, CONTROL_PLANE, Family, LEARNER, ON_EVERY_NODE, title},
-    diagram::node_of,
+    component::{Family, title},
     reactive::{each, on},
     world_link::WorldLink,
 };
 use leptos::prelude::*;
-use protocol::Nodes;
+use protocol::{Nodes, Part, Program};
 
 /// The components that `name` calls, each with the purpose.
-fn called(name: &str, nodes: Option<Nodes>, members: &[String]) -> Vec<(String, &'static str)> {
-    let node = node_of(name);
+fn called(name: &Part, nodes: Option<Nodes>, members: &[String]) -> Vec<(Part, &'static str)> {
+    let node = name.node().unwrap_or_default();
     let layout = nodes.unwrap_or_default();
-    let local = layout.process(CONTROL_PLANE[0], node);
-    let api = if layout.is_highly_available() && !node.starts_with("controlplane") { BALANCER.into() } else { local };
-    let to_members =
-        |why| members.iter().filter(|member| *member != name).map(|member| (member.clone(), why)).collect();
+    let local = layout.part(Program::ApiServer, node);
+    let api = if layout.is_highly_available() && !Nodes::is_control_plane(node) { Part::Balancer } else { local };
+    let to_members = |why| {
+        members
+            .iter()
+            .filter(|member| name.member() != Some(member))
+            .map(|member| (Part::Member(member.clone()), why))
+            .collect()
+    };
     match Family::of(name) {
-        _ if name.starts_with("service ") => Vec::new(),
+        _ if matches!(name, Part::Service { .. }) => Vec::new(),
         Family::Learner if nodes.is_none() => to_members("etcdctl reads and writes keys"),
         Family::Learner => vec![(api, "kubectl turns each command into requests")],
         Family::ApiServer => {
             let own = members.iter().find(|member| *member == node).or(members.first());
-            let store = own.map(|member| (member.clone(), "stores objects and watches them"));
+            let store = own.map(|member| (Part::Member(member.clone()), "stores objects and watches them"));
             let kubelet = (
-                format!("{} {}", ON_EVERY_NODE[0], layout.name(layout.count() - 1)),
+                Program::Kubelet.on(&layout.name(layout.count() - 1)),
                 "calls kubelets, such as this one, for logs and exec",
             );
             store.into_iter().chain([kubelet]).collect()
@@ -34,11 +38,11 @@ fn called(name: &str, nodes: Option<Nodes>, members: &[String]) -> Vec<(String, 
         Family::ControllerManager => vec![(api, "watches objects, and creates or deletes others")],
         Family::Kubelet => vec![
             (api, "watches the pods of its node, and reports their status"),
-            (format!("{} {node}", ON_EVERY_NODE[2]), "has it start and stop containers"),
+            (Program::Runtime.on(node), "has it start and stop containers"),
         ],
         Family::KubeProxy => vec![(api, "watches Services and their endpoints")],
         Family::Balancer => (0..u32::from(layout.control_planes))
-            .map(|index| (layout.process(CONTROL_PLANE[0], &layout.name(index)), "forwards connections"))
+            .map(|index| (layout.part(Program::ApiServer, &layout.name(index)), "forwards connections"))
             .collect(),
         Family::Etcd => to_members("replicates the log and votes"),
         Family::Runtime | Family::Node => Vec::new(),
@@ -46,7 +50,7 @@ fn called(name: &str, nodes: Option<Nodes>, members: &[String]) -> Vec<(String, 
 }
 
 /// Who calls a component.
-fn callers(name: &str, has_kubernetes: bool) -> Option<&'static str> {
+fn callers(name: &Part, has_kubernetes: bool) -> Option<&'static str> {
     Some(match Family::of(name) {
         Family::ApiServer => "kubectl, the scheduler, the controller manager, and every kubelet and kube-proxy",
         Family::Balancer => "kubectl, and the kubelets and kube-proxies of the workers",
@@ -60,18 +64,17 @@ fn callers(name: &str, has_kubernetes: bool) -> Option<&'static str> {
 
 /// Empty for objects. Each partner is a button that opens its panel.
 #[component]
-pub fn Partners(name: String) -> impl IntoView {
+pub fn Partners(name: Part) -> impl IntoView {
     let world: WorldLink = expect_context();
     let members: Vec<String> = world.members.with_untracked(|all| all.iter().map(|of| of.name.clone()).collect());
     // A link in the notes names a kind of component, without a node.
-    let name = match name.as_str() {
-        "machine" | "kubectl" => LEARNER.to_owned(),
-        "kubelet" | "kube-proxy" => format!("{name} worker1"),
+    let name = match name {
+        Part::Process(program @ (Program::Kubelet | Program::KubeProxy), None) => program.on("worker1"),
         _ => name,
     };
     let called = called(&name, world.nodes(), &members);
     let callers = callers(&name, world.has_kubernetes());
-    let line = move |(partner, why): (String, &'static str)| {
+    let line = move |(partner, why): (Part, &'static str)| {
         let (class, shown) = (format!("partner of {}", Family::of(&partner).class()), title(&partner));
         let label = format!("Show {shown}");
         let open = move |_| world.selected.set(Some(partner.clone()));
@@ -94,9 +97,10 @@ mod tests {
 
     #[test]
     fn workers_reach_several_api_servers_through_the_load_balancer() {
-        let first = |name, nodes| called(name, Some(nodes), &["controlplane".into()]).remove(0).0;
+        let first =
+            |name: &str, nodes| called(&name.into(), Some(nodes), &["controlplane".into()]).remove(0).0.to_string();
         assert_eq!(first("kubelet worker1", Nodes::FEW), "kube-apiserver");
-        assert_eq!(first("kubelet worker1", Nodes::HIGHLY_AVAILABLE), BALANCER);
+        assert_eq!(first("kubelet worker1", Nodes::HIGHLY_AVAILABLE), "load balancer");
         assert_eq!(first("kube-scheduler controlplane2", Nodes::HIGHLY_AVAILABLE), "kube-apiserver controlplane2");
         assert_eq!(first("kube-apiserver", Nodes::FEW), "controlplane");
     }

@@ -3,11 +3,11 @@
 
 use crate::reactive::{Effect, on};
 use crate::{
-    component::ON_EVERY_NODE,
     paint::{Painter, button, el, pressed},
     world_link::WorldLink,
 };
 use leptos::prelude::*;
+use protocol::{Part, Program};
 use web_sys::MouseEvent;
 
 /// The prefix of a button's action, followed by the name of its pod.
@@ -15,28 +15,28 @@ const OPEN: &str = "open ";
 
 /// Empty if the component is not a node, or has no pods.
 #[component]
-pub fn Pods(name: String) -> impl IntoView {
+pub fn Pods(name: Part) -> impl IntoView {
     let world: WorldLink = expect_context();
     let host = NodeRef::<leptos::html::Div>::new();
     let painter = Painter::default();
     Effect::new(move |_| {
-        let (Some(host), Some(node)) = (host.get(), name.strip_prefix("node ")) else { return };
+        let (Some(host), Part::Node(node)) = (host.get(), &name) else { return };
         let rows: Vec<_> = world.kubernetes.with(|known| {
-            let here = known.pods.iter().filter(|pod| pod.node == node);
+            let here = known.pods.iter().filter(|pod| pod.node == *node);
             let row = |pod: &std::sync::Arc<protocol::PodView>| {
                 let part = pod.part();
                 el("li", "")
-                    .kid(button("button small", &format!("{OPEN}{part}"), &part))
+                    .kid(button("button small", &format!("{OPEN}{part}"), &part.to_string()))
                     .kid(el("span", "quiet").text(&format!(" {}", pod.status)))
             };
             here.map(row).collect()
         });
         // On the diagram, nodes in a crowd have no room for these components.
-        let runs: Vec<_> = ON_EVERY_NODE
+        let runs: Vec<_> = Program::ON_EVERY_NODE
             .iter()
-            .map(|part| format!("{part} {node}"))
+            .map(|program| program.on(node))
             .filter(|part| world.kubernetes.with_untracked(|known| known.component(part).is_some()))
-            .map(|part| el("li", "").kid(button("button small", &format!("{OPEN}{part}"), &part)))
+            .map(|part| el("li", "").kid(button("button small", &format!("{OPEN}{part}"), &part.to_string())))
             .collect();
         let mut kids = match rows.is_empty() {
             true => Vec::new(),
@@ -50,7 +50,7 @@ pub fn Pods(name: String) -> impl IntoView {
     });
     let open = move |event: MouseEvent| {
         if let Some(part) = pressed(event.target()).as_deref().and_then(|does| does.strip_prefix(OPEN)) {
-            world.selected.set(Some(part.to_owned()));
+            world.selected.set(Some(part.into()));
         }
     };
     view! { <div node_ref=host on:click=on(open)></div> }

@@ -7,17 +7,17 @@ use crate::{
     world_link::WorldLink,
 };
 use leptos::prelude::*;
-use protocol::WatchView;
+use protocol::{Part, WatchView};
 
 /// Empty if there are none.
 #[component]
-pub fn Watches(name: String) -> impl IntoView {
+pub fn Watches(name: Part) -> impl IntoView {
     let world: WorldLink = expect_context();
     let host = NodeRef::<leptos::html::Div>::new();
     let painter = Painter::default();
     Effect::new(move |_| {
         let Some(host) = host.get() else { return };
-        let mine = |watch: &&WatchView| watch.member == name || watch.client == name;
+        let mine = |watch: &&WatchView| name.member() == Some(&watch.member) || watch.client == name;
         let line = |watch: &WatchView| {
             let events = format!("{} {}", watch.events, if watch.events == 1 { "event" } else { "events" });
             el("li", "")

@@ -13,7 +13,7 @@ use crate::{
     world_link::WorldLink,
 };
 use leptos::prelude::*;
-use protocol::{ClockControl, Frame, Input, SLOW};
+use protocol::{ClockControl, Frame, Input, Part, SLOW};
 use ring::Ring;
 use std::rc::Rc;
 use web_sys::{KeyboardEvent, MouseEvent};
@@ -46,9 +46,16 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
         let (Some(host), true) = (picture.get(), shown.get()) else { return };
         let now = world.clock.get().now;
         let mut kids = world.members.with(|members| {
-            inside
-                .raft
-                .with(|raft| ring::draw(members, raft, now, slow.get(), world.selected.get().as_deref(), chosen.get()))
+            inside.raft.with(|raft| {
+                ring::draw(
+                    members,
+                    raft,
+                    now,
+                    slow.get(),
+                    world.selected.get().as_ref().and_then(Part::member),
+                    chosen.get(),
+                )
+            })
         });
         if world.has_no_members() {
             kids.extend(ring::nobody());
@@ -107,7 +114,7 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
         let message = object.parse().unwrap_or(0);
         match verb {
             "member" => {
-                let name = Some(object.to_owned());
+                let name = Some(Part::Member(object.to_owned()));
                 world.selected.update(|selected| *selected = if *selected == name { None } else { name });
             }
             "choose" => {

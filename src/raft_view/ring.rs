@@ -4,7 +4,7 @@ use crate::{
     diagram::{Edge, NOBODY, Picture, Point, along, cut, letters, mark, role_word, tenths},
     paint::{Node, el},
 };
-use protocol::{MemberView, Power, RaftView, Role};
+use protocol::{MemberView, Part, Power, RaftView, Role};
 use std::cell::RefCell;
 
 /// The size of the drawing.
@@ -64,7 +64,7 @@ fn ways(names: &[&str]) -> Picture {
         let (x, y) = place(index, names.len());
         for (other, to) in names.iter().enumerate().skip(index + 1) {
             let points = between((x, y), place(other, names.len())).to_vec();
-            picture.edges.push(Edge::new(name, to, points));
+            picture.edges.push(Edge::new(&Part::Member((*name).into()), &Part::Member((*to).into()), points));
         }
     }
     picture

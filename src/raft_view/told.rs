@@ -14,7 +14,10 @@ pub fn happened(raft: &RaftView) -> Node {
         let text = happening.text.strip_prefix(happening.component.as_str()).unwrap_or(&happening.text);
         el("li", "")
             .key(happening.id)
-            .kid(el("span", &format!("of {}", Family::of(&happening.component).class())).text(&happening.component))
+            .kid(
+                el("span", &format!("of {}", Family::of(&happening.component.as_str().into()).class()))
+                    .text(&happening.component),
+            )
             .kid(el("span", "what").text(text))
             .kid(el("span", "time").text(&clock_text(happening.at)))
     };

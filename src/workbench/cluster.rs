@@ -138,8 +138,8 @@ fn Announcer() -> impl IntoView {
 
 /// The nodes that are not ready, as the end of a sentence.
 fn trouble(known: &Known) -> String {
-    let troubled = known.nodes.iter().filter(|node| !node.status.starts_with("Ready"));
-    troubled.map(|node| format!("; {} is {}", node.name, node.status)).collect()
+    let troubled = known.nodes.iter().filter(|node| !node.is_ready());
+    troubled.map(|node| format!("; {} is {}", node.name, node.status())).collect()
 }
 
 /// Shown while there is no world yet.

@@ -1,6 +1,6 @@
 //! The state of Kubernetes as known to the page, combined from the world's updates.
 
-use protocol::{ComponentView, KubernetesNews, NodeView, PodPhase, PodView, ServiceView};
+use protocol::{ComponentView, KubernetesNews, NodeView, Part, PodPhase, PodView, Program, ServiceView};
 use std::{cmp::Ordering, sync::Arc};
 
 /// Components, nodes, pods and Services, each sorted by name; all empty in a world with only etcd. The diagram keeps
@@ -29,7 +29,7 @@ impl Known {
                 self.add_workload(pod);
             }
         }
-        put(&mut self.components, news.components, |a, b| a.name.cmp(&b.name));
+        put(&mut self.components, news.components, |a, b| a.part.cmp(&b.part));
         put(&mut self.nodes, news.nodes, |a, b| a.name.cmp(&b.name));
         put(&mut self.pods, news.pods, |a, b| (&a.namespace, &a.name).cmp(&(&b.namespace, &b.name)));
         put(&mut self.services, news.services, |a, b| (&a.namespace, &a.name).cmp(&(&b.namespace, &b.name)));
@@ -76,28 +76,27 @@ impl Known {
         at.ok().map(|at| &*self.pods[at])
     }
 
-    pub fn component(&self, name: &str) -> Option<&ComponentView> {
-        let at = self.components.binary_search_by(|component| component.name.as_str().cmp(name));
+    pub fn component(&self, part: &Part) -> Option<&ComponentView> {
+        let at = self.components.binary_search_by(|component| component.part.cmp(part));
         at.ok().map(|at| &*self.components[at])
     }
 
-    pub fn node(&self, part: &str) -> Option<&NodeView> {
-        let name = part.strip_prefix("node ")?;
+    pub fn node(&self, name: &str) -> Option<&NodeView> {
         self.nodes.binary_search_by(|node| node.name.as_str().cmp(name)).ok().map(|at| &*self.nodes[at])
     }
 
-    /// The index of a pod, by its name on the diagram.
-    fn pod_at(&self, part: &str) -> Option<usize> {
-        let (namespace, name) = part.strip_prefix("pod ")?.split_once('/')?;
-        self.pods.binary_search_by(|pod| (&*pod.namespace, &*pod.name).cmp(&(namespace, name))).ok()
+    /// The index of a pod.
+    fn pod_at(&self, part: &Part) -> Option<usize> {
+        let Part::Pod { namespace, name } = part else { return None };
+        self.pods.binary_search_by(|pod| (&pod.namespace, &pod.name).cmp(&(namespace, name))).ok()
     }
 
     /// Describes what is still missing in a starting cluster; `None` if its nodes are ready and their pods are running.
     pub fn lacks(&self) -> Option<String> {
         // A node's kubelet exists before the node is registered.
-        let kubelets = self.components.iter().filter(|component| component.name.starts_with("kubelet ")).count();
+        let kubelets = self.components.iter().filter(|of| of.part.program() == Some(Program::Kubelet)).count();
         let all = kubelets.max(self.nodes.len());
-        let ready = self.nodes.iter().filter(|node| node.status.starts_with("Ready")).count();
+        let ready = self.nodes.iter().filter(|node| node.is_ready()).count();
         let running = self.pods.iter().filter(|pod| pod.phase == PodPhase::Running).count();
         let settled = self.nodes.iter().all(|node| self.pods.iter().any(|pod| pod.node == node.name));
         match self.pods.len() {
@@ -107,12 +106,12 @@ impl Known {
         }
     }
 
-    /// Whether an object with this name exists.
-    pub fn knows(&self, part: &str) -> bool {
+    /// Whether the part exists.
+    pub fn knows(&self, part: &Part) -> bool {
         self.component(part).is_some()
-            || self.node(part).is_some()
+            || matches!(part, Part::Node(name) if self.node(name).is_some())
             || self.pod_at(part).is_some()
-            || self.services.iter().any(|service| service.part() == part)
+            || self.services.iter().any(|service| service.part() == *part)
     }
 }
 
@@ -132,7 +131,7 @@ fn put<V>(known: &mut Vec<Arc<V>>, news: Vec<V>, order: fn(&V, &V) -> Ordering) 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::Power;
+    use protocol::{NodeState, Power};
 
     fn pod(name: &str, phase: PodPhase) -> PodView {
         PodView {
@@ -157,14 +156,14 @@ mod tests {
         let mut known = Known::default();
         let news = |pods: Vec<PodView>, gone: &[&str]| KubernetesNews {
             pods,
-            gone: gone.iter().map(|name| (*name).to_owned()).collect(),
+            gone: gone.iter().map(|name| (*name).into()).collect(),
             ..KubernetesNews::default()
         };
         known.take(news(vec![pod("b", PodPhase::Pending), pod("a", PodPhase::Pending)], &[]));
         check(&known, &[("a", PodPhase::Pending), ("b", PodPhase::Pending)]);
         known.take(news(vec![pod("b", PodPhase::Running)], &["pod default/a"]));
         check(&known, &[("b", PodPhase::Running)]);
-        assert!(known.knows("pod default/b") && !known.knows("pod default/a"));
+        assert!(known.knows(&Part::pod("default", "b")) && !known.knows(&Part::pod("default", "a")));
     }
 
     #[test]
@@ -185,10 +184,14 @@ mod tests {
         let mut known = Known::default();
         let lacks = |known: &Known, expected: Option<&str>| assert_eq!(known.lacks().as_deref(), expected);
         lacks(&known, Some("0 of 0 nodes are"));
-        known.components =
-            vec![Arc::new(ComponentView { name: "kubelet worker1".into(), power: Power::Running, cut_off: false })];
+        known.components = vec![Arc::new(ComponentView {
+            part: Program::Kubelet.on("worker1"),
+            power: Power::Running,
+            cut_off: false,
+            election: None,
+        })];
         lacks(&known, Some("0 of 1 nodes are"));
-        known.nodes = vec![Arc::new(NodeView { name: "worker1".into(), status: "Ready".into() })];
+        known.nodes = vec![Arc::new(NodeView { name: "worker1".into(), state: NodeState::Ready, is_cordoned: false })];
         lacks(&known, Some("0 of 1 pods run"));
         known.pods = vec![Arc::new(pod("a", PodPhase::Running)), Arc::new(pod("b", PodPhase::Pending))];
         lacks(&known, Some("1 of 2 pods run"));

@@ -73,6 +73,7 @@ impl WorldLink {
                 self.kubernetes.update(|known| known.take(news));
                 self.run_queued();
             }
+            FromWorld::Flows(flows) => self.flows.set(flows),
             FromWorld::Inside(inside) => self.inside.take(inside),
             FromWorld::Why(why) => self.inside.why.set(Some(why)),
             FromWorld::Files(news) => self.file_news.update(|all| all.push(news)),

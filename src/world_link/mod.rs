@@ -21,8 +21,8 @@ pub use keeper::random_seed;
 pub use kubernetes::Known;
 use leptos::prelude::*;
 use protocol::{
-    Candidate, ClockControl, CommandView, Details, Fault, Frame, Input, MemberView, Nodes, PromptView, Setup,
-    TerminalId, ToWorld, Verdict, Waterfall,
+    Candidate, ClockControl, CommandView, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView,
+    Setup, TerminalId, ToWorld, Verdict, Waterfall,
 };
 use recovery::{Failure, Recovery, is_panic};
 use saving::Outbox;
@@ -156,9 +156,11 @@ pub struct WorldLink {
     pub members: RwSignal<Vec<MemberView>>,
     pub kubernetes: RwSignal<Known>,
     /// The component with an open panel.
-    pub selected: RwSignal<Option<String>>,
+    pub selected: RwSignal<Option<Part>>,
     /// Components that are highlighted by a note or by the span under the pointer.
-    pub highlighted: RwSignal<Vec<String>>,
+    pub highlighted: RwSignal<Vec<Part>>,
+    /// The steady traffic to Services.
+    pub flows: RwSignal<Vec<Flow>>,
     pub details: RwSignal<Option<Details>>,
     /// The prompt of the visible terminal.
     pub prompt: RwSignal<Option<PromptView>>,
@@ -204,6 +206,7 @@ impl WorldLink {
             kubernetes: RwSignal::default(),
             selected: RwSignal::new(None),
             highlighted: RwSignal::new(Vec::new()),
+            flows: RwSignal::default(),
             details: RwSignal::new(None),
             prompt: RwSignal::new(None),
             terminals: Terminals::new(),
@@ -291,6 +294,7 @@ impl WorldLink {
         // The time of the old world does not apply to the new one.
         self.clock.update(|clock| clock.now = 0);
         self.kubernetes.set(Known::default());
+        self.flows.set(Vec::new());
         self.prompt.set(None);
         self.fetching.set(false);
         self.terminals.forget();
@@ -414,8 +418,8 @@ impl WorldLink {
         self.send(&ToWorld::Input(Input::EndOfInput { terminal: self.terminal() }));
     }
 
-    pub fn fault(self, component: &str, fault: Fault) {
-        self.send(&ToWorld::Input(Input::Fault { component: component.to_owned(), fault }));
+    pub fn fault(self, component: &Part, fault: Fault) {
+        self.send(&ToWorld::Input(Input::Fault { component: component.to_string(), fault }));
     }
 
     /// Drops or delays a message in flight.

@@ -1,11 +1,8 @@
 //! The story of a command: which commands have one, and the step that the diagram shows.
 
 use super::{Known, Notice, Phase, WorldLink};
-use crate::{
-    component::LEARNER,
-    reactive::{Effect, RwSignal},
-};
-use protocol::{Frame, MemberView, Story, ToWorld, WireMessage};
+use crate::reactive::{Effect, RwSignal};
+use protocol::{Frame, MemberView, Part, Story, ToWorld, WireMessage};
 
 /// The prefix in an address that leads to a step of a story, followed by the number of the command, a dot, and the
 /// step.
@@ -85,7 +82,7 @@ impl Playback {
                 }
             });
         }
-        for message in frame.wire.iter().filter(|message| message.from == LEARNER) {
+        for message in frame.wire.iter().filter(|message| message.from == Part::Learner) {
             let known = self.latest.with_untracked(|latest| latest.as_ref().map_or(0, |(id, _)| *id));
             let is_change = message.gist.is_change;
             if message.root == known && is_change {

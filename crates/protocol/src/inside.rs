@@ -2,7 +2,7 @@
 //! the open watches. Sent only while the page shows them, and only when they change.
 
 use crate::objects::{ObjectsQuery, ObjectsView, Packed};
-use crate::{LogEntry, PeerView, WireMessage};
+use crate::{LogEntry, Part, PeerView, WireMessage};
 use serde::{Deserialize, Serialize};
 
 /// At this clock speed, in thousandths of real time, and below, messages are in flight long enough to be visible.
@@ -175,8 +175,7 @@ pub struct LeaseView {
 /// An open watch.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WatchView {
-    /// The client; `learner` for the learner's machine.
-    pub client: String,
+    pub client: Part,
     /// The member that serves the watch.
     pub member: String,
     /// The watched keys, as text: `greeting`, `/registry/pods/…`.

@@ -1,6 +1,6 @@
 //! The site's view of Kubernetes: components, nodes, pods and Services.
 
-use crate::Power;
+use crate::{Part, Power};
 use serde::{Deserialize, Serialize};
 
 /// Changes since the last update; the first one contains everything. Sent only in worlds with Kubernetes.
@@ -10,9 +10,8 @@ pub struct KubernetesNews {
     pub nodes: Vec<NodeView>,
     pub pods: Vec<PodView>,
     pub services: Vec<ServiceView>,
-    /// Objects that no longer exist, by their names on the diagram ([`NodeView::part`], [`PodView::part`],
-    /// [`ServiceView::part`]).
-    pub gone: Vec<String>,
+    /// Objects that no longer exist.
+    pub gone: Vec<Part>,
     /// The number of further pods, which are not sent.
     pub more: u64,
 }
@@ -20,19 +19,37 @@ pub struct KubernetesNews {
 /// A summary of a Kubernetes process.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ComponentView {
-    /// `kube-apiserver`, `kubelet worker1`.
-    pub name: String,
+    pub part: Part,
     pub power: Power,
     /// Whether the network blocks its incoming or its outgoing traffic.
     pub cut_off: bool,
+    /// For one of several schedulers or controller managers.
+    pub election: Option<Election>,
+}
+
+/// The result of a leader election for one process, according to the Lease.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Election {
+    Active,
+    Waits,
 }
 
 /// A node in the API server's data.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NodeView {
     pub name: String,
-    /// The status as `kubectl get nodes` prints it: `Ready`, `NotReady`, `Ready,SchedulingDisabled`.
-    pub status: String,
+    pub state: NodeState,
+    /// Whether it takes no new pods.
+    pub is_cordoned: bool,
+}
+
+/// A node's condition `Ready`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NodeState {
+    Ready,
+    NotReady,
+    /// The node does not have the condition.
+    Unknown,
 }
 
 /// A pod in the API server's data.
@@ -45,6 +62,7 @@ pub struct PodView {
     pub phase: PodPhase,
     /// The status as `kubectl get pods` prints it: `ContainerCreating`, `CrashLoopBackOff`.
     pub status: String,
+    pub state: PodState,
     /// The number of ready containers, and of all containers.
     pub ready: (u16, u16),
     /// The name of the Deployment, StatefulSet, DaemonSet or Job that owns the pod; the pod's own name if there is
@@ -82,24 +100,80 @@ pub enum PodPhase {
     Unknown,
 }
 
+/// What a pod's status and conditions amount to.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PodState {
+    /// It waits for a node, an image or its init containers.
+    #[default]
+    Starting,
+    /// The scheduler has found no node for it.
+    Unschedulable,
+    Ready,
+    /// It runs as far as the API server knows, but Services leave it out: a probe fails, or its node is lost.
+    NotReady,
+    /// A container cannot start or has failed.
+    Failing,
+    Terminating,
+    Completed,
+}
+
+/// How many seconds of traffic a [`Flow`] covers.
+pub const FLOW_SECONDS: u64 = 5;
+
+/// The steady traffic to a Service ([`crate::Input::Traffic`]).
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Flow {
+    pub namespace: String,
+    pub service: String,
+    pub answered: u32,
+    pub failed: u32,
+    /// The names of the pods whose latest request has failed.
+    pub failing: Vec<String>,
+    /// Some of the requests that have ended since the previous report.
+    pub visits: Vec<Visit>,
+}
+
+/// A request to a Service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Visit {
+    /// The name of the pod that it was sent on to, if there was one.
+    pub pod: Option<String>,
+    pub is_answered: bool,
+}
+
 impl NodeView {
-    /// The node's name on the diagram. It has a prefix because an etcd member can have the same name as its node.
-    pub fn part(&self) -> String {
-        format!("node {}", self.name)
+    /// The node as a part of the cluster.
+    pub fn part(&self) -> Part {
+        Part::Node(self.name.clone())
+    }
+
+    /// Whether its kubelet reports that it can run pods.
+    pub fn is_ready(&self) -> bool {
+        self.state == NodeState::Ready
+    }
+
+    /// The status as `kubectl get nodes` prints it. Upstream: pkg/printers/internalversion/printers.go, `printNode`.
+    pub fn status(&self) -> String {
+        let state = match self.state {
+            NodeState::Ready => "Ready",
+            NodeState::NotReady => "NotReady",
+            NodeState::Unknown => "Unknown",
+        };
+        format!("{state}{}", if self.is_cordoned { ",SchedulingDisabled" } else { "" })
     }
 }
 
 impl PodView {
-    /// The pod's name on the diagram: `pod default/web`.
-    pub fn part(&self) -> String {
-        format!("pod {}/{}", self.namespace, self.name)
+    /// The pod as a part of the cluster.
+    pub fn part(&self) -> Part {
+        Part::pod(&self.namespace, &self.name)
     }
 }
 
 impl ServiceView {
-    /// The Service's name on the diagram: `service default/web`.
-    pub fn part(&self) -> String {
-        format!("service {}/{}", self.namespace, self.name)
+    /// The Service as a part of the cluster.
+    pub fn part(&self) -> Part {
+        Part::service(&self.namespace, &self.name)
     }
 }
 

@@ -13,6 +13,7 @@ mod kubernetes;
 mod lab;
 mod nodes;
 pub mod objects;
+mod part;
 mod session;
 mod story;
 mod view;
@@ -25,9 +26,13 @@ pub use inside::{
     Child, Folder, Happening, History, Inside, KeysQuery, KeysView, LeaseView, RaftMember, RaftView, SLOW,
     Subscription, VersionView, WatchView,
 };
-pub use kubernetes::{ComponentView, KubernetesNews, NodeView, PodPhase, PodView, ServiceView};
+pub use kubernetes::{
+    ComponentView, Election, FLOW_SECONDS, Flow, KubernetesNews, NodeState, NodeView, PodPhase, PodState, PodView,
+    ServiceView, Visit,
+};
 pub use lab::{LabSetup, Preparation, Verdict};
 pub use nodes::{Nodes, WORKERS_MAX};
+pub use part::{Part, Program};
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
 pub use story::{STEPS_MAX, Story, StoryStep};
 pub use view::{
@@ -49,7 +54,7 @@ pub enum ToWorld {
     /// Controls how fast world time passes; changes nothing in the world.
     Clock(ClockControl),
     /// Selects the component whose panel is open, so that frames contain its [`Details`]. `None` closes it.
-    Inspect(Option<String>),
+    Inspect(Option<Part>),
     /// Requests the causal tree of one command, by [`CommandView::id`].
     Follow(u64),
     /// Requests completions at the cursor (a byte offset into `line`); answered by [`FromWorld::Completion`] with the
@@ -128,6 +133,8 @@ pub enum FromWorld {
     Story(Option<Story>),
     /// The answer to [`ToWorld::Why`].
     Why(Why),
+    /// The steady traffic to Services, a few times a second while there is any.
+    Flows(Vec<Flow>),
     /// News about files and downloads.
     Files(objects::Packed<files::FileNews>),
     /// The answer to [`ToWorld::Debrief`].

@@ -1,5 +1,6 @@
 //! The nodes of a Kubernetes cluster: their number, names and addresses.
 
+use crate::{Part, Program};
 use serde::{Deserialize, Serialize};
 
 /// The number of nodes of each kind. Control plane nodes come first in the order of nodes.
@@ -19,6 +20,20 @@ impl Nodes {
     /// Three control plane nodes with stacked etcd, and two workers.
     pub const HIGHLY_AVAILABLE: Self = Self { control_planes: 3, workers: 2 };
 
+    /// The name of the first control plane node.
+    pub const FIRST: &str = "controlplane";
+
+    /// Whether a node of some cluster has this name.
+    pub fn is_name(name: &str) -> bool {
+        let number = name.strip_prefix(Self::FIRST).or(name.strip_prefix("worker").filter(|rest| !rest.is_empty()));
+        number.is_some_and(|number| number.bytes().all(|byte| byte.is_ascii_digit()))
+    }
+
+    /// Whether the node with this name belongs to the control plane.
+    pub fn is_control_plane(name: &str) -> bool {
+        name.starts_with(Self::FIRST)
+    }
+
     /// The number of nodes of both kinds.
     pub fn count(self) -> u32 {
         u32::from(self.control_planes) + u32::from(self.workers)
@@ -33,7 +48,7 @@ impl Nodes {
     pub fn name(self, index: u32) -> String {
         let control_planes = u32::from(self.control_planes);
         match index {
-            0 => "controlplane".to_owned(),
+            0 => Self::FIRST.to_owned(),
             index if index < control_planes => format!("controlplane{}", index + 1),
             index => format!("worker{}", index + 1 - control_planes),
         }
@@ -53,6 +68,12 @@ impl Nodes {
     /// The name of a control plane process on a node. With a single control plane node, it is the program's name.
     pub fn process(self, program: &str, node: &str) -> String {
         if self.is_highly_available() { format!("{program} {node}") } else { program.to_owned() }
+    }
+
+    /// The process of a program on a node.
+    pub fn part(self, program: Program, node: &str) -> Part {
+        let is_single = !self.is_highly_available() && Program::CONTROL_PLANE.contains(&program);
+        if is_single { program.all() } else { program.on(node) }
     }
 
     /// The host at which clients outside the control plane reach an API server (`--control-plane-endpoint`), without

@@ -1,6 +1,6 @@
 //! The effects of a command, step by step, for replay on the diagram.
 
-use crate::{KubernetesNews, MemberView, WireMessage};
+use crate::{KubernetesNews, MemberView, Part, WireMessage};
 use serde::{Deserialize, Serialize};
 
 /// The most steps in a story; more would be hard to follow.
@@ -23,8 +23,8 @@ pub struct Story {
 pub struct StoryStep {
     /// Describes what happens, in a sentence without a full stop.
     pub caption: String,
-    /// The components involved, by their names on the diagram.
-    pub about: Vec<String>,
+    /// The components involved.
+    pub about: Vec<Part>,
     /// The messages that caused it, oldest first.
     pub wire: Vec<WireMessage>,
     /// The changes since the previous step.

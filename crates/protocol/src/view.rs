@@ -1,6 +1,6 @@
 //! The site's view of the world.
 
-use crate::TerminalId;
+use crate::{Part, TerminalId};
 use serde::{Deserialize, Serialize};
 
 /// An update for the display: the current state of the cluster, and what happened since the previous frame.
@@ -59,6 +59,13 @@ pub struct MemberView {
     pub clock_stopped: bool,
 }
 
+impl MemberView {
+    /// The member as a part of the cluster.
+    pub fn part(&self) -> Part {
+        Part::Member(self.name.clone())
+    }
+}
+
 /// The state of a process.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Power {
@@ -82,9 +89,8 @@ pub enum Role {
 pub struct WireMessage {
     /// Increases with time; the same message has the same id in a [`crate::Waterfall`].
     pub id: u64,
-    /// The name of the sending component, as on the diagram; `learner` for the learner's machine.
-    pub from: String,
-    pub to: String,
+    pub from: Part,
+    pub to: Part,
     pub kind: WireKind,
     /// A short description: `append entries 9..9`, `put greeting`.
     pub label: String,
@@ -216,7 +222,7 @@ pub enum CommandState {
 /// The contents of a component's panel.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Details {
-    pub component: String,
+    pub component: Part,
     /// Short facts in display order: `Role: leader`, `Term: 2`.
     pub facts: Vec<Fact>,
     /// The latest entries of the Raft log, newest last; at most 50.

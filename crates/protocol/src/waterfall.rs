@@ -1,6 +1,6 @@
 //! The causal tree of a command, with times.
 
-use crate::WireKind;
+use crate::{Part, WireKind};
 use serde::{Deserialize, Serialize};
 
 /// The causal tree of a command.
@@ -22,9 +22,9 @@ pub struct WaterfallSpan {
     /// The span that caused it; `None` for the command itself.
     pub parent: Option<u64>,
     /// The component where it happened; the sender of a message.
-    pub component: String,
+    pub component: Part,
     /// The receiver of a message.
-    pub to: Option<String>,
+    pub to: Option<Part>,
     /// The kind of a message.
     pub kind: Option<WireKind>,
     pub label: String,

@@ -78,7 +78,7 @@ fn print(worker: &str, session: Session, components: &[&str]) -> Result<(), Stri
     let (mut driver, out) = replayed(session);
     print_answers(&out)?;
     let mut questions = vec![ToWorld::Subscribe(Subscription::Raft)];
-    questions.extend(components.iter().map(|name| ToWorld::Inspect(Some(name.to_string()))));
+    questions.extend(components.iter().map(|name| ToWorld::Inspect(Some(name[..].into()))));
     questions.extend(driver.world().commands().iter().flat_map(|it| [ToWorld::Follow(it.id), ToWorld::Replay(it.id)]));
     questions.extend(std::iter::repeat_n(ToWorld::Clock(ClockControl::Step), STEPS));
     for question in questions {

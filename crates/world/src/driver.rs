@@ -52,7 +52,7 @@ pub struct Driver {
     speed: u32,
     /// World time still to be simulated, in thousandths of a microsecond.
     pending_time: u64,
-    inspected: Option<String>,
+    inspected: Option<protocol::Part>,
     replay: Option<Replay>,
     /// The replay progress last reported to the page.
     replayed: u64,
@@ -345,6 +345,8 @@ impl Driver {
         }
         let objects = self.reporter.as_mut().and_then(|reporter| reporter.objects(&self.world, wall));
         out.extend(objects.map(FromWorld::Inside));
+        let seen = self.reporter.as_mut().filter(|_| self.hidden.is_none());
+        out.extend(seen.and_then(|reporter| reporter.flows(&self.world, wall)).map(FromWorld::Flows));
         self.report_fetching(wall, out);
     }
 
@@ -422,9 +424,9 @@ impl Driver {
         self.replay = Some(replay);
     }
 
-    fn details(&self, component: &str) -> Option<Details> {
+    fn details(&self, component: &protocol::Part) -> Option<Details> {
         let of_kubernetes = || self.reporter.as_ref()?.details(&self.world.cluster, component);
-        self.world.details(component).or_else(of_kubernetes)
+        component.member().and_then(|member| self.world.details(member)).or_else(of_kubernetes)
     }
 
     /// Takes pending output, up to the limit of a frame.
@@ -451,7 +453,7 @@ impl Driver {
             .as_mut()
             .and_then(|reporter| reporter.changes(&self.world.cluster))
             .map(FromWorld::Kubernetes);
-        let details = self.inspected.as_deref().and_then(|component| self.details(component));
+        let details = self.inspected.as_ref().and_then(|component| self.details(component));
         let (wire, wire_skipped) = self.world.wire_since(&mut self.last_sent.wire, WIRE_MAX);
         let console = self.console();
         let prompts = self.world.prompts();

@@ -1,6 +1,6 @@
 //! Determines when a new world is ready.
 
-use protocol::{FromWorld, KubernetesNews, PodPhase, Role, Setup};
+use protocol::{FromWorld, KubernetesNews, Part, PodPhase, Role, Setup};
 use std::collections::BTreeMap;
 
 /// The time after which a world is shown in any case, in microseconds of world time.
@@ -12,9 +12,9 @@ pub struct Readiness {
     now: u64,
     has_leader: bool,
     /// The nodes, and whether they are ready.
-    nodes: BTreeMap<String, bool>,
+    nodes: BTreeMap<Part, bool>,
     /// The pods, and whether they are running.
-    pods: BTreeMap<String, bool>,
+    pods: BTreeMap<Part, bool>,
 }
 
 impl Readiness {
@@ -36,7 +36,7 @@ impl Readiness {
     }
 
     fn hear(&mut self, news: &KubernetesNews) {
-        let nodes = news.nodes.iter().map(|node| (node.part(), node.status.starts_with("Ready")));
+        let nodes = news.nodes.iter().map(|node| (node.part(), node.is_ready()));
         self.nodes.extend(nodes);
         let pods = news.pods.iter().map(|pod| (pod.part(), pod.phase == PodPhase::Running));
         self.pods.extend(pods);
@@ -48,7 +48,7 @@ impl Readiness {
 
     /// Describes what is still missing; `None` if the world is ready.
     pub fn lacks(&self) -> Option<String> {
-        let count = |parts: &BTreeMap<String, bool>| parts.values().filter(|ready| **ready).count();
+        let count = |parts: &BTreeMap<Part, bool>| parts.values().filter(|ready| **ready).count();
         match self.setup {
             _ if self.now > PATIENCE => None,
             Setup::Bare | Setup::BareNodes(_) => None,
@@ -59,7 +59,11 @@ impl Readiness {
                 let (pods, running) = (self.pods.len(), count(&self.pods));
                 if ready < all {
                     Some(format!("{ready} of {all} nodes are ready"))
-                } else if !self.pods.keys().any(|pod| pod.contains("coredns")) {
+                } else if !self
+                    .pods
+                    .keys()
+                    .any(|pod| matches!(pod, Part::Pod { name, .. } if name.starts_with("coredns")))
+                {
                     // The nodes are ready before the controllers have created any pod.
                     Some("the controllers start".to_owned())
                 } else {
@@ -73,7 +77,7 @@ impl Readiness {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::{NodeView, Nodes, PodView};
+    use protocol::{NodeState, NodeView, Nodes, PodView};
 
     #[test]
     fn a_cluster_is_ready_when_its_nodes_are_and_its_pods_run() {
@@ -81,8 +85,8 @@ mod tests {
         let lacks = |readiness: &Readiness, expected: Option<&str>| assert_eq!(readiness.lacks().as_deref(), expected);
         lacks(&readiness, Some("etcd elects a leader"));
         readiness.has_leader = true;
-        let node = |name: &str, status: &str| NodeView { name: name.into(), status: status.into() };
-        let nodes = vec![node("controlplane", "Ready"), node("worker1", "NotReady")];
+        let node = |name: &str, state| NodeView { name: name.into(), state, is_cordoned: false };
+        let nodes = vec![node("controlplane", NodeState::Ready), node("worker1", NodeState::NotReady)];
         readiness.hear(&KubernetesNews { nodes, ..KubernetesNews::default() });
         lacks(&readiness, Some("1 of 2 nodes are ready"));
         let pod = |phase| PodView {
@@ -94,7 +98,7 @@ mod tests {
             ready: (0, 1),
             ..PodView::default()
         };
-        readiness.hear(&KubernetesNews { nodes: vec![node("worker1", "Ready")], ..KubernetesNews::default() });
+        readiness.hear(&KubernetesNews { nodes: vec![node("worker1", NodeState::Ready)], ..KubernetesNews::default() });
         lacks(&readiness, Some("the controllers start"));
         readiness.hear(&KubernetesNews { pods: vec![pod(PodPhase::Pending)], ..KubernetesNews::default() });
         lacks(&readiness, Some("0 of 1 pods are running"));

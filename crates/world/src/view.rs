@@ -5,7 +5,7 @@ use crate::{
     condition::Condition,
 };
 use etcd::server::View;
-use protocol::{Details, Fact, LogEntry, MemberView, PeerView, Power, Role};
+use protocol::{Details, Fact, LogEntry, MemberView, Part, PeerView, Power, Role};
 use sim::NodeId;
 
 /// The most log lines in a panel.
@@ -76,7 +76,7 @@ pub(crate) fn details(cluster: &Cluster, component: &str) -> Option<Details> {
     let view = server_view(cluster, member);
     let lines = view.log.iter().rev().take(LINES_MAX).rev();
     Some(Details {
-        component: member.name.clone(),
+        component: Part::Member(member.name.clone()),
         facts: facts(cluster, member, &view),
         log: entries(&view),
         peers: peers(&view),

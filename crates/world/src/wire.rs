@@ -3,7 +3,7 @@
 use crate::cluster::Cluster;
 use etcd::server::Msg as EtcdMsg;
 use kube_runtime::{Msg, Note};
-use protocol::{WireFate, WireKind, WireMessage};
+use protocol::{Part, Program, WireFate, WireKind, WireMessage};
 use raft::MessageKind;
 use sim::{EventId, Kind, Record};
 use sorted::SortedMap;
@@ -70,9 +70,8 @@ pub(crate) fn message(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<W
 }
 
 /// The component on the diagram where a message begins or ends: traffic of a node's machine comes from its containers.
-fn drawn_at(name: &str) -> String {
-    name.strip_prefix(kube_cluster::MACHINE)
-        .map_or_else(|| name.to_owned(), |node| format!("{}{node}", kube_cluster::RUNTIME))
+fn drawn_at(name: &str) -> Part {
+    name.strip_prefix(kube_cluster::MACHINE).map_or_else(|| name.into(), |node| Program::Runtime.on(node))
 }
 
 /// The kind of a message; `None` for messages that would only add noise.

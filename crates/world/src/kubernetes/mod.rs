@@ -4,6 +4,7 @@
 //! for worlds with only etcd is linked without it.
 
 mod completion;
+mod flows;
 mod graph;
 mod names;
 mod objects;
@@ -13,13 +14,8 @@ mod story;
 mod traffic;
 mod visitors;
 
-use crate::{
-    World,
-    cluster::{Cluster, Component},
-    quiet::written,
-    view,
-};
-use protocol::{ComponentView, Details, Fact, KubernetesNews, MadeUp, Nodes, Power, Session};
+use crate::{World, cluster::Cluster, quiet::written, view};
+use protocol::{ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Session};
 use registry::Registry;
 pub(crate) use registry::{store, stored, stored_revision};
 use sorted::SortedMap;
@@ -90,7 +86,10 @@ pub(crate) trait Reporter {
     fn changes(&mut self, cluster: &Cluster) -> Option<KubernetesNews>;
 
     /// The panel of a component, a node or a pod; `None` if it does not exist.
-    fn details(&self, cluster: &Cluster, part: &str) -> Option<Details>;
+    fn details(&self, cluster: &Cluster, part: &Part) -> Option<Details>;
+
+    /// The steady traffic, if a report is due. `wall` is the wall time since the last call.
+    fn flows(&mut self, world: &World, wall: u64) -> Option<Vec<Flow>>;
 
     /// Notes which view the page shows.
     fn subscribe(&mut self, view: &protocol::Subscription);
@@ -99,14 +98,12 @@ pub(crate) trait Reporter {
     fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside>;
 }
 
-/// Components that are not on the diagram.
-const HIDDEN: [&str; 5] = ["kubeadm", "kubectl", "systemd ", kube_cluster::MACHINE, kube_cluster::SCHEDULERS];
-
 #[derive(Default)]
 struct Observer {
-    components: SortedMap<String, ComponentView>,
+    components: SortedMap<Part, ComponentView>,
     registry: Registry,
     viewer: graph::Viewer,
+    flows: flows::Flows,
 }
 
 impl Reporter for Observer {
@@ -118,27 +115,33 @@ impl Reporter for Observer {
         self.viewer.report(world, wall).map(protocol::Inside::Objects)
     }
 
+    fn flows(&mut self, world: &World, wall: u64) -> Option<Vec<Flow>> {
+        self.flows.report(world, &self.registry, wall)
+    }
+
     fn changes(&mut self, cluster: &Cluster) -> Option<KubernetesNews> {
-        let mut changes = self.registry.changes(cluster).unwrap_or_default();
-        let was_silent = changes == KubernetesNews::default();
-        // Components that are not on the diagram are not reported.
-        let is_shown = |component: &&Component| !HIDDEN.iter().any(|hidden| component.name.starts_with(hidden));
-        for component in cluster.components().iter().filter(is_shown) {
+        let stored = self.registry.changes(cluster);
+        let was_silent = stored.is_none();
+        let mut changes = stored.unwrap_or(KubernetesNews { more: self.registry.more, ..KubernetesNews::default() });
+        for component in cluster.components() {
+            // Other actors are not on the diagram.
+            let part @ (Part::Process(..) | Part::Balancer) = component.name.as_str().into() else { continue };
             let view = ComponentView {
-                name: component.name.clone(),
+                election: self.registry.election(&part),
+                part,
                 power: view::power(cluster, component.node),
                 cut_off: component.condition.cut_outgoing || component.condition.cut_incoming,
             };
             // A component that has never run does not exist yet.
-            if self.components.get(&view.name).map_or(view.power != Power::Stopped, |known| *known != view) {
-                self.components.insert(view.name.clone(), view.clone());
+            if self.components.get(&view.part).map_or(view.power != Power::Stopped, |known| *known != view) {
+                self.components.insert(view.part.clone(), view.clone());
                 changes.components.push(view);
             }
         }
         (!was_silent || !changes.components.is_empty()).then_some(changes)
     }
 
-    fn details(&self, cluster: &Cluster, part: &str) -> Option<Details> {
+    fn details(&self, cluster: &Cluster, part: &Part) -> Option<Details> {
         let mut details = component(cluster, part).or_else(|| objects::details(cluster, part))?;
         if let Some(service) = self.registry.service(part) {
             let fact = |name: &str, value: String| Fact { name: name.into(), value };
@@ -154,7 +157,8 @@ impl Reporter for Observer {
 }
 
 /// The panel of a component.
-fn component(cluster: &Cluster, name: &str) -> Option<Details> {
+fn component(cluster: &Cluster, part: &Part) -> Option<Details> {
+    let name = part.to_string();
     let component = cluster.components().iter().find(|component| component.name == name)?;
     let summary = cluster.component_summary(component.node)?;
     let fact = |(name, value)| Fact { name, value };
@@ -168,5 +172,5 @@ fn component(cluster: &Cluster, name: &str) -> Option<Details> {
     facts.extend(cluster.managed_summary(component.node).into_iter().flat_map(|summary| summary.facts).map(fact));
     let earlier = summary.log.len().saturating_sub(view::LINES_MAX);
     let lines = summary.log.into_iter().skip(earlier).collect();
-    Some(Details { component: name.to_owned(), facts, lines, ..Details::default() })
+    Some(Details { component: part.clone(), facts, lines, ..Details::default() })
 }

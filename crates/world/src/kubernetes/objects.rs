@@ -6,7 +6,8 @@ use etcd::rpc::KeyValue;
 use etcd::store::{KeyRange, RangeOptions};
 use json::Value;
 use kube_api::{Object, pods};
-use protocol::{Details, Fact, NodeView, PodPhase, PodView};
+use protocol::{Details, Fact, NodeState, NodeView, Part, PodPhase, PodState, PodView};
+use std::net::Ipv4Addr;
 
 pub(super) fn object(stored: &[u8]) -> Option<Object> {
     kube_api::protobuf::read(stored)
@@ -17,8 +18,7 @@ pub(super) fn object(stored: &[u8]) -> Option<Object> {
 
 /// The summary of a node.
 pub(super) fn node(stored: &[u8]) -> Option<NodeView> {
-    let node = object(stored)?;
-    Some(NodeView { name: node.name().into(), status: node_status(&node) })
+    object(stored).as_ref().map(node_view)
 }
 
 /// The summary of a pod.
@@ -33,6 +33,7 @@ pub(super) struct StoredPod {
     pub view: PodView,
     /// The ports that its containers declare.
     pub ports: Vec<u64>,
+    pub ip: Option<Ipv4Addr>,
     /// The name of its ReplicaSet; empty if it has none.
     pub replica_set: String,
 }
@@ -54,6 +55,7 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
         node: pod.text("/spec/nodeName").into(),
         phase: PodPhase::of(pod.text("/status/phase")),
         ready: (count(summary.ready), count(summary.total)),
+        state: pod_state(&pod, &summary.reason),
         status: summary.reason,
         workload: workload(&pod),
         is_stand_in: stand_ins(&pod).next().is_some(),
@@ -63,7 +65,8 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
     let ports = pod.list("/spec/containers").iter().filter_map(|container| container["ports"].as_array()).flatten();
     let ports = ports.filter_map(|port| port["containerPort"].as_u64()).collect();
     let owner = pod.controller().filter(|owner| owner["kind"] == "ReplicaSet");
-    Some(StoredPod { view, ports, replica_set: owner.map_or("", |owner| text(owner, "/name")).into() })
+    let ip = pod.text("/status/podIP").parse().ok();
+    Some(StoredPod { view, ports, ip, replica_set: owner.map_or("", |owner| text(owner, "/name")).into() })
 }
 
 /// The images of a pod whose programs Kubarium does not have.
@@ -105,15 +108,29 @@ fn is_true(object: &Object, kind: &str) -> bool {
     condition(object, kind).is_some_and(|condition| condition["status"] == "True")
 }
 
-/// Upstream: pkg/printers/internalversion/printers.go, `printNode`.
-fn node_status(node: &Object) -> String {
-    let ready = match condition(node, "Ready") {
-        None => "Unknown",
-        Some(condition) if condition["status"] == "True" => "Ready",
-        Some(_) => "NotReady",
+fn node_view(node: &Object) -> NodeView {
+    let state = match condition(node, "Ready") {
+        None => NodeState::Unknown,
+        Some(condition) if condition["status"] == "True" => NodeState::Ready,
+        Some(_) => NodeState::NotReady,
     };
-    let closed = if node.flag("/spec/unschedulable") { ",SchedulingDisabled" } else { "" };
-    format!("{ready}{closed}")
+    NodeView { name: node.name().into(), state, is_cordoned: node.flag("/spec/unschedulable") }
+}
+
+/// The state of a pod with this [`pod_status`]. The API has no list of the reasons for a failure, so it is the rest.
+pub(super) fn pod_state(pod: &Object, status: &str) -> PodState {
+    let is_unschedulable = || condition(pod, "PodScheduled").is_some_and(|one| one["reason"] == "Unschedulable");
+    match status {
+        "Terminating" => PodState::Terminating,
+        "Completed" | "Succeeded" => PodState::Completed,
+        "Running" if is_true(pod, "Ready") => PodState::Ready,
+        "Running" | "NotReady" => PodState::NotReady,
+        "Pending" if is_unschedulable() => PodState::Unschedulable,
+        "Pending" | "ContainerCreating" | "PodInitializing" | "SchedulingGated" => PodState::Starting,
+        // `Init:1/2`
+        _ if status.starts_with("Init:") && status.contains('/') => PodState::Starting,
+        _ => PodState::Failing,
+    }
 }
 
 /// A pod's status as a single word.
@@ -129,20 +146,22 @@ fn reason(container: &Value) -> &str {
     }
 }
 
-/// The panel of `node NAME` or `pod NAMESPACE/NAME`; `None` if the object does not exist.
-pub(super) fn details(cluster: &Cluster, part: &str) -> Option<Details> {
-    let (kind, name) = part.split_once(' ')?;
-    let (folder, facts): (_, fn(&Object) -> Vec<Fact>) = match kind {
-        "node" => ("minions", node_facts),
-        "pod" => ("pods", pod_facts),
-        "service" => ("services/specs", service_facts),
+/// The panel of a node, a pod or a Service; `None` if the object does not exist.
+pub(super) fn details(cluster: &Cluster, part: &Part) -> Option<Details> {
+    let (folder, name, facts): (_, _, fn(&Object) -> Vec<Fact>) = match part {
+        Part::Node(name) => ("minions", name.clone(), node_facts),
+        Part::Pod { namespace, name } => ("pods", format!("{namespace}/{name}"), pod_facts),
+        Part::Service { namespace, name } => ("services/specs", format!("{namespace}/{name}"), service_facts),
         _ => return None,
     };
     let range = KeyRange::single(&format!("/registry/{folder}/{name}").as_str().into());
     let found = store(cluster)?.range(&range, RangeOptions::default()).ok()?;
     let object = object(&found.kvs.first()?.value)?;
     let mut facts: Vec<Fact> = facts(&object).into_iter().filter(|fact| !fact.value.is_empty()).collect();
-    if kind == "pod" && !is_true(&object, "Ready") && !object.text("/status/phase").starts_with("Succ") {
+    if matches!(part, Part::Pod { .. })
+        && !is_true(&object, "Ready")
+        && !object.text("/status/phase").starts_with("Succ")
+    {
         let warning =
             || warning(&super::registry::stored(cluster, &format!("/registry/events/{name}."))).unwrap_or_default();
         let why = Some(unready(&object)).filter(|why| !why.is_empty()).unwrap_or_else(warning);
@@ -153,7 +172,7 @@ pub(super) fn details(cluster: &Cluster, part: &str) -> Option<Details> {
     let stand_in = |image| format!("Kubarium does not have the program of {image}, unless you have built it here.");
     let notices = stand_ins(&object).map(stand_in).chain(ledger::of_object(&object));
     facts.extend(notices.map(|notice| fact("Not simulated", notice)));
-    Some(Details { component: part.to_owned(), facts, ..Details::default() })
+    Some(Details { component: part.clone(), facts, ..Details::default() })
 }
 
 /// Why a pod is not ready, according to its conditions and containers.
@@ -197,7 +216,7 @@ fn fact(name: &str, value: impl Into<String>) -> Fact {
 fn node_facts(node: &Object) -> Vec<Fact> {
     let address = node.list("/status/addresses").iter().find(|address| address["type"] == "InternalIP");
     let mut facts = vec![
-        fact("Status", node_status(node)),
+        fact("Status", node_view(node).status()),
         fact("Address", address.map_or("", |address| text(address, "/address"))),
         fact("Pod network", node.text("/spec/podCIDR")),
         fact("Kubelet", node.text("/status/nodeInfo/kubeletVersion")),
@@ -315,11 +334,22 @@ mod tests {
         let status = |ready: &str, closed: bool| {
             let conditions = json!([{"type": "Ready", "status": ready}]);
             let node = json!({"metadata": {"name": "worker1"}, "spec": {"unschedulable": closed}, "status": {"conditions": conditions}});
-            super::node(node.to_string().as_bytes()).map(|node| node.status).unwrap_or_default()
+            super::node(node.to_string().as_bytes()).map(|node| node.status()).unwrap_or_default()
         };
         assert_eq!(status("True", false), "Ready");
         assert_eq!(status("Unknown", false), "NotReady");
         assert_eq!(status("True", true), "Ready,SchedulingDisabled");
+    }
+
+    #[test]
+    fn a_running_pod_is_only_ready_if_its_condition_says_so() {
+        let state = |status: &str, ready: &str| {
+            pod_state(&Object::from(json!({"status": {"conditions": [{"type": "Ready", "status": ready}]}})), status)
+        };
+        assert_eq!(state("Running", "True"), PodState::Ready);
+        assert_eq!(state("Running", "False"), PodState::NotReady);
+        assert_eq!(state("Init:0/2", "False"), PodState::Starting);
+        assert_eq!(state("OOMKilled", "False"), PodState::Failing);
     }
 
     #[test]

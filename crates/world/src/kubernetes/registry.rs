@@ -11,11 +11,12 @@ use etcd::{
     server::Server,
     store::{KeyRange, RangeOptions, Store},
 };
-use protocol::{KubernetesNews, NodeView, PodPhase, PodView, ServiceView, WORKERS_MAX};
+use protocol::{Election, KubernetesNews, NodeView, Part, PodPhase, PodView, Program, ServiceView, WORKERS_MAX};
 use sorted::SortedMap;
+use std::net::Ipv4Addr;
 
-/// The most pods that are reported; the diagram has no room for more.
-const PODS_MAX: usize = 240;
+/// The most pods that are reported, besides those of the cluster itself.
+const PODS_MAX: usize = 1_500;
 /// The most nodes that are reported: all that a session can have.
 const NODES_MAX: usize = WORKERS_MAX as usize + 3;
 
@@ -31,7 +32,7 @@ pub(super) const FOLDERS: [&str; 5] = [
     "/registry/replicasets/",
 ];
 
-/// The contents of these prefixes, and the number of pods.
+/// The contents of these prefixes, and the number of further pods.
 pub(super) type StoredObjects = ([Vec<KeyValue>; 5], u64);
 
 /// The stored objects as last reported.
@@ -46,7 +47,19 @@ pub(super) struct Registry {
     service_specs: SortedMap<Bytes, (i64, ServiceSpec)>,
     slices: SortedMap<Bytes, (i64, ServiceEndpoints)>,
     services: Vec<ServiceView>,
-    more: u64,
+    /// The processes that hold a Lease, if there are several control plane nodes.
+    leaders: Vec<Part>,
+    pub more: u64,
+}
+
+/// The programs of which only one process is active.
+const ELECTED: [Program; 2] = [Program::Scheduler, Program::ControllerManager];
+
+/// The process that holds the Lease of a program. Its identity is its host name, an underscore and a UUID.
+fn leader(store: &Store, program: Program) -> Option<Part> {
+    let (found, _) = read(store, &format!("/registry/leases/kube-system/{}", program.name()), 1);
+    let lease = objects::object(&found.first()?.value)?;
+    Some(program.on(lease.text("/spec/holderIdentity").split_once('_')?.0))
 }
 
 /// The store of the most advanced member.
@@ -65,8 +78,13 @@ pub(super) fn stored_objects(store: &Store, revision: i64) -> StoredObjects {
         pods = if index == 1 { count } else { pods };
         kvs
     };
-    let all = [at(0), at(1), at(2), at(3), at(4)];
-    (all, pods)
+    let mut all = [at(0), at(1), at(2), at(3), at(4)];
+    if let Some(last) = all[1].get(PODS_MAX - 1).map(|kv| kv.key.clone()) {
+        let (own, _) = read_at(store, "/registry/pods/kube-", PODS_MAX, revision);
+        all[1].extend(own.into_iter().filter(|kv| kv.key > last));
+    }
+    let more = pods.saturating_sub(all[1].len() as u64);
+    (all, more)
 }
 
 /// The first keys with a prefix, and the number of all of them.
@@ -104,7 +122,9 @@ pub(super) fn is_ready(cluster: &Cluster) -> bool {
         let found = read(store, folder, 0).0;
         found.iter().all(|kv| holds(&kv.value)).then_some(found.len())
     };
-    let nodes = count("/registry/minions/", |value| objects::node(value).is_some_and(|node| node.status == "Ready"));
+    let nodes = count("/registry/minions/", |value| {
+        objects::node(value).is_some_and(|node| node.is_ready() && !node.is_cordoned)
+    });
     let pods = count("/registry/pods/", |value| {
         objects::pod(value).is_some_and(|pod| pod.phase == PodPhase::Running && pod.ready.0 == pod.ready.1)
     });
@@ -126,36 +146,29 @@ impl Registry {
             return None;
         }
         self.revision = store.revision();
+        if cluster.setup().nodes.is_highly_available() {
+            self.leaders = ELECTED.into_iter().filter_map(|program| leader(store, program)).collect();
+        }
         self.update(stored_objects(store, 0))
     }
 
     /// Changes since the last call, given the objects that are stored now.
     pub fn update(&mut self, stored: StoredObjects) -> Option<KubernetesNews> {
-        let ([nodes, pods, service_specs, slices, replica_sets], count) = stored;
-        let mut changes = KubernetesNews::default();
-        changes.nodes = update_views(&mut self.nodes, nodes, objects::node, NodeView::part, &mut changes.gone);
-        let mut pods =
-            update_views(&mut self.pods, pods, objects::stored_pod, |pod| pod.view.part(), &mut changes.gone);
-        let mut unnamed = Vec::new();
+        let ([nodes, pods, service_specs, slices, replica_sets], more) = stored;
+        let (nodes, gone_nodes) = update_views(&mut self.nodes, nodes, objects::node);
+        let (mut pods, gone_pods) = update_views(&mut self.pods, pods, objects::stored_pod);
+        let gone = gone_nodes.iter().map(NodeView::part).chain(gone_pods.iter().map(|pod| pod.view.part())).collect();
         // A rollback gives an earlier ReplicaSet a new revision, and does not change its pods.
-        if !update_views(&mut self.revisions, replica_sets, objects::revision, |_| String::new(), &mut unnamed)
-            .is_empty()
-        {
+        if !update_views(&mut self.revisions, replica_sets, objects::revision).0.is_empty() {
             pods = self.pods.values().map(|(_, pod)| pod.clone()).collect();
         }
-        changes.pods = pods.into_iter().map(|pod| self.with_revision(pod)).collect();
-        let service_specs = update_views(
-            &mut self.service_specs,
-            service_specs,
-            services::parse_service,
-            |_| String::new(),
-            &mut unnamed,
-        );
-        let slices = update_views(&mut self.slices, slices, services::parse_slice, |_| String::new(), &mut unnamed);
-        if !(service_specs.is_empty() && slices.is_empty() && unnamed.is_empty()) {
+        let pods = pods.into_iter().map(|pod| self.with_revision(pod)).collect();
+        let mut changes = KubernetesNews { nodes, pods, gone, more, ..KubernetesNews::default() };
+        let specs = update_views(&mut self.service_specs, service_specs, services::parse_service);
+        let slices = update_views(&mut self.slices, slices, services::parse_slice);
+        if !(specs.0.is_empty() && specs.1.is_empty() && slices.0.is_empty() && slices.1.is_empty()) {
             self.update_services(&mut changes);
         }
-        changes.more = count.saturating_sub(PODS_MAX as u64);
         let more = std::mem::replace(&mut self.more, changes.more);
         (changes != KubernetesNews { more, ..KubernetesNews::default() }).then_some(changes)
     }
@@ -165,9 +178,20 @@ impl Registry {
         PodView { revision: self.revisions.get(key.as_bytes()).map_or(0, |(_, revision)| *revision), ..view }
     }
 
-    /// Finds a Service by its name on the diagram.
-    pub fn service(&self, part: &str) -> Option<&ServiceView> {
-        self.services.iter().find(|service| service.part() == part)
+    /// Whether one of several schedulers or controller managers is the active one.
+    pub fn election(&self, part: &Part) -> Option<Election> {
+        let is_candidate = matches!(part, Part::Process(program, Some(_)) if ELECTED.contains(program));
+        is_candidate.then(|| if self.leaders.contains(part) { Election::Active } else { Election::Waits })
+    }
+
+    /// The name of the pod with an address.
+    pub fn pod_at(&self, ip: Ipv4Addr) -> Option<&str> {
+        self.pods.values().find(|(_, pod)| pod.ip == Some(ip)).map(|(_, pod)| pod.view.name.as_str())
+    }
+
+    /// Finds a Service.
+    pub fn service(&self, part: &Part) -> Option<&ServiceView> {
+        self.services.iter().find(|service| service.part() == *part)
     }
 
     /// Combines the Services with the endpoints in their EndpointSlices.
@@ -188,20 +212,21 @@ impl Registry {
     }
 }
 
-/// Rebuilds the views of changed keys and returns those that differ. Adds the names of removed ones to the list.
+/// Rebuilds the views of changed keys, which are in order. Returns the views that differ, and those that are gone.
 fn update_views<V: Clone + PartialEq>(
     known: &mut SortedMap<Bytes, (i64, V)>,
     now: Vec<KeyValue>,
     view: fn(&[u8]) -> Option<V>,
-    part: fn(&V) -> String,
-    gone: &mut Vec<String>,
-) -> Vec<V> {
-    let mut changes = Vec::new();
-    let mut before = std::mem::take(known);
+) -> (Vec<V>, Vec<V>) {
+    let (mut changes, mut gone) = (Vec::new(), Vec::new());
+    let mut before = std::mem::take(known).into_iter().peekable();
     for kv in now {
-        let old = before.remove(&kv.key);
-        if let Some(old) = old.as_ref().filter(|(revision, _)| *revision == kv.mod_revision) {
-            known.insert(kv.key, old.clone());
+        while let Some((_, (_, old))) = before.next_if(|(key, _)| *key < kv.key) {
+            gone.push(old);
+        }
+        let mut old = before.next_if(|(key, _)| *key == kv.key).map(|(_, old)| old);
+        if let Some(same) = old.take_if(|(revision, _)| *revision == kv.mod_revision) {
+            known.insert(kv.key, same);
             continue;
         }
         // Data written by hand that is not a valid object is skipped.
@@ -212,9 +237,9 @@ fn update_views<V: Clone + PartialEq>(
                 }
                 known.insert(kv.key, (kv.mod_revision, view));
             }
-            None => gone.extend(old.map(|(_, old)| part(&old))),
+            None => gone.extend(old.map(|(_, old)| old)),
         }
     }
-    gone.extend(before.iter().map(|(_, (_, view))| part(view)));
-    changes
+    gone.extend(before.map(|(_, (_, old))| old));
+    (changes, gone)
 }

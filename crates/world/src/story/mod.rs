@@ -71,7 +71,7 @@ pub(crate) fn finish(
     let members = members::at(cluster, &steps.iter().map(|step| step.until).collect::<Vec<_>>());
     let story_steps = steps.into_iter().zip(news).zip(members).map(|((step, news), members)| StoryStep {
         caption: step.caption,
-        about: step.about,
+        about: step.about.iter().map(|actor| actor.as_str().into()).collect(),
         wire: step.wire,
         news,
         members,

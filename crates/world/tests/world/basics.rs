@@ -126,7 +126,7 @@ fn the_causal_tree_contains_every_message_of_a_write() {
     let Some(FromWorld::Waterfall(Some(waterfall))) = page.said.pop() else { panic!("no waterfall") };
     for member in ["etcd-1", "etcd-2"] {
         let append = |span: &&protocol::WaterfallSpan| {
-            span.kind == Some(protocol::WireKind::Append) && span.to.as_deref() == Some(member)
+            span.kind == Some(protocol::WireKind::Append) && span.to == Some(member.into())
         };
         assert!(waterfall.spans.iter().any(|span| append(&span)), "no append to {member}: {waterfall:#?}");
     }
@@ -135,7 +135,7 @@ fn the_causal_tree_contains_every_message_of_a_write() {
         let parent = parent.unwrap_or_else(|| panic!("{span:?} hangs in the air"));
         assert!(parent.start <= span.start, "{span:?} began before {parent:?}");
     }
-    assert!(page.wire.iter().any(|message| message.root == id && message.from == "learner"));
+    assert!(page.wire.iter().any(|message| message.root == id && message.from == protocol::Part::Learner));
 }
 
 #[test]

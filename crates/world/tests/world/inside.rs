@@ -165,7 +165,7 @@ fn raft_repeats_a_dropped_append() {
     let last = |page: &Page, at: usize| page.raft.members[at].log.last().map(|entry| entry.index);
     let appends = page.catch_kind(WireKind::Append);
     let before = last(&page, 1);
-    let victim = appends.iter().find(|append| append.to == "etcd-1").expect("an append to etcd-1").id;
+    let victim = appends.iter().find(|append| append.to.member() == Some("etcd-1")).expect("an append to etcd-1").id;
     page.send(ToWorld::Input(Input::Drop { message: victim }));
     assert!(page.outcome.starts_with("Dropped: append entries from etcd-0 to etcd-1"), "{}", page.outcome);
     assert!(page.raft.flights.iter().all(|flight| flight.id != victim));

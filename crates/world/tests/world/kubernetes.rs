@@ -1,8 +1,8 @@
 //! A world with Kubernetes, controlled through the protocol like the page does.
 
 use protocol::{
-    Fault, FromWorld, Input, KubernetesNews, LabSetup, Logged, NodeView, Nodes, Power, Preparation, Session, Setup,
-    TerminalId, ToWorld,
+    Fault, FromWorld, Input, KubernetesNews, LabSetup, Logged, NodeView, Nodes, Part, Power, Preparation, Session,
+    Setup, TerminalId, ToWorld,
 };
 use world::{Driver, Kubernetes, World};
 
@@ -76,15 +76,15 @@ fn components_start_and_their_nodes_become_ready() {
     let mut page = Page::open(fresh());
     page.pass(60 * SECOND, 100_000);
     let news = page.take_news();
-    let names: Vec<&str> = news.components.iter().map(|component| component.name.as_str()).collect();
+    let names: Vec<Part> = news.components.iter().map(|component| component.part.clone()).collect();
     for name in
         ["kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet controlplane", "kubelet worker2"]
     {
-        assert!(names.contains(&name), "{name} of {names:?}");
+        assert!(names.contains(&name.into()), "{name} of {names:?}");
     }
     for name in ["controlplane", "worker1", "worker2"] {
-        let last = news.nodes.iter().rfind(|node| node.name == name).map(|node: &NodeView| node.status.as_str());
-        assert_eq!(last, Some("Ready"), "{name}");
+        let last = news.nodes.iter().rfind(|node| node.name == name).map(NodeView::status);
+        assert_eq!(last.as_deref(), Some("Ready"), "{name}");
     }
 }
 
@@ -104,8 +104,8 @@ fn a_fault_only_reports_the_affected_component() {
         page.say(ToWorld::Input(Input::Fault { component: "kube-scheduler".into(), fault }));
         page.pass(100_000, 20_000);
         let told = page.take_news().components;
-        let told: Vec<_> = told.iter().map(|of| (of.name.as_str(), of.power, of.cut_off)).collect();
-        assert_eq!(told, [("kube-scheduler", power, cut_off)], "{fault:?}");
+        let told: Vec<_> = told.iter().map(|of| (of.part.clone(), of.power, of.cut_off)).collect();
+        assert_eq!(told, [(Part::from("kube-scheduler"), power, cut_off)], "{fault:?}");
     }
 }
 
@@ -121,7 +121,7 @@ fn components_and_nodes_have_panels() {
             _ => None,
         });
         let details = told.unwrap_or_else(|| panic!("{part} tells nothing"));
-        assert_eq!(details.component, part);
+        assert_eq!(details.component, Part::from(part));
         assert!(details.facts.iter().any(|of| of.name == fact), "{details:?}");
     }
 }
@@ -138,7 +138,7 @@ fn powers(page: &mut Page, component: &str, fault: Option<Fault>, seconds: &[u64
         page.pass((second - at) * SECOND, 100_000);
         at = *second;
         let told = page.take_news().components;
-        last = told.iter().rfind(|of| of.name == component).map_or(last, |of| of.power);
+        last = told.iter().rfind(|of| of.part == Part::from(component)).map_or(last, |of| of.power);
         found.push(last);
     }
     found
@@ -182,7 +182,7 @@ fn a_killed_component_is_not_restarted_without_a_kubelet() {
     page.say(ToWorld::Input(Input::Fault { component: "kubelet controlplane".into(), fault: Fault::Restart }));
     page.pass(5 * SECOND, 100_000);
     let told = page.take_news().components;
-    let scheduler = told.iter().rfind(|of| of.name == "kube-scheduler").map(|of| of.power);
+    let scheduler = told.iter().rfind(|of| of.part == Part::from("kube-scheduler")).map(|of| of.power);
     assert_eq!(scheduler, Some(Power::Running), "the kubelet finds it dead when it comes back");
 }
 
@@ -347,7 +347,7 @@ fn a_panel_has_the_decisions_and_the_log_of_a_process() {
             _ => None,
         });
         let details = told.unwrap_or_else(|| panic!("{part} tells nothing"));
-        assert_eq!(details.component, part);
+        assert_eq!(details.component, Part::from(part));
         assert!(details.facts.iter().any(|of| of.name.starts_with(fact)), "{fact} of {details:?}");
         assert!(details.lines.iter().any(|of| of.contains(line)) || line.is_empty(), "{line} of {details:?}");
     }

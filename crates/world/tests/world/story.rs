@@ -25,7 +25,7 @@ fn check(page: &mut Page, line: &str, expected: &[&str]) {
 /// Checks that no step shows a pod in a state that the previous steps do not allow.
 fn check_order(story: &Story) {
     assert!((1..=STEPS_MAX).contains(&story.steps.len()), "{}", story.text);
-    let mut pods: BTreeMap<String, (bool, bool)> = BTreeMap::new();
+    let mut pods: BTreeMap<protocol::Part, (bool, bool)> = BTreeMap::new();
     let mut take = |news: &KubernetesNews, begins: bool| {
         for pod in &news.pods {
             let now = (!pod.node.is_empty(), pod.status == "Running");

@@ -7,7 +7,7 @@ use super::stock::{Stock, Stored};
 use crate::cluster::Cluster;
 use kube_api::{Object, selector};
 use protocol::objects::{ObjectDetails, ObjectEvent};
-use protocol::{Fact, Subject};
+use protocol::{Fact, Part, Subject};
 
 /// The most events, and the most bytes of YAML.
 const EVENTS_MAX: usize = 12;
@@ -17,14 +17,17 @@ const YAML_MAX: usize = 24 << 10;
 pub(super) fn of(stock: &Stock, cluster: &Cluster, subject: &Subject) -> Option<ObjectDetails> {
     let found = stock.get(&subject.kind, &subject.namespace, &subject.name)?;
     let part = match subject.kind.as_str() {
-        "Node" => format!("node {}", subject.name),
-        "Pod" | "Service" => format!("{} {}/{}", subject.kind.to_lowercase(), subject.namespace, subject.name),
-        _ => String::new(),
+        "Node" => Some(Part::Node(subject.name.clone())),
+        "Pod" => Some(Part::pod(&subject.namespace, &subject.name)),
+        "Service" => Some(Part::service(&subject.namespace, &subject.name)),
+        _ => None,
     };
     Some(ObjectDetails {
         subject: subject.clone(),
         resource: stock.folder(&subject.kind)?.resource.clone(),
-        facts: objects::details(cluster, &part).map_or_else(|| facts(found), |details| details.facts),
+        facts: part
+            .and_then(|part| objects::details(cluster, &part))
+            .map_or_else(|| facts(found), |details| details.facts),
         events: events(cluster, found),
         yaml: if found.is_encrypted { String::new() } else { document(found) },
         key: String::from_utf8_lossy(found.key.as_slice()).into_owned(),
