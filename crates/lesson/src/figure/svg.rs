@@ -17,7 +17,12 @@ const WIDTH: i32 = COLUMNS * SQUARE + 2 * MARGIN;
 pub(crate) fn write(out: &mut String, figure: &Figure, captions: &[String]) {
     let height = figure.area().bottom + 2 * MARGIN;
     let alt = escape(&figure.alt);
-    let _ = write!(out, "<figure class=\"drawing\"><svg role=\"img\" aria-label=\"{alt}\" height=\"{height}\">");
+    let id = format!("figure-{}", figure.line);
+    out.push_str("<figure class=\"drawing\">");
+    if captions.len() > 1 {
+        write_buttons(out, &id, captions.len());
+    }
+    let _ = write!(out, "<svg role=\"img\" aria-label=\"{alt}\" height=\"{height}\">");
     let mut parts: Vec<&Part> = figure.parts.iter().collect();
     parts.sort_by_key(|part| !matches!(part.shape, Shape::Group(_)));
     for part in parts {
@@ -26,21 +31,28 @@ pub(crate) fn write(out: &mut String, figure: &Figure, captions: &[String]) {
     out.push_str("</svg><figcaption>");
     match captions {
         [caption] => out.push_str(&format!("<p>{caption}</p>")),
-        _ => write_steps(out, &format!("figure-{}", figure.line), captions),
+        _ => write_steps(out, &id, captions),
     }
     out.push_str("</figcaption></figure>\n");
 }
 
-fn write_steps(out: &mut String, id: &str, captions: &[String]) {
-    let count = captions.len();
-    out.push_str("<div class=\"drawing-steps\" role=\"radiogroup\" aria-label=\"Steps of the figure\">");
+/// The radio buttons come first, so that selectors for their later siblings can show a step.
+fn write_buttons(out: &mut String, id: &str, count: usize) {
     for step in 1..=count {
         let checked = if step == 1 { " checked" } else { "" };
         let _ = write!(
             out,
-            "<label><input type=\"radio\" name=\"{id}\" id=\"{id}-{step}\" value=\"{step}\" aria-label=\"Step {step} of \
-             {count}\" aria-describedby=\"{id}-{step}-text\"{checked}>{step}</label>"
+            "<input type=\"radio\" name=\"{id}\" id=\"{id}-{step}\" value=\"{step}\" aria-label=\"Step {step} of \
+             {count}\" aria-describedby=\"{id}-{step}-text\"{checked}>"
         );
+    }
+}
+
+fn write_steps(out: &mut String, id: &str, captions: &[String]) {
+    let count = captions.len();
+    out.push_str("<div class=\"drawing-steps\" aria-hidden=\"true\">");
+    for step in 1..=count {
+        let _ = write!(out, "<span class=\"l{step}\">{step}</span>");
     }
     out.push_str("</div>");
     for (step, caption) in (1..).zip(captions) {
