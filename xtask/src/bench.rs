@@ -1,5 +1,6 @@
 //! `cargo xtask bench`: runs the native benchmarks. `bench etcd` compares the simulated cluster with a real one, and
-//! `bench kubernetes` measures clusters of nodes and pods, natively and in Chromium.
+//! `bench kubernetes` measures clusters of nodes and pods, natively and in Chromium. `bench page` measures
+//! how much of a core the built site uses.
 
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
@@ -15,9 +16,19 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
     match words.first().map(String::as_str) {
         Some("etcd") => return etcd(words[1..].to_vec()),
         Some("kubernetes") => return kubernetes(words[1..].to_vec()),
+        Some("page") => return page(&words[1..]),
         _ => {}
     }
     sh::run(sh::cargo().args(["run", "--quiet", "--release", "-p", "kubarium-cli", "--", "bench"]).args(words))
+}
+
+/// Measures the scenes with these names, or all.
+fn page(scenes: &[String]) -> Result<(), String> {
+    setup::for_browsers()?;
+    if !crate::site::dist_dir().join("index.html").is_file() {
+        return Err("there is no built site: run `cargo xtask dist` first".to_string());
+    }
+    sh::run(crate::test::browser_script("load.mjs")?.args(scenes))
 }
 
 /// The results of an arm: for each measurement its name, the number of operations, and the elapsed and processor time

@@ -1,0 +1,85 @@
+// Prints the share of a core that the site uses in Chromium without a GPU. Usage: node load.mjs [idle] [front] [pods]
+// It is the processor time of all of the browser's processes, so it includes the simulation and the compositor.
+import { chromium, expect as base } from '@playwright/test';
+import { CHROMIUM } from './support/chromium.mjs';
+
+/** @typedef {import('@playwright/test').Page} Page */
+/** @typedef {{ about: string, goal: number, path: string, prepare: (page: Page) => Promise<unknown>, act: (page: Page) => Promise<unknown> }} Scene */
+
+/** How long the late parts get to load and compile, and how long a steady scene is measured, in milliseconds. */
+const SETTLING = 12_000;
+const STEADY = 20_000;
+const expect = base.configure({ timeout: 300_000 });
+
+/**
+ * Runs a command to its end. The page is rarely asked, because asking costs it time.
+ * @param {Page} page
+ * @param {string} command
+ */
+async function run(page, command) {
+  const input = page.getByRole('textbox', { name: 'Console input' });
+  const mark = String(Date.now());
+  await expect(input).toBeEditable();
+  await input.fill(`${command} && echo end''${mark}`);
+  await input.press('Enter');
+  const log = await page.getByRole('log', { name: 'Console output' }).elementHandle();
+  await expect.poll(() => log?.textContent(), { intervals: [1_000] }).toContain(`end${mark}`);
+}
+
+/** @type {Record<string, Scene>} */
+const SCENES = {
+  idle: {
+    about: 'a note beside an idle cluster',
+    goal: 4,
+    path: 'notes/pods',
+    prepare: (page) => run(page, 'kubectl get nodes'),
+    act: (page) => page.waitForTimeout(STEADY),
+  },
+  front: {
+    about: 'the front page with its traffic',
+    goal: 15,
+    path: '',
+    prepare: (page) => expect(page.getByRole('img', { name: /^Visitors of/ })).toBeVisible(),
+    act: (page) => page.waitForTimeout(STEADY),
+  },
+  pods: {
+    about: '1,000 pods start on 12 workers',
+    goal: 33,
+    path: 'embed.htm?page=notes/pods&world=at-work&workers=12',
+    prepare: (page) => run(page, 'kubectl rollout status deployment web'),
+    act: (page) => run(page, 'kubectl scale deployment web --replicas=1000 && kubectl rollout status deployment web'),
+  },
+};
+
+/** @param {Scene} scene */
+async function measure({ about, goal, path, prepare, act }) {
+  const browser = await chromium.launch(CHROMIUM);
+  try {
+    const page = await browser.newPage({ viewport: { width: 1366, height: 650 }, serviceWorkers: 'block' });
+    const [system, tab] = [await browser.newBrowserCDPSession(), await page.context().newCDPSession(page)];
+    await tab.send('Performance.enable', { timeDomain: 'threadTicks' });
+    const seconds = async () => {
+      const { processInfo } = await system.send('SystemInfo.getProcessInfo');
+      const main = (await tab.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'ThreadTime');
+      if (!main) throw new Error('Chromium does not report the time of the main thread');
+      return { wall: performance.now() / 1000, all: processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0), main: main.value };
+    };
+    await page.goto(new URL(path, process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/').href);
+    await prepare(page);
+    await expect(page.getByRole('group', { name: 'Cluster diagram' })).toBeVisible();
+    await page.waitForTimeout(SETTLING);
+    const before = await seconds();
+    await act(page);
+    const after = await seconds();
+    const wall = after.wall - before.wall;
+    const [all, main] = [after.all - before.all, after.main - before.main].map((used) => ((100 * used) / wall).toFixed(1));
+    console.log(`${about}: ${all} % of a core (goal: ${goal} %), ${main} % on the main thread, over ${wall.toFixed(0)} s`);
+  } finally {
+    await browser.close();
+  }
+}
+
+for (const name of process.argv.length > 2 ? process.argv.slice(2) : Object.keys(SCENES)) {
+  if (!Object.hasOwn(SCENES, name)) throw new Error(`there is no scene ${name}, only ${Object.keys(SCENES).join(', ')}`);
+  await measure(SCENES[name]);
+}
