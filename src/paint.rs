@@ -60,6 +60,16 @@ impl Node {
         self.with(DOES, word)
     }
 
+    /// The visible elements as markup with some of their attributes, for the diagram's poster.
+    #[cfg(test)]
+    pub fn markup(&self, kept: &[&str]) -> String {
+        let escaped = |text: &str| text.replace('&', "&amp;").replace('<', "&lt;").replace('"', "&quot;");
+        let attributes = self.attributes.iter().filter(|(name, _)| kept.contains(name));
+        let attributes: String = attributes.map(|(name, value)| format!(" {name}=\"{}\"", escaped(value))).collect();
+        let kids: String = self.kids.iter().filter(|kid| kid.tag != "desc").map(|kid| kid.markup(kept)).collect();
+        format!("<{0}{attributes}>{1}{kids}</{0}>", self.tag, escaped(&self.text))
+    }
+
     /// The text of the element and its descendants, for tests.
     #[cfg(test)]
     pub fn words(&self) -> String {

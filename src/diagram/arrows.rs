@@ -42,6 +42,7 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
         }
     }
     match broken {
+        Some(_) if scene.known.is_off(&edge.b) => (mood, words) = (" absent", ""),
         Some(_) => mood = " broken",
         None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_)) => mood = " absent",
         None => {}
@@ -50,9 +51,7 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
     let mut head = None;
     if let ([.., before, tip], true) = (&mut points[..], has_head) {
         let base = towards(*tip, *before, HEAD);
-        let (x, y) = ((tip.1 - base.1) * 0.56, (base.0 - tip.0) * 0.56);
-        let corners = [*tip, (base.0 + x, base.1 + y), (base.0 - x, base.1 - y)].map(pair);
-        head = Some(el("path", "head").with("d", &format!("M{}z", corners.join("L"))));
+        head = Some(el("path", "head").with("d", &arrowhead(base, *tip)));
         *tip = base;
     }
     group = group.kid(el("path", "line").with("d", &line(&points))).kids_after(head);
@@ -64,6 +63,12 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
     let is_free = |at: &Point| edge.label.is_none_or(|(_, label)| !label.overlaps(Rect::centered(*at, 14.0, 14.0)));
     let place = place.map(|(from, to)| towards(from, to, 24.0)).filter(is_free);
     group.kids_after(broken.zip(place).map(|(state, at)| sign(state, at)))
+}
+
+/// The SVG path of an arrowhead.
+pub fn arrowhead(base: Point, tip: Point) -> String {
+    let (x, y) = ((tip.1 - base.1) * 0.56, (base.0 - tip.0) * 0.56);
+    format!("M{}z", [tip, (base.0 + x, base.1 + y), (base.0 - x, base.1 - y)].map(pair).join("L"))
 }
 
 /// Draws the lines of a label, aligned to the side of the arrow.

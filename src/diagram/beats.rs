@@ -10,8 +10,8 @@ const BEAT: f64 = 520.0;
 const FLIGHT: f64 = 280.0;
 /// Changes that would start later than this are left out.
 const LAG: f64 = 2_200.0;
-/// How long a sample of the routine is visible, and the time from one to the next. Motion costs the browser a frame
-/// every 16 ms, and an idle cluster renews a Lease every second.
+/// How long a sample of the routine is visible, and the time from one to the next. Motion is what costs the
+/// browser time, and an idle cluster renews a Lease every second.
 const SAMPLE: f64 = 340.0;
 const SAMPLES: f64 = 4_000.0;
 

@@ -1,102 +1,78 @@
 //! The diagram in the document. It has layers, and a layer is only painted again when its own state changes.
 
-use super::{
-    arrows,
-    layout::{Look, Picture, tenths},
-    rooms::Rooms,
-    shapes::{self, rect, text},
-    state::role_word,
-    watches,
-};
+use super::{layers, layout::Picture, rooms::Rooms, state::role_word, watches};
 use crate::{
     dom,
     paint::{Node, Painter, el},
     world_link::Scene,
 };
-use protocol::{ComponentView, NodeView, WatchView};
+use protocol::{ComponentView, Flow, NodeView, WatchView};
 use std::{cell::RefCell, sync::Arc};
 use web_sys::Element;
 
 /// The width of a letter in the name of a member.
 const LETTER: f32 = 7.9;
 
-/// Shown in place of the members on a machine without any.
-pub const NOBODY: [&str; 2] = ["etcd is not running here yet.", "Start it in the console."];
-
 /// Everything that determines nodes, components and arrows.
-type Shown = (Vec<Arc<NodeView>>, Vec<Arc<ComponentView>>, Vec<&'static str>);
+type Shown = (Vec<Arc<NodeView>>, Vec<Arc<ComponentView>>, Vec<String>, Vec<&'static str>);
 
 pub struct Drawing {
     pub picture: Picture,
     pub root: Element,
-    /// The layer for packets, above all others.
+    /// The `<svg>` above the diagram for what moves, so that the browser does not paint the rest again.
     pub packets: Element,
-    nodes: Layer,
-    arrows: Layer,
-    components: Layer,
+    pub rooms: Rooms,
+    structure: Layer,
     members: Layer,
     watches: Layer,
-    rooms: Rooms,
     shown: RefCell<Option<Shown>>,
 }
 
-struct Layer(Element, Painter);
+/// A group with a painter of its own.
+pub struct Layer(Element, Painter);
 
 impl Layer {
-    fn new(root: &Element, class: &str) -> Option<Self> {
-        Some(Self(dom::svg(root, "g", &[("class", class)])?, Painter::default()))
+    /// Replaces the contents of an element with a layer for each class.
+    pub fn stack(parent: &Element, classes: &[&str]) -> impl Iterator<Item = Self> + use<> {
+        parent.set_text_content(None);
+        Painter::default().paint(parent, classes.iter().map(|class| el("g", class)).collect());
+        dom::all(parent, "g").into_iter().map(|group| Self(group, Painter::default()))
     }
 
-    fn paint(&self, nodes: Vec<Node>) {
+    pub fn paint(&self, nodes: Vec<Node>) {
         self.1.paint(&self.0, nodes);
     }
 }
 
 impl Drawing {
     /// Replaces the contents of an `<svg>`.
-    pub fn build(root: &Element, picture: Picture) -> Option<Self> {
-        root.set_text_content(None);
-        let _ = root.class_list().toggle_with_force("long", picture.is_long);
-        dom::set(root, "viewBox", &format!("0 0 {} {}", tenths(picture.width), tenths(picture.height)));
-        let frames = |are_trays: bool| {
-            let frames = picture.frames.iter().filter(|(class, _)| (*class == "tray") == are_trays);
-            frames.map(|(class, at)| rect(class, *at, if are_trays { 8.0 } else { 10.0 })).collect::<Vec<_>>()
-        };
-        Layer::new(root, "backdrop")?.paint(frames(false));
-        let nodes = Layer::new(root, "nodes")?;
-        let mut fixed = frames(true);
-        fixed.extend(picture.captions.iter().map(|(class, at, words)| text(class, *at, words)));
-        if let Some((x, y)) = picture.empty {
-            let line = |(line, words): (u8, &str)| {
-                el("text", "nobody").with("x", &tenths(x)).with("y", &tenths(y + 18.0 * f32::from(line))).text(words)
-            };
-            fixed.extend((0..).zip(NOBODY).map(line));
+    pub fn build(root: &Element, packets: &Element, picture: Picture) -> Option<Self> {
+        let _ = root.parent_element()?.class_list().toggle_with_force("long", picture.is_long);
+        for svg in [root, packets] {
+            dom::set(svg, "viewBox", &picture.view_box());
         }
-        Layer::new(root, "backdrop")?.paint(fixed);
-        let (arrows, watches) = (Layer::new(root, "edges")?, Layer::new(root, "watches")?);
-        let (components, members) = (Layer::new(root, "components")?, Layer::new(root, "members")?);
-        let rooms = Rooms::build(&picture, &dom::svg(root, "g", &[("class", "pods")])?)?;
-        let packets = dom::svg(root, "g", &[("class", "packets"), ("aria-hidden", "true")])?;
-        let (root, shown) = (root.clone(), RefCell::default());
-        Some(Self { picture, root, packets, nodes, arrows, components, members, watches, rooms, shown })
+        let mut layers = Layer::stack(root, &["", "watches", "members", "pods"]);
+        let (structure, watches, members) = (layers.next()?, layers.next()?, layers.next()?);
+        let rooms = Rooms::build(&picture, &layers.next()?.0)?;
+        let (root, packets, shown) = (root.clone(), packets.clone(), RefCell::default());
+        Some(Self { picture, root, packets, rooms, structure, members, watches, shown })
     }
 
     /// Shows a scene; `false` if some pods have to wait for the next frame.
-    pub fn show(&self, scene: &Scene, unfolded: &[String]) -> bool {
-        let draw = |is_wanted: fn(Look) -> bool| {
-            let wanted = self.picture.placed.iter().filter(|placed| is_wanted(placed.look));
-            wanted.map(|placed| shapes::draw(placed, scene)).collect()
-        };
+    pub fn show(&self, scene: &Scene, flow: Option<&Flow>, unfolded: &[String]) -> bool {
         let Scene { members, known } = scene;
-        let now = Some((known.nodes.clone(), known.components.clone(), members.iter().map(role_word).collect()));
+        let now = Some((
+            known.nodes.clone(),
+            known.components.clone(),
+            known.unpowered.clone(),
+            members.iter().map(role_word).collect(),
+        ));
         if *self.shown.borrow() != now {
             self.shown.replace(now);
-            self.nodes.paint(draw(|look| matches!(look, Look::Node(_) | Look::Tile)));
-            self.components.paint(draw(|look| matches!(look, Look::Chip | Look::Minor | Look::Hub)));
-            self.arrows.paint(self.picture.edges.iter().map(|edge| arrows::draw(edge, scene)).collect());
+            self.structure.paint(layers::structure(&self.picture, scene));
         }
-        self.members.paint(draw(|look| matches!(look, Look::Store | Look::Member)));
-        self.picture.rooms.is_empty() || self.rooms.show(&self.picture, known, unfolded)
+        self.members.paint(layers::members(&self.picture, scene));
+        self.picture.rooms.is_empty() || self.rooms.show(&self.picture, known, flow, unfolded)
     }
 
     /// Updates the open watches. In Kubernetes, there are too many, so only the panels list them.

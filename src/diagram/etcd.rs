@@ -3,7 +3,7 @@
 
 use super::{
     kubernetes::{FOLD, REPLICATES},
-    layout::{EDGE, Look, Picture, Point, Rect, TITLE, WIDE},
+    layout::{EDGE, Look, Picture, Point, Rect, TITLE, TOOLS, WIDE},
     workers,
 };
 use crate::component::title;
@@ -14,7 +14,7 @@ const CARD: Point = (134.0, 66.0);
 /// The size of the outlines.
 const ABSENT: Point = (204.0, 280.0);
 /// The height of the line that lists the watches.
-const WATCHES: f32 = 18.0;
+const WATCHES: f32 = 26.0;
 /// With more members, they are in rows, without lines.
 const RING: usize = 5;
 
@@ -27,9 +27,10 @@ pub fn picture(size: Point, members: &[String]) -> Picture {
     let width = picture.width - 2.0 * EDGE;
     let is_wide = picture.width >= WIDE;
     let (you, frame, absent) = if is_wide {
-        let height = picture.height.clamp(310.0, 440.0) - 2.0 * EDGE - WATCHES;
+        let height = picture.height.clamp(300.0, 440.0) - 2.0 * EDGE - WATCHES;
         let frame = Rect::new(118.0, EDGE, width - 118.0 - ABSENT.0 - 14.0, height);
-        let absent = Rect::new(EDGE + width - ABSENT.0, frame.center().1 - ABSENT.1 / 2.0, ABSENT.0, ABSENT.1);
+        let absent =
+            Rect::new(EDGE + width - ABSENT.0, (frame.center().1 - ABSENT.1 / 2.0).max(0.0), ABSENT.0, ABSENT.1);
         (Rect::new(EDGE, frame.center().1 - 12.0, 60.0, 40.0), frame, absent)
     } else {
         let frame = Rect::new(EDGE, 76.0, width, 290.0);
@@ -59,9 +60,9 @@ pub fn picture(size: Point, members: &[String]) -> Picture {
         }
     }
     picture.empty = members.is_empty().then_some(area.center());
-    picture.strip = Some(Rect::new(EDGE, frame.bottom(), width, WATCHES));
+    picture.strip = Some(Rect::new(EDGE, frame.bottom(), width - TOOLS, WATCHES));
     outlines(&mut picture, absent);
-    picture.finish((frame.bottom() + WATCHES).max(absent.bottom()) + EDGE)
+    picture.finish((frame.bottom() + WATCHES).max(absent.bottom() + if is_wide { 0.0 } else { WATCHES }) + EDGE)
 }
 
 /// The place of a member. The first one is closest to the learner.

@@ -1,4 +1,4 @@
-//! Saves a picture as a PNG file, in the current theme and with the name and the address of the site.
+//! Saves the diagram as a PNG file, in the current theme.
 
 use crate::dom;
 use wasm_bindgen::JsCast;
@@ -9,13 +9,9 @@ use web_sys::{
 /// The width of the image and of its margin, in pixels.
 const WIDTH: f64 = 2_400.0;
 const MARGIN: f64 = 60.0;
-/// The height of the line with the name and the address.
-const FOOT: f64 = 64.0;
 
 /// An image cannot use the page's stylesheet, so these properties become attributes.
-const PROPERTIES: [&str; 15] = [
-    "opacity",
-    "text-decoration",
+const PROPERTIES: [&str; 13] = [
     "fill",
     "fill-opacity",
     "stroke",
@@ -31,9 +27,9 @@ const PROPERTIES: [&str; 15] = [
     "visibility",
 ];
 
-/// Offers an `<svg>` of the page as a download, given the size of its view box.
+/// Offers the diagram, without its moving messages, as a download.
 pub fn save(root: &Element, (width, height): (f32, f32)) -> Option<()> {
-    let window = dom::window()?;
+    let (window, page) = (dom::window()?, dom::document()?);
     let copy: Element = root.clone_node_with_deep(true).ok()?.dyn_into().ok()?;
     for (original, copy) in dom::all(root, "*").iter().zip(dom::all(&copy, "*")) {
         let style = window.get_computed_style(original).ok()??;
@@ -41,45 +37,31 @@ pub fn save(root: &Element, (width, height): (f32, f32)) -> Option<()> {
             dom::set(&copy, property, &style.get_property_value(property).ok()?);
         }
     }
-    dom::set(&copy, "width", &(width as u32).to_string());
-    dom::set(&copy, "height", &(height as u32).to_string());
-    save_markup(&XmlSerializer::new().ok()?.serialize_to_string(&copy).ok()?, (width, height))
-}
-
-/// Offers an SVG document of this size as a download. It has to contain its styles.
-pub fn save_markup(text: &str, (width, height): (f32, f32)) -> Option<()> {
+    let inner = (WIDTH - 2.0 * MARGIN, (WIDTH - 2.0 * MARGIN) * f64::from(height / width));
+    dom::set(&copy, "width", &(inner.0 as u32).to_string());
+    dom::set(&copy, "height", &(inner.1 as u32).to_string());
+    let background = window.get_computed_style(&page.document_element()?).ok()??;
+    let background = background.get_property_value("background-color").ok()?;
+    let text = XmlSerializer::new().ok()?.serialize_to_string(&copy).ok()?;
     let image = HtmlImageElement::new().ok()?;
-    image.set_src(&format!("data:image/svg+xml,{}", String::from(js_sys::encode_uri_component(text))));
+    image.set_src(&format!("data:image/svg+xml,{}", String::from(js_sys::encode_uri_component(&text))));
     let loaded = image.clone();
     dom::listen(&image, "load", move |_: web_sys::Event| {
-        download(&loaded, (WIDTH - 2.0 * MARGIN) * f64::from(height / width));
+        download(&loaded, inner.1, &background);
     });
     Some(())
 }
 
-fn download(image: &HtmlImageElement, inner: f64) -> Option<()> {
+fn download(image: &HtmlImageElement, height: f64, background: &str) -> Option<()> {
     let page = dom::document()?;
     let canvas: HtmlCanvasElement = page.create_element("canvas").ok()?.dyn_into().ok()?;
-    let height = inner + 2.0 * MARGIN + FOOT;
-    let style = dom::window()?.get_computed_style(page.body()?.as_ref()).ok()??;
-    let [background, colour, font] =
-        ["background-color", "color", "font-family"].map(|of| style.get_property_value(of).ok());
-    let (font, address) = (font?, page.base_uri().ok()??);
+    let height = height + 2.0 * MARGIN;
     canvas.set_width(WIDTH as u32);
     canvas.set_height(height as u32);
     let context: CanvasRenderingContext2d = canvas.get_context("2d").ok()??.dyn_into().ok()?;
-    context.set_fill_style_str(&background?);
+    context.set_fill_style_str(background);
     context.fill_rect(0.0, 0.0, WIDTH, height);
-    context
-        .draw_image_with_html_image_element_and_dw_and_dh(image, MARGIN, MARGIN, WIDTH - 2.0 * MARGIN, inner)
-        .ok()?;
-    context.set_fill_style_str(&colour?);
-    let address = address.split("://").last()?.trim_end_matches('/');
-    for (words, weight, align, x) in [("Kubarium", 700, "left", MARGIN), (address, 400, "right", WIDTH - MARGIN)] {
-        context.set_font(&format!("{weight} 38px {font}"));
-        context.set_text_align(align);
-        context.fill_text(words, x, height - MARGIN + 10.0).ok()?;
-    }
+    context.draw_image_with_html_image_element(image, MARGIN, MARGIN).ok()?;
     let link: HtmlAnchorElement = page.create_element("a").ok()?.dyn_into().ok()?;
     link.set_href(&canvas.to_data_url().ok()?);
     link.set_download("kubarium.png");

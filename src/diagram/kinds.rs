@@ -14,7 +14,8 @@ const SQUARE: &str = "M-5.5-5.5h11v11h-11z";
 const DOT: &str = "M-3 0a3 3 0 1 0 6 0a3 3 0 1 0-6 0z";
 const DIAMOND: &str = "M0-7.5 7.5 0 0 7.5-7.5 0z";
 const HEXAGON: &str = "M-4-7.5h8L8.5 0 4 7.5h-8L-8.5 0z";
-const TRIANGLE: &str = "M0-7 7.5 6h-15z";
+/// No shape has a tip, which would look like an arrowhead that points the wrong way.
+const DISC: &str = "M-5.5 0a5.5 5.5 0 1 0 11 0a5.5 5.5 0 1 0-11 0z";
 const STAR: &str = "M0-8 2-2.5 8-2.5 3.2 1.2 5 7 0 3.5-5 7-3.2 1.2-8-2.5-2-2.5z";
 const CROSS: &str = "M-2-6h4v4h4v4h-4v4h-4v-4h-4v-4h4z";
 
@@ -28,12 +29,20 @@ pub fn mark(kind: WireKind) -> Mark {
         WireKind::Vote => ("k-vote", DIAMOND, "vote"),
         WireKind::VoteAnswer => ("k-vote hollow", DIAMOND, "vote answer"),
         WireKind::Snapshot => ("k-snapshot", HEXAGON, "snapshot"),
-        WireKind::Request => ("k-request", TRIANGLE, "request"),
-        WireKind::Reply => ("k-request hollow", TRIANGLE, "reply"),
+        WireKind::Request => ("k-request", DISC, "request"),
+        WireKind::Reply => ("k-request hollow", DISC, "reply"),
         WireKind::Event => ("k-event", STAR, "watch event"),
         WireKind::Other => ("k-other", CROSS, "other"),
     };
     Mark { class, shape, label }
+}
+
+/// The mark of a visitor's request.
+pub fn visit(is_answered: bool) -> Mark {
+    match is_answered {
+        true => Mark { class: "k-visit", shape: DOT, label: "a visitor's request" },
+        false => Mark { class: "k-visit lost", shape: "M-3.5-3.5 3.5 3.5M3.5-3.5-3.5 3.5", label: "one that fails" },
+    }
 }
 
 /// The kinds in the legend, the most frequent first. A response has the hollow shape of its request.

@@ -3,7 +3,8 @@
 
 use super::{
     labels::{BOLD, first_fitting},
-    layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE, WIDE},
+    layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE, TWO_LINES, WIDE},
+    services::ABOVE,
     workers,
 };
 use protocol::{Nodes, Part, Program};
@@ -13,15 +14,13 @@ use protocol::{Nodes, Part, Program};
 pub struct Wants {
     /// The available size in CSS pixels.
     pub size: Point,
-    /// Whether there are Services to draw.
-    pub services: bool,
     /// Control plane nodes whose pods need more than one line.
     pub open: Vec<String>,
 }
 
 const GAP: f32 = 8.0;
 /// The height of the line with the Services.
-const STRIP: f32 = 30.0;
+const STRIP: f32 = 24.0;
 /// The height of the line that represents the collapsed system pods.
 pub const FOLD: f32 = 20.0;
 /// The height of the room for the pods of a control plane node.
@@ -32,9 +31,9 @@ const OWN: f32 = 22.0;
 const COLUMN: f32 = 120.0;
 
 const ASKS: &[&str] = &["sends\nrequests", "requests"];
-const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "creates\npods"];
-const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds\npods"];
-const STORES: &[&str] = &["stores objects", "stores\nobjects"];
+const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "creates\npods", "creates"];
+const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds\npods", "binds"];
+const STORES: &[&str] = &["stores objects", "stores\nobjects", "stores"];
 /// The label of a line between etcd members, while one of them leads.
 pub const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
 
@@ -43,7 +42,7 @@ struct Town<'a> {
     members: &'a [String],
     open: &'a [String],
     is_wide: bool,
-    /// The length of an arrow with a label of two lines.
+    /// The length of an arrow with a label.
     reach: f32,
     picture: Picture,
 }
@@ -52,23 +51,23 @@ struct Town<'a> {
 pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let picture = Picture::for_room(wants.size);
     let (width, height) = (picture.width, picture.height);
-    let spare = height - if width >= WIDE { 364.0 } else { 500.0 };
-    let reach = (32.0 + spare / 6.0).clamp(32.0, 52.0);
+    let spare = height - if width >= WIDE { 380.0 } else { 520.0 };
+    let reach = picture.eased(if width >= WIDE { 28.0 } else { 19.0 }, 34.0) + (spare / 5.0).clamp(0.0, 22.0).round();
     let mut town = Town { nodes, members, open: &wants.open, is_wide: width >= WIDE, reach, picture };
     let (name, hub, bottom) = if nodes.is_highly_available() { town.several() } else { town.single() };
     let mut picture = town.picture;
-    let strip = if wants.services { STRIP } else { 0.0 };
+    let strip = ABOVE + STRIP;
     let top = bottom + reach;
     let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - strip - top);
     let bottom = workers::place(&mut picture, nodes, within, (&name, hub));
-    picture.strip = wants.services.then(|| Rect::new(EDGE, bottom + 6.0, within.w, STRIP - 6.0));
+    picture.strip = Some(Rect::new(EDGE, bottom + ABOVE, within.w, STRIP));
     picture.finish(bottom + strip + EDGE)
 }
 
 impl Town<'_> {
     /// The left edge and the top of the control plane. In a tall layout, the learner is above it.
     fn corner(&self, column: f32) -> Point {
-        if self.is_wide { (EDGE + column, EDGE) } else { (16.0, 58.0) }
+        if self.is_wide { (EDGE + column, EDGE) } else { (16.0, self.picture.eased(30.0, 58.0)) }
     }
 
     /// Places the learner, with an arrow to the hub, and the pods without a node; in a wide layout, in `waiting`.
@@ -78,20 +77,32 @@ impl Town<'_> {
             let you = Rect::new(EDGE, y - 20.0, 60.0, 40.0);
             (you, vec![(you.right(), y), (hub.x, y)], waiting)
         } else {
-            let you = Rect::new(EDGE, EDGE, 104.0, 40.0);
-            let waiting = Rect::new(COLUMN, EDGE, self.picture.width - COLUMN - EDGE, 52.0);
+            let you = Rect::new(EDGE, EDGE, 104.0, self.picture.eased(24.0, 40.0));
+            let waiting = Rect::new(COLUMN, EDGE, self.picture.width - COLUMN - EDGE, self.picture.eased(24.0, 52.0));
             (you, vec![(8.0, you.bottom()), (8.0, y), (hub.x, y)], waiting)
         };
-        self.picture.put(&Part::Learner, "You", "kubectl", Look::Chip, you);
+        self.picture.put(
+            &Part::Learner,
+            if you.h < TWO_LINES { "You: kubectl" } else { "You" },
+            "kubectl",
+            Look::Chip,
+            you,
+        );
         self.picture.arrow(&Part::Learner, name, ASKS, way);
-        self.picture.rooms.push(Room { node: String::new(), pods, fold: None });
+        self.picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
     }
 
     /// Places the name of a control plane node, its pods, and etcd members that the learner has started. Returns where
     /// they end. The box gets its height from [`Self::close`].
     fn head(&mut self, node: &str, (label, job): (&str, &'static str), frame: Rect) -> f32 {
-        let fold = if frame.w >= 480.0 { 230.0 } else { 56.0 };
-        let is_beside = self.is_wide || frame.w >= 480.0;
+        let fold = if frame.w >= 480.0 {
+            200.0
+        } else if frame.w >= 300.0 {
+            104.0
+        } else {
+            40.0
+        };
+        let is_beside = self.is_wide || frame.w >= 300.0;
         let title = Rect::new(frame.x + 3.0, frame.y + 2.0, frame.w - if is_beside { fold + 12.0 } else { 6.0 }, FOLD);
         self.picture.put(&Part::Node(node.into()), label, job, Look::Node(title), frame);
         let (inner, mut y) = (frame.inset(GAP), frame.y + TITLE + 2.0);
@@ -104,7 +115,7 @@ impl Town<'_> {
         let is_open = self.open.iter().any(|open| open == node);
         let pods = Rect { y, h: if is_open { OPEN } else { 0.0 }, ..inner };
         y += if is_open { OPEN + 6.0 } else { 0.0 };
-        self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold) });
+        self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold), trunk: None });
         // kubeadm gives a member the name of its node.
         let is_first = self.nodes.index(node) == Some(0);
         let others: Vec<_> = self.members.iter().filter(|name| is_first && self.nodes.index(name).is_none()).collect();
@@ -145,12 +156,14 @@ impl Town<'_> {
         let frame = Rect::new(left, top, self.picture.width - EDGE - left, 0.0);
         let mut y = self.head(&node, ("Control plane", "controlplane"), frame);
         let mut inner = frame.inset(GAP);
+        let high = self.picture.eased(if self.is_wide { 34.0 } else { 26.0 }, 38.0);
+        let (gap, own) = (self.picture.eased(5.0, GAP), self.picture.eased(OWN, 26.0));
         if self.is_wide {
             inner.w -= 94.0;
         } else {
-            y = workers::own(&mut self.picture, &node, Rect { y, h: 26.0, ..inner }) + GAP;
+            y = workers::own(&mut self.picture, &node, Rect { y, h: own, ..inner }) + gap;
         }
-        let hub = Rect { y: y + 38.0 + self.reach, h: 40.0, ..inner };
+        let hub = Rect { y: y + high + self.reach, h: high, ..inner };
         let unit = (inner.w - 2.0 * GAP) / 100.0;
         let mut x = inner.x;
         let callers = [
@@ -159,7 +172,7 @@ impl Town<'_> {
             (Program::ApiServer, 25.0, STORES),
         ];
         for (program, share, words) in callers {
-            let rect = Rect::new(x, y, unit * share, 38.0);
+            let rect = Rect::new(x, y, unit * share, high);
             let way = [(rect.center().0, rect.bottom()), (rect.center().0, hub.y)];
             if program == Program::ApiServer {
                 let store = Part::Member(node.clone());
@@ -175,22 +188,22 @@ impl Town<'_> {
         if self.is_wide {
             self.own_column(&node, hub);
         }
-        self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - GAP, hub.y - 10.0));
-        self.close(&node, hub.bottom() + GAP);
-        (api, hub, hub.bottom() + GAP)
+        self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - GAP, hub.y - 14.0));
+        self.close(&node, hub.bottom() + gap);
+        (api, hub, hub.bottom() + gap)
     }
 
     /// Places the kubelet, kube-proxy and the container runtime of the control plane node to the right of the hub.
     fn own_column(&mut self, node: &str, hub: Rect) {
-        let at = |y: f32| Rect::new(hub.right() + 16.0, hub.y + y, 78.0, OWN);
-        let rects = [at(-4.0), at(21.0), at(-44.0)];
+        let at = |y: f32| Rect::new(hub.right() + 16.0, hub.center().1 + y, 78.0, OWN);
+        let rects = [at(-28.0), at(-3.0), at(-62.0)];
         let names = Program::ON_EVERY_NODE.map(|program| program.on(node));
         for ((name, label), rect) in names.iter().zip(workers::LABELS).zip(rects) {
             self.picture.put(name, label, "", Look::Minor, rect);
         }
         self.picture.captions.push(("caption", (rects[2].x + 4.0, rects[2].y - 6.0), "node agents"));
         for (name, rect) in names.iter().zip(&rects[..2]) {
-            let y = rect.center().1;
+            let y = rect.center().1.max(hub.y + 6.0);
             self.picture.arrow(name, &Program::ApiServer.all(), &[], vec![(rect.x, y), (hub.right(), y)]);
         }
         let x = rects[0].center().0;
@@ -209,7 +222,7 @@ impl Town<'_> {
         let stacks: Vec<_> = (0..).zip(&names).map(|(index, node)| self.stack(node, frame(index), y)).collect();
         let bottom = stacks.iter().map(|(_, api)| api.bottom() + 6.0).fold(0.0, f32::max);
         let (from, to) = if self.is_wide { (COLUMN + 8.0, COLUMN + 6.0) } else { (left + GAP, EDGE) };
-        let hub = Rect::new(from, bottom + self.reach - 10.0, self.picture.width - from - to, 24.0);
+        let hub = Rect::new(from, bottom + (self.reach - 10.0).max(18.0), self.picture.width - from - to, 24.0);
         self.picture.put(&Part::Balancer, "load balancer", "", Look::Hub, hub);
         for (index, (node, (store, api))) in names.iter().zip(&stacks).enumerate() {
             self.close(node, bottom);
@@ -227,7 +240,7 @@ impl Town<'_> {
                 self.picture.arrow(&a, &b, if index - before == 1 { REPLICATES } else { &[] }, way);
             }
         }
-        self.outside(&Part::Balancer, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, 52.0));
+        self.outside(&Part::Balancer, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, 50.0));
         (Part::Balancer, hub, hub.bottom())
     }
 
@@ -241,10 +254,10 @@ impl Town<'_> {
         self.picture.put(&member, "etcd", "", Look::Store, store);
         let y = store.bottom() + if is_narrow { 14.0 } else { 5.0 };
         let (controllers, scheduler) = if is_narrow {
-            let upper = Rect::new(inner.x + 20.0, y, inner.w - 22.0, 24.0);
-            (upper, Rect { y: y + 28.0, w: upper.w - 12.0, ..upper })
+            let upper = Rect::new(inner.x + 20.0, y, inner.w - 22.0, TWO_LINES);
+            (upper, Rect { y: upper.bottom() + 4.0, w: upper.w - 12.0, ..upper })
         } else {
-            let left = Rect::new(inner.x, y, inner.w / 2.0 - 9.0, OWN);
+            let left = Rect::new(inner.x, y, inner.w / 2.0 - 9.0, TWO_LINES);
             (left, Rect { x: middle + 9.0, ..left })
         };
         let hub = Rect { y: scheduler.bottom() + 13.0, h: 24.0, ..inner };
@@ -277,7 +290,7 @@ mod tests {
     fn cluster(control_planes: u8, workers: u16, size: Point, open: &[String]) -> Picture {
         let nodes = Nodes { control_planes, workers };
         let members: Vec<String> = (0..u32::from(control_planes)).map(|node| nodes.name(node)).collect();
-        picture(&members, nodes, &Wants { size, services: workers < 100, open: open.to_vec() })
+        picture(&members, nodes, &Wants { size, open: open.to_vec() })
     }
 
     #[test]
@@ -322,6 +335,15 @@ mod tests {
     fn a_laptop_shows_two_or_a_hundred_workers_without_scrolling() {
         for (control_planes, workers) in [(1, 2), (1, 100)] {
             assert!(!cluster(control_planes, workers, ROOMS[0], &[]).is_long, "{control_planes} + {workers}");
+        }
+    }
+
+    #[test]
+    fn the_first_cluster_never_scrolls() {
+        for size in ROOMS.into_iter().chain(
+            (300..700_u16).step_by(12).flat_map(|h| [(720.0, h), (356.0, h + 72)]).map(|(w, h)| (w, f32::from(h))),
+        ) {
+            assert!(!cluster(1, 2, size, &[]).is_long, "{size:?}");
         }
     }
 

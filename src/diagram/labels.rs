@@ -94,7 +94,7 @@ fn is_free(picture: &Picture, rect: Rect) -> bool {
     let cuts = |frame: Rect| frame.overlaps(wider) && !frame.contains(wider);
     let hits_component = picture.placed.iter().any(|placed| match placed.look {
         Look::Node(title) => cuts(placed.rect) || title.overlaps(rect),
-        Look::Minor => placed.rect.inset(-6.0).overlaps(wider),
+        Look::Minor => placed.rect.inset(-5.0).overlaps(wider),
         _ => placed.rect.overlaps(wider),
     });
     let hits_arrow = || {

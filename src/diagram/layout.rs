@@ -10,6 +10,10 @@ pub type Point = (f32, f32);
 pub const EDGE: f32 = 2.0;
 /// The height of the line with a node's name.
 pub const TITLE: f32 = 22.0;
+/// The least height of a box with two lines.
+pub const TWO_LINES: f32 = 30.0;
+/// The width of the buttons in the bottom right corner.
+pub const TOOLS: f32 = 56.0;
 /// Below this width, the layouts are tall.
 pub const WIDE: f32 = 620.0;
 
@@ -131,6 +135,8 @@ pub struct Room {
     pub pods: Rect,
     /// The line for the system pods, if there is room for one.
     pub fold: Option<Rect>,
+    /// Where the traffic of a Service runs up beside the node, if there is room for that.
+    pub trunk: Option<f32>,
 }
 
 /// The complete layout.
@@ -149,7 +155,7 @@ pub struct Picture {
     pub empty: Option<Point>,
     /// Empty in a world with only etcd.
     pub rooms: Vec<Room>,
-    /// The space for the Services, if there are any.
+    /// The space for the Services, or for the watches of etcd.
     pub strip: Option<Rect>,
     /// Whether the diagram is too long to be visible as a whole, and scrolls.
     pub is_long: bool,
@@ -158,10 +164,21 @@ pub struct Picture {
 impl Picture {
     /// An empty picture for a space of this size in CSS pixels. Large screens and projectors get larger text.
     pub fn for_room((width, height): Point) -> Self {
-        let zoom = (width / 680.0).min(height / 364.0).clamp(1.0, 2.6);
+        let zoom = (width / 760.0).min(height / 364.0).clamp(1.0, 2.6);
         let width = (width / zoom).max(320.0);
         // More height would only be empty.
-        Self { width, height: (height / zoom).min(if width >= WIDE { 480.0 } else { 640.0 }), ..Self::default() }
+        Self { width, height: (height / zoom).min(if width >= WIDE { 520.0 } else { 640.0 }), ..Self::default() }
+    }
+
+    /// A length that is `tight` in the lowest pane that shows a small cluster whole, and grows to `easy` with the pane.
+    pub fn eased(&self, tight: f32, easy: f32) -> f32 {
+        let (low, high) = if self.width >= WIDE { (300.0, 380.0) } else { (372.0, 520.0) };
+        (tight + (easy - tight) * ((self.height - low) / (high - low)).clamp(0.0, 1.0)).round()
+    }
+
+    /// The attribute `viewBox`.
+    pub fn view_box(&self) -> String {
+        format!("0 0 {} {}", tenths(self.width), tenths(self.height))
     }
 
     /// Makes the picture at least as long as its contents, and labels the arrows.
@@ -248,8 +265,9 @@ pub fn along(way: &[Point], share: f32) -> Point {
 pub mod tests {
     use super::*;
 
-    /// The sizes of a laptop, a projector, a tablet and a phone.
-    pub const ROOMS: [Point; 4] = [(680.0, 364.0), (1_900.0, 900.0), (560.0, 700.0), (380.0, 600.0)];
+    /// The sizes of a laptop, a projector, a tablet and a phone; then of the lowest panes on a laptop and a phone.
+    pub const ROOMS: [Point; 6] =
+        [(680.0, 364.0), (1_900.0, 900.0), (560.0, 700.0), (380.0, 600.0), (720.0, 300.0), (356.0, 372.0)];
 
     /// Checks that everything is inside the picture, that boxes do not overlap, and that no arrow crosses a component.
     pub fn check(picture: &Picture, about: &str) {

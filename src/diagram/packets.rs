@@ -1,16 +1,20 @@
-//! Moving messages, which are animated in the browser's frames without the reactive system.
+//! Moving messages, which a timer animates without the reactive system. Without a GPU, each frame is expensive whatever
+//! it changes, so there are fewer than the browser's own animations would have.
 
 use super::{
-    kinds::mark,
+    kinds::{self, Mark},
     labels::{BOLD, SMALL, width},
-    layout::{Picture, Point, Rect, along, distance, tenths},
+    layout::{Picture, Point, Rect, along, distance, legs},
+    routes::Routes,
     schedule::{Schedule, Slot, is_heartbeat},
+    shapes::{path_at, rect, text},
 };
 use crate::{
     component::{Family, is_meant},
     dom,
+    paint::{Node, Painter, el},
 };
-use protocol::{Part, WireFate, WireKind, WireMessage};
+use protocol::{Part, Visit, WireFate, WireKind, WireMessage};
 use std::cell::RefCell;
 use std::rc::Rc;
 use web_sys::Element;
@@ -24,16 +28,25 @@ const STEP: f64 = 2_200.0;
 const READING: f64 = 1_300.0;
 /// How long the words take to reach their place.
 const ARRIVING: f64 = 160.0;
+/// The time between two frames, in milliseconds: while a message moves, and while only slow things do.
+const FRAMES: (f64, f64) = (33.0, 66.0);
+/// How long a visitor's request takes for a unit of its way, and the time between two that are reported together.
+const VISIT: (f64, f64) = (7.0, 125.0);
 
 /// A message that is being replayed.
 struct Packet {
-    element: Element,
+    key: u64,
+    look: Look,
     way: Vec<Point>,
     slot: Slot,
-    fate: WireFate,
-    shown: bool,
-    /// Whether it is the words of a message, which stay at the end of their way.
-    is_words: bool,
+}
+
+enum Look {
+    Message(WireKind, WireFate),
+    /// The words of a message in a box of this size, which stay at the end of their way.
+    Words(String, Family, Point),
+    /// A visitor's request, and whether it is answered.
+    Visit(bool),
 }
 
 /// All messages in motion.
@@ -41,8 +54,31 @@ struct Packet {
 struct Traffic {
     schedule: Schedule,
     packets: Vec<Packet>,
+    /// The number of packets so far.
+    count: u64,
+    layer: Option<Element>,
+    painter: Painter,
     /// Whether a frame was requested.
     ticking: bool,
+}
+
+impl Traffic {
+    fn push(&mut self, look: Look, way: Vec<Point>, slot: Slot) {
+        self.count += 1;
+        self.packets.push(Packet { key: self.count, look, way, slot });
+    }
+
+    fn paint(&self, now: f64) {
+        if let Some(layer) = &self.layer {
+            let begun = self.packets.iter().filter(|packet| packet.slot.start <= now);
+            self.painter.paint(layer, begun.map(|packet| packet.draw(now).key(packet.key)).collect());
+        }
+    }
+}
+
+/// Whether anyone would see motion, and wants it.
+fn may_move() -> bool {
+    dom::document().is_some_and(|page| !page.hidden()) && !dom::reduced_motion()
 }
 
 /// Returns when to show a message, given its index.
@@ -61,7 +97,7 @@ impl Packets {
 
     /// Like [`Self::add`]. If the cluster `is_busy`, only a choice of its messages is shown (`beats.rs`).
     pub fn add_sampled(&self, picture: &Picture, layer: &Element, messages: &[WireMessage], is_busy: bool) {
-        if messages.is_empty() || dom::reduced_motion() || dom::document().is_some_and(|document| document.hidden()) {
+        if messages.is_empty() || !may_move() {
             return;
         }
         let now = dom::now();
@@ -73,7 +109,7 @@ impl Packets {
     /// Plays the messages of a story's step one after the other, and removes all others.
     pub fn play(&self, picture: &Picture, layer: &Element, messages: &[WireMessage]) {
         self.clear();
-        if dom::reduced_motion() {
+        if !may_move() {
             return;
         }
         let start = dom::now() + PAUSE;
@@ -90,33 +126,56 @@ impl Packets {
         for (index, message) in (0_u32..).zip(messages) {
             let Some(slot) = slot(&mut traffic.schedule, message, index) else { continue };
             let Some(way) = picture.way(&message.from, &message.to) else { continue };
-            let packet = |element, way, slot, is_words| Packet {
-                element,
-                way,
-                slot,
-                fate: message.fate,
-                shown: false,
-                is_words,
-            };
             if has_words(message) {
                 let (at, slot) = (place_of_words(picture, message, &way), Slot { end: slot.start + READING, ..slot });
                 // Earlier words at the same place make way.
                 let is_in_the_way = |other: &&mut Packet| {
-                    other.is_words && other.way.last().is_some_and(|end| distance(*end, at.center()) < 90.0)
+                    matches!(other.look, Look::Words(..))
+                        && other.way.last().is_some_and(|end| distance(*end, at.center()) < 90.0)
                 };
                 for other in traffic.packets.iter_mut().filter(is_in_the_way) {
                     other.slot.end = other.slot.end.min(slot.start);
                 }
                 let way = vec![along(&way, 0.0), at.center()];
-                traffic.packets.extend(draw_words(layer, message, at).map(|element| packet(element, way, slot, true)));
+                traffic.push(
+                    Look::Words(message.gist.words.clone(), Family::of(&message.from), (at.w, at.h)),
+                    way,
+                    slot,
+                );
             }
-            traffic.packets.extend(draw(layer, message).map(|element| packet(element, way, slot, false)));
+            traffic.push(Look::Message(message.kind, message.fate), way, slot);
         }
-        let sleeping = !traffic.packets.is_empty() && !std::mem::replace(&mut traffic.ticking, true);
         drop(traffic);
-        if sleeping {
-            self.tick_with_next_frame();
+        self.wake(layer);
+    }
+
+    /// Sends requests to their Service and on to their pods. Both halves start at once, so the picture lags less.
+    pub fn visit(&self, routes: &Routes, layer: &Element, visits: &[Visit]) {
+        if !may_move() {
+            return;
         }
+        let mut traffic = self.0.borrow_mut();
+        for (index, visit) in (0_u8..).zip(visits) {
+            let start = dom::now() + VISIT.1 * f64::from(index);
+            for way in visit.pod.iter().filter_map(|pod| routes.to(pod)).chain([&routes.entry[..]]) {
+                let length: f32 = legs(way).map(|(from, to)| distance(from, to)).sum();
+                let slot = Slot { start, end: start + (VISIT.0 * f64::from(length)).min(STEP) };
+                traffic.push(Look::Visit(visit.is_answered), way.to_vec(), slot);
+            }
+        }
+        drop(traffic);
+        self.wake(layer);
+    }
+
+    /// Removes the requests whose line is no longer drawn.
+    pub fn keep_on(&self, routes: Option<&Routes>) {
+        let has_line = |packet: &Packet| routes.is_some_and(|routes| routes.has(&packet.way));
+        self.0.borrow_mut().packets.retain(|packet| !matches!(packet.look, Look::Visit(_)) || has_line(packet));
+    }
+
+    /// See [`Schedule::release`].
+    pub fn release(&self) {
+        self.0.borrow_mut().schedule.release();
     }
 
     /// How long it takes until all messages have arrived, in wall-clock milliseconds.
@@ -128,26 +187,31 @@ impl Packets {
     pub fn clear(&self) {
         let mut traffic = self.0.borrow_mut();
         traffic.schedule = Schedule::default();
-        for packet in traffic.packets.drain(..) {
-            packet.element.remove();
+        traffic.packets.clear();
+        traffic.paint(0.0);
+    }
+
+    fn wake(&self, layer: &Element) {
+        let mut traffic = self.0.borrow_mut();
+        if !traffic.ticking && !traffic.packets.is_empty() {
+            traffic.layer = Some(layer.clone());
+            drop(traffic);
+            self.tick();
         }
     }
 
-    fn tick_with_next_frame(&self) {
-        let packets = self.clone();
-        dom::on_next_frame(move |_| {
-            if packets.tick(dom::now()) {
-                packets.tick_with_next_frame();
-            }
-        });
-    }
-
-    /// Moves all messages. Returns whether there are more frames to draw.
-    fn tick(&self, now: f64) -> bool {
-        let mut traffic = self.0.borrow_mut();
-        traffic.packets.retain_mut(|packet| packet.place(now));
+    /// Moves all messages, and asks for the next frame while there are any.
+    fn tick(&self) {
+        let (mut traffic, now) = (self.0.borrow_mut(), dom::now());
+        traffic.packets.retain(|packet| now < packet.slot.end);
+        traffic.paint(now);
         traffic.ticking = !traffic.packets.is_empty();
-        traffic.ticking
+        if traffic.ticking {
+            let is_quick = |packet: &Packet| matches!(packet.look, Look::Message(kind, _) if !is_heartbeat(kind));
+            let (frame, packets) =
+                (if traffic.packets.iter().any(is_quick) { FRAMES.0 } else { FRAMES.1 }, self.clone());
+            dom::after(frame as i32, move || packets.tick());
+        }
     }
 }
 
@@ -174,52 +238,35 @@ fn place_of_words(picture: &Picture, message: &WireMessage, way: &[Point]) -> Re
     Rect { x: at.x.min(picture.width - at.w).max(0.0), ..at }
 }
 
-/// Draws the words of a message in the colour of its sender.
-fn draw_words(layer: &Element, message: &WireMessage, at: Rect) -> Option<Element> {
-    let class = format!("words {}", Family::of(&message.from).class());
-    let group = dom::svg(layer, "g", &[("class", &class), ("visibility", "hidden")])?;
-    let [x, y, w, h] = [-at.w / 2.0, -at.h / 2.0, at.w, at.h].map(tenths);
-    dom::svg(&group, "rect", &[("x", &x), ("y", &y), ("width", &w), ("height", &h), ("rx", "7")])?;
-    dom::svg(&group, "text", &[("y", "4")])?.set_text_content(Some(&message.gist.words));
-    Some(group)
-}
-
-fn draw(layer: &Element, message: &WireMessage) -> Option<Element> {
-    let mark = mark(message.kind);
-    let class = format!("packet {}{}", mark.class, if is_heartbeat(message.kind) { " subdued" } else { "" });
-    dom::svg(layer, "path", &[("class", &class), ("d", mark.shape), ("visibility", "hidden")])
-}
-
 impl Packet {
-    /// Updates the position. Returns whether the message is still visible.
-    fn place(&mut self, now: f64) -> bool {
-        if now >= self.slot.end {
-            self.element.remove();
-            return false;
-        }
-        if now < self.slot.start {
-            return true;
-        }
-        if !self.shown {
-            self.shown = true;
-            let _ = self.element.remove_attribute("visibility");
-        }
+    fn draw(&self, now: f64) -> Node {
         let time = ((now - self.slot.start) / (self.slot.end - self.slot.start)) as f32;
-        let share = match self.fate {
-            _ if self.is_words => ((now - self.slot.start) / ARRIVING) as f32,
-            WireFate::Carried => time,
-            // A lost message moves half of the way and stays there.
-            WireFate::Lost => (time * 0.8).min(0.5),
-            // A refused message stops just before its destination.
-            WireFate::Refused => time.min(0.82),
+        let shape = |mark: Mark, mood: &str, share: f32| {
+            path_at(&format!("packet {}{mood}", mark.class), mark.shape, along(&self.way, share))
         };
-        if self.fate != WireFate::Carried && !self.is_words && time > 0.6 {
-            dom::set_if_changed(&self.element, "d", LOST);
-            let _ = self.element.class_list().add_1("lost");
+        match &self.look {
+            Look::Visit(is_answered) => shape(kinds::visit(*is_answered), "", time),
+            Look::Words(words, sender, (w, h)) => {
+                let (x, y) = along(&self.way, ((now - self.slot.start) / ARRIVING) as f32);
+                let group = el("g", &format!("words {}", sender.class()));
+                group.kid(rect("", Rect::centered((x, y), *w, *h), 7.0)).kid(text("", (x, y + 4.0), words))
+            }
+            Look::Message(kind, fate) => {
+                let share = match fate {
+                    WireFate::Carried => time,
+                    // A lost message moves half of the way and stays there.
+                    WireFate::Lost => (time * 0.8).min(0.5),
+                    // A refused message stops just before its destination.
+                    WireFate::Refused => time.min(0.82),
+                };
+                match kinds::mark(*kind) {
+                    mark if *fate != WireFate::Carried && time > 0.6 => {
+                        shape(Mark { shape: LOST, ..mark }, " lost", share)
+                    }
+                    mark => shape(mark, if is_heartbeat(*kind) { " subdued" } else { "" }, share),
+                }
+            }
         }
-        let (x, y) = along(&self.way, share);
-        dom::set_if_changed(&self.element, "transform", &format!("translate({} {})", tenths(x), tenths(y)));
-        true
     }
 }
 

@@ -4,7 +4,8 @@
 use super::{
     labels::{BOLD, SMALL, first_fitting, fit, width},
     layout::{Picture, Point, Rect, Room},
-    shapes::{button, part, path_at, rect, text},
+    shapes::{button, part, path_at, rect, sign, text},
+    state::State,
     workers::DOTS,
 };
 use crate::{
@@ -15,14 +16,16 @@ use protocol::{Part, PodState, PodView};
 use std::sync::Arc;
 
 /// The minimum size of a tile with a name and a state.
-const TILE: Point = (98.0, 32.0);
+const TILE: Point = (98.0, 30.0);
 /// The minimum width of a tile with room for a long state.
-const WIDE: f32 = 140.0;
+const WIDE: f32 = 126.0;
 /// The height of a line with a name.
 const LINE: f32 = 15.0;
 /// The size of a pod that is drawn as a mark only.
 const CELL: f32 = 14.0;
 const GAP: f32 = 3.0;
+/// The space below a row of tiles, through which the traffic reaches them.
+pub const RAIL: f32 = 10.0;
 /// The width of the mark before a name.
 const MARK: f32 = 19.0;
 
@@ -109,17 +112,48 @@ impl Homes {
     }
 }
 
+/// The pods in a space, without those in its collapsed line.
+pub fn shown<'a>(room: &Room, pods: &'a [Arc<PodView>], is_unfolded: bool) -> Vec<&'a PodView> {
+    let (own, mut shown): (Vec<&PodView>, Vec<_>) = pods.iter().map(|pod| &**pod).partition(|pod| is_own(pod));
+    if room.node.is_empty() || is_unfolded && room.fold.is_some() {
+        shown.extend(own);
+    }
+    shown
+}
+
+/// The places of pods with names, as large as they can be; `None` if there are too many.
+fn grid(room: Rect, count: usize) -> Option<(Look, Vec<Rect>)> {
+    let [few, many] = [WIDE, TILE.0].map(|width| ((room.w + GAP) / (width + GAP)) as usize);
+    let looks =
+        [(few, TILE.1, Look::Tile), (many, TILE.1, Look::Tile), (many, 17.0, Look::Slim), (many, LINE, Look::Line)];
+    looks.into_iter().filter(|(columns, ..)| *columns > 0).find_map(|(columns, least, look)| {
+        let gap = if columns == 1 || look == Look::Line { GAP } else { RAIL };
+        let width = (room.w + GAP) / columns as f32 - GAP;
+        let height = ((room.h + GAP) / count.div_ceil(columns).max(1) as f32 - gap).min(least + 8.0);
+        let place = |index: usize| {
+            let (column, row) = ((index % columns) as f32, (index / columns) as f32);
+            Rect::new(room.x + (width + GAP) * column, room.y + (height + gap) * row, width, height)
+        };
+        (height >= least).then(|| (look, (0..count).map(place).collect()))
+    })
+}
+
+/// The places of the pods, if a line can reach each of them.
+pub fn reachable_tiles(room: Rect, count: usize) -> Vec<Rect> {
+    grid(room, count).filter(|(look, _)| *look != Look::Line).map_or_else(Vec::new, |(_, places)| places)
+}
+
 /// Draws the pods in one space.
 pub fn draw(room: &Room, pods: &[Arc<PodView>], known: &Known, latest: &Latest, is_unfolded: bool) -> Vec<Node> {
     let mut canvas = Canvas { known, latest, drawn: Vec::new() };
-    let (own, mut pods): (Vec<&PodView>, Vec<_>) = pods.iter().map(|pod| &**pod).partition(|pod| is_own(pod));
+    let own: Vec<&PodView> = pods.iter().map(|pod| &**pod).filter(|pod| is_own(pod)).collect();
+    let pods = shown(room, pods, is_unfolded);
     if room.node.is_empty() {
-        canvas.elsewhere(room.pods, &[pods, own].concat());
+        canvas.elsewhere(room.pods, &pods);
         return canvas.drawn;
     }
     if let Some(line) = room.fold.filter(|_| !own.is_empty()) {
         canvas.fold(line, &room.node, &own, is_unfolded);
-        pods.extend(own.iter().filter(|_| is_unfolded));
     }
     if room.pods.h <= DOTS {
         canvas.dots(room.pods, &pods);
@@ -139,20 +173,71 @@ impl Canvas<'_> {
             let words =
                 if self.known.more > 0 { format!("+ {} more pods", self.known.more) } else { "no node yet".into() };
             self.drawn.push(text("caption", (room.x + 2.0, room.y + 11.0), &words));
-            self.fill(Rect { y: room.y + LINE + 1.0, h: room.h - LINE - 1.0, ..room }, pods);
-        } else if room.h > 70.0 {
+            let beside = width(&words, SMALL) + 8.0;
+            let below = Rect { y: room.y + LINE + 1.0, h: room.h - LINE - 1.0, ..room };
+            self.fill(
+                if below.h < LINE { Rect { x: room.x + beside, w: room.w - beside, ..room } } else { below },
+                pods,
+            );
+        } else if room.h > 60.0 {
             for (y, words) in [(16.0, "Each arrow starts"), (29.0, "at the caller.")] {
                 self.drawn.push(text("caption", (room.x + 2.0, room.y + y), words));
             }
         }
     }
 
-    /// Draws a square for each pod, as far as there is room.
+    /// Draws a square for each pod, or a bar if there are too many. A sign marks a node with a failing pod.
     fn dots(&mut self, room: Rect, pods: &[&PodView]) {
-        let fitting = if room.h < DOTS { 0 } else { (room.w / (DOTS + 1.0)) as u8 };
-        for (index, pod) in (0..fitting).zip(pods) {
-            let at = Rect { x: room.x + (DOTS + 1.0) * f32::from(index), w: DOTS, ..room };
-            self.drawn.push(rect(&format!("dot w{} {}", self.known.colour_of(pod), mark(pod).0), at, 1.5));
+        if room.h < DOTS {
+            return;
+        }
+        if pods.len() as f32 * (DOTS + 1.0) > room.w {
+            self.bar(room, pods);
+        } else {
+            for (index, pod) in (0_u8..).zip(pods) {
+                self.dot(pod, Rect { x: room.x + (DOTS + 1.0) * f32::from(index), w: DOTS, ..room });
+            }
+        }
+        if pods.iter().any(|pod| pod.state == PodState::Failing) {
+            self.drawn.push(sign(State::Stopped, (room.right() - 3.0, room.y + 1.0)));
+        }
+    }
+
+    fn dot(&mut self, pod: &PodView, at: Rect) {
+        self.drawn.push(rect(&format!("dot w{} {}", self.known.colour_of(pod), mark(pod).0), at, 1.5));
+    }
+
+    /// Draws the shares of the ready pods, the failing ones and the others. Returns their numbers.
+    fn bar(&mut self, room: Rect, pods: &[&PodView]) -> [usize; 3] {
+        let mut x = room.x;
+        let share = |pod: &PodView| [PodState::Ready, PodState::Failing].iter().position(|state| pod.state == *state);
+        [Some(0), Some(1), None].map(|wanted| {
+            let alike = || pods.iter().filter(|pod| share(pod) == wanted);
+            let count = alike().count();
+            if let Some(pod) = alike().next() {
+                let w = room.w * count as f32 / pods.len() as f32;
+                self.dot(pod, Rect { x, w, ..room });
+                x += w;
+            }
+            count
+        })
+    }
+
+    /// Draws more pods than have room: their numbers, a bar, and marks for the failing ones.
+    fn summary(&mut self, room: Rect, pods: &[&PodView]) {
+        let bar = Rect::new(room.x + 2.0, room.y + LINE, room.w - 4.0, (room.h - LINE).min(DOTS));
+        let (all, [ready, failing, _]) = (pods.len(), self.bar(bar, pods));
+        let (class, wordings) = match failing {
+            0 => ("caption", [format!("{all} pods: {ready} ready"), format!("{all} pods")]),
+            _ => {
+                ("alarm", [format!("{all} pods: {ready} ready, {failing} failing"), format!("{failing} of {all} fail")])
+            }
+        };
+        let words = first_fitting(&[&wordings[0], &wordings[1]], SMALL, bar.w);
+        self.drawn.push(text(class, (bar.x, room.y + 11.0), words));
+        let places = if bar.bottom() + 2.0 + CELL <= room.bottom() { (room.w / CELL) as u8 } else { 0 };
+        for (index, pod) in (0..places).zip(pods.iter().filter(|pod| pod.state == PodState::Failing)) {
+            self.pod(pod, Rect::new(room.x + CELL * f32::from(index), bar.bottom() + 2.0, CELL, CELL), Look::Mark);
         }
     }
 
@@ -160,10 +245,11 @@ impl Canvas<'_> {
     fn fold(&mut self, line: Rect, node: &str, own: &[&PodView], is_unfolded: bool) {
         let (count, arrow) = (own.len(), if is_unfolded { "▾" } else { "▸" });
         let pods = if count == 1 { "pod" } else { "pods" };
-        let (long, short) = (format!("{arrow} {count} system {pods}"), format!("{arrow} {count} {pods}"));
-        let words = first_fitting(&[&long, &short], SMALL, line.w - 4.0);
+        let (long, short) = (format!("{arrow} {count} system {pods}"), format!("{arrow} {count} system"));
+        let least = format!("{arrow} +{count}");
+        let words = first_fitting(&[&long, &short, &least], SMALL, line.w - 4.0);
         let wide = width(words, SMALL) + 4.0;
-        let marks = if is_unfolded { 0 } else { count.min(((line.w - wide) / CELL) as usize) };
+        let marks = if is_unfolded || line.w < WIDE { 0 } else { count.min(((line.w - wide) / CELL) as usize) };
         let at = Rect { x: line.right() - wide - CELL * marks as f32, w: wide, ..line };
         let body = rect("body", at, 5.0)
             .with("role", "button")
@@ -178,50 +264,34 @@ impl Canvas<'_> {
         }
     }
 
-    /// Draws the pods as tiles if all of them fit, otherwise as lines, and otherwise as marks.
+    /// Draws the pods with their names if all of them fit, otherwise as marks, and otherwise as a summary.
     fn fill(&mut self, room: Rect, pods: &[&PodView]) {
-        // There is room for a few dozen.
-        let fit = |length: f32, step: f32| ((length + GAP) / (step + GAP)).max(0.0) as usize;
-        let [few, many] = [WIDE, TILE.0].map(|width| fit(room.w, width));
-        let looks = [(few, TILE.1, Look::Tile), (many, TILE.1, Look::Tile), (many, LINE, Look::Line)];
-        for (columns, least, look) in looks {
-            let rows = fit(room.h, least);
-            if pods.len() <= columns * rows {
-                let width = (room.w + GAP) / columns as f32 - GAP;
-                let height = ((room.h + GAP) / rows as f32 - GAP).min(least + 6.0);
-                for (index, pod) in pods.iter().enumerate() {
-                    let x = room.x + (width + GAP) * (index % columns) as f32;
-                    let y = room.y + (height + GAP) * (index / columns) as f32;
-                    self.pod(pod, Rect::new(x, y, width, height), look);
-                }
-                return;
-            }
-        }
         let (across, down) = ((room.w / CELL) as usize, (room.h / CELL) as usize);
-        // The last three places show the number of omitted pods.
-        let shown = if pods.len() > across * down { (across * down).saturating_sub(3) } else { pods.len() };
-        for (index, pod) in pods.iter().take(shown).enumerate() {
-            let (x, y) = (room.x + CELL * (index % across) as f32, room.y + CELL * (index / across) as f32);
-            self.pod(pod, Rect::new(x, y, CELL, CELL), Look::Mark);
-        }
-        if shown < pods.len() {
-            let at = (room.right(), room.y + CELL * down.saturating_sub(1) as f32 + 11.0);
-            self.drawn.push(text("caption end", at, &format!("+{}", pods.len() - shown)));
+        if let Some((look, places)) = grid(room, pods.len()) {
+            pods.iter().zip(places).for_each(|(pod, at)| self.pod(pod, at, look));
+        } else if pods.len() > across * down {
+            self.summary(room, pods);
+        } else {
+            for (index, pod) in pods.iter().enumerate() {
+                let (x, y) = (room.x + CELL * (index % across) as f32, room.y + CELL * (index / across) as f32);
+                self.pod(pod, Rect::new(x, y, CELL, CELL), Look::Mark);
+            }
         }
     }
 
     /// Draws the button of a pod.
     fn pod(&mut self, pod: &PodView, at: Rect, look: Look) {
         let name = pod.part();
-        let (class, shape) = mark(pod);
+        let is_off = self.known.unpowered.contains(&pod.node);
+        let (class, shape) = if is_off { ("waits unready", DISC) } else { mark(pod) };
         let colour = if is_own(pod) { "c-node".into() } else { format!("w{}", self.known.colour_of(pod)) };
         let age = if pod.revision < self.latest.revision(pod) { " old" } else { "" };
         let size = match look {
-            Look::Tile => " tile",
+            Look::Tile | Look::Slim => " tile",
             Look::Folded => " folded",
             Look::Line | Look::Mark => "",
         };
-        let has_name = matches!(look, Look::Tile | Look::Line);
+        let has_name = matches!(look, Look::Tile | Look::Slim | Look::Line);
         let (x, y) = at.center();
         let y = if look == Look::Tile { y - 6.5 } else { y };
         let body = button(rect("body", at, 6.0), &name, &format!("{name}, {}", pod.phase.word()), &describe(pod));
@@ -236,14 +306,16 @@ impl Canvas<'_> {
             let wide = width(&words, SMALL * BOLD) + 7.0;
             let badge = Rect::new(at.right() - wide - 3.0, y - 6.5, wide, 13.0);
             group = group.kid(rect("badge", badge, 4.0)).kid(text("revision", (badge.center().0, y + 4.0), &words));
-            room -= wide + 2.0;
+            room -= wide;
         }
         if has_name {
             group = group.kid(text("pod-name", (at.x + MARK, y + 4.0), &shortened(pod, room)));
         }
         if look == Look::Tile {
             let x = if at.w >= WIDE { MARK } else { 6.0 };
-            group = group.kid(text("pod-word", (at.x + x, y + 17.5), &state(pod, at.w < WIDE, at.w - x - 3.0)));
+            let is_unnoticed = is_off && pod.state == PodState::Ready;
+            let words = if is_unnoticed { "no answer".into() } else { state(pod, at.w < WIDE, at.w - x - 3.0) };
+            group = group.kid(text("pod-word", (at.x + x, y + 17.5), &words));
         }
         self.drawn.push(group);
     }
@@ -253,6 +325,8 @@ impl Canvas<'_> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Look {
     Tile,
+    /// A tile with only a name.
+    Slim,
     Line,
     Mark,
     /// A mark in the line of the system pods.
@@ -267,6 +341,9 @@ fn describe(pod: &PodView) -> String {
     if pod.revision > 0 {
         about += &format!(", revision {}", pod.revision);
     }
+    if pod.state == PodState::NotReady {
+        about += ", not ready for traffic";
+    }
     if pod.restarts > 0 {
         about += &format!(", restarts: {}", pod.restarts);
     }
@@ -276,7 +353,8 @@ fn describe(pod: &PodView) -> String {
 /// The length of the suffix that distinguishes the pods of one owner: a dash and five letters.
 const ENDING: usize = 6;
 
-/// A pod's name for a width. Omits the hash of the template first, then the namespace, then text before the suffix.
+/// A pod's name for a width. Omits the hash of the template first, then the namespace, then the first words, which the
+/// workloads of an application share; in a name of one word, the text before the suffix.
 fn shortened(pod: &PodView, room: f32) -> String {
     let PodView { name, workload, namespace, .. } = pod;
     let size = SMALL * BOLD;
@@ -284,7 +362,13 @@ fn shortened(pod: &PodView, room: f32) -> String {
     let (start, ending) = name.split_at_checked(name.len().saturating_sub(ENDING)).unwrap_or((name, ""));
     let has_hash = start.len() > workload.len() && start.starts_with(workload.as_str());
     let short = if has_hash { format!("{workload}…{}", ending.trim_start_matches('-')) } else { name.clone() };
-    let cut = if let Some(suffix) = ending.strip_prefix('-') {
+    let telling = if has_hash { workload } else { name };
+    let tails =
+        telling.match_indices('-').map(|(at, _)| &telling[at + 1..]).filter(|tail| has_hash || tail.len() >= ENDING);
+    let cut = if let Some(tail) = tails.map(|tail| format!("…{tail}")).find(|tail| width(tail, size) <= room) {
+        let with_suffix = format!("{tail}{}", if has_hash { ending } else { "" });
+        first_fitting(&[telling, &with_suffix, &tail], size, room).to_owned()
+    } else if let Some(suffix) = ending.strip_prefix('-') {
         fit(&format!("{start}-"), size, room - width(suffix, size)) + suffix
     } else {
         fit(name, size, room)
@@ -297,13 +381,19 @@ fn shortened(pod: &PodView, room: f32) -> String {
 /// The second line of a tile: the columns READY, STATUS and RESTARTS of `kubectl get pods`, as far as they fit.
 fn state(pod: &PodView, with_revision: bool, room: f32) -> String {
     let (ready, count) = pod.ready;
-    let status = if pod.status == "Running" && pod.is_stand_in { "Stand-in" } else { &pod.status };
+    if pod.state == PodState::NotReady && ready == count {
+        // Its containers were fine when its kubelet last reported, and `kubectl` still prints that.
+        return first_fitting(&["not ready, no traffic", "not ready"], SMALL, room).to_owned();
+    }
+    let status = &pod.status;
     let revision = if with_revision && pod.revision > 0 { format!("v{} ", pod.revision) } else { String::new() };
     let restarts = if pod.restarts > 0 { format!(" ↻{}", pod.restarts) } else { String::new() };
     let full = format!("{revision}{ready}/{count} {status}{restarts}");
-    let word = if pod.status == "Running" { format!("{ready}/{count}") } else { status.to_owned() };
-    let short = fit(&format!("{revision}{word}"), SMALL, room - width(&restarts, SMALL)) + &restarts;
-    first_fitting(&[&full, &short], SMALL, room).to_owned()
+    let word = if pod.state == PodState::NotReady { format!("{ready}/{count} ready") } else { status.clone() };
+    let short = fit(&word, SMALL, room - width(&restarts, SMALL)) + &restarts;
+    let note = if pod.is_stand_in { ", stand-in" } else { "" };
+    let wordings = [format!("{full}{note}"), format!("{revision}{word}{restarts}{note}"), full, short];
+    first_fitting(&wordings.each_ref().map(String::as_str), SMALL, room).to_owned()
 }
 
 /// The shape and the class for a pod, which show its phase and whether it is healthy.
@@ -311,7 +401,7 @@ fn mark(pod: &PodView) -> (&'static str, &'static str) {
     match pod.state {
         PodState::Starting => ("waits", DISC),
         PodState::Unschedulable => ("waits", DIAMOND),
-        PodState::NotReady => ("waits", RING_AND_DOT),
+        PodState::NotReady => ("waits unready", RING_AND_DOT),
         PodState::Ready => ("runs", DISC),
         PodState::Failing => ("fails", CROSS),
         PodState::Terminating => ("leaves", BAR),
@@ -340,7 +430,7 @@ mod tests {
     /// The texts in the space of a node, or in that for pods without one.
     fn words(node: &str, pods: Vec<PodView>, is_unfolded: bool) -> Vec<String> {
         let known = Known { pods: pods.into_iter().map(Arc::new).collect(), ..Known::default() };
-        let wants = Wants { size: (680.0, 364.0), services: true, open: Vec::new() };
+        let wants = Wants { size: (680.0, 364.0), open: Vec::new() };
         let picture = super::super::kubernetes::picture(&["controlplane".into()], protocol::Nodes::FEW, &wants);
         let sorted = Homes::of(&picture).sort(picture.rooms.len(), &known.pods);
         let rooms = picture.rooms.iter().zip(&sorted).filter(|(room, _)| room.node == node);
@@ -359,6 +449,15 @@ mod tests {
         assert_eq!(name("shop", 120.0), "shop/web…2cxyz");
         assert_eq!(name("shop", 80.0), "web…2cxyz");
         assert_eq!(name("shop", 62.0), "w…2cxyz");
+        let of_chart = |name: &str, workload: &str| {
+            shortened(&PodView { workload: workload.into(), ..pod("default", name, "") }, 100.0)
+        };
+        assert_eq!(of_chart("argo-argocd-repo-server-85d558b9c4-989dx", "argo-argocd-repo-server"), "…repo-server");
+        assert_eq!(of_chart("argo-argocd-redis-85d558b9c4-989dx", "argo-argocd-redis"), "…argocd-redis");
+        assert_eq!(
+            of_chart("argo-argocd-application-controller-0", "argo-argocd-application-controller"),
+            "…controller-0"
+        );
     }
 
     #[test]
@@ -366,7 +465,9 @@ mod tests {
         let about = "Running, 1 of 1 ready, on worker1";
         assert_eq!(words("worker1", several("worker1", 1), false), [format!("{about} web-000 1/1 Running")]);
         assert_eq!(words("worker1", several("worker1", 40), false), vec![about; 40]);
-        assert!(words("worker1", several("worker1", 300), false).last().is_some_and(|last| last.starts_with('+')));
+        let mut many = several("worker1", 300);
+        many[299].state = PodState::Failing;
+        assert!(words("worker1", many, false).contains(&"300 pods: 299 ready, 1 failing".to_owned()));
         assert_eq!(words("", several("", 1), false)[0], "no node yet");
         assert_eq!(words("", several("worker9", 1), false)[0], "no node yet", "the picture has no such node");
     }
@@ -375,6 +476,12 @@ mod tests {
     fn a_tile_shows_revision_readiness_and_restarts() {
         let restarted = PodView { revision: 2, restarts: 3, ready: (0, 1), ..pod("default", "web-0", "worker1") };
         assert!(words("worker1", vec![restarted], false)[0].ends_with("v2 web-0 0/1 Running ↻3"));
+    }
+
+    #[test]
+    fn a_pod_of_a_lost_node_says_that_it_is_not_ready() {
+        let lost = PodView { state: PodState::NotReady, ..pod("default", "web-0", "worker1") };
+        assert_eq!(state(&lost, false, 140.0), "not ready, no traffic");
     }
 
     #[test]

@@ -2,16 +2,14 @@
 //! depends on the size of one node, not of the cluster.
 
 use super::{
+    draw::Layer,
     layout::Picture,
     pods::{self, Homes},
+    routes::Routes,
     services,
 };
-use crate::{
-    dom,
-    paint::{self, Painter},
-    world_link::Known,
-};
-use protocol::PodView;
+use crate::{dom, paint, world_link::Known};
+use protocol::{Flow, PodView};
 use std::{
     cell::{Cell, RefCell},
     sync::Arc,
@@ -26,12 +24,14 @@ pub struct Rooms {
     rooms: Vec<Room>,
     /// The space at which the next frame continues, so that all are updated in turn.
     next: Cell<usize>,
-    services: (Element, Painter),
+    services: Layer,
+    lines: Layer,
+    /// The ways of the traffic, as they are drawn.
+    pub routes: RefCell<Option<Routes>>,
 }
 
 struct Room {
-    group: Element,
-    painter: Painter,
+    layer: Layer,
     painted: RefCell<Option<Content>>,
 }
 
@@ -42,6 +42,7 @@ struct Content {
     /// The latest revision of each pod's workload.
     latest: Vec<u32>,
     is_unfolded: bool,
+    is_off: bool,
     /// The number of omitted pods, if this space shows it.
     more: u64,
 }
@@ -49,20 +50,29 @@ struct Content {
 impl Rooms {
     /// Creates empty spaces in the group `pods`.
     pub fn build(picture: &Picture, pods: &Element) -> Option<Self> {
-        let room = |_| {
-            Some(Room { group: dom::svg(pods, "g", &[])?, painter: Painter::default(), painted: RefCell::default() })
-        };
-        let rooms = picture.rooms.iter().map(room).collect::<Option<_>>()?;
-        let services = (dom::svg(pods, "g", &[])?, Painter::default());
-        Some(Self { homes: Homes::of(picture), rooms, next: Cell::default(), services })
+        let mut layers = Layer::stack(pods, &vec![""; picture.rooms.len() + 2]);
+        let lines = layers.next()?;
+        let room = |layer| Room { layer, painted: RefCell::default() };
+        let (rooms, services) = (layers.by_ref().take(picture.rooms.len()).map(room).collect(), layers.next()?);
+        Some(Self {
+            homes: Homes::of(picture),
+            rooms,
+            next: Cell::default(),
+            services,
+            lines,
+            routes: RefCell::default(),
+        })
     }
 
     /// Updates pods and Services within the time limit of a frame. Returns whether everything is up to date.
-    pub fn show(&self, picture: &Picture, known: &Known, unfolded: &[String]) -> bool {
+    pub fn show(&self, picture: &Picture, known: &Known, flow: Option<&Flow>, unfolded: &[String]) -> bool {
         let focused = paint::focused();
         let until = dom::now() + PAINTING;
         let (mut has_changed, mut is_all) = (false, true);
         let mut sorted = self.homes.sort(self.rooms.len(), &known.pods);
+        let routes = flow.and_then(|flow| Routes::of(picture, known, flow, &sorted, unfolded));
+        self.lines.paint(routes.as_ref().map_or_else(Vec::new, Routes::draw));
+        self.routes.replace(routes);
         let latest = pods::Latest::of(known);
         let first = self.next.get();
         for index in (first..self.rooms.len()).chain(0..first) {
@@ -70,6 +80,7 @@ impl Rooms {
             let content = Content {
                 latest: pods.iter().map(|pod| latest.revision(pod)).collect(),
                 is_unfolded: unfolded.contains(&at.node),
+                is_off: known.unpowered.contains(&at.node),
                 more: if at.node.is_empty() { known.more } else { 0 },
                 pods,
             };
@@ -80,13 +91,13 @@ impl Rooms {
                     is_all = false;
                     break;
                 }
-                room.painter.paint(&room.group, pods::draw(at, &content.pods, known, &latest, content.is_unfolded));
+                room.layer.paint(pods::draw(at, &content.pods, known, &latest, content.is_unfolded));
                 *painted = Some(content);
                 has_changed = true;
             }
         }
         if let Some(strip) = picture.strip {
-            self.services.1.paint(&self.services.0, services::draw(strip, known));
+            self.services.paint(services::draw(strip, known, flow));
         }
         // A pod that was bound to a node has moved to another space.
         if has_changed && let Some(does) = focused {

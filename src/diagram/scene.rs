@@ -12,13 +12,17 @@ use crate::{
     reactive::RwSignal,
     world_link::{Known, Scene, WorldLink},
 };
-use protocol::Part;
+use protocol::{Flow, Frame, Part, WireKind};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
 
 /// The most waiting scenes; older ones are skipped.
 const WAITING: usize = 60;
+/// With more pods than this, the diagram rests for so many milliseconds between two scenes.
+const CROWDED: (usize, i32) = (60, 400);
+/// For how many microseconds after a change a command may read without counting as a look at the result.
+const SAME_BREATH: u64 = 250_000;
 
 /// The diagram, with the scenes that wait for their messages; a handle.
 #[derive(Clone)]
@@ -35,6 +39,12 @@ pub struct Stage {
     /// Each with the time at which it is due, in milliseconds since the page was opened.
     waiting: Rc<RefCell<VecDeque<(f64, Scene)>>>,
     is_timed: Rc<Cell<bool>>,
+    /// Whether a crowded scene waits to be drawn.
+    is_resting: Rc<Cell<bool>>,
+    /// Whether the diagram is on the screen. If not, nothing is drawn.
+    pub is_seen: Rc<Cell<bool>>,
+    /// The command of the learner's latest change, and its world time.
+    changed: Rc<Cell<(u64, u64)>>,
     /// Whether it will be redrawn in the browser's next frame.
     is_stale: Rc<Cell<bool>>,
 }
@@ -51,13 +61,16 @@ impl Stage {
             marked: Rc::default(),
             waiting: Rc::default(),
             is_timed: Rc::default(),
+            is_resting: Rc::default(),
+            is_seen: Rc::default(),
+            changed: Rc::default(),
             is_stale: Rc::default(),
         }
     }
 
     /// Redraws the current scene, once for all changes before the browser's next frame.
     pub fn redraw(&self) {
-        if !self.is_stale.replace(true) {
+        if self.is_seen.get() && !self.is_stale.replace(true) {
             let stage = self.clone();
             dom::on_next_frame(move |_| stage.draw());
         }
@@ -68,7 +81,8 @@ impl Stage {
         self.is_stale.set(false);
         let Some(drawing) = &*self.drawing.borrow() else { return };
         let (world, scene) = (self.world, &*self.shown.borrow());
-        let is_complete = drawing.show(scene, &self.unfolded.get_untracked());
+        let is_complete = drawing.show(scene, self.flow().as_ref(), &self.unfolded.get_untracked());
+        self.packets.keep_on(drawing.rooms.routes.borrow().as_ref());
         if !is_complete {
             self.redraw();
         }
@@ -86,11 +100,11 @@ impl Stage {
     }
 
     /// Replaces the drawing, and shows the current scene in it. The focus stays on the same part.
-    pub fn rebuild(&self, root: &web_sys::Element, picture: Picture) {
+    pub fn rebuild(&self, root: &web_sys::Element, packets: &web_sys::Element, picture: Picture) {
         let focused = paint::focused();
         self.packets.clear();
         self.marked.replace(None);
-        self.drawing.replace(Drawing::build(root, picture));
+        self.drawing.replace(Drawing::build(root, packets, picture));
         self.draw();
         if let Some(does) = focused {
             paint::focus_again(&does);
@@ -103,7 +117,7 @@ impl Stage {
         let mut waiting = self.waiting.borrow_mut();
         if lag <= 0.0 && waiting.is_empty() {
             drop(waiting);
-            return self.cut_to(scene);
+            return self.advance(scene);
         }
         if waiting.len() == WAITING {
             waiting.pop_front();
@@ -120,6 +134,53 @@ impl Stage {
         self.redraw();
     }
 
+    /// Shows the next scene of a running cluster.
+    fn advance(&self, scene: Scene) {
+        let is_crowded = scene.known.pods.len() > CROWDED.0;
+        *self.shown.borrow_mut() = scene;
+        if !is_crowded {
+            self.redraw();
+        } else if !self.is_resting.replace(true) {
+            let stage = self.clone();
+            dom::after(CROWDED.1, move || {
+                stage.is_resting.set(false);
+                stage.redraw();
+            });
+        }
+    }
+
+    /// Plays the messages of a frame.
+    pub fn play(&self, frame: &Frame) {
+        let Some(drawing) = &*self.drawing.borrow() else { return };
+        // A slow clock shows everything.
+        let is_busy = !drawing.picture.rooms.is_empty() && frame.playing && frame.speed > protocol::SLOW;
+        // Among many pods, a single message of a component explains nothing.
+        let is_crowded = self.shown.borrow().known.pods.len() > CROWDED.0;
+        let requests = || frame.wire.iter().filter(|of| of.from == Part::Learner && of.kind == WireKind::Request);
+        if !(is_busy && is_crowded) || requests().next().is_some() {
+            self.packets.add_sampled(&drawing.picture, &drawing.packets, &frame.wire, is_busy);
+        }
+        if let Some(change) = requests().rfind(|request| request.gist.is_change) {
+            self.changed.set((change.root, change.sent_at));
+        }
+        // Once the console may have printed the result of a change, the diagram must not show the time before it.
+        let (command, at) = self.changed.get();
+        let is_late = frame.now > at + SAME_BREATH;
+        let has_told =
+            frame.console.iter().any(|chunk| chunk.stream.is_output() && (is_late || chunk.command != command));
+        if is_busy && has_told && !self.waiting.borrow().is_empty() {
+            self.packets.release();
+            self.waiting.borrow_mut().clear();
+            self.advance(self.live());
+        }
+    }
+
+    /// The traffic that is drawn: the latest that was started. A scene of the past has none.
+    pub fn flow(&self) -> Option<Flow> {
+        let flow = self.world.flows.with_untracked(|flows| flows.last().cloned());
+        flow.filter(|_| self.world.playback.shot.with_untracked(Option::is_none))
+    }
+
     /// Shows the scenes that are due, and schedules the rest.
     fn wait(&self) {
         let now = dom::now();
@@ -131,8 +192,7 @@ impl Stage {
         let next = waiting.front().map(|(at, _)| at - now);
         drop(waiting);
         if let Some(scene) = due {
-            *self.shown.borrow_mut() = scene;
-            self.redraw();
+            self.advance(scene);
         }
         if let Some(next) = next
             && !self.is_timed.replace(true)

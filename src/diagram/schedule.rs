@@ -91,6 +91,11 @@ impl Schedule {
         slot
     }
 
+    /// Lets nothing wait for the messages that are scheduled so far.
+    pub fn release(&mut self) {
+        self.stories.iter_mut().for_each(|story| story.ends.clear());
+    }
+
     /// How long it takes until all scheduled messages have arrived, in wall-clock milliseconds.
     pub fn lag(&self, now: f64) -> f64 {
         let ends = self.stories.iter().flat_map(|story| &story.ends);

@@ -5,7 +5,7 @@
 
 use super::{
     labels::{BOLD, SMALL, first_fitting, fit, width},
-    layout::{Look, Placed, Point, Rect, tenths},
+    layout::{Look, Placed, Point, Rect, TWO_LINES, tenths},
     state::{State, role_word},
 };
 use crate::{
@@ -13,7 +13,7 @@ use crate::{
     paint::{Node, el},
     world_link::Scene,
 };
-use protocol::{MemberView, NodeView, Part, Power, Program};
+use protocol::{Election, MemberView, Part, Power, Program};
 
 /// The number of log entries shown for each member.
 const CELLS: u64 = 12;
@@ -66,7 +66,7 @@ pub fn sign(state: State, at: Point) -> Node {
 pub fn draw(placed: &Placed, scene: &Scene) -> Node {
     match placed.look {
         Look::Node(_) | Look::Tile => node(placed, scene),
-        Look::Chip | Look::Minor | Look::Hub => chip(placed, State::of(&placed.part, scene)),
+        Look::Chip | Look::Minor | Look::Hub => chip(placed, scene),
         Look::Store | Look::Member => member(placed, scene),
     }
 }
@@ -74,12 +74,18 @@ pub fn draw(placed: &Placed, scene: &Scene) -> Node {
 fn node(placed: &Placed, scene: &Scene) -> Node {
     let Placed { part: name, label, rect: at, .. } = placed;
     let view = name.node().and_then(|node| scene.known.node(node));
-    let status = view.map(NodeView::status);
+    let is_off = scene.known.is_off(name);
+    // For a while, the API server still takes a node without power for ready.
+    let status = view.map(|view| match (is_off, view.is_ready()) {
+        (true, true) => format!("no power, still {}", view.status()),
+        (true, false) => format!("no power, {}", view.status()),
+        (false, _) => view.status(),
+    });
     let status = status.as_deref();
     let about = format!("node, {}", status.unwrap_or("not part of a cluster"));
     let health = match view {
         None => "absent",
-        Some(view) if !view.is_ready() => "is-not-ready",
+        Some(view) if is_off || !view.is_ready() => "is-not-ready",
         Some(view) if view.is_cordoned => "is-cordoned",
         Some(_) => "is-ready",
     };
@@ -98,7 +104,7 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
     let mut used = width(&shown, 12.0 * BOLD);
     let span = |class: &str, words: &str| el("tspan", class).with("dx", "7").text(words);
     let mut words = text("title", (line.x + 6.0, line.y + 14.5), "").kid(el("tspan", "").text(&shown));
-    if !placed.job.is_empty() {
+    if !placed.job.is_empty() && room > 260.0 {
         used += width(placed.job, SMALL) + 7.0;
         words = words.kid(span("soft", placed.job));
     }
@@ -106,9 +112,10 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         let short: [&str; 2] = match health {
             "is-ready" => ["✓", ""],
             "is-cordoned" => ["cordoned", "⊘"],
+            _ if view.is_some_and(|view| view.is_ready()) => ["no power", "off"],
             _ => ["NotReady", "✕"],
         };
-        let status = first_fitting(&[status, short[0], short[1], ""], SMALL * BOLD, room - used - 3.0);
+        let status = first_fitting(&[status, short[0], short[1], ""], SMALL * BOLD, room - used + 3.0);
         words = words.kid(span("status", status));
     }
     let troubled = if at.h < 100.0 && is_broken() { " troubled" } else { "" };
@@ -126,24 +133,36 @@ fn lines(group: Node, (x, y): Point, label: &str, second: (&str, &str)) -> Node 
     group.kid(text("label", (x, y - 2.0), label)).kid(text(second.0, (x, y + 11.0), second.1))
 }
 
-fn chip(placed: &Placed, state: State) -> Node {
+fn chip(placed: &Placed, scene: &Scene) -> Node {
     let Placed { part: name, rect: at, .. } = placed;
+    let state = State::of(name, scene);
+    let election = scene.known.component(name).and_then(|of| of.election).filter(|_| !state.is_broken());
     let look = match placed.look {
+        _ if election == Some(Election::Waits) => "chip standby",
         Look::Hub => "hub",
         Look::Minor => "chip minor",
         _ => "chip",
     };
-    let size = if at.h >= 36.0 { " large" } else { "" };
-    let about = if *name == Part::Learner { "where kubectl and etcdctl run" } else { state.word() };
-    let second = match state.is_broken() {
-        true if at.h >= 30.0 => ("word", state.word()),
-        false if at.h >= 36.0 => ("job", first_fitting(&[placed.job, ""], SMALL, at.w - 6.0)),
-        _ => ("", ""),
+    let size = if at.h > TWO_LINES { " large" } else { "" };
+    let (about, job) = match election {
+        Some(Election::Active) => ("running, active", "active"),
+        Some(Election::Waits) => ("running, waits for the Lease", "waits"),
+        None if *name == Part::Learner => ("where kubectl and etcdctl run", placed.job),
+        None => (state.word(), placed.job),
     };
-    let group = part(&format!("{look}{size} {} {}", Family::of(name).class(), state.class()), name);
+    let second = match state.is_broken() {
+        _ if at.h < TWO_LINES => ("", ""),
+        true if scene.known.is_off(name) => ("", ""),
+        true => ("word", state.word()),
+        false => ("job", first_fitting(&[job, ""], SMALL, at.w - 6.0)),
+    };
+    // A node without power has one sign of trouble for everything on it.
+    let is_off = scene.known.is_off(name);
+    let class = if is_off { State::Absent.class() } else { state.class() };
+    let group = part(&format!("{look}{size} {} {class}", Family::of(name).class()), name);
     let group = group.kid(button(rect("body", *at, 7.0), name, &title(name), about));
     lines(group, at.center(), &placed.label, second)
-        .kids_after(state.is_broken().then(|| sign(state, (at.right() - 3.0, at.y + 1.0))))
+        .kids_after((state.is_broken() && !is_off).then(|| sign(state, (at.right() - 3.0, at.y + 1.0))))
 }
 
 fn member(placed: &Placed, scene: &Scene) -> Node {
@@ -151,8 +170,8 @@ fn member(placed: &Placed, scene: &Scene) -> Node {
     let state = State::of(name, scene);
     let member = scene.members.iter().find(|member| name.member() == Some(&member.name));
     let role = member.map_or("", role_word);
-    let about = member.map_or_else(|| state.word().to_owned(), |member| describe(member, role));
     let is_store = placed.look == Look::Store;
+    let about = member.map_or_else(|| state.word().to_owned(), |member| describe(member, role, is_store));
     // A role only matters among several members.
     let is_alone = is_store && scene.members.len() <= 1;
     let mood = match role {
@@ -168,6 +187,7 @@ fn member(placed: &Placed, scene: &Scene) -> Node {
     let role = first_fitting(&[role, role.trim_start_matches("pre-"), state.word()], SMALL * BOLD, at.w - 14.0);
     if is_store {
         let second = match state {
+            _ if at.h < TWO_LINES + 4.0 => ("", ""),
             State::Missing => (class, state.word()),
             State::Running | State::Absent if is_alone => ("job", first_fitting(&[placed.job, ""], SMALL, at.w - 6.0)),
             _ => (class, role),
@@ -197,11 +217,13 @@ fn member(placed: &Placed, scene: &Scene) -> Node {
     group.kids_after(state.is_broken().then(|| sign(state, (at.right() - 3.0, at.y + 2.0))))
 }
 
-fn describe(member: &MemberView, role: &str) -> String {
+/// Says what is drawn. The log of a control plane grows every second, and is not.
+fn describe(member: &MemberView, role: &str, is_store: bool) -> String {
     let MemberView { term, last_index, commit, .. } = member;
     let cut_off = if member.power == Power::Running && member.cut_off { ", cut off from the network" } else { "" };
     match member.power {
         Power::Stopped => role.to_owned(),
+        _ if is_store => format!("{role}, term {term}{cut_off}"),
         _ => format!("{role}, term {term}, log {last_index}, committed {commit}{cut_off}"),
     }
 }

@@ -75,16 +75,17 @@ pub fn role_word(member: &MemberView) -> &'static str {
 }
 
 #[cfg(test)]
-mod tests {
+pub mod tests {
     use super::*;
     use protocol::{ComponentView, KubernetesNews, NodeState, NodeView};
 
-    fn check(power: Power, cut_off: bool, role: Role, expected: &str) {
-        let member = MemberView {
+    /// A healthy member.
+    pub fn member() -> MemberView {
+        MemberView {
             name: "etcd-0".into(),
-            power,
-            cut_off,
-            role,
+            power: Power::Running,
+            cut_off: false,
+            role: Role::Leader,
             term: 1,
             leader: None,
             vote: None,
@@ -93,12 +94,15 @@ mod tests {
             last_index: 0,
             revision: 1,
             db_size: 0,
-            cut_outgoing: cut_off,
-            cut_incoming: cut_off,
+            cut_outgoing: false,
+            cut_incoming: false,
             slow_disk: false,
             clock_stopped: false,
-        };
-        assert_eq!(role_word(&member), expected);
+        }
+    }
+
+    fn check(power: Power, cut_off: bool, role: Role, expected: &str) {
+        assert_eq!(role_word(&MemberView { power, cut_off, role, ..member() }), expected);
     }
 
     #[test]

@@ -5,11 +5,13 @@ use super::{
     etcd, image, keys,
     kubernetes::{self, Wants},
     layout::Point,
-    messages::SAVE,
     pods,
     pointing::part_of,
     presenter,
     scene::Stage,
+    services,
+    state::role_word,
+    tools::Tools,
 };
 use crate::reactive::{Effect, Memo, RwSignal, on};
 use crate::{
@@ -17,7 +19,7 @@ use crate::{
     world_link::{Known, WorldLink},
 };
 use leptos::prelude::*;
-use protocol::{Frame, MemberView, Nodes, PodView};
+use protocol::{Flow, Frame, MemberView, Nodes, PodView};
 use std::sync::Arc;
 use wasm_bindgen::{JsCast, prelude::Closure};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
@@ -30,38 +32,37 @@ type Root = NodeRef<leptos::svg::Svg>;
 #[component]
 pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let world: WorldLink = expect_context();
-    let root = Root::new();
-    let size = RwSignal::new((680.0, 364.0));
+    let (root, motion) = (Root::new(), Root::new());
+    let size = RwSignal::new(None);
     let unfolded = RwSignal::new(Vec::<String>::new());
     let stage = Stage::new(world, unfolded);
-    lay_out(world, root, size, stage.clone());
+    lay_out(world, (root, motion), size, stage.clone());
     follow_cluster(world, &stage);
+    follow_traffic(world, &stage);
+    let seen = stage.clone();
+    Effect::new(move |_| {
+        seen.is_seen.set(shown.get() && size.with(Option::is_some));
+        if !seen.is_seen.get() {
+            seen.packets.clear();
+        }
+        seen.redraw();
+    });
     keep_selection_in_sight(world, root);
     presenter::listen(world, expect_context());
     Effect::new(move |_| {
-        if let Some(room) = root.get().and_then(|root| root.parent_element()) {
+        if let Some(room) = root.get().and_then(|root| root.parent_element()?.parent_element()) {
             observe(&room, size);
         }
     });
     let (pointed, saved) = (stage.pointed, stage.clone());
-    if let Some(page) = dom::document() {
-        // The button is in the legend, which is on the page before this code.
-        dom::listen(&page, "click", move |event: Event| {
-            if closest(&event, &format!("#{SAVE}")).is_some()
-                && let Some(drawing) = &*saved.drawing.borrow()
-            {
-                image::save(&drawing.root, (drawing.picture.width, drawing.picture.height));
-            }
-        });
-    }
+    let save = move || {
+        if let Some(drawing) = &*saved.drawing.borrow() {
+            image::save(&drawing.root, (drawing.picture.width, drawing.picture.height));
+        }
+    };
     world.on_frame(move |frame: &Frame| {
-        if let Some(drawing) = &*stage.drawing.borrow()
-            && shown.get_untracked()
-            && world.playback.shot.with_untracked(Option::is_none)
-        {
-            // A slow clock shows everything.
-            let is_busy = !drawing.picture.rooms.is_empty() && frame.playing && frame.speed > protocol::SLOW;
-            stage.packets.add_sampled(&drawing.picture, &drawing.packets, &frame.wire, is_busy);
+        if stage.is_seen.get() && world.playback.shot.with_untracked(Option::is_none) {
+            stage.play(frame);
         }
     });
     let point_at = move |part: Option<Element>| {
@@ -103,21 +104,25 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
     };
     // Without a tabindex, Chromium makes an SVG element with listeners for the focus a tab stop of its own.
     view! {
-        <svg
-            class="diagram"
-            tabindex="-1"
-            role="group"
-            aria-label="Cluster diagram"
-            aria-describedby="diagram-keys"
-            preserveAspectRatio="xMidYMid meet"
-            node_ref=root
-            on:click=on(click)
-            on:keydown=on(key)
-            on:pointerover=on(hover)
-            on:pointerleave=on(move |_| point_at(None))
-            on:focusin=on(focus)
-            on:focusout=on(move |_| point_at(None))
-        ></svg>
+        <div class="diagram-box">
+            <svg
+                class="diagram scene"
+                tabindex="-1"
+                role="group"
+                aria-label="Cluster diagram"
+                aria-describedby="diagram-keys"
+                preserveAspectRatio="xMidYMid meet"
+                node_ref=root
+                on:click=on(click)
+                on:keydown=on(key)
+                on:pointerover=on(hover)
+                on:pointerleave=on(move |_| point_at(None))
+                on:focusin=on(focus)
+                on:focusout=on(move |_| point_at(None))
+            ></svg>
+            <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
+            <Tools save=save />
+        </div>
         <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter opens one."</p>
         <Workloads />
     }
@@ -132,26 +137,20 @@ fn closest(event: &Event, selector: &str) -> Option<Element> {
 }
 
 /// Builds the picture when the members, the nodes or the available size change.
-fn lay_out(world: WorldLink, root: Root, size: RwSignal<Point>, stage: Stage) {
+fn lay_out(world: WorldLink, (root, motion): (Root, Root), size: RwSignal<Option<Point>>, stage: Stage) {
     let parts = Memo::new(move |_| {
         // A new world begins with a new phase.
         world.phase.track();
         (member_names(world), world.nodes())
     });
-    let has_services = Memo::new(move |_| {
-        let in_replay =
-            world.playback.shot.with(|shot| shot.as_ref().is_some_and(|shot| !shot.after.known.services.is_empty()));
-        in_replay || world.kubernetes.with(|known| !known.services.is_empty())
-    });
     let unfolded = stage.unfolded;
     let open = Memo::new(move |_| world.kubernetes.with(|known| open_nodes(known, unfolded.get())));
     Effect::new(move |_| {
-        let Some(root) = root.get() else { return };
+        let (Some(root), Some(motion), Some(size)) = (root.get(), motion.get(), size.get()) else { return };
         let (members, nodes) = parts.get();
-        let size = size.get();
         let picture = match nodes {
             Some(nodes) => {
-                let wants = Wants { size, services: has_services.get(), open: open.get() };
+                let wants = Wants { size, open: open.get() };
                 kubernetes::picture(&members, nodes, &wants)
             }
             None => etcd::picture(size, &members),
@@ -160,7 +159,7 @@ fn lay_out(world: WorldLink, root: Root, size: RwSignal<Point>, stage: Stage) {
         if stage.drawing.borrow().as_ref().is_some_and(|drawing| drawing.picture == picture) {
             return stage.redraw();
         }
-        stage.rebuild(&root, picture);
+        stage.rebuild(&root, &motion, picture);
     });
 }
 
@@ -194,13 +193,22 @@ fn open_nodes(known: &Known, unfolded: Vec<String>) -> Vec<String> {
 
 /// Shows the current state of the cluster, or the step of a replay.
 fn follow_cluster(world: WorldLink, stage: &Stage) {
+    // Kubernetes writes to etcd every second, and its diagram shows neither logs nor watches.
+    let has_rooms = Memo::new(move |_| {
+        world.phase.track();
+        world.nodes().is_some()
+    });
+    let role = |member: &MemberView| (member.name.clone(), role_word(member), member.role, member.term);
+    let roles = Memo::new(move |_| world.members.with(|members| members.iter().map(role).collect::<Vec<_>>()));
     let marked = stage.clone();
     Effect::new(move |_| {
         marked.unfolded.track();
         marked.pointed.track();
         world.selected.track();
         world.highlighted.track();
-        world.inside.watches.track();
+        if !has_rooms.get() {
+            world.inside.watches.track();
+        }
         marked.redraw();
     });
     let powers = Memo::new(move |_| {
@@ -219,7 +227,11 @@ fn follow_cluster(world: WorldLink, stage: &Stage) {
     });
     let live = stage.clone();
     Effect::new(move |_| {
-        world.members.track();
+        if has_rooms.get() {
+            roles.with(|_| ())
+        } else {
+            world.members.track()
+        }
         world.kubernetes.track();
         if world.playback.shot.with_untracked(Option::is_none) {
             live.follow(live.live());
@@ -237,6 +249,24 @@ fn follow_cluster(world: WorldLink, stage: &Stage) {
         None => {
             replayed.packets.clear();
             replayed.cut_to(replayed.live());
+        }
+    });
+}
+
+/// Draws the lines of the traffic when they change, and sends each request along its line.
+fn follow_traffic(world: WorldLink, stage: &Stage) {
+    let state =
+        |flow: &Flow| (flow.namespace.clone(), flow.service.clone(), flow.failing.clone(), services::verdict(flow));
+    let lines = Memo::new(move |_| world.flows.with(|flows| flows.last().map(state)));
+    let (lined, stage) = (stage.clone(), stage.clone());
+    Effect::new(move |_| lines.with(|_| lined.redraw()));
+    Effect::new(move |_| {
+        world.flows.track();
+        if let Some(flow) = stage.flow().filter(|_| stage.is_seen.get())
+            && let Some(drawing) = &*stage.drawing.borrow()
+            && let Some(routes) = &*drawing.rooms.routes.borrow()
+        {
+            stage.packets.visit(routes, &drawing.packets, &flow.visits);
         }
     });
 }
@@ -268,16 +298,16 @@ fn choose(world: WorldLink, unfolded: RwSignal<Vec<String>>, event: &Event) {
     world.selected.update(|selected| *selected = if *selected == name { None } else { name });
 }
 
-/// Keeps `size` in sync with the inner size of the container.
-fn observe(room: &Element, size: RwSignal<Point>) {
+/// Keeps `size` in sync with the inner size of the container; `None` while that is hidden.
+fn observe(room: &Element, size: RwSignal<Option<Point>>) {
     let target = room.clone();
     let callback = Closure::<dyn FnMut()>::new(move || {
         // Rounding to several pixels avoids a new layout for each step of the separator.
         // The height includes a panel below the diagram, so that opening one does not change the layout.
         let height = target.parent_element().map_or(0, |stage| stage.client_height());
         let [width, height] = [target.client_width(), height].map(|length| (length / 4 * 4) as f32);
-        let fitting = (width - PADDING.0, height - PADDING.1);
-        if width > 0.0 && height > 0.0 && size.get_untracked() != fitting {
+        let fitting = (width > 0.0 && height > 0.0).then_some((width - PADDING.0, height - PADDING.1));
+        if size.get_untracked() != fitting {
             size.set(fitting);
         }
     });

@@ -4,7 +4,7 @@
 use super::{
     kubernetes::FOLD,
     labels::{BOLD, SMALL, first_fitting},
-    layout::{Look, Picture, Point, Rect, Room, TITLE},
+    layout::{Look, Picture, Point, Rect, Room, TITLE, TWO_LINES},
 };
 use protocol::{Nodes, Part, Program};
 
@@ -14,29 +14,38 @@ pub const LABELS: [&str; 3] = ["kubelet", "kube-proxy", "runtime"];
 pub const DOTS: f32 = 6.0;
 
 const GAP: f32 = 6.0;
-const CHIP: f32 = 30.0;
-/// The minimum width of a worker with its components, and of one that has them in a single row.
+/// The distance between two workers, through which the traffic runs.
+const GUTTER: f32 = 12.0;
+/// The minimum width of a worker with its components, of one that can have them in a single row, and of one that
+/// has room for their whole names there.
 const SLIM: f32 = 156.0;
+const SNUG: f32 = 166.0;
 const BROAD: f32 = 216.0;
 /// The minimum size of a worker in a crowd.
-const TILE: Point = (38.0, 22.0);
+const TILE: Point = (37.0, 22.0);
 
-const REPORTS: &[&str] = &["watches its pods,\nreports status", "watches,\nreports"];
-const WATCHES: &[&str] = &["watches\nServices"];
-const ALL_REPORT: &[&str] = &["each kubelet watches\nits pods, reports status", "kubelets\nreport"];
-const ALL_WATCH: &[&str] = &["each kube-proxy\nwatches Services", "proxies\nwatch"];
+const REPORTS: &[&str] = &["watches its pods,\nreports status", "watches,\nreports", "reports"];
+const WATCHES: &[&str] = &["watches\nServices", "watches"];
+const ALL_REPORT: &[&str] = &["each kubelet watches\nits pods, reports status", "kubelets\nreport", "kubelets report"];
+const ALL_WATCH: &[&str] = &["each kube-proxy\nwatches Services", "proxies\nwatch", "proxies watch"];
 
 /// Places the workers, with arrows to the hub. Returns where they end, which can be below `within`.
 pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&Part, Rect)) -> f32 {
     let count = usize::from(nodes.workers).max(1);
     let node = |index: usize| nodes.name(u32::from(nodes.control_planes) + index as u32);
-    let width = (within.w + GAP) / count as f32 - GAP;
+    let width = (within.w + GUTTER) / count as f32 - GUTTER;
     if count <= 2 || (count == 3 && width >= BROAD) {
         let height = within.h.max(least(width));
         for index in 0..count {
-            let rect = Rect::new(within.x + (width + GAP) * index as f32, within.y, width, height);
+            let rect = Rect::new(within.x + (width + GUTTER) * index as f32, within.y, width, height);
             // The last one is mirrored, so that its arrows are below the hub.
-            let callers = worker(picture, &node(index), rect, index > 0 && index + 1 == count);
+            let is_mirrored = index > 0 && index + 1 == count;
+            let trunk = if is_mirrored {
+                rect.x - GUTTER / 2.0
+            } else {
+                (rect.right() + GUTTER / 2.0).min(within.right() - 4.0)
+            };
+            let callers = worker(picture, &node(index), rect, is_mirrored, Some(trunk));
             for ((part, from), words) in Program::ON_EVERY_NODE.iter().zip(callers).zip([REPORTS, WATCHES]) {
                 let (x, lane) = (from.center().0, within.y - 8.0);
                 let end = x.clamp(hub.x + 12.0, hub.right() - 12.0);
@@ -54,7 +63,7 @@ pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&P
         let (column, row) = ((index % columns) as f32, (index / columns) as f32);
         let rect = Rect::new(inner.x + column * (size.0 + gap), inner.y + row * (size.1 + gap), size.0, size.1);
         if size.0 >= SLIM && size.1 >= least(size.0) {
-            worker(picture, &node(index), rect, false);
+            worker(picture, &node(index), rect, false, None);
         } else {
             small(picture, &node(index), rect);
         }
@@ -70,37 +79,47 @@ pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&P
 
 /// The minimum height of a worker with its components.
 fn least(width: f32) -> f32 {
-    if width >= BROAD { 120.0 } else { 188.0 }
+    if width >= SNUG { 108.0 } else { 160.0 }
 }
 
 /// Places a worker: its components at the top, its pods below them, and its name at the bottom, where no arrow passes.
 /// Returns the places of the kubelet and of kube-proxy.
-fn worker(picture: &mut Picture, node: &str, rect: Rect, is_mirrored: bool) -> [Rect; 2] {
-    let inner = rect.inset(8.0);
-    let line = Rect::new(rect.x + 3.0, rect.bottom() - TITLE, rect.w - 6.0, FOLD);
-    let (title, fold) = if rect.w >= BROAD {
-        let wide = if rect.w >= 320.0 { 160.0 } else { 56.0 };
-        (Rect { w: line.w - wide - 6.0, ..line }, Rect::new(inner.right() - wide, line.y, wide, FOLD))
-    } else {
-        (line, Rect { y: line.y - FOLD, h: FOLD, ..inner })
+fn worker(picture: &mut Picture, node: &str, rect: Rect, is_mirrored: bool, trunk: Option<f32>) -> [Rect; 2] {
+    let is_snug = (SNUG..BROAD).contains(&rect.w) && rect.h < 220.0;
+    let (margin, chip, reach) = match rect.h {
+        _ if is_snug => (4.0, 24.0, 10.0),
+        ..135.0 => (5.0, 24.0, 15.0),
+        _ => (7.0, TWO_LINES, 17.0),
     };
+    let inner = rect.inset(margin);
+    let line = Rect::new(rect.x + 3.0, rect.bottom() - TITLE, rect.w - 6.0, FOLD);
+    let wide = match rect.w {
+        320.0.. => 160.0,
+        BROAD.. => 76.0,
+        _ => 32.0,
+    };
+    let (title, fold) =
+        (Rect { w: line.w - wide - 3.0, ..line }, Rect::new(line.right() - 3.0 - wide, line.y, wide, FOLD));
     picture.put(&Part::Node(node.into()), node, "", Look::Node(title), rect);
     let at = |x: f32, y: f32, w: f32| {
-        Rect::new(if is_mirrored { inner.right() - x - w } else { inner.x + x }, inner.y + y, w, CHIP)
+        Rect::new(if is_mirrored { inner.right() - x - w } else { inner.x + x }, inner.y + y, w, chip)
     };
     let rects = if rect.w >= BROAD {
-        let arrow = if inner.w >= 280.0 { 46.0 } else { 14.0 };
+        let arrow = if inner.w >= 280.0 { 52.0 } else { 14.0 };
         let unit = ((inner.w - arrow - GAP) / 3.25).min(150.0);
         [at(unit + arrow, 0.0, unit), at(2.0 * unit + arrow + GAP, 0.0, 1.25 * unit), at(0.0, 0.0, unit)]
+    } else if is_snug {
+        let unit = (inner.w - 12.0) / 2.8;
+        [at(unit + 9.0, 0.0, unit), at(2.0 * unit + 12.0, 0.0, 0.8 * unit), at(0.0, 0.0, unit)]
     } else {
         let unit = (inner.w - GAP) / 2.25;
-        [at(0.0, 0.0, unit), at(unit + GAP, 0.0, 1.25 * unit), at(0.0, CHIP + 18.0, unit)]
+        [at(0.0, 0.0, unit), at(unit + GAP, 0.0, 1.25 * unit), at(0.0, chip + 18.0, unit)]
     };
-    let names = chips(picture, node, Look::Chip, rects);
+    let names = chips(picture, node, if is_snug { Look::Minor } else { Look::Chip }, rects);
     let [kubelet, proxy, runtime] = rects;
     let way = vec![kubelet.exit(runtime.center()), runtime.exit(kubelet.center())];
     picture.arrow(&names[0], &names[2], &["directs"], way);
-    let top = runtime.bottom() + 18.0;
+    let top = runtime.bottom() + reach;
     let tray = Rect { y: top, h: fold.y - top - 1.0, ..inner };
     let x = runtime.center().0;
     picture.arrow(
@@ -110,7 +129,7 @@ fn worker(picture: &mut Picture, node: &str, rect: Rect, is_mirrored: bool) -> [
         vec![(x, runtime.bottom()), (x, top)],
     );
     picture.frames.push(("tray", tray));
-    picture.rooms.push(Room { node: node.to_owned(), pods: tray.inset(3.0), fold: Some(fold) });
+    picture.rooms.push(Room { node: node.to_owned(), pods: tray.inset(3.0), fold: Some(fold), trunk });
     [kubelet, proxy]
 }
 
@@ -155,7 +174,7 @@ fn small(picture: &mut Picture, node: &str, rect: Rect) {
         picture.put(&Part::Node(node.into()), node, "", Look::Node(title), rect);
         Rect::new(rect.x + 5.0, rect.y + TITLE + 1.0, rect.w - 10.0, rect.h - TITLE - 5.0)
     };
-    picture.rooms.push(Room { node: node.to_owned(), pods, fold: None });
+    picture.rooms.push(Room { node: node.to_owned(), pods, fold: None, trunk: None });
 }
 
 /// The number of workers per row, their size and their distance: as large as possible, and never too small to read.

@@ -13,6 +13,8 @@ pub struct Known {
     pub services: Vec<Arc<ServiceView>>,
     /// The latest workloads, by namespace and name, with their colours.
     pub workloads: Vec<(String, String, usize)>,
+    /// The names of the nodes whose machines are switched off.
+    pub unpowered: Vec<String>,
     /// The number of pods that are not listed individually.
     pub more: u64,
 }
@@ -41,7 +43,7 @@ impl Known {
                 self.services.retain(|service| service.part() != *gone);
             }
         }
-        self.more = news.more;
+        (self.unpowered, self.more) = (news.unpowered, news.more);
     }
 
     /// Gives a new workload the colour that its name suggests, so that it looks the same in every session, unless that
@@ -83,6 +85,11 @@ impl Known {
 
     pub fn node(&self, name: &str) -> Option<&NodeView> {
         self.nodes.binary_search_by(|node| node.name.as_str().cmp(name)).ok().map(|at| &*self.nodes[at])
+    }
+
+    /// Whether a part is a node without power, or is on one.
+    pub fn is_off(&self, part: &Part) -> bool {
+        self.unpowered.iter().any(|node| part.node() == Some(node))
     }
 
     /// The index of a pod.

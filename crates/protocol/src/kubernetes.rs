@@ -12,6 +12,8 @@ pub struct KubernetesNews {
     pub services: Vec<ServiceView>,
     /// Objects that no longer exist.
     pub gone: Vec<Part>,
+    /// The names of all nodes whose machines are switched off.
+    pub unpowered: Vec<String>,
     /// The number of further pods, which are not sent.
     pub more: u64,
 }

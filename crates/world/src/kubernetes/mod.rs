@@ -104,6 +104,7 @@ struct Observer {
     registry: Registry,
     viewer: graph::Viewer,
     flows: flows::Flows,
+    unpowered: Vec<String>,
 }
 
 impl Reporter for Observer {
@@ -124,6 +125,9 @@ impl Reporter for Observer {
         let was_silent = stored.is_none();
         let mut changes = stored.unwrap_or(KubernetesNews { more: self.registry.more, ..KubernetesNews::default() });
         for component in cluster.components() {
+            let machine = component.name.strip_prefix(kube_cluster::MACHINE);
+            let off = machine.filter(|_| view::power(cluster, component.node) == Power::Stopped);
+            changes.unpowered.extend(off.map(str::to_owned));
             // Other actors are not on the diagram.
             let part @ (Part::Process(..) | Part::Balancer) = component.name.as_str().into() else { continue };
             let view = ComponentView {
@@ -138,7 +142,8 @@ impl Reporter for Observer {
                 changes.components.push(view);
             }
         }
-        (!was_silent || !changes.components.is_empty()).then_some(changes)
+        let has_switched = std::mem::replace(&mut self.unpowered, changes.unpowered.clone()) != self.unpowered;
+        (!was_silent || has_switched || !changes.components.is_empty()).then_some(changes)
     }
 
     fn details(&self, cluster: &Cluster, part: &Part) -> Option<Details> {
