@@ -283,6 +283,7 @@ mod tests {
     #[test]
     fn a_record_contains_results_and_typed_generated_names() {
         let command = |at| CommandView {
+            has_messages: false,
             id: 1,
             terminal: TerminalId(0),
             text: "etcdctl get a".into(),

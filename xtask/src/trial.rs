@@ -68,6 +68,7 @@ impl Visit {
             ToWorld::Hidden(false),
             ToWorld::Inspect(None),
             ToWorld::Subscribe(Subscription::Nothing),
+            ToWorld::Timeline(protocol::timeline::TimelineRequest::Watch),
             ToWorld::Input(Input::Resize { terminal, rows: 24, columns: 80 }),
         ];
         let submit = move |text: &&str| ToWorld::Input(Input::Submit { terminal, text: (*text).into() });

@@ -151,6 +151,16 @@ impl MachinesHandle {
         }
         Some(os)
     }
+
+    /// Whether a host is a node without power.
+    pub async fn is_off(&self, host: &str) -> bool {
+        let services = self.0.upgrade().and_then(|cluster| {
+            let guest = cluster.others.iter().find(|guest| guest.node.name == host || guest.node.address == host)?;
+            Some(guest.node.hosting.services())
+        });
+        let Some(services) = services else { return false };
+        services.processes().await.is_none()
+    }
 }
 
 /// Writes the initial files of a disk, except for those that exist already.

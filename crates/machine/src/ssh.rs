@@ -73,9 +73,13 @@ fn host_of(destination: &str) -> &str {
     host.rsplit_once('@').map_or(host, |(_, host)| host)
 }
 
-/// The machine of a destination. Prints an error if it does not exist.
+/// The machine of a destination. Prints an error if it does not exist or is off.
 async fn reached(process: &Process, reach: &MachinesHandle, destination: &str) -> Option<Os> {
     let host = host_of(destination);
+    if reach.is_off(host).await {
+        process.eprint(format!("ssh: connect to host {host} port 22: No route to host\n"));
+        return None;
+    }
     let found = match reach.find(host).await {
         None => reach.find(&program::resolver::listed(&process.fs(), host).unwrap_or_default()).await,
         found => found,

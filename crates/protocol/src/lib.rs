@@ -16,6 +16,7 @@ pub mod objects;
 mod part;
 mod session;
 mod story;
+pub mod timeline;
 mod view;
 mod waterfall;
 mod why;
@@ -70,12 +71,27 @@ pub enum ToWorld {
     Replay(u64),
     /// Whether the page is hidden. Time soon stops in a world that nobody sees, because a replay has to simulate it again.
     Hidden(bool),
-    /// Requests the causes of an object's state; answered by [`FromWorld::Why`].
+    /// Requests the causes of an object's state, or of the cluster's first fault for the default subject; answered by
+    /// [`FromWorld::Why`].
     Why(Subject),
     /// Looks at files; answered by [`files::FileNews::Answer`] with the same `id`.
     Files { id: u64, query: objects::Packed<files::FileQuery> },
     /// Requests the account of a lab, given the text of its task and solution; answered by [`FromWorld::Debrief`].
     Debrief(String),
+    /// Looks at the past, or hurries on; answered by [`FromWorld::Timeline`].
+    Timeline(timeline::TimelineRequest),
+}
+
+impl ToWorld {
+    /// Whether it needs the present, and so ends a look at the past ([`timeline::TimelineRequest::LookAt`]).
+    pub fn ends_look(&self) -> bool {
+        use timeline::TimelineRequest::{LookAt, Skip};
+        match self {
+            // Real clients wait, as they do while time is paused.
+            Self::Input(input) => !matches!(input, Input::Outside(_)),
+            other => matches!(other, Self::Clock(_) | Self::Replay(_) | Self::Timeline(LookAt(None) | Skip(_))),
+        }
+    }
 }
 
 /// Controls of the world's clock.
@@ -139,6 +155,8 @@ pub enum FromWorld {
     Files(objects::Packed<files::FileNews>),
     /// The answer to [`ToWorld::Debrief`].
     Debrief(Debrief),
+    /// The recent past, once the page has asked for it.
+    Timeline(objects::Packed<timeline::Timeline>),
 }
 
 /// A completion candidate.

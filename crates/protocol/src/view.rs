@@ -205,6 +205,8 @@ pub struct CommandView {
     pub text: String,
     pub state: CommandState,
     pub started_at: u64,
+    /// Whether it has sent a message to the cluster, so that there is something to follow.
+    pub has_messages: bool,
 }
 
 /// Whether a command has ended, and its result.

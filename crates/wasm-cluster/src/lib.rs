@@ -102,6 +102,7 @@ pub fn pump() -> bool {
         let is_alone = !driver.is_ready() && driver.world().machine().is_here();
         let limit = if is_alone { PREPARING_MILLIS } else { PUMP_MILLIS };
         let mut out = Vec::new();
+        driver.limit_frames(driver.frame_interval_for_page());
         driver.pump(passed, &mut || wall() - started < limit, &mut out);
         post(out);
         worker.headroom.keep();

@@ -106,6 +106,23 @@ impl Case<'_> {
         true
     }
 
+    /// Names the deletion after which a ReplicaSet has created a pod. Returns whether the journal has one.
+    pub fn blame_replacement(&mut self, pod: &Object, owner: &Object) -> bool {
+        let created = self.time(pod.text("/metadata/creationTimestamp")).filter(|_| owner.kind() == "ReplicaSet");
+        let found = self.scene.journal().latest().find_map(|(index, deed)| {
+            let What::Object { before: Some(before), after, .. } = &deed.what else { return None };
+            // A timestamp has whole seconds.
+            let gone = (created?.abs_diff(deed.at) <= 1_000_000).then(|| parse(before))??;
+            let is_deleted = after.as_ref().is_none_or(|after| parse(after).is_some_and(|it| it.is_terminating()));
+            (is_deleted && gone.controller()?["uid"] == owner.uid()).then_some(((index, deed), gone))
+        });
+        let Some((deed, gone)) = found else { return false };
+        let sentence = "A ReplicaSet keeps comparing its pods with spec.replicas. It was one short, so it created this pod.";
+        self.show(sentence, &crate::words::describe(owner));
+        self.attribute(deed, &format!("deleted {}", title(&gone)), None);
+        true
+    }
+
     /// Names the latest of these faults of a process, unless the process was restarted after it.
     pub fn blame_fault(&mut self, process: &str, title: &str, faults: &[Fault]) -> bool {
         let ends = |fault: &Fault| *fault == Fault::Restart && faults.contains(&Fault::Stop);

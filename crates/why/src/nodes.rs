@@ -117,7 +117,13 @@ pub fn kubelet(case: &mut Case, node: &str) -> Fault {
     if has_kubelet(case, node) {
         return None;
     }
-    service(case, node, Service::Kubelet, &format!("kubelet {node}"));
+    let machine = format!("machine {node}");
+    if case.scene.process(&machine).is_some_and(|process| process.power == protocol::Power::Stopped) {
+        case.show(&format!("the machine {node} has no power, so nothing runs on it."), &format!("ssh {node}"));
+        case.blame_fault(&machine, &format!("the machine {node}"), &[Press::Stop]);
+    } else {
+        service(case, node, Service::Kubelet, &format!("kubelet {node}"));
+    }
     Some(format!("Why is the kubelet of {node} down?"))
 }
 

@@ -42,10 +42,8 @@ pub fn subject(case: &mut Case, subject: &Subject) -> Result<Why, String> {
             let fault = (found.kind() == "Service")
                 .then(|| case.suspect(&mut |case| object(case, &found)).or_else(|| walled(case)))
                 .flatten()
-                .or_else(|| object(case, &found));
-            if fault.is_none() {
-                origin(case, &found);
-            }
+                .or_else(|| object(case, &found))
+                .or_else(|| origin(case, &found));
             case.suspect(&mut |case| {
                 case.say("This is the last stored state. It does not change, and kubectl cannot show it, until the API server answers.");
                 control_plane::api(case)
@@ -104,13 +102,17 @@ pub fn object(case: &mut Case, object: &Object) -> Fault {
 }
 
 /// Says where an object comes from.
-fn origin(case: &mut Case, object: &Object) {
+fn origin(case: &mut Case, object: &Object) -> Option<String> {
     let owners = case.owners(object);
     if !owners.is_empty() {
         let titles: Vec<String> = owners.iter().map(title).collect();
         case.show(&format!("It belongs to {}.", titles.join(", which belongs to ")), &describe(object));
     }
+    if owners.first().is_some_and(|owner| case.blame_replacement(object, owner)) {
+        return Some(format!("Why does {} exist?", title(object)));
+    }
     case.blame_since(owners.last().unwrap_or(object), "", &|_| true);
+    None
 }
 
 fn absent(case: &mut Case, kind: &str, namespace: &str, name: &str) {

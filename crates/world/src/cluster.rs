@@ -90,6 +90,8 @@ impl Member {
 #[derive(Clone)]
 pub(crate) struct Cluster {
     pub sim: Sim<Node>,
+    /// The moment that the readers for the views see instead of the present. Only set during a report.
+    pub past: Option<std::sync::Arc<crate::history::Moment>>,
     members: Vec<Member>,
     components: Vec<Component>,
     seed: u64,
@@ -103,7 +105,7 @@ impl Cluster {
         let mut sim = Sim::drifting(seed, setup.drift);
         [LEARNER, kube_runtime::addresses::SHIMS].into_iter().for_each(|address| sim.add_outside(address));
         let scheme = if setup.tls { "https" } else { "http" };
-        let mut cluster = Self { sim, members: Vec::new(), components: Vec::new(), seed, scheme, setup: setup.clone() };
+        let mut cluster = Self { sim, past: None, members: Vec::new(), components: Vec::new(), seed, scheme, setup: setup.clone() };
         let names: Vec<String> = match (setup.members, setup.tls) {
             _ if setup.kubelet => Vec::new(),
             (n, true) if setup.kubernetes || n == 1 => (0..u32::from(n)).map(|node| setup.nodes.name(node)).collect(),

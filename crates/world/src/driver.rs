@@ -2,6 +2,7 @@
 //! and reports what changed. The events in the world never depend on how it is pumped.
 
 mod serving;
+mod timeline;
 
 use crate::{
     World, WorldSetup,
@@ -21,6 +22,7 @@ use protocol::{
     Candidate, ClockControl, CommandView, ConsoleChunk, Details, Frame, FromWorld, Input, Inside, Logged, MemberView,
     PromptState, PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, TerminalId, ToWorld, Verdict,
 };
+use protocol::timeline::Skipped;
 use sim::Drift;
 use std::collections::VecDeque;
 
@@ -29,7 +31,7 @@ const SPEED_ONE: u32 = 1000;
 const SPEED_MAX: u32 = 1_000_000;
 /// The most world time that the simulation may lag behind, in microseconds of wall time. A world that is too heavy for
 /// the requested speed runs as fast as it can instead of falling further behind.
-const PENDING_MAX_WALL: u64 = 100_000;
+const PENDING_MAX_WALL: u64 = 250_000;
 /// The most messages in a frame.
 const WIRE_MAX: usize = 256;
 /// The most output in a frame, in bytes. The rest is sent with the following frames.
@@ -84,6 +86,7 @@ pub struct Driver {
     /// The state last sent to the page, so that only changes are sent.
     last_sent: SentState,
     observer: Observer,
+    time: timeline::Timekeeping,
     /// Reports on Kubernetes, in worlds that have it.
     reporter: Option<Box<dyn Reporter>>,
 }
@@ -201,6 +204,7 @@ impl Driver {
             frame_interval: 0,
             last_sent: SentState::default(),
             observer: Observer::default(),
+            time: timeline::Timekeeping::default(),
             reporter,
         }
     }
@@ -222,7 +226,12 @@ impl Driver {
 
     /// Handles a message from the page.
     pub fn handle(&mut self, message: ToWorld, out: &mut Vec<FromWorld>) {
+        self.time.unattended = 0;
+        if message.ends_look() {
+            self.leave_past(out);
+        }
         match message {
+            ToWorld::Timeline(request) => self.handle_timeline(request),
             ToWorld::Start(session) => *self = Self::open(session, &self.machines.clone(), self.kubernetes, out),
             ToWorld::Input(input) => self.waiting.push_back(input),
             ToWorld::Clock(control) => self.clock(control),
@@ -233,6 +242,7 @@ impl Driver {
             }
             ToWorld::Subscribe(look) => {
                 self.reporter.iter_mut().for_each(|reporter| reporter.subscribe(&look));
+                self.time.view = look.clone();
                 self.observer.set_view(look);
             }
             ToWorld::Debrief(lab) => out.push(FromWorld::Debrief(self.world.debrief(&lab))),
@@ -293,6 +303,7 @@ impl Driver {
 
     fn clock(&mut self, control: ClockControl) {
         (self.pending_time, self.clock_step) = (0, None);
+        self.time.end_skip(Skipped::Done);
         match control {
             ClockControl::Play => self.playing = true,
             ClockControl::Pause => self.playing = false,
@@ -329,25 +340,38 @@ impl Driver {
         self.continue_check(out);
         self.queries.advance(out);
         self.behind = !(self.continue_step(in_time) && self.take_inputs(in_time, out));
-        if self.playing && !self.behind && !self.is_abandoned() {
-            let pending_time = self.pending_time.saturating_add(wall.saturating_mul(u64::from(self.speed)));
-            self.pending_time = pending_time.min(PENDING_MAX_WALL * u64::from(self.speed));
+        let speed = u64::from(self.time.pass(wall, self.speed));
+        let is_held = self.continue_skip(wall, in_time) || self.time.past.is_some();
+        if self.playing && !is_held && !self.behind && !self.is_abandoned() {
+            let pending_time = self.pending_time.saturating_add(wall.saturating_mul(speed));
+            self.pending_time = pending_time.min(PENDING_MAX_WALL * speed);
             let target = self.world.now() + self.pending_time / 1000;
             let before = self.world.now();
             self.behind = !self.world.advance(target, in_time);
             self.pending_time = self.pending_time.saturating_sub((self.world.now() - before).saturating_mul(1000));
         }
         self.since_frame = self.since_frame.saturating_add(wall);
-        if self.since_frame >= self.frame_interval && (!self.behind || self.since_frame >= FRAME_MIN_WALL) {
+        let is_due = self.since_frame >= self.frame_interval && (!self.behind || self.since_frame >= FRAME_MIN_WALL);
+        self.report(is_due, wall, out);
+        self.report_fetching(wall, out);
+    }
+
+    /// Reports what the views show, of the present or of the moment that the page looks at.
+    fn report(&mut self, with_frame: bool, wall: u64, out: &mut Vec<FromWorld>) {
+        let present = self.time.past.clone().map(|moment| self.world.cluster.show_past(moment));
+        if with_frame {
             self.since_frame = 0;
             self.frame(out);
             out.extend(self.world.machine.take_file_news().iter().map(files::message));
         }
-        let objects = self.reporter.as_mut().and_then(|reporter| reporter.objects(&self.world, wall));
-        out.extend(objects.map(FromWorld::Inside));
-        let seen = self.reporter.as_mut().filter(|_| self.hidden.is_none());
-        out.extend(seen.and_then(|reporter| reporter.flows(&self.world, wall)).map(FromWorld::Flows));
-        self.report_fetching(wall, out);
+        if let Some(reporter) = self.reporter.as_mut().filter(|_| self.hidden.is_none()) {
+            out.extend(reporter.objects(&self.world, wall).map(FromWorld::Inside));
+            out.extend(reporter.flows(&self.world, wall).map(FromWorld::Flows));
+        }
+        present.into_iter().for_each(|present| self.world.cluster.show_present(present));
+        if with_frame {
+            self.report_timeline(out);
+        }
     }
 
     /// Whether the page has been hidden for so long that time stops.
@@ -386,6 +410,7 @@ impl Driver {
                 out.extend((kubernetes.generated_names)(&self.world, text).into_iter().map(FromWorld::MadeUp));
             }
             self.world.apply(&input);
+            self.time.reported = None;
             // The page considers the prompt busy from here on. It has to be sent again even if the command ends before
             // the next frame and the prompt has not changed.
             if let Input::Submit { terminal, .. } = &input {
@@ -426,7 +451,8 @@ impl Driver {
 
     fn details(&self, component: &protocol::Part) -> Option<Details> {
         let of_kubernetes = || self.reporter.as_ref()?.details(&self.world.cluster, component);
-        component.member().and_then(|member| self.world.details(member)).or_else(of_kubernetes)
+        let past = crate::view::past_details(&self.world.cluster, component);
+        past.or_else(|| self.world.details(component.member()?)).or_else(of_kubernetes)
     }
 
     /// Takes pending output, up to the limit of a frame.
@@ -439,6 +465,10 @@ impl Driver {
             };
             budget = budget.saturating_sub(chunk.text.len());
             console.push(chunk);
+        }
+        // The page waits for the rest of a long output.
+        if console.iter().map(|chunk| chunk.text.len()).sum::<usize>() >= CONSOLE_MAX {
+            self.time.unattended = 0;
         }
         self.shown.extend(console.iter().cloned());
         console
@@ -483,6 +513,7 @@ impl Driver {
             commands: news_of(&commands),
             details: details.clone(),
         };
+        self.time.reported.take_if(|_| !frame.commands.is_empty());
         out.push(FromWorld::Frame(frame));
         // Messages come first, followed by their effects.
         out.extend(changes);

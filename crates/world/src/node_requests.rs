@@ -36,6 +36,7 @@ impl World {
     /// The response of a node's services to a tool there; `None` if no service responds.
     pub(crate) fn answer(&mut self, node: &str, request: Request) -> Option<Response> {
         match request {
+            _ if !self.cluster.has_power(node) => return None,
             Request::Control(service, verb) => {
                 let fault = if verb == UnitVerb::Stop { protocol::Fault::Stop } else { protocol::Fault::Restart };
                 self.journal.control(self.now(), &process_name(service, node), fault);

@@ -93,6 +93,9 @@ impl World {
 
     /// Handles a button on the diagram.
     pub(crate) fn press(&mut self, component: &str, fault: Press) {
+        if let (Some(supervision), Some(node)) = (self.supervision, self.cluster.switched_node(component, fault)) {
+            return (supervision.switch)(self, &node, fault);
+        }
         let name = component.to_string();
         self.journal.press(self.now(), component, fault);
         match fault {

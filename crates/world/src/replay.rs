@@ -5,6 +5,7 @@
 use crate::{
     World,
     generated_words::Translator,
+    history::{History, Witness},
     inside::{message, redirect},
     kubernetes::Kubernetes,
     preparation::Preparation,
@@ -60,6 +61,7 @@ pub(crate) struct Replay {
     translator: Option<Translator>,
     /// The time of the last write to the cluster since a record of its trace.
     last_write: Option<fn(&World, &mut u64) -> Option<u64>>,
+    witness: Option<fn() -> Box<dyn Witness>>,
     record: u64,
     last_write_at: u64,
     /// Whether it continues from a checkpoint, which this build has stored.
@@ -105,6 +107,7 @@ impl Replay {
             is_pressed: false,
             translator: None,
             last_write: of.map(|of| of.last_write),
+            witness: of.map(|of| of.witness),
             record: 0,
             last_write_at: 0,
             printed: Scrollback::default(),
@@ -139,6 +142,10 @@ impl Replay {
                 return false;
             }
             self.preparation = None;
+        }
+        if world.history.is_none() {
+            let witness = self.witness.map(|witness| witness());
+            world.history = Some(History::begin(world, witness, self.stored.lab.is_some()));
         }
         loop {
             let Some(next) = self.stored.log.last() else { return world.advance(self.until(), in_time) };

@@ -23,12 +23,12 @@ impl World {
 
     /// The answer for the page, which has the error as its only step if there is one.
     pub(crate) fn why_of(&self, subject: Subject) -> Why {
-        let answers = self.why(&Question::Object(subject.clone()));
+        let answers = self.why(&if subject == Subject::default() { Question::Cluster } else { Question::Object(subject.clone()) });
         let steps =
             |error: &String| vec![Step { text: format!("Kubarium cannot answer: {error}."), ..Step::default() }];
         let failure =
             Why { subject, question: "Why?".into(), steps: answers.as_ref().err().map(steps).unwrap_or_default() };
-        answers.ok().and_then(|mut answers| answers.pop()).unwrap_or(failure)
+        answers.ok().and_then(|answers| answers.into_iter().next()).unwrap_or(failure)
     }
 
     /// Notes a request that may change an object.

@@ -51,6 +51,8 @@ pub(crate) struct Supervision {
     pub execute_request: fn(&mut World, NodeId, &Msg),
     /// Gives the notices for an object that a program has stored.
     pub review: fn(&mut World, &machine_api::Arrival),
+    /// Switches a worker on or off.
+    pub switch: fn(&mut World, &str, protocol::Fault),
     /// Answers "Why?".
     pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
     /// Notes the manifests of a node after a button has moved one.
@@ -66,6 +68,7 @@ impl Supervision {
         visiting: crate::kubernetes::Visiting::SERVICES,
         execute_order: World::execute_on_node,
         execute_request: World::execute_request,
+        switch: World::switch,
         review: World::review_write,
         explain: |world, question| why::of_kubernetes(world, question),
         note_manifests: |world, node, files| world.note_manifests(None, node, files),

@@ -13,6 +13,9 @@ pub(crate) const LINES_MAX: usize = 100;
 
 /// A summary of each member, sorted by name.
 pub(crate) fn members(cluster: &Cluster) -> Vec<MemberView> {
+    if let Some(past) = &cluster.past {
+        return past.members.clone();
+    }
     let mut views: Vec<MemberView> = cluster.members().iter().map(|member| summarize(cluster, member)).collect();
     views.sort_by(|a, b| a.name.cmp(&b.name));
     views
@@ -24,6 +27,9 @@ pub(crate) fn server_view(cluster: &Cluster, member: &Member) -> View {
 
 /// The state of the process at a node.
 pub(crate) fn power(cluster: &Cluster, node: NodeId) -> Power {
+    if let Some(past) = &cluster.past {
+        return past.power(node);
+    }
     match cluster.sim.power(node) {
         Some(sim::Power::Running) => Power::Running,
         Some(sim::Power::Paused) => Power::Paused,
@@ -82,6 +88,15 @@ pub(crate) fn details(cluster: &Cluster, component: &str) -> Option<Details> {
         peers: peers(&view),
         lines: lines.map(|line| format!("{} {} {}", clock(line.at), line.level, line.text)).collect(),
     })
+}
+
+/// The panel of a process while the views show the past, of which only its state is known.
+pub(crate) fn past_details(cluster: &Cluster, component: &str) -> Option<Details> {
+    let node = cluster.past.as_ref().and(cluster.node(component))?;
+    let (_, condition) = cluster.conditions().find(|(of, _)| *of == node)?;
+    let facts = [("Process", process(cluster, node, condition)), ("Details and log", "only known for now".into())];
+    let facts = facts.map(|(name, value)| Fact { name: name.into(), value }).into();
+    Some(Details { component: component.into(), facts, ..Details::default() })
 }
 
 /// The member's view of its peers, if it is the leader.

@@ -18,6 +18,8 @@ use std::sync::Arc;
 const POLLS: u32 = 256;
 /// Events of the simulation between two budget checks.
 const EVENTS: u32 = 128;
+/// The most commands of which the world remembers that they have sent a message.
+const SENDERS_MAX: usize = 1_000;
 
 /// A cluster and a learner's machine with a common clock.
 pub struct World {
@@ -42,6 +44,10 @@ pub struct World {
     pub(crate) outbound: Option<Vec<crate::Outbound>>,
     /// The requests that go on for the whole of a lab.
     pub(crate) visitors: Option<crate::kubernetes::Visitors>,
+    /// The record for the timeline; `None` unless a driver has begun one.
+    pub(crate) history: Option<crate::history::History>,
+    /// The latest commands that have sent a message, in ascending order.
+    senders: Vec<u64>,
     now: u64,
 }
 
@@ -64,6 +70,8 @@ impl World {
             journal: why::Journal::default(),
             outbound: None,
             visitors: None,
+            history: None,
+            senders: Vec::new(),
             now: 0,
         };
         world.create_data_dirs();
@@ -158,14 +166,14 @@ impl World {
             }
             let event = self.cluster.next_event();
             let Some(next) = [event, self.next_timer].into_iter().flatten().min().filter(|next| *next <= until) else {
-                self.now = self.now.max(until);
+                self.move_to(until);
                 self.cluster.run_until(self.now);
                 return true;
             };
             if next > self.now {
                 self.cause = Cause::default();
             }
-            self.now = self.now.max(next);
+            self.move_to(next);
             if event.is_some_and(|event| event <= self.now) {
                 self.step_cluster();
             }
@@ -177,6 +185,14 @@ impl World {
                 }
             }
         }
+    }
+
+    /// Sets the clock forward to a time before which nothing happens.
+    fn move_to(&mut self, time: u64) {
+        if let Some(history) = self.history.as_mut().filter(|history| history.due < time) {
+            history.sample(&self.cluster, time);
+        }
+        self.now = self.now.max(time);
     }
 
     /// Runs the programs of the learner's machine until all of them wait, and sends their messages. Returns their
@@ -303,6 +319,10 @@ impl World {
         }
         self.cluster.run_until(self.now);
         for sending in sendings {
+            if let Err(at) = self.senders.binary_search(&sending.command) {
+                self.senders.insert(at, sending.command);
+                self.senders.drain(..self.senders.len().saturating_sub(SENDERS_MAX));
+            }
             self.note_write(&sending.message);
             self.note_request(&sending);
             self.cluster.inject(sending);
@@ -311,6 +331,9 @@ impl World {
 
     /// Applies an input of the learner.
     pub fn apply(&mut self, input: &Typed) {
+        if let Some(history) = &mut self.history {
+            history.note(&self.cluster, self.now, input);
+        }
         match input {
             Typed::Fault { component, fault } => self.press(component, *fault),
             Typed::Drop { .. } | Typed::Delay { .. } => {
@@ -376,6 +399,8 @@ impl World {
             journal: self.journal.clone(),
             outbound: None,
             visitors: self.visitors.clone(),
+            history: None,
+            senders: Vec::new(),
             now: self.now,
         }
     }
@@ -429,7 +454,9 @@ impl World {
 
     /// The latest commands of all terminals.
     pub fn commands(&self) -> Vec<CommandView> {
-        self.machine.commands()
+        let mut commands = self.machine.commands();
+        commands.iter_mut().for_each(|command| command.has_messages = self.senders.binary_search(&command.id).is_ok());
+        commands
     }
 
     /// Completes a line at the cursor: returns where the replaced part begins, and the candidates.

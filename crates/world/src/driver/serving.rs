@@ -1,6 +1,6 @@
 //! What a driver does for `kubarium up`, where clients come and go, and so does the page.
 
-use super::{Driver, SentState};
+use super::{Driver, SentState, timeline::Timekeeping};
 use crate::{Kubernetes, Outbound, inside::Observer, wire};
 use protocol::FromWorld;
 
@@ -31,7 +31,7 @@ impl Driver {
         self.shown.extend(std::iter::from_fn(|| self.printed.pop()));
         self.printed = std::mem::take(&mut self.shown);
         self.last_sent = SentState { wire: wire::last(&self.world.cluster), ..SentState::default() };
-        self.observer = Observer::default();
+        (self.observer, self.time) = (Observer::default(), Timekeeping::default());
         self.reporter = self.reporter.take().and(self.kubernetes).map(Kubernetes::observer);
         out.push(FromWorld::Ready);
         self.frame(out);

@@ -38,9 +38,9 @@ impl KeysCache {
     pub fn view(&mut self, cluster: &Cluster, query: &KeysQuery) -> KeysView {
         let mut view = KeysView { member: query.member.clone(), ..KeysView::default() };
         let Some(member) = cluster.find(&query.member) else { return view };
-        let Some(Inside { store, lessor, .. }) = cluster.server(member.node).and_then(Server::inside) else {
-            return view;
-        };
+        let inside = cluster.server(member.node).and_then(Server::inside).filter(|_| cluster.past.is_none());
+        let earlier = cluster.past.as_ref().and_then(|past| past.stores.get(&member.node));
+        let Some(store) = earlier.or(inside.as_ref().map(|inside| inside.store)) else { return view };
         view.running = true;
         view.revision = store.revision();
         view.compacted = store.compact_revision();
@@ -52,6 +52,7 @@ impl KeysCache {
         }
         view.folders.clone_from(&self.folders);
         view.history.clone_from(&self.history);
+        let Some(Inside { lessor, .. }) = inside else { return view };
         let leases = lessor.list();
         view.leases = leases.iter().take(LEASES_MAX).map(|found| lease(cluster, member, lessor, found.id)).collect();
         view.leases_skipped = leases.len().saturating_sub(LEASES_MAX) as u64;

@@ -15,12 +15,23 @@ const FLIGHTS_MAX: usize = 60;
 /// The view, with recent events. Messages in flight are included only if the clock is slow enough for them to be
 /// visible.
 pub(super) fn view(cluster: &Cluster, happened: Vec<Happening>, slow: bool) -> RaftView {
+    if let Some(past) = &cluster.past {
+        let happened = happened.into_iter().filter(|event| event.at <= past.at).collect();
+        return RaftView { happened, ..past.raft.clone() };
+    }
     let mut members: Vec<RaftMember> = cluster.members().iter().map(|found| member(cluster, found)).collect();
     members.sort_by(|a, b| a.name.cmp(&b.name));
     let all: Vec<WireMessage> = flights(cluster).filter(|_| slow).map(|flight| message(cluster, &flight)).collect();
     let flights_skipped = all.len().saturating_sub(FLIGHTS_MAX) as u64;
     let flights = all.into_iter().take(FLIGHTS_MAX).collect();
     RaftView { members, flights, flights_skipped, happened }
+}
+
+/// The view without what moves: messages and timers.
+pub(crate) fn still_raft(cluster: &Cluster) -> RaftView {
+    let mut still = view(cluster, Vec::new(), false);
+    still.members.iter_mut().for_each(|member| (member.acts_at, member.patience) = (0, 0));
+    still
 }
 
 /// Whether a node is one of the etcd members.

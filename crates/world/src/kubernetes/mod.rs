@@ -11,8 +11,10 @@ mod objects;
 mod registry;
 mod services;
 mod story;
+mod survey;
 mod traffic;
 mod visitors;
+mod witness;
 
 use crate::{World, cluster::Cluster, quiet::written, view};
 use protocol::{ComponentView, Details, Fact, Flow, KubernetesNews, MadeUp, Nodes, Part, Power, Session};
@@ -44,6 +46,9 @@ pub struct Kubernetes {
     pub(crate) generated_names: fn(&World, &str) -> Vec<MadeUp>,
     /// Completes names in the cluster for a program.
     pub(crate) complete: fn(&World, &machine_api::Named) -> Vec<protocol::Candidate>,
+    /// What finds the events for the timeline.
+    pub(crate) witness: fn() -> Box<dyn crate::history::Witness>,
+    pub(crate) survey: fn(&World) -> protocol::timeline::Survey,
     /// The story of a command.
     pub(crate) story: fn(&World, &protocol::CommandView) -> Option<protocol::Story>,
     /// Makes the cluster generate the names that a stored session contains or that were typed in it.
@@ -66,6 +71,8 @@ impl Kubernetes {
             generated_names: names::generated_names,
             complete: completion::names,
             story: |world, command| story::of(&world.cluster, command),
+            witness: || Box::new(witness::Sample::default()),
+            survey: survey::of,
             give_names: names::set_names,
         }
     }

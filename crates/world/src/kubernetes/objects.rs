@@ -80,7 +80,7 @@ fn stand_ins(pod: &Object) -> impl Iterator<Item = &str> {
 
 /// The workload that owns a pod. A Deployment's pods belong to one of its ReplicaSets, whose name ends with the hash of
 /// the template.
-fn workload(pod: &Object) -> String {
+pub(super) fn workload(pod: &Object) -> String {
     let Some(owner) = pod.controller() else { return pod.name().into() };
     let (name, hash) = (text(owner, "/name"), pod.label("pod-template-hash").unwrap_or("-"));
     name.strip_suffix(hash).and_then(|name| name.strip_suffix('-')).unwrap_or(name).into()

@@ -64,6 +64,9 @@ fn leader(store: &Store, program: Program) -> Option<Part> {
 
 /// The store of the most advanced member.
 pub(crate) fn store(cluster: &Cluster) -> Option<&Store> {
+    if let Some(past) = &cluster.past {
+        return past.store.as_ref();
+    }
     let inside = |member: &crate::cluster::Member| cluster.server(member.node).and_then(Server::inside);
     let stores = cluster.members().iter().filter_map(inside).map(|inside| inside.store);
     stores.max_by_key(|store| store.revision())

@@ -69,6 +69,10 @@ pub(super) struct Request<'a> {
 
 /// The requests since a time that the nodes still remember, oldest first.
 pub(super) fn requests(cluster: &Cluster, since: u64) -> Vec<Request<'_>> {
+    // Of earlier requests, only the timeline's counts are kept.
+    if cluster.past.is_some() {
+        return Vec::new();
+    }
     let (mut firsts, mut relayed) = (Vec::new(), BTreeMap::new());
     for component in cluster.components() {
         let Some(node) = component.name.strip_prefix(kube_cluster::MACHINE) else { continue };

@@ -1,0 +1,197 @@
+//! The record behind the timeline. The world is sampled at fixed times of its own clock, so a replay finds the same marks
+//! however it is pumped. Nothing in the world depends on the record.
+
+mod moment;
+
+pub(crate) use moment::Moment;
+
+use crate::cluster::{Cluster, MIRROR};
+use crate::{World, view};
+use etcd::server::Server;
+use protocol::timeline::{Event, Mark, Requests};
+use protocol::{Fault, Input, Power, Role};
+use std::collections::VecDeque;
+use std::sync::Arc;
+
+/// The time between two samples, in microseconds.
+pub(crate) const SAMPLE: u64 = 250_000;
+/// Pods of a workload that change alike within this time share a mark.
+const TOGETHER: u64 = 3_000_000;
+const MARKS_MAX: usize = 200;
+const MOMENTS_MAX: usize = 240;
+/// The most bytes of etcd's data that only the moments keep alive, because etcd has compacted or reloaded them.
+const OUTDATED_MAX: i64 = 48 << 20;
+
+/// Finds the consequences in Kubernetes. Worlds with only etcd are linked without it.
+pub(crate) trait Witness {
+    /// Adds the events since the last call. Returns whether anything but a Lease has been stored.
+    fn events(&mut self, cluster: &Cluster, events: &mut Vec<Event>) -> bool;
+
+    /// Updates the counts of the latest requests.
+    fn count(&mut self, cluster: &Cluster, now: u64, requests: &mut VecDeque<Requests>);
+}
+
+/// What has happened since the preparation of a world.
+pub(crate) struct History {
+    /// All marks but those of commands, which the terminals remember.
+    pub marks: VecDeque<Mark>,
+    pub requests: VecDeque<Requests>,
+    /// The number of consequences so far, including those without a mark.
+    pub consequences: u64,
+    /// The time of the next sample.
+    pub due: u64,
+    /// Oldest first, and never empty.
+    moments: VecDeque<Arc<Moment>>,
+    witness: Option<Box<dyn Witness>>,
+    /// Whether the world is a lab's, whose faults you are meant to find yourself.
+    is_lab: bool,
+    pulse: Vec<Pulse>,
+    leader: Option<String>,
+    /// The time of the last input, and whether it came after the last sample.
+    input_at: u64,
+    has_input: bool,
+}
+
+/// What is cheap to read of a member, and changes with its state: its power, its timeout, which Raft draws again for each
+/// role and term, and its revision.
+type Pulse = (Power, Option<(u64, i64)>);
+
+impl History {
+    /// Begins with the current state, which gets no marks.
+    pub fn begin(world: &World, mut witness: Option<Box<dyn Witness>>, is_lab: bool) -> Self {
+        if let Some(witness) = &mut witness {
+            witness.events(&world.cluster, &mut Vec::new());
+        }
+        let first = Moment::of(&world.cluster, world.now(), None);
+        Self {
+            marks: VecDeque::new(),
+            requests: VecDeque::new(),
+            consequences: 0,
+            due: (world.now() / SAMPLE + 1) * SAMPLE,
+            leader: leader(&first),
+            moments: [Arc::new(first)].into(),
+            witness,
+            is_lab,
+            pulse: Vec::new(),
+            input_at: 0,
+            has_input: false,
+        }
+    }
+
+    /// The earliest time that can be shown.
+    pub fn since(&self) -> u64 {
+        self.moments[0].at
+    }
+
+    /// The state at a time, before the inputs of that instant.
+    pub fn moment(&self, at: u64) -> Arc<Moment> {
+        Arc::clone(&self.moments[self.moments.partition_point(|moment| moment.at <= at).saturating_sub(1)])
+    }
+
+    /// Takes the sample that is due. Nothing happens in the world from then until `next`.
+    pub fn sample(&mut self, cluster: &Cluster, next: u64) {
+        let at = std::mem::replace(&mut self.due, next.next_multiple_of(SAMPLE));
+        let mut events = Vec::new();
+        let mut has_changed = std::mem::take(&mut self.has_input);
+        if let Some(witness) = &mut self.witness {
+            has_changed |= witness.events(cluster, &mut events);
+            witness.count(cluster, at, &mut self.requests);
+        }
+        let pulse = pulse(cluster, self.witness.is_none());
+        if !has_changed && events.is_empty() && pulse == self.pulse {
+            return;
+        }
+        self.pulse = pulse;
+        self.keep(cluster, at);
+        let moment = self.moment(at);
+        let leader = leader(&moment);
+        // A single member has no election worth a mark.
+        if std::mem::replace(&mut self.leader, leader.clone()) != leader && moment.members.len() > 1 {
+            events.push(Event::Leader(leader));
+        }
+        events.into_iter().for_each(|event| self.add_consequence(at, event));
+    }
+
+    /// Notes an input that is about to take effect.
+    pub fn note(&mut self, cluster: &Cluster, at: u64, input: &Input) {
+        let event = match input {
+            Input::Submit { .. } => None,
+            Input::Fault { component, fault } => Some(match cluster.switched_node(component, *fault) {
+                Some(node) => Event::Power { node, is_on: *fault == Fault::Restart },
+                None => Event::Fault { component: component.clone(), fault: *fault },
+            }),
+            Input::Drop { .. } => Some(Event::Message { is_dropped: true }),
+            Input::Delay { .. } => Some(Event::Message { is_dropped: false }),
+            _ => return,
+        };
+        if self.moment(at).at < at {
+            self.keep(cluster, at);
+        }
+        self.input_at = at;
+        if let Some(event) = event {
+            self.has_input = true;
+            self.add(Mark { at, event });
+        }
+    }
+
+    fn add_consequence(&mut self, at: u64, event: Event) {
+        let recent = self.marks.iter_mut().rev().take_while(|mark| mark.at + TOGETHER > at && mark.at >= self.input_at);
+        for mark in recent {
+            match (&mut mark.event, &event) {
+                (Event::Pods(known), Event::Pods(new))
+                    if (&known.change, &known.namespace, &known.workload)
+                        == (&new.change, &new.namespace, &new.workload) =>
+                {
+                    known.count += new.count;
+                    return;
+                }
+                // The button's own mark says it.
+                (Event::Fault { component, .. }, Event::Process { name, .. })
+                    if component == name && mark.at + SAMPLE >= at =>
+                {
+                    return;
+                }
+                _ => {}
+            }
+        }
+        self.consequences += 1;
+        // A process that keeps starting gives its fault away as well.
+        if !(self.is_lab && (event.is_trouble() || matches!(event, Event::Process { .. }) || self.input_at == 0)) {
+            self.add(Mark { at, event });
+        }
+    }
+
+    fn add(&mut self, mark: Mark) {
+        if self.marks.len() == MARKS_MAX {
+            self.marks.pop_front();
+        }
+        self.marks.push_back(mark);
+    }
+
+    fn keep(&mut self, cluster: &Cluster, at: u64) {
+        let moment = Moment::of(cluster, at, self.moments.back().map(Arc::as_ref));
+        self.moments.push_back(Arc::new(moment));
+        let mut outdated: i64 = self.moments.iter().skip(1).map(|moment| moment.outdates).sum();
+        while self.moments.len() > MOMENTS_MAX || outdated > OUTDATED_MAX {
+            self.moments.pop_front();
+            outdated -= self.moments[0].outdates;
+        }
+    }
+}
+
+/// In Kubernetes, the revision says nothing, because Leases change it all the time.
+fn pulse(cluster: &Cluster, with_revision: bool) -> Vec<Pulse> {
+    let of = |member: &crate::cluster::Member| {
+        let inside = cluster.server(member.node).and_then(Server::inside);
+        let state = inside.map(|inside| (inside.patience.0, if with_revision { inside.store.revision() } else { 0 }));
+        (view::power(cluster, member.node), state)
+    };
+    cluster.members().iter().map(of).collect()
+}
+
+/// The running leader with the latest term.
+fn leader(moment: &Moment) -> Option<String> {
+    let running = moment.members.iter().filter(|member| member.power == Power::Running && member.name != MIRROR);
+    let leader = running.filter(|member| member.role == Role::Leader).max_by_key(|member| member.term);
+    leader.map(|member| member.name.clone())
+}
