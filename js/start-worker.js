@@ -18,9 +18,9 @@
 const FRAME = 16;
 /**
  * The pause once the page has sent nothing for `ATTENTION` milliseconds. Each pump costs time, even in an idle world.
- * With etcd alone, the timers of the members have to move smoothly.
+ * With etcd alone, it is the interval of the heartbeats.
  */
-const [RESTING, ATTENTION] = [self.name === 'kubernetes' ? 80 : FRAME, 3_000];
+const [RESTING, ATTENTION] = [self.name === 'kubernetes' ? 200 : 100, 1_000];
 /** The memory of both modules together, in bytes. Beyond it, the page opens the session without its last command. */
 const BUDGET = 768 << 20;
 // The parts of the machine that the first commands need, and those that are fetched later, one after another
@@ -88,6 +88,14 @@ const prefetch = async () => {
   if (/** @type {{ connection?: { saveData: boolean } }} */ (navigator).connection?.saveData) return;
   for (const name of LATER) await parts.prefetch([name], { priority: 'low' });
 };
+
+// The front page waits with its traffic until pods can answer it (src/world_link/history.rs).
+addEventListener('message', async ({ data }) => {
+  if (data !== 'servers') return;
+  await restLoaded;
+  const results = await (await machineLoaded).prefetch(['containers']);
+  if (results.every((/** @type {{ status: string }} */ { status }) => status === 'fulfilled')) postMessage('servers');
+});
 
 // Loading a part writes its data into the memory, so all of them are loaded before a checkpoint is stored or restored.
 const allLoaded = async () => {

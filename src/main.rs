@@ -5,6 +5,7 @@
 
 mod app;
 mod author;
+mod breakage;
 mod component;
 mod console;
 mod diagram;

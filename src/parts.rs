@@ -19,7 +19,7 @@ use crate::{
     share, story, timeline, waterfall,
 };
 use leptos::prelude::*;
-use protocol::{KeysQuery, Story, Waterfall, WireMessage};
+use protocol::{KeysQuery, Story, Waterfall};
 use std::future::Future;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
@@ -42,8 +42,9 @@ pub enum View {
     Panel(protocol::Part),
     Trace(Waterfall),
     Replay(Story),
-    /// The latest messages on the diagram.
-    Messages(RwSignal<Vec<WireMessage>>),
+    /// The content of the timeline, and what its clock opens.
+    Timeline,
+    Drawer(RwSignal<bool>),
     /// The story of a button on the front page.
     Captions,
     Incidents,
@@ -76,12 +77,16 @@ pub enum Dialog {
     NewCluster,
     Share,
     Clusters,
-    Back,
 }
 
 #[wasm_split(picture, preload(fetch_picture), fallible)]
 fn build_picture(shown: Signal<bool>) -> Result<AnyView, SplitLoaderError> {
     Ok(view! { <diagram::Diagram shown=shown /> }.into_any())
+}
+
+#[wasm_split(timeline, preload(fetch_timeline), fallible)]
+fn build_timeline() -> Result<AnyView, SplitLoaderError> {
+    Ok(view! { <timeline::Bar /> }.into_any())
 }
 
 #[wasm_split(author, preload(fetch_author), fallible)]
@@ -96,7 +101,7 @@ fn build_author(view: Author) -> Result<AnyView, SplitLoaderError> {
 fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
     Ok(match view {
         // These have parts of their own.
-        View::Diagram(_) | View::Author(_) => ().into_any(),
+        View::Diagram(_) | View::Author(_) | View::Timeline => ().into_any(),
         View::Remote => view! { <author::Remote /> }.into_any(),
         View::Objects(shown) => view! { <Objects shown=shown only=Vec::new() /> }.into_any(),
         View::Figures(body) => view! { <Figures body=body /> }.into_any(),
@@ -106,8 +111,8 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Transfers => view! { <files::Transfers /> }.into_any(),
         View::Panel(name) => view! { <panel::Open name=name /> }.into_any(),
         View::Trace(waterfall) => view! { <waterfall::Tree waterfall=waterfall /> }.into_any(),
-        View::Messages(shown) => view! { <diagram::MessageList shown=shown /> }.into_any(),
-        View::Captions => ().into_any(),
+        View::Drawer(is_open) => view! { <timeline::Drawer is_open /> }.into_any(),
+        View::Captions => view! { <crate::breakage::Captions /> }.into_any(),
         View::Incidents => view! { <practice::incidents::Page /> }.into_any(),
         View::Replay(story) => view! { <story::Replay story=story /> }.into_any(),
         View::LabControls => view! { <practice::LabControls /> }.into_any(),
@@ -117,7 +122,6 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Dialog(Dialog::Search) => view! { <search::Search /> }.into_any(),
         View::Dialog(Dialog::Share) => view! { <share::Share /> }.into_any(),
         View::Dialog(Dialog::Clusters) => view! { <library::Clusters /> }.into_any(),
-        View::Dialog(Dialog::Back) => view! { <timeline::Back /> }.into_any(),
         View::Dialog(Dialog::NewCluster) => {
             new_cluster::ask();
             ().into_any()
@@ -131,6 +135,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
 pub enum Part {
     Author,
     Picture,
+    Timeline,
     Views,
 }
 
@@ -148,6 +153,7 @@ enum State {
 pub struct Parts {
     author: RwSignal<State>,
     picture: RwSignal<State>,
+    timeline: RwSignal<State>,
     views: RwSignal<State>,
     /// The dialog that is open, or will open once its part has loaded.
     pub dialog: RwSignal<Option<Dialog>>,
@@ -156,13 +162,14 @@ pub struct Parts {
 impl Parts {
     pub fn new() -> Self {
         let away = || RwSignal::new(State::Away);
-        Self { author: away(), picture: away(), views: away(), dialog: RwSignal::new(None) }
+        Self { author: away(), picture: away(), timeline: away(), views: away(), dialog: RwSignal::new(None) }
     }
 
     fn state(self, part: Part) -> RwSignal<State> {
         match part {
             Part::Author => self.author,
             Part::Picture => self.picture,
+            Part::Timeline => self.timeline,
             Part::Views => self.views,
         }
     }
@@ -184,6 +191,7 @@ impl Parts {
             let fetched = match part {
                 Part::Author => fetch_author().await,
                 Part::Picture => fetch_picture().await,
+                Part::Timeline => fetch_timeline().await,
                 Part::Views => fetch_views().await,
             };
             // Instantiating the part has taken a while, so its views are drawn in another task.
@@ -206,6 +214,7 @@ pub fn late(view: View) -> AnyView {
     let part = match view {
         View::Author(_) => Part::Author,
         View::Diagram(_) => Part::Picture,
+        View::Timeline => Part::Timeline,
         _ => Part::Views,
     };
     // Signals that other views read must not change while a view is being drawn.
@@ -215,6 +224,7 @@ pub fn late(view: View) -> AnyView {
             let built = match &view {
                 View::Author(view) => at_once(build_author(*view)),
                 View::Diagram(shown) => at_once(build_picture(*shown)),
+                View::Timeline => at_once(build_timeline()),
                 other => at_once(build_view(other.clone())),
             };
             built.and_then(Result::ok).unwrap_or_else(|| ().into_any())
@@ -227,7 +237,7 @@ pub fn late(view: View) -> AnyView {
         }
         .into_any(),
         // The cluster itself takes longer, and the page already says that it is starting.
-        State::Away | State::Coming if part == Part::Picture => ().into_any(),
+        State::Away | State::Coming if matches!(part, Part::Picture | Part::Timeline) => ().into_any(),
         State::Away | State::Coming => view! {
             <p class="late" role="status"><span class="spinner" aria-hidden="true"></span>"Loading this part of the page…"</p>
         }

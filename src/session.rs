@@ -98,6 +98,11 @@ impl Record {
         }
     }
 
+    /// Whether its world has begun on this page.
+    pub fn is_new(&self) -> bool {
+        self.opened_at == 0
+    }
+
     pub fn session(&self) -> &Session {
         &self.session
     }

@@ -1,7 +1,7 @@
 //! The output as text nodes, which are added in one batch per frame: a loop of a thousand puts must not delay a frame.
 
 use super::operations::{LINE_LIMIT, Op, clipped, ops};
-use crate::{dom, reactive::RwSignal, timeline::duration};
+use crate::{dom, reactive::RwSignal, world_link::duration};
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -300,12 +300,17 @@ impl Sheet {
         let Some(command) = self.commands.get(&id) else { return };
         let CommandState::Ended { code, at, .. } = command.state else { return };
         let Some(line) = self.places.remove(&id) else { return };
+        if code == 0 && !command.has_messages {
+            return;
+        }
         let Some(slot) = dom::html(&line, "span", "ended") else { return };
         let took = duration(at.saturating_sub(command.started_at));
         if let Some(note) = dom::html(&slot, "span", if code == 0 { "took" } else { "took failed" }) {
             note.set_text_content(Some(&if code == 0 { took } else { format!("exit {code} · {took}") }));
         }
-        if let Some(button) = dom::html(&slot, "button", "follow") {
+        if command.has_messages
+            && let Some(button) = dom::html(&slot, "button", "follow")
+        {
             let (quoted, missing) = clipped(command.text.trim(), QUOTED);
             let dots = if missing > 0 { "…" } else { "" };
             dom::set(&button, "type", "button");

@@ -19,9 +19,8 @@ pub use screen_output::ScreenOutput;
 use crate::reactive::{Effect, Memo, live_flag, live_text, live_view, on};
 use crate::{
     dom,
-    layout::{Layout, piece},
+    layout::piece,
     parts::{View, late, once_loaded},
-    timeline::Timeline,
     waterfall::WaterfallPane,
     world_link::{Phase, WorldLink},
 };
@@ -153,7 +152,6 @@ impl Output {
 #[component]
 pub fn Console() -> impl IntoView {
     let world: WorldLink = expect_context();
-    let layout: Layout = expect_context();
     let output = Output::new(world);
     provide_context(output);
     provide_context(Keys::new(world, output));
@@ -209,7 +207,6 @@ pub fn Console() -> impl IntoView {
                     })}
                 </span>
                 <span class="grow"></span>
-                {live_view(move || layout.is_practice().then(|| view! { <Timeline /> }))}
                 <button
                     type="button"
                     class="button small"

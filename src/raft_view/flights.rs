@@ -4,7 +4,7 @@
 use crate::{
     diagram::mark,
     paint::{Node, button, el},
-    timeline::duration,
+    world_link::duration,
 };
 use protocol::{RaftView, WireMessage};
 

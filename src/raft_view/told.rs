@@ -4,7 +4,7 @@ use crate::{
     component::Family,
     diagram::role_word,
     paint::{Node, el, table},
-    timeline::{clock_text, duration},
+    world_link::{clock_text, duration},
 };
 use protocol::{MemberView, PeerView, Power, RaftMember, RaftView, Role};
 

@@ -2,6 +2,7 @@
 
 use crate::{
     dom,
+    layout::{ClusterView, Layout, Pane},
     reactive::{Effect, each, live_option, live_text, on},
     world_link::{Known, Scene, Shot, WorldLink},
 };
@@ -9,6 +10,9 @@ use leptos::prelude::*;
 use protocol::Story;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, KeyboardEvent};
+
+/// The id of the timeline's track, which gets the focus after a story.
+pub const TRACK: &str = "timeline-track";
 
 /// The state of the cluster before the first step, and after each.
 fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
@@ -28,6 +32,15 @@ fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
 #[component]
 pub fn Replay(story: Story) -> impl IntoView {
     let world: WorldLink = expect_context();
+    let layout: Layout = expect_context();
+    // The captions are about the diagram, so another view ends them.
+    layout.view.set(ClusterView::Diagram);
+    layout.reveal(Pane::Cluster);
+    Effect::new(move |_| {
+        if layout.view.get() != ClusterView::Diagram {
+            world.end_story();
+        }
+    });
     let at = world.playback.at;
     let last = story.steps.len().saturating_sub(1);
     // A link may name a step that does not exist in this release.
@@ -46,9 +59,8 @@ pub fn Replay(story: Story) -> impl IntoView {
         });
     });
     let close = move || {
-        world.highlighted.set(Vec::new());
-        world.playback.end();
-        dom::after(0, || dom::focus("replay"));
+        world.end_story();
+        dom::after(0, || dom::focus(TRACK));
     };
     let key = move |event: web_sys::Event| {
         let event: KeyboardEvent = event.unchecked_into();

@@ -1,6 +1,9 @@
-//! The scale of the speed slider: steps of 1, 2 and 5, from a thousandth of real time to a thousand times real time.
+//! The speeds of the clock: steps of 1, 2 and 5, from a thousandth of real time to a thousand times real time.
 
-/// The last position of the slider; the first one is 0.
+/// The speed of real time.
+pub const REAL: u32 = 1_000;
+
+/// The last position in the list; the first one is 0.
 pub const LAST: u32 = 18;
 
 /// World time per wall time at a position, in thousandths.
@@ -14,7 +17,7 @@ pub fn position(thousandths: u32) -> u32 {
     (0..=LAST).rev().find(|position| at(*position) <= thousandths).unwrap_or(0)
 }
 
-/// The speed as shown beside the slider: `1×`, `1/200×`, `50×`.
+/// The speed as shown below the clock: `1×`, `1/200×`, `50×`.
 pub fn short(thousandths: u32) -> String {
     match thousandths {
         0 => "0×".to_owned(),
@@ -46,7 +49,7 @@ mod tests {
     }
 
     #[test]
-    fn the_slider_covers_a_thousandth_to_a_thousandfold() {
+    fn the_list_covers_a_thousandth_to_a_thousandfold() {
         check(0, 1, "1/1000×", "1000 times slower than real time");
         check(2, 5, "1/200×", "200 times slower than real time");
         check(8, 500, "1/2×", "2 times slower than real time");

@@ -7,7 +7,7 @@ use crate::{
     component::{Family, title},
     layout::{Layout, Pane},
     parts::{View, late},
-    timeline::duration,
+    world_link::duration,
     world_link::{Followed, WorldLink},
 };
 use layout::{Row, rows};
@@ -119,7 +119,7 @@ pub fn Tree(waterfall: Waterfall) -> impl IntoView {
     };
     view! {
         <div class="waterfall-scroll" tabindex="0" role="group" aria-label="Steps">
-            <button type="button" class="button small" on:click=on(replay)>"▶ Replay on the diagram"</button>
+            <button type="button" class="button small" on:click=on(replay)>"▶ Follow it on the diagram"</button>
             <table>
                 <caption>
                     {summary}

@@ -2,7 +2,6 @@
 
 use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on};
 use crate::{
-    diagram::{Legend, Messages},
     dom, key_view,
     layout::{ClusterView, Layout, Pane, Tab, TabList, piece},
     new_cluster::NewCluster,
@@ -25,12 +24,11 @@ static VIEWS: [Tab; 5] = [
     ("view-files", "Files"),
 ];
 
-/// The views of the cluster, with the clock above them and the panel of a component beside them.
+/// The views of the cluster, with the timeline below them and the panel of a component beside them.
 #[component]
 pub fn ClusterPane() -> impl IntoView {
     let world: WorldLink = expect_context();
     let layout: Layout = expect_context();
-    let listing = RwSignal::new(dom::reduced_motion());
     // An embedded page can show a single view as a figure.
     let router: Router = expect_context();
     let figure = router.asked("view=").filter(|_| router.embedded);
@@ -71,7 +69,6 @@ pub fn ClusterPane() -> impl IntoView {
                     })}
                 </div>
                 {router.embedded.then(|| view! { <NewCluster /><ShareButton /> })}
-                {piece(|| view! { <Timeline /> }.into_any())}
             </div>
             <div class="stage">
                 <div class="stage-picture" id="view-diagram" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != ClusterView::Diagram)>
@@ -85,12 +82,10 @@ pub fn ClusterPane() -> impl IntoView {
                 <div class="inside" id="view-files" role="tabpanel" aria-labelledby="tab-view-files" hidden=live_flag(move || chosen.get() != ClusterView::Files)></div>
                 {piece(super::front::poster)}
                 {piece(|| view! { <Starting /><Announcer /> }.into_any())}
-                {piece(move || view! { <Messages open=listing /><Panel beside=Pane::Cluster /> }.into_any())}
+                {piece(move || view! { <Panel beside=Pane::Cluster /> }.into_any())}
             </div>
             {live_view(move || world.playback.story.get().map(|story| late(View::Replay(story))))}
-            <div hidden=live_flag(move || matches!(chosen.get(), ClusterView::Objects | ClusterView::Keys | ClusterView::Files) || world.playback.story.with(Option::is_some))>
-                {piece(move || view! { <Legend listing=listing saves=shows(ClusterView::Diagram) /> }.into_any())}
-            </div>
+            <Timeline />
         </section>
     }
 }

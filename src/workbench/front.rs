@@ -35,6 +35,7 @@ pub fn views(layout: Layout) -> (AnyView, AnyView) {
     let is_front = Memo::new(move |_| layout.is_front());
     let html = text(is_front);
     follow_presses(layout, is_front);
+    expect_context::<WorldLink>().welcome_visitors(is_front);
     let part = move |at: usize| {
         live_view(move || {
             let html = html.get().filter(|_| is_front.get())?.split(CONTROLS).nth(at)?.to_owned();

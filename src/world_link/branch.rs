@@ -147,18 +147,27 @@ impl WorldLink {
 
     /// Goes back to the time before an input, by its index in the log, and pauses there. The later inputs are saved.
     pub fn rewind(self, input: usize) {
+        if let Some(first) = self.inputs().get(input) {
+            self.go_back(input, first.at);
+        }
+    }
+
+    /// Like [`Self::rewind`], to a time.
+    pub fn continue_from(self, at: u64) {
+        self.go_back(self.inputs().partition_point(|logged| logged.at < at), at);
+    }
+
+    fn go_back(self, input: usize, at: u64) {
         let mut earlier = self.session();
-        let Some(at) = earlier.log.get(input).map(|first| first.at) else { return };
+        let has_later = input < earlier.log.len() && self.is_touched();
         earlier.cut(input, at);
         self.inner.update_value(|inner| {
             inner.put_copy_aside("before you went back");
             inner.keeper.replace(earlier);
         });
         self.begin_changed();
-        self.tell(
-            "The cluster is back at this moment, and its clock is paused. Your later inputs were put aside.",
-            true,
-        );
+        let later = if has_later { " Your later inputs were put aside." } else { "" };
+        self.tell(&format!("The cluster is back at this moment, and its clock is paused.{later}"), has_later);
         // Sent after the session, whose replay continues although the clock is paused.
         self.send(&ToWorld::Clock(ClockControl::Pause));
     }

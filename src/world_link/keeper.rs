@@ -74,9 +74,9 @@ impl Keeper {
         }
     }
 
-    /// Whether this session has any inputs.
+    /// Whether this session has any inputs. Traffic alone is no work, and the front page starts it by itself.
     pub fn is_touched(&self) -> bool {
-        !self.record.session().log.is_empty()
+        self.record.session().log.iter().any(|logged| !matches!(logged.input, Input::Traffic { .. }))
     }
 
     /// The lab of this session.

@@ -78,6 +78,7 @@ impl WorldLink {
             FromWorld::Why(why) => self.inside.why.set(Some(why)),
             FromWorld::Files(news) => self.file_news.update(|all| all.push(news)),
             FromWorld::Debrief(debrief) => self.inside.debrief.set(Some(debrief)),
+            FromWorld::Timeline(report) => self.history.report.set(report),
             FromWorld::Story(story) => self.show_story(story),
             FromWorld::Verdict { id, verdict } => self.show_verdict(id, verdict),
             FromWorld::Fetching(fetching) => self.fetching.set(fetching),
@@ -101,6 +102,7 @@ impl WorldLink {
         }
         self.send(&ToWorld::Start(session));
         self.tell_visibility();
+        self.timeline(protocol::timeline::TimelineRequest::Watch);
         self.send(&ToWorld::Inspect(self.selected.get_untracked()));
         self.send(&ToWorld::Subscribe(self.inside.subscription.get_untracked()));
     }
@@ -147,6 +149,7 @@ impl WorldLink {
             self.details.set(frame.details.clone());
         }
         self.playback.observe(frame);
+        self.history.observe(frame);
         let prompt = self.terminals.take(frame);
         let listeners = self.inner.with_value(|inner| inner.on_frame.clone());
         listeners.iter().for_each(|listener| listener(frame));
@@ -160,7 +163,7 @@ impl WorldLink {
 
     fn show_clock(self, clock: Clock) {
         /// How often a running clock changes, in milliseconds. Each change makes the browser lay out and paint the page.
-        const INTERVAL: f64 = 250.0;
+        const INTERVAL: f64 = 180.0;
         let (shown, now) = (self.clock.get_untracked(), crate::dom::now());
         let only_advances = clock.playing && Clock { now: clock.now, ..shown } == clock;
         let is_early = self.inner.with_value(|inner| now - inner.clock_shown_at < INTERVAL);

@@ -1,6 +1,7 @@
 //! The page's connection to the world: its known state, and requests to it.
 
 mod branch;
+mod history;
 mod inside;
 mod keeper;
 mod kubernetes;
@@ -10,6 +11,7 @@ mod recovery;
 mod saving;
 mod story;
 mod terminals;
+mod time;
 mod worker;
 
 use crate::library::{Draft, heads};
@@ -31,6 +33,7 @@ use std::rc::Rc;
 use story::Playback;
 pub use story::{REPLAY_PARAMETER, Scene, Shot};
 use terminals::Terminals;
+pub use time::{clock_text, duration, seconds_text};
 pub use worker::{Report, WorldWorker};
 
 /// The state of the world.
@@ -173,6 +176,7 @@ pub struct WorldLink {
     pub waits: RwSignal<String>,
     pub inside: InsideSignals,
     pub playback: Playback,
+    pub history: history::History,
     /// The name of the lab to which this world belongs; `None` in the learner's own cluster.
     pub lab: RwSignal<Option<String>>,
     pub verdict: RwSignal<CheckState>,
@@ -216,6 +220,7 @@ impl WorldLink {
             waits: RwSignal::default(),
             inside: InsideSignals::new(),
             playback: Playback::new(),
+            history: history::History::default(),
             lab: RwSignal::new(lab),
             verdict: RwSignal::new(CheckState::Nothing),
             last_verdict: RwSignal::default(),
@@ -272,6 +277,7 @@ impl WorldLink {
     pub fn load(self) {
         self.forget_world();
         self.can_answer.set(false);
+        self.history.can_serve.set(false);
         messages::preload();
         let script = self.router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
         let spawned = WorldWorker::spawn(&script, self.modules(), move |report| self.handle_report(report));
@@ -304,6 +310,7 @@ impl WorldLink {
         self.inside.forget();
         self.file_news.update(Vec::clear);
         self.playback.forget();
+        self.history.forget();
         self.inner.update_value(|inner| {
             inner.begun += 1;
             inner.waits_for_session = false;
@@ -340,7 +347,7 @@ impl WorldLink {
         self.send(&ToWorld::Hidden(dom::document().is_some_and(|page| page.hidden())));
     }
 
-    /// Whether the current world has any inputs.
+    /// Whether the current world has any inputs besides traffic.
     pub fn is_touched(self) -> bool {
         self.inner.with_value(|inner| inner.keeper.is_touched())
     }
@@ -389,6 +396,9 @@ impl WorldLink {
 
     /// Sends a message. Does nothing while there is no worker.
     pub fn send(self, message: &ToWorld) {
+        if message.ends_look() && self.history.looked_at.get_untracked().is_some() {
+            self.history.looked_at.set(None);
+        }
         if let ToWorld::Input(input) = message {
             self.inner.update_value(|inner| inner.sent.extend(inner.worker.is_some().then(|| input.clone())));
         }
@@ -473,6 +483,7 @@ impl WorldLink {
     fn handle_report(self, report: Report) {
         match report {
             Report::Message(bytes) => self.receive(bytes),
+            Report::CanServe => self.history.can_serve.set(true),
             Report::CanAnswer => self.can_answer.set(true),
             Report::Died(reason) if is_panic(&reason) && self.recover(Failure::of(&reason)) => {}
             Report::Died(reason) => self.fail(reason),

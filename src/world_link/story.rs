@@ -113,6 +113,14 @@ impl WorldLink {
         self.send(&ToWorld::Replay(command));
     }
 
+    /// Ends the story that is shown, if there is one.
+    pub fn end_story(self) {
+        if self.playback.story.with_untracked(Option::is_some) {
+            self.highlighted.set(Vec::new());
+            self.playback.end();
+        }
+    }
+
     /// Shows the step in the page's link as soon as the cluster is ready.
     pub fn follow_link(self, moment: &str) {
         let moment = moment.split_once('.').and_then(|(id, step)| Some((id.parse().ok()?, step.parse().ok()?)));
@@ -136,7 +144,7 @@ impl WorldLink {
 
     pub(super) fn show_story(self, story: Option<Story>) {
         if story.is_none() {
-            let text = "Only the latest commands that reached the cluster can be replayed. Run the command again to replay it.";
+            let text = "Only the latest commands that reached the cluster can be followed. Run the command again to follow it.";
             self.notice.set(Some(Notice { text: text.to_owned(), offer: None }));
         }
         let linked = self.playback.linked.get_untracked().filter(|_| story.is_some());

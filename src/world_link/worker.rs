@@ -10,6 +10,8 @@ use web_sys::{ErrorEvent, Event, MessageEvent, Worker, WorkerOptions, WorkerType
 /// The words that the page and the worker's script exchange about downloads (`js/start-worker.js`).
 const CAN_ANSWER: &str = "can answer";
 const PREFETCH: &str = "prefetch";
+/// Asks for the code with which pods answer requests, and says that it has loaded.
+const SERVERS: &str = "servers";
 /// Allows the worker to store checkpoints.
 const CHECKPOINTS: &str = "checkpoints";
 
@@ -22,6 +24,8 @@ pub enum Report {
     Message(Vec<u8>),
     /// The code for the first commands has loaded.
     CanAnswer,
+    /// The answer to [`WorldWorker::fetch_servers`].
+    CanServe,
     /// The worker has ended; contains the reason for the learner.
     Died(String),
 }
@@ -57,6 +61,9 @@ impl WorldWorker {
                 if !alive.get() {
                     return;
                 }
+                if event.data() == SERVERS {
+                    return report(Report::CanServe);
+                }
                 if event.data() == CAN_ANSWER {
                     return report(Report::CanAnswer);
                 }
@@ -79,6 +86,11 @@ impl WorldWorker {
         worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
         worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
         Ok(Self { worker, modules, alive, _on_message: on_message, _on_error: on_error })
+    }
+
+    /// Asks it to fetch the code with which pods answer requests, as soon as it may prefetch.
+    pub fn fetch_servers(&self) {
+        let _ = self.worker.post_message(&SERVERS.into());
     }
 
     /// Lets it store checkpoints in the browser.

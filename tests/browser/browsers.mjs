@@ -136,7 +136,7 @@ const inPage = {
   focus: () => document.querySelector('#console-input').focus(),
   press: (name) => {
     const named = [...document.querySelectorAll('button, [role=button]')].find(
-      (one) => one.getAttribute('aria-label') === name || one.textContent.replace('▶', '').trim() === name,
+      (one) => one.getAttribute('aria-label') === name || one.textContent.trim() === name,
     );
     named.dispatchEvent(new MouseEvent('click', { bubbles: true }));
   },
@@ -164,7 +164,7 @@ async function tour(browser) {
   await browser.type('kubectl scale deployment web --replicas=4\n');
   await until('a typed command is answered', says('deployment.apps/web scaled'));
   await until('a fourth pod runs', pods(4));
-  await browser.run(inPage.press, 'Replay');
+  await browser.run(inPage.press, 'Follow kubectl scale deployment web --replicas=4');
   await until('the command is told as a story', () => browser.run(inPage.count, '^Step 1: kubectl asks the API server'));
   await browser.run(inPage.press, 'Back to now');
 

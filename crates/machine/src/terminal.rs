@@ -80,7 +80,14 @@ impl ConsoleTerminal {
         for ended in self.terminal.take_finished() {
             let state = CommandState::Ended { code: ended.code, at: ended.ended, digest: ended.digest };
             let (id, text, started_at) = (ended.command, short(&ended.text), ended.started);
-            self.commands.push_back(CommandView { id, terminal: self.id, text, state, started_at, has_messages: false });
+            self.commands.push_back(CommandView {
+                id,
+                terminal: self.id,
+                text,
+                state,
+                started_at,
+                has_messages: false,
+            });
             if self.commands.len() > COMMANDS_MAX {
                 self.commands.pop_front();
             }

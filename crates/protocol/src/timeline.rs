@@ -1,6 +1,6 @@
 //! The past of a world: what you did, what followed, and how the requests to its Services fared.
 
-use crate::{CommandView, Fault};
+use crate::{CommandView, Fault, Part, Program};
 use serde::{Deserialize, Serialize};
 
 /// How far "Skip ahead" looks for an event, in microseconds: longer than a pod tolerates a lost node.
@@ -73,15 +73,29 @@ pub struct Mark {
 pub enum Event {
     Command(CommandView),
     /// A button of a process.
-    Fault { component: String, fault: Fault },
+    Fault {
+        component: Part,
+        fault: Fault,
+    },
     /// A node was switched on or off.
-    Power { node: String, is_on: bool },
+    Power {
+        node: String,
+        is_on: bool,
+    },
     /// A message was dropped or delayed.
-    Message { is_dropped: bool },
+    Message {
+        is_dropped: bool,
+    },
     Pods(Pods),
-    Node { name: String, is_ready: bool },
+    Node {
+        name: String,
+        is_ready: bool,
+    },
     /// A process of the control plane has ended or started without a button.
-    Process { name: String, runs: bool },
+    Process {
+        process: Part,
+        runs: bool,
+    },
     /// etcd has a new leader, or none.
     Leader(Option<String>),
 }
@@ -124,7 +138,7 @@ pub struct Survey {
     /// The [`DEPLOYMENT`]; `None` if it does not exist or etcd does not run.
     pub web: Option<Web>,
     /// A program of the control plane of which no instance works.
-    pub missing: Option<String>,
+    pub missing: Option<Program>,
     pub workers: Vec<Worker>,
 }
 

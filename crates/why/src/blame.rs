@@ -117,7 +117,8 @@ impl Case<'_> {
             (is_deleted && gone.controller()?["uid"] == owner.uid()).then_some(((index, deed), gone))
         });
         let Some((deed, gone)) = found else { return false };
-        let sentence = "A ReplicaSet keeps comparing its pods with spec.replicas. It was one short, so it created this pod.";
+        let sentence =
+            "A ReplicaSet keeps comparing its pods with spec.replicas. It was one short, so it created this pod.";
         self.show(sentence, &crate::words::describe(owner));
         self.attribute(deed, &format!("deleted {}", title(&gone)), None);
         true

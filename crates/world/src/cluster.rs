@@ -105,7 +105,8 @@ impl Cluster {
         let mut sim = Sim::drifting(seed, setup.drift);
         [LEARNER, kube_runtime::addresses::SHIMS].into_iter().for_each(|address| sim.add_outside(address));
         let scheme = if setup.tls { "https" } else { "http" };
-        let mut cluster = Self { sim, past: None, members: Vec::new(), components: Vec::new(), seed, scheme, setup: setup.clone() };
+        let mut cluster =
+            Self { sim, past: None, members: Vec::new(), components: Vec::new(), seed, scheme, setup: setup.clone() };
         let names: Vec<String> = match (setup.members, setup.tls) {
             _ if setup.kubelet => Vec::new(),
             (n, true) if setup.kubernetes || n == 1 => (0..u32::from(n)).map(|node| setup.nodes.name(node)).collect(),

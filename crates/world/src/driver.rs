@@ -18,11 +18,11 @@ use crate::{
     wire,
 };
 use machine_api::{Maker, Named};
+use protocol::timeline::Skipped;
 use protocol::{
     Candidate, ClockControl, CommandView, ConsoleChunk, Details, Frame, FromWorld, Input, Inside, Logged, MemberView,
     PromptState, PromptView, REPLAY_REPORT_INTERVAL, Session, Setup, Story, TerminalId, ToWorld, Verdict,
 };
-use protocol::timeline::Skipped;
 use sim::Drift;
 use std::collections::VecDeque;
 
@@ -358,7 +358,7 @@ impl Driver {
 
     /// Reports what the views show, of the present or of the moment that the page looks at.
     fn report(&mut self, with_frame: bool, wall: u64, out: &mut Vec<FromWorld>) {
-        let present = self.time.past.clone().map(|moment| self.world.cluster.show_past(moment));
+        let present = self.moment().map(|moment| self.world.cluster.show_past(moment));
         if with_frame {
             self.since_frame = 0;
             self.frame(out);
@@ -366,7 +366,8 @@ impl Driver {
         }
         if let Some(reporter) = self.reporter.as_mut().filter(|_| self.hidden.is_none()) {
             out.extend(reporter.objects(&self.world, wall).map(FromWorld::Inside));
-            out.extend(reporter.flows(&self.world, wall).map(FromWorld::Flows));
+            let flows = reporter.flows(&self.world, wall);
+            out.extend(flows.map(|flows| FromWorld::Flows(self.flows_as_shown(flows))));
         }
         present.into_iter().for_each(|present| self.world.cluster.show_present(present));
         if with_frame {

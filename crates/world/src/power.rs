@@ -1,10 +1,11 @@
 //! The power of a worker node. Without it, all its processes end at once, and nobody is told.
 
 use crate::{World, cluster::Cluster};
-use protocol::Fault;
+use protocol::{Fault, Part};
 
 /// The actors that make up a worker, each named after its node.
-const ACTORS: [&str; 6] = ["machine", "systemd", "kubelet", "container runtime", "kube-proxy", "another kube-scheduler"];
+const ACTORS: [&str; 6] =
+    ["machine", "systemd", "kubelet", "container runtime", "kube-proxy", "another kube-scheduler"];
 
 impl Cluster {
     /// Whether a node is not switched off.
@@ -15,10 +16,15 @@ impl Cluster {
     /// The worker that a button switches on or off: Stop and Restart of the node, and Restart of a process that cannot run
     /// without it.
     pub fn switched_node(&self, component: &str, fault: Fault) -> Option<String> {
-        let (kind, node) = component.rsplit_once(' ')?;
+        let part = Part::from(component);
+        let node = part.node()?;
         let nodes = self.setup().nodes;
         let is_worker = self.setup().kubernetes && nodes.index(node)? >= u32::from(nodes.control_planes);
-        let switches = if self.has_power(node) { (kind, fault) == ("node", Fault::Stop) } else { fault == Fault::Restart };
+        let switches = if self.has_power(node) {
+            matches!((&part, fault), (Part::Node(_), Fault::Stop))
+        } else {
+            fault == Fault::Restart
+        };
         (is_worker && switches).then(|| node.to_owned())
     }
 }

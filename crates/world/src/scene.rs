@@ -23,7 +23,11 @@ impl World {
 
     /// The answer for the page, which has the error as its only step if there is one.
     pub(crate) fn why_of(&self, subject: Subject) -> Why {
-        let answers = self.why(&if subject == Subject::default() { Question::Cluster } else { Question::Object(subject.clone()) });
+        let answers = self.why(&if subject == Subject::default() {
+            Question::Cluster
+        } else {
+            Question::Object(subject.clone())
+        });
         let steps =
             |error: &String| vec![Step { text: format!("Kubarium cannot answer: {error}."), ..Step::default() }];
         let failure =

@@ -91,12 +91,12 @@ pub(crate) fn details(cluster: &Cluster, component: &str) -> Option<Details> {
 }
 
 /// The panel of a process while the views show the past, of which only its state is known.
-pub(crate) fn past_details(cluster: &Cluster, component: &str) -> Option<Details> {
-    let node = cluster.past.as_ref().and(cluster.node(component))?;
+pub(crate) fn past_details(cluster: &Cluster, component: &Part) -> Option<Details> {
+    let node = cluster.past.as_ref().and(cluster.node(&component.to_string()))?;
     let (_, condition) = cluster.conditions().find(|(of, _)| *of == node)?;
     let facts = [("Process", process(cluster, node, condition)), ("Details and log", "only known for now".into())];
     let facts = facts.map(|(name, value)| Fact { name: name.into(), value }).into();
-    Some(Details { component: component.into(), facts, ..Details::default() })
+    Some(Details { component: component.clone(), facts, ..Details::default() })
 }
 
 /// The member's view of its peers, if it is the leader.

@@ -1,5 +1,5 @@
 // A Kubernetes cluster: started by the learner, shown on the diagram, and described in the panels.
-import { arrowTo, button, choose, excess, expect, newCluster, test, violations, type Site } from '../support/site';
+import { arrowTo, button, choose, excess, expect, newCluster, setSpeed, type Site, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 
 const NODES = ['controlplane', 'worker1', 'worker2'];
@@ -11,17 +11,14 @@ async function begin(site: Site, page: Page, path?: string) {
   await site.open(path);
   await newCluster(page, /^Kubernetes/);
   // The setup takes a while, so it runs at a higher speed.
-  const speed = page.getByRole('slider', { name: 'Speed' });
-  await expect(speed).toBeEnabled({ timeout: 60_000 });
-  const usual = await speed.inputValue();
-  await speed.fill('12');
+  await setSpeed(page, 10);
   for (const node of NODES) {
     await expect.poll(() => node_says(page, node), { timeout: 60_000 }).toMatch(/node, ready$/);
   }
   // Pods are rejected until their namespace has its service account, so a Deployment's pods appear later.
   const coredns = page.getByRole('button', { name: /^pod kube-system\/coredns-[\w-]+, Running$/ });
   await expect(coredns).toHaveCount(2, { timeout: 60_000 });
-  await speed.fill(usual);
+  await setSpeed(page, 1);
 }
 
 /** The description of the node's button, in lower case. */
@@ -54,7 +51,7 @@ test('a deployment becomes pods on the diagram, and a dead kubelet a node that i
 
   await site.act('kubelet worker1', 'Stop');
   await expect.poll(() => site.saysOf('kubelet worker1')).toContain('stopped');
-  await page.getByRole('slider', { name: 'Speed' }).fill('12');
+  await setSpeed(page, 10);
   await expect.poll(() => node_says(page, 'worker1'), { timeout: 90_000 }).toContain('notready');
   await expect.poll(async () => (await site.outputOf('kubectl get nodes')).join('\n')).toMatch(/^worker1\s+NotReady\s/m);
   // Everything that can be drawn: pods, a node that is not ready, a stopped component and an open panel.

@@ -1,6 +1,6 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
-import { button, door, excess, expect, test, violations, type Site } from '../support/site';
+import { button, door, excess, expect, setSpeed, type Site, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -119,7 +119,7 @@ for (const share of shares(2)) {
       await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
       await expect(page.getByText("The diagram and the console now show this lab's cluster.")).toBeVisible({ timeout: 60_000 });
       // Solutions wait for pods and nodes, so the test runs the clock faster.
-      await page.getByRole('slider', { name: 'Speed' }).fill('15');
+      await setSpeed(page, 100);
       await check(page, /^Not yet\. \S/);
       await solve(site, page);
       await check(page, /^Solved\./);

@@ -1,6 +1,6 @@
 // The diagram is legible in its main scenes at three sizes, and the layouts for practising and teaching work.
 import { atEachSize } from '../support/scenes';
-import { button, choose, expect, test, type Site } from '../support/site';
+import { button, choose, expect, setSpeed, type Site, test } from '../support/site';
 import type { Page } from '@playwright/test';
 
 /** Texts that are too small, that overlap, that leave their box, or that an arrow crosses. Runs in the page. */
@@ -44,7 +44,7 @@ const pods = (page: Page) => page.getByRole('button', { name: /^pod default\// }
 
 async function start(site: Site, page: Page, world: string, node: string) {
   await site.ready(`embed.htm?page=notes/pods&${world}`);
-  await page.getByRole('slider', { name: 'Speed' }).fill('12');
+  await setSpeed(page, 10);
   await expect.poll(() => site.saysOf(node), { timeout: 90_000 }).toContain('node, ready');
 }
 
@@ -58,7 +58,7 @@ test('the first cluster is legible through a rollout, a stuck rollout and a lost
   await site.outputOf('kubectl rollout resume deployment web && kubectl set image deployment web nginx=nginx:no-such-tag');
   await site.outputOf('kubectl expose deployment web --port=80; kubectl run crash --image=busybox -- false; kubectl create service clusterip shop --tcp=80');
   await site.outputOf(`kubectl run nowhere --image=nginx --overrides='{"spec":{"nodeSelector":{"disk":"ssd"}}}'`);
-  await page.getByRole('slider', { name: 'Speed' }).fill('12');
+  await setSpeed(page, 10);
   await expect(pods(page).filter({ hasText: /ImagePull.*revision 3/ }).first()).toBeVisible();
   await expect(pods(page).filter({ hasText: 'restarts:' })).toBeVisible();
   await check(page, 'stuck');
@@ -115,5 +115,5 @@ test('pointing shows the partners, the diagram is saved, and a remote steps thro
   await page.keyboard.press('PageDown');
   await expect(story).toContainText('etcd stores');
   await page.keyboard.press(' ');
-  await expect(button(page, 'Pause time')).toHaveAttribute('aria-pressed', 'true');
+  await expect(button(page, 'Play')).toBeVisible();
 });

@@ -1,7 +1,7 @@
 // The tab Objects: cards and their details, traffic, the keyboard, and a legible layout.
 import type { Page } from '@playwright/test';
 import { atEachSize } from '../support/scenes';
-import { button, excess, expect, test, violations } from '../support/site';
+import { button, excess, expect, setSpeed, test, violations } from '../support/site';
 
 const DENY = `echo '{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"deny"},"spec":{"podSelector":{}}}' | kubectl apply -f -`;
 
@@ -103,7 +103,7 @@ test('a claim, an autoscaler and broken references are legible', async ({ site, 
   const view = await objects(page);
   await site.outputOf(`echo '${JSON.stringify(STORAGE)}' | kubectl apply -f -; kubectl patch deployment web -p '${JSON.stringify(MOUNT)}'`);
   await expect(view.getByRole('button', { name: /^PersistentVolumeClaim data,/ })).toContainText('Bound');
-  await page.getByRole('slider', { name: 'Speed' }).fill('12');
+  await setSpeed(page, 10);
   await site.outputOf('kubectl rollout status deployment web');
   await check(page, 'claim');
 

@@ -1,5 +1,5 @@
 // A long session continues from a checkpoint, and a worker that hangs or grows too large is replaced.
-import { button, expect, test } from '../support/site';
+import { button, clock, expect, test } from '../support/site';
 import { HOUR, sessionLink, WORLDS } from '../support/session';
 import type { Page } from '@playwright/test';
 
@@ -41,8 +41,8 @@ test('a long session reopens and goes back without its replay, and with it if th
   await page.reload();
   await expect(site.log).toContainText('configmap/kept created');
   expect(await site.outputOf('echo $colour; kubectl get configmap kept -o name')).toEqual(['red', 'configmap/kept']);
-  await button(page, 'Back').click();
-  await page.getByRole('button', { name: /^Before .*colour=red/ }).click();
+  await clock(page).click();
+  await page.getByRole('button', { name: /^Continue from before .*colour=red/ }).click();
   await expect(site.log).not.toContainText('colour=red');
   await expect(site.log).toContainText('configmap/kept created');
   await button(page, 'Play').click();

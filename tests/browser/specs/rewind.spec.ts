@@ -1,44 +1,64 @@
-// Going back to before an input, and continuing differently from there.
-import { button, choose, expect, tabTo, test, violations } from '../support/site';
+// The timeline: looking back, continuing differently from there, and skipping ahead.
+import { button, clock, expect, tabTo, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 
-const dialog = (page: Page) => page.getByRole('dialog', { name: 'Go back to before…' });
-const clock = (page: Page) => page.getByRole('timer', { name: 'Time in the cluster' });
+const track = (page: Page) => page.getByRole('slider', { name: 'Moment' });
 
 test('the cluster goes back by keys alone, stands still, and takes another turn', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put color red');
   await site.run('etcdctl put color blue');
-  await expect(site.log).toContainText('color blue');
+  await expect(button(page, 'Follow etcdctl put color blue')).toBeVisible();
   await page.keyboard.press('Shift+Tab');
-  await tabTo(page, 'Back', 'Shift+Tab');
+  await tabTo(page, 'Moment', 'Shift+Tab');
+  await page.keyboard.press('ArrowLeft');
+  await expect(track(page)).toHaveAttribute('aria-valuetext', /Before etcdctl put color blue/);
+  expect(await violations(page, '.timeline')).toEqual([]);
+  await tabTo(page, 'Continue from here');
   await page.keyboard.press('Enter');
-  await expect(dialog(page)).toBeVisible();
-  expect(await violations(page)).toEqual([]);
-  await tabTo(page, 'Before etcdctl put color blue');
-  await page.keyboard.press('Enter');
-  await expect(dialog(page)).toBeHidden();
-  await expect(button(page, 'Pause time')).toHaveAttribute('aria-pressed', 'true');
+  await expect(button(page, 'Step')).toBeVisible();
   await expect(site.log).toContainText('color red');
   await expect(site.log).not.toContainText('color blue');
-  const time = await clock(page).textContent();
-
-  expect(await clock(page).textContent()).toBe(time);
   await button(page, 'Play').click();
   expect(await site.outputOf('etcdctl get color --print-value-only')).toEqual(['red']);
 
-  // The session with the later inputs can be restored.
-  await choose(page, 'Clusters', 'Share');
-  await page.getByRole('dialog', { name: 'Share this session' }).getByRole('button', { name: 'Bring it back' }).click();
+  await button(page, 'Bring it back').click();
   await site.answers();
   expect(await site.outputOf('etcdctl get color --print-value-only')).toEqual(['blue']);
 });
 
-test('where nothing was done there is nothing to go back to, and the window says so', async ({ page, site }) => {
-  await site.open();
-  await expect(button(page, 'Back')).toBeEnabled({ timeout: 30_000 });
-  await button(page, 'Back').click();
-  await expect(dialog(page)).toContainText('nothing to go back to');
-  await button(page, 'Cancel').click();
-  await expect(button(page, 'Back')).toBeFocused();
+test('two skips lead to an eviction, and dragging shows the views before it', async ({ site, page }) => {
+  await site.ready('tour');
+  await expect(page.getByRole('button', { name: /^Follow/ })).toHaveCount(0);
+  const timeline = page.getByRole('group', { name: 'Timeline' });
+  await site.act('kubelet worker1', 'Stop');
+  await page.keyboard.press('Escape');
+  for (const event of [/^worker1 is NotReady$/, /evicted$/]) {
+    await button(page, 'Skip ahead').click();
+    await expect(timeline.getByRole('paragraph')).toHaveText(event, { timeout: 30_000 });
+  }
+  const leaving = page.getByRole('button', { name: /^pod default\/web-.*Terminating/ });
+  await expect(leaving.first()).toBeVisible();
+  await track(page).dragTo(track(page), { targetPosition: { x: 1, y: 15 } });
+  await expect(leaving).toHaveCount(0);
+  await page.getByRole('tab', { name: 'Objects' }).click();
+  const objects = page.getByRole('tabpanel', { name: 'Objects' });
+  await expect(objects).toContainText('website');
+  await expect(objects).not.toContainText('Terminating');
+  await button(page, 'Back to now').click();
+  await expect(objects).toContainText('Terminating');
+});
+
+test('the clock opens the lists of events and messages, and Escape closes them', async ({ page, site }) => {
+  await site.ready();
+  await site.outputOf('etcdctl put color red');
+  await clock(page).click();
+  await expect(page.getByRole('tabpanel', { name: 'Events' })).toContainText('is the leader of etcd');
+  expect(await violations(page, '.timeline')).toEqual([]);
+  await page.getByRole('tab', { name: 'Messages' }).click();
+  const messages = page.getByRole('tabpanel', { name: 'Messages' });
+  await expect(messages).toContainText('put color');
+  await page.keyboard.press('Escape');
+  await expect(messages).toBeHidden();
+  await expect(clock(page)).toBeFocused();
 });

@@ -1,5 +1,5 @@
 // The lab runs in a worker, so the page must always respond quickly.
-import { button, choose, expect, test } from '../support/site';
+import { button, choose, expect, setSpeed, test } from '../support/site';
 import type { Browser, Page } from '@playwright/test';
 
 /** The goal is no task over 50 ms. The limit is twice as long, because other processes slow down the processor. */
@@ -55,7 +55,7 @@ test('the main thread never stalls while a thousand pods start and stop', async 
   await button(page, 'Start').click();
   await site.answers();
   // A faster clock puts more changes into each frame.
-  await page.getByRole('slider', { name: 'Speed' }).fill('12');
+  await setSpeed(page, 10);
   const tasks = await tasksOf(browser, page, async () => {
     const command = 'kubectl scale deployment web --replicas=1000 && kubectl rollout status deployment web | tail -n 1';
     expect(await site.outputOf(command, 240_000)).toEqual([

@@ -1,5 +1,5 @@
 // A learner's first steps: read, elect, write, follow, kill, write again.
-import { ALL_ENDPOINTS, expect, MEMBERS, test } from '../support/site';
+import { ALL_ENDPOINTS, clock, expect, MEMBERS, setSpeed, test } from '../support/site';
 
 test('a write survives the death of the leader', async ({ site, page }) => {
   await site.ready();
@@ -24,7 +24,7 @@ test('a command is followed as a waterfall, code of a note runs, and every compo
   await site.ready();
   await site.leader();
   await site.outputOf('etcdctl put greeting "Hello, etcd"');
-  await page.getByRole('button', { name: /^Follow\b.*put greeting/ }).first().click();
+  await page.getByRole('button', { name: /^Follow: .*put greeting/ }).first().click();
   const waterfall = page.getByRole('region', { name: /^Trace of/ });
   await expect(waterfall).toBeVisible();
   for (const name of MEMBERS) await expect(waterfall).toContainText(name);
@@ -92,8 +92,7 @@ test('time can be paused, stepped and played', async ({ site, page }) => {
   expect(before).not.toMatch(/^OK$/m);
   await play.click();
   await expect.poll(() => site.log.innerText()).toMatch(/^OK$/m);
-  await page.getByRole('slider', { name: 'Speed' }).focus();
-  const speed = await page.getByRole('slider', { name: 'Speed' }).inputValue();
-  await page.keyboard.press('ArrowLeft');
-  await expect(page.getByRole('slider', { name: 'Speed' })).not.toHaveValue(speed);
+  await expect(clock(page)).toHaveText(/ \d\d:\d\d1×$/);
+  await setSpeed(page, 0.01);
+  await expect(clock(page)).toHaveText(/\.\d{3} \d{3}1\/100×$/);
 });

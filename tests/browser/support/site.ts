@@ -117,6 +117,18 @@ export function door(page: Page, name: string): Locator {
   return page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name, exact: true });
 }
 
+/** The timeline's button with the time, which opens the speed and the lists. */
+export function clock(page: Page): Locator {
+  return page.getByRole('button', { name: /^Clock/ });
+}
+
+/** Sets the speed of the clock, as a multiple of real time. */
+export async function setSpeed(page: Page, factor: number) {
+  await clock(page).click({ timeout: 60_000 });
+  await page.getByRole('combobox', { name: 'Speed' }).selectOption(String(factor * 1000));
+  await clock(page).click();
+}
+
 /** Starts a world from the dialog with all worlds, without waiting until it is ready. */
 export async function newCluster(page: Page, world: RegExp) {
   await choose(page, 'Clusters', 'New cluster');

@@ -4,7 +4,7 @@ use super::{Driver, SPEED_ONE};
 use crate::history::{Moment, SAMPLE};
 use protocol::objects::Packed;
 use protocol::timeline::{Event, Mark, SKIP_LIMIT, Skipped, Timeline, TimelineRequest};
-use protocol::{FromWorld, PromptState, Subscription};
+use protocol::{FLOW_SECONDS, Flow, FromWorld, PromptState, Subscription};
 use std::sync::Arc;
 
 const SECOND: u64 = 1_000_000;
@@ -26,8 +26,8 @@ const ATTENTION: u64 = 400_000;
 pub(super) struct Timekeeping {
     is_watched: bool,
     with_survey: bool,
-    /// The moment that the views show instead of the present.
-    pub past: Option<Arc<Moment>>,
+    /// The time that the views show instead of the present.
+    pub past: Option<u64>,
     pub view: Subscription,
     skip: Option<Skip>,
     skips: u32,
@@ -81,7 +81,7 @@ impl Driver {
             TimelineRequest::LookAt(None) => {}
             TimelineRequest::LookAt(Some(at)) => {
                 self.time.end_skip(Skipped::Done);
-                self.look_at(self.world.history.as_ref().map(|history| history.moment(at)));
+                self.look_at(Some(at));
             }
             TimelineRequest::Skip(limit) => {
                 let skip = Skip { until: self.world.now() + limit.min(SKIP_LIMIT), events: Some(self.events()) };
@@ -91,8 +91,24 @@ impl Driver {
         }
     }
 
-    fn look_at(&mut self, moment: Option<Arc<Moment>>) {
-        self.time.past = moment;
+    /// The moment that the views show instead of the present.
+    pub(super) fn moment(&self) -> Option<Arc<Moment>> {
+        Some(self.world.history.as_ref()?.moment(self.time.past?))
+    }
+
+    /// Gives flows the counts of the time that the views show. The history does not tell Services apart.
+    pub(super) fn flows_as_shown(&self, mut flows: Vec<Flow>) -> Vec<Flow> {
+        let Some((at, history)) = self.time.past.zip(self.world.history.as_ref()) else { return flows };
+        let [flow] = &mut flows[..] else { return Vec::new() };
+        let seconds = (at / SECOND).saturating_sub(FLOW_SECONDS)..at / SECOND;
+        for of in history.requests.iter().filter(|of| seconds.contains(&of.second)) {
+            (flow.answered, flow.failed) = (flow.answered + of.answered, flow.failed + of.failed);
+        }
+        flows
+    }
+
+    fn look_at(&mut self, at: Option<u64>) {
+        self.time.past = at;
         self.reporter.iter_mut().for_each(|reporter| reporter.subscribe(&self.time.view));
     }
 
@@ -100,7 +116,7 @@ impl Driver {
     pub(super) fn leave_past(&mut self, out: &mut Vec<FromWorld>) {
         if self.time.past.is_some() {
             // While etcd is down, the views keep the objects that they have seen last.
-            self.look_at(self.world.history.as_ref().map(|history| history.moment(u64::MAX)));
+            self.look_at(Some(self.world.now()));
             self.report(true, 0, out);
             self.look_at(None);
         }

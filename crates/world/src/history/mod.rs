@@ -118,7 +118,7 @@ impl History {
             Input::Submit { .. } => None,
             Input::Fault { component, fault } => Some(match cluster.switched_node(component, *fault) {
                 Some(node) => Event::Power { node, is_on: *fault == Fault::Restart },
-                None => Event::Fault { component: component.clone(), fault: *fault },
+                None => Event::Fault { component: component.as_str().into(), fault: *fault },
             }),
             Input::Drop { .. } => Some(Event::Message { is_dropped: true }),
             Input::Delay { .. } => Some(Event::Message { is_dropped: false }),
@@ -146,8 +146,8 @@ impl History {
                     return;
                 }
                 // The button's own mark says it.
-                (Event::Fault { component, .. }, Event::Process { name, .. })
-                    if component == name && mark.at + SAMPLE >= at =>
+                (Event::Fault { component, .. }, Event::Process { process, .. })
+                    if component == process && mark.at + SAMPLE >= at =>
                 {
                     return;
                 }

@@ -20,6 +20,11 @@ pub(super) struct Flows {
 }
 
 impl Flows {
+    /// Makes a report due, even if no time passes.
+    pub fn refresh(&mut self) {
+        (self.waited, self.until) = (INTERVAL, self.until.saturating_sub(1));
+    }
+
     /// The flows, if a report is due. The first one without any is the last.
     pub fn report(&mut self, world: &World, registry: &Registry, wall: u64) -> Option<Vec<Flow>> {
         self.waited = self.waited.saturating_add(wall);

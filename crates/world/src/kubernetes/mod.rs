@@ -117,6 +117,7 @@ struct Observer {
 impl Reporter for Observer {
     fn subscribe(&mut self, view: &protocol::Subscription) {
         self.viewer.subscribe(view);
+        self.flows.refresh();
     }
 
     fn objects(&mut self, world: &World, wall: u64) -> Option<protocol::Inside> {

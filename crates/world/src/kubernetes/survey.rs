@@ -5,19 +5,19 @@ use super::{registry::stored, witness::placement};
 use crate::World;
 use kube_api::Object;
 use kube_runtime::client::pods::is;
+use protocol::Program;
 use protocol::timeline::{DEPLOYMENT, NAMESPACE, Survey, Web, Worker};
 use why::Scene;
 
-/// The programs of a control plane, besides etcd.
-pub(super) const CONTROL_PLANE: [&str; 3] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
-
 pub(super) fn of(world: &World) -> Survey {
     let cluster = &world.cluster;
-    let all = |folder: &str| -> Vec<Object> { stored(cluster, folder).iter().filter_map(|kv| object(&kv.value)).collect() };
+    let all =
+        |folder: &str| -> Vec<Object> { stored(cluster, folder).iter().filter_map(|kv| object(&kv.value)).collect() };
     let (nodes, registered, pods) = (cluster.setup().nodes, all("/registry/minions/"), all("/registry/pods/"));
     let planes = u32::from(nodes.control_planes);
     let works = |name: &str| world.process(name).is_some_and(|process| process.works());
-    let is_missing = |program: &&str| !(0..planes).any(|index| works(&nodes.process(program, &nodes.name(index))));
+    let is_missing =
+        |program: &Program| !(0..planes).any(|index| works(&nodes.process(program.name(), &nodes.name(index))));
     let worker = |index| {
         let name = nodes.name(index);
         let lone = pods.iter().find(|pod| pod.text("/spec/nodeName") == name && pod.controller().is_none());
@@ -31,7 +31,7 @@ pub(super) fn of(world: &World) -> Survey {
     let deployments = all(&format!("/registry/deployments/{NAMESPACE}/"));
     Survey {
         web: deployments.iter().find(|found| found.name() == DEPLOYMENT).and_then(|found| web(found, &pods)),
-        missing: CONTROL_PLANE.into_iter().find(is_missing).map(String::from),
+        missing: Program::CONTROL_PLANE.into_iter().find(is_missing),
         workers: (planes..nodes.count()).map(worker).collect(),
     }
 }

@@ -2,14 +2,14 @@
 
 use super::objects::{object, workload};
 use super::registry::{read, store};
-use super::{survey::CONTROL_PLANE, traffic};
+use super::traffic;
 use crate::{cluster::Cluster, history::Witness, quiet::written, view};
 use etcd::{Bytes, store::Store};
 use kube_api::Object;
 use kube_runtime::client::pods::{condition, is};
 use kube_runtime::journal::Fate;
-use protocol::Power;
 use protocol::timeline::{Event, Placement, PodChange, Pods, Requests};
+use protocol::{Power, Program};
 use std::collections::VecDeque;
 
 const SECOND: u64 = 1_000_000;
@@ -78,10 +78,10 @@ impl Sample {
     fn compare_processes(&mut self, cluster: &Cluster, events: &mut Vec<Event>) {
         let before = std::mem::take(&mut self.processes);
         for component in cluster.components() {
-            if CONTROL_PLANE.iter().any(|program| component.name.starts_with(program)) {
+            if Program::CONTROL_PLANE.iter().any(|program| component.name.starts_with(program.name())) {
                 let runs = view::power(cluster, component.node) != Power::Stopped;
                 if before.contains(&(component.node, !runs)) {
-                    events.push(Event::Process { name: component.name.clone(), runs });
+                    events.push(Event::Process { process: component.name.as_str().into(), runs });
                 }
                 self.processes.push((component.node, runs));
             }
@@ -116,7 +116,13 @@ impl Sample {
 type Changed<'a, T> = &'a mut dyn FnMut(Option<&T>, Option<&T>);
 
 /// Reads a folder again, and reports each object that is new, has changed or is gone.
-fn compare<T>(store: &Store, folder: &str, seen: &mut Seen<T>, state: &dyn Fn(&Object, Option<&T>) -> T, changed: Changed<T>) {
+fn compare<T>(
+    store: &Store,
+    folder: &str,
+    seen: &mut Seen<T>,
+    state: &dyn Fn(&Object, Option<&T>) -> T,
+    changed: Changed<T>,
+) {
     let mut before = std::mem::take(seen).into_iter().peekable();
     for kv in read(store, folder, 0).0 {
         // An object that was created after the last look only has the name of the old one.

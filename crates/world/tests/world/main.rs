@@ -24,5 +24,6 @@ mod rewind;
 mod sessions;
 mod stored;
 mod story;
+mod timeline;
 mod trace_hash;
 mod why;

@@ -1,0 +1,56 @@
+// The four buttons of the front page.
+import { button, expect, test, violations } from '../support/site';
+import type { Page } from '@playwright/test';
+
+const SLOW = { timeout: 60_000 };
+const card = (page: Page) => page.getByRole('region', { name: 'What happens' });
+const press = (page: Page, name: string) => page.locator(`button[data-break="${name}"]`).click();
+
+test('each button tells its story, answers Why? and has a way back', async ({ site, page }) => {
+  test.slow();
+  await site.open('./');
+  for (const [name, told, cause, back] of [
+    ['pod', /The ReplicaSet notices.*A new pod is ready/, 'you deleted the pod web-', 'Done'],
+    ['image', /cannot start.*keeps 3 old pods/, 'to nginx:no-such-tag', 'Roll back'],
+    ['plug', /is NotReady.*evicted5:\d\d later.*\d+ of \d+ requests failed/, 'has no power', 'Plug it back in'],
+    ['etcd', /no answer.*give up.*The website is still up/, 'you stopped', 'Start etcd again'],
+  ] as const) {
+    await press(page, name);
+    await expect(card(page)).toContainText(told, SLOW);
+    await button(page, 'Why?').click();
+    await expect(page.getByRole('dialog')).toContainText(cause);
+    await page.keyboard.press('Escape');
+    if (name === 'etcd') expect(await violations(page, '.captions')).toEqual([]);
+    await button(page, back).click();
+    await expect(card(page)).toBeHidden(SLOW);
+  }
+  expect((await site.outputOf('why')).join(' ')).toContain('finds no fault');
+});
+
+test('the stories follow a changed cluster, and leave its work alone', async ({ site, page }) => {
+  test.slow();
+  await site.ready('./');
+  await site.outputOf('kubectl scale deployment web --replicas=5; kubectl rollout status deployment web; kubectl cordon worker1 worker2');
+  await site.run('cat');
+  await press(page, 'etcd');
+  await expect(card(page)).toContainText('You stop etcd', SLOW);
+  await press(page, 'pod');
+  await expect(card(page)).toContainText('It should have 5 pods', SLOW);
+  await expect(card(page)).toContainText('nowhere to go', SLOW);
+  await expect(page.getByRole('tab', { name: /Terminal 2/ })).toBeVisible();
+
+  await site.outputOf('kubectl delete deployment web');
+  await press(page, 'image');
+  await expect(card(page)).toContainText('web does not exist', SLOW);
+  await button(page, 'Use a new cluster').click();
+  await expect(card(page)).toContainText('You ship a bad image', SLOW);
+  await expect(button(page, 'Bring it back')).toBeVisible();
+});
+
+test('a first visit has traffic, which does not count as work', async ({ site, page }) => {
+  await site.open('./');
+  await expect(page.getByRole('group', { name: 'Timeline' })).toContainText('answered requests', SLOW);
+  // A page only starts its own world if the visitor has none.
+  await site.ready();
+  await site.leader();
+});
