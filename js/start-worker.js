@@ -21,6 +21,11 @@ const FRAME = 16;
  * With etcd alone, it is the interval of the heartbeats.
  */
 const [RESTING, ATTENTION] = [self.name === 'kubernetes' ? 200 : 100, 1_000];
+/**
+ * After this many pumps, the worker asks whether the page has read their messages, and it waits if the previous question
+ * is still open. Otherwise, a page that draws more slowly than the world reports would fall behind without limit.
+ */
+const UNREAD = 8;
 /** The memory of both modules together, in bytes. Beyond it, the page opens the session without its last command. */
 const BUDGET = 768 << 20;
 // The parts of the machine that the first commands need, and those that are fetched later, one after another
@@ -61,6 +66,10 @@ Object.assign(globalThis, { askMachine: (/** @type {Uint8Array} */ question) => 
 const mayPrefetch = new Promise((done) => addEventListener('message', ({ data }) => data === 'prefetch' && done(true)));
 let hasCheckpoints = false;
 addEventListener('message', ({ data }) => (hasCheckpoints ||= data === 'checkpoints'));
+
+/** @type {boolean | undefined} Only a page that has offered to answer is asked. */
+let hasRead;
+addEventListener('message', ({ data }) => data === 'read' && (hasRead = true));
 
 /** @type {Promise<Cluster>} */
 const clusterLoaded = load(`kubarium-cluster-${self.name}`);
@@ -144,7 +153,13 @@ const run = (cluster) => {
   let timer;
   let heardAt = performance.now();
   const isResting = () => performance.now() - heardAt > ATTENTION;
+  let unread = 0;
   const pump = () => {
+    if (hasRead !== undefined && ++unread > UNREAD) {
+      if (!hasRead) return void (timer = setTimeout(pump, FRAME));
+      [hasRead, unread] = [false, 1];
+      postMessage('read');
+    }
     const isBusy = !restoring && withinBudget(cluster.pump);
     if (hasCheckpoints && !restoring) store();
     timer = setTimeout(pump, isBusy ? 0 : isResting() ? RESTING : FRAME);

@@ -14,6 +14,8 @@ const PREFETCH: &str = "prefetch";
 const SERVERS: &str = "servers";
 /// Allows the worker to store checkpoints.
 const CHECKPOINTS: &str = "checkpoints";
+/// The worker's question whether the page has read its messages, and the answer.
+const READ: &str = "read";
 
 /// Why a simulation has failed if a download has.
 pub const NOT_LOADED: &str = "its code could not be loaded";
@@ -57,12 +59,19 @@ impl WorldWorker {
         let alive = Rc::new(Cell::new(true));
         let on_message = {
             let (report, alive) = (Rc::clone(&report), Rc::clone(&alive));
+            let asking = worker.clone();
+            // A worker that is gone needs no answer.
+            let answer = move || drop(asking.post_message(&READ.into()));
+            answer();
             Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
                 if !alive.get() {
                     return;
                 }
                 if event.data() == SERVERS {
                     return report(Report::CanServe);
+                }
+                if event.data() == READ {
+                    return answer();
                 }
                 if event.data() == CAN_ANSWER {
                     return report(Report::CanAnswer);
