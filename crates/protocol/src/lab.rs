@@ -39,6 +39,11 @@ pub enum Preparation {
 }
 
 impl LabSetup {
+    /// Whether the lab is an incident, whose address ends with its ticket.
+    pub fn is_incident(&self) -> bool {
+        self.name.starts_with("incidents#")
+    }
+
     /// Whether the lab can build this world.
     ///
     /// # Errors

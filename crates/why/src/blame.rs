@@ -26,6 +26,9 @@ impl Case<'_> {
             command.started_at <= deed.at && !matches!(command.state, CommandState::Ended { at, .. } if at < deed.at)
         };
         let command = match deed.by {
+            By::Setup if self.scene.journal().is_incident => {
+                return self.add(&format!("At {time}, someone {predicate}."), shown, None);
+            }
             By::Setup => return self.add(&format!("The setup of this lab {predicate}."), shown, None),
             By::Button => return self.add(&format!("At {time}, you {predicate} with a button."), shown, Some(deed.at)),
             By::Command(id) => commands.iter().find(|command| command.id == id),

@@ -38,6 +38,8 @@ pub struct Journal {
     writes: Vec<Write>,
     /// The settings of the nodes that have reported any, by node and whether they are its manifests.
     files: SortedMap<(String, bool), SortedMap<String, Bytes>>,
+    /// Whether the setup has staged an incident, whose story knows no lab.
+    pub(crate) is_incident: bool,
 }
 
 /// One change.
@@ -128,7 +130,8 @@ impl Journal {
     }
 
     /// Attributes everything so far to the preparation of the world.
-    pub fn end_setup(&mut self) {
+    pub fn end_setup(&mut self, is_incident: bool) {
+        self.is_incident = is_incident;
         self.deeds.iter_mut().for_each(|deed| deed.by = By::Setup);
     }
 

@@ -37,6 +37,7 @@ pub(crate) struct Preparation {
     failure: Option<String>,
     /// Whether it needs the learner's machine.
     needs_machine: bool,
+    is_incident: bool,
 }
 
 enum Task {
@@ -87,7 +88,7 @@ impl Preparation {
                 Step::Servers(line) => remaining.push_back(task(line)?),
             }
         }
-        Ok(Self::with_tasks(remaining, true))
+        Ok(Self { is_incident: lab.is_incident(), ..Self::with_tasks(remaining, true) })
     }
 
     /// The components of Kubernetes start once etcd has elected a leader.
@@ -120,7 +121,16 @@ impl Preparation {
     }
 
     fn with_tasks(remaining: VecDeque<Task>, needs_machine: bool) -> Self {
-        Self { remaining, session: None, wait: Wait::Nothing, at: 0, limit: 0, failure: None, needs_machine }
+        Self {
+            remaining,
+            session: None,
+            wait: Wait::Nothing,
+            at: 0,
+            limit: 0,
+            failure: None,
+            needs_machine,
+            is_incident: false,
+        }
     }
 
     /// Whether the learner's machine is needed.
@@ -143,7 +153,7 @@ impl Preparation {
             match self.remaining.pop_front() {
                 Some(task) => self.start(task, world),
                 None => {
-                    world.journal.end_setup();
+                    world.journal.end_setup(self.is_incident);
                     return true;
                 }
             }
