@@ -6,7 +6,7 @@ const PATIENCE = 20_000;
 /** The most kibibytes of a lab, and of a file for the cluster. */
 const [LAB_MAX, FILE_MAX] = [256, 1000];
 /** The views that can be shown alone, each with the world that has something to show in it. */
-const VIEWS = new Map([['diagram', 'at-work'], ['objects', 'at-work'], ['raft', 'etcd'], ['keys', 'etcd']]);
+const VIEWS = new Map([['diagram', 'at-work'], ['objects', 'at-work'], ['etcd', 'etcd'], ['raft', 'etcd'], ['keys', 'etcd']]);
 const HERE = import.meta.url;
 
 /** A constructed stylesheet, because a page's Content-Security-Policy may block inline styles. */

@@ -9,14 +9,14 @@ use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{
     author,
     console::{FullScreen, ScreenOutput},
-    diagram, files,
-    key_view::KeyView,
+    diagram,
+    etcd_view::EtcdView,
+    files,
+    layout::ClusterView,
     library, new_cluster,
     notes::search,
     objects::{Figures, Objects},
-    panel, practice,
-    raft_view::RaftView,
-    share, story, timeline, waterfall,
+    panel, practice, share, story, timeline, waterfall,
 };
 use leptos::prelude::*;
 use protocol::{KeysQuery, Story, Waterfall};
@@ -33,8 +33,8 @@ pub enum View {
     Objects(Signal<bool>),
     /// The live figures in the body of a page.
     Figures(NodeRef<leptos::html::Div>),
-    Raft(Signal<bool>),
-    Keys(Signal<bool>, RwSignal<KeysQuery>),
+    /// The view of etcd, or only one half of it.
+    Etcd(Signal<bool>, RwSignal<KeysQuery>, Option<ClusterView>),
     Files(Signal<bool>),
     /// What the console says about files that come in.
     Transfers,
@@ -105,8 +105,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
         View::Remote => view! { <author::Remote /> }.into_any(),
         View::Objects(shown) => view! { <Objects shown=shown only=Vec::new() /> }.into_any(),
         View::Figures(body) => view! { <Figures body=body /> }.into_any(),
-        View::Raft(shown) => view! { <RaftView shown=shown /> }.into_any(),
-        View::Keys(shown, query) => view! { <KeyView shown=shown query=query /> }.into_any(),
+        View::Etcd(shown, query, only) => view! { <EtcdView shown=shown query=query only=only /> }.into_any(),
         View::Files(shown) => view! { <files::Files shown=shown /> }.into_any(),
         View::Transfers => view! { <files::Transfers /> }.into_any(),
         View::Panel(name) => view! { <panel::Open name=name /> }.into_any(),

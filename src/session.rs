@@ -172,7 +172,9 @@ fn cost(logged: &Logged) -> usize {
         Input::Submit { text, .. } => text.len(),
         Input::Keys { keys, .. } => keys.len(),
         Input::Fault { component, .. } => component.len(),
-        Input::Traffic { namespace, service, .. } => namespace.len() + service.len(),
+        Input::Traffic { namespace, service, .. } | Input::TrafficRate { namespace, service, .. } => {
+            namespace.len() + service.len()
+        }
         Input::Files(parcel) => parcel.files.iter().fold(parcel.gzip.0.len(), |sum, file| sum + file.path.len() + 10),
         Input::Fetched { address, gzip } => address.len() + gzip.0.len(),
         Input::Outside(message) => message.len(),

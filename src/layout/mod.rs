@@ -61,14 +61,21 @@ pub enum Purpose {
 pub enum ClusterView {
     Diagram,
     Objects,
+    /// The view of etcd, from its top.
     Raft,
-    Keys,
     Files,
+    /// The view of etcd, at its keys.
+    Keys,
 }
 
 impl ClusterView {
     /// In the order of their tabs.
-    pub const ALL: [Self; 5] = [Self::Diagram, Self::Objects, Self::Raft, Self::Keys, Self::Files];
+    pub const ALL: [Self; 4] = [Self::Diagram, Self::Objects, Self::Raft, Self::Files];
+
+    /// The view whose tab shows this one.
+    pub fn tab(self) -> Self {
+        if self == Self::Keys { Self::Raft } else { self }
+    }
 
     /// The view with this name in an address or in the header of a note.
     pub fn named(name: &str) -> Option<Self> {

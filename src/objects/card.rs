@@ -2,7 +2,7 @@
 
 use super::{focus::STOP, lines::CARD};
 use crate::paint::{Node, el};
-use protocol::objects::{Card, CardRole, Health, METER_SECONDS, Meter, TRAFFIC_MINUTES, TRAFFIC_RATE};
+use protocol::objects::{Card, CardRole, Health, METER_SECONDS, Meter, TRAFFIC_RATE, TRAFFIC_RATES, traffic_minutes};
 
 /// The families of kinds: the kinds, the class with their colour, and their icon in a square of 16 pixels.
 const FAMILIES: [(&str, &str, &str); 12] = [
@@ -61,7 +61,7 @@ fn state(health: Health) -> &'static str {
     }
 }
 
-fn icon(path: &str) -> Node {
+pub(super) fn icon(path: &str) -> Node {
     el("svg", "object-icon")
         .with("viewBox", "0 0 16 16")
         .with("aria-hidden", "true")
@@ -75,8 +75,8 @@ pub(super) fn stop(class: &str, does: &str) -> Node {
 
 /// Draws a card. `opened` is the one whose details are open.
 pub(super) fn draw(card: &Card, look: Look, opened: Option<u64>) -> Node {
-    if let CardRole::Sender(is_on) = card.role {
-        return sender(card, is_on);
+    if let CardRole::Sender(rate) = card.role {
+        return sender(card, rate);
     }
     let (kind, name) = (card.subject.kind.as_str(), card.subject.name.as_str());
     let (_, colour, path) =
@@ -108,12 +108,21 @@ pub(super) fn draw(card: &Card, look: Look, opened: Option<u64>) -> Node {
             title.with("aria-hidden", "true"),
         ]),
     }
+    let is_cluster_wide = card.role == CardRole::Object && card.subject.namespace.is_empty();
+    kids.extend(is_cluster_wide.then(|| el("span", "object-scope").text("cluster-wide")));
+    let has_failure = card.meter.as_ref().is_some_and(|meter| !meter.failure.is_empty());
+    let more = match look {
+        Look::Row if !card.bar.is_empty() => " is-tall is-fold",
+        Look::Row if has_failure => " is-tall",
+        _ if is_cluster_wide => " is-cluster-wide",
+        _ => "",
+    };
     let lines = card.lines.iter().map(|line| el("span", "").text(line)).collect();
     kids.push(el("span", "object-facts").kids(lines));
     kids.extend((!card.bar.is_empty()).then(|| bar(card)));
     kids.extend((!card.trouble.is_empty()).then(|| el("span", "object-trouble").text(&card.trouble)));
     kids.extend(card.meter.iter().flat_map(|meter| traffic(card, meter, look)));
-    stop(&format!("object-card {shape} {colour} {}", state(card.health)), &format!("card {}", card.id))
+    stop(&format!("object-card {shape} {colour} {}{more}", state(card.health)), &format!("card {}", card.id))
         .key(card.id)
         .with(CARD, &card.id.to_string())
         .with("title", &whole)
@@ -133,22 +142,39 @@ fn shortened(kind: &str) -> &str {
     }
 }
 
-fn sender(card: &Card, is_on: bool) -> Node {
-    let (verb, path) = if is_on { ("Stop traffic", "M4 4h8v8H4z") } else { ("Send traffic", "M4.5 3v10L13 8z") };
-    let about = format!(
-        "Sends {TRAFFIC_RATE} HTTP requests a second from the console's node to the Service, for up to {TRAFFIC_MINUTES} minutes"
-    );
-    stop(if is_on { "object-sender is-on" } else { "object-sender" }, &format!("send {}", card.id))
-        .key(card.id)
-        .with(CARD, &card.id.to_string())
-        .with("title", &about)
-        .with("aria-label", &format!("{verb} to {}", card.subject.name))
+/// The button that sends traffic to a Service, and the choice of a rate while it does.
+fn sender(card: &Card, rate: Option<u64>) -> Node {
+    let name = &card.subject.name;
+    let about = |rate: u64| {
+        let minutes = traffic_minutes(rate);
+        format!(
+            "Sends {rate} HTTP requests a second from the console's node to the Service, for up to {minutes} minutes"
+        )
+    };
+    let (verb, path, class) = match rate {
+        Some(_) => ("Stop traffic", "M4 4h8v8H4z", "object-sender is-on"),
+        None => ("Send traffic", "M4.5 3v10L13 8z", "object-sender"),
+    };
+    let switch = stop(class, &format!("send {}", card.id))
+        .with("title", &about(rate.unwrap_or(TRAFFIC_RATE)))
+        .with("aria-label", &format!("{verb} to {name}"))
         .kid(icon(path))
-        .kid(el("span", "").text(verb))
+        .kid(el("span", "").text(verb));
+    let choice = |one: u64| {
+        stop("object-rate", &format!("rate {} {one}", card.id))
+            .with("title", &about(one))
+            .with("aria-pressed", if rate == Some(one) { "true" } else { "false" })
+            .text(&format!("{one}/s"))
+    };
+    let rates = rate.map(|_| {
+        let group = el("div", "object-rates").with("role", "group");
+        group.with("aria-label", &format!("Requests a second to {name}")).kids(TRAFFIC_RATES.map(choice).into())
+    });
+    el("div", "object-traffic").key(card.id).with(CARD, &card.id.to_string()).kid(switch).kids_after(rates)
 }
 
 /// A drawing that is stretched to its box.
-fn stretched(class: &str, width: u64, top: i64, height: u64) -> Node {
+pub(super) fn stretched(class: &str, width: u64, top: i64, height: u64) -> Node {
     let area = format!("0 {top} {width} {height}");
     el("svg", class).with("viewBox", &area).with("preserveAspectRatio", "none").with("aria-hidden", "true")
 }
@@ -176,9 +202,18 @@ fn traffic(card: &Card, meter: &Meter, look: Look) -> Vec<Node> {
         })
     };
     let failed = count("object-failed", meter.failed, "✕", if is_policy { "blocked" } else { "failed" });
-    let counts = count("object-answered", meter.answered, "✓", "answered").into_iter().chain(failed).collect();
+    let mut counts: Vec<Node> =
+        count("object-answered", meter.answered, "✓", "answered").into_iter().chain(failed).collect();
+    let span = if meter.span == METER_SECONDS {
+        "in the last minute".to_owned()
+    } else {
+        format!("in the last {} s", meter.span)
+    };
+    if look != Look::Row && !counts.is_empty() {
+        counts.push(el("span", "object-span").text(&span));
+    }
     let mut all: Vec<Node> = (!meter.seconds.is_empty()).then(|| chart(&meter.seconds)).into_iter().collect();
-    all.push(el("span", "object-counts").with("title", "Requests in the last minute").kids(counts));
+    all.push(el("span", "object-counts").with("title", &format!("Requests {span}")).kids(counts));
     all.extend((!meter.failure.is_empty()).then(|| el("span", "object-trouble object-failed").text(&meter.failure)));
     all
 }
@@ -190,8 +225,8 @@ fn chart(seconds: &[(u16, u16)]) -> Node {
         let drawn = seconds.iter().map(height).enumerate().filter(|(_, height)| *height != 0);
         el("path", class).with("d", &drawn.map(|(x, height)| format!("M{x} 0h1v{height}h-1z")).collect::<String>())
     };
-    stretched("object-chart", METER_SECONDS as u64, -most.cast_signed(), 2 * most)
+    stretched("object-chart", seconds.len() as u64, -most.cast_signed(), 2 * most)
         .kid(bars("is-good", |(answered, _)| -i32::from(*answered)))
         .kid(bars("is-bad", |(_, failed)| i32::from(*failed)))
-        .kid(el("path", "object-axis").with("d", &format!("M0 0H{METER_SECONDS}")))
+        .kid(el("path", "object-axis").with("d", &format!("M0 0H{}", seconds.len())))
 }

@@ -1,11 +1,12 @@
 //! Live figures: the objects that a note names, drawn as in the tab Objects.
 
-use super::Objects;
+use super::{Objects, sheet::chain_of};
+use crate::paint::{Node, el};
 use crate::reactive::{Effect, Memo, live_view};
 use crate::{dom, world_link::WorldLink};
 use leptos::prelude::*;
 use protocol::Subscription;
-use protocol::objects::{Card, ObjectsView};
+use protocol::objects::{App, Card, ObjectsView};
 use wasm_bindgen::JsCast;
 
 /// An object as the content format names it: `Deployment/web`.
@@ -31,14 +32,12 @@ pub fn Figures(body: NodeRef<leptos::html::Div>) -> impl IntoView {
 fn figure(world: WorldLink, only: Vec<Name>) -> impl IntoView {
     // The world reports on one view at a time.
     let is_live = Memo::new(move |_| world.inside.subscription.with(|now| matches!(now, Subscription::Objects(_))));
-    live_view(move || {
-        match is_live.get() {
+    live_view(move || match is_live.get() {
         true => view! { <Objects shown=Signal::derive(|| true) only=only.clone() /> }.into_any(),
         false => view! {
-            <div class="object-sheet"><p class="object-note">"This figure pauses while the tab Raft or Keys is open."</p></div>
+            <div class="object-sheet"><p class="object-note">"This figure pauses while the tab etcd is open."</p></div>
         }
         .into_any(),
-    }
     })
 }
 
@@ -48,7 +47,9 @@ pub(super) fn narrowed(mut view: ObjectsView, names: &[Name]) -> ObjectsView {
         names.iter().any(|name| name.split_once('/') == Some((card.subject.kind.as_str(), card.subject.name.as_str())))
     };
     for space in &mut view.spaces {
-        space.apps.retain(|app| app.cards().into_iter().any(is_named));
+        let has_named = |app: &App| app.cards().into_iter().any(is_named);
+        let chains: Vec<u64> = space.apps.iter().filter(|app| has_named(app)).filter_map(chain_of).collect();
+        space.apps.retain(|app| has_named(app) || chain_of(app).is_some_and(|chain| chains.contains(&chain)));
         space.shelf.retain(|chain| chain.iter().any(is_named));
         space.more = 0;
     }
@@ -57,7 +58,11 @@ pub(super) fn narrowed(mut view: ObjectsView, names: &[Name]) -> ObjectsView {
 }
 
 /// What a figure says while none of its objects exists.
-pub(super) fn absence(names: &[Name]) -> String {
-    let first = names.first().map(|name| name.replacen('/', " ", 1)).unwrap_or_default();
-    format!("Your cluster does not have the {first} now. Run the commands above to see it here.")
+pub(super) fn absence(names: &[Name]) -> Option<Node> {
+    let (kind, name) = names.first()?.split_once('/')?;
+    Some(el("p", "object-note").kids(vec![
+        el("span", "").text(&format!("Your cluster does not have the {kind} ")),
+        el("code", "").text(name),
+        el("span", "").text(" now. Run the commands above to see it here."),
+    ]))
 }

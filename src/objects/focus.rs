@@ -26,7 +26,10 @@ pub(super) fn keep_stop(host: &Element) {
 /// and right to the nearest one on that side.
 pub(super) fn step(host: &Element, key: &str) -> bool {
     let (Some(from), Ok(found)) = (focused(host), host.query_selector_all(&format!(".{STOP}"))) else { return false };
-    let all: Vec<Element> = (0..found.length()).filter_map(|at| found.get(at)?.dyn_into().ok()).collect();
+    let all: Vec<Element> = (0..found.length())
+        .filter_map(|at| found.get(at)?.dyn_into().ok())
+        .filter(|one: &Element| one.client_width() > 0)
+        .collect();
     let at = all.iter().position(|one| *one == from).unwrap_or(0);
     let (next, previous) = (all.get(at + 1), at.checked_sub(1).and_then(|at| all.get(at)));
     let here = Rect::of(&from);

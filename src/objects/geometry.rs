@@ -8,6 +8,8 @@ const ANCHOR: f64 = 19.0;
 const NEIGHBOURS: f64 = 22.0;
 /// The distance of a line from the column that it runs along.
 const LANE: f64 = 13.0;
+/// The same for a call between two tiers: half of their gap in the stylesheet.
+const CALL_LANE: f64 = 20.0;
 
 /// The place of a card, in pixels.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -79,6 +81,8 @@ pub(super) fn course(from: Rect, to: Rect, is_right: bool) -> Course {
             heading: (0.0, down),
         };
     }
+    // A line leaves a tall card below the lines that arrive there.
+    let y = if down > 0.0 && !is_right { y.max(from.bottom - 11.0) } else { y };
     let (x, end_x, lane, sign) = match is_right {
         true => (from.right, to.right, from.right.max(to.right) + LANE, -1.0),
         false => (from.left, to.left, from.left.min(to.left) - LANE, 1.0),
@@ -87,6 +91,31 @@ pub(super) fn course(from: Rect, to: Rect, is_right: bool) -> Course {
     let first = format!("L{}Q{} {}", at((bend, y)), at((lane, y)), at((lane, y + 5.0 * down)));
     let second = format!("L{}Q{} {}", at((lane, end_y - 5.0 * down)), at((lane, end_y)), at((bend, end_y)));
     Course { start: (x, y), way: format!("{first}{second}L{}", at(end)), end, heading: (sign, 0.0) }
+}
+
+/// The line from a card of one tier to a card of another, each given with its tier. It leaves on the right and arrives on
+/// the left, and passes above the tiers that are in its way.
+pub(super) fn call((from, from_tier): (Rect, Rect), (to, to_tier): (Rect, Rect)) -> Course {
+    let (start, end) = ((from.right, from.anchor()), (to.left, to.anchor()));
+    let (out, into, above) = (from_tier.right + CALL_LANE, to_tier.left - CALL_LANE, to_tier.top - 9.0);
+    let corners = match (into - out).abs() < CALL_LANE {
+        true => vec![start, (out, start.1), (out, end.1), end],
+        false => vec![start, (out, start.1), (out, above), (into, above), (into, end.1), end],
+    };
+    // The point at which the bend of a corner meets one of its sides.
+    let near = |(x, y): Point, other: Point| {
+        at((x + ((other.0 - x) / 2.0).clamp(-7.0, 7.0), y + ((other.1 - y) / 2.0).clamp(-7.0, 7.0)))
+    };
+    let bend = |three: &[Point]| format!("L{}Q{} {}", near(three[1], three[0]), at(three[1]), near(three[1], three[2]));
+    let way = corners.windows(3).map(bend).chain([format!("L{}", at(end))]).collect();
+    Course { start, way, end, heading: (1.0, 0.0) }
+}
+
+/// The line from a card to one that it uses, below its frame and indented.
+pub(super) fn branch(frame: Rect, to: Rect) -> Course {
+    let (x, end) = (frame.left + 8.0, (to.left, to.anchor()));
+    let way = format!("L{}Q{} {}L{}", at((x, end.1 - 5.0)), at((x, end.1)), at((x + 5.0, end.1)), at(end));
+    Course { start: (x, frame.bottom), way, end, heading: (1.0, 0.0) }
 }
 
 #[cfg(test)]
@@ -111,7 +140,7 @@ mod tests {
     #[test]
     fn a_line_goes_around_the_cards_between_its_ends() {
         check(card(200.0, 76.0), false, (219.0, 60.0), "L219 76");
-        check(card(200.0, 152.0), false, (200.0, 19.0), "L192 19Q187 19 187 24L187 166Q187 171 192 171L200 171");
+        check(card(200.0, 152.0), false, (200.0, 49.0), "L192 49Q187 49 187 54L187 166Q187 171 192 171L200 171");
         check(card(200.0, 152.0), true, (300.0, 19.0), "L308 19Q313 19 313 24L313 166Q313 171 308 171L300 171");
     }
 }

@@ -1,6 +1,6 @@
 //! Draws the lines between the cards, and the requests that move along them.
 
-use super::geometry::{Course, Point, Rect, at, course};
+use super::geometry::{Course, Point, Rect, at, branch, call, course};
 use crate::dom;
 use crate::paint::{Node, Painter, el};
 use protocol::objects::{Flight, Link, LinkState};
@@ -48,14 +48,21 @@ impl Lines {
     /// Draws the lines where the cards are now, and starts requests.
     pub fn draw(&mut self, host: &Element, layer: &Element, links: &[Link], flights: &[Flight]) {
         if self.drawings.is_none() {
-            self.drawings = dom::svg(layer, "svg", &[]).zip(dom::svg(layer, "svg", &[]));
+            self.drawings = el("svg", "").add_to(layer).zip(el("svg", "").add_to(layer));
         }
         let Some((lines, requests)) = &self.drawings else { return };
         let cards = &Cards::of(host, layer);
         let measure = |link: &Link| Some(line(&between(link.from, link.to, link.state, cards)?, link.state));
         // Measuring after a change of the document would lay it out again.
         let drawn = links.iter().filter_map(measure).collect();
-        let room = if dom::reduced_motion() { 0 } else { FLIGHTS_MAX.saturating_sub(requests.child_element_count()) };
+        // A live figure can be far away on its page.
+        let height = dom::document().and_then(|page| page.document_element()).map_or(0, |root| root.client_height());
+        let is_out_of_sight = cards.origin.bottom < 0.0 || cards.origin.top > height.into();
+        let room = if is_out_of_sight || dom::reduced_motion() {
+            0
+        } else {
+            FLIGHTS_MAX.saturating_sub(requests.child_element_count())
+        };
         let ways: Vec<_> =
             flights.iter().take(room as usize).filter_map(|one| Some((way(one, cards)?, one.end))).collect();
         self.painter.paint(lines, drawn);
@@ -70,12 +77,27 @@ fn between(from: u64, to: u64, state: LinkState, cards: &Cards) -> Option<Course
     let (from, to, origin) = (cards.get(from)?, cards.get(to)?, cards.origin);
     let around = |element: &Element, selector: &str| element.closest(selector).ok().flatten();
     let mut target = Rect::of(to).within(origin);
+    let source = Rect::of(from).within(origin);
+    // An image has no buttons.
+    if source.left == source.right {
+        return None;
+    }
     if state == LinkState::Blocked {
         target.left =
             around(to, ".object-fence").map_or(target.left - 9.0, |fence| Rect::of(&fence).within(origin).left);
     }
-    let is_right = [from, to].into_iter().any(|end| around(end, ".object-uses").is_some());
-    Some(course(Rect::of(from).within(origin), target, is_right))
+    let place = |element: &Element| Rect::of(element).within(origin);
+    let is_used = [from, to].map(|end| around(end, ".object-uses").is_some());
+    Some(
+        match (
+            around(from, ".object-tier").zip(around(to, ".object-tier")),
+            around(from, ".object-frame, .object-bare"),
+        ) {
+            (Some((one, other)), _) if one != other => call((source, place(&one)), (target, place(&other))),
+            (Some(_), Some(frame)) if is_used[1] => branch(place(&frame), target),
+            _ => course(source, target, is_used.contains(&true)),
+        },
+    )
 }
 
 fn cross((x, y): Point) -> String {
@@ -125,11 +147,13 @@ fn way(flight: &Flight, cards: &Cards) -> Option<(String, Point)> {
 fn fly(drawing: &Element, way: &str, end: Point, state: LinkState) {
     let has_failed = state != LinkState::Carries;
     let class = if has_failed { "object-flight failed" } else { "object-flight" };
-    let Some(group) = dom::svg(drawing, "g", &[("class", class)]) else { return };
-    dom::svg(&group, "path", &[("class", "object-dot"), ("d", way), ("pathLength", "100")]);
+    let mut paths = vec![el("path", "object-dot").with("d", way).with("pathLength", "100")];
     if has_failed {
-        dom::svg(&group, "path", &[("class", "object-tip"), ("d", &disc(end))]);
-        dom::svg(&group, "path", &[("class", "object-cross"), ("d", &cross(end))]);
+        paths.extend([
+            el("path", "object-tip").with("d", &disc(end)),
+            el("path", "object-cross").with("d", &cross(end)),
+        ]);
     }
+    let Some(group) = el("g", class).kids(paths).add_to(drawing) else { return };
     dom::after(FLIGHT_TIME, move || group.remove());
 }

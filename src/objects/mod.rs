@@ -5,7 +5,9 @@ mod details;
 mod figure;
 mod focus;
 mod geometry;
+mod image;
 mod lines;
+mod rollout;
 mod sheet;
 
 pub use figure::Figures;
@@ -43,20 +45,30 @@ struct Controls {
     view: Memo<Option<ObjectsView>>,
     opened: RwSignal<Option<Opened>>,
     host: NodeRef<leptos::html::Div>,
+    /// How often an image was asked for.
+    saves: RwSignal<u32>,
 }
 
 /// All objects, or `only` those of a live figure.
 #[component]
 pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
     let world: WorldLink = expect_context();
-    let absence = (!only.is_empty()).then(|| figure::absence(&only));
+    let absence = figure::absence(&only);
     let view = Memo::new(move |_| {
         let all = world.inside.objects.with(|packed| packed.open())?;
         Some(if only.is_empty() { all } else { figure::narrowed(all, &only) })
     });
     let opened = RwSignal::new(None::<Opened>);
     let (host, layer) = (NodeRef::<leptos::html::Div>::new(), NodeRef::<leptos::html::Div>::new());
-    let controls = Controls { world, layout: expect_context(), query: world.inside.objects_query, view, opened, host };
+    let controls = Controls {
+        world,
+        layout: expect_context(),
+        query: world.inside.objects_query,
+        view,
+        opened,
+        host,
+        saves: RwSignal::new(0),
+    };
     let size = RwSignal::new((0, 0));
     Effect::new(move |_| {
         if let Some(host) = host.get() {
@@ -64,9 +76,14 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
         }
     });
     let (painter, mut lines) = (Painter::default(), lines::Lines::default());
+    let mut saved = 0;
     let (mut flown, mut revealed) = (Packed::default(), None);
     Effect::new(move |_| {
-        let (Some(host), Some(layer), true) = (host.get(), layer.get(), shown.get()) else { return };
+        let (Some(host), Some(layer), true) =
+            (host.get(), layer.get(), shown.get() && !world.inside.is_page_hidden.get())
+        else {
+            return;
+        };
         size.track();
         let has_only_etcd = world.phase.get() == Phase::Ready && !world.has_kubernetes();
         let (opened, why) = (opened.get(), world.inside.why.get());
@@ -74,12 +91,15 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
             let details =
                 opened.as_ref().zip(view.as_ref()).map(|(opened, view)| details::draw(opened, view, why.as_ref()));
             let drawn = match &absence {
-                Some(words) if view.as_ref().is_none_or(|view| view.spaces.is_empty()) => vec![sheet::note(words)],
+                Some(note) if view.as_ref().is_none_or(|view| view.spaces.is_empty()) => vec![note.clone()],
                 _ => sheet::draw(view.as_ref(), opened.as_ref(), details, has_only_etcd),
             };
             painter.paint(&host, drawn);
             focus::keep_stop(&host);
             let (links, flights) = view.as_ref().map(|view| (&view.links[..], &view.flights[..])).unwrap_or_default();
+            if std::mem::replace(&mut saved, controls.saves.get()) != saved {
+                image::save(&host, || lines.draw(&host, &layer, links, &[]));
+            }
             // The requests of a view start only once, however often it is drawn.
             let packed = world.inside.objects.get_untracked();
             lines.draw(&host, &layer, links, if flown == packed { &[] } else { flights });
@@ -135,7 +155,15 @@ impl Controls {
             }
             "card" => self.open(number, Section::Status),
             "why" => self.open(number, Section::Why),
-            "send" => self.send(number),
+            "send" => self.send(number, None),
+            "rate" => {
+                if let Some((Ok(card), Ok(rate))) =
+                    object.split_once(' ').map(|(card, rate)| (card.parse(), rate.parse()))
+                {
+                    self.send(card, Some(rate));
+                }
+            }
+            "save" => self.saves.update(|count| *count += 1),
             "section" => Section::ALL.into_iter().filter(|one| one.label() == object).for_each(|one| self.show(one)),
             "close" => drop(self.close()),
             "put" => {
@@ -190,11 +218,15 @@ impl Controls {
         true
     }
 
-    fn send(self, id: u64) {
+    /// Changes the rate of the traffic to a Service. Without a rate, starts or stops it.
+    fn send(self, id: u64, rate: Option<u64>) {
         let found = self.view.with_untracked(|view| Some(sheet::find(view.as_ref()?, id)?.0.clone()));
-        if let Some((CardRole::Sender(is_on), subject)) = found.map(|card| (card.role, card.subject)) {
+        if let Some((CardRole::Sender(current), subject)) = found.map(|card| (card.role, card.subject)) {
             let (namespace, service) = (subject.namespace, subject.name);
-            self.world.send(&ToWorld::Input(Input::Traffic { namespace, service, is_on: !is_on }));
+            self.world.send(&ToWorld::Input(match rate {
+                Some(rate) => Input::TrafficRate { namespace, service, rate },
+                None => Input::Traffic { namespace, service, is_on: current.is_none() },
+            }));
         }
     }
 }

@@ -1,10 +1,10 @@
 //! Arranges the cards. A namespace has a row for each application: where requests come from, its Services, its workloads
-//! with their pods, and what these use.
+//! with their pods, and what these use. Applications that call each other form a chain instead, with a column for each tier.
 
 use super::card::{self, Look, stop};
-use super::{Opened, details};
+use super::{Opened, details, rollout};
 use crate::paint::{Node, el};
-use protocol::objects::{App, Card, ObjectsView, Space, Workload};
+use protocol::objects::{App, Card, Health, ObjectsView, Space, Workload};
 
 /// The key of a space, which is also the home of the cards on its shelf.
 fn key(space: &Space) -> u64 {
@@ -17,6 +17,11 @@ pub(super) fn find(view: &ObjectsView, id: u64) -> Option<(&Card, u64)> {
         let in_apps = space.apps.iter().flat_map(|app| app.cards().into_iter().map(|card| (card, app.id)));
         in_apps.chain(space.shelf.iter().flatten().map(|card| (card, key(space)))).find(|(card, _)| card.id == id)
     })
+}
+
+/// The chain that an application is part of.
+pub(super) fn chain_of(app: &App) -> Option<u64> {
+    app.tier.map(|tier| tier.chain)
 }
 
 pub(super) fn note(words: &str) -> Node {
@@ -33,7 +38,7 @@ pub(super) fn draw(
     let view = match view {
         _ if has_only_etcd => {
             return vec![note(
-                "This cluster has no Kubernetes, so it has no objects. Choose New cluster to start one that has.",
+                "This cluster has no Kubernetes, so it has no objects. Start a new cluster with Kubernetes to see them.",
             )];
         }
         Some(view) if view.spaces.is_empty() => {
@@ -49,6 +54,15 @@ pub(super) fn draw(
     let stale = view.is_stale.then(|| note("etcd is not running. These are the objects that it had last."));
     let mut all: Vec<Node> = stale.into_iter().chain(view.spaces.iter().map(|space| sheet.space(space))).collect();
     all.extend((view.more > 0).then(|| note(&format!("There is no room for {} more namespaces.", view.more))));
+    if view.spaces.iter().any(|space| space.cards().next().is_some()) {
+        let icon = card::icon("M8 2v8M4.5 7 8 10.5 11.5 7M2.5 13.5h11");
+        all.push(
+            stop("object-save", "save")
+                .with("title", "Save as image")
+                .kid(icon)
+                .kid(el("span", "").text("Save as image")),
+        );
+    }
     all.extend(sheet.details);
     all
 }
@@ -70,22 +84,32 @@ impl Sheet {
     }
 
     fn space(&mut self, space: &Space) -> Node {
-        let (kind, name) = if space.name.is_empty() { ("In no namespace", "") } else { ("Namespace", &*space.name) };
+        let (kind, name) =
+            if space.name.is_empty() { ("Cluster-wide, in no namespace", "") } else { ("Namespace", &*space.name) };
         let head = stop("object-space-head", &format!("space {}", space.name))
             .with("aria-expanded", if space.is_open { "true" } else { "false" })
             .kid(el("span", "object-kind").text(kind))
             .kid(el("span", "object-name").text(name))
             .kid(el("span", "object-facts").text(&space.summary));
         let mut class = String::from("object-space");
-        let has_front = space.apps.iter().any(|app| !app.entries.is_empty() || !app.services.is_empty());
-        let has_uses = space.apps.iter().flat_map(|app| &app.workloads).any(|workload| !workload.uses.is_empty());
-        for (is_so, word) in [(space.is_open, " is-open"), (has_front, " has-front"), (has_uses, " has-uses")] {
+        let rows = || space.apps.iter().filter(|app| app.tier.is_none());
+        let has_front = rows().any(|app| !app.entries.is_empty() || !app.services.is_empty());
+        let has_uses = rows().flat_map(|app| &app.workloads).any(|workload| !workload.uses.is_empty());
+        for (is_so, word) in [
+            (space.is_open, " is-open"),
+            (has_front, " has-front"),
+            (has_uses, " has-uses"),
+            (space.cards().next().is_none(), " is-empty"),
+        ] {
             class.push_str(if is_so { word } else { "" });
         }
         let mut kids = vec![head];
-        for app in &space.apps {
-            kids.push(self.app(app));
-            kids.extend(self.details_at(app.id));
+        for apps in space.apps.chunk_by(|one, next| chain_of(one).is_some() && chain_of(one) == chain_of(next)) {
+            kids.push(match chain_of(&apps[0]) {
+                Some(chain) => self.chain(apps).key(chain),
+                None => self.app("object-app", &apps[0]),
+            });
+            kids.extend(apps.iter().find_map(|app| self.details_at(app.id)));
         }
         if !space.shelf.is_empty() {
             let chain = |chain: &Vec<Card>| {
@@ -106,7 +130,13 @@ impl Sheet {
         el("div", &class).key(key(space)).kids(kids)
     }
 
-    fn app(&self, app: &App) -> Node {
+    fn chain(&self, apps: &[App]) -> Node {
+        let tier =
+            |apps: &[App]| el("div", "object-tier").kids(apps.iter().map(|app| self.app("object-part", app)).collect());
+        el("div", "object-chain").kids(apps.chunk_by(|one, next| one.tier == next.tier).map(tier).collect())
+    }
+
+    fn app(&self, class: &str, app: &App) -> Node {
         let mut services = Vec::new();
         for service in &app.services {
             services.push(card::draw(service, Look::Box, self.opened));
@@ -116,7 +146,7 @@ impl Sheet {
                 services.push(why.key(!service.id).text("Why?"));
             }
         }
-        el("div", "object-app")
+        el("div", class)
             .key(app.id)
             .kid(self.cards("object-column object-entries", &app.entries, Look::Box))
             .kid(el("div", "object-column object-services").kids(services))
@@ -129,7 +159,11 @@ impl Sheet {
         for group in &workload.groups {
             let head = group.card.as_ref().map(|card| card::draw(card, Look::Group, self.opened));
             let pods = group.pods.iter().map(|pod| card::draw(pod, Look::Row, self.opened));
-            let class = if head.is_some() { "object-pods is-grouped" } else { "object-pods" };
+            let class = match &group.card {
+                Some(card) if card.health != Health::Idle || !group.pods.is_empty() => "object-pods is-grouped",
+                Some(_) => "object-pods is-over",
+                None => "object-pods",
+            };
             let key = group.card.as_ref().map_or(1, |card| card.id);
             inner.push(el("div", class).key(key).kids(head.into_iter().chain(pods).collect()));
         }
@@ -137,10 +171,15 @@ impl Sheet {
         let inner = el("div", if workload.policies.is_empty() { "object-inner" } else { "object-inner object-fence" })
             .kids(inner);
         let frame = match &workload.card {
-            Some(card) if card.health == protocol::objects::Health::Missing => {
+            Some(card) if card.health == Health::Missing => {
                 el("div", "object-column").kid(card::draw(card, Look::Box, self.opened))
             }
-            Some(card) => el("div", "object-frame").kid(card::draw(card, Look::Head, self.opened)).kid(inner),
+            Some(card) => {
+                el("div", if card.health == Health::Bad { "object-frame is-troubled" } else { "object-frame" })
+                    .kid(card::draw(card, Look::Head, self.opened))
+                    .kid(inner)
+                    .kids_after(rollout::draw(&workload.rollout))
+            }
             None => el("div", "object-bare").kid(inner),
         };
         el("div", "object-workload").key(workload.id).kid(frame).kid(self.cards(

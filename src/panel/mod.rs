@@ -53,7 +53,7 @@ pub fn Open(name: Part) -> impl IntoView {
         move || {
             world.selected.set(None);
             // Returns the focus to its previous element, or to the visible view.
-            let drawn = ["diagram", "raft"].map(|id| format!("#view-{id}:not([hidden]) [data-component=\"{name}\"]"));
+            let drawn = ["diagram", "etcd"].map(|id| format!("#view-{id}:not([hidden]) [data-component=\"{name}\"]"));
             let tab = ".views [aria-selected=true]";
             let page = dom::document();
             let find = |selector: &str| page.as_ref().and_then(|page| page.query_selector(selector).ok().flatten());

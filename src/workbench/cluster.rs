@@ -2,7 +2,7 @@
 
 use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on};
 use crate::{
-    dom, key_view,
+    dom, etcd_view,
     layout::{ClusterView, Layout, Pane, Tab, TabList, piece},
     new_cluster::NewCluster,
     panel::Panel,
@@ -16,13 +16,8 @@ use leptos::prelude::*;
 use protocol::{MemberView, Power, Role, Subscription};
 
 /// The tabs for [`ClusterView::ALL`].
-static VIEWS: [Tab; 5] = [
-    ("view-diagram", "Diagram"),
-    ("view-objects", "Objects"),
-    ("view-raft", "Raft"),
-    ("view-keys", "Keys"),
-    ("view-files", "Files"),
-];
+static VIEWS: [Tab; 4] =
+    [("view-diagram", "Diagram"), ("view-objects", "Objects"), ("view-etcd", "etcd"), ("view-files", "Files")];
 
 /// The views of the cluster, with the timeline below them and the panel of a component beside them.
 #[component]
@@ -35,13 +30,18 @@ pub fn ClusterPane() -> impl IntoView {
     let figure = figure.and_then(|name| ClusterView::named(&name));
     let chosen = layout.view;
     figure.into_iter().for_each(|view| chosen.set(view));
-    let query = RwSignal::new(key_view::first_query());
-    let shows = move |view: ClusterView| Signal::derive(move || chosen.get() == view);
+    let query = RwSignal::new(etcd_view::first_query());
+    let half = figure.filter(|_| router.asked("view=").as_deref() != Some("etcd"));
+    let shows =
+        move |view: ClusterView| Signal::derive(move || chosen.get().tab() == view && layout.shows(Pane::Cluster));
     // The world only reports on the visible view.
     let look = Memo::new(move |_| match chosen.get() {
         ClusterView::Objects if layout.shows(Pane::Cluster) => Subscription::Objects(world.inside.objects_query.get()),
-        ClusterView::Raft if layout.shows(Pane::Cluster) => Subscription::Raft,
-        ClusterView::Keys if layout.shows(Pane::Cluster) => query.with(key_view::look),
+        ClusterView::Raft | ClusterView::Keys if layout.shows(Pane::Cluster) => match half {
+            Some(ClusterView::Keys) => Subscription::Keys(query.get()),
+            _ if query.with(|query| query.member.is_empty()) => Subscription::Raft,
+            _ => Subscription::Etcd(query.get()),
+        },
         _ if world.inside.figures.get() > 0 => Subscription::Objects(world.inside.objects_query.get()),
         _ => Subscription::Nothing,
     });
@@ -65,7 +65,7 @@ pub fn ClusterPane() -> impl IntoView {
                     {live_view(move || {
                         // The Playground has the files in a pane of their own.
                         let tabs: &[Tab] = if layout.is_playground() { &VIEWS[..VIEWS.len() - 1] } else { &VIEWS };
-                        view! { <TabList label="Cluster views" tabs chosen=Signal::derive(move || chosen.get() as usize) choose=Callback::new(move |at: usize| chosen.set(ClusterView::ALL[at])) /> }.into_any()
+                        view! { <TabList label="Cluster views" tabs chosen=Signal::derive(move || chosen.get().tab() as usize) choose=Callback::new(move |at: usize| chosen.set(ClusterView::ALL[at])) /> }.into_any()
                     })}
                 </div>
                 {router.embedded.then(|| view! { <NewCluster /><ShareButton /> })}
@@ -77,8 +77,7 @@ pub fn ClusterPane() -> impl IntoView {
                 <div class="object-pane" id="view-objects" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != ClusterView::Objects)>
                     {once_opened(shows(ClusterView::Objects), View::Objects(shows(ClusterView::Objects)))}
                 </div>
-                {piece(move || inside("view-raft", shows(ClusterView::Raft), View::Raft(shows(ClusterView::Raft))).into_any())}
-                {piece(move || inside("view-keys", shows(ClusterView::Keys), View::Keys(shows(ClusterView::Keys), query)).into_any())}
+                {piece(move || inside("view-etcd", shows(ClusterView::Raft), View::Etcd(shows(ClusterView::Raft), query, half)).into_any())}
                 <div class="inside" id="view-files" role="tabpanel" aria-labelledby="tab-view-files" hidden=live_flag(move || chosen.get() != ClusterView::Files)></div>
                 {piece(super::front::poster)}
                 {piece(|| view! { <Starting /><Announcer /> }.into_any())}

@@ -1,6 +1,6 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
-use crate::reactive::RwSignal;
+use crate::{dom, reactive::RwSignal};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};
 
@@ -9,6 +9,8 @@ use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why
 pub struct InsideSignals {
     /// The current subscription.
     pub subscription: RwSignal<Subscription>,
+    /// Whether the browser shows something else, so that the views need not draw.
+    pub is_page_hidden: RwSignal<bool>,
     pub raft: RwSignal<RaftView>,
     pub keys: RwSignal<KeysView>,
     pub objects: RwSignal<Packed<ObjectsView>>,
@@ -27,7 +29,12 @@ pub struct InsideSignals {
 
 impl InsideSignals {
     pub fn new() -> Self {
+        let is_page_hidden = RwSignal::new(dom::document().is_some_and(|page| page.hidden()));
+        if let Some(page) = dom::document() {
+            dom::listen(&page.clone(), "visibilitychange", move |_: web_sys::Event| is_page_hidden.set(page.hidden()));
+        }
         Self {
+            is_page_hidden,
             subscription: RwSignal::default(),
             raft: RwSignal::default(),
             keys: RwSignal::default(),

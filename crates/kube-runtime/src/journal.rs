@@ -7,7 +7,7 @@ use std::collections::VecDeque;
 use std::net::SocketAddrV4;
 use std::sync::Arc;
 
-/// The most passages that a node remembers: a minute of [`LOADS_MAX`] loads.
+/// The most passages that a node remembers: a minute of [`LOADS_MAX`] loads at the usual rate.
 const PASSAGES_MAX: usize = 1_024;
 /// The most loads of a node. Another one ends the oldest.
 pub const LOADS_MAX: usize = 4;
@@ -104,9 +104,16 @@ pub struct Load {
     pub service: String,
     /// The Service's address; `None` ends the load.
     pub to: Option<SocketAddrV4>,
+    /// Requests a second.
+    pub rate: u64,
 }
 
 impl Journal {
+    /// The time before which it may have forgotten passages.
+    pub fn forgotten_before(&self) -> Option<Time> {
+        self.passages.front().filter(|_| self.passages.len() == PASSAGES_MAX).map(|oldest| oldest.at)
+    }
+
     /// Adds the passage of a new flow.
     pub fn add(&mut self, passage: Passage) {
         if self.passages.len() == PASSAGES_MAX {

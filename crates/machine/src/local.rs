@@ -241,7 +241,11 @@ impl Machine for Local {
             }
             Input::Files(_) | Input::Fetched { .. } => self.inbox.add(input),
             Input::Outside(_) => {}
-            Input::Fault { .. } | Input::Drop { .. } | Input::Delay { .. } | Input::Traffic { .. } => {}
+            Input::Fault { .. }
+            | Input::Drop { .. }
+            | Input::Delay { .. }
+            | Input::Traffic { .. }
+            | Input::TrafficRate { .. } => {}
         }
     }
 

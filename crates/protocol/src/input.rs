@@ -43,6 +43,9 @@ pub enum Input {
     Fetched { address: String, gzip: Bytes },
     /// A message of a real client of `kubarium up`: an encoded `machine_api::Outside`.
     Outside(Vec<u8>),
+    /// Like [`Self::Traffic`], with a number of requests a second, up to the highest of
+    /// [`crate::objects::TRAFFIC_RATES`].
+    TrafficRate { namespace: String, service: String, rate: u64 },
 }
 
 /// A fault that can be injected into a component, or the end of one.

@@ -16,6 +16,8 @@ pub enum Subscription {
     Raft,
     Keys(KeysQuery),
     Objects(ObjectsQuery),
+    /// Both [`Self::Raft`] and [`Self::Keys`].
+    Etcd(KeysQuery),
 }
 
 /// The contents of a view.

@@ -7,10 +7,15 @@ use std::marker::PhantomData;
 
 /// How many requests "Send traffic" sends in a second ([`crate::Input::Traffic`]).
 pub const TRAFFIC_RATE: u64 = 4;
-/// After how many minutes it ends by itself, because a stored session has to simulate every request again.
-pub const TRAFFIC_MINUTES: u64 = 15;
-/// How many seconds of traffic a [`Meter`] covers.
+/// The rates to choose from ([`crate::Input::TrafficRate`]).
+pub const TRAFFIC_RATES: [u64; 3] = [TRAFFIC_RATE, 20, 100];
+/// The most seconds of traffic that a [`Meter`] covers.
 pub const METER_SECONDS: usize = 60;
+
+/// After how many minutes traffic at a rate ends by itself, because a stored session has to simulate every request again.
+pub const fn traffic_minutes(rate: u64) -> u64 {
+    if rate > TRAFFIC_RATE { 5 } else { 15 }
+}
 
 /// An encoded value. The page decodes it in the part that shows it, which keeps that code out of the first download.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -49,6 +54,8 @@ pub struct ObjectsView {
     pub links: Vec<Link>,
     /// Some of the requests that were answered or failed since the previous view.
     pub flights: Vec<Flight>,
+    /// That of the query which this view answers.
+    pub selected: Option<Subject>,
     /// Those of the selected object; `None` if it does not exist.
     pub details: Option<ObjectDetails>,
 }
@@ -78,6 +85,26 @@ pub struct App {
     /// Services, and clients that use the address of a pod.
     pub services: Vec<Card>,
     pub workloads: Vec<Workload>,
+    /// Set if it calls another application of its namespace, or is called by one.
+    pub tier: Option<Tier>,
+}
+
+/// A place in a chain of calls. The applications of a chain follow each other in [`Space::apps`], sorted by depth.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Tier {
+    pub chain: u64,
+    /// The number of calls that lead here.
+    pub depth: u32,
+}
+
+/// The pods of a Deployment at one moment of a rollout.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RolloutStep {
+    /// Those of earlier revisions.
+    pub old: u32,
+    /// Those of the latest revision that are not ready, and those that are.
+    pub starting: u32,
+    pub ready: u32,
 }
 
 /// An object that owns pods, or pods without an owner.
@@ -90,6 +117,8 @@ pub struct Workload {
     pub policies: Vec<Card>,
     /// What it refers to, and what refers to it.
     pub uses: Vec<Card>,
+    /// The course of its latest rollout; empty once etcd has compacted that.
+    pub rollout: Vec<RolloutStep>,
 }
 
 /// The pods of a ReplicaSet or Job, or those of the workload itself.
@@ -126,10 +155,10 @@ pub enum CardRole {
     Object,
     /// The pods of the subject that have no card of their own.
     Fold,
-    /// The subject as a client that has recently sent requests.
+    /// The subject as a client that has recently sent requests, and has no other card in the namespace.
     Caller,
-    /// The console's machine as a client of the Service that is the subject, and whether it keeps sending requests.
-    Sender(bool),
+    /// The console's machine as a client of the Service that is the subject, with its rate while it sends requests.
+    Sender(Option<u64>),
 }
 
 /// The state of an object at a glance.
@@ -147,9 +176,11 @@ pub enum Health {
     Missing,
 }
 
-/// The requests of the last [`METER_SECONDS`] that reached a card.
+/// The recent requests that reached a card.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Meter {
+    /// How many seconds it covers. The nodes remember less than [`METER_SECONDS`] of heavy traffic.
+    pub span: usize,
     pub answered: u32,
     pub failed: u32,
     /// For a Service: the answered and the failed requests of each second, oldest first.

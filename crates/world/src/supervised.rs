@@ -58,7 +58,7 @@ pub(crate) struct Supervision {
     /// Notes the manifests of a node after a button has moved one.
     note_manifests: fn(&mut World, &str, &Files),
     /// Starts or ends the traffic to a Service, by namespace and name.
-    pub send_traffic: fn(&mut World, &str, &str, bool),
+    pub send_traffic: fn(&mut World, &str, &str, Option<u64>),
     pub visiting: crate::kubernetes::Visiting,
 }
 

@@ -22,7 +22,7 @@ pub(crate) fn members(cluster: &Cluster) -> Vec<MemberView> {
 }
 
 pub(crate) fn server_view(cluster: &Cluster, member: &Member) -> View {
-    cluster.server(member.node).map(etcd::server::Server::view).unwrap_or_default()
+    cluster.server(member.node).map(etcd::server::Server::view_with_disk).unwrap_or_default()
 }
 
 /// The state of the process at a node.

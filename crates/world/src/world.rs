@@ -342,12 +342,17 @@ impl World {
                 }
             }
             Typed::Traffic { namespace, service, is_on } => {
-                if let Some(supervision) = self.supervision {
-                    (supervision.send_traffic)(self, namespace, service, *is_on);
-                }
+                self.send_traffic(namespace, service, is_on.then_some(protocol::objects::TRAFFIC_RATE));
             }
+            Typed::TrafficRate { namespace, service, rate } => self.send_traffic(namespace, service, Some(*rate)),
             Typed::Outside(message) => self.receive_from_outside(message),
             at_terminal => self.machine.input(at_terminal),
+        }
+    }
+
+    fn send_traffic(&mut self, namespace: &str, service: &str, rate: Option<u64>) {
+        if let Some(supervision) = self.supervision {
+            (supervision.send_traffic)(self, namespace, service, rate);
         }
     }
 

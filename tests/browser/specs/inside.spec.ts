@@ -2,7 +2,8 @@
 import type { Page } from '@playwright/test';
 import { excess, expect, MEMBERS, test, violations } from '../support/site';
 
-async function view(page: Page, name: 'Diagram' | 'Raft' | 'Keys') {
+async function view(page: Page) {
+  const name = 'etcd';
   await page.getByRole('tablist', { name: 'Cluster views' }).getByRole('tab', { name }).click();
   return page.getByRole('tabpanel', { name });
 }
@@ -10,7 +11,7 @@ async function view(page: Page, name: 'Diagram' | 'Raft' | 'Keys') {
 test('the ring shows who leads, and the logs stand side by side', async ({ site, page }) => {
   await site.ready();
   const leader = await site.leader();
-  const raft = await view(page, 'Raft');
+  const raft = await view(page);
   expect(await site.leader()).toBe(leader);
   await site.outputOf('etcdctl put greeting hello');
   const logs = raft.getByRole('table', { name: /^Logs side by side/ });
@@ -25,7 +26,7 @@ test('the ring shows who leads, and the logs stand side by side', async ({ site,
 test('an election whose vote requests are dropped by keys comes to nothing until the next', async ({ site, page }) => {
   await site.ready();
   const leader = await site.leader();
-  const raft = await view(page, 'Raft');
+  const raft = await view(page);
   await site.act(leader, 'Kill');
   await page.getByRole('button', { name: 'Close the details' }).click();
   const next = raft.getByRole('button', { name: 'Stop at the next message' });
@@ -53,7 +54,7 @@ test('a key tells its history with differences, and a lease runs down', async ({
   const spec = (replicas: number) => `'{"kind":"ReplicaSet","spec":{"replicas":${replicas},"paused":false}}'`;
   const key = '/registry/replicasets/default/web';
   await site.outputOf(`etcdctl put ${key} ${spec(1)}; etcdctl put ${key} ${spec(3)}; etcdctl put flat one`);
-  const keys = await view(page, 'Keys');
+  const keys = await view(page);
   await keys.getByRole('button', { name: /^replicasets\// }).press('Enter');
   await keys.getByRole('button', { name: /^default\// }).press('Enter');
   await keys.getByRole('button', { name: /^web/ }).press('Enter');
@@ -90,19 +91,42 @@ test('the views have no violations and fit, also on a phone', async ({ site, pag
   await site.ready();
   await site.outputOf('etcdctl put /registry/a one; etcdctl put /registry/a two; etcdctl lease grant 60 > /dev/null');
   await page.goto('cluster');
-  const raft = await view(page, 'Raft');
+  const raft = await view(page);
   await site.leader();
   await raft.getByRole('button', { name: 'Stop at the next message' }).click();
   await expect(raft.getByRole('table', { name: /^Logs side by side/ })).toContainText('put /registry/a');
-  const keys = await view(page, 'Keys');
+  const keys = await view(page);
   await keys.getByRole('button', { name: /^a/ }).click();
   await expect(keys.getByRole('deletion')).toHaveText(/one/);
   for (const viewport of [{ width: 1280, height: 800 }, { width: 390, height: 844 }]) {
     await page.setViewportSize(viewport);
-    for (const name of ['Keys', 'Raft'] as const) {
-      await view(page, name);
-      expect(await violations(page), `${name}, ${viewport.width} wide`).toEqual([]);
-      expect(await excess(page)).toBeLessThanOrEqual(0);
-    }
+    expect(await violations(page), `${viewport.width} wide`).toEqual([]);
+    expect(await excess(page)).toBeLessThanOrEqual(0);
   }
+});
+
+test('the only member of a cluster has no ring, and keeps its log when it is stopped', async ({ site, page }) => {
+  await site.ready('tour');
+  const etcd = await view(page);
+  await expect(etcd.getByRole('button', { name: /^apiregistration|^clusterroles\// }).first()).toBeInViewport();
+  await etcd.getByRole('button', { name: 'controlplane', exact: true }).click();
+  await site.act('etcd controlplane', 'Stop');
+  await etcd.getByRole('button', { name: 'Raft log' }).click();
+  await expect(etcd.getByRole('cell', { name: 'on its disk' }).first()).toBeInViewport();
+});
+
+test('the worker waits for a page that does not read its messages', async ({ site, page }) => {
+  await site.ready();
+  const sent = await page.workers()[0].evaluate(async () => {
+    let count = 0;
+    // No message reaches the page, so it answers none.
+    Object.assign(self, { postMessage: () => (count += 1) });
+    const wait = async () => {
+      for (let turn = 0; turn < 40; turn += 1) await new Promise((done) => setTimeout(done, 16));
+      return count;
+    };
+    return [await wait(), await wait()];
+  });
+  expect(sent[0]).toBeGreaterThan(0);
+  expect(sent[1]).toBe(sent[0]);
 });

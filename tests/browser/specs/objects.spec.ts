@@ -131,6 +131,23 @@ test('a live figure shows what its block has created, and nothing else', async (
   await expect(figure.getByRole('button', { name: /^Service florist,/ })).toContainText(/\d+ answered/);
   await expect(figure.getByRole('button', { name: /^Pod / })).toHaveCount(2);
   expect(await violations(page, '.live')).toEqual([]);
-  await page.getByRole('tab', { name: 'Raft', exact: true }).click();
+  await page.getByRole('tab', { name: 'etcd', exact: true }).click();
   await expect(figure).toContainText('pauses');
+});
+
+test('workloads that name each other form a chain, which can be saved as an image', async ({ site, page }) => {
+  await site.ready('tour');
+  const view = await objects(page);
+  await site.outputOf('kubectl create deployment api --image=nginx; kubectl expose deployment api --port=80');
+  await site.outputOf('kubectl set env deployment api DB_HOST=db; kubectl set env deployment web API=http://api; kubectl rollout status deployment web');
+  await expect(view.locator('.object-tier')).toHaveText([/Deployment web,/, /Deployment api,/, /Service db,.*named in DB_HOST.*does not exist/]);
+  await expect(view.getByRole('img', { name: /^The latest rollout/ }).first()).toBeVisible();
+  await button(page, 'Send traffic to website').click();
+  await button(page, '20/s').click();
+  await expect(button(page, '20/s')).toHaveAttribute('aria-pressed', 'true');
+  const download = page.waitForEvent('download');
+  await view.getByRole('button', { name: 'Save as image' }).click();
+  expect((await download).suggestedFilename()).toBe('kubarium.png');
+  await check(page, 'chain');
+  expect(await violations(page, '.object-view')).toEqual([]);
 });

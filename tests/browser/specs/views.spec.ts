@@ -7,8 +7,8 @@ const coming = 'Loading this part of the page…';
 test('a view that is still on its way says so, and then stands there', async ({ site, page }) => {
   const come = await hold(page, PART);
   await site.ready();
-  await page.getByRole('tab', { name: 'Raft', exact: true }).click();
-  const raft = page.getByRole('tabpanel', { name: 'Raft' });
+  await page.getByRole('tab', { name: 'etcd', exact: true }).click();
+  const raft = page.getByRole('tabpanel', { name: 'etcd' });
   await expect(raft.getByRole('status')).toHaveText(coming);
   expect(await violations(page)).toEqual([]);
   await page.keyboard.press('Control+k');
@@ -25,8 +25,8 @@ test('the part comes by itself when the cluster stands, and once', async ({ site
   await site.ready();
   const parts = () => fetched.filter((path) => path.endsWith('kubarium-site_views.wasm'));
   await expect.poll(() => parts().length).toBe(1);
-  await page.getByRole('tab', { name: 'Keys', exact: true }).click();
-  await expect(page.getByRole('tabpanel', { name: 'Keys' }).getByRole('combobox')).toBeVisible();
+  await page.getByRole('tab', { name: 'etcd', exact: true }).click();
+  await expect(page.getByRole('tabpanel', { name: 'etcd' }).getByRole('combobox')).toBeVisible();
   expect(parts().length).toBe(1);
 });
 
@@ -36,8 +36,8 @@ test.describe('when the part does not come', () => {
   test('only who opens such a view hears of it, and can try again', async ({ site, page }) => {
     await page.route(PART, (route) => route.abort());
     await site.ready();
-    await page.getByRole('tab', { name: 'Raft', exact: true }).click();
-    const raft = page.getByRole('tabpanel', { name: 'Raft' });
+    await page.getByRole('tab', { name: 'etcd', exact: true }).click();
+    const raft = page.getByRole('tabpanel', { name: 'etcd' });
     await expect(raft.getByRole('alert')).toContainText('could not be loaded');
     await page.unroute(PART);
     await raft.getByRole('button', { name: 'Try again' }).click();

@@ -48,8 +48,8 @@ test('on a bare machine the quick start brings the first member', async ({ site,
   await begin(site, page, /^A bare machine/);
   await expect(nobody(page)).toBeVisible();
   await expect(site.component('etcd-0')).toHaveCount(0);
-  await page.getByRole('tab', { name: 'Keys', exact: true }).click();
-  await expect(page.getByRole('tabpanel', { name: 'Keys' })).toContainText('Start it in the console.');
+  await page.getByRole('tab', { name: 'etcd', exact: true }).click();
+  await expect(page.getByRole('tabpanel', { name: 'etcd' })).toContainText('Start it in the console.');
   await page.getByRole('tab', { name: 'Diagram', exact: true }).click();
   await expect(site.log).not.toContainText('etcdutl');
 

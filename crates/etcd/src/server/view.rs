@@ -197,6 +197,21 @@ impl Server {
         }
         view
     }
+
+    /// Like [`Self::view`], but a member that is not running shows the Raft log on its disk.
+    pub fn view_with_disk(&self) -> View {
+        let (view, wal) = (self.view(), &self.disk.wal);
+        if view.running {
+            return view;
+        }
+        let (first_index, last_index) = (raft::Storage::first_index(wal), raft::Storage::last_index(wal));
+        View { first_index, last_index, commit: wal.hard_state().commit, entries: latest(wal.log()), ..view }
+    }
+}
+
+fn latest(log: &[raft::Entry]) -> Vec<EntryView> {
+    let entry = |entry: &raft::Entry| EntryView { index: entry.index, term: entry.term, words: words(entry) };
+    log.iter().skip(log.len().saturating_sub(ENTRIES)).map(entry).collect()
 }
 
 impl Process {
@@ -219,9 +234,7 @@ impl Process {
         view.first_index = basic.first_index;
         view.last_index = basic.last_index;
         view.election = (basic.election_elapsed, basic.election_timeout);
-        let log = self.raft.storage().log();
-        let entry = |entry: &raft::Entry| EntryView { index: entry.index, term: entry.term, words: words(entry) };
-        view.entries = log.iter().skip(log.len().saturating_sub(ENTRIES)).map(entry).collect();
+        view.entries = latest(self.raft.storage().log());
         let progress = self.raft.status().progress;
         view.progress = progress
             .iter()

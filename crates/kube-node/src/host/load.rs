@@ -6,10 +6,9 @@ use container_api::{Packet, PacketRequest};
 use kube_runtime::client::Out;
 use kube_runtime::journal::{LOADS_MAX, Load};
 use net::HttpRequest;
-use protocol::objects::{TRAFFIC_MINUTES, TRAFFIC_RATE};
+use protocol::objects::{TRAFFIC_RATE, TRAFFIC_RATES, traffic_minutes};
 use sim::{Micros, Time};
 
-const INTERVAL: Micros = Micros(1_000_000 / TRAFFIC_RATE);
 /// How long a request waits for its response.
 const TIMEOUT: Micros = Micros::secs(2);
 
@@ -23,7 +22,7 @@ pub(super) struct Sending {
 
 impl Host {
     /// Starts or ends the load on a Service.
-    pub(super) fn set_load(&mut self, load: Load) {
+    pub(super) fn set_load(&mut self, mut load: Load) {
         self.loads.retain(|known| (&known.load.namespace, &known.load.service) != (&load.namespace, &load.service));
         if load.to.is_none() {
             return;
@@ -31,7 +30,14 @@ impl Host {
         if self.loads.len() == LOADS_MAX {
             self.loads.remove(0);
         }
-        self.loads.push(Sending { load, next: self.now, until: self.now + Micros::secs(60 * TRAFFIC_MINUTES) });
+        let [.., highest] = TRAFFIC_RATES;
+        load.rate = load.rate.clamp(1, highest);
+        // With several heavy loads, the journal would forget requests before they time out.
+        if load.rate > TRAFFIC_RATE {
+            self.loads.iter_mut().for_each(|other| other.load.rate = TRAFFIC_RATE);
+        }
+        let until = self.now + Micros::secs(60 * traffic_minutes(load.rate));
+        self.loads.push(Sending { load, next: self.now, until });
     }
 
     /// Sends the requests that are due.
@@ -40,7 +46,7 @@ impl Host {
         self.loads.retain(|sending| now < sending.until);
         let mut due = Vec::new();
         for sending in self.loads.iter_mut().filter(|sending| sending.next <= now) {
-            sending.next = now + INTERVAL;
+            sending.next = now + Micros(1_000_000 / sending.load.rate);
             due.extend(sending.load.to);
         }
         for to in due {

@@ -1,4 +1,4 @@
-//! The contents of the page's Raft and key views, read from the simulation without changing it.
+//! The contents of the page's view of etcd, read from the simulation without changing it.
 
 mod keys;
 mod message_faults;
@@ -38,22 +38,19 @@ impl Observer {
             self.watches_shown.clone_from(&watches);
             out.push(FromWorld::Inside(Inside::Watches(watches)));
         }
-        match &self.view {
-            Subscription::Nothing | Subscription::Objects(_) => {}
-            Subscription::Raft => {
-                self.recent_events.read_trace(cluster);
-                let view = raft::view(cluster, self.recent_events.latest(), slow);
-                if self.raft_shown.as_ref() != Some(&view) {
-                    self.raft_shown = Some(view.clone());
-                    out.push(FromWorld::Inside(Inside::Raft(view)));
-                }
+        if matches!(self.view, Subscription::Raft | Subscription::Etcd(_)) {
+            self.recent_events.read_trace(cluster);
+            let view = raft::view(cluster, self.recent_events.latest(), slow);
+            if self.raft_shown.as_ref() != Some(&view) {
+                self.raft_shown = Some(view.clone());
+                out.push(FromWorld::Inside(Inside::Raft(view)));
             }
-            Subscription::Keys(query) => {
-                let view = self.keys.view(cluster, query);
-                if self.keys_shown.as_ref() != Some(&view) {
-                    self.keys_shown = Some(view.clone());
-                    out.push(FromWorld::Inside(Inside::Keys(view)));
-                }
+        }
+        if let Subscription::Keys(query) | Subscription::Etcd(query) = &self.view {
+            let view = self.keys.view(cluster, query);
+            if self.keys_shown.as_ref() != Some(&view) {
+                self.keys_shown = Some(view.clone());
+                out.push(FromWorld::Inside(Inside::Keys(view)));
             }
         }
     }

@@ -35,7 +35,7 @@ pub(crate) fn still_raft(cluster: &Cluster) -> RaftView {
 }
 
 /// Whether a node is one of the etcd members.
-fn is_member(cluster: &Cluster, node: NodeId) -> bool {
+pub(super) fn is_member(cluster: &Cluster, node: NodeId) -> bool {
     cluster.members().iter().any(|member| member.node == node)
 }
 

@@ -62,7 +62,11 @@ fn ids(cluster: &Cluster) -> Vec<(String, String)> {
 /// The place and the description of an event; `None` if it is not worth reporting.
 fn describe(cluster: &Cluster, record: &Record<Msg, Note>) -> Option<(String, String)> {
     let name = cluster.name_of(record.node).to_string();
+    let is_member = |node| super::raft::is_member(cluster, node);
     let text = match &record.kind {
+        // The trace also has the notes of Kubernetes components.
+        Kind::Note(_) if !is_member(record.node) => return None,
+        Kind::Dropped { from, to, .. } if !is_member(*from) && !is_member(*to) => return None,
         Kind::Note(note) => format!("{name} {note}"),
         Kind::Sent { to, msg, .. } => format!("{name} {}", sending(msg, cluster.name_of(*to))?),
         Kind::Dropped { sent, from, to, why } => {

@@ -70,7 +70,7 @@ pub(super) fn stored_pod(stored: &[u8]) -> Option<StoredPod> {
 }
 
 /// The images of a pod whose programs Kubarium does not have.
-fn stand_ins(pod: &Object) -> impl Iterator<Item = &str> {
+pub(super) fn stand_ins(pod: &Object) -> impl Iterator<Item = &str> {
     pod.list("/spec/containers").iter().filter_map(|container| {
         let (image, program) = (text(container, "/image"), text(container, "/command/0"));
         let known = container_api::find(image);

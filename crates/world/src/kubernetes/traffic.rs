@@ -19,9 +19,9 @@ const HOPS_MAX: usize = 4;
 const PROXIES: [&str; 3] = ["ingress-nginx/controller", "nginx-gateway-fabric/nginx", "envoyproxy/envoy"];
 
 /// Starts or ends the requests from the console's node to a Service. Does nothing if the Service has no address.
-pub(crate) fn send_traffic(world: &mut World, namespace: &str, service: &str, is_on: bool) {
-    let to = address_of(&world.cluster, namespace, service).filter(|_| is_on);
-    send_load(world, Load { namespace: namespace.into(), service: service.into(), to });
+pub(crate) fn send_traffic(world: &mut World, namespace: &str, service: &str, rate: Option<u64>) {
+    let to = address_of(&world.cluster, namespace, service).filter(|_| rate.is_some());
+    send_load(world, Load { namespace: namespace.into(), service: service.into(), to, rate: rate.unwrap_or(0) });
 }
 
 /// The [`address`] of the Service with this name.
@@ -49,6 +49,12 @@ pub(super) fn address(service: &Object) -> Option<SocketAddrV4> {
 pub(super) fn loads(cluster: &Cluster) -> Vec<&Load> {
     let of = |node: NodeId| cluster.sim.actor(node)?.component()?.traffic();
     cluster.components().iter().filter_map(|component| of(component.node)).flat_map(|(_, loads)| loads).collect()
+}
+
+/// The time before which a node may have forgotten requests.
+pub(super) fn forgotten_before(cluster: &Cluster) -> Option<u64> {
+    let of = |node: NodeId| cluster.sim.actor(node)?.component()?.traffic()?.0.forgotten_before();
+    cluster.components().iter().filter_map(|component| of(component.node)).max().map(sim::Time::as_micros)
 }
 
 /// A request on one node.

@@ -46,7 +46,7 @@ impl Visiting {
 
 fn begin(world: &mut World, namespace: &str, service: &str) -> bool {
     let (to, now) = (traffic::address_of(&world.cluster, namespace, service), world.now());
-    let load = Load { namespace: namespace.into(), service: service.into(), to };
+    let load = Load { namespace: namespace.into(), service: service.into(), to, rate: protocol::objects::TRAFFIC_RATE };
     traffic::send_load(world, load.clone());
     world.visitors = to.map(|_| Visitors { load, tally: Tally::default(), counted: now, due: now + INTERVAL });
     to.is_some()
@@ -59,7 +59,7 @@ fn count(world: &mut World) {
     visitors.tally = visitors.tally_until(&world.cluster, now, until);
     (visitors.counted, visitors.due) = (until, now + INTERVAL);
     // A load ends by itself, with a button, or with its node. Visitors come back.
-    if !traffic::loads(&world.cluster).contains(&&visitors.load) {
+    if !traffic::loads(&world.cluster).iter().any(|load| load.to == visitors.load.to) {
         traffic::send_load(world, visitors.load.clone());
     }
     world.visitors = Some(visitors);

@@ -323,3 +323,13 @@ fn an_open_watch_is_listed_with_its_keys_and_events() {
     page.run("kill %1");
     assert_eq!(page.watches, []);
 }
+
+#[test]
+fn a_killed_member_keeps_its_log() {
+    let mut page = Page::settled();
+    let before = page.driver.world().members()[0].last_index;
+    page.press("etcd-0", Fault::Kill);
+    page.pass(SECOND);
+    assert!(before > 0);
+    assert_eq!(page.driver.world().members()[0].last_index, before);
+}

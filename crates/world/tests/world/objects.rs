@@ -190,7 +190,7 @@ fn traffic_reaches_the_pods_until_a_policy_blocks_it() {
     page.wait(3 * SECOND);
     assert_eq!(meter(&mut page).failure, "The rules on controlplane have no ready pod for the Service");
     page.run("kubectl delete service website");
-    assert!(cards(&look(&mut page)).any(|card| card.role == CardRole::Sender(true)), "it can still be stopped");
+    assert!(cards(&look(&mut page)).any(|card| card.role == CardRole::Sender(Some(4))), "it can still be stopped");
 }
 
 #[test]
@@ -270,4 +270,44 @@ fn the_story_of_a_request_names_the_service_and_the_pod() {
     deny(&mut page);
     expected[3] = "The NetworkPolicy deny does not let the request in";
     assert_eq!(story(&mut page, curl), expected);
+}
+
+#[test]
+fn callers_come_before_the_services_that_they_name_or_call() {
+    let mut page = open();
+    page.run("kubectl set env deployment web DB_HOST=db; kubectl rollout status deployment web");
+    page.run("kubectl run client --image=busybox -- sleep 3600; kubectl wait --for=condition=Ready pod/client");
+    page.run("kubectl exec client -- wget -qO- website");
+    let view = look(&mut page);
+    let depth = |kind: &str, name: &str| {
+        let app = view.spaces[0].apps.iter().find(|app| app.cards().contains(&card(&view, kind, name)));
+        app.and_then(|app| app.tier).map(|tier| tier.depth)
+    };
+    assert_eq!([depth("Pod", "client"), depth("Deployment", "web"), depth("Service", "db")], [0, 1, 2].map(Some));
+    assert_eq!(lines(&view, card(&view, "Deployment", "web")), [(LinkState::Broken, "Service")]);
+    assert!(cards(&view).all(|card| card.role != CardRole::Caller), "a client has one card");
+    let steps = &view.spaces[0].apps[1].workloads[0].rollout;
+    assert_eq!((steps[0].old, steps[steps.len() - 1].ready), (3, 3), "{steps:?}");
+}
+
+#[test]
+fn a_binding_shows_all_its_subjects() {
+    let mut page = open();
+    let subjects = "--serviceaccount=default:robot --serviceaccount=default:robto --user=ana";
+    page.run(&format!(
+        "kubectl create sa robot; kubectl create clusterrolebinding boss --clusterrole=cluster-admin {subjects}"
+    ));
+    let view = look(&mut page);
+    assert!(card(&view, "ClusterRoleBinding", "boss").lines.contains(&"also for User ana".to_owned()));
+    assert_eq!(card(&view, "ServiceAccount", "robto").health, Health::Missing);
+    assert_eq!(card(&view, "ClusterRole", "cluster-admin").lines, ["all resources: all verbs", "all URLs: all verbs"]);
+}
+
+#[test]
+fn heavy_traffic_is_limited_and_counted_for_the_time_that_the_nodes_remember() {
+    let mut page = open();
+    page.give(Input::TrafficRate { namespace: "default".into(), service: "website".into(), rate: u64::MAX });
+    page.wait(12 * SECOND);
+    let meter = meter(&mut page);
+    assert!(meter.span == 8 && (690..=800).contains(&meter.answered), "{meter:?}");
 }

@@ -38,6 +38,11 @@ impl Members {
         self.all.iter().position(|(_, _, app)| app.id == id)
     }
 
+    /// The card of the member with this id, if that is a Service.
+    pub fn service(&mut self, id: u64) -> Option<&mut Card> {
+        self.all.iter_mut().flat_map(|(_, _, app)| &mut app.services).find(|card| card.id == id)
+    }
+
     fn into_apps(mut self) -> Vec<App> {
         self.all.sort_by_key(|(created, ..)| *created);
         let mut apps: Vec<(usize, App)> = Vec::new();
@@ -58,7 +63,7 @@ impl Members {
 /// The card with which the learner sends traffic to a Service.
 pub(super) fn sender(service: &Card) -> Card {
     let card = cards::blank(service.subject.clone(), Health::Plain);
-    Card { id: copy_id(card.id, 0), role: CardRole::Sender(false), ..card }
+    Card { id: copy_id(card.id, 0), role: CardRole::Sender(None), ..card }
 }
 
 impl<'a> Builder<'a> {
@@ -73,6 +78,7 @@ impl<'a> Builder<'a> {
             members.add(service.created, app, &leads_to);
         }
         self.routes(&mut members);
+        made.iter().for_each(|made| self.calls(made, &mut members));
         members.into_apps()
     }
 

@@ -1,6 +1,6 @@
 //! Summarizes an object on a card.
 
-use super::super::objects::text;
+use super::super::objects::{stand_ins, text};
 use super::stock::Stored;
 use json::Value;
 use kube_api::{Object, pods, selector};
@@ -99,8 +99,7 @@ pub(super) fn of(stored: &Stored) -> Card {
         }
         "Role" | "ClusterRole" => card.lines = first(object.list("/rules").iter().map(role_rule)),
         "RoleBinding" | "ClusterRoleBinding" => {
-            let line = |subject: &Value| format!("{} {}", text(subject, "/kind"), text(subject, "/name"));
-            card.lines = first(object.list("/subjects").iter().map(line));
+            card.lines = first(subjects(stored).iter().map(|one| grantee(stored, one)))
         }
         _ => conditions(&mut card, object),
     }
@@ -122,7 +121,7 @@ fn words(list: &Value) -> Vec<&str> {
 }
 
 /// The first lines, and the number of the others.
-fn first(lines: impl Iterator<Item = String>) -> Vec<String> {
+pub(super) fn first(lines: impl Iterator<Item = String>) -> Vec<String> {
     let mut lines: Vec<String> = lines.collect();
     if lines.len() > RULES_MAX {
         let more = lines.split_off(RULES_MAX - 1).len();
@@ -153,6 +152,7 @@ fn pod(card: &mut Card, pod: &Object) {
     let is_starting = reason.strip_prefix("Init:").is_some_and(|rest| rest.contains('/'));
     let (health, state) = match reason.as_str() {
         "Terminating" | "Completed" | "Succeeded" => (Health::Idle, reason),
+        "Running" if is_ready && stand_ins(pod).next().is_some() => (Health::Good, "Stand-in".into()),
         "Running" if is_ready => (Health::Good, reason),
         "Running" if ready == total => (Health::Busy, "not ready".into()),
         "Running" => (Health::Busy, format!("{ready}/{total} ready")),
@@ -218,8 +218,40 @@ fn ingress_rule(rule: &Value) -> Vec<String> {
 }
 
 fn role_rule(rule: &Value) -> String {
-    let objects = [words(&rule["resources"]), words(&rule["nonResourceURLs"])].concat();
-    format!("{}: {}", objects.join(", "), words(&rule["verbs"]).join(", "))
+    let listed = |field: &str, all: &str| match words(&rule[field]).as_slice() {
+        names if names.contains(&"*") => all.to_owned(),
+        [one, two, more @ ..] if more.len() > 1 => format!("{one}, {two} and {} more", more.len()),
+        names => names.join(", "),
+    };
+    let everything = match listed("apiGroups", "*").as_str() {
+        "*" => "all resources".to_owned(),
+        "" => "all core resources".to_owned(),
+        groups => format!("all resources in {groups}"),
+    };
+    // A rule has either resources or URLs.
+    format!(
+        "{}{}: {}",
+        listed("resources", &everything),
+        listed("nonResourceURLs", "all URLs"),
+        listed("verbs", "all verbs")
+    )
+}
+
+/// The users, groups and ServiceAccounts that a binding names.
+pub(super) fn subjects(binding: &Stored) -> Vec<Subject> {
+    let subject = |one: &Value| {
+        let kind = text(one, "/kind");
+        let namespace =
+            if kind == "ServiceAccount" { one["namespace"].as_str().unwrap_or(&binding.subject.namespace) } else { "" };
+        Subject { kind: kind.into(), namespace: namespace.into(), name: text(one, "/name").into() }
+    };
+    binding.object.list("/subjects").iter().map(subject).collect()
+}
+
+/// One of the [`subjects`] of a binding, in words.
+pub(super) fn grantee(binding: &Stored, Subject { kind, namespace, name }: &Subject) -> String {
+    let is_elsewhere = !namespace.is_empty() && *namespace != binding.subject.namespace;
+    if is_elsewhere { format!("for {kind} {name} in {namespace}") } else { format!("for {kind} {name}") }
 }
 
 /// What a NetworkPolicy allows in each direction.

@@ -11,7 +11,7 @@ use protocol::Subject;
 use protocol::objects::{
     App, Card, CardRole, Flight, Health, Link, LinkState, METER_SECONDS, Meter, ObjectsView, Space,
 };
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 const SECOND: u64 = 1_000_000;
 /// How long a failure marks its line and is named on its Service.
@@ -21,6 +21,12 @@ const FLIGHTS_MAX: usize = 4;
 const CALLERS_MAX: usize = 3;
 /// How many of the earlier requests are searched for the one that a proxy has passed on.
 const LOOK_BACK: usize = 16;
+/// The seconds that the meters can cover. With only a few choices, the span stays the same under a steady load.
+const SPANS: [usize; 5] = [METER_SECONDS, 30, 15, 8, 4];
+
+/// The workloads that were seen to call a card of their namespace, with that card. They outlast their requests, so that a
+/// chain does not fall apart when it is quiet.
+pub(super) type Calls = BTreeSet<(u64, u64)>;
 
 /// Follows requests through the cards.
 struct Counter<'a> {
@@ -34,15 +40,20 @@ struct Counter<'a> {
     meters: BTreeMap<u64, Meter>,
     /// The outcome of the last recent request on each line.
     states: BTreeMap<(u64, u64), LinkState>,
+    calls: &'a mut Calls,
     now: u64,
+    span: usize,
 }
 
 /// Adds the traffic. The requests whose outcome has become known after `since` are to be drawn.
-pub(super) fn add(view: &mut ObjectsView, graph: &Graph, stock: &Stock, world: &World, since: u64) {
+pub(super) fn add(view: &mut ObjectsView, graph: &Graph, stock: &Stock, world: &World, since: u64, calls: &mut Calls) {
     let now = world.now();
-    let first = (now / SECOND + 1).saturating_sub(METER_SECONDS as u64);
+    let first_of = |span: usize| (now / SECOND + 1).saturating_sub(span as u64);
+    let forgotten = traffic::forgotten_before(&world.cluster);
+    let span = SPANS.into_iter().find(|span| forgotten.is_none_or(|at| at <= first_of(*span) * SECOND)).unwrap_or(1);
+    let first = first_of(span);
     let (requests, loads) = (traffic::requests(&world.cluster, first * SECOND), traffic::loads(&world.cluster));
-    if requests.is_empty() && loads.is_empty() {
+    if requests.is_empty() && loads.is_empty() && calls.is_empty() {
         return;
     }
     let mut homes = BTreeMap::new();
@@ -56,7 +67,7 @@ pub(super) fn add(view: &mut ObjectsView, graph: &Graph, stock: &Stock, world: &
     let pods = pods.filter(|pod| !matches!(pod.object.text("/status/phase"), "Succeeded" | "Failed"));
     let addresses = pods.map(|pod| (pod.object.text("/status/podIP"), cards::id(&pod.subject))).collect();
     let (meters, states) = Default::default();
-    let mut counter = Counter { view, graph, stock, homes, addresses, meters, states, now };
+    let mut counter = Counter { view, graph, stock, homes, addresses, meters, states, calls, now, span };
     for (at, request) in requests.iter().enumerate() {
         counter.count(request, &requests[at.saturating_sub(LOOK_BACK)..at], since);
     }
@@ -71,7 +82,7 @@ fn keep_sender(space: &mut Space, load: &Load) {
     {
         let is_shown = space.cards().any(|card| card.id == service.id);
         let services = if is_shown { Vec::new() } else { vec![service] };
-        space.apps.push(App { id: entry.id, entries: vec![entry], services, workloads: Vec::new() });
+        space.apps.push(App { id: entry.id, entries: vec![entry], services, ..App::default() });
     }
 }
 
@@ -118,11 +129,15 @@ impl<'a> Counter<'a> {
         };
         // A request that may not leave its pod counts for the Service, but gets no further than its client.
         let reached = if is_held { path.len().min(1) } else { path.len() };
+        let is_call = matches!(path[..], [from, to, ..] if self.calls.contains(&(from, to)));
         for (at, id) in path.iter().enumerate().filter(|(at, id)| *at < reached || Some(**id) == service) {
             let meter = self.meters.entry(*id).or_default();
-            *(if result.is_ok() { &mut meter.answered } else { &mut meter.failed }) += 1;
+            // A pod counts the requests that it gets, not those that it sends.
+            if at > 0 || !is_call {
+                *(if result.is_ok() { &mut meter.answered } else { &mut meter.failed }) += 1;
+            }
             if Some(*id) == service {
-                meter.seconds.resize(METER_SECONDS, (0, 0));
+                meter.seconds.resize(self.span, (0, 0));
                 let age = usize::try_from(self.now / SECOND - request.at() / SECOND).unwrap_or(usize::MAX);
                 if let Some((answered, failed)) = meter.seconds.iter_mut().rev().nth(age) {
                     let count = if result.is_ok() { answered } else { failed };
@@ -176,7 +191,8 @@ impl<'a> Counter<'a> {
         ([client, route, service, pod].into_iter().flatten().collect(), service)
     }
 
-    /// The card of a request's client, next to the card that it calls; `None` if there is no room.
+    /// The card of a request's client: its workload if that is in the same namespace, or else a new card next to the one
+    /// that it calls. `None` if there is no room.
     fn caller(&mut self, request: &Request, target: u64, is_direct: bool) -> Option<u64> {
         let subject = |kind: &str, namespace: &str, name: &str| Subject {
             kind: kind.into(),
@@ -191,6 +207,13 @@ impl<'a> Counter<'a> {
             None => subject("Node", "", request.first.node),
         };
         let (space, app) = *self.homes.get(&target)?;
+        let place = request.client().and_then(|client| self.place(&client.namespace, &client.pod));
+        let is_here = |id: &u64| self.homes.get(id).is_some_and(|(home, _)| *home == space);
+        let own = place.map(|place| if place.owner.kind == "Pod" { place.card } else { place.workload });
+        if let Some(own) = own.filter(is_here) {
+            self.calls.insert((own, target));
+            return Some(own);
+        }
         let space = self.view.spaces.get_mut(space)?;
         let app = space.apps.get_mut(app)?;
         let id = copy_id(cards::id(&subject), app.id.wrapping_add(2 + u64::from(is_direct)));
@@ -214,23 +237,35 @@ impl<'a> Counter<'a> {
     }
 
     fn finish(mut self, loads: &[&Load]) {
+        self.calls.retain(|(from, to)| self.homes.contains_key(from) && self.homes.contains_key(to));
+        for &(from, to) in self.calls.iter() {
+            if !self.view.links.iter().any(|link| (link.from, link.to) == (from, to)) {
+                self.view.links.push(Link { from, to, state: LinkState::Refers });
+            }
+        }
         for link in &mut self.view.links {
             // A pod that is no longer ready gets no requests, whatever has happened to the last one.
             let is_open = link.state == LinkState::Carries || !self.graph.places.contains_key(&link.to);
-            let is_caller = !self.homes.contains_key(&link.from);
+            let is_caller = !self.homes.contains_key(&link.from) || self.calls.contains(&(link.from, link.to));
             if let Some(state) = self.states.get(&(link.from, link.to)).filter(|_| is_open || is_caller) {
                 link.state = *state;
             }
         }
         for app in self.view.spaces.iter_mut().flat_map(|space| &mut space.apps) {
             let of_workloads = app.workloads.iter_mut().flat_map(|workload| {
-                workload.groups.iter_mut().flat_map(|group| &mut group.pods).chain(&mut workload.policies)
+                workload
+                    .groups
+                    .iter_mut()
+                    .flat_map(|group| &mut group.pods)
+                    .chain(&mut workload.policies)
+                    .chain(&mut workload.card)
             });
             for card in app.entries.iter_mut().chain(&mut app.services).chain(of_workloads) {
-                card.meter = self.meters.remove(&card.id);
-                if let CardRole::Sender(is_on) = &mut card.role {
+                card.meter = self.meters.remove(&card.id).map(|meter| Meter { span: self.span, ..meter });
+                if let CardRole::Sender(rate) = &mut card.role {
                     let Subject { namespace, name, .. } = &card.subject;
-                    *is_on = loads.iter().any(|load| load.namespace == *namespace && load.service == *name);
+                    let load = loads.iter().find(|load| load.namespace == *namespace && load.service == *name);
+                    *rate = load.map(|load| load.rate);
                 }
             }
         }

@@ -1,9 +1,13 @@
 //! The view of the objects, read from the data in etcd and the journals of the nodes while the page shows it.
 
+mod addresses;
 mod apps;
+mod calls;
 mod cards;
+mod chains;
 mod details;
 mod meters;
+mod rollouts;
 mod routes;
 mod space;
 mod stock;
@@ -19,6 +23,9 @@ use stock::Stock;
 
 /// The shortest interval between two views, in microseconds of wall time.
 const INTERVAL: u64 = 200_000;
+/// Each pod adds this much to the interval, up to a second in all: many pods are folded, so only their numbers change.
+const INTERVAL_OF_POD: u64 = 1_000;
+const INTERVAL_MAX: u64 = 1_000_000;
 
 /// The objects as cards, without their traffic.
 #[derive(Default)]
@@ -52,6 +59,8 @@ pub(super) struct Viewer {
     waited: u64,
     looked_at: Option<u64>,
     sent: Packed<ObjectsView>,
+    calls: meters::Calls,
+    rollouts: rollouts::Rollouts,
 }
 
 impl Viewer {
@@ -67,7 +76,8 @@ impl Viewer {
     pub fn report(&mut self, world: &World, wall: u64) -> Option<Packed<ObjectsView>> {
         let query = self.query.as_ref()?;
         self.waited = self.waited.saturating_add(wall);
-        if self.waited < INTERVAL && self.graph.is_some() {
+        let interval = INTERVAL + INTERVAL_OF_POD * self.stock.all("Pod").len() as u64;
+        if self.waited < interval.min(INTERVAL_MAX) && self.graph.is_some() {
             return None;
         }
         self.waited = 0;
@@ -76,10 +86,15 @@ impl Viewer {
             self.graph = None;
         }
         let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query));
-        let mut view = ObjectsView { is_stale: store.is_none(), ..graph.view.clone() };
+        let mut view =
+            ObjectsView { is_stale: store.is_none(), selected: query.selected.clone(), ..graph.view.clone() };
         view.details = query.selected.as_ref().and_then(|subject| details::of(&self.stock, &world.cluster, subject));
         let since = self.looked_at.replace(world.now()).unwrap_or(world.now());
-        meters::add(&mut view, graph, &self.stock, world, since);
+        meters::add(&mut view, graph, &self.stock, world, since, &mut self.calls);
+        if let Some(store) = store {
+            self.rollouts.add(&mut view, &self.stock, store);
+        }
+        view.spaces.iter_mut().for_each(|space| chains::arrange(&mut space.apps, &view.links));
         let packed = Packed::of(&view);
         (packed != self.sent).then(|| {
             self.sent.clone_from(&packed);

@@ -24,7 +24,7 @@ struct Reference<'a> {
     is_optional: bool,
 }
 
-fn items<'a>(value: &'a Value, field: &str) -> &'a [Value] {
+pub(super) fn items<'a>(value: &'a Value, field: &str) -> &'a [Value] {
     value[field].as_array().map_or(&[], Vec::as_slice)
 }
 
@@ -128,6 +128,9 @@ impl<'a> Builder<'a> {
         let stored = self.stock.get(kind, namespace, name);
         let mut card = stored.map_or_else(|| cards::missing(kind, namespace, name), |stored| self.card(stored));
         card.id = copy_id(card.id, from);
+        if !["", self.namespace].contains(&namespace) {
+            card.lines.insert(0, format!("in {namespace}"));
+        }
         let is_broken = stored.is_none() || trouble.is_some();
         if let Some(trouble) = trouble {
             flag(&mut card, if stored.is_some() { Health::Bad } else { Health::Missing }, &trouble);
@@ -155,7 +158,9 @@ impl<'a> Builder<'a> {
             "ServiceAccount" => {
                 for binding in self.bindings(&stored.subject.name).into_iter().take(BINDINGS_MAX) {
                     let mut card = self.card(binding);
-                    (card.id, card.lines) = (copy_id(card.id, from), Vec::new());
+                    let others = cards::subjects(binding).into_iter().filter(|one| *one != stored.subject);
+                    card.lines = cards::first(others.map(|one| format!("also {}", cards::grantee(binding, &one))));
+                    card.id = copy_id(card.id, from);
                     self.link(card.id, from, LinkState::Refers);
                     chain.push(card);
                     self.follow(binding, chain);
@@ -165,6 +170,17 @@ impl<'a> Builder<'a> {
                 let kind = object.text("/roleRef/kind");
                 let namespace = if kind == "Role" { self.namespace } else { "" };
                 self.refer(from, (kind, namespace, object.text("/roleRef/name")), None, chain);
+                // Users and groups are not objects, and the roles of Kubernetes name accounts that are created on demand.
+                let mut missing = cards::subjects(stored);
+                missing.retain(|one| {
+                    let is_own = one.kind == "ServiceAccount" && !stored.subject.name.starts_with("system:");
+                    is_own && self.stock.get(&one.kind, &one.namespace, &one.name).is_none()
+                });
+                missing.sort_by_key(cards::id);
+                missing.dedup();
+                for one in missing.iter().take(BINDINGS_MAX) {
+                    self.refer(from, (&one.kind, &one.namespace, &one.name), None, chain);
+                }
             }
             _ => {}
         }
@@ -190,10 +206,9 @@ impl<'a> Builder<'a> {
     /// The bindings that name a ServiceAccount of the namespace.
     pub fn bindings(&self, account: &str) -> Vec<&'a Stored> {
         let names_it = |binding: &&Stored| {
-            binding.object.list("/subjects").iter().any(|subject| {
-                let namespace = subject["namespace"].as_str().unwrap_or(&binding.subject.namespace);
-                subject["kind"] == "ServiceAccount" && subject["name"] == account && namespace == self.namespace
-            })
+            // Comparing names first spares the copies for the many bindings of Kubernetes itself.
+            binding.object.list("/subjects").iter().any(|subject| subject["name"] == account)
+                && cards::subjects(binding).iter().any(|one| one.name == account && one.namespace == self.namespace)
         };
         let all = self.stock.all("RoleBinding").iter().chain(self.stock.all("ClusterRoleBinding"));
         let is_here = |binding: &&Stored| ["", self.namespace].contains(&binding.subject.namespace.as_str());

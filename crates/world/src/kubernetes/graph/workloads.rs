@@ -189,7 +189,11 @@ impl<'a> Builder<'a> {
 
 /// The revision of a Deployment's ReplicaSet; 0 for other objects.
 fn revision(stored: &Stored) -> i64 {
-    stored.object.annotation("deployment.kubernetes.io/revision").and_then(|text| text.parse().ok()).unwrap_or(0)
+    revision_of(&stored.object)
+}
+
+pub(super) fn revision_of(object: &kube_api::Object) -> i64 {
+    object.annotation("deployment.kubernetes.io/revision").and_then(|text| text.parse().ok()).unwrap_or(0)
 }
 
 /// Adds the state of a rollout to the card of a Deployment, and the images to that of a workload without groups.

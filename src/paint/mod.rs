@@ -2,6 +2,8 @@
 //! change with every frame and have hundreds of cells. They are functions from the known state to such values, and only
 //! the differences touch the document.
 
+pub mod image;
+
 use crate::dom;
 use std::cell::RefCell;
 use web_sys::Element;
@@ -60,6 +62,16 @@ impl Node {
         self.with(DOES, word)
     }
 
+    /// Creates the element at the end of `parent`, for content that is added once and not painted again.
+    pub fn add_to(&self, parent: &Element) -> Option<Element> {
+        make(parent, is_svg(parent), self)
+    }
+
+    /// Creates the element outside of the document.
+    pub fn build(&self) -> Option<Element> {
+        create(false, self)
+    }
+
     /// The visible elements as markup with some of their attributes, for the diagram's poster.
     #[cfg(test)]
     pub fn markup(&self, kept: &[&str]) -> String {
@@ -93,6 +105,14 @@ pub fn table(caption: &str, columns: &[&str], rows: Vec<Node>) -> Node {
     el("div", "scroll").with("tabindex", "0").with("role", "group").with("aria-label", caption).kid(table)
 }
 
+/// Offers what is at an address as a file download.
+fn download_from(name: &str, address: &str) -> Option<()> {
+    let link = el("a", "").with("href", address).with("download", name).build()?;
+    wasm_bindgen::JsCast::dyn_ref::<web_sys::HtmlElement>(&link)?.click();
+    Some(())
+}
+
+const SVG: &str = "http://www.w3.org/2000/svg";
 const DOES: &str = "data-do";
 
 /// The action of the element that triggered an event, or of its nearest ancestor with one.
@@ -137,7 +157,7 @@ impl Painter {
         }
         let active = || dom::document().and_then(|page| page.active_element());
         let focused = active().filter(|element| host.contains(Some(element)));
-        patch_kids(host, host.namespace_uri().is_some_and(|name| name.ends_with("svg")), &shown, &kids);
+        patch_kids(host, is_svg(host), &shown, &kids);
         *shown = kids;
         drop(shown);
         if let Some(before) = focused.filter(|before| !host.contains(Some(before)))
@@ -203,9 +223,20 @@ fn patch(element: &Element, svg: bool, old: &Node, new: &Node) {
     patch_kids(element, svg || new.tag == "svg", old_kids, &new.kids);
 }
 
+fn is_svg(element: &Element) -> bool {
+    element.namespace_uri().as_deref() == Some(SVG)
+}
+
 fn make(parent: &Element, svg: bool, node: &Node) -> Option<Element> {
+    let element = create(svg, node)?;
+    parent.append_child(&element).ok()?;
+    Some(element)
+}
+
+fn create(svg: bool, node: &Node) -> Option<Element> {
+    let page = dom::document()?;
     let svg = svg || node.tag == "svg";
-    let element = if svg { dom::svg(parent, node.tag, &[])? } else { dom::html(parent, node.tag, "")? };
+    let element = if svg { page.create_element_ns(Some(SVG), node.tag) } else { page.create_element(node.tag) }.ok()?;
     for (name, value) in &node.attributes {
         dom::set(&element, name, value);
     }

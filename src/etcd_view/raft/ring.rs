@@ -144,13 +144,20 @@ fn circle(member: &MemberView, (x, y): Point, left: Option<u64>, (votes, of): (u
         below.clone()
     };
     let words = |class: &str, dy: &str, words: &str| el("text", class).with("y", dy).text(words);
+    // A long name goes below the circle.
+    let fits = member.name.chars().count() <= letters(2.0 * RADIUS);
     let mut kids = vec![
         el("desc", "").with("id", &id).text(&about),
         el("circle", "body").with("r", &tenths(RADIUS)),
-        words("name", "-2", &cut(&member.name, letters(2.0 * RADIUS))),
-        words("state", "15", &if there { format!("term {}", member.term) } else { String::new() }),
-        words("role", "58", &below),
+        words("name", "-2", if fits { &member.name } else { "etcd" }),
+        words(
+            "state",
+            "15",
+            &if there { format!("term {}", member.term) } else { format!("log {}", member.last_index) },
+        ),
+        words("role", if fits { "58" } else { "73" }, &below),
     ];
+    kids.extend((!fits).then(|| words("whole-name", "58", &cut(&member.name, letters(4.0 * RADIUS)))));
     if let Some(left) = left {
         let arc = el("circle", if left < 25 { "timer soon" } else { "timer" }).with("r", &tenths(RADIUS + 5.0));
         kids.push(

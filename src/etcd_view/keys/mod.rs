@@ -1,4 +1,4 @@
-//! The key view: a member's keys as a tree, the history of each, and the leases.
+//! A member's keys as a tree, the history of each, and the leases.
 
 mod diff;
 mod history;
@@ -12,7 +12,7 @@ use crate::{
     world_link::WorldLink,
 };
 use leptos::prelude::*;
-use protocol::{KeysQuery, KeysView as View, Power, Role, Subscription};
+use protocol::{KeysQuery, KeysView as View, Power, Role};
 use web_sys::MouseEvent;
 
 /// The number of children of a folder shown at first, and added with each request for more.
@@ -142,9 +142,4 @@ fn summary(view: &View) -> String {
         words.push_str(&format!(", compacted up to {}", view.compacted));
     }
     words
-}
-
-/// The request to the world for this view; none before a member is known.
-pub fn look(query: &KeysQuery) -> Subscription {
-    if query.member.is_empty() { Subscription::Nothing } else { Subscription::Keys(query.clone()) }
 }

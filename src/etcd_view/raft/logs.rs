@@ -22,7 +22,9 @@ enum Held {
     Missing,
     /// Compacted into a snapshot.
     Compacted,
-    /// Unknown, because the process is not running.
+    /// In the log of a member whose process is not running.
+    OnDisk,
+    /// The world has not reported on the member yet.
     Unseen,
 }
 
@@ -31,7 +33,7 @@ impl Held {
         match self {
             Self::Applied => "applied",
             Self::Committed => "committed",
-            Self::Stored => "stored",
+            Self::Stored | Self::OnDisk => "stored",
             Self::Other => "other",
             Self::Missing => "missing",
             Self::Compacted | Self::Unseen => "unseen",
@@ -41,6 +43,7 @@ impl Held {
     fn words(self) -> &'static str {
         match self {
             Self::Compacted => "in its snapshot",
+            Self::OnDisk => "on its disk",
             Self::Unseen => "–",
             Self::Other => "differs",
             other => other.class(),
@@ -80,11 +83,9 @@ fn rows(members: &[MemberView], raft: &RaftView) -> Vec<Row> {
 }
 
 fn held(entry: &LogEntry, member: &MemberView, log: &RaftMember) -> Held {
-    if member.power == Power::Stopped {
-        return Held::Unseen;
-    }
     match log.log.iter().find(|own| own.index == entry.index) {
         Some(own) if own.term != entry.term => Held::Other,
+        Some(_) if member.power == Power::Stopped => Held::OnDisk,
         Some(_) if entry.index <= member.applied => Held::Applied,
         Some(_) if entry.index <= member.commit => Held::Committed,
         Some(_) => Held::Stored,
@@ -105,9 +106,14 @@ pub fn side_by_side(members: &[MemberView], raft: &RaftView) -> Node {
             el("td", "entry").text(&row.text),
         ];
         kids.extend(row.held.iter().map(cell));
-        el("tr", "").kids(kids)
+        el("tr", "").key(row.index ^ row.term.rotate_right(16)).kids(kids)
     };
-    table("Logs side by side, the newest entry first", &columns, rows(members, raft).into_iter().map(row).collect())
+    let caption = if members.len() == 1 {
+        "Its log, the newest entry first"
+    } else {
+        "Logs side by side, the newest entry first"
+    };
+    table(caption, &columns, rows(members, raft).into_iter().map(row).collect())
 }
 
 #[cfg(test)]
@@ -184,7 +190,7 @@ mod tests {
         dead.0.power = Power::Stopped;
         check(
             vec![member("a", &[2, 2], 2, 2), lagging, dead],
-            &["2 put 2.2 applied applied –", "1 put 1.2 applied in its snapshot –"],
+            &["2 put 2.2 applied applied missing", "1 put 1.2 applied in its snapshot on its disk"],
         );
     }
 }

@@ -3,12 +3,12 @@
 use crate::{
     component::Family,
     diagram::role_word,
-    paint::{Node, el, table},
+    paint::{Node, button, el, table},
     world_link::{clock_text, duration},
 };
 use protocol::{MemberView, PeerView, Power, RaftMember, RaftView, Role};
 
-/// The events, latest first and in a larger font.
+/// The events, latest first.
 pub fn happened(raft: &RaftView) -> Node {
     let line = |happening: &protocol::Happening| {
         let text = happening.text.strip_prefix(happening.component.as_str()).unwrap_or(&happening.text);
@@ -33,6 +33,17 @@ pub fn happened(raft: &RaftView) -> Node {
     el("section", "told").kid(el("h3", "").text("What just happened")).kid(list)
 }
 
+/// The only member of a cluster, in place of the ring.
+pub fn alone(member: &MemberView) -> Node {
+    let words = match member.power {
+        Power::Running => "is the only member. It is its own majority, so it commits each entry without a message.",
+        Power::Paused => "is the only member, and it is paused. No request is answered.",
+        Power::Stopped => "is the only member, and it is stopped. No request is answered.",
+    };
+    let name = button("partner c-etcd", &format!("member {}", member.name), &member.name);
+    el("p", "").kid(name.with("data-component", &member.name)).kid(el("span", "").text(&format!(" {words}")))
+}
+
 /// The members, one per row; empty if there are none.
 pub fn members(members: &[MemberView], raft: &RaftView, now: u64) -> Node {
     if members.is_empty() {
@@ -49,7 +60,7 @@ pub fn members(members: &[MemberView], raft: &RaftView, now: u64) -> Node {
             .kid(cell(member.term.to_string()))
             .kid(cell(name(&member.vote)))
             .kid(cell(name(&member.leader)))
-            .kid(cell(member.last_index.to_string()))
+            .kid(el("td", "").text(&member.last_index.to_string()))
             .kid(cell(member.commit.to_string()))
             .kid(cell(member.applied.to_string()))
             .kid(cell(timer.map_or_else(String::new, |timer| acts(member, timer, now))))

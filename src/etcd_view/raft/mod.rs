@@ -1,4 +1,4 @@
-//! The Raft view: the members on a ring with their timers, the messages between them, recent events, and the logs side
+//! Raft: the members on a ring with their timers, the messages between them, recent events, and the logs side
 //! by side.
 
 mod flights;
@@ -6,9 +6,10 @@ mod logs;
 mod ring;
 mod told;
 
-use crate::reactive::{Effect, Memo, RwSignal, live_text, on};
+use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, on};
 use crate::{
     diagram::Packets,
+    dom,
     paint::{Painter, el, focus_on, pressed},
     world_link::WorldLink,
 };
@@ -27,10 +28,33 @@ fn is_slow(world: WorldLink) -> bool {
     !clock.playing || clock.speed <= SLOW
 }
 
+/// The shortest pause between two drawings, in milliseconds.
+const PAUSE: i32 = 80;
+
+/// A copy of a signal that changes at most once for each frame that the browser draws. The world reports up to 60 times a
+/// second, which is more than a slow machine can draw.
+fn paced<T: Clone + Send + Sync + 'static>(source: RwSignal<T>, shown: Signal<bool>) -> RwSignal<T> {
+    let (copy, is_waiting) = (RwSignal::new(source.get_untracked()), Rc::new(std::cell::Cell::new(false)));
+    Effect::new(move |_| {
+        source.track();
+        if shown.get() && !is_waiting.replace(true) {
+            let is_waiting = is_waiting.clone();
+            let update = move |_| {
+                is_waiting.set(false);
+                copy.set(source.get_untracked());
+            };
+            dom::after(PAUSE, move || dom::on_next_frame(update));
+        }
+    });
+    copy
+}
+
+/// The members, then `between`, then the logs.
 #[component]
-pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
+pub fn RaftView(shown: Signal<bool>, between: AnyView) -> impl IntoView {
     let world: WorldLink = expect_context();
-    let inside = world.inside;
+    let (members, raft) = (paced(world.members, shown), paced(world.inside.raft, shown));
+    let is_alone = Memo::new(move |_| world.members.with(Vec::len) == 1);
     let chosen = RwSignal::new(None::<u64>);
     let (picture, layer, side, tables) = (
         NodeRef::<leptos::svg::G>::new(),
@@ -45,17 +69,8 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
     Effect::new(move |_| {
         let (Some(host), true) = (picture.get(), shown.get()) else { return };
         let now = world.clock.get().now;
-        let mut kids = world.members.with(|members| {
-            inside.raft.with(|raft| {
-                ring::draw(
-                    members,
-                    raft,
-                    now,
-                    slow.get(),
-                    world.selected.get().as_ref().and_then(Part::member),
-                    chosen.get(),
-                )
-            })
+        let mut kids = members.with(|members| {
+            raft.with(|raft| ring::draw(members, raft, now, slow.get(), world.selected.get().as_ref().and_then(Part::member), chosen.get()))
         });
         if world.has_no_members() {
             kids.extend(ring::nobody());
@@ -67,7 +82,10 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
         let (Some(host), true) = (side.get(), shown.get()) else { return };
         // The time is only read while the clock is paused or very slow, so that a fast one does not redraw the list.
         let now = if slow.get() { world.clock.get().now } else { 0 };
-        let kids = inside.raft.with(|raft| {
+        let kids = raft.with(|raft| {
+            if is_alone.get() {
+                return members.with(|members| members.iter().map(told::alone).collect());
+            }
             let mut kids = vec![told::happened(raft), el("h3", "").text("Messages on their way")];
             kids.extend(flights::list(raft, now, slow.get(), chosen.get()));
             kids
@@ -77,16 +95,15 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
     // Timers have a resolution of a tenth of a second, and the logs are only laid out again when one of them changes.
     let tenths = Memo::new(move |_| world.clock.get().now / 100_000);
     let logs = Memo::new(move |_| {
-        shown.get().then(|| world.members.with(|members| inside.raft.with(|raft| logs::side_by_side(members, raft))))
+        shown.get().then(|| members.with(|members| raft.with(|raft| logs::side_by_side(members, raft))))
     });
     let painter = Painter::default();
     Effect::new(move |_| {
         let (Some(host), true) = (tables.get(), shown.get()) else { return };
         let now = tenths.get() * 100_000;
         let logs = logs.get().unwrap_or_default();
-        let kids = world
-            .members
-            .with(|members| inside.raft.with(|raft| vec![told::members(members, raft, now), told::peers(raft), logs]));
+        let kids =
+            members.with(|members| raft.with(|raft| vec![logs, told::members(members, raft, now), told::peers(raft)]));
         painter.paint(&host, kids);
     });
     // In a fast cluster, messages are replayed as on the diagram; in a slow one, they are at their real positions.
@@ -133,7 +150,7 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
     // A running cluster would cause endless announcements; when it is stepped, each step is announced.
     let latest = move || {
         let standing = !world.clock.get().playing;
-        inside.raft.with(|raft| raft.happened.last().filter(|_| standing).map(|happening| happening.text.clone()))
+        raft.with(|raft| raft.happened.last().filter(|_| standing).map(|happening| happening.text.clone()))
     };
     let click = move |event: MouseEvent| act(pressed(event.target()));
     let key = move |event: KeyboardEvent| {
@@ -147,18 +164,19 @@ pub fn RaftView(shown: Signal<bool>) -> impl IntoView {
     };
     view! {
         <div class="inside-body" on:click=on(click) on:keydown=on(key)>
-            <div class="raft-top">
+            <div class="raft-top" class:is-alone=live_flag(move || is_alone.get()) id=super::MEMBERS.0 tabindex="-1">
                 <svg class="ring" viewBox=ring::VIEW_BOX role="group" aria-label="Members on a ring">
                     <g node_ref=picture></g>
                     <g class="packets" aria-hidden="true" node_ref=layer></g>
                 </svg>
                 <div class="raft-side">
-                    <p class="outcome" role="status">{live_text(move || inside.outcome.get())}</p>
+                    <p class="outcome" role="status">{live_text(move || world.inside.outcome.get())}</p>
                     <p class="visually-hidden" role="status">{latest}</p>
                     <div node_ref=side tabindex="-1"></div>
                 </div>
             </div>
-            <div class="raft-tables" node_ref=tables></div>
+            {between}
+            <div class="raft-tables" id=super::LOG.0 tabindex="-1" node_ref=tables></div>
         </div>
     }
 }

@@ -1,0 +1,91 @@
+//! The course of a Deployment's latest rollout, from the versions of its ReplicaSets in etcd. A good rollout is over in
+//! seconds, so the view keeps its steps.
+
+use super::super::objects::{object, text};
+use super::stock::{Stock, Stored};
+use super::workloads::revision_of;
+use etcd::store::Store;
+use protocol::objects::{ObjectsView, RolloutStep};
+use std::collections::BTreeMap;
+
+/// The most replicas whose rollout is drawn pod by pod.
+const REPLICAS_MAX: i64 = 10;
+/// The most versions of a ReplicaSet that are read.
+const VERSIONS_MAX: usize = 64;
+
+/// The steps by workload, each with the revisions of the last change and of the compaction at which they were read.
+#[derive(Default)]
+pub(super) struct Rollouts(BTreeMap<u64, ((i64, i64), Vec<RolloutStep>)>);
+
+/// A version of a ReplicaSet.
+#[derive(Clone, Copy)]
+struct Version {
+    /// The revision of etcd, and that of the Deployment.
+    written: i64,
+    revision: i64,
+    pods: u32,
+    ready: u32,
+}
+
+impl Rollouts {
+    /// Adds the steps to the Deployments in a view.
+    pub fn add(&mut self, view: &mut ObjectsView, stock: &Stock, store: &Store) {
+        let mut known = std::mem::take(&mut self.0);
+        for workload in view.spaces.iter_mut().flat_map(|space| &mut space.apps).flat_map(|app| &mut app.workloads) {
+            let subject = workload.card.as_ref().map(|card| &card.subject).filter(|_| workload.groups.len() > 1);
+            let owner = subject.and_then(|one| stock.get(&one.kind, &one.namespace, &one.name));
+            let is_small =
+                |owner: &&Stored| owner.object.number("/spec/replicas").is_some_and(|count| count <= REPLICAS_MAX);
+            let Some(owner) = owner.filter(is_small) else { continue };
+            let mut sets = stock.of("ReplicaSet", &owner.subject.namespace);
+            sets.retain(|set| set.object.controller().is_some_and(|one| text(one, "/uid") == owner.object.uid()));
+            let Some(changed) = sets.iter().map(|set| set.revision).max() else { continue };
+            let state = (changed, store.compact_revision());
+            let kept = known.remove(&workload.id).filter(|(read, _)| *read == state).map(|(_, steps)| steps);
+            workload.rollout = kept.or_else(|| steps(&sets, store)).unwrap_or_default();
+            self.0.insert(workload.id, (state, workload.rollout.clone()));
+        }
+    }
+}
+
+/// The versions of a ReplicaSet, newest first, down to the first one that `is_last`.
+fn versions(set: &Stored, store: &Store, is_last: impl Fn(&Version) -> bool) -> Vec<Version> {
+    let mut all = Vec::new();
+    for record in store.history(set.key.as_slice(), VERSIONS_MAX).0 {
+        let Some(set) = object(&record.kv.value) else { break };
+        // The API omits a count of zero.
+        let [pods, ready] = ["/status/replicas", "/status/readyReplicas"]
+            .map(|at| set.number(at).unwrap_or(0).clamp(0, 2 * REPLICAS_MAX) as u32);
+        all.push(Version { written: record.kv.mod_revision, revision: revision_of(&set), pods, ready });
+        if all.last().is_some_and(&is_last) {
+            break;
+        }
+    }
+    all
+}
+
+/// `None` if etcd no longer has the beginning of the rollout.
+fn steps(sets: &[&Stored], store: &Store) -> Option<Vec<RolloutStep>> {
+    let newest = sets.iter().max_by_key(|set| revision_of(&set.object))?;
+    let revision = revision_of(&newest.object);
+    let new = versions(newest, store, |version| version.revision != revision);
+    new.last().filter(|first| first.revision != revision || first.written == newest.created)?;
+    let began = new.iter().rfind(|version| version.revision == revision)?.written;
+    let others = sets.iter().filter(|set| set.key != newest.key);
+    let old: Vec<Vec<Version>> = others.map(|set| versions(set, store, |version| version.written < began)).collect();
+    let mut moments: Vec<i64> = old.iter().flatten().chain(&new).map(|version| version.written.max(began)).collect();
+    moments.sort_unstable();
+    let mut steps: Vec<RolloutStep> = Vec::new();
+    for moment in moments {
+        let at = |versions: &[Version]| versions.iter().find(|version| version.written <= moment).copied();
+        let Version { pods, ready, .. } = at(&new)?;
+        let old = old.iter().filter_map(|versions| Some(at(versions)?.pods)).sum();
+        steps.push(RolloutStep { old, starting: pods.saturating_sub(ready), ready });
+        // Later changes are not part of the rollout.
+        if old == 0 && pods > 0 && ready == pods {
+            break;
+        }
+    }
+    steps.dedup();
+    (steps.len() > 1).then_some(steps)
+}
