@@ -4,7 +4,7 @@
 use super::preview::{Page, Preview};
 use super::screen_output::ScreenOutput;
 use crate::reactive::{Effect, RwSignal, live_text};
-use crate::{dom, world_link::WorldLink};
+use crate::{dom, paint::el, world_link::WorldLink};
 use leptos::prelude::*;
 use std::cell::{Cell, RefCell};
 use std::num::NonZeroU16;
@@ -82,8 +82,8 @@ fn begin(root: &Element) -> Option<Sheet> {
     let (rows, columns) = (NonZeroU16::new(ROWS)?, NonZeroU16::new(COLUMNS)?);
     Some(Sheet {
         parser: Parser::new(rows, columns, 0),
-        rows: dom::html(root, "div", "screen-rows")?,
-        caret: dom::html(root, "span", "caret")?.dyn_into().ok()?,
+        rows: el("div", "screen-rows").add_to(root)?,
+        caret: el("span", "caret").add_to(root)?.dyn_into().ok()?,
         shown: Vec::new(),
         told: Default::default(),
     })
@@ -91,9 +91,10 @@ fn begin(root: &Element) -> Option<Sheet> {
 
 /// Sends the size of the display to the terminal, now and whenever it changes while a program draws.
 fn follow_size(root: &Element, world: WorldLink, drawn: ScreenOutput, sheet: Rc<RefCell<Option<Sheet>>>) {
-    let Some(measure) = dom::html(root, "span", "measure") else { return };
-    dom::set(&measure, "aria-hidden", "true");
-    measure.set_text_content(Some(&"0".repeat(MEASURED)));
+    let Some(measure) = el("span", "measure").with("aria-hidden", "true").text(&"0".repeat(MEASURED)).add_to(root)
+    else {
+        return;
+    };
     let room = root.clone();
     // The session may have been recorded with a different size.
     let told = Rc::new(Cell::new(None));
@@ -132,7 +133,7 @@ impl Sheet {
             if self.shown.get(place) == Some(&spans) {
                 continue;
             }
-            let row = self.rows.children().item(at.into()).or_else(|| dom::html(&self.rows, "div", ""));
+            let row = self.rows.children().item(at.into()).or_else(|| el("div", "").add_to(&self.rows));
             if let Some(row) = row {
                 draw(&row, &spans);
             }
@@ -178,8 +179,7 @@ impl Sheet {
 fn draw(row: &Element, spans: &[Span]) {
     row.set_text_content(None);
     for Span { text, class, colours } in spans {
-        let Some(span) = dom::html(row, "span", class) else { continue };
-        span.set_text_content(Some(text));
+        let Some(span) = el("span", class).text(text).add_to(row) else { continue };
         for (property, colour) in ["color", "background-color"].iter().zip(colours) {
             if let (Some(colour), Some(span)) = (colour, span.dyn_ref::<HtmlElement>()) {
                 let _ = span.style().set_property(property, colour);

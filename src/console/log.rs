@@ -1,7 +1,8 @@
 //! The output as text nodes, which are added in one batch per frame: a loop of a thousand puts must not delay a frame.
 
 use super::operations::{LINE_LIMIT, Op, clipped, ops};
-use crate::{dom, reactive::RwSignal, world_link::duration};
+use super::prose::{is_prose, pieces};
+use crate::{dom, paint::el, reactive::RwSignal, world_link::duration};
 use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
 use std::cell::RefCell;
 use std::collections::{BTreeMap, VecDeque};
@@ -38,6 +39,8 @@ struct Sheet {
     /// The text and the element of the incomplete line, which is displayed with the prompt.
     begun: RwSignal<String>,
     begins: Option<Element>,
+    /// Whether the log was scrolled back to the beginning of an answer.
+    is_held: bool,
 }
 
 impl Log {
@@ -54,6 +57,7 @@ impl Log {
             news: Vec::new(),
             begun: RwSignal::new(String::new()),
             begins: None,
+            is_held: false,
         })))
     }
 
@@ -71,7 +75,9 @@ impl Log {
         }
         // Text that would scroll out of the log before it is visible need not be drawn.
         while sheet.waiting.len() > SCROLL_BACK * 3 {
-            sheet.waiting.pop_front();
+            if let Some((_, Op::Clear)) = sheet.waiting.pop_front() {
+                sheet.clear();
+            }
         }
         for command in commands {
             if sheet.commands.len() == COMMANDS {
@@ -98,10 +104,7 @@ impl Log {
 
     /// Scrolls to the end.
     pub fn to_end(&self) {
-        // The container is laid out from the bottom, so its scroll position is 0 there.
-        if let Some(flow) = self.0.borrow().root.closest(".flow").ok().flatten() {
-            flow.set_scroll_top(0);
-        }
+        self.0.borrow().scroll_back_to(None);
     }
 
     /// The text of the incomplete line.
@@ -144,6 +147,31 @@ impl Log {
 }
 
 impl Sheet {
+    /// Scrolls to the end, and from there back until a line is visible.
+    fn scroll_back_to(&self, line: Option<&Element>) {
+        let Some(flow) = self.root.closest(".flow").ok().flatten() else { return };
+        // The container is laid out from the bottom, so its scroll position is 0 there.
+        flow.set_scroll_top(0);
+        if let Some(line) = line.filter(|line| line.client_height() > 0) {
+            let above = line.get_bounding_client_rect().top() - flow.get_bounding_client_rect().top();
+            flow.set_scroll_top(above.min(0.0) as i32);
+        }
+    }
+
+    /// An answer of `why` is read from its beginning, even if it is longer than the console.
+    fn hold_answer(&mut self, id: u64) {
+        let is_why = |command: &&CommandView| {
+            let last = command.text.trim_end().rsplit([';', '&', '\n']).next();
+            matches!(command.state, CommandState::Ended { .. })
+                && last.and_then(|last| last.split_whitespace().next()) == Some("why")
+        };
+        if self.commands.values().next_back().filter(is_why).is_some_and(|latest| latest.id == id) {
+            let lines = std::iter::successors(self.root.last_element_child(), Element::previous_element_sibling);
+            self.scroll_back_to(lines.take_while(|line| !line.class_list().contains("echo")).last().as_ref());
+            self.is_held = true;
+        }
+    }
+
     fn clear(&mut self) {
         self.root.set_text_content(None);
         self.lines = 0;
@@ -165,6 +193,9 @@ impl Sheet {
         // Nothing here may request a measurement, which would lay out the whole log in every frame. The stylesheet
         // keeps the end visible by laying out the log from the bottom.
         let mut lines = 0;
+        if !self.waiting.is_empty() && std::mem::take(&mut self.is_held) {
+            self.scroll_back_to(None);
+        }
         while lines < BATCH
             && let Some((stream, op)) = self.waiting.pop_front()
         {
@@ -175,6 +206,7 @@ impl Sheet {
             for id in std::mem::take(&mut self.news) {
                 self.claim_echo(id);
                 self.mark_ended(id);
+                self.hold_answer(id);
             }
         }
         while self.lines > SCROLL_BACK
@@ -233,10 +265,9 @@ impl Sheet {
 
     /// Adds a notice. It goes above a line that a program has not finished.
     fn add_notice(&mut self, text: &str) {
-        let Some(notice) = dom::html(&self.root, "div", "console-notice") else { return };
-        dom::set(&notice, "role", "note");
-        dom::set(&notice, "aria-label", "Not simulated");
-        notice.set_text_content(Some(text));
+        let notice = el("div", "console-notice").with("role", "note").with("aria-label", "Not simulated");
+        let Some(notice) = notice.add_to(&self.root) else { return };
+        add_words(&notice, text);
         if let Some((line, _)) = &self.open {
             let _ = self.root.append_child(line);
         }
@@ -244,7 +275,7 @@ impl Sheet {
     }
 
     fn begin_line(&mut self, stream: Stream) {
-        let Some(line) = dom::html(&self.root, "div", if stream == Stream::Echo { "line echo" } else { "line" }) else {
+        let Some(line) = el("div", if stream == Stream::Echo { "line echo" } else { "line" }).add_to(&self.root) else {
             return;
         };
         if stream == Stream::Echo {
@@ -260,6 +291,10 @@ impl Sheet {
     fn append(&mut self, stream: Stream, text: &str) {
         let Some((line, length)) = &mut self.open else { return };
         let (shown, missing) = clipped(text, LINE_LIMIT.saturating_sub(*length));
+        let wraps = stream == Stream::Echo || is_prose(shown);
+        if wraps {
+            dom::set(line, "data-prose", "");
+        }
         *length += shown.chars().count();
         if stream == Stream::Echo
             && let Some((of, echoed)) = self.echoes.back_mut()
@@ -267,18 +302,15 @@ impl Sheet {
         {
             echoed.push_str(shown);
         }
-        let class = if stream == Stream::Err { "err" } else { "" };
-        if class.is_empty() {
-            if let Some(node) = dom::document().map(|document| document.create_text_node(shown)) {
-                let _ = line.append_child(&node);
-            }
-        } else if let Some(span) = dom::html(line, "span", class) {
-            span.set_text_content(Some(shown));
+        let error = (stream == Stream::Err).then(|| el("span", "err").add_to(line)).flatten();
+        let parent = error.as_ref().unwrap_or(line);
+        if wraps {
+            add_words(parent, shown);
+        } else {
+            let _ = parent.append_with_str_1(shown);
         }
-        if missing > 0
-            && let Some(more) = dom::html(line, "span", "more")
-        {
-            more.set_text_content(Some(&format!(" … {missing} more characters")));
+        if missing > 0 {
+            el("span", "more").text(&format!(" … {missing} more characters")).add_to(line);
         }
     }
 
@@ -317,6 +349,17 @@ impl Sheet {
             dom::set(&button, "data-command", &id.to_string());
             dom::set(&button, "aria-label", &format!("Follow: {quoted}{dots}"));
             button.set_text_content(Some("Follow"));
+        }
+    }
+}
+
+/// Adds text that may wrap between its words.
+fn add_words(parent: &Element, text: &str) {
+    for (piece, is_flag) in pieces(text) {
+        if is_flag {
+            el("span", "flag").text(piece).add_to(parent);
+        } else {
+            let _ = parent.append_with_str_1(piece);
         }
     }
 }

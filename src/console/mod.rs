@@ -9,6 +9,7 @@ mod keys;
 mod log;
 mod operations;
 mod preview;
+mod prose;
 mod screen_output;
 mod tabs;
 

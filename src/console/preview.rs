@@ -108,11 +108,12 @@ pub fn Preview(page: Page) -> impl IntoView {
 }
 
 fn add_frame(root: &Element, page: Page, world: WorldLink, is_loaded: RwSignal<bool>) -> Option<Element> {
-    let frame = dom::document()?.create_element("iframe").ok()?;
     // The same origin lets this module fill the frame. Without `allow-scripts`, nothing in the frame can use it.
-    dom::set(&frame, "sandbox", "allow-same-origin");
-    dom::set(&frame, "title", "The page");
-    dom::set(&frame, "srcdoc", FRAME);
+    let frame = crate::paint::el("iframe", "")
+        .with("sandbox", "allow-same-origin")
+        .with("title", "The page")
+        .with("srcdoc", FRAME)
+        .build()?;
     dom::listen(&frame, "load", move |_: web_sys::Event| {
         // After a click into the frame, the keys arrive there.
         if let Some(document) = page.document() {

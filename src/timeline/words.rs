@@ -113,6 +113,7 @@ pub fn input(input: &Input) -> Option<String> {
         Input::CloseTerminal { .. } => "closing a terminal".to_owned(),
         Input::Outside(_) => "a request of a real client".to_owned(),
         Input::Traffic { service, is_on: true, .. } => format!("sending traffic to {service}"),
+        Input::TrafficRate { service, rate, .. } => format!("sending {rate} requests a second to {service}"),
         Input::Traffic { service, is_on: false, .. } => format!("stopping the traffic to {service}"),
         Input::Files(parcel) => match parcel.files.as_slice() {
             [file] => format!("writing {}", file.path),

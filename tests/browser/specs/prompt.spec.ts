@@ -73,3 +73,12 @@ test('much output is put into the page a little at a time', async ({ site, page 
   expect(all).toBeGreaterThan(1000);
   expect(most).toBeLessThanOrEqual(200);
 });
+
+test('a long answer of why is read from its beginning, and wraps on a phone', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 420 });
+  await site.ready('console');
+  await site.run('kubectl run lost --image=nginx:nope >/dev/null; sleep 5; why pod/lost');
+  await expect(site.log).toContainText('you created', { timeout: 30_000 });
+  await expect(site.log.getByText(/^Why /)).toBeInViewport();
+  expect(await site.log.evaluate((log) => log.scrollWidth - log.clientWidth)).toBe(0);
+});
