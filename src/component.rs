@@ -45,7 +45,7 @@ impl Family {
             Part::Process(Program::Runtime, _) => Self::Runtime,
             Part::Balancer => Self::Balancer,
             Part::Learner | Part::Kubectl => Self::Learner,
-            Part::Node(_) | Part::Pods(_) | Part::Pod { .. } | Part::Other(_) => Self::Node,
+            Part::Node(_) | Part::Pods(_) | Part::Pod { .. } | Part::Other(_) | Part::Object(_) => Self::Node,
             Part::Member(_) => Self::Etcd,
         }
     }
@@ -99,6 +99,7 @@ pub fn content_ids(part: &Part) -> [&str; 2] {
         Part::Pods(_) | Part::Pod { .. } => "pods",
         Part::Service { .. } => "services",
         Part::Node(name) | Part::Other(name) => name,
+        Part::Object(subject) => &subject.kind,
     };
     [id; 2]
 }

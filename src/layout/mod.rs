@@ -279,15 +279,17 @@ impl Layout {
         !self.narrow.get() && self.has_panes() && self.purpose.get() == purpose
     }
 
-    /// The pane that makes room for the panel of a component, so that the panel never covers the diagram.
-    pub fn place_of_panel(self) -> Pane {
-        if self.narrow.get() || !self.shows(Pane::Cluster) {
-            return Pane::Cluster;
+    /// The pane that makes room for the panel, so that the panel never covers a view; `None` on the front page, which has
+    /// a place of its own for it.
+    pub fn place_of_panel(self) -> Option<Pane> {
+        if self.is_front() {
+            return None;
         }
-        [Pane::Notes, Pane::Console]
-            .into_iter()
-            .find(|pane| self.shows(*pane) && !self.with_console)
-            .unwrap_or(Pane::Cluster)
+        let order: &[Pane] = match self.narrow.get() || self.with_console {
+            true if !self.has_more_below() => &[Pane::Cluster, Pane::Notes],
+            _ => &[Pane::Notes, Pane::Console],
+        };
+        Some(order.iter().copied().find(|pane| self.shows(*pane)).unwrap_or(Pane::Cluster))
     }
 
     /// Whether cluster and console are visible below the notes.

@@ -2,6 +2,7 @@
 
 use super::{focus::STOP, lines::CARD};
 use crate::paint::{Node, el};
+use protocol::Subject;
 use protocol::objects::{Card, CardRole, Health, METER_SECONDS, Meter, TRAFFIC_RATE, TRAFFIC_RATES, traffic_minutes};
 
 /// The families of kinds: the kinds, the class with their colour, and their icon in a square of 16 pixels.
@@ -73,8 +74,8 @@ pub(super) fn stop(class: &str, does: &str) -> Node {
     el("button", &format!("{STOP} {class}")).with("type", "button").with("tabindex", "-1").does(does)
 }
 
-/// Draws a card. `opened` is the one whose details are open.
-pub(super) fn draw(card: &Card, look: Look, opened: Option<u64>) -> Node {
+/// Draws a card. `opened` is the object whose panel is open.
+pub(super) fn draw(card: &Card, look: Look, opened: Option<&Subject>) -> Node {
     if let CardRole::Sender(rate) = card.role {
         return sender(card, rate);
     }
@@ -126,7 +127,10 @@ pub(super) fn draw(card: &Card, look: Look, opened: Option<u64>) -> Node {
         .key(card.id)
         .with(CARD, &card.id.to_string())
         .with("title", &whole)
-        .with("aria-expanded", if opened == Some(card.id) { "true" } else { "false" })
+        .with(
+            "aria-expanded",
+            if opened == Some(&card.subject) && card.role != CardRole::Fold { "true" } else { "false" },
+        )
         .kids(kids)
 }
 

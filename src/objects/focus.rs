@@ -1,6 +1,6 @@
 //! The view as one tab stop: the arrow keys move the focus between its cards.
 
-use super::{geometry::Rect, lines};
+use super::geometry::Rect;
 use crate::dom;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
@@ -49,14 +49,4 @@ pub(super) fn step(host: &Element, key: &str) -> bool {
     };
     target.into_iter().for_each(dom::focus_element);
     true
-}
-
-/// Scrolls the details into view, and their card too if there is room for both.
-pub(super) fn reveal(host: &Element, card: u64) {
-    let parts = [
-        dom::query(host, ".object-details"),
-        lines::element(host, card),
-        dom::query(host, ".object-details .object-command"),
-    ];
-    parts.iter().flatten().for_each(dom::keep_in_sight);
 }

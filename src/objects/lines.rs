@@ -14,10 +14,6 @@ const FLIGHTS_MAX: u32 = 16;
 /// The attribute with the id of a card.
 pub(super) const CARD: &str = "data-card";
 
-pub(super) fn element(host: &Element, card: u64) -> Option<Element> {
-    dom::query(host, &format!("[{CARD}=\"{card}\"]"))
-}
-
 /// The cards of a view, and the place of the layer with its lines.
 struct Cards {
     elements: Vec<(u64, Element)>,

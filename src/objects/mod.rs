@@ -1,7 +1,7 @@
 //! The view of the objects: cards in the flow of the page, with lines between them that follow where the cards are.
 
 mod card;
-mod details;
+mod command;
 mod figure;
 mod focus;
 mod geometry;
@@ -10,6 +10,7 @@ mod lines;
 mod rollout;
 mod sheet;
 
+pub use command::{command, place};
 pub use figure::Figures;
 
 use crate::reactive::{Effect, Memo, RwSignal, on};
@@ -19,22 +20,11 @@ use crate::{
     paint::{Painter, pressed},
     world_link::{Phase, WorldLink},
 };
-use details::Section;
 use leptos::prelude::*;
 use protocol::objects::{CardRole, ObjectsQuery, ObjectsView, Packed};
-use protocol::{Input, Subject, ToWorld};
+use protocol::{Input, Part, ToWorld};
 use wasm_bindgen::{JsCast, closure::Closure};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent, ResizeObserver};
-
-/// The details that are open.
-#[derive(Clone, Debug, PartialEq)]
-struct Opened {
-    subject: Subject,
-    /// The card that has opened them, and its application or shelf. They stay there when the card is gone.
-    card: u64,
-    home: u64,
-    section: Section,
-}
 
 /// What the view's controls work with; a handle that can be copied.
 #[derive(Clone, Copy)]
@@ -43,8 +33,6 @@ struct Controls {
     layout: Layout,
     query: RwSignal<ObjectsQuery>,
     view: Memo<Option<ObjectsView>>,
-    opened: RwSignal<Option<Opened>>,
-    host: NodeRef<leptos::html::Div>,
     /// How often an image was asked for.
     saves: RwSignal<u32>,
 }
@@ -58,17 +46,9 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
         let all = world.inside.objects.with(|packed| packed.open())?;
         Some(if only.is_empty() { all } else { figure::narrowed(all, &only) })
     });
-    let opened = RwSignal::new(None::<Opened>);
     let (host, layer) = (NodeRef::<leptos::html::Div>::new(), NodeRef::<leptos::html::Div>::new());
-    let controls = Controls {
-        world,
-        layout: expect_context(),
-        query: world.inside.objects_query,
-        view,
-        opened,
-        host,
-        saves: RwSignal::new(0),
-    };
+    let controls =
+        Controls { world, layout: expect_context(), query: world.inside.objects_query, view, saves: RwSignal::new(0) };
     let size = RwSignal::new((0, 0));
     Effect::new(move |_| {
         if let Some(host) = host.get() {
@@ -77,7 +57,7 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
     });
     let (painter, mut lines) = (Painter::default(), lines::Lines::default());
     let mut saved = 0;
-    let (mut flown, mut revealed) = (Packed::default(), None);
+    let mut flown = Packed::default();
     Effect::new(move |_| {
         let (Some(host), Some(layer), true) =
             (host.get(), layer.get(), shown.get() && !world.inside.is_page_hidden.get())
@@ -86,13 +66,11 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
         };
         size.track();
         let has_only_etcd = world.phase.get() == Phase::Ready && !world.has_kubernetes();
-        let (opened, why) = (opened.get(), world.inside.why.get());
+        let opened = world.selected.with(|part| part.as_ref()?.subject());
         view.with(|view| {
-            let details =
-                opened.as_ref().zip(view.as_ref()).map(|(opened, view)| details::draw(opened, view, why.as_ref()));
             let drawn = match &absence {
                 Some(note) if view.as_ref().is_none_or(|view| view.spaces.is_empty()) => vec![note.clone()],
-                _ => sheet::draw(view.as_ref(), opened.as_ref(), details, has_only_etcd),
+                _ => sheet::draw(view.as_ref(), opened.as_ref(), has_only_etcd),
             };
             painter.paint(&host, drawn);
             focus::keep_stop(&host);
@@ -104,22 +82,7 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
             let packed = world.inside.objects.get_untracked();
             lines.draw(&host, &layer, links, if flown == packed { &[] } else { flights });
             flown = packed;
-            // The details have their size once the world has answered.
-            let answered = view.as_ref().and_then(|view| view.details.as_ref()).map(|details| &details.subject);
-            let ready = opened.as_ref().filter(|opened| answered == Some(&opened.subject));
-            if ready != revealed.as_ref() {
-                revealed = ready.cloned();
-                ready.into_iter().for_each(|opened| focus::reveal(&host, opened.card));
-            }
         });
-    });
-    // The world has details for one object: a new world has none, and another view may have chosen another one.
-    Effect::new(move |_| {
-        let selected = controls.query.with(|query| query.selected.clone());
-        if opened.with_untracked(|opened| opened.as_ref().is_some_and(|open| Some(&open.subject) != selected.as_ref()))
-        {
-            opened.set(None);
-        }
     });
     let click = move |event: MouseEvent| pressed(event.target()).into_iter().for_each(|does| controls.act(&does));
     let key = move |event: KeyboardEvent| {
@@ -150,11 +113,8 @@ impl Controls {
         let number = object.parse::<u64>().unwrap_or_default();
         match verb {
             "space" => self.fold(object),
-            "card" if self.opened.with_untracked(|opened| opened.as_ref().is_some_and(|open| open.card == number)) => {
-                self.close();
-            }
-            "card" => self.open(number, Section::Status),
-            "why" => self.open(number, Section::Why),
+            "card" => self.open(number, false),
+            "why" => self.open(number, true),
             "send" => self.send(number, None),
             "rate" => {
                 if let Some((Ok(card), Ok(rate))) =
@@ -164,16 +124,9 @@ impl Controls {
                 }
             }
             "save" => self.saves.update(|count| *count += 1),
-            "section" => Section::ALL.into_iter().filter(|one| one.label() == object).for_each(|one| self.show(one)),
-            "close" => drop(self.close()),
             "put" => {
                 self.layout.reveal(Pane::Console);
                 self.world.draft.set(Some(object.to_owned()));
-            }
-            "back" => {
-                if let Some(input) = self.world.inputs().iter().position(|logged| logged.at == number) {
-                    self.world.rewind(input);
-                }
             }
             _ => {}
         }
@@ -188,39 +141,23 @@ impl Controls {
         });
     }
 
-    fn open(self, id: u64, section: Section) {
-        let found = self.view.with_untracked(|view| {
-            let (card, home) = sheet::find(view.as_ref()?, id)?;
-            Some(Opened { subject: card.subject.clone(), card: id, home, section })
-        });
-        let Some(found) = found else { return };
-        self.query.update(|query| query.selected = Some(found.subject.clone()));
-        self.opened.set(Some(found));
-        self.show(section);
+    /// Opens the panel of a card, or closes it if it is open.
+    fn open(self, id: u64, asks_why: bool) {
+        let part = self.view.with_untracked(|view| Some(Part::of(&sheet::find(view.as_ref()?, id)?.subject)));
+        self.world.inside.asks_why.set(asks_why);
+        self.world.selected.update(|selected| *selected = if *selected == part && !asks_why { None } else { part });
     }
 
-    fn show(self, section: Section) {
-        let Some(opened) = self.opened.get_untracked() else { return };
-        if section == Section::Why {
-            self.world.inside.why.set(None);
-            self.world.send(&ToWorld::Why(opened.subject.clone()));
-        }
-        self.opened.set(Some(Opened { section, ..opened }));
-    }
-
-    /// Closes the details, and returns whether any were open.
+    /// Closes the panel, and returns whether it was open.
     fn close(self) -> bool {
-        let Some(opened) = self.opened.get_untracked() else { return false };
-        let card = self.host.get_untracked().and_then(|host| lines::element(&host, opened.card));
-        card.iter().for_each(dom::focus_element);
-        self.opened.set(None);
-        self.query.update(|query| query.selected = None);
-        true
+        let is_open = self.world.selected.with_untracked(Option::is_some);
+        self.world.selected.set(None);
+        is_open
     }
 
     /// Changes the rate of the traffic to a Service. Without a rate, starts or stops it.
     fn send(self, id: u64, rate: Option<u64>) {
-        let found = self.view.with_untracked(|view| Some(sheet::find(view.as_ref()?, id)?.0.clone()));
+        let found = self.view.with_untracked(|view| Some(sheet::find(view.as_ref()?, id)?.clone()));
         if let Some((CardRole::Sender(current), subject)) = found.map(|card| (card.role, card.subject)) {
             let (namespace, service) = (subject.namespace, subject.name);
             self.world.send(&ToWorld::Input(match rate {

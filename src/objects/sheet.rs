@@ -2,21 +2,19 @@
 //! with their pods, and what these use. Applications that call each other form a chain instead, with a column for each tier.
 
 use super::card::{self, Look, stop};
-use super::{Opened, details, rollout};
+use super::{command, place, rollout};
 use crate::paint::{Node, el};
+use protocol::Subject;
 use protocol::objects::{App, Card, Health, ObjectsView, Space, Workload};
 
-/// The key of a space, which is also the home of the cards on its shelf.
+/// The key of a space among its siblings.
 fn key(space: &Space) -> u64 {
     space.name.bytes().fold(1, |key: u64, byte| key.wrapping_mul(131).wrapping_add(byte.into()))
 }
 
-/// A card, and the id of its application or the key of its space.
-pub(super) fn find(view: &ObjectsView, id: u64) -> Option<(&Card, u64)> {
-    view.spaces.iter().find_map(|space| {
-        let in_apps = space.apps.iter().flat_map(|app| app.cards().into_iter().map(|card| (card, app.id)));
-        in_apps.chain(space.shelf.iter().flatten().map(|card| (card, key(space)))).find(|(card, _)| card.id == id)
-    })
+/// The card with this id.
+pub(super) fn find(view: &ObjectsView, id: u64) -> Option<&Card> {
+    view.spaces.iter().flat_map(Space::cards).find(|card| card.id == id)
 }
 
 /// The chain that an application is part of.
@@ -28,13 +26,8 @@ pub(super) fn note(words: &str) -> Node {
     el("p", "object-note").text(words)
 }
 
-/// The contents of the view. The details go below the row of their card.
-pub(super) fn draw(
-    view: Option<&ObjectsView>,
-    opened: Option<&Opened>,
-    details: Option<Node>,
-    has_only_etcd: bool,
-) -> Vec<Node> {
+/// The contents of the view.
+pub(super) fn draw(view: Option<&ObjectsView>, opened: Option<&Subject>, has_only_etcd: bool) -> Vec<Node> {
     let view = match view {
         _ if has_only_etcd => {
             return vec![note(
@@ -49,8 +42,7 @@ pub(super) fn draw(
         Some(view) => view,
         None => return Vec::new(),
     };
-    let home = opened.map(|opened| find(view, opened.card).map_or(opened.home, |(_, home)| home));
-    let mut sheet = Sheet { opened: opened.map(|opened| opened.card), home, details };
+    let sheet = Sheet { opened };
     let stale = view.is_stale.then(|| note("etcd is not running. These are the objects that it had last."));
     let mut all: Vec<Node> = stale.into_iter().chain(view.spaces.iter().map(|space| sheet.space(space))).collect();
     all.extend((view.more > 0).then(|| note(&format!("There is no room for {} more namespaces.", view.more))));
@@ -63,27 +55,19 @@ pub(super) fn draw(
                 .kid(el("span", "").text("Save as image")),
         );
     }
-    all.extend(sheet.details);
     all
 }
 
-struct Sheet {
-    opened: Option<u64>,
-    home: Option<u64>,
-    /// The details until they have found their place.
-    details: Option<Node>,
+struct Sheet<'a> {
+    opened: Option<&'a Subject>,
 }
 
-impl Sheet {
+impl Sheet<'_> {
     fn cards(&self, class: &str, cards: &[Card], look: Look) -> Node {
         el("div", class).kids(cards.iter().map(|card| card::draw(card, look, self.opened)).collect())
     }
 
-    fn details_at(&mut self, home: u64) -> Option<Node> {
-        self.details.take_if(|_| self.home == Some(home))
-    }
-
-    fn space(&mut self, space: &Space) -> Node {
+    fn space(&self, space: &Space) -> Node {
         let (kind, name) =
             if space.name.is_empty() { ("Cluster-wide, in no namespace", "") } else { ("Namespace", &*space.name) };
         let head = stop("object-space-head", &format!("space {}", space.name))
@@ -109,7 +93,6 @@ impl Sheet {
                 Some(chain) => self.chain(apps).key(chain),
                 None => self.app("object-app", &apps[0]),
             });
-            kids.extend(apps.iter().find_map(|app| self.details_at(app.id)));
         }
         if !space.shelf.is_empty() {
             let chain = |chain: &Vec<Card>| {
@@ -117,15 +100,11 @@ impl Sheet {
             };
             kids.push(el("div", "object-shelf").key(1).kids(space.shelf.iter().map(chain).collect()));
         }
-        kids.extend(self.details_at(key(space)));
         if space.more > 0 {
             kids.push(note(&format!("There is no room for {} more. Use kubectl get to list them.", space.more)));
         } else if space.is_open && kids.len() == 1 {
             kids.push(note("Nothing runs in this namespace. What you create appears here, for example:"));
-            kids.push(details::command(&format!(
-                "kubectl create deployment hello --image=nginx{}",
-                details::place(&space.name)
-            )));
+            kids.push(command(&format!("kubectl create deployment hello --image=nginx{}", place(&space.name))));
         }
         el("div", &class).key(key(space)).kids(kids)
     }

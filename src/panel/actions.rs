@@ -1,167 +1,123 @@
-//! The buttons for faults of a component.
+//! The buttons for the faults of a component. Those that break it never move, so none appears under the pointer.
 
-use crate::reactive::{Memo, each, live_view, on};
+use crate::paint::{Node, Painter, button, el, pressed};
+use crate::reactive::{Effect, Memo, on};
 use crate::world_link::WorldLink;
 use leptos::prelude::*;
-use protocol::{ComponentView, Fault, MemberView, Part, Power};
+use protocol::{Fault, MemberView, Part, Power};
 
-/// The faults that apply to a process in this state.
-fn of_power(power: Power) -> Vec<(Fault, &'static str)> {
-    match power {
-        Power::Running => vec![(Fault::Kill, "Kill"), (Fault::Pause, "Pause")],
-        Power::Paused => vec![(Fault::Kill, "Kill"), (Fault::Resume, "Resume")],
-        Power::Stopped => vec![(Fault::Restart, "Restart")],
+/// A fault, whether it can be imposed now, and what ends it if it is in effect.
+type Switch = (Fault, bool, Option<Fault>);
+
+fn switch(fault: Fault, is_imposed: bool, end: Fault) -> Switch {
+    (fault, !is_imposed, is_imposed.then_some(end))
+}
+
+/// The faults of any process. A supervisor restarts one that was killed, but not one that was stopped.
+fn of_process(power: Power, is_cut_off: bool, is_supervised: bool) -> Vec<Switch> {
+    let is_down = power == Power::Stopped;
+    let mut all = vec![switch(Fault::Kill, is_down, Fault::Restart)];
+    all.extend(is_supervised.then_some((Fault::Stop, !is_down, None)));
+    all.push((Fault::Pause, power == Power::Running, (power == Power::Paused).then_some(Fault::Resume)));
+    all.push(switch(Fault::CutOff, is_cut_off, Fault::Reconnect));
+    all
+}
+
+fn of_member(member: &MemberView, is_supervised: bool) -> Vec<Switch> {
+    let is_cut = member.cut_outgoing || member.cut_incoming;
+    let mut all = of_process(member.power, is_cut, is_supervised);
+    all.extend([
+        (Fault::CutOutgoing, !is_cut, None),
+        (Fault::CutIncoming, !is_cut, None),
+        switch(Fault::SlowDisk, member.slow_disk, Fault::NormalDisk),
+        switch(Fault::StopClock, member.clock_stopped, Fault::StartClock),
+    ]);
+    all
+}
+
+/// The label of a button, and its explanation.
+fn words(fault: Fault) -> (&'static str, &'static str) {
+    match fault {
+        Fault::Kill => ("Kill", "End the process. In Kubernetes, its supervisor starts it again"),
+        Fault::Stop => ("Stop", "End the process, and keep it down until you restart it"),
+        Fault::Restart => ("Restart", "Start it again"),
+        Fault::Pause => ("Pause", "Freeze the process. It keeps its memory, but does not answer"),
+        Fault::Resume => ("Resume", "Let the process continue"),
+        Fault::CutOff => ("Cut off", "Drop all of its network traffic"),
+        Fault::CutOutgoing => ("Cut outgoing", "Drop the messages that it sends"),
+        Fault::CutIncoming => ("Cut incoming", "Drop the messages that others send to it"),
+        Fault::Reconnect => ("Reconnect", "Allow its network traffic again"),
+        Fault::SlowDisk => ("Slow disk", "Make each write to its disk take more than a second"),
+        Fault::NormalDisk => ("Normal disk", "Give its disk the usual speed"),
+        Fault::StopClock => ("Stop the clock", "Keep its timers from expiring"),
+        Fault::StartClock => ("Start the clock", "Let its timers expire again"),
     }
 }
 
-/// The faults that apply to a Kubernetes component in its current state.
-fn possible_of(component: &ComponentView) -> Vec<(Fault, &'static str)> {
-    let mut list = of_power(component.power);
-    add_stop(component.power, &mut list);
-    list.push(if component.cut_off { (Fault::Reconnect, "Reconnect") } else { (Fault::CutOff, "Cut off") });
-    list
-}
-
-/// Adds the stop button. A killed Kubernetes process is restarted by its supervisor; a stopped one stays down.
-fn add_stop(power: Power, list: &mut Vec<(Fault, &'static str)>) {
-    if power != Power::Stopped {
-        list.insert(1, (Fault::Stop, "Stop"));
-    }
-}
-
-/// The faults that apply to a member in its current state.
-fn possible(member: &MemberView) -> Vec<(Fault, &'static str)> {
-    let mut list = of_power(member.power);
-    if member.cut_outgoing || member.cut_incoming {
-        list.push((Fault::Reconnect, "Reconnect"));
-    } else {
-        list.push((Fault::CutOff, "Cut off"));
-        list.push((Fault::CutOutgoing, "Cut outgoing"));
-        list.push((Fault::CutIncoming, "Cut incoming"));
-    }
-    if member.slow_disk {
-        list.push((Fault::NormalDisk, "Normal disk"));
-    } else {
-        list.push((Fault::SlowDisk, "Slow disk"));
-    }
-    if member.clock_stopped {
-        list.push((Fault::StartClock, "Start the clock"));
-    } else {
-        list.push((Fault::StopClock, "Stop the clock"));
-    }
-    list
-}
-
-/// Explains a fault.
-fn effect(fault: Fault) -> Option<&'static str> {
-    Some(match fault {
-        Fault::Kill => "End the process. In Kubernetes, its supervisor starts it again",
-        Fault::Stop => "End the process, and keep it down until you restart it",
-        Fault::Pause => "Freeze the process. It keeps its memory, but does not answer",
-        Fault::CutOff => "Drop all of its network traffic",
-        Fault::CutOutgoing => "Drop the messages that it sends",
-        Fault::CutIncoming => "Drop the messages that others send to it",
-        Fault::SlowDisk => "Make each write to its disk take more than a second",
-        Fault::StopClock => "Keep its timers from expiring",
-        _ => return None,
-    })
+/// The repairs come first: the rows are at the bottom of the panel, so the last one stays in its place.
+fn draw(switches: &[Switch]) -> Vec<Node> {
+    let one = |class: &str, fault: Fault| {
+        let (label, effect) = words(fault);
+        button(class, label, label).key(fault as u64 + 1).with("title", effect)
+    };
+    let row = |key: u64, heading: &str, buttons: Vec<Node>| {
+        let kids = [el("h4", "").text(heading)].into_iter().chain(buttons).collect();
+        el("div", "actions").key(key).kids(kids)
+    };
+    let repairs: Vec<Node> = switches.iter().filter_map(|(.., end)| Some(one("button primary", (*end)?))).collect();
+    let fault = |(fault, is_possible, _): &Switch| {
+        one("button danger", *fault).with("aria-disabled", &(!is_possible).to_string())
+    };
+    let repairs = (!repairs.is_empty()).then(|| row(1, "Repair it", repairs));
+    repairs.into_iter().chain([row(2, "Break it", switches.iter().map(fault).collect())]).collect()
 }
 
 #[component]
 pub fn Actions(name: Part) -> impl IntoView {
     let world: WorldLink = expect_context();
-    let list = {
-        let name = name.clone();
-        Memo::new(move |_| {
-            let of_kubernetes = || world.kubernetes.with(|known| known.component(&name).map(possible_of));
-            let looked_after = world.kubernetes.with(|known| !known.components.is_empty());
-            let of_member = |member: &MemberView| {
-                let mut list = possible(member);
-                if looked_after {
-                    add_stop(member.power, &mut list);
-                }
-                list
-            };
-            let of_etcd =
-                world.members.with(|members| members.iter().find(|member| member.part() == name).map(of_member));
-            of_etcd.or_else(of_kubernetes).unwrap_or_default()
+    let part = name.clone();
+    let switches = Memo::new(move |_| {
+        world.kubernetes.with(|known| {
+            let member = world.members.with(|members| members.iter().find(|member| member.part() == part).cloned());
+            match (member, known.component(&part)) {
+                (Some(member), _) => of_member(&member, !known.components.is_empty()),
+                (None, Some(component)) => of_process(component.power, component.cut_off, true),
+                (None, None) => Vec::new(),
+            }
         })
+    });
+    let (host, painter) = (NodeRef::<leptos::html::Div>::new(), Painter::default());
+    Effect::new(move |_| host.get().into_iter().for_each(|host| painter.paint(&host, draw(&switches.get()))));
+    let click = move |event: web_sys::MouseEvent| {
+        let label = pressed(event.target());
+        let possible = switches
+            .get_untracked()
+            .into_iter()
+            .flat_map(|(fault, is_possible, end)| [is_possible.then_some(fault), end]);
+        if let Some(fault) = possible.flatten().find(|fault| Some(words(*fault).0) == label.as_deref()) {
+            world.fault(&name, fault);
+        }
     };
-    view! {
-        <div class="actions" role="group" aria-label="What to do to it">
-            <h4>"Break it"</h4>
-            {live_view(move || {
-                let name = name.clone();
-                each(list.get()
-                    .into_iter()
-                    .map(move |(fault, label)| {
-                        let name = name.clone();
-                        let class = if matches!(fault, Fault::Kill | Fault::Stop | Fault::CutOff | Fault::CutOutgoing | Fault::CutIncoming) { "button danger" } else { "button" };
-                        view! {
-                            <button type="button" class=class title=effect(fault) on:click=on(move |_| world.fault(&name, fault))>
-                                {label}
-                            </button>
-                        }
-                    }))
-            })}
-        </div>
-    }
+    view! { <div class="panel-faults" role="group" aria-label="What to do to it" tabindex="-1" node_ref=host on:click=on(click)></div> }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use protocol::Role;
 
-    fn check(change: impl FnOnce(&mut MemberView), expected: &[&str]) {
-        let mut member = MemberView {
-            name: "etcd-0".into(),
-            power: Power::Running,
-            cut_off: false,
-            role: Role::Follower,
-            term: 1,
-            leader: None,
-            vote: None,
-            commit: 0,
-            applied: 0,
-            last_index: 0,
-            revision: 1,
-            db_size: 0,
-            cut_outgoing: false,
-            cut_incoming: false,
-            slow_disk: false,
-            clock_stopped: false,
-        };
-        change(&mut member);
-        let found: Vec<&str> = possible(&member).into_iter().map(|(_, label)| label).collect();
-        assert_eq!(found, expected);
+    #[test]
+    fn repairs_have_their_own_row_and_faults_keep_their_places() {
+        let rows =
+            |power, is_cut_off| draw(&of_process(power, is_cut_off, true)).iter().map(Node::words).collect::<Vec<_>>();
+        let faults = "Break it Kill Stop Pause Cut off";
+        assert_eq!(rows(Power::Running, false), [faults]);
+        assert_eq!(rows(Power::Paused, true), ["Repair it Resume Reconnect", faults]);
+        assert_eq!(rows(Power::Stopped, false), ["Repair it Restart", faults]);
     }
 
     #[test]
-    fn only_applicable_actions_are_offered() {
-        let network = ["Cut off", "Cut outgoing", "Cut incoming"];
-        let rest = ["Slow disk", "Stop the clock"];
-        check(|_| {}, &[&["Kill", "Pause"][..], &network, &rest].concat());
-        check(|member| member.power = Power::Paused, &[&["Kill", "Resume"][..], &network, &rest].concat());
-        let stopped = |member: &mut MemberView| {
-            member.power = Power::Stopped;
-            (member.cut_off, member.cut_outgoing, member.cut_incoming) = (true, true, true);
-        };
-        check(stopped, &["Restart", "Reconnect", "Slow disk", "Stop the clock"]);
-        let troubled = |member: &mut MemberView| {
-            (member.cut_incoming, member.slow_disk, member.clock_stopped) = (true, true, true);
-        };
-        check(troubled, &["Kill", "Pause", "Reconnect", "Normal disk", "Start the clock"]);
-    }
-
-    #[test]
-    fn kubernetes_components_can_be_stopped_and_cut_off() {
-        let labels = |power, cut_off| {
-            let component = ComponentView { part: "kubelet worker1".into(), power, cut_off, election: None };
-            possible_of(&component).into_iter().map(|(_, label)| label).collect::<Vec<_>>()
-        };
-        assert_eq!(labels(Power::Running, false), ["Kill", "Stop", "Pause", "Cut off"]);
-        assert_eq!(labels(Power::Paused, true), ["Kill", "Stop", "Resume", "Reconnect"]);
-        assert_eq!(labels(Power::Stopped, false), ["Restart", "Cut off"]);
+    fn a_stopped_process_can_only_be_cut_off() {
+        let possible = of_process(Power::Stopped, false, true).into_iter().filter(|(_, is_possible, _)| *is_possible);
+        assert_eq!(possible.map(|(fault, ..)| fault).collect::<Vec<_>>(), [Fault::CutOff]);
     }
 }

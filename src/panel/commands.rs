@@ -12,20 +12,18 @@ use protocol::Part;
 fn commands(part: &Part) -> Vec<String> {
     let (Part::Pod { namespace, name } | Part::Service { namespace, name }) = part else {
         let Part::Node(name) = part else { return Vec::new() };
-        return vec![format!("kubectl describe node {name}"), format!("why node/{name}")];
+        return vec![format!("kubectl describe node {name}")];
     };
-    let at = if namespace == "default" { String::new() } else { format!(" -n {namespace}") };
+    let at = crate::objects::place(namespace);
     match part {
         Part::Pod { .. } => vec![
             format!("kubectl describe pod {name}{at}"),
             format!("kubectl logs {name}{at}"),
             format!("kubectl exec -it {name}{at} -- sh"),
-            format!("why pod/{name}{at}"),
         ],
         _ => vec![
             format!("kubectl describe service {name}{at}"),
             format!("kubectl get endpointslices -l kubernetes.io/service-name={name}{at}"),
-            format!("why service/{name}{at}"),
         ],
     }
 }
@@ -38,8 +36,7 @@ pub fn Commands(name: Part) -> impl IntoView {
     let shell = all.iter().find(|line| line.ends_with("-- sh")).cloned();
     let button = move |line: String| {
         // The label is the command without its arguments; the button's accessible name is the whole line.
-        let label =
-            line.split(' ').take(if line.starts_with("kubectl ") { 2 } else { 1 }).collect::<Vec<_>>().join(" ");
+        let label = line.split(' ').take(2).collect::<Vec<_>>().join(" ");
         let typed = line.clone();
         let put = move |_| {
             layout.reveal(Pane::Console);

@@ -1,13 +1,15 @@
-//! The panel of a component: its description, its current state, and actions.
+//! The panel of a component or an object, for all views: its description, its current state, and actions.
 
 mod actions;
 mod commands;
 mod now;
+mod object;
 mod partners;
 mod pods;
+mod sight;
 mod watches;
 
-use crate::reactive::{Effect, Memo, live_view, on};
+use crate::reactive::{Effect, Memo, RwSignal, live_view, on};
 use crate::{
     component::{Family, content_ids, named, title},
     diagram::State,
@@ -24,6 +26,7 @@ use actions::Actions;
 use commands::Commands;
 use leptos::prelude::*;
 use now::Now;
+use object::{Details, Section, Sections};
 use partners::Partners;
 use pods::Pods;
 use protocol::{Part, Setup};
@@ -33,9 +36,9 @@ use web_sys::KeyboardEvent;
 /// The id of the scrolling part of the panel.
 const BODY: &str = "panel-body";
 
-/// The panel of the selected component, while the layout has it in this pane.
+/// The panel of the selected part, while the layout has it in this pane, or in none.
 #[component]
-pub fn Panel(beside: Pane) -> impl IntoView {
+pub fn Panel(#[prop(optional)] beside: Option<Pane>) -> impl IntoView {
     let world: WorldLink = expect_context();
     let layout: Layout = expect_context();
     let is_here = Memo::new(move |_| layout.place_of_panel() == beside);
@@ -51,15 +54,8 @@ pub fn Open(name: Part) -> impl IntoView {
     let close = {
         let name = name.clone();
         move || {
+            sight::opener(&name).iter().for_each(dom::focus_element);
             world.selected.set(None);
-            // Returns the focus to its previous element, or to the visible view.
-            let drawn = ["diagram", "etcd"].map(|id| format!("#view-{id}:not([hidden]) [data-component=\"{name}\"]"));
-            let tab = ".views [aria-selected=true]";
-            let page = dom::document();
-            let find = |selector: &str| page.as_ref().and_then(|page| page.query_selector(selector).ok().flatten());
-            if let Some(element) = find(&drawn.join(",")).or_else(|| find(tab)) {
-                dom::focus_element(&element);
-            }
         }
     };
     let close_by_key = {
@@ -80,13 +76,17 @@ pub fn Open(name: Part) -> impl IntoView {
             (is_member || acts, is_member || tells)
         })
     };
-    let (acting, telling, absent) = (name.clone(), name.clone(), name.clone());
-    let is_object = matches!(name, Part::Pod { .. } | Part::Service { .. });
+    let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));
+    let section = RwSignal::new(if world.inside.asks_why.get_untracked() { Section::Why } else { Section::Status });
+    world.inside.asks_why.set(false);
+    let (acting, opened, is_object) = (name.clone(), name.clone(), subject.is_some());
     let class = format!("panel {}", Family::of(&name).class());
     let label = format!("{shown} details");
-    dom::after(0, || {
+    dom::after(0, move || {
+        sight::keep(&opened);
         // The panel can be far from the diagram in the order of the Tab key. A partner's button is gone by now.
-        let by_key = dom::document().and_then(|page| page.query_selector(".diagram :focus-visible").ok()?);
+        let by_key = dom::document()
+            .and_then(|page| page.query_selector(":is(.diagram, .ring, .object-view) :focus-visible").ok()?);
         if by_key.is_some() || dom::nobody_has_focus() {
             dom::focus(BODY);
         }
@@ -106,27 +106,42 @@ pub fn Open(name: Part) -> impl IntoView {
                     </svg>
                 </button>
             </div>
-            <Commands name=name.clone() />
+            {is_object.then(|| view! { <Sections chosen=section /> })}
             <div class="panel-body" id=BODY tabindex="0" role="group" aria-label="What it is and does">
-                // For an object, its state comes first; for a component, its description.
-                {(!is_object).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
-                {live_view(move || {
-                    if live.get().1 {
-                        view! { <Now name=telling.clone() /> }.into_any()
-                    } else {
-                        view! {
-                            <p class="quiet">{away(&absent, world)}</p>
-                            {offers_kubernetes(&absent, world).then(|| begin_kubernetes(absent.clone(), world))}
-                        }
-                        .into_any()
+                {live_view(move || match subject.clone() {
+                    Some(subject) if section.get() != Section::Status || matches!(name, Part::Object(_)) => {
+                        view! { <Details subject=subject section=section.get() /> }.into_any()
                     }
+                    _ => view! { <Status name=name.clone() is_known=Signal::derive(move || live.get().1) /> }.into_any(),
                 })}
-                <Watches name=name.clone() />
-                <Pods name=name.clone() />
-                {is_object.then(|| view! { <About name=name /> })}
             </div>
             {live_view(move || live.get().0.then(|| view! { <Actions name=acting.clone() /> }))}
         </section>
+    }
+}
+
+/// What a part of the diagram is and does. For an object, its state comes first; for a component, its description.
+#[component]
+fn Status(name: Part, is_known: Signal<bool>) -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let (told, is_object) = (name.clone(), matches!(name, Part::Pod { .. } | Part::Service { .. }));
+    view! {
+        <Commands name=name.clone() />
+        {(!is_object).then(|| view! { <About name=name.clone() /><Partners name=name.clone() /> })}
+        {live_view(move || {
+            if is_known.get() {
+                view! { <Now name=told.clone() /> }.into_any()
+            } else {
+                view! {
+                    <p class="quiet">{away(&told, world)}</p>
+                    {offers_kubernetes(&told, world).then(|| begin_kubernetes(told.clone(), world))}
+                }
+                .into_any()
+            }
+        })}
+        <Watches name=name.clone() />
+        <Pods name=name.clone() />
+        {is_object.then(|| view! { <About name=name /> })}
     }
 }
 
@@ -146,7 +161,7 @@ fn away(name: &Part, world: WorldLink) -> &'static str {
         }
         Family::Learner => "Its console is beside the diagram.",
         _ if matches!(name, Part::Pod { .. }) => "This pod is gone.",
-        _ if matches!(name, Part::Service { .. }) => "This Service is gone.",
+        _ if matches!(name, Part::Service { .. }) => "This Service does not exist.",
         Family::Node if is_set_up => "The API server does not know this node yet.",
         _ if is_set_up => "It is not running here yet. The notes describe it.",
         _ => "It does not run here, because this cluster has only etcd. Start a Kubernetes cluster to see it at work.",

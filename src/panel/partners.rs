@@ -23,28 +23,28 @@ fn called(name: &Part, nodes: Option<Nodes>, members: &[String]) -> Vec<(Part, &
     };
     match Family::of(name) {
         _ if matches!(name, Part::Service { .. }) => Vec::new(),
-        Family::Learner if nodes.is_none() => to_members("etcdctl reads and writes keys"),
-        Family::Learner => vec![(api, "kubectl turns each command into requests")],
+        Family::Learner if nodes.is_none() => to_members("read and write keys with etcdctl"),
+        Family::Learner => vec![(api, "send the requests of kubectl")],
         Family::ApiServer => {
             let own = members.iter().find(|member| *member == node).or(members.first());
-            let store = own.map(|member| (Part::Member(member.clone()), "stores objects and watches them"));
+            let store = own.map(|member| (Part::Member(member.clone()), "store objects and watch them"));
             let kubelet = (
                 Program::Kubelet.on(&layout.name(layout.count() - 1)),
-                "calls kubelets, such as this one, for logs and exec",
+                "get logs and run commands, as it does with every kubelet",
             );
             store.into_iter().chain([kubelet]).collect()
         }
-        Family::Scheduler => vec![(api, "watches pods without a node, and binds each to one")],
-        Family::ControllerManager => vec![(api, "watches objects, and creates or deletes others")],
+        Family::Scheduler => vec![(api, "watch pods without a node, and bind each to one")],
+        Family::ControllerManager => vec![(api, "watch objects, and create or delete others")],
         Family::Kubelet => vec![
-            (api, "watches the pods of its node, and reports their status"),
-            (Program::Runtime.on(node), "has it start and stop containers"),
+            (api, "watch the pods of its node, and report their status"),
+            (Program::Runtime.on(node), "start and stop containers"),
         ],
-        Family::KubeProxy => vec![(api, "watches Services and their endpoints")],
+        Family::KubeProxy => vec![(api, "watch Services and their endpoints")],
         Family::Balancer => (0..u32::from(layout.control_planes))
-            .map(|index| (layout.part(Program::ApiServer, &layout.name(index)), "forwards connections"))
+            .map(|index| (layout.part(Program::ApiServer, &layout.name(index)), "forward connections"))
             .collect(),
-        Family::Etcd => to_members("replicates the log and votes"),
+        Family::Etcd => to_members("replicate the log and elect a leader"),
         Family::Runtime | Family::Node => Vec::new(),
     }
 }
@@ -78,14 +78,14 @@ pub fn Partners(name: Part) -> impl IntoView {
         let (class, shown) = (format!("partner of {}", Family::of(&partner).class()), title(&partner));
         let label = format!("Show {shown}");
         let open = move |_| world.selected.set(Some(partner.clone()));
-        view! { <li><span aria-hidden="true">"→ "</span><button type="button" class=class aria-label=label on:click=on(open)>{shown}</button>": "{why}</li> }
+        view! { <li><span aria-hidden="true">"→ "</span>"It calls "<button type="button" class=class aria-label=label on:click=on(open)>{shown}</button>" to "{why}"."</li> }
     };
     (!called.is_empty() || callers.is_some()).then(|| {
         view! {
             <h4>"Talks to"</h4>
             <ul class="partners">
                 {each(called.into_iter().map(line))}
-                {callers.map(|callers| view! { <li><span aria-hidden="true">"← "</span>"Called by "{callers}</li> })}
+                {callers.map(|callers| view! { <li><span aria-hidden="true">"← "</span>"It is called by "{callers}"."</li> })}
             </ul>
         }
     })

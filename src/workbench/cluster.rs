@@ -42,7 +42,9 @@ pub fn ClusterPane() -> impl IntoView {
             _ if query.with(|query| query.member.is_empty()) => Subscription::Raft,
             _ => Subscription::Etcd(query.get()),
         },
-        _ if world.inside.figures.get() > 0 => Subscription::Objects(world.inside.objects_query.get()),
+        _ if world.inside.figures.get() > 0 || world.inside.objects_query.with(|query| query.selected.is_some()) => {
+            Subscription::Objects(world.inside.objects_query.get())
+        }
         _ => Subscription::Nothing,
     });
     Effect::new(move |_| world.inside.subscription.set(look.get()));

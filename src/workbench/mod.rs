@@ -14,6 +14,7 @@ use crate::{
     notes::NotesPane,
     panel::Panel,
     router::Router,
+    world_link::WorldLink,
 };
 use banner::Banner;
 use cluster::ClusterPane;
@@ -32,10 +33,19 @@ pub fn Workbench() -> impl IntoView {
             dom::on_next_frame(|_| dom::focus(PROMPT));
         }
     });
+    // The panel belongs to the page on which it was opened.
+    let world: WorldLink = expect_context();
+    let mut page = router.route.get_untracked();
+    Effect::new(move |_| {
+        if std::mem::replace(&mut page, router.route.get()) != page {
+            world.selected.set(None);
+        }
+    });
     piece(move || panes(layout))
 }
 
 fn panes(layout: Layout) -> AnyView {
+    let world: WorldLink = expect_context();
     // The shares of the window in percent.
     let across = RwSignal::new(46);
     let down = RwSignal::new(if dom::matches_media(HIGH) { 67 } else { 70 });
@@ -63,6 +73,7 @@ fn panes(layout: Layout) -> AnyView {
             class:playground=live_flag(move || layout.is_playground())
             class:covers-views=covers(Covered::Views)
             class:covers-all=covers(Covered::ViewsAndConsole)
+            class:inspects=live_flag(move || world.selected.with(Option::is_some))
             class:split=live_flag(split)
             class:teach=live_flag(teaches)
             class:practice=live_flag(move || layout.is_for(Purpose::Practice))
@@ -73,6 +84,7 @@ fn panes(layout: Layout) -> AnyView {
             {piece(move || view! { <Tabs layout=layout /> }.into_any())}
             {live_view(move || alone().map(|pane| view! { <h1 class="visually-hidden">{pane.label()}</h1> }))}
             {above}
+            <Panel />
             <div class="pane pane-notes" id=Pane::Notes.id() role=live_option(role) aria-labelledby=labelled(Pane::Notes) hidden=hidden(Pane::Notes)>
                 {piece(|| view! { <NotesPane /> }.into_any())}
                 {piece(move || editor::view(layout))}

@@ -18,6 +18,8 @@ pub struct InsideSignals {
     pub objects_query: RwSignal<ObjectsQuery>,
     /// The number of live figures on the page.
     pub figures: RwSignal<usize>,
+    /// Whether the next panel of an object opens with its causes.
+    pub asks_why: RwSignal<bool>,
     /// The latest chain of causes.
     pub why: RwSignal<Option<Why>>,
     /// The latest account of a lab.
@@ -41,6 +43,7 @@ impl InsideSignals {
             objects: RwSignal::default(),
             objects_query: RwSignal::default(),
             figures: RwSignal::default(),
+            asks_why: RwSignal::default(),
             why: RwSignal::default(),
             debrief: RwSignal::default(),
             watches: RwSignal::default(),

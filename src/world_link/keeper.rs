@@ -76,7 +76,11 @@ impl Keeper {
 
     /// Whether this session has any inputs. Traffic alone is no work, and the front page starts it by itself.
     pub fn is_touched(&self) -> bool {
-        self.record.session().log.iter().any(|logged| !matches!(logged.input, Input::Traffic { .. } | Input::TrafficRate { .. }))
+        self.record
+            .session()
+            .log
+            .iter()
+            .any(|logged| !matches!(logged.input, Input::Traffic { .. } | Input::TrafficRate { .. }))
     }
 
     /// The lab of this session.

@@ -258,6 +258,7 @@ impl WorldLink {
         Effect::new(move |_| {
             let selected = world.selected.get();
             world.details.set(None);
+            world.inside.objects_query.update(|query| query.selected = selected.as_ref().and_then(Part::subject));
             world.send(&ToWorld::Inspect(selected));
         });
         world

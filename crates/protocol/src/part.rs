@@ -1,6 +1,6 @@
 //! The parts of a cluster that the page draws, selects and tells about.
 
-use crate::Nodes;
+use crate::{Nodes, Subject};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -35,6 +35,8 @@ pub enum Part {
     },
     /// Something that the diagram does not draw, such as the systemd of a node.
     Other(String),
+    /// An object of another kind, which only the view of the objects draws. Its name cannot be read back.
+    Object(Box<Subject>),
 }
 
 /// A program that Kubernetes consists of.
@@ -86,6 +88,28 @@ impl Part {
     /// The Service with this name.
     pub fn service(namespace: &str, name: &str) -> Self {
         Self::Service { namespace: namespace.into(), name: name.into() }
+    }
+
+    /// The part that stands for an object.
+    pub fn of(subject: &Subject) -> Self {
+        match subject.kind.as_str() {
+            "Pod" => Self::pod(&subject.namespace, &subject.name),
+            "Service" => Self::service(&subject.namespace, &subject.name),
+            "Node" => Self::Node(subject.name.clone()),
+            _ => Self::Object(Box::new(subject.clone())),
+        }
+    }
+
+    /// The object that it stands for.
+    pub fn subject(&self) -> Option<Subject> {
+        let (kind, namespace, name) = match self {
+            Self::Pod { namespace, name } => ("Pod", namespace.as_str(), name),
+            Self::Service { namespace, name } => ("Service", namespace.as_str(), name),
+            Self::Node(name) => ("Node", "", name),
+            Self::Object(subject) => (subject.kind.as_str(), subject.namespace.as_str(), &subject.name),
+            _ => return None,
+        };
+        Some(Subject { kind: kind.into(), namespace: namespace.into(), name: name.clone() })
     }
 
     /// The program of a process.
@@ -147,6 +171,7 @@ impl fmt::Display for Part {
             Self::Process(program, None) => out.write_str(program.name()),
             Self::Process(program, Some(node)) => write!(out, "{} {node}", program.name()),
             Self::Node(node) => write!(out, "node {node}"),
+            Self::Object(subject) => write!(out, "{} {}", subject.kind, subject.name),
             Self::Pods(None) => out.write_str("pods"),
             Self::Pods(Some(node)) => write!(out, "pods {node}"),
             Self::Pod { namespace, name } => write!(out, "pod {namespace}/{name}"),

@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 /// The object that a question is about.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Subject {
     /// As in the API: `Pod`.
     pub kind: String,

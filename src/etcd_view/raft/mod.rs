@@ -70,7 +70,16 @@ pub fn RaftView(shown: Signal<bool>, between: AnyView) -> impl IntoView {
         let (Some(host), true) = (picture.get(), shown.get()) else { return };
         let now = world.clock.get().now;
         let mut kids = members.with(|members| {
-            raft.with(|raft| ring::draw(members, raft, now, slow.get(), world.selected.get().as_ref().and_then(Part::member), chosen.get()))
+            raft.with(|raft| {
+                ring::draw(
+                    members,
+                    raft,
+                    now,
+                    slow.get(),
+                    world.selected.get().as_ref().and_then(Part::member),
+                    chosen.get(),
+                )
+            })
         });
         if world.has_no_members() {
             kids.extend(ring::nobody());

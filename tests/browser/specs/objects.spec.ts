@@ -71,10 +71,10 @@ test('traffic reaches the pods of a Service until a policy blocks it', async ({ 
   await button(page, 'Stop traffic to website').click();
   await expect(button(page, 'Send traffic to website')).toBeVisible();
   await button(page, 'Why? Requests to website have failed').click();
-  const details = page.getByRole('region', { name: 'Details of Service website' });
+  const details = page.getByRole('region', { name: 'service default/website details' });
   await expect(details.getByRole('button', { name: 'Why?' })).toHaveAttribute('aria-pressed', 'true');
   await expect(details.getByRole('listitem').last()).toContainText('created the NetworkPolicy deny');
-  expect(await violations(page, '.cluster')).toEqual([]);
+  expect(await violations(page, '.cluster, .panel')).toEqual([]);
 });
 
 test('the view is one tab stop, and the details offer their commands', async ({ site, page }) => {
@@ -84,7 +84,7 @@ test('the view is one tab stop, and the details offer their commands', async ({ 
   await expect(view.locator('button:not([tabindex="-1"])')).toHaveCount(1);
   await view.locator('[tabindex="0"]').focus();
   for (const key of ['ArrowDown', 'ArrowRight', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
-  const details = page.getByRole('region', { name: 'Details of Deployment web' });
+  const details = page.getByRole('region', { name: 'Deployment web details' });
   await details.getByRole('button', { name: 'YAML' }).press('Enter');
   await expect(details).toContainText('replicas: 3');
   await site.outputOf('kubectl scale deployment web --replicas=2');
@@ -150,4 +150,29 @@ test('workloads that name each other form a chain, which can be saved as an imag
   expect((await download).suggestedFilename()).toBe('kubarium.png');
   await check(page, 'chain');
   expect(await violations(page, '.object-view')).toEqual([]);
+});
+
+test('a pod has the same panel in both views, until you leave the page', async ({ site, page }) => {
+  await site.ready('tour');
+  await page.getByRole('button', { name: /^pod default\/web-/ }).first().click();
+  const panel = page.getByRole('region', { name: /^pod default\/web-.* details$/ });
+  await panel.getByRole('button', { name: 'YAML' }).click();
+  await expect(panel).toContainText('kind: Pod');
+  const view = await objects(page);
+  await expect(view.getByRole('button', { name: /^Pod web-/, expanded: true })).toHaveCount(1);
+  await view.getByRole('button', { name: /^Pod web-/, expanded: false }).first().click();
+  await expect(panel.getByRole('button', { name: 'Open a terminal here' })).toBeVisible();
+  await page.getByRole('banner').getByRole('link', { name: 'Playground' }).click();
+  await expect(panel).toBeHidden();
+});
+
+test('the panel leaves its instruction in sight, and Kill does not take the place of Restart', async ({ site, page }) => {
+  await site.ready('tour');
+  const instruction = page.locator('.pane-notes p').filter({ hasText: 'click the kubelet' });
+  await instruction.evaluate((text) => text.scrollIntoView({ block: 'end' }));
+  await site.act('kubelet worker1', 'Stop');
+  await expect(instruction).toBeInViewport({ ratio: 0.9 });
+  await site.act('kubelet worker1', 'Restart');
+  await expect(button(page, 'Kill')).toBeEnabled();
+  await expect(page.locator('.panel-faults button:hover')).toHaveCount(0);
 });

@@ -1,9 +1,15 @@
 //! The details of an object. Each section begins with the command that shows the same.
 
-use super::Opened;
-use crate::paint::{Node, button, el};
-use protocol::objects::{ObjectDetails, ObjectEvent, ObjectsView};
-use protocol::{Step, Subject, Why};
+use crate::objects::{command, place};
+use crate::paint::{Node, Painter, button, el, pressed};
+use crate::reactive::{Effect, Memo, RwSignal, each, live_text, on};
+use crate::{
+    layout::{Layout, Pane},
+    world_link::WorldLink,
+};
+use leptos::prelude::*;
+use protocol::objects::{ObjectDetails, ObjectEvent};
+use protocol::{Step, Subject, Subscription, ToWorld, Why};
 
 /// How `etcdctl` reaches the member on a control plane node that kubeadm has set up.
 const ETCDCTL: &str = "etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/kubernetes/pki/etcd/ca.crt \
@@ -11,7 +17,7 @@ const ETCDCTL: &str = "etcdctl --endpoints https://127.0.0.1:2379 --cacert /etc/
 
 /// A section of the details.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Section {
+pub enum Section {
     Status,
     Events,
     Yaml,
@@ -33,55 +39,68 @@ impl Section {
     }
 }
 
-/// The flag for a namespace, unless `kubectl` needs none.
-pub(super) fn place(namespace: &str) -> String {
-    if matches!(namespace, "" | "default") { String::new() } else { format!(" -n {namespace}") }
-}
-
 /// A word for the shell. The name of a role can contain almost anything.
 fn quoted(word: &str) -> String {
     let is_plain = word.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_.:/".contains(letter));
     if is_plain { word.to_owned() } else { format!("'{}'", word.replace('\'', "'\\''")) }
 }
 
-/// A button that puts a command into the console.
-pub(super) fn command(line: &str) -> Node {
-    let button = el("button", "object-command").with("type", "button").with("title", "Put into the console");
-    button.does(&format!("put {line}")).kid(el("code", "").text(line))
-}
-
 fn quiet(words: &str) -> Node {
     el("p", "quiet").text(words)
 }
 
-pub(super) fn draw(opened: &Opened, view: &ObjectsView, why: Option<&Why>) -> Node {
-    let Subject { kind, name, .. } = &opened.subject;
-    let tab = |section: Section| {
+/// The buttons that choose a section.
+#[component]
+pub fn Sections(chosen: RwSignal<Section>) -> impl IntoView {
+    let tab = move |section: Section| {
         let class = if section == Section::Why { "button small object-why" } else { "button small" };
-        let pressed = if section == opened.section { "true" } else { "false" };
-        button(class, &format!("section {}", section.label()), section.label()).with("aria-pressed", pressed)
+        let is_chosen = live_text(move || (chosen.get() == section).to_string());
+        view! { <button type="button" class=class aria-pressed=is_chosen on:click=on(move |_| chosen.set(section))>{section.label()}</button> }
     };
-    let head = el("div", "object-details-head")
-        .kid(el("h3", "").text(&format!("{kind} {name}")))
-        .kid(el("div", "object-sections").kids(Section::ALL.map(tab).into()))
-        .kid(button("icon-button", "close", "✕").with("aria-label", "Close the details"));
-    let body = match (opened.section, &view.details) {
-        (Section::Why, _) => causes(why.filter(|why| why.subject == opened.subject)),
-        (section, Some(details)) if details.subject == opened.subject => body(section, details),
-        // The world has not answered yet.
-        (_, Some(_)) => Vec::new(),
-        (_, None) if exists(opened, view) => Vec::new(),
-        (_, None) => vec![quiet(&format!("This {kind} does not exist."))],
-    };
-    let body = el("div", "object-details-body").key(opened.section as u64 + 1).kids(body);
-    el("section", "object-details").key(2).with("aria-label", &format!("Details of {kind} {name}")).kid(head).kid(body)
+    view! { <div class="object-sections" role="group" aria-label="Sections">{each(Section::ALL.map(tab))}</div> }
 }
 
-/// Whether the view has the card that has opened the details, as that of an existing object.
-fn exists(opened: &Opened, view: &ObjectsView) -> bool {
-    super::sheet::find(view, opened.card).is_some_and(|(card, _)| {
-        card.role == protocol::objects::CardRole::Object && card.health != protocol::objects::Health::Missing
-    })
+/// One section. It follows the changes of the object, except for the causes, which are found once.
+#[component]
+pub fn Details(subject: Subject, section: Section) -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let layout: Layout = expect_context();
+    let (inside, host, painter) = (world.inside, NodeRef::<leptos::html::Div>::new(), Painter::default());
+    if section == Section::Why {
+        world.send(&ToWorld::Why(subject.clone()));
+    }
+    let drawn = Memo::new(move |_| {
+        if section == Section::Why {
+            return inside.why.with(|why| causes(&subject, why.as_ref()));
+        }
+        if !inside.subscription.with(|now| matches!(now, Subscription::Objects(_))) {
+            return vec![quiet("This section pauses while the tab etcd is open.")];
+        }
+        let view = inside.objects.with(|packed| packed.open()).filter(|view| view.selected.as_ref() == Some(&subject));
+        match view.map(|view| (view.details, view.is_stale)) {
+            Some((Some(details), _)) => body(section, &details),
+            Some((None, true)) => vec![quiet("etcd is not running, so the object cannot be read.")],
+            Some((None, false)) => vec![quiet(&format!("This {} does not exist.", subject.kind))],
+            None => Vec::new(),
+        }
+    });
+    Effect::new(move |_| host.get().into_iter().for_each(|host| painter.paint(&host, drawn.get())));
+    let click = move |event: web_sys::MouseEvent| match pressed(event.target())
+        .as_deref()
+        .and_then(|does| does.split_once(' '))
+    {
+        Some(("put", line)) => {
+            layout.reveal(Pane::Console);
+            world.draft.set(Some(line.to_owned()));
+        }
+        Some(("back", at)) => {
+            if let Some(input) = world.inputs().iter().position(|logged| at.parse() == Ok(logged.at)) {
+                world.rewind(input);
+            }
+        }
+        _ => {}
+    };
+    view! { <div class="object-details" tabindex="-1" node_ref=host on:click=on(click)></div> }
 }
 
 fn body(section: Section, details: &ObjectDetails) -> Vec<Node> {
@@ -100,7 +119,7 @@ fn body(section: Section, details: &ObjectDetails) -> Vec<Node> {
             format!("kubectl get {resource} {name}{at} -o yaml"),
             match details.yaml.as_str() {
                 "" => quiet("The object is encrypted in etcd. Only the API server can read it."),
-                yaml => el("pre", "").with("tabindex", "0").with("role", "group").with("aria-label", "YAML").text(yaml),
+                yaml => el("pre", "").text(yaml),
             },
         ),
         Section::Key => (
@@ -126,13 +145,13 @@ fn events(events: &[ObjectEvent]) -> Node {
 }
 
 /// The chain of causes, each with its command.
-fn causes(why: Option<&Why>) -> Vec<Node> {
+fn causes(subject: &Subject, why: Option<&Why>) -> Vec<Node> {
     let step = |step: &Step| {
         let back = step.input.map(|at| button("button small", &format!("back {at}"), "Go back to before it"));
         el("li", "").kid(el("p", "").text(&step.text)).kids_after(step.command.as_deref().map(command)).kids_after(back)
     };
     let question = el("p", "object-question").with("role", "status");
-    match why {
+    match why.filter(|why| why.subject == *subject) {
         Some(why) => vec![question.text(&why.question), el("ol", "").kids(why.steps.iter().map(step).collect())],
         None => vec![question.text("Looking for the causes…")],
     }
@@ -168,10 +187,7 @@ mod tests {
             Step { text: "You created it.".into(), command: None, input: Some(7) },
         ];
         let why = Why { subject: subject("reader"), question: "Why is it empty?".into(), steps };
-        let words = |name: &str| {
-            let opened = Opened { subject: subject(name), card: 1, home: 1, section: Section::Why };
-            draw(&opened, &ObjectsView::default(), Some(&why)).words()
-        };
+        let words = |name: &str| el("div", "").kids(causes(&subject(name), Some(&why))).words();
         let expected = "Why is it empty? It has no rules. kubectl get roles You created it. Go back to before it";
         assert!(words("reader").ends_with(expected), "{}", words("reader"));
         assert!(words("writer").ends_with("Looking for the causes…"));
