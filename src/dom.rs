@@ -1,10 +1,8 @@
-//! Helpers for the browser's document, for the parts that draw without the reactive system.
+//! Helpers for the browser's document: events, timers, focus and queries. Elements come from `view!` or `paint`.
 
 use crate::reactive::RwSignal;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
-use web_sys::{Blob, BlobPropertyBag, Document, Element, EventTarget, HtmlAnchorElement, Url, Window};
-
-const SVG: &str = "http://www.w3.org/2000/svg";
+use web_sys::{Document, Element, EventTarget, Window};
 
 /// The page's window; `None` outside a browser.
 pub fn window() -> Option<Window> {
@@ -14,26 +12,6 @@ pub fn window() -> Option<Window> {
 /// The page's document; `None` outside a browser.
 pub fn document() -> Option<Document> {
     window().and_then(|window| window.document())
-}
-
-/// Creates an HTML element with a class in `parent`.
-pub fn html(parent: &Element, tag: &str, class: &str) -> Option<Element> {
-    let element = document()?.create_element(tag).ok()?;
-    if !class.is_empty() {
-        element.set_class_name(class);
-    }
-    parent.append_child(&element).ok()?;
-    Some(element)
-}
-
-/// Creates an SVG element with attributes in `parent`.
-pub fn svg(parent: &Element, tag: &str, attributes: &[(&str, &str)]) -> Option<Element> {
-    let element = document()?.create_element_ns(Some(SVG), tag).ok()?;
-    for (name, value) in attributes {
-        set(&element, name, value);
-    }
-    parent.append_child(&element).ok()?;
-    Some(element)
 }
 
 /// Sets an attribute. All names are valid, so the browser never refuses one.
@@ -119,22 +97,6 @@ pub fn reduced_motion() -> bool {
 pub fn meta(name: &str) -> Option<String> {
     let found = document()?.query_selector(&format!("meta[name=\"{name}\"]")).ok()??;
     found.get_attribute("content")
-}
-
-/// Offers a text as a file download.
-pub fn download(name: &str, text: &str) {
-    let parts = js_sys::Array::of1(&JsValue::from_str(text));
-    let options = BlobPropertyBag::new();
-    options.set_type("text/plain");
-    let Ok(blob) = Blob::new_with_str_sequence_and_options(&parts, &options) else { return };
-    let Ok(address) = Url::create_object_url_with_blob(&blob) else { return };
-    let link = document().and_then(|document| document.create_element("a").ok());
-    if let Some(link) = link.and_then(|link| link.dyn_into::<HtmlAnchorElement>().ok()) {
-        link.set_href(&address);
-        link.set_download(name);
-        link.click();
-    }
-    let _ = Url::revoke_object_url(&address);
 }
 
 /// Moves the focus to the element with this id.

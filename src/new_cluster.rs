@@ -1,5 +1,6 @@
 //! The dialog that replaces the current cluster with a new one.
 
+use crate::paint::el;
 use crate::reactive::{live_flag, on};
 use crate::{
     console::type_on_after_click,
@@ -100,7 +101,7 @@ pub fn ask() {
     let world: WorldLink = expect_context();
     let parts: Parts = expect_context();
     let body = dom::document().and_then(|page| page.query_selector("body").ok().flatten());
-    let dialog = body.and_then(|body| dom::html(&body, "dialog", "search worlds"));
+    let dialog = body.and_then(|body| el("dialog", "search worlds").add_to(&body));
     let Some(dialog) = dialog.and_then(|dialog| dialog.dyn_into::<HtmlDialogElement>().ok()) else { return };
     dom::set(&dialog, "aria-labelledby", "new-cluster");
     dialog.set_inner_html(FORM);

@@ -1,5 +1,6 @@
 //! Shares the session as a link or a file, and restores the saved one.
 
+use crate::paint;
 use crate::reactive::{RwSignal, live_text, on};
 use crate::{
     author::SessionSnippet,
@@ -117,7 +118,7 @@ pub fn Share() -> impl IntoView {
         });
     };
     let keep = move || match session::to_text(&world.session()) {
-        Ok(text) => dom::download(FILE, &text),
+        Ok(text) => paint::download(FILE, &text),
         Err(reason) => said.set(format!("The session could not be saved: {reason}.")),
     };
     let snippet = link.clone().ok().map(|link| view! { <SessionSnippet link said /> });
@@ -142,7 +143,7 @@ pub fn Share() -> impl IntoView {
                 <button
                     type="button"
                     class="button"
-                    on:click=on(move |_| dom::download(FILE, &text))
+                    on:click=on(move |_| paint::download(FILE, &text))
                 >
                     "Download it"
                 </button>

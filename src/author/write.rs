@@ -6,6 +6,7 @@ use super::draft::{Draft, EXAMPLE, Standing};
 use super::editor::{Editor, go_to};
 use super::proof::{self, CLAIMS, Proof};
 use super::{property, snippet, source};
+use crate::paint;
 use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_text, live_view, on};
 use crate::{
     dom,
@@ -153,7 +154,7 @@ fn Tools(draft: Draft, lab: Parsed, proof: RwSignal<Option<Proof>>, is_sharing: 
             <label class="button small file-button">
                 "Open" <input type="file" accept=".md,text/markdown,text/plain" class="visually-hidden" on:change=on(open) />
             </label>
-            <button type="button" class="button small" on:click=on(move |_| dom::download(&file_name(lab), &draft.text.get_untracked()))>
+            <button type="button" class="button small" on:click=on(move |_| paint::download(&file_name(lab), &draft.text.get_untracked()))>
                 "Download"
             </button>
             <button type="button" class="button small" aria-disabled=live_text(is_broken) on:click=on(move |_| with_lab(&|_| is_sharing.set(true)))>
@@ -324,7 +325,7 @@ fn Publish(draft: Draft, lab: Parsed, is_sharing: RwSignal<bool>) -> impl IntoVi
             <CopyField text what="snippet" label="HTML for your page" said />
             <p role="status">{live_text(move || said.get())}</p>
             <div class="actions">
-                <button type="button" class="button" on:click=on(move |_| dom::download(&file_name(lab), &draft.text.get_untracked()))>
+                <button type="button" class="button" on:click=on(move |_| paint::download(&file_name(lab), &draft.text.get_untracked()))>
                     "Download the lab"
                 </button>
                 <button type="button" class="button" on:click=on(move |_| dialog.get_untracked().iter().for_each(|dialog| dialog.close()))>"Close"</button>

@@ -335,20 +335,20 @@ impl Sheet {
         if code == 0 && !command.has_messages {
             return;
         }
-        let Some(slot) = dom::html(&line, "span", "ended") else { return };
+        let Some(slot) = el("span", "ended").add_to(&line) else { return };
         let took = duration(at.saturating_sub(command.started_at));
-        if let Some(note) = dom::html(&slot, "span", if code == 0 { "took" } else { "took failed" }) {
-            note.set_text_content(Some(&if code == 0 { took } else { format!("exit {code} · {took}") }));
-        }
-        if command.has_messages
-            && let Some(button) = dom::html(&slot, "button", "follow")
-        {
+        el("span", if code == 0 { "took" } else { "took failed" })
+            .text(&if code == 0 { took } else { format!("exit {code} · {took}") })
+            .add_to(&slot);
+        if command.has_messages {
             let (quoted, missing) = clipped(command.text.trim(), QUOTED);
             let dots = if missing > 0 { "…" } else { "" };
-            dom::set(&button, "type", "button");
-            dom::set(&button, "data-command", &id.to_string());
-            dom::set(&button, "aria-label", &format!("Follow: {quoted}{dots}"));
-            button.set_text_content(Some("Follow"));
+            el("button", "follow")
+                .with("type", "button")
+                .with("data-command", &id.to_string())
+                .with("aria-label", &format!("Follow: {quoted}{dots}"))
+                .text("Follow")
+                .add_to(&slot);
         }
     }
 }

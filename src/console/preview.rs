@@ -137,6 +137,7 @@ fn is_in(names: &str, name: &str) -> bool {
 }
 
 /// Replaces the content of the frame.
+#[expect(clippy::disallowed_methods, reason = "foreign elements must belong to the sandboxed document from the start")]
 fn fill(document: &Document, records: &str) -> Option<()> {
     let (root, body) = (document.document_element()?, document.create_element("body").ok()?);
     root.replace_child(&body, document.body()?.as_ref()).ok()?;

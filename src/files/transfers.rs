@@ -3,6 +3,7 @@
 use super::hub::{Hub, Report};
 use super::{internet, scripts};
 use crate::layout::{Layout, Pane};
+use crate::paint::el;
 use crate::reactive::{live_text, live_view, on};
 use crate::{console, dom};
 use js_sys::Array;
@@ -14,7 +15,7 @@ use wasm_bindgen_futures::spawn_local;
 pub fn Transfers() -> impl IntoView {
     let (hub, layout): (Hub, Layout) = (Hub::get(), expect_context());
     // The console can be hidden, so the hint is in the body.
-    let hint = dom::document().and_then(|page| dom::html(page.body()?.as_ref(), "div", "drop-hint"));
+    let hint = dom::document().and_then(|page| el("div", "drop-hint").add_to(page.body()?.as_ref()));
     let over = scripts::listener(move |is_over| {
         if let Some(hint) = &hint {
             let words = "Drop files, a folder or an archive into the home directory. They stay in your browser.";

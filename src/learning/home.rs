@@ -6,6 +6,7 @@ use super::{
     steps::{Way, outlines},
 };
 use crate::dom;
+use crate::paint::el;
 
 pub(super) async fn build(page: &Page) -> Option<()> {
     let place = dom::query(&page.body, ".resume-place").filter(|_| super::has_begun(page.progress))?;
@@ -16,8 +17,7 @@ pub(super) async fn build(page: &Page) -> Option<()> {
             .with_untracked(|labs| labs.iter().any(|(lab, solved)| *solved && path.strip_prefix("labs/") == Some(lab)))
     };
     place.set_text_content(None);
-    let card = dom::html(&place, "section", "resume")?;
-    dom::set(&card, "aria-label", "Where you were");
+    let card = el("section", "resume").with("aria-label", "Where you were").add_to(&place)?;
     if let Some(track) = tracks.iter().find(|track| track.slug == record.track) {
         let way = Way::new(track, &record, page);
         let line = add(&card, "p", "", "Your track: ")?;
@@ -35,7 +35,7 @@ pub(super) async fn build(page: &Page) -> Option<()> {
     }
     let due = record.due(today()).count();
     if due > 0 {
-        page.link(&dom::html(&card, "p", "")?, "", "review", &format!("Review {}", count(due, "question")))?;
+        page.link(&el("p", "").add_to(&card)?, "", "review", &format!("Review {}", count(due, "question")))?;
     }
     Some(())
 }

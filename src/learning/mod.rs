@@ -11,6 +11,7 @@ mod review;
 mod steps;
 mod tracks;
 
+use crate::paint::el;
 use crate::{dom, parts, practice::progress::Progress, route::Route, router::Router, storage};
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -74,10 +75,8 @@ fn build(page: Page) -> Result<(), SplitLoaderError> {
 }
 
 /// Creates an element with a text in `parent`.
-fn add(parent: &Element, tag: &str, class: &str, text: &str) -> Option<Element> {
-    let element = dom::html(parent, tag, class)?;
-    element.set_text_content(Some(text));
-    Some(element)
+fn add(parent: &Element, tag: &'static str, class: &str, text: &str) -> Option<Element> {
+    el(tag, class).text(text).add_to(parent)
 }
 
 impl Page {

@@ -2,6 +2,7 @@
 
 use super::{add, quiz::Choices};
 use crate::dom::{self, all};
+use crate::paint::el;
 use std::{cell::Cell, rc::Rc};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
@@ -13,8 +14,7 @@ pub fn build(run: &Element) -> Option<()> {
     let answer = dom::query(&place, "[data-right]")?.text_content()?;
     let choices = all(&place, "li").iter().map(|item| (item.inner_html(), item.has_attribute("data-right"))).collect();
     let choices = Rc::new(Choices::ask(&place, &question, choices)?);
-    let verdict = dom::html(&place, "p", "verdict")?;
-    dom::set(&verdict, "role", "status");
+    let verdict = el("p", "verdict").with("role", "status").add_to(&place)?;
     dom::set(&outcome, "hidden", "");
     let (block, has_asked) = (run.clone(), Cell::new(false));
     // This listener comes before the one of the page, which runs the block.

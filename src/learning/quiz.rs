@@ -6,6 +6,7 @@ use super::{
     record::{Record, today},
 };
 use crate::dom::{self, all};
+use crate::paint::el;
 use std::cell::Cell;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlInputElement};
@@ -33,18 +34,18 @@ impl Choices {
         let number = NEXT.replace(NEXT.get() + 1);
         let several = choices.iter().filter(|(_, is_right)| *is_right).count() > 1;
         // A fieldset, so that screen readers announce the question with its choices.
-        let set = dom::html(parent, "fieldset", "")?;
-        dom::html(&set, "legend", "")?.set_inner_html(question);
+        let set = el("fieldset", "").add_to(parent)?;
+        el("legend", "").add_to(&set)?.set_inner_html(question);
         if several {
             add(&set, "p", "quiz-hint", "More than one answer is correct.")?;
         }
         let mut inputs = Vec::new();
         for (text, is_right) in choices {
-            let label = dom::html(&set, "label", "")?;
-            let input: HtmlInputElement = dom::html(&label, "input", "")?.dyn_into().ok()?;
+            let label = el("label", "").add_to(&set)?;
+            let input: HtmlInputElement = el("input", "").add_to(&label)?.dyn_into().ok()?;
             input.set_type(if several { "checkbox" } else { "radio" });
             input.set_name(&format!("quiz-{number}"));
-            dom::html(&label, "span", "")?.set_inner_html(&text);
+            el("span", "").add_to(&label)?.set_inner_html(&text);
             inputs.push((input, is_right));
         }
         Some(Self(inputs))
@@ -71,8 +72,7 @@ pub fn build(section: &Element, note: Option<&str>) -> Option<()> {
     let choices = Choices::ask(section, &html(":scope > p").join(" "), choices)?;
     let button = add(section, "button", "button", "Check the answer")?;
     dom::set(&button, "type", "button");
-    let verdict = dom::html(section, "p", "verdict")?;
-    dom::set(&verdict, "role", "status");
+    let verdict = el("p", "verdict").with("role", "status").add_to(section)?;
     let (section, note, mut is_first) = (section.clone(), note.map(str::to_owned), true);
     dom::listen(&button, "click", move |_: Event| {
         let are_right = choices.are_right();
@@ -84,7 +84,7 @@ pub fn build(section: &Element, note: Option<&str>) -> Option<()> {
         verdict.set_class_name(class);
         verdict.set_text_content(Some(text));
         let Some(is_right) = are_right else { return };
-        if is_right && let Some(why) = dom::html(&verdict, "span", "why") {
+        if is_right && let Some(why) = el("span", "why").add_to(&verdict) {
             why.set_inner_html(&explanation);
         }
         if let Some(note) = &note {

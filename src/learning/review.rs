@@ -4,6 +4,7 @@ use super::{
     Page, add, count, quiz,
     record::{Record, today},
 };
+use crate::paint::el;
 use crate::{dom, notes::fetch};
 
 /// The most questions at a time, so that a long break does not end in a wall of them.
@@ -22,9 +23,9 @@ pub(super) fn state(record: &Record) -> String {
 
 pub(super) async fn build(page: &Page) -> Option<()> {
     let (place, record) = (dom::query(&page.body, ".learning")?, Record::read());
-    let said = dom::html(&place, "p", "")?;
+    let said = el("p", "").add_to(&place)?;
     for card in record.due(today()).take(QUESTIONS_MAX) {
-        let note = dom::document()?.create_element("div").ok()?;
+        let note = el("div", "").build()?;
         match fetch::text(&page.router.asset(&format!("content/pages/{}.html", card.note))).await {
             Ok(html) => note.set_inner_html(&html),
             Err(reason) if reason.contains("404") => {}
@@ -50,5 +51,5 @@ pub(super) async fn build(page: &Page) -> Option<()> {
     }
     let path = if record.track.is_empty() { "tracks".to_owned() } else { format!("tracks/{}", record.track) };
     let words = if record.track.is_empty() { "Choose a track" } else { "Back to your track" };
-    page.link(&dom::html(&place, "p", "")?, "", &path, words).map(drop)
+    page.link(&el("p", "").add_to(&place)?, "", &path, words).map(drop)
 }

@@ -1,6 +1,7 @@
 //! Where the learner is in a track, and the link to the next step below a note or a lab.
 
 use super::{Page, add, record::Record};
+use crate::paint::el;
 use crate::{dom, notes::fetch, practice::progress::Trail, route::Route};
 use lesson::track::{Outline, Step, read_outlines};
 use web_sys::{Element, Event};
@@ -55,12 +56,13 @@ impl<'a> Way<'a> {
 
     /// Draws a bar with the number of finished steps.
     pub fn draw(&self, parent: &Element) -> Option<()> {
-        let line = dom::html(parent, "p", "track-progress")?;
-        let bar = dom::html(&line, "progress", "")?;
-        dom::set(&bar, "max", &self.done.len().to_string());
-        dom::set(&bar, "value", &self.finished().to_string());
+        let line = el("p", "track-progress").add_to(parent)?;
         // The text beside it says the same.
-        dom::set(&bar, "aria-hidden", "true");
+        el("progress", "")
+            .with("max", &self.done.len().to_string())
+            .with("value", &self.finished().to_string())
+            .with("aria-hidden", "true")
+            .add_to(&line)?;
         add(&line, "span", "", &format!("{} of {} steps done", self.finished(), self.done.len())).map(drop)
     }
 
@@ -100,7 +102,7 @@ pub(super) async fn build(page: &Page) -> Option<()> {
     if !place.class_list().contains("note-footer") {
         return None;
     }
-    let line = dom::html(&place, "p", "in-tracks")?;
+    let line = el("p", "in-tracks").add_to(&place)?;
     if let Some(track) = followed {
         add(&line, "span", "", "Back to your track:")?;
         return page.link(&line, "", &format!("tracks/{}", track.slug), &track.title).map(drop);
@@ -115,7 +117,7 @@ pub(super) async fn build(page: &Page) -> Option<()> {
 }
 
 fn next_step(page: &Page, place: &Element, way: &mut Way, at: usize) -> Option<()> {
-    let (nav, overview) = (dom::html(place, "div", "track-nav")?, format!("tracks/{}", way.track.slug));
+    let (nav, overview) = (el("div", "track-nav").add_to(place)?, format!("tracks/{}", way.track.slug));
     let line = add(&nav, "p", "", &format!("Step {} of {} in ", at + 1, way.done.len()))?;
     page.link(&line, "", &overview, &way.track.title)?;
     way.done[at] = true;

@@ -3,6 +3,7 @@
 use super::backup::{self, Backup};
 use super::{Entry, Origin, Request, ask};
 use crate::learning::record::{self, Record};
+use crate::paint;
 use crate::practice::progress::Progress;
 use crate::reactive::{RwSignal, each, live_text, live_view, on};
 use crate::{
@@ -56,7 +57,7 @@ impl Shelf {
             backup.sessions.extend(super::read(&entry.id).await?);
         }
         backup.values.extend(backup::VALUES.into_iter().filter_map(|key| Some((key, storage::read(key)?))));
-        dom::download(backup::FILE, &backup.to_text());
+        paint::download(backup::FILE, &backup.to_text());
         Ok(format!("The file has {} and your progress.", counted(backup.sessions.len(), "cluster")))
     }
 
@@ -144,7 +145,7 @@ fn row(shelf: Shelf, at: usize, entry: Entry) -> AnyView {
     };
     let download = move || {
         shelf.act(false, async move {
-            super::read(&id.get_value()).await?.iter().for_each(|draft| dom::download(FILE, &draft.text));
+            super::read(&id.get_value()).await?.iter().for_each(|draft| paint::download(FILE, &draft.text));
             Ok(String::new())
         });
     };

@@ -5,6 +5,7 @@ use super::{
     worlds::{self, Lack},
 };
 pub use crate::dom::all;
+use crate::paint::el;
 use crate::reactive::{Effect, Memo, live_view, on};
 use crate::{
     component::{Family, named},
@@ -181,10 +182,7 @@ fn enliven(body: &Element) {
         (".typed", "button small put-button", "Put into the console"),
     ] {
         for block in all(body, selector) {
-            if let Some(button) = dom::html(&block, "button", class) {
-                dom::set(&button, "type", "button");
-                button.set_text_content(Some(words));
-            }
+            el("button", class).with("type", "button").text(words).add_to(&block);
         }
     }
     for link in all(body, "a[data-component]") {
@@ -234,14 +232,14 @@ fn suits(world: WorldLink, layout: Layout, run: &Element) -> bool {
         }
         (None, _) => String::new(),
     };
-    let Some(hint) = dom::query(run, ".run-hint").or_else(|| dom::html(run, "p", "run-hint")) else {
+    let Some(hint) = dom::query(run, ".run-hint").or_else(|| el("p", "run-hint").add_to(run)) else {
         return lack.is_none();
     };
     dom::set(&hint, "role", "status");
     hint.set_text_content(Some(&words));
     // A lab determines the contents of its own cluster.
     if let Some(lack) = lack.filter(|_| is_own)
-        && let Some(begin) = dom::html(&hint, "button", "button small")
+        && let Some(begin) = el("button", "button small").add_to(&hint)
     {
         begin.set_text_content(Some(&match lack {
             Lack::Web => "Create web and run them".to_owned(),
@@ -294,9 +292,10 @@ fn toggle_term(term: &Element) {
         }
         return;
     }
-    let Some(note) = dom::document().and_then(|document| document.create_element("span").ok()) else { return };
-    note.set_class_name("term-note");
-    dom::set(&note, "role", "note");
-    note.set_text_content(term.get_attribute("title").as_deref());
+    let Some(note) =
+        term.get_attribute("title").and_then(|words| el("span", "term-note").with("role", "note").text(&words).build())
+    else {
+        return;
+    };
     let _ = term.insert_adjacent_element("afterend", &note);
 }

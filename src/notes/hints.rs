@@ -1,5 +1,6 @@
 //! Reveals hints one at a time. The static page lists all of them.
 
+use crate::paint::el;
 use crate::{dom, notes::all};
 use std::cell::Cell;
 use web_sys::{Element, Event};
@@ -14,9 +15,9 @@ pub fn build(section: &Element) {
     if let Some(list) = hints.first().and_then(|hint| hint.parent_element()) {
         dom::set(&list, "aria-live", "polite");
     }
-    let Some(button) = dom::html(section, "button", "button") else { return };
-    dom::set(&button, "type", "button");
-    button.set_text_content(Some("Show a hint"));
+    let Some(button) = el("button", "button").with("type", "button").text("Show a hint").add_to(section) else {
+        return;
+    };
     let shown = Cell::new(0);
     let this = button.clone();
     dom::listen(&button, "click", move |_: Event| {

@@ -6,7 +6,7 @@ pub mod image;
 
 use crate::dom;
 use std::cell::RefCell;
-use web_sys::Element;
+use web_sys::{Blob, BlobPropertyBag, Element, Url};
 
 /// An element, with either text or children.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -103,6 +103,16 @@ pub fn table(caption: &str, columns: &[&str], rows: Vec<Node>) -> Node {
         .kid(el("thead", "").kid(el("tr", "").kids(heads)))
         .kid(el("tbody", "").kids(rows));
     el("div", "scroll").with("tabindex", "0").with("role", "group").with("aria-label", caption).kid(table)
+}
+
+/// Offers a text as a file download.
+pub fn download(name: &str, text: &str) {
+    let options = BlobPropertyBag::new();
+    options.set_type("text/plain");
+    let Ok(blob) = Blob::new_with_str_sequence_and_options(&js_sys::Array::of1(&text.into()), &options) else { return };
+    let Ok(address) = Url::create_object_url_with_blob(&blob) else { return };
+    download_from(name, &address);
+    let _ = Url::revoke_object_url(&address);
 }
 
 /// Offers what is at an address as a file download.
@@ -233,6 +243,7 @@ fn make(parent: &Element, svg: bool, node: &Node) -> Option<Element> {
     Some(element)
 }
 
+#[expect(clippy::disallowed_methods, reason = "this is where nodes become elements")]
 fn create(svg: bool, node: &Node) -> Option<Element> {
     let page = dom::document()?;
     let svg = svg || node.tag == "svg";

@@ -2,6 +2,7 @@
 //! created by the build (`xtask/src/pages/lists.rs`).
 
 use super::progress::{BYTES_MAX, Progress};
+use crate::paint;
 use crate::reactive::{Effect, RwSignal, live_text, on};
 use crate::{dom, notes::all, storage};
 use leptos::prelude::*;
@@ -143,7 +144,7 @@ fn Taken() -> impl IntoView {
                 <button
                     type="button"
                     class="button"
-                    on:click=on(move |_| dom::download("kubarium-progress.txt", &progress.to_text()))
+                    on:click=on(move |_| paint::download("kubarium-progress.txt", &progress.to_text()))
                 >
                     "Export"
                 </button>

@@ -1,6 +1,7 @@
 //! Marks the items of a goal automatically as they are reached.
 
 use super::{attribute, reached};
+use crate::paint::el;
 use crate::reactive::{Effect, Memo};
 use crate::{
     dom,
@@ -131,10 +132,7 @@ fn tick(item: &Element, reached: bool) {
     match (dom::query(item, ".tick"), reached) {
         (Some(tick), false) => tick.remove(),
         (None, true) => {
-            let Some(tick) = dom::html(item, "span", "tick") else { return };
-            dom::set(&tick, "role", "img");
-            dom::set(&tick, "aria-label", "Reached");
-            tick.set_text_content(Some("✓"));
+            el("span", "tick").with("role", "img").with("aria-label", "Reached").text("✓").add_to(item);
         }
         _ => {}
     }

@@ -1,8 +1,8 @@
 //! Notices about the cluster as a whole: that it died, or what happened to the stored session.
 
+use crate::paint;
 use crate::reactive::{live_view, on};
 use crate::{
-    dom,
     practice::AwayFromLab,
     share::FILE,
     world_link::{Notice, Offer, Phase, Stage, WorldLink},
@@ -39,7 +39,7 @@ pub fn Banner() -> impl IntoView {
         })}
         {live_view(move || {
             let reason = world.unsaved.get()?;
-            let download = move |_| world.unsaved_texts().iter().for_each(|text| dom::download(FILE, text));
+            let download = move |_| world.unsaved_texts().iter().for_each(|text| paint::download(FILE, text));
             Some(view! {
                 <section class="banner failed" role="alert" aria-label="Your work is not stored">
                     <p>{format!("The browser cannot store this session: {reason}. You may lose it when you close this tab.")}</p>
@@ -72,7 +72,7 @@ pub fn Banner() -> impl IntoView {
 /// The buttons for the session that a notice offers.
 fn offered(world: WorldLink, offer: Offer) -> AnyView {
     let download = |words: &'static str, text: std::sync::Arc<str>| {
-        view! { <button type="button" class="button" on:click=on(move |_| dom::download(FILE, &text))>{words}</button> }
+        view! { <button type="button" class="button" on:click=on(move |_| paint::download(FILE, &text))>{words}</button> }
     };
     match (offer, world.aside()) {
         (Offer::File(text), _) => download("Download it", text).into_any(),
