@@ -16,7 +16,8 @@ pub fn is_prose(line: &str) -> bool {
 /// would type a space there.
 pub fn pieces(mut text: &str) -> Vec<(&str, bool)> {
     let mut all = Vec::new();
-    while let Some(space) = text.find(" -") {
+    let begins_flag = |pair: &[u8]| matches!(pair, [b' ' | b'`' | b'"' | b'\'', b'-']);
+    while let Some(space) = text.as_bytes().windows(2).position(begins_flag) {
         let (before, rest) = text.split_at(space + 1);
         let (flag, rest) = rest.split_at(rest.find([' ', '=']).unwrap_or(rest.len()));
         all.extend([(before, false), (flag, true)]);
@@ -40,5 +41,6 @@ mod tests {
     #[test]
     fn a_flag_is_one_piece() {
         assert_eq!(pieces("scale web-1 --replicas=4"), [("scale web-1 ", false), ("--replicas", true), ("=4", false)]);
+        assert_eq!(pieces("with `--v=2`")[1], ("--v", true));
     }
 }

@@ -1,7 +1,8 @@
 //! The view as one tab stop: the arrow keys move the focus between its cards.
 
-use super::geometry::Rect;
+use super::{geometry::Rect, lines::CARD};
 use crate::dom;
+use protocol::objects::ObjectsView;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
@@ -49,4 +50,14 @@ pub(super) fn step(host: &Element, key: &str) -> bool {
     };
     target.into_iter().for_each(dom::focus_element);
     true
+}
+
+/// Scrolls to an application that was not among the `known` ones, which are `None` before the first view.
+pub(super) fn show_new(host: &Element, view: Option<&ObjectsView>, known: &mut Option<Vec<u64>>) -> Option<()> {
+    let ids = |view: &ObjectsView| view.spaces.iter().flat_map(|space| &space.apps).map(|app| app.id).collect();
+    let before = std::mem::replace(known, view.map(ids))?;
+    let new = known.as_ref()?.iter().find(|id| !before.contains(id))?;
+    let app = dom::query(host, &format!("[{CARD}=\"{new}\"]"))?.closest(".object-app, .object-chain").ok()??;
+    dom::keep_in_sight(&app);
+    Some(())
 }

@@ -1,6 +1,6 @@
 //! Draws the lines between the cards, and the requests that move along them.
 
-use super::geometry::{Course, Point, Rect, at, branch, call, course};
+use super::geometry::{Course, Point, Rect, are_neighbours, at, branch, call, course};
 use crate::dom;
 use crate::paint::{Node, Painter, el};
 use protocol::objects::{Flight, Link, LinkState};
@@ -48,7 +48,10 @@ impl Lines {
         }
         let Some((lines, requests)) = &self.drawings else { return };
         let cards = &Cards::of(host, layer);
-        let measure = |link: &Link| Some(line(&between(link.from, link.to, link.state, cards)?, link.state));
+        let measure = |link: &Link| {
+            let is_call = cards.get(link.to)?.matches(".object-part > .object-services > *") == Ok(true);
+            Some(line(&between(link.from, link.to, link.state, cards)?, link.state, is_call))
+        };
         // Measuring after a change of the document would lay it out again.
         let drawn = links.iter().filter_map(measure).collect();
         // A live figure can be far away on its page.
@@ -89,6 +92,7 @@ fn between(from: u64, to: u64, state: LinkState, cards: &Cards) -> Option<Course
             around(from, ".object-tier").zip(around(to, ".object-tier")),
             around(from, ".object-frame, .object-bare"),
         ) {
+            (Some((one, other)), None) if are_neighbours(place(&one), place(&other)) => course(source, target, false),
             (Some((one, other)), _) if one != other => call((source, place(&one)), (target, place(&other))),
             (Some(_), Some(frame)) if is_used[1] => branch(place(&frame), target),
             _ => course(source, target, is_used.contains(&true)),
@@ -104,10 +108,11 @@ fn disc((x, y): Point) -> String {
     format!("M{}a7 7 0 1 0 14 0a7 7 0 1 0-14 0", at((x - 7.0, y)))
 }
 
-fn line(Course { start, way, end, heading: (dx, dy) }: &Course, state: LinkState) -> Node {
+fn line(Course { start, way, end, heading: (dx, dy) }: &Course, state: LinkState, is_call: bool) -> Node {
     let class = match state {
         LinkState::Carries => "object-line carries",
         LinkState::Waits => "object-line waiting",
+        LinkState::Refers if is_call => "object-line calls",
         LinkState::Refers => "object-line",
         LinkState::Broken | LinkState::Blocked => "object-line severed",
     };

@@ -56,7 +56,7 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
         }
     });
     let (painter, mut lines) = (Painter::default(), lines::Lines::default());
-    let mut saved = 0;
+    let (mut saved, mut known) = (0, None);
     let mut flown = Packed::default();
     Effect::new(move |_| {
         let (Some(host), Some(layer), true) =
@@ -74,6 +74,9 @@ pub fn Objects(shown: Signal<bool>, only: Vec<figure::Name>) -> impl IntoView {
             };
             painter.paint(&host, drawn);
             focus::keep_stop(&host);
+            if controls.layout.is_playground() {
+                focus::show_new(&host, view.as_ref(), &mut known);
+            }
             let (links, flights) = view.as_ref().map(|view| (&view.links[..], &view.flights[..])).unwrap_or_default();
             if std::mem::replace(&mut saved, controls.saves.get()) != saved {
                 image::save(&host, || lines.draw(&host, &layer, links, &[]));

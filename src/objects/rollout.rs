@@ -23,8 +23,7 @@ pub(super) fn draw(steps: &[RolloutStep]) -> Option<Node> {
     }
     let squares = LAYERS.iter().zip(&paths).map(|((class, _), path)| el("path", class).with("d", path)).collect();
     let chart = stretched("", 10 * steps.len().max(COLUMNS_MIN) as u64, 0, 10 * u64::from(most)).kids(squares);
-    let legend =
-        [("", "Rollout, step by step:")].into_iter().chain(LAYERS).map(|(class, words)| el("span", class).text(words));
+    let legend = [("", "Rollout")].into_iter().chain(LAYERS).map(|(class, words)| el("span", class).text(words));
     let about =
         format!("The latest rollout has taken {} steps, with {least} to {most} pods at a time", steps.len() - 1);
     let figure =

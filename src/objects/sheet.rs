@@ -96,7 +96,10 @@ impl Sheet<'_> {
         }
         if !space.shelf.is_empty() {
             let chain = |chain: &Vec<Card>| {
-                self.cards("object-column", chain, Look::Box).key(chain.first().map_or(0, |card| card.id))
+                let tiers = chain.chunks(1).map(|card| self.cards("object-tier", card, Look::Box)).collect();
+                el("div", if chain.len() > 1 { "object-chain" } else { "" })
+                    .kids(tiers)
+                    .key(chain.first().map_or(0, |card| card.id))
             };
             kids.push(el("div", "object-shelf").key(1).kids(space.shelf.iter().map(chain).collect()));
         }
@@ -112,7 +115,8 @@ impl Sheet<'_> {
     fn chain(&self, apps: &[App]) -> Node {
         let tier =
             |apps: &[App]| el("div", "object-tier").kids(apps.iter().map(|app| self.app("object-part", app)).collect());
-        el("div", "object-chain").kids(apps.chunk_by(|one, next| one.tier == next.tier).map(tier).collect())
+        let tiers: Vec<Node> = apps.chunk_by(|one, next| one.tier == next.tier).map(tier).collect();
+        el("div", if tiers.len() > 2 { "object-chain is-long" } else { "object-chain" }).kids(tiers)
     }
 
     fn app(&self, class: &str, app: &App) -> Node {

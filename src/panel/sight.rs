@@ -31,7 +31,10 @@ pub fn keep(part: &Part) {
     // A fault of a node's component shows in the pods of that node.
     let node = part.node().and_then(|node| button(&Part::Node(node.into())));
     let is_in_view = |card: &Element| card.matches(":focus, .stage *") == Ok(true);
-    [instruction(part), node, button(part), card().filter(is_in_view)].iter().flatten().for_each(dom::keep_in_sight);
+    // An instruction often ends in a command to run.
+    let instruction = instruction(part);
+    let block = instruction.as_ref().and_then(Element::next_element_sibling);
+    [block, instruction, node, button(part), card().filter(is_in_view)].iter().flatten().for_each(dom::keep_in_sight);
 }
 
 /// The paragraph of a note that was on the screen and names a part or its node. Of several, one that also names a button

@@ -95,7 +95,7 @@ pub fn RaftView(shown: Signal<bool>, between: AnyView) -> impl IntoView {
             if is_alone.get() {
                 return members.with(|members| members.iter().map(told::alone).collect());
             }
-            let mut kids = vec![told::happened(raft), el("h3", "").text("Messages on their way")];
+            let mut kids = vec![told::happened(raft, slow.get()), el("h3", "").text("Messages on their way")];
             kids.extend(flights::list(raft, now, slow.get(), chosen.get()));
             kids
         });

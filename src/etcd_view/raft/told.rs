@@ -8,8 +8,8 @@ use crate::{
 };
 use protocol::{MemberView, PeerView, Power, RaftMember, RaftView, Role};
 
-/// The events, latest first.
-pub fn happened(raft: &RaftView) -> Node {
+/// The events, latest first. Their times only matter while the clock is `slow`.
+pub fn happened(raft: &RaftView, slow: bool) -> Node {
     let line = |happening: &protocol::Happening| {
         let text = happening.text.strip_prefix(happening.component.as_str()).unwrap_or(&happening.text);
         el("li", "")
@@ -19,7 +19,7 @@ pub fn happened(raft: &RaftView) -> Node {
                     .text(&happening.component),
             )
             .kid(el("span", "what").text(text))
-            .kid(el("span", "time").text(&clock_text(happening.at)))
+            .kids_after(slow.then(|| el("span", "time").text(&clock_text(happening.at))))
     };
     let lines: Vec<Node> = raft.happened.iter().rev().map(line).collect();
     let list = if lines.is_empty() {
