@@ -93,9 +93,11 @@ pub(super) fn course(from: Rect, to: Rect, is_right: bool) -> Course {
     Course { start: (x, y), way: format!("{first}{second}L{}", at(end)), end, heading: (sign, 0.0) }
 }
 
-/// Whether two tiers are side by side, with only a gap between them.
+/// Whether two tiers are in the same column, or side by side with only a gap between them.
 pub(super) fn are_neighbours(one: Rect, other: Rect) -> bool {
-    one.top == other.top && (0.0..3.0 * CALL_LANE).contains(&(other.left - one.right).max(one.left - other.right))
+    one.left == other.left
+        || one.top == other.top
+            && (0.0..3.0 * CALL_LANE).contains(&(other.left - one.right).max(one.left - other.right))
 }
 
 /// The line from a card of one tier to a card of another, each given with its tier. It leaves on the right and arrives on

@@ -69,7 +69,8 @@ impl<'a> Builder<'a> {
         let id = if members.find(own).is_some() { own } else { copy_id(own, from) };
         if id != own {
             let mut card = stored.map_or_else(|| cards::missing("Service", namespace, name), cards::of);
-            card.lines.extend((namespace != self.namespace).then(|| format!("in {namespace}")));
+            card.lines =
+                (namespace != self.namespace).then(|| format!("in the namespace {namespace}")).into_iter().collect();
             card.lines.push(format!("named in {source}"));
             card.id = id;
             members.add(made.created, App { id, services: vec![card], ..App::default() }, &[]);

@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 /// The most replicas whose rollout is drawn pod by pod.
 const REPLICAS_MAX: i64 = 10;
-/// The most versions of a ReplicaSet that are read.
+/// The most versions of an object that are read.
 const VERSIONS_MAX: usize = 64;
 
 /// The steps by workload, each with the revisions of the last change and of the compaction at which they were read.
@@ -42,14 +42,14 @@ impl Rollouts {
             let Some(changed) = sets.iter().map(|set| set.revision).max() else { continue };
             let state = (changed, store.compact_revision());
             let kept = known.remove(&workload.id).filter(|(read, _)| *read == state).map(|(_, steps)| steps);
-            workload.rollout = kept.or_else(|| steps(&sets, store)).unwrap_or_default();
+            workload.rollout = kept.or_else(|| steps(owner, &sets, store)).unwrap_or_default();
             self.0.insert(workload.id, (state, workload.rollout.clone()));
         }
     }
 }
 
-/// The versions of a ReplicaSet, newest first, down to the first one that `is_last`.
-fn versions(set: &Stored, store: &Store, is_last: impl Fn(&Version) -> bool) -> Vec<Version> {
+/// The versions of a ReplicaSet, newest first, down to the one that it had before the revision `began`.
+fn versions(set: &Stored, store: &Store, began: i64) -> Vec<Version> {
     let mut all = Vec::new();
     for record in store.history(set.key.as_slice(), VERSIONS_MAX).0 {
         let Some(set) = object(&record.kv.value) else { break };
@@ -57,28 +57,44 @@ fn versions(set: &Stored, store: &Store, is_last: impl Fn(&Version) -> bool) -> 
         let [pods, ready] = ["/status/replicas", "/status/readyReplicas"]
             .map(|at| set.number(at).unwrap_or(0).clamp(0, 2 * REPLICAS_MAX) as u32);
         all.push(Version { written: record.kv.mod_revision, revision: revision_of(&set), pods, ready });
-        if all.last().is_some_and(&is_last) {
+        if record.kv.mod_revision < began {
             break;
         }
     }
     all
 }
 
+/// The revision of etcd at which a Deployment got its template; `None` if etcd has no version with an earlier one.
+fn updated(owner: &Stored, store: &Store) -> Option<i64> {
+    let mut since = None;
+    for record in store.history(owner.key.as_slice(), VERSIONS_MAX).0 {
+        if object(&record.kv.value)?["spec"]["template"] != owner.object["spec"]["template"] {
+            return since;
+        }
+        since = Some(record.kv.mod_revision);
+    }
+    None
+}
+
 /// `None` if etcd no longer has the beginning of the rollout.
-fn steps(sets: &[&Stored], store: &Store) -> Option<Vec<RolloutStep>> {
+fn steps(owner: &Stored, sets: &[&Stored], store: &Store) -> Option<Vec<RolloutStep>> {
+    let began = updated(owner, store)?;
     let newest = sets.iter().max_by_key(|set| revision_of(&set.object))?;
-    let revision = revision_of(&newest.object);
-    let new = versions(newest, store, |version| version.revision != revision);
-    new.last().filter(|first| first.revision != revision || first.written == newest.created)?;
-    let began = new.iter().rfind(|version| version.revision == revision)?.written;
+    let new = versions(newest, store, began);
+    // With the strategy Recreate, the new revision only appears when the old pods are gone.
+    let before = new.last().filter(|version| version.written < began);
+    if before.is_some_and(|version| version.revision == revision_of(&newest.object)) {
+        return None;
+    }
     let others = sets.iter().filter(|set| set.key != newest.key);
-    let old: Vec<Vec<Version>> = others.map(|set| versions(set, store, |version| version.written < began)).collect();
+    let old: Vec<Vec<Version>> = others.map(|set| versions(set, store, began)).collect();
     let mut moments: Vec<i64> = old.iter().flatten().chain(&new).map(|version| version.written.max(began)).collect();
+    moments.push(began);
     moments.sort_unstable();
     let mut steps: Vec<RolloutStep> = Vec::new();
     for moment in moments {
         let at = |versions: &[Version]| versions.iter().find(|version| version.written <= moment).copied();
-        let Version { pods, ready, .. } = at(&new)?;
+        let (pods, ready) = at(&new).map_or((0, 0), |version| (version.pods, version.ready));
         let old = old.iter().filter_map(|versions| Some(at(versions)?.pods)).sum();
         steps.push(RolloutStep { old, starting: pods.saturating_sub(ready), ready });
         // Later changes are not part of the rollout.
