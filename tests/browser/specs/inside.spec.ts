@@ -117,16 +117,12 @@ test('the only member of a cluster has no ring, and keeps its log when it is sto
 
 test('the worker waits for a page that does not read its messages', async ({ site, page }) => {
   await site.ready();
-  const sent = await page.workers()[0].evaluate(async () => {
-    let count = 0;
-    // No message reaches the page, so it answers none.
-    Object.assign(self, { postMessage: () => (count += 1) });
-    const wait = async () => {
-      for (let turn = 0; turn < 40; turn += 1) await new Promise((done) => setTimeout(done, 16));
-      return count;
-    };
-    return [await wait(), await wait()];
+  // No message reaches the page from here on, so it answers none.
+  const sent = await page.workers()[0].evaluateHandle(() => {
+    const messages: unknown[] = [];
+    Object.assign(self, { postMessage: (message: unknown) => messages.push(message) });
+    return messages;
   });
-  expect(sent[0]).toBeGreaterThan(0);
-  expect(sent[1]).toBe(sent[0]);
+  await expect.poll(() => sent.evaluate((messages) => messages.includes('read'))).toBe(true);
+  await expect.poll(() => sent.evaluate((messages) => messages.splice(0).length), { intervals: [1_000] }).toBe(0);
 });
