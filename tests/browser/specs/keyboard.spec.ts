@@ -22,11 +22,11 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
   const panel = page.getByRole('region', { name: `${member} details` });
   await expect(panel).toBeVisible();
   for (const action of ['Kill', 'Restart']) {
-    const button = panel.getByRole('button', { name: action, exact: true });
+    const button = panel.getByRole('button', { name: action, exact: true, disabled: false });
     await expect(button).toBeEnabled();
     await button.focus();
     await page.keyboard.press('Enter');
-    // The button disappears with its state, but the focus must not return to the top of the page.
+    // The button is disabled or disappears, but the focus must not return to the top of the page.
     await expect(button).toBeHidden();
     await expect(panel.locator(':focus')).toHaveCount(1);
   }
