@@ -6,7 +6,7 @@ use super::{Caption, Card, Ending};
 use crate::world_link::{Phase, WorldLink};
 use crate::{dom, layout::Breakage};
 use gloo_timers::future::TimeoutFuture;
-use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, Survey, Timeline, TimelineRequest};
+use protocol::timeline::{DEPLOYMENT, Event, NAMESPACE, SKIP_LIMIT, Survey, Timeline, TimelineRequest};
 use protocol::{ClockControl, CommandState, Fault, Input, Part, Power, PromptState, TERMINALS_MAX};
 use std::cell::Cell;
 use std::sync::Weak;
@@ -18,6 +18,8 @@ const POLL: u32 = 40;
 /// How long a cluster gets to settle by itself, and after a repair, when its processes may be in a back-off.
 const SETTLING: u64 = 30 * SECOND;
 const RECOVERY: u64 = 400 * SECOND;
+/// How far to skip at a time while waiting for something that has no mark.
+const STRIDE: u64 = 4 * SECOND;
 
 /// Why a story ends early.
 pub enum Halt {
@@ -68,8 +70,8 @@ impl Director {
         self.until(&|report| (report.skips > skips).then_some(())).await
     }
 
-    /// Hurries until a condition holds, for at most this much world time.
-    pub async fn hurry(&self, (limit, stride): (u64, u64), holds: &dyn Fn(&Timeline) -> bool) -> Result<(), Halt> {
+    /// Hurries until a condition holds, for at most `limit` of world time, and by at most `stride` at a time.
+    async fn hurry(&self, (limit, stride): (u64, u64), holds: &dyn Fn(&Timeline) -> bool) -> Result<(), Halt> {
         let end = self.now() + limit;
         while self.now() < end && !self.card.report.with_untracked(holds) {
             self.skip(stride.min(end - self.now())).await?;
@@ -79,21 +81,29 @@ impl Director {
 
     /// Leaves time to read the last caption.
     pub async fn read(&self) -> Result<(), Halt> {
-        self.until(&|_| (dom::now() >= self.said_at.get() + READING).then_some(())).await
+        self.linger(READING).await
     }
 
-    /// Once the last caption is read, hurries to the first event since a time that `pick` accepts.
+    /// Waits until the last caption has stood for some milliseconds, and while you have paused the time.
+    async fn linger(&self, time: f64) -> Result<(), Halt> {
+        let is_over = || dom::now() >= self.said_at.get() + time && self.world.clock.get_untracked().playing;
+        self.until(&|_| is_over().then_some(())).await
+    }
+
+    /// Hurries to the first event since a time that `pick` accepts, and returns once the last caption is read.
     pub async fn next<T>(
         &self,
         since: u64,
         limit: u64,
         pick: &dyn Fn(&Event) -> Option<T>,
     ) -> Result<Option<(u64, T)>, Halt> {
-        self.read().await?;
+        // Minutes take a while to pass, so they begin while you still read.
+        self.linger(if limit < SKIP_LIMIT { READING } else { READING / 3.0 }).await?;
         let find = |report: &Timeline| {
             report.marks.iter().filter(|mark| mark.at >= since).find_map(|mark| Some((mark.at, pick(&mark.event)?)))
         };
         self.hurry((limit, limit), &|report| find(report).is_some()).await?;
+        self.read().await?;
         Ok(self.card.report.with_untracked(find))
     }
 
@@ -115,7 +125,7 @@ impl Director {
         };
         // The previous story's command is about to end; a program of yours keeps its terminal.
         if !is_free() && !self.has_typed(usize::MAX) {
-            self.hurry((SETTLING, SETTLING), &|_| is_free()).await?;
+            self.hurry((SETTLING, STRIDE), &|_| is_free()).await?;
         }
         if !is_free() {
             if world.terminals.open.with_untracked(Vec::len) == TERMINALS_MAX as usize {
@@ -148,7 +158,7 @@ impl Director {
                 _ => None,
             })
         };
-        self.hurry((90 * SECOND, 90 * SECOND), &|report| code(report).is_some()).await?;
+        self.hurry((90 * SECOND, STRIDE), &|report| code(report).is_some()).await?;
         Ok(self.card.report.with_untracked(code) == Some(0))
     }
 
@@ -233,7 +243,7 @@ impl Director {
     async fn settle(&self, limit: u64) -> Result<(), Halt> {
         let is_unsettled =
             |survey: &Survey| plan::healthy(survey, self.has_etcd()).is_err_and(|obstacle| obstacle.may_pass);
-        self.hurry((limit, SETTLING), &|report| !report.survey.as_ref().is_some_and(is_unsettled)).await
+        self.hurry((limit, STRIDE), &|report| !report.survey.as_ref().is_some_and(is_unsettled)).await
     }
 
     /// What a button does in this cluster.

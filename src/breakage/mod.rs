@@ -59,6 +59,7 @@ impl Card {
     fn start(self, world: WorldLink, layout: Layout, breakage: Option<Breakage>) {
         self.running.set(Arc::default());
         self.captions.update(Vec::clear);
+        world.highlighted.set(Vec::new());
         let director = Director::new(world, self, self.running.with_untracked(Arc::downgrade));
         wasm_bindgen_futures::spawn_local(async move {
             let ending = match perform(&director, breakage).await {
@@ -90,7 +91,6 @@ async fn perform(director: &Director, breakage: Option<Breakage>) -> Result<Opti
 
 /// Ends what a story has asked of the world.
 fn release(world: WorldLink) {
-    world.highlighted.set(Vec::new());
     world.timeline(TimelineRequest::Survey(false));
     world.timeline(TimelineRequest::Linger(0));
 }
@@ -128,6 +128,7 @@ pub fn Captions() -> impl IntoView {
     });
     on_cleanup(move || {
         card.running.set(Arc::default());
+        world.highlighted.set(Vec::new());
         release(world);
     });
     let painter = Painter::default();
@@ -207,9 +208,10 @@ fn steps(captions: &[Caption], looked_at: Option<u64>) -> Node {
     let step = |(index, caption): (usize, &Caption)| {
         let time = match caption.after / SECOND {
             _ if index == 0 => String::new(),
-            0 => "at once".to_owned(),
-            seconds @ 1..60 => format!("{seconds} s later"),
-            seconds => format!("{}:{:02} later", seconds / 60, seconds % 60),
+            0 if caption.after <= SECOND / 4 => "at once".to_owned(),
+            0 => "within 1 s".to_owned(),
+            seconds @ 1..60 => format!("after {seconds} s"),
+            seconds => format!("after {}:{:02}", seconds / 60, seconds % 60),
         };
         let does = if index + 1 == captions.len() { "caption now".into() } else { format!("caption {}", caption.at) };
         let title = button("", &does, "").with("aria-expanded", if index == open { "true" } else { "false" });

@@ -17,7 +17,7 @@ fn subject(kind: &str, name: &str) -> Subject {
 
 /// `50 seconds`, `5 minutes`.
 fn span(micros: u64) -> String {
-    match ((micros + SECOND / 2) / SECOND) as u32 {
+    match (micros / SECOND) as u32 {
         seconds @ ..120 => count(seconds, "second"),
         seconds => count((seconds + 30) / 60, "minute"),
     }
@@ -48,7 +48,7 @@ impl Director {
     }
 
     async fn ship(&self, container: &str, image: &str) -> Result<Subject, Halt> {
-        self.card.repair.set(Some(Repair::RollBack(Some(format!("{container}='{}'", image.replace('\'', ""))))));
+        self.card.repair.set(Some(Repair::RollBack(Some(format!("{container}={}", crate::panel::quoted(image))))));
         let began = self.begin_with(&format!("set image deployment/{DEPLOYMENT} {container}={BAD_IMAGE}")).await?;
         let text = format!("There is no {BAD_IMAGE}, but the API server does not check that.");
         self.say(began, "You ship a bad image", text, vec![Program::ApiServer.all()]);
@@ -81,9 +81,9 @@ impl Director {
             format!("It takes {} of {DEPLOYMENT} with it, and Kubernetes does not know yet.", count(pods, "pod"));
         self.say(began, format!("{node} loses power"), text, part.clone());
         let lost = Event::Node { name: node.into(), is_ready: false };
-        let found = self.next(began, SKIP_LIMIT, &|event| (*event == lost).then_some(())).await?;
+        let found = self.next(began, 3 * SOON, &|event| (*event == lost).then_some(())).await?;
         let (lost_at, ()) = found.ok_or_else(|| Halt::Strayed(format!("{node} still counts as ready.")))?;
-        let text = format!("After {} of silence, its pods are taken out of service.", span(lost_at - began));
+        let text = format!("After {} of silence, its pods get no more requests.", span(lost_at - began));
         self.say(lost_at, format!("{node} is NotReady"), text, part);
         let missing = format!("The pods on {node} have not been evicted.");
         let (at, _) = self.pods(lost_at, SKIP_LIMIT, &|change| *change == PodChange::Evicted, &missing).await?;
@@ -118,7 +118,7 @@ impl Director {
             _ => None,
         };
         if let Some((at, process)) = self.next(began, SOON, &exits).await? {
-            let text = "The controller manager cannot renew its Lease and exits. Nobody would replace a lost pod.";
+            let text = "The controller manager loses its Lease and has to restart. Nobody would replace a lost pod.";
             self.say(at, "The controllers give up", text, vec![process]);
             self.read().await?;
         }
@@ -169,7 +169,7 @@ impl Director {
                 return Ok(());
             }
         };
-        self.say(at, title, text + &self.requests(), Vec::new());
+        self.say(at, title, text + &self.requests(), vec![Part::pod(NAMESPACE, &new.first.pod)]);
         Ok(())
     }
 

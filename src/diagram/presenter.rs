@@ -29,8 +29,7 @@ pub fn listen(world: WorldLink, Layout { purpose, .. }: Layout) {
             ("PageDown", Some(steps)) if at + 1 < steps => playback.at.set(at + 1),
             ("PageDown", Some(_)) if is_presented => {}
             ("PageDown", Some(_)) => {
-                world.highlighted.set(Vec::new());
-                playback.end();
+                world.end_story();
                 dom::focus(crate::console::PROMPT);
             }
             ("PageDown", None) => {

@@ -35,11 +35,17 @@ fn of_member(member: &MemberView, is_supervised: bool) -> Vec<Switch> {
     all
 }
 
+/// Whether a part is a worker node, whose power can be switched.
+pub fn is_worker(world: WorldLink, part: &Part) -> bool {
+    let (Part::Node(name), Some(nodes)) = (part, world.nodes()) else { return false };
+    nodes.index(name) >= Some(nodes.control_planes.into())
+}
+
 /// The label of a button, and its explanation.
 fn words(fault: Fault) -> (&'static str, &'static str) {
     match fault {
         Fault::Kill => ("Kill", "End the process. In Kubernetes, its supervisor starts it again"),
-        Fault::Stop => ("Stop", "End the process, and keep it down until you restart it"),
+        Fault::Stop => ("Stop", "End it at once, and keep it down until you restart it"),
         Fault::Restart => ("Restart", "Start it again"),
         Fault::Pause => ("Pause", "Freeze the process. It keeps its memory, but does not answer"),
         Fault::Resume => ("Resume", "Let the process continue"),
@@ -82,6 +88,9 @@ pub fn Actions(name: Part) -> impl IntoView {
             match (member, known.component(&part)) {
                 (Some(member), _) => of_member(&member, !known.components.is_empty()),
                 (None, Some(component)) => of_process(component.power, component.cut_off, true),
+                (None, None) if is_worker(world, &part) => {
+                    vec![switch(Fault::Stop, known.is_off(&part), Fault::Restart)]
+                }
                 (None, None) => Vec::new(),
             }
         })

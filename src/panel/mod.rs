@@ -26,6 +26,7 @@ use actions::Actions;
 use commands::Commands;
 use leptos::prelude::*;
 use now::Now;
+pub use object::quoted;
 use object::{Details, Section, Sections};
 use partners::Partners;
 use pods::Pods;
@@ -73,7 +74,7 @@ pub fn Open(name: Part) -> impl IntoView {
         Memo::new(move |_| {
             let is_member = world.members.with(|members| members.iter().any(|member| member.part() == name));
             let [acts, tells] = world.kubernetes.with(|known| [known.component(&name).is_some(), known.knows(&name)]);
-            (is_member || acts, is_member || tells)
+            (is_member || acts || actions::is_worker(world, &name), is_member || tells)
         })
     };
     let subject = name.subject().filter(|_| untrack(|| world.has_kubernetes()));

@@ -34,7 +34,7 @@ pub fn Timeline() -> impl IntoView {
         }
     });
     view! {
-        <div class="timeline" role="group" aria-label="Timeline">
+        <div class="timeline" class:looks-back=live_flag(move || world.history.looked_at.get().is_some()) role="group" aria-label="Timeline">
             {live_view(move || has_begun.get().then(|| late(View::Timeline)))}
         </div>
     }

@@ -10,7 +10,7 @@ const LINE: i32 = 24;
 const BAR: u32 = 15;
 const PITCH: usize = 5;
 /// The estimated width of a letter, and the least room between two labels.
-const LETTER: f64 = 6.0;
+const LETTER: f64 = 6.3;
 const GAP: f64 = 8.0;
 
 /// The class that gives a mark its shape and colour.
@@ -52,8 +52,10 @@ pub fn line(timeline: &Timeline, axis: &Axis, cursor: Option<u64>, width: f64) -
         path("track-line", &format!("M0 {LINE}H{}", width as i32)),
         path("track-line is-past", &format!("M0 {LINE}H{at}")),
     ];
-    // Of marks at the same time, the cause is on top.
-    for mark in visible(timeline, axis).into_iter().rev() {
+    // Of marks at the same time, the first is the cause.
+    let mut marks = visible(timeline, axis);
+    marks.dedup_by_key(|mark| mark.at);
+    for mark in marks {
         let shape = match &mark.event {
             Event::Command(_) => "m-4-4h8v8h-8z",
             event if event.is_input() => "m0-6 6 6-6 6-6-6z",

@@ -29,6 +29,8 @@ pub fn ClusterPane() -> impl IntoView {
     let figure = router.asked("view=").filter(|_| router.embedded);
     let figure = figure.and_then(|name| ClusterView::named(&name));
     let chosen = layout.view;
+    // Without this pane, the timeline is below the console.
+    let has_timeline = Memo::new(move |_| !layout.is_practice());
     figure.into_iter().for_each(|view| chosen.set(view));
     let query = RwSignal::new(etcd_view::first_query());
     let half = figure.filter(|_| router.asked("view=").as_deref() != Some("etcd"));
@@ -86,7 +88,7 @@ pub fn ClusterPane() -> impl IntoView {
                 {piece(move || view! { <Panel beside=Pane::Cluster /> }.into_any())}
             </div>
             {live_view(move || world.playback.story.get().map(|story| late(View::Replay(story))))}
-            <Timeline />
+            {live_view(move || has_timeline.get().then(|| view! { <Timeline /> }))}
         </section>
     }
 }

@@ -6,7 +6,7 @@ mod editor;
 mod front;
 mod separator;
 
-use crate::reactive::{Effect, RwSignal, live_flag, live_option, live_text, live_view, on};
+use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_option, live_text, live_view, on};
 use crate::{
     console::{Console, PROMPT},
     dom,
@@ -49,6 +49,7 @@ fn panes(layout: Layout) -> AnyView {
     // The shares of the window in percent.
     let across = RwSignal::new(46);
     let down = RwSignal::new(if dom::matches_media(HIGH) { 67 } else { 70 });
+    let is_practice = Memo::new(move |_| layout.is_practice());
     let hidden = move |pane: Pane| live_flag(move || !layout.shows(pane));
     let role = move || layout.has_tabs().then_some("tabpanel");
     let labelled = move |pane: Pane| live_option(move || layout.has_tabs().then(|| format!("tab-{}", pane.id())));
@@ -118,6 +119,7 @@ fn panes(layout: Layout) -> AnyView {
                 <div class="pane pane-console" id=Pane::Console.id() role=live_option(role) aria-labelledby=labelled(Pane::Console) hidden=hidden(Pane::Console)>
                     {piece(|| view! { <Console /> }.into_any())}
                     <Panel beside=Pane::Console />
+                    {live_view(move || is_practice.get().then(|| view! { <crate::timeline::Timeline /> }))}
                 </div>
             </div>
             {below}

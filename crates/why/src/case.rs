@@ -81,6 +81,16 @@ impl<'a> Case<'a> {
         fault
     }
 
+    /// The number of steps so far.
+    pub fn length(&self) -> usize {
+        self.steps.len()
+    }
+
+    /// Moves this many steps from the beginning to the end.
+    pub fn put_last(&mut self, steps: usize) {
+        self.steps.rotate_left(steps);
+    }
+
     /// Whether an answer has any step yet.
     pub fn has_steps(&self) -> bool {
         !self.steps.is_empty()

@@ -103,12 +103,13 @@ pub fn object(case: &mut Case, object: &Object) -> Fault {
 
 /// Says where an object comes from.
 fn origin(case: &mut Case, object: &Object) -> Option<String> {
-    let owners = case.owners(object);
+    let (owners, state) = (case.owners(object), case.length());
     if !owners.is_empty() {
         let titles: Vec<String> = owners.iter().map(title).collect();
         case.show(&format!("It belongs to {}.", titles.join(", which belongs to ")), &describe(object));
     }
     if owners.first().is_some_and(|owner| case.blame_replacement(object, owner)) {
+        case.put_last(state);
         return Some(format!("Why does {} exist?", title(object)));
     }
     case.blame_since(owners.last().unwrap_or(object), "", &|_| true);

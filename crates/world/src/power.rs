@@ -3,9 +3,9 @@
 use crate::{World, cluster::Cluster};
 use protocol::{Fault, Part};
 
-/// The actors that make up a worker, each named after its node.
-const ACTORS: [&str; 6] =
-    ["machine", "systemd", "kubelet", "container runtime", "kube-proxy", "another kube-scheduler"];
+/// The processes of a node besides its control plane, each named after the node. Their supervisor comes first.
+pub(crate) const SERVICES: [&str; 5] =
+    ["systemd", "kubelet", "container runtime", "kube-proxy", "another kube-scheduler"];
 
 impl Cluster {
     /// Whether a node is not switched off.
@@ -32,16 +32,24 @@ impl Cluster {
 impl World {
     /// Switches a worker off, or boots one that is off.
     pub(crate) fn switch(&mut self, node: &str, fault: Fault) {
-        self.journal.press(self.now(), &format!("machine {node}"), fault);
-        if fault == Fault::Restart {
-            return self.reboot(node);
-        }
+        let (machine, is_on) = (format!("machine {node}"), fault == Fault::Restart);
+        self.journal.press(self.now(), &machine, fault);
         self.cluster.run_until(self.now());
-        for actor in ACTORS {
-            if let Some(node) = self.cluster.node(&format!("{actor} {node}")) {
-                self.cluster.fault(&sim::Fault::PowerOff { node });
+        // The services are cut off, because the network would refuse a message to a process that has merely ended.
+        for name in SERVICES.map(|service| format!("{service} {node}")) {
+            let Some(node) = self.cluster.node(&name) else { continue };
+            if !is_on {
+                self.cluster.fault(&sim::Fault::CutOff { node });
+                self.kill(&name);
+            } else if !self.cluster.condition_mut(node).is_some_and(|own| own.cut_incoming && own.cut_outgoing) {
+                self.cluster.fault(&sim::Fault::Reconnect { node });
             }
         }
-        self.refresh_network();
+        if is_on {
+            self.reboot(node);
+        } else if let Some(node) = self.cluster.node(&machine) {
+            self.cluster.fault(&sim::Fault::PowerOff { node });
+            self.refresh_network();
+        }
     }
 }

@@ -237,7 +237,7 @@ impl World {
     /// Reboots a node's machine. After the boot, its systemd starts its services.
     pub(crate) fn reboot(&mut self, node: &str) {
         self.cluster.run_until(self.now());
-        for service in ["systemd", "kubelet", "container runtime", "kube-proxy", "another kube-scheduler"] {
+        for service in crate::power::SERVICES {
             self.kill(&format!("{service} {node}"));
         }
         self.end_control_plane(node);

@@ -12,7 +12,7 @@ test('each button tells its story, answers Why? and has a way back', async ({ si
   for (const [name, told, cause, back] of [
     ['pod', /The ReplicaSet notices.*A new pod is ready/, 'you deleted the pod web-', 'Done'],
     ['image', /cannot start.*keeps 3 old pods/, 'to nginx:no-such-tag', 'Roll back'],
-    ['plug', /is NotReady.*evicted5:\d\d later.*\d+ of \d+ requests failed/, 'has no power', 'Plug it back in'],
+    ['plug', /is NotReady.*evictedafter 5:\d\d.*\d+ of \d+ requests failed/, 'has no power', 'Plug it back in'],
     ['etcd', /no answer.*give up.*The website is still up/, 'you stopped', 'Start etcd again'],
   ] as const) {
     await press(page, name);

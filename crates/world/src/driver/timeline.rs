@@ -65,6 +65,7 @@ impl Driver {
     pub fn frame_interval_for_page(&self) -> u64 {
         let is_running = self.last_sent.prompts.iter().any(|prompt| prompt.state == PromptState::Running);
         match self.hidden {
+            None if self.time.skip.is_some() && self.time.reported.is_some() => FRAME_INTERVAL,
             _ if self.time.unattended < ATTENTION || !self.waiting.is_empty() => 0,
             Some(_) if is_running || self.speed > SPEED_ONE => SECOND,
             Some(_) => u64::MAX,
@@ -134,12 +135,15 @@ impl Driver {
         let target = self.world.now().saturating_add(wall.saturating_mul(SKIP_FACTOR));
         while !self.behind && self.world.now() < target.min(skip.until) {
             self.behind = !(self.world.advance(skip.until.min(self.world.now() + SAMPLE), in_time) && in_time());
-            if skip.events.take_if(|before| *before != self.events()).is_some() {
+            // Only the messages around the event are worth drawing.
+            if skip.events == Some(self.events()) && skip.until > self.world.now() + AFTERMATH {
+                self.last_sent.wire = crate::wire::last(&self.world.cluster);
+            } else if skip.events.take_if(|before| *before != self.events()).is_some() {
                 skip.until = self.world.now() + AFTERMATH;
             }
         }
         let (has_arrived, is_in_vain) = (self.world.now() >= skip.until, skip.events.is_some());
-        self.time.skip = Some(skip);
+        (self.time.skip, self.time.unattended) = (Some(skip), 0);
         if has_arrived {
             self.time.end_skip(if is_in_vain { Skipped::InVain } else { Skipped::Done });
         }
