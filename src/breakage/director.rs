@@ -15,6 +15,8 @@ pub const SECOND: u64 = 1_000_000;
 /// How long a caption stands before the next one, and how often a condition is checked, in milliseconds.
 const READING: f64 = 3_000.0;
 const POLL: u32 = 40;
+/// A story that has taken this many milliseconds, as on a slow device, hurries to its end.
+const LATE: f64 = 10_000.0;
 /// How long a cluster gets to settle by itself, and after a repair, when its processes may be in a back-off.
 const SETTLING: u64 = 30 * SECOND;
 const RECOVERY: u64 = 400 * SECOND;
@@ -36,14 +38,15 @@ pub struct Director {
     pub card: Card,
     /// Gone when the story is cancelled. The card's signals may then be gone, too.
     alive: Weak<()>,
-    /// The world time of the story's first input, and the page's time of its last caption.
+    /// The world time of the story's first input, and the page's times of its last caption and of the press.
     pub began: Cell<u64>,
     said_at: Cell<f64>,
+    pressed_at: f64,
 }
 
 impl Director {
     pub fn new(world: WorldLink, card: Card, alive: Weak<()>) -> Self {
-        Self { world, card, alive, began: Cell::new(0), said_at: Cell::new(f64::MIN) }
+        Self { world, card, alive, began: Cell::new(0), said_at: Cell::new(f64::MIN), pressed_at: dom::now() }
     }
 
     /// Waits until something is found in the world's report.
@@ -81,7 +84,8 @@ impl Director {
 
     /// Leaves time to read the last caption.
     pub async fn read(&self) -> Result<(), Halt> {
-        self.linger(READING).await
+        let is_late = self.card.captions.with_untracked(Vec::len) > 2 && self.said_at.get() > self.pressed_at + LATE;
+        self.linger(if is_late { READING / 2.0 } else { READING }).await
     }
 
     /// Waits until the last caption has stood for some milliseconds, and while you have paused the time.
@@ -98,7 +102,11 @@ impl Director {
         pick: &dyn Fn(&Event) -> Option<T>,
     ) -> Result<Option<(u64, T)>, Halt> {
         // Minutes take a while to pass, so they begin while you still read.
-        self.linger(if limit < SKIP_LIMIT { READING } else { READING / 3.0 }).await?;
+        if limit < SKIP_LIMIT {
+            self.read().await?
+        } else {
+            self.linger(READING / 3.0).await?
+        }
         let find = |report: &Timeline| {
             report.marks.iter().filter(|mark| mark.at >= since).find_map(|mark| Some((mark.at, pick(&mark.event)?)))
         };

@@ -86,8 +86,8 @@ pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, width: f64)
         let place = |text: String| {
             let length = (text.chars().count() as f64 * LETTER + followed.map_or(0.0, |_| 26.0)).max(24.0);
             // Centred if possible, but at least with an end below its mark.
-            let lefts = [length / 2.0, length - GAP, GAP]
-                .map(|before| (axis.x(mark.at) - before).min(width + GAP - length).max(-GAP));
+            let lefts = [0.5, 0.4, 0.6, 0.3, 0.7, 0.15, 0.85]
+                .map(|share| (axis.x(mark.at) - share * length).min(width + GAP - length).max(-GAP));
             let is_free = |left: &f64| taken.iter().all(|(from, to)| left + length + GAP <= *from || to + GAP <= *left);
             Some((text, lefts.into_iter().find(is_free)?, length))
         };

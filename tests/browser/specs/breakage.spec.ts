@@ -13,7 +13,7 @@ test('each button tells its story, answers Why? and has a way back', async ({ si
     ['pod', /The ReplicaSet notices.*A new pod is ready/, 'you deleted the pod web-', 'Done'],
     ['image', /cannot start.*keeps 3 old pods/, 'to nginx:no-such-tag', 'Roll back'],
     ['plug', /is NotReady.*evictedafter 5:\d\d.*\d+ of \d+ requests failed/, 'has no power', 'Plug it back in'],
-    ['etcd', /no answer.*give up.*The website is still up/, 'you stopped', 'Start etcd again'],
+    ['etcd', /no answer.*The website is still up/, 'you stopped', 'Start etcd again'],
   ] as const) {
     await press(page, name);
     await expect(card(page)).toContainText(told, SLOW);

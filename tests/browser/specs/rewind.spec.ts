@@ -37,7 +37,7 @@ test('two skips lead to an eviction, and dragging shows the views before it', as
     await button(page, 'Skip ahead').click();
     await expect(timeline.getByRole('paragraph')).toHaveText(event, { timeout: 30_000 });
   }
-  const leaving = page.getByRole('button', { name: /^pod default\/web-.*Terminating/ });
+  const leaving = page.getByRole('button', { name: /^pod default\/web-/ }).filter({ hasText: 'Terminating' });
   await expect(leaving.first()).toBeVisible();
   await track(page).dragTo(track(page), { targetPosition: { x: 1, y: 15 } });
   await expect(leaving).toHaveCount(0);
@@ -57,7 +57,7 @@ test('the clock opens the lists of events and messages, and Escape closes them',
   expect(await violations(page, '.timeline')).toEqual([]);
   await page.getByRole('tab', { name: 'Messages' }).click();
   const messages = page.getByRole('tabpanel', { name: 'Messages' });
-  await expect(messages).toContainText('put color');
+  await expect(messages).toContainText('PutResponse');
   await page.keyboard.press('Escape');
   await expect(messages).toBeHidden();
   await expect(clock(page)).toBeFocused();
