@@ -40,6 +40,13 @@ pub fn ForeignLab() -> impl IntoView {
         }
         lab.set(Some(read));
     });
+    // The layout around the lab depends on it.
+    let body = || dom::document().and_then(|page| page.body());
+    Effect::new(move |_| {
+        let state = lab.with(|lab| if matches!(lab, Some(Err(_))) { "refused" } else { "" });
+        body().inspect(|body| dom::set(body, "data-foreign", state));
+    });
+    on_cleanup(move || drop(body().map(|body| body.remove_attribute("data-foreign"))));
     let page = move || match lab.get()? {
         Ok(lab) => {
             let base = router.asset("");

@@ -72,8 +72,8 @@ pub fn FullScreen(drawn: ScreenOutput) -> impl IntoView {
         }
     });
     view! {
-        <div class="screen" node_ref=root></div>
         <Preview page=page />
+        <div class="screen" node_ref=root></div>
         <p class="visually-hidden" role="status">{live_text(move || told.get())}</p>
     }
 }

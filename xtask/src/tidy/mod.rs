@@ -13,6 +13,7 @@ mod floors;
 mod licences;
 mod locks;
 mod manifests;
+mod styles;
 mod wording;
 mod words;
 
@@ -22,7 +23,7 @@ struct Rule {
     check: fn() -> Result<Vec<String>, String>,
 }
 
-const RULES: [Rule; 15] = [
+const RULES: [Rule; 16] = [
     Rule { claim: "a crate uses only crates on lower floors", check: floors::lower_floors_only },
     Rule { claim: "only the modules for the browser use its interfaces", check: floors::browser_only_on_top },
     Rule { claim: "only the storm tests can enable planted bugs", check: floors::planted_bugs_in_storms_only },
@@ -41,6 +42,7 @@ const RULES: [Rule; 15] = [
     Rule { claim: "no npm package is required by a tag such as `latest`", check: locks::no_tags },
     Rule { claim: "the tables of the Kubernetes API are unchanged output of codegen", check: crate::codegen::fresh },
     Rule { claim: "notes, labs and docs are written in plain words", check: wording::plain },
+    Rule { claim: "no stylesheet uses :has()", check: styles::no_parent_selector },
 ];
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
