@@ -129,7 +129,7 @@ fn grid(room: Rect, count: usize) -> Option<(Look, Vec<Rect>)> {
     looks.into_iter().filter(|(columns, ..)| *columns > 0).find_map(|(columns, least, look)| {
         let gap = if columns == 1 || look == Look::Line { GAP } else { RAIL };
         let width = (room.w + GAP) / columns as f32 - GAP;
-        let height = ((room.h + GAP) / count.div_ceil(columns).max(1) as f32 - gap).min(least + 8.0);
+        let height = ((room.h + GAP.max(gap / 2.0)) / count.div_ceil(columns).max(1) as f32 - gap).min(least + 8.0);
         let place = |index: usize| {
             let (column, row) = ((index % columns) as f32, (index / columns) as f32);
             Rect::new(room.x + (width + GAP) * column, room.y + (height + gap) * row, width, height)
@@ -309,7 +309,8 @@ impl Canvas<'_> {
             room -= wide;
         }
         if has_name {
-            group = group.kid(text("pod-name", (at.x + MARK, y + 4.0), &shortened(pod, room)));
+            let name = shortened(pod, shares_prefix(pod, self.known), room);
+            group = group.kid(text("pod-name", (at.x + MARK, y + 4.0), &name));
         }
         if look == Look::Tile {
             let x = if at.w >= WIDE { MARK } else { 6.0 };
@@ -353,9 +354,16 @@ fn describe(pod: &PodView) -> String {
 /// The length of the suffix that distinguishes the pods of one owner: a dash and five letters.
 const ENDING: usize = 6;
 
-/// A pod's name for a width. Omits the hash of the template first, then the namespace, then the first words, which the
-/// workloads of an application share; in a name of one word, the text before the suffix.
-fn shortened(pod: &PodView, room: f32) -> String {
+/// Whether the name of another workload begins with the same word, as those of one chart do.
+fn shares_prefix(pod: &PodView, known: &Known) -> bool {
+    let mut others =
+        known.workloads.iter().filter(|(namespace, name, _)| *namespace == pod.namespace && *name != pod.workload);
+    others.any(|(_, name, _)| name.split('-').next() == pod.workload.split('-').next())
+}
+
+/// A pod's name for a width. Omits the hash of the template first, then the namespace, then the first words if it
+/// [`shares_prefix`], or else the text before the suffix.
+fn shortened(pod: &PodView, shares_prefix: bool, room: f32) -> String {
     let PodView { name, workload, namespace, .. } = pod;
     let size = SMALL * BOLD;
     let at = if namespace == "default" || is_own(pod) { String::new() } else { format!("{namespace}/") };
@@ -363,8 +371,10 @@ fn shortened(pod: &PodView, room: f32) -> String {
     let has_hash = start.len() > workload.len() && start.starts_with(workload.as_str());
     let short = if has_hash { format!("{workload}…{}", ending.trim_start_matches('-')) } else { name.clone() };
     let telling = if has_hash { workload } else { name };
-    let tails =
-        telling.match_indices('-').map(|(at, _)| &telling[at + 1..]).filter(|tail| has_hash || tail.len() >= ENDING);
+    let tails = telling
+        .match_indices('-')
+        .map(|(at, _)| &telling[at + 1..])
+        .filter(|tail| shares_prefix && (has_hash || tail.len() >= ENDING));
     let cut = if let Some(tail) = tails.map(|tail| format!("…{tail}")).find(|tail| width(tail, size) <= room) {
         let with_suffix = format!("{tail}{}", if has_hash { ending } else { "" });
         first_fitting(&[telling, &with_suffix, &tail], size, room).to_owned()
@@ -444,13 +454,13 @@ mod tests {
 
     #[test]
     fn a_shortened_pod_name_keeps_its_unique_suffix() {
-        let name = |namespace, room| shortened(&pod(namespace, "web-85d558b9c4-2cxyz", ""), room);
+        let name = |namespace, room| shortened(&pod(namespace, "web-85d558b9c4-2cxyz", ""), false, room);
         assert_eq!(name("default", 200.0), "web-85d558b9c4-2cxyz");
         assert_eq!(name("shop", 120.0), "shop/web…2cxyz");
         assert_eq!(name("shop", 80.0), "web…2cxyz");
         assert_eq!(name("shop", 62.0), "w…2cxyz");
         let of_chart = |name: &str, workload: &str| {
-            shortened(&PodView { workload: workload.into(), ..pod("default", name, "") }, 100.0)
+            shortened(&PodView { workload: workload.into(), ..pod("default", name, "") }, true, 100.0)
         };
         assert_eq!(of_chart("argo-argocd-repo-server-85d558b9c4-989dx", "argo-argocd-repo-server"), "…repo-server");
         assert_eq!(of_chart("argo-argocd-redis-85d558b9c4-989dx", "argo-argocd-redis"), "…argocd-redis");

@@ -26,9 +26,9 @@ const SHAPES: [(&str, Point); 4] = [
 const KEPT: [&str; 11] =
     ["class", "viewBox", "preserveAspectRatio", "x", "y", "dx", "width", "height", "rx", "d", "transform"];
 /// The pods with their nodes. Their real names differ from visit to visit, so the poster leaves out the endings.
-const PODS: [(&str, &str); 3] = [("web-1", "worker1"), ("web-2", "worker2"), ("web-3", "worker2")];
+const PODS: [(&str, &str); 3] = [("web-1", "worker1"), ("web-2", "worker1"), ("web-3", "worker2")];
 
-/// The cluster of a first visit, and its traffic. `tests/browser/specs/diagram.spec.ts` compares it with the real one.
+/// The cluster of a first visit, and its traffic. `tests/browser/specs/picture.spec.ts` compares it with the real one.
 pub fn first_scene() -> (Scene, Flow) {
     let (nodes, mut news) = (Nodes::FEW, KubernetesNews::default());
     let pod = |namespace: &str, name: &str, node: &str| PodView {

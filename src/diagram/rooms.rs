@@ -43,6 +43,8 @@ struct Content {
     latest: Vec<u32>,
     is_unfolded: bool,
     is_off: bool,
+    /// The number of workloads, whose names decide how those of the pods are shortened.
+    workloads: usize,
     /// The number of omitted pods, if this space shows it.
     more: u64,
 }
@@ -81,6 +83,7 @@ impl Rooms {
                 latest: pods.iter().map(|pod| latest.revision(pod)).collect(),
                 is_unfolded: unfolded.contains(&at.node),
                 is_off: known.unpowered.contains(&at.node),
+                workloads: known.workloads.len(),
                 more: if at.node.is_empty() { known.more } else { 0 },
                 pods,
             };

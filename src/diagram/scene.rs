@@ -8,10 +8,13 @@ use super::{
     pointing::{self, Marks},
 };
 use crate::{
-    dom, paint,
+    dom,
+    layout::Layout,
+    paint,
     reactive::RwSignal,
     world_link::{Known, Scene, WorldLink},
 };
+use leptos::prelude::untrack;
 use protocol::{Flow, Frame, Part, WireKind};
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -30,6 +33,7 @@ pub struct Stage {
     pub drawing: Rc<RefCell<Option<Drawing>>>,
     pub packets: Packets,
     world: WorldLink,
+    pub layout: Layout,
     pub unfolded: RwSignal<Vec<String>>,
     /// The part under the pointer, or with the keyboard's focus.
     pub pointed: RwSignal<Option<Part>>,
@@ -50,11 +54,12 @@ pub struct Stage {
 }
 
 impl Stage {
-    pub fn new(world: WorldLink, unfolded: RwSignal<Vec<String>>) -> Self {
+    pub fn new(world: WorldLink, layout: Layout, unfolded: RwSignal<Vec<String>>) -> Self {
         Self {
             drawing: Rc::default(),
             packets: Packets::default(),
             world,
+            layout,
             unfolded,
             pointed: RwSignal::default(),
             shown: Rc::default(),
@@ -175,10 +180,16 @@ impl Stage {
         }
     }
 
-    /// The traffic that is drawn: the latest that was started. A scene of the past has none.
+    /// The traffic that is drawn: the latest that was started. A step of a story has none. The front page shows
+    /// the ways to a Service before the first request takes them, as its poster does.
     pub fn flow(&self) -> Option<Flow> {
         let flow = self.world.flows.with_untracked(|flows| flows.last().cloned());
-        flow.filter(|_| self.world.playback.shot.with_untracked(Option::is_none))
+        let unused = || {
+            let service =
+                self.shown.borrow().known.services.first().cloned().filter(|_| untrack(|| self.layout.is_front()))?;
+            Some(Flow { namespace: service.namespace.clone(), service: service.name.clone(), ..Flow::default() })
+        };
+        flow.or_else(unused).filter(|_| self.world.playback.shot.with_untracked(Option::is_none))
     }
 
     /// Shows the scenes that are due, and schedules the rest.

@@ -96,6 +96,7 @@ fn pill(service: &ServiceView, known: &Known, at: Rect, [name, words]: [String; 
 /// How the visitors fare.
 pub fn verdict(flow: &Flow) -> &'static str {
     match (flow.answered, flow.failed) {
+        (0, 0) => "no requests",
         (_, 0) => "no errors",
         (0, _) => "only errors",
         _ => "some errors",
@@ -105,7 +106,7 @@ pub fn verdict(flow: &Flow) -> &'static str {
 fn visitors(flow: &Flow, at: Rect) -> Node {
     el("g", if flow.failed > 0 { "visitors failing" } else { "visitors" })
         .with("role", "img")
-        .with("aria-label", &format!("Visitors of {} get {}", flow.service, verdict(flow)))
+        .with("aria-label", &format!("Visitors of {}: {}", flow.service, verdict(flow)))
         .kid(rect("", at, at.h / 2.0))
         .kid(label(at, "Visitors", first_fitting(&[verdict(flow), ""], SMALL, at.w - 66.0)))
 }

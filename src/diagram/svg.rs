@@ -35,7 +35,7 @@ pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
     let (root, motion) = (Root::new(), Root::new());
     let size = RwSignal::new(None);
     let unfolded = RwSignal::new(Vec::<String>::new());
-    let stage = Stage::new(world, unfolded);
+    let stage = Stage::new(world, expect_context(), unfolded);
     lay_out(world, (root, motion), size, stage.clone());
     follow_cluster(world, &stage);
     follow_traffic(world, &stage);
@@ -257,7 +257,8 @@ fn follow_cluster(world: WorldLink, stage: &Stage) {
 fn follow_traffic(world: WorldLink, stage: &Stage) {
     let state =
         |flow: &Flow| (flow.namespace.clone(), flow.service.clone(), flow.failing.clone(), services::verdict(flow));
-    let lines = Memo::new(move |_| world.flows.with(|flows| flows.last().map(state)));
+    let layout = stage.layout;
+    let lines = Memo::new(move |_| (layout.is_front(), world.flows.with(|flows| flows.last().map(state))));
     let (lined, stage) = (stage.clone(), stage.clone());
     Effect::new(move |_| lines.with(|_| lined.redraw()));
     Effect::new(move |_| {

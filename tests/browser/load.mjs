@@ -1,4 +1,4 @@
-// Prints the share of a core that the site uses in Chromium without a GPU. Usage: node load.mjs [idle] [front] [pods]
+// Prints the share of a core that the site uses in Chromium without a GPU. Usage: node load.mjs [idle] [etcd] [front] [pods]
 // It is the processor time of all of the browser's processes, so it includes the simulation and the compositor.
 import { chromium, expect as base } from '@playwright/test';
 import { CHROMIUM } from './support/chromium.mjs';
@@ -31,21 +31,28 @@ const SCENES = {
   idle: {
     about: 'a note beside an idle cluster',
     goal: 4,
-    path: 'notes/pods',
+    path: 'tour',
     prepare: (page) => run(page, 'kubectl get nodes'),
+    act: (page) => page.waitForTimeout(STEADY),
+  },
+  etcd: {
+    about: 'a note beside three idle etcd members',
+    goal: 4,
+    path: 'notes/etcd-tour',
+    prepare: (page) => page.getByRole('tab', { name: 'Diagram' }).click().then(() => run(page, 'etcdctl member list')),
     act: (page) => page.waitForTimeout(STEADY),
   },
   front: {
     about: 'the front page with its traffic',
     goal: 15,
     path: '',
-    prepare: (page) => expect(page.getByRole('img', { name: /^Visitors of/ })).toBeVisible(),
+    prepare: (page) => expect(page.getByRole('img', { name: /^Visitors of .*errors/ })).toBeVisible(),
     act: (page) => page.waitForTimeout(STEADY),
   },
   pods: {
     about: '1,000 pods start on 12 workers',
     goal: 33,
-    path: 'embed.htm?page=notes/pods&world=at-work&workers=12',
+    path: 'embed.htm?page=tour&world=at-work&workers=12',
     prepare: (page) => run(page, 'kubectl rollout status deployment web'),
     act: (page) => run(page, 'kubectl scale deployment web --replicas=1000 && kubectl rollout status deployment web'),
   },

@@ -73,7 +73,7 @@ usage: cargo xtask COMMAND
   trunk                                  the build behind `trunk serve`, which calls it (Trunk.toml)
   bench [NAME]                           run the benchmarks of the native twin
   bench etcd [--keys N] [--puts N]       the cluster natively and in Chromium, beside a real etcd where there is one
-  bench page [idle|front|pods]           the share of a core that the site in dist/ uses in Chromium
+  bench page [idle|etcd|front|pods]      the share of a core that the site in dist/ uses in Chromium
   bench kubernetes [--nodes N] [--pods N] [--only TEXT] [--profile NAME]
                                          three nodes, an hour of them, 1,000 pods on 100 nodes, and as many as asked
   labs [NAME...]                         prove the labs: unsolved at first, solved by their own solutions

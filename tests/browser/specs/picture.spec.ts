@@ -1,0 +1,46 @@
+// The diagram's poster, its traffic, and what it says about pods and elections.
+import { readFileSync } from 'node:fs';
+import { expect, test } from '../support/site';
+
+test('the poster shows the first cluster, and the traffic follows its pods', async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.ready('');
+  const visitors = page.getByRole('img', { name: /^Visitors of website/ });
+  await expect(visitors).toHaveAccessibleName(/no errors/);
+  await expect(page.locator('.packets .k-visit').first()).toBeAttached();
+
+  const [poster, live] = await page.evaluate((html) => {
+    const stills = new DOMParser().parseFromString(html, 'text/html');
+    return [stills.querySelector('.for-low'), document.querySelector('.diagram')].map((svg) =>
+      [...(svg?.querySelectorAll('.part text') ?? [])].map((text) => text.textContent?.replace(/^web[-…].*/, 'web')).sort(),
+    );
+  }, readFileSync(new URL('../../../content/poster.html', import.meta.url), 'utf8'));
+  expect(live).toContain('kube-apiserver');
+  expect(poster).toEqual(live);
+
+  await site.run('kubectl scale deployment web --replicas=0');
+  await expect(visitors).toHaveAccessibleName(/(some|only) errors/);
+  await expect(page.locator('.packets .k-visit.lost').first()).toBeAttached();
+});
+
+test('a low pane shows the Services, and a hidden diagram is not drawn', async ({ site, page }) => {
+  await page.setViewportSize({ width: 1366, height: 650 });
+  await site.ready('tour');
+  await expect(site.component('service default/website')).toBeInViewport({ ratio: 1 });
+  await page.getByRole('tab', { name: 'Objects', exact: true }).click();
+  await site.outputOf('kubectl run unseen --image=nginx && kubectl wait --for=condition=Ready pod/unseen');
+  const tile = page.locator('.diagram [data-part="pod default/unseen"]');
+  await expect(tile).toHaveCount(0);
+  await page.getByRole('tab', { name: 'Diagram', exact: true }).click();
+  await expect(tile).toContainText('1/1 Running');
+});
+
+test('the scheduler that holds the Lease is the active one', async ({ site, page }) => {
+  await site.ready('embed.htm?page=tour&world=ha');
+  const schedulers = page.getByRole('button', { name: /^kube-scheduler / });
+  await expect(schedulers.filter({ hasText: 'active' })).toHaveCount(1, { timeout: 60_000 });
+  await expect(schedulers.filter({ hasText: 'waits' })).toHaveCount(2);
+  await expect.poll(() => site.saysOf('worker2'), { timeout: 60_000 }).toContain('node, ready');
+  const [holder] = await site.outputOf('kubectl -n kube-system get lease kube-scheduler -o jsonpath={.spec.holderIdentity}; echo');
+  expect(await site.saysOf(`kube-scheduler ${holder.split('_')[0]}`)).toContain('active');
+});
