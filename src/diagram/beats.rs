@@ -13,7 +13,7 @@ const LAG: f64 = 2_200.0;
 /// How long a sample of the routine is visible, and the time from one to the next. Motion is what costs the
 /// browser time, and an idle cluster renews a Lease every second.
 const SAMPLE: f64 = 340.0;
-const SAMPLES: f64 = 4_000.0;
+const SAMPLES: f64 = 8_000.0;
 
 /// What happens to a message.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -47,6 +47,10 @@ fn is_call(message: &WireMessage) -> bool {
 impl Beats {
     /// Decides about a message, which is one of `all` that arrived together.
     pub fn choose(&mut self, message: &WireMessage, all: &[WireMessage], now: f64) -> Choice {
+        // Steady traffic between the nodes has lines of its own (`routes.rs`).
+        if message.root == 0 && [&message.from, &message.to].map(Family::of) == [Family::Runtime; 2] {
+            return Choice::Omitted;
+        }
         if is_routine(message) {
             if !is_call(message) || now < self.next_sample.max(self.next) {
                 return Choice::Omitted;

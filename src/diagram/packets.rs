@@ -126,6 +126,7 @@ impl Packets {
         for (index, message) in (0_u32..).zip(messages) {
             let Some(slot) = slot(&mut traffic.schedule, message, index) else { continue };
             let Some(way) = picture.way(&message.from, &message.to) else { continue };
+            traffic.push(Look::Message(message.kind, message.fate), way.clone(), slot);
             if has_words(message) {
                 let (at, slot) = (place_of_words(picture, message, &way), Slot { end: slot.start + READING, ..slot });
                 // Earlier words at the same place make way.
@@ -143,7 +144,6 @@ impl Packets {
                     slot,
                 );
             }
-            traffic.push(Look::Message(message.kind, message.fate), way, slot);
         }
         drop(traffic);
         self.wake(layer);

@@ -17,10 +17,10 @@ use protocol::{
 
 /// A layout follows from the shape of its pane. `style/picture.css` chooses the closest of these, and stretches it.
 const SHAPES: [(&str, Point); 4] = [
-    ("for-phone", (356.0, 372.0)),
-    ("for-low", (892.0, 392.0)),
-    ("for-wide", (1_240.0, 672.0)),
-    ("for-high", (900.0, 580.0)),
+    ("for-phone", (360.0, 372.0)),
+    ("for-low", (896.0, 412.0)),
+    ("for-wide", (1_220.0, 700.0)),
+    ("for-high", (1_220.0, 832.0)),
 ];
 /// The attributes that a picture without buttons needs.
 const KEPT: [&str; 11] =

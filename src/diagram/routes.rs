@@ -57,7 +57,7 @@ impl Routes {
             let tiles = pods::reachable_tiles(room.pods, shown.len());
             for (index, pod) in shown.iter().enumerate().filter(|(_, pod)| is_reached(pod)) {
                 let (way, wired) = way((x, pill.y), room, &tiles, index);
-                let is_failing = flow.failing.contains(&pod.name);
+                let is_failing = flow.failing.contains(&pod.name) || known.unpowered.contains(&pod.node);
                 match branches.last_mut().filter(|last| last.way == way) {
                     Some(shared) => {
                         shared.pods.push(pod.name.clone());

@@ -18,7 +18,9 @@ const LAG_LIMITS: [f64; 2] = [2_000.0, 1_600.0];
 const CROWD: usize = 40;
 const SHORTEST: f64 = 280.0;
 const LONGEST: f64 = 1_000.0;
-const HEARTBEAT: f64 = 900.0;
+/// How long a heartbeat is visible, and the pause until the next one on its line, during which an idle page rests.
+const HEARTBEAT: f64 = 600.0;
+const REST: f64 = 3_400.0;
 
 /// When a message is visible, in wall-clock milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -108,8 +110,7 @@ impl Schedule {
             return None;
         }
         let end = now + HEARTBEAT;
-        // A short pause between two heartbeats on the same line, so that they do not merge.
-        self.heartbeats.insert(lane, end + HEARTBEAT);
+        self.heartbeats.insert(lane, end + REST);
         Some(Slot { start: now, end })
     }
 }
@@ -212,6 +213,6 @@ mod tests {
         let mut schedule = Schedule::default();
         assert!(schedule.plan(&message(WireKind::Heartbeat, 0), 0.0).is_some());
         assert!(schedule.plan(&message(WireKind::Heartbeat, 100_000), 100.0).is_none());
-        assert!(schedule.plan(&message(WireKind::Heartbeat, 2_000_000), 2_000.0).is_some());
+        assert!(schedule.plan(&message(WireKind::Heartbeat, 4_000_000), 4_000.0).is_some());
     }
 }

@@ -16,10 +16,8 @@ pub const DOTS: f32 = 6.0;
 const GAP: f32 = 6.0;
 /// The distance between two workers, through which the traffic runs.
 const GUTTER: f32 = 12.0;
-/// The minimum width of a worker with its components, of one that can have them in a single row, and of one that
-/// has room for their whole names there.
-const SLIM: f32 = 156.0;
-const SNUG: f32 = 166.0;
+/// The minimum width of a worker with its components in a single row, and of one with room for their whole names.
+const SNUG: f32 = 156.0;
 const BROAD: f32 = 216.0;
 /// The minimum size of a worker in a crowd.
 const TILE: Point = (37.0, 22.0);
@@ -62,7 +60,7 @@ pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&P
         // At most a hundred.
         let (column, row) = ((index % columns) as f32, (index / columns) as f32);
         let rect = Rect::new(inner.x + column * (size.0 + gap), inner.y + row * (size.1 + gap), size.0, size.1);
-        if size.0 >= SLIM && size.1 >= least(size.0) {
+        if size.0 >= SNUG && size.1 >= least(size.0) {
             worker(picture, &node(index), rect, false, None);
         } else {
             small(picture, &node(index), rect);
@@ -187,8 +185,8 @@ fn cells(count: usize, within: Rect) -> (usize, Point, f32) {
     };
     let most = |width: f32| (((within.w + gap) / (width + gap)) as usize).clamp(1, count);
     if count <= 4 {
-        let (width, height) = size(most(SLIM));
-        return (most(SLIM), (width, height.max(least(width))), gap);
+        let (width, height) = size(most(SNUG));
+        return (most(SNUG), (width, height.max(least(width))), gap);
     }
     // The size closest to that of a name with some space below it.
     let fit = |columns: &usize| {
