@@ -395,15 +395,13 @@ fn state(pod: &PodView, with_revision: bool, room: f32) -> String {
         // Its containers were fine when its kubelet last reported, and `kubectl` still prints that.
         return first_fitting(&["not ready, no traffic", "not ready"], SMALL, room).to_owned();
     }
-    let status = &pod.status;
+    let status = if pod.state == PodState::Ready && pod.is_stand_in { "Stand-in" } else { &pod.status };
     let revision = if with_revision && pod.revision > 0 { format!("v{} ", pod.revision) } else { String::new() };
     let restarts = if pod.restarts > 0 { format!(" ↻{}", pod.restarts) } else { String::new() };
     let full = format!("{revision}{ready}/{count} {status}{restarts}");
-    let word = if pod.state == PodState::NotReady { format!("{ready}/{count} ready") } else { status.clone() };
+    let word = if pod.state == PodState::NotReady { format!("{ready}/{count} ready") } else { status.to_owned() };
     let short = fit(&word, SMALL, room - width(&restarts, SMALL)) + &restarts;
-    let note = if pod.is_stand_in { ", stand-in" } else { "" };
-    let wordings = [format!("{full}{note}"), format!("{revision}{word}{restarts}{note}"), full, short];
-    first_fitting(&wordings.each_ref().map(String::as_str), SMALL, room).to_owned()
+    first_fitting(&[&full, &format!("{revision}{word}{restarts}"), &short], SMALL, room).to_owned()
 }
 
 /// The shape and the class for a pod, which show its phase and whether it is healthy.

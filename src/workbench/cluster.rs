@@ -51,7 +51,11 @@ pub fn ClusterPane() -> impl IntoView {
     });
     Effect::new(move |_| world.inside.subscription.set(look.get()));
     Effect::new(move |_| {
-        if world.playback.is_presented.get() {
+        let is_presented = world.playback.is_presented.get();
+        if let Some(body) = dom::document().and_then(|page| page.body()) {
+            let _ = body.class_list().toggle_with_force("presenting", is_presented);
+        }
+        if is_presented {
             layout.reveal(Pane::Cluster);
         }
     });

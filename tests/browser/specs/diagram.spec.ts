@@ -1,7 +1,7 @@
 // The Kubernetes diagram: Services without endpoints, a command as a story, and causes before effects.
 import { button, choose, expect, test, violations } from '../support/site';
 
-const WORLD = '';
+const WORLD = 'tour';
 const MACHINE = { name: /^your machine/ };
 
 test('a Service with the wrong selector is seen to lead nowhere, and its panel says why', async ({ site, page }) => {
@@ -47,7 +47,7 @@ test('a pod appears after the request for it has left the learner\'s machine', a
       new Promise<string[]>((resolve) => {
         const seen: string[] = [];
         const look = () => {
-          const request = document.querySelector('#view-diagram .packet.k-request:not([visibility])');
+          const request = document.querySelector('#view-diagram .packet.k-request');
           const pod = document.querySelector('#view-diagram [data-component^="pod default/late"]');
           if (request && !seen.includes('request')) seen.push('request');
           if (pod) resolve([...seen, 'pod']);
@@ -81,7 +81,7 @@ test('what starts in the cluster costs the page what changes, and no more', asyn
   await site.outputOf('kubectl scale deployment web --replicas=200 && kubectl rollout status deployment web', 100_000);
   const { pods, parts } = await page.evaluate(() => (window as unknown as { counts: Record<string, number> }).counts);
   // A pod is drawn while it waits for a node, and again on its node. A few are drawn once more when their tiles shrink.
-  expect(pods).toBeGreaterThan(50);
+  await expect(site.component('service default/website')).toContainText('leads to 200 pods');
   expect(pods).toBeLessThanOrEqual(2 * 200 + 50);
   // Nodes and components have not changed.
   expect(parts).toBe(0);

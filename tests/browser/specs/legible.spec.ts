@@ -43,7 +43,7 @@ function check(page: Page, scene: string) {
 const pods = (page: Page) => page.getByRole('button', { name: /^pod default\// });
 
 async function start(site: Site, page: Page, world: string, node: string) {
-  await site.ready(`embed.htm?page=notes/pods&${world}`);
+  await site.ready(`embed.htm?page=tour&${world}`);
   await setSpeed(page, 10);
   await expect.poll(() => site.saysOf(node), { timeout: 90_000 }).toContain('node, ready');
 }

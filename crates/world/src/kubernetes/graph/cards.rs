@@ -1,11 +1,11 @@
 //! Summarizes an object on a card.
 
-use super::super::objects::{stand_ins, text};
+use super::super::objects::{pod_state, stand_ins, text};
 use super::stock::Stored;
 use json::Value;
 use kube_api::{Object, pods, selector};
-use protocol::Subject;
 use protocol::objects::{Card, CardRole, Health};
+use protocol::{PodState, Subject};
 
 /// The most characters of a message on a card. The details have all of it.
 const TROUBLE_MAX: usize = 140;
@@ -147,18 +147,14 @@ fn conditions(card: &mut Card, object: &Object) {
 
 fn pod(card: &mut Card, pod: &Object) {
     let pods::Summary { ready, total, reason, restarts, .. } = pods::summary(pod);
-    let is_ready = pods::has_condition(pod, "Ready");
-    let is_unschedulable = condition(pod, "PodScheduled", "False").is_some_and(|one| one["reason"] == "Unschedulable");
-    let is_starting = reason.strip_prefix("Init:").is_some_and(|rest| rest.contains('/'));
-    let (health, state) = match reason.as_str() {
-        "Terminating" | "Completed" | "Succeeded" => (Health::Idle, reason),
-        "Running" if is_ready && stand_ins(pod).next().is_some() => (Health::Good, "Stand-in".into()),
-        "Running" if is_ready => (Health::Good, reason),
-        "Running" if ready == total => (Health::Busy, "not ready".into()),
-        "Running" => (Health::Busy, format!("{ready}/{total} ready")),
-        "Pending" if is_unschedulable => (Health::Bad, reason),
-        "Pending" | "ContainerCreating" | "PodInitializing" | "SchedulingGated" => (Health::Busy, reason),
-        _ => (if is_starting { Health::Busy } else { Health::Bad }, reason),
+    let (health, state) = match pod_state(pod, &reason) {
+        PodState::Terminating | PodState::Completed => (Health::Idle, reason),
+        PodState::Ready if stand_ins(pod).next().is_some() => (Health::Good, "Stand-in".into()),
+        PodState::Ready => (Health::Good, reason),
+        PodState::NotReady if ready == total => (Health::Busy, "not ready".into()),
+        PodState::NotReady => (Health::Busy, format!("{ready}/{total} ready")),
+        PodState::Starting => (Health::Busy, reason),
+        PodState::Unschedulable | PodState::Failing => (Health::Bad, reason),
     };
     card.health = health;
     card.lines.push(state);
