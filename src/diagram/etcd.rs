@@ -27,7 +27,7 @@ pub fn picture(size: Point, members: &[String]) -> Picture {
     let width = picture.width - 2.0 * EDGE;
     let is_wide = picture.width >= WIDE;
     let (you, frame, absent) = if is_wide {
-        let height = picture.height.clamp(300.0, 440.0) - 2.0 * EDGE - WATCHES;
+        let height = picture.height.clamp(292.0, 440.0) - 2.0 * EDGE - WATCHES;
         let frame = Rect::new(118.0, EDGE, width - 118.0 - ABSENT.0 - 14.0, height);
         let absent =
             Rect::new(EDGE + width - ABSENT.0, (frame.center().1 - ABSENT.1 / 2.0).max(0.0), ABSENT.0, ABSENT.1);

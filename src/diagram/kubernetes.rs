@@ -52,7 +52,7 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let picture = Picture::for_room(wants.size);
     let (width, height) = (picture.width, picture.height);
     let spare = height - if width >= WIDE { 380.0 } else { 520.0 };
-    let reach = picture.eased(if width >= WIDE { 28.0 } else { 19.0 }, 34.0) + (spare / 5.0).clamp(0.0, 22.0).round();
+    let reach = picture.eased(if width >= WIDE { 27.0 } else { 19.0 }, 34.0) + (spare / 5.0).clamp(0.0, 22.0).round();
     let mut town = Town { nodes, members, open: &wants.open, is_wide: width >= WIDE, reach, picture };
     let (name, hub, bottom) = if nodes.is_highly_available() { town.several() } else { town.single() };
     let mut picture = town.picture;

@@ -267,7 +267,7 @@ pub mod tests {
 
     /// The sizes of a laptop, a projector, a tablet and a phone; then of the lowest panes on a laptop and a phone.
     pub const ROOMS: [Point; 6] =
-        [(680.0, 364.0), (1_900.0, 900.0), (560.0, 700.0), (380.0, 600.0), (720.0, 300.0), (356.0, 372.0)];
+        [(680.0, 364.0), (1_900.0, 900.0), (560.0, 700.0), (380.0, 600.0), (728.0, 292.0), (356.0, 372.0)];
 
     /// Checks that everything is inside the picture, that boxes do not overlap, and that no arrow crosses a component.
     pub fn check(picture: &Picture, about: &str) {

@@ -77,7 +77,7 @@ pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&P
 
 /// The minimum height of a worker with its components.
 fn least(width: f32) -> f32 {
-    if width >= SNUG { 108.0 } else { 160.0 }
+    if width >= SNUG { 106.0 } else { 160.0 }
 }
 
 /// Places a worker: its components at the top, its pods below them, and its name at the bottom, where no arrow passes.
@@ -86,7 +86,7 @@ fn worker(picture: &mut Picture, node: &str, rect: Rect, is_mirrored: bool, trun
     let is_snug = (SNUG..BROAD).contains(&rect.w) && rect.h < 220.0;
     let (margin, chip, reach) = match rect.h {
         _ if is_snug => (4.0, 24.0, 10.0),
-        ..135.0 => (5.0, 24.0, 15.0),
+        ..135.0 => (4.0, 24.0, 14.0),
         _ => (7.0, TWO_LINES, 17.0),
     };
     let inner = rect.inset(margin);
