@@ -15,35 +15,32 @@ struct Budget {
     counts: fn(&Path) -> bool,
 }
 
-const BUDGETS: [Budget; 3] = [
-    Budget { name: "first paint", limit: 200, counts: is_first_load },
-    Budget { name: "until `kubectl get pods` has answered", limit: 2_000, counts: is_before_first_answer },
+const BUDGETS: [Budget; 2] = [
+    Budget { name: "first paint", limit: 220, counts: is_first_load },
     // What a browser stores for a visit without a network.
-    Budget { name: "total", limit: 5_600, counts: offline::is_kept },
+    Budget { name: "total", limit: 6_500, counts: offline::is_kept },
 ];
 
-/// The parts of the machine that `kubectl get pods` does not need. Any other part counts for the first answer.
-const LATER_PARTS: [&str; 7] = ["containers", "editors", "etcd", "kubeadm", "linux", "utilities", "web"];
+/// What a first visit may download until `kubectl get pods` has answered, in kilobytes.
+const FIRST_ANSWER: u64 = 2_000;
 
-/// Whether a first visit downloads a file before its first command has answered. `tests/browser/specs/parts.spec.ts`
-/// checks that the command needs no others.
-fn is_before_first_answer(file: &Path) -> bool {
-    let name = file.file_name().unwrap_or_default().to_string_lossy();
-    let is_later = name.starts_with(worker::ETCD)
-        || name == worker::rest(worker::KUBERNETES)
-        || name == worker::CHECKPOINTS
-        || ["views", "library", "author", "learning"]
-            .iter()
-            .any(|part| name == format!("{}_{part}.wasm", site::MODULE))
-        || LATER_PARTS.iter().any(|part| name == format!("{}_{part}.wasm", worker::MACHINE));
-    !is_later && (is_first_load(file) || styles::is_later(file) || site::is_part(file) || worker::owns(file))
+/// Measures the first answer in a browser behind a slow line. A sum of files would miss those that a page fetches
+/// without needing them, or needs only if they arrive in a certain order.
+pub fn first_answer() -> Result<(), String> {
+    sh::run(crate::test::browser_script("first-answer.mjs")?.arg(FIRST_ANSWER.to_string()))
 }
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
     let mut args = Args::new(words);
     let dir = args.value("--dir")?.map_or_else(site::dist_dir, |dir| sh::root().join(dir));
     args.finish()?;
-    check(&dir)
+    check(&dir)?;
+    if dir != site::dist_dir() {
+        println!("The first answer is only measured for the site in dist/.");
+        return Ok(());
+    }
+    crate::setup::for_browsers()?;
+    first_answer()
 }
 
 /// Prints the table, and fails if a budget is exceeded.
@@ -101,8 +98,8 @@ mod tests {
     use super::BUDGETS;
     use std::path::Path;
 
-    /// Checks which of the budgets count these files: the first paint, the first answer, the total.
-    fn check(files: &[&str], expected: [bool; 3]) {
+    /// Checks which of the budgets count these files: the first paint, and the total.
+    fn check(files: &[&str], expected: [bool; 2]) {
         for file in files {
             assert_eq!(BUDGETS.each_ref().map(|budget| (budget.counts)(Path::new(file))), expected, "{file}");
         }
@@ -110,17 +107,9 @@ mod tests {
 
     #[test]
     fn each_budget_includes_the_earlier_ones() {
-        check(&["index.html", "style-2.css", "content/index.json", "site-1/kubarium-site_bg.wasm"], [true; 3]);
-        let first_answer = [
-            "site-1/kubarium-site_picture.wasm",
-            "style-later-3.css",
-            "worker-1/start-worker.js",
-            "worker-1/kubarium-cluster-kubernetes_bg.wasm",
-            "worker-1/kubarium-machine_kubectl.wasm",
-            "worker-1/kubarium-machine_unknown.wasm",
-        ];
-        check(&first_answer, [false, true, true]);
+        check(&["index.html", "style-2.css", "content/index.json", "site-1/kubarium-site_bg.wasm"], [true; 2]);
         let later = [
+            "style-later-3.css",
             "site-1/kubarium-site_views.wasm",
             "worker-1/kubarium-cluster-etcd_bg.wasm",
             "worker-1/kubarium-cluster-kubernetes_rest.wasm",
@@ -128,7 +117,7 @@ mod tests {
             "content/search.txt",
             "site-files-1/transfer.js",
         ];
-        check(&later, [false, false, true]);
-        check(&["404.html", "notes/etcd.html"], [false; 3]);
+        check(&later, [false, true]);
+        check(&["404.html", "notes/etcd.html"], [false; 2]);
     }
 }

@@ -17,7 +17,7 @@ use crate::{clients, install, package, postbuild, real_etcd, scripts, setup, sh,
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 22] = [
+static STEPS: [Step; 23] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),
@@ -44,6 +44,13 @@ static STEPS: [Step; 22] = [
         "the tour in Firefox and WebKit, if installed",
     ),
     step(Lane::Site, "package", &["build", "chromium"], npm_package, "the npm package in a project of its own"),
+    step(
+        Lane::Last,
+        "first-answer",
+        &["build", "chromium"],
+        first_answer,
+        "the downloads of a visit behind a slow line",
+    ),
     step(Lane::Last, "stutter", &["build", "chromium"], stutter, "browser tests that measure time"),
     step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores for the site"),
 ];
@@ -193,6 +200,10 @@ fn elsewhere_dir() -> PathBuf {
 
 fn sizes() -> Result<Outcome, String> {
     one(size::check(&site::dist_dir()))
+}
+
+fn first_answer() -> Result<Outcome, String> {
+    one(size::first_answer())
 }
 
 fn installs() -> Result<Outcome, String> {
