@@ -61,7 +61,8 @@ fn close(event: MouseEvent) {
 }
 
 fn cluster_menu() -> AnyView {
-    let (world, parts): (WorldLink, Parts) = (expect_context(), expect_context());
+    let (world, parts, layout): (WorldLink, Parts, Layout) = (expect_context(), expect_context(), expect_context());
+    let router: Router = expect_context();
     let is_lab = move || world.lab.with(Option::is_some);
     let name = move || {
         // A new world begins with a new phase.
@@ -71,7 +72,14 @@ fn cluster_menu() -> AnyView {
     let item = move |(dialog, label): (Dialog, &'static str)| {
         // A lab has its own button to start again.
         let is_hidden = move || dialog == Dialog::NewCluster && is_lab();
-        view! { <button type="button" hidden=live_flag(is_hidden) on:click=on(move |_| parts.dialog.set(Some(dialog)))>{label}</button> }
+        let open = move |_| {
+            // An index would not show the cluster that the dialog is about.
+            if untrack(|| layout.is_wide()) {
+                router.go(&Route::Playground);
+            }
+            parts.dialog.set(Some(dialog));
+        };
+        view! { <button type="button" hidden=live_flag(is_hidden) on:click=on(open)>{label}</button> }
     };
     let items = [(Dialog::NewCluster, "New cluster"), (Dialog::Clusters, "Your clusters"), (Dialog::Share, "Share")];
     view! {

@@ -12,7 +12,7 @@ mod tree;
 pub use transfers::Transfers;
 
 use crate::layout::{Layout, Pane};
-use crate::reactive::{Effect, RwSignal, live_flag, live_view, on};
+use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_view, on};
 use crate::{dom, world_link::Phase};
 use document::Documents;
 use gloo_timers::future::TimeoutFuture;
@@ -25,6 +25,8 @@ use wasm_bindgen_futures::spawn_local;
 const HOME: &str = "/root";
 /// The pause between two looks at the open folders, in milliseconds.
 const PAUSE: u32 = 1_000;
+/// The world time by which a new cluster can check a manifest, if it ever can, in microseconds.
+const STARTED: u64 = 3_000_000;
 const NAME_FIELD: &str = "new-file-name";
 
 /// The tab.
@@ -44,8 +46,12 @@ pub fn Files(shown: Signal<bool>) -> impl IntoView {
             spawn_local(refresh());
         }
     });
+    let has_started = Memo::new(move |_| {
+        let is_up = hub.world.kubernetes.with(|known| !known.pods.is_empty()) || hub.world.clock.get().now > STARTED;
+        is_up && hub.world.phase.get() == Phase::Ready && hub.world.can_answer.get()
+    });
     Effect::new(move |_| {
-        if layout.is_playground() && hub.world.phase.get() == Phase::Ready && hub.world.can_answer.get() {
+        if layout.is_playground() && has_started.get() {
             documents.suggest(format!("{HOME}/app.yaml"), include_str!("example.yaml"));
         }
     });

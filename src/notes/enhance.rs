@@ -276,7 +276,7 @@ fn invitation(world: WorldLink, body: &Element) -> Option<Invitation> {
     let run = worlds::typical_block(body).filter(|_| world.lab.with_untracked(Option::is_none))?;
     let needed = worlds::of_block(&run);
     (worlds::lack(world, &run) == Some(Lack::World)).then(|| Invitation {
-        text: format!("This page is about {}. Your current cluster is kept.", worlds::called(needed)),
+        text: format!("This page needs another cluster: {}. Yours is kept.", worlds::called(needed)),
         covers: Covered::Nothing,
         accept: std::sync::Arc::new(move || world.start_fresh(needed)),
     })

@@ -165,9 +165,9 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             // The notes are unchanged behind a pane that fills the screen; on the first visit, they show the tour.
             Route::Cluster | Route::Console if page.with_untracked(|page| *page != Page::Loading) => return,
             Route::Tour | Route::Cluster | Route::Console => "tour".to_owned(),
-            Route::Front | Route::Playground => {
+            route @ (Route::Front | Route::Playground) => {
                 world.highlighted.set(Vec::new());
-                world.prefer(worlds::TOUR);
+                world.prefer(if route == Route::Front { worlds::TOUR } else { worlds::EMPTY });
                 return show(Page::Loading);
             }
             route @ Route::Document(_) => match lesson::site::at(&route.path()) {

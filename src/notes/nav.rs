@@ -4,7 +4,7 @@ use super::catalog::{Catalog, Loaded};
 use crate::reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on};
 use crate::{
     dom,
-    layout::piece,
+    layout::{Stage, piece},
     practice::progress::{Progress, Trail},
     route::Route,
     router::Router,
@@ -53,8 +53,16 @@ pub fn NotesNav() -> impl IntoView {
     };
     // A phone only shows the list on request.
     let is_needed = Memo::new(move |_| open.get() || !is_collapsed.get());
+    let (nav, stage) = (NodeRef::<leptos::html::Nav>::new(), expect_context::<Stage>());
+    Effect::new(move |_| {
+        router.route.track();
+        catalog.index.track();
+        if stage.is_built() && is_needed.get() && listed.get() != Listed::Nothing {
+            dom::on_next_frame(move |_| _ = nav.get_untracked().and_then(|nav| show_current(&nav)));
+        }
+    });
     view! {
-        <nav class="notes-nav" aria-label=live_text(label) class:open=live_flag(move || open.get()) hidden=live_flag(move || listed.get() == Listed::Nothing)>
+        <nav node_ref=nav class="notes-nav" aria-label=live_text(label) class:open=live_flag(move || open.get()) hidden=live_flag(move || listed.get() == Listed::Nothing)>
             <button
                 type="button"
                 class="notes-nav-toggle"
@@ -82,6 +90,15 @@ pub fn NotesNav() -> impl IntoView {
             </div>
         </nav>
     }
+}
+
+/// Scrolls the list to the open page. `scrollIntoView` would also move the place at which the Tab key begins.
+fn show_current(nav: &web_sys::Element) -> Option<()> {
+    let (list, link) = (nav.get_bounding_client_rect(), dom::query(nav, "[aria-current]")?.get_bounding_client_rect());
+    if link.top() < list.top() || link.bottom() > list.bottom() {
+        nav.set_scroll_top(nav.scroll_top() + (link.top() - list.top() - list.height() / 2.0) as i32);
+    }
+    Some(())
 }
 
 /// A heading, if any, and its pages, each with its title and whether it has been read.

@@ -10,6 +10,9 @@ use web_sys::Element;
 /// The cluster of the tour, which is also the default for pages.
 pub const TOUR: Setup = Setup::Serving(Nodes::FEW);
 
+/// The Playground's cluster, which shows nothing but your application.
+pub const EMPTY: Setup = Setup::Kubernetes(Nodes::FEW);
+
 /// The world of the prerendered page: that of its lab, or of its blocks.
 pub fn first() -> Setup {
     if let Some(lab) = super::lab::setup() {

@@ -44,7 +44,7 @@ fn state_text(phase: &Phase, active: bool, lab: Option<String>, catalog: Catalog
         (Phase::Ready, true, _) => "The diagram and the console now show this lab's cluster.".to_owned(),
         (_, true, _) => "The lab's cluster is being prepared…".to_owned(),
         (_, false, None) => {
-            "The lab has its own cluster. Yours is kept, and comes back when you leave the lab.".to_owned()
+            "Start the lab to get its cluster. The site then checks the goal while you work.".to_owned()
         }
         (_, false, Some(other)) => {
             let title = catalog.lab_title(&other).unwrap_or(other);

@@ -72,15 +72,15 @@ fn rules() -> AnyView {
     view! {
         <h1>"Mock exam"</h1>
         <p class="summary">"Find out whether you are ready for the CKA or the CKAD."</p>
-        <div class="prose">
-            <ul>
-                <li>"The tasks are not among the labs, and their names and numbers change every time."</li>
-                <li>"Each task has its own cluster. You can flag a task, leave it and come back."</li>
-                <li>"You have the console and the notes, but no diagram, no hints and no undo."</li>
-                <li>{format!("Only the final state counts. You pass with {PASS} %.")}</li>
-            </ul>
-        </div>
-        <Start />
+        <div class="exam-offer"><Start /></div>
+        <h2>"How it works"</h2>
+        <ul class="exam-rules">
+            <li><strong>"New tasks"</strong>"They are not among the labs, and their names and numbers change every time."</li>
+            <li><strong>"A cluster for each task"</strong>"You can flag a task, leave it and come back."</li>
+            <li><strong>"No help"</strong>"You have the console and the notes, but no diagram, no hints and no undo."</li>
+            <li><strong>{format!("You pass with {PASS} %")}</strong>"Only the final state counts."</li>
+        </ul>
+        <p class="prose">"Not ready yet? Follow the track for the "<a href="tracks/cka">"CKA"</a>" or the "<a href="tracks/ckad">"CKAD"</a>"."</p>
     }
     .into_any()
 }
