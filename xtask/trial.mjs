@@ -1,12 +1,12 @@
-// Runs a new world without a page, and prints which functions of its module it calls. Usage: node trial.mjs MODULE MACHINE ANSWER MESSAGE…
+// Runs a new world without a page, and prints which functions of its module it calls. Usage: node trial.mjs MODULE MACHINE ANSWER STARTS MESSAGE…
 //
 // MODULE and MACHINE are paths without extensions. MODULE.wasm counts its calls (xtask/src/trial.rs). The messages are
-// those of the page, in hexadecimal: the first starts the world, and the others follow when it is ready. ANSWER is
-// a text that the world has to print.
+// those of the page, in hexadecimal: each of STARTS, between commas, starts a world, and the others follow when it is
+// ready. ANSWER is a text that the world has to print.
 import { readFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 
-const [module, machines, answer, first, ...others] = process.argv.slice(2);
+const [module, machines, answer, starts, ...others] = process.argv.slice(2);
 /** How long the world runs at a time, in milliseconds of its clock. */
 const WHILE = 10_000;
 /** How long it runs after each message, in milliseconds of its clock. */
@@ -42,9 +42,11 @@ const say = (hex) => {
 let machine;
 let isHere = false;
 globalThis.askMachine = (question) => (isHere ? machine.answer(question) : undefined);
-// The machine's parts arrive at once, so that each trial takes the same course.
-globalThis.fetch = (url) => readFileSync(url);
-WebAssembly.instantiateStreaming = async (bytes, imports) => new WebAssembly.Instance(new WebAssembly.Module(bytes), imports);
+// The machine's parts arrive at a fixed moment, so that each trial takes the same course.
+let deliverParts;
+const parts = new Promise((done) => (deliverParts = done));
+globalThis.fetch = (url) => parts.then(() => readFileSync(url));
+WebAssembly.instantiateStreaming = async (bytes, imports) => new WebAssembly.Instance(new WebAssembly.Module(await bytes), imports);
 const load = async (path, wasm) => {
   const script = await import(pathToFileURL(`${path}.js`));
   return [script, await script.default({ module_or_path: readFileSync(wasm) })];
@@ -52,21 +54,26 @@ const load = async (path, wasm) => {
 
 const [cluster, counts] = await load(module, `${module}.wasm`);
 [machine] = await load(machines, `${machines}_bg.wasm`);
-// The machine arrives when the world has been ready for a while, and in a second world while that is being prepared.
-for (const early of [false, true]) {
+// When the machine arrives depends on the visitor's line, and each order calls other code.
+const ARRIVALS = ["after the commands", "before the commands", "while the world is prepared"];
+for (const [at, start] of starts.split(",").entries()) {
+  const arrival = ARRIVALS[at % ARRIVALS.length];
   [isHere, isReady, hasAnswered] = [false, false, false];
-  say(first);
+  say(start);
   await pass(200);
-  isHere = early;
+  isHere = arrival === "while the world is prepared";
   for (const end = now + LIMIT; !isReady; await pass(100)) {
     if (now > end) throw new Error("the world does not become ready; does READY still match the message of the worker?");
   }
-  await pass(WHILE);
-  isHere = true;
+  if (arrival === "before the commands") await pass(WHILE);
+  isHere = arrival !== "after the commands";
   for (const message of others) {
     say(message);
     await pass(COMMAND);
   }
+  isHere = true;
+  await pass(WHILE);
+  deliverParts();
   await pass(WHILE);
   if (!hasAnswered) throw new Error(`the world does not print "${answer}"`);
 }

@@ -11,6 +11,9 @@ use wasmparser::{CodeSectionReader, ExportSectionReader, FunctionBody, GlobalSec
 use crate::rest::{Error, layout};
 use crate::{postbuild, sh, worker};
 
+/// How many worlds a trial runs. Some code, such as that for a conflict between two writes, only runs with some seeds.
+const SEEDS: u64 = 60;
+
 /// Makes Node read the scripts of all modules as modules. Called before the trials, which run in parallel: one could read
 /// the file while another writes it.
 pub fn prepare() -> Result<(), String> {
@@ -34,9 +37,13 @@ pub fn run(folder: &Path, name: &str, machine: &Path) -> Result<BTreeSet<u32>, S
     node.arg(sh::root().join("xtask/trial.mjs")).arg(&trial).arg(machine.join(worker::MACHINE));
     let visit = if name == worker::KUBERNETES { Visit::kubernetes() } else { Visit::etcd() };
     node.arg(visit.answer);
+    let hex = |message: ToWorld| -> Result<String, String> {
+        Ok(protocol::encode(&message)?.iter().map(|byte| format!("{byte:02x}")).collect())
+    };
+    let starts = (1..=SEEDS).map(|seed| hex(ToWorld::Start(Session::fresh(seed, visit.setup))));
+    node.arg(starts.collect::<Result<Vec<_>, _>>()?.join(","));
     for message in visit.messages() {
-        let bytes = protocol::encode(&message)?;
-        node.arg(bytes.iter().map(|byte| format!("{byte:02x}")).collect::<String>());
+        node.arg(hex(message)?);
     }
     let called = sh::output(&mut node)?;
     called.split(' ').map(|index| index.parse().map_err(|error| format!("{called:?}: {error}"))).collect()
@@ -60,11 +67,10 @@ impl Visit {
         Self { setup: Setup::default(), commands: &["etcdctl put key value", "etcdctl get key"], answer: "key\nvalue" }
     }
 
-    /// What the page sends.
+    /// What the page sends after it has started the world.
     fn messages(&self) -> impl Iterator<Item = ToWorld> {
         let terminal = TerminalId(0);
         let own = [
-            ToWorld::Start(Session::fresh(1, self.setup)),
             ToWorld::Hidden(false),
             ToWorld::Inspect(None),
             ToWorld::Subscribe(Subscription::Nothing),
