@@ -18,9 +18,14 @@
 const FRAME = 16;
 /**
  * The pause once the page has sent nothing for `ATTENTION` milliseconds. Each pump costs time, even in an idle world.
- * With etcd alone, the timers of the members have to move smoothly.
+ * With etcd alone, it is the interval of the heartbeats.
  */
-const [RESTING, ATTENTION] = [self.name === 'kubernetes' ? 80 : FRAME, 3_000];
+const [RESTING, ATTENTION] = [self.name === 'kubernetes' ? 200 : 100, 1_000];
+/**
+ * After this many pumps, the worker asks whether the page has read their messages, and it waits if the previous question
+ * is still open. Otherwise, a page that draws more slowly than the world reports would fall behind without limit.
+ */
+const UNREAD = 8;
 /** The memory of both modules together, in bytes. Beyond it, the page opens the session without its last command. */
 const BUDGET = 768 << 20;
 // The parts of the machine that the first commands need, and those that are fetched later, one after another
@@ -62,6 +67,10 @@ const mayPrefetch = new Promise((done) => addEventListener('message', ({ data })
 let hasCheckpoints = false;
 addEventListener('message', ({ data }) => (hasCheckpoints ||= data === 'checkpoints'));
 
+/** @type {boolean | undefined} Only a page that has offered to answer is asked. */
+let hasRead;
+addEventListener('message', ({ data }) => data === 'read' && (hasRead = true));
+
 /** @type {Promise<Cluster>} */
 const clusterLoaded = load(`kubarium-cluster-${self.name}`);
 // After a failure, the code is fetched when it is needed.
@@ -88,6 +97,14 @@ const prefetch = async () => {
   if (/** @type {{ connection?: { saveData: boolean } }} */ (navigator).connection?.saveData) return;
   for (const name of LATER) await parts.prefetch([name], { priority: 'low' });
 };
+
+// The front page waits with its traffic until pods can answer it (src/world_link/history.rs).
+addEventListener('message', async ({ data }) => {
+  if (data !== 'servers') return;
+  await restLoaded;
+  const results = await (await machineLoaded).prefetch(['containers']);
+  if (results.every((/** @type {{ status: string }} */ { status }) => status === 'fulfilled')) postMessage('servers');
+});
 
 // Loading a part writes its data into the memory, so all of them are loaded before a checkpoint is stored or restored.
 const allLoaded = async () => {
@@ -136,7 +153,13 @@ const run = (cluster) => {
   let timer;
   let heardAt = performance.now();
   const isResting = () => performance.now() - heardAt > ATTENTION;
+  let unread = 0;
   const pump = () => {
+    if (hasRead !== undefined && ++unread > UNREAD) {
+      if (!hasRead) return void (timer = setTimeout(pump, FRAME));
+      [hasRead, unread] = [false, 1];
+      postMessage('read');
+    }
     const isBusy = !restoring && withinBudget(cluster.pump);
     if (hasCheckpoints && !restoring) store();
     timer = setTimeout(pump, isBusy ? 0 : isResting() ? RESTING : FRAME);

@@ -5,13 +5,16 @@
 
 mod app;
 mod author;
+mod breakage;
 mod component;
 mod console;
 mod diagram;
 mod dom;
 mod embed;
+mod etcd_view;
 mod files;
-mod key_view;
+mod header;
+mod layout;
 mod learning;
 mod library;
 mod new_cluster;
@@ -21,7 +24,6 @@ mod paint;
 mod panel;
 mod parts;
 mod practice;
-mod raft_view;
 mod reactive;
 mod route;
 mod router;
@@ -43,7 +45,7 @@ fn main() {
 
 fn build_page() {
     leptos::mount::mount_to_body(|| {
-        let prerendered = notes::prerendered::Prerendered::read();
+        let prerendered = layout::prerendered::Prerendered::read();
         leptos::view! { <app::App prerendered=prerendered /> }
     });
 }

@@ -9,17 +9,17 @@ use crate::reactive::{Effect, RwSignal, live_view, on};
 use crate::{
     author,
     console::{FullScreen, ScreenOutput},
-    diagram, files,
-    key_view::KeyView,
+    diagram,
+    etcd_view::EtcdView,
+    files,
+    layout::ClusterView,
     library, new_cluster,
     notes::search,
     objects::{Figures, Objects},
-    panel, practice,
-    raft_view::RaftView,
-    share, story, timeline, waterfall,
+    panel, practice, share, story, timeline, waterfall,
 };
 use leptos::prelude::*;
-use protocol::{KeysQuery, Story, Waterfall, WireMessage};
+use protocol::{KeysQuery, Story, Waterfall};
 use std::future::Future;
 use std::pin::pin;
 use std::task::{Context, Poll, Waker};
@@ -33,24 +33,25 @@ pub enum View {
     Objects(Signal<bool>),
     /// The live figures in the body of a page.
     Figures(NodeRef<leptos::html::Div>),
-    Raft(Signal<bool>),
-    Keys(Signal<bool>, RwSignal<KeysQuery>),
+    /// The view of etcd, or only one half of it.
+    Etcd(Signal<bool>, RwSignal<KeysQuery>, Option<ClusterView>),
     Files(Signal<bool>),
     /// What the console says about files that come in.
     Transfers,
-    /// The panel of a component, by name.
-    Panel(String),
+    /// The panel of a component.
+    Panel(protocol::Part),
     Trace(Waterfall),
     Replay(Story),
-    /// The latest messages on the diagram.
-    Messages(RwSignal<Vec<WireMessage>>),
+    /// The content of the timeline, and what its clock opens.
+    Timeline,
+    Drawer(RwSignal<bool>),
+    /// The story of a button on the front page.
+    Captions,
     Incidents,
     /// The controls of a lab.
     LabControls,
-    /// The mock exam and the filters above the list of labs.
+    /// The learner's progress on the list of labs.
     Labs,
-    /// The learner's progress as a file, below the list.
-    Progress,
     /// The page of the mock exam, and the bar above all pages while one of its tasks is open.
     Exam,
     ExamBar,
@@ -76,12 +77,16 @@ pub enum Dialog {
     NewCluster,
     Share,
     Clusters,
-    Back,
 }
 
 #[wasm_split(picture, preload(fetch_picture), fallible)]
 fn build_picture(shown: Signal<bool>) -> Result<AnyView, SplitLoaderError> {
     Ok(view! { <diagram::Diagram shown=shown /> }.into_any())
+}
+
+#[wasm_split(timeline, preload(fetch_timeline), fallible)]
+fn build_timeline() -> Result<AnyView, SplitLoaderError> {
+    Ok(view! { <timeline::Bar /> }.into_any())
 }
 
 #[wasm_split(author, preload(fetch_author), fallible)]
@@ -96,28 +101,26 @@ fn build_author(view: Author) -> Result<AnyView, SplitLoaderError> {
 fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
     Ok(match view {
         // These have parts of their own.
-        View::Diagram(_) | View::Author(_) => ().into_any(),
+        View::Diagram(_) | View::Author(_) | View::Timeline => ().into_any(),
         View::Remote => view! { <author::Remote /> }.into_any(),
         View::Objects(shown) => view! { <Objects shown=shown only=Vec::new() /> }.into_any(),
         View::Figures(body) => view! { <Figures body=body /> }.into_any(),
-        View::Raft(shown) => view! { <RaftView shown=shown /> }.into_any(),
-        View::Keys(shown, query) => view! { <KeyView shown=shown query=query /> }.into_any(),
+        View::Etcd(shown, query, only) => view! { <EtcdView shown=shown query=query only=only /> }.into_any(),
         View::Files(shown) => view! { <files::Files shown=shown /> }.into_any(),
         View::Transfers => view! { <files::Transfers /> }.into_any(),
         View::Panel(name) => view! { <panel::Open name=name /> }.into_any(),
         View::Trace(waterfall) => view! { <waterfall::Tree waterfall=waterfall /> }.into_any(),
-        View::Messages(shown) => view! { <diagram::MessageList shown=shown /> }.into_any(),
+        View::Drawer(is_open) => view! { <timeline::Drawer is_open /> }.into_any(),
+        View::Captions => view! { <crate::breakage::Captions /> }.into_any(),
         View::Incidents => view! { <practice::incidents::Page /> }.into_any(),
         View::Replay(story) => view! { <story::Replay story=story /> }.into_any(),
         View::LabControls => view! { <practice::LabControls /> }.into_any(),
-        View::Labs => view! { <practice::Offer /><practice::Filters /> }.into_any(),
-        View::Progress => view! { <author::Invitation /><practice::Taken /> }.into_any(),
+        View::Labs => view! { <practice::List /> }.into_any(),
         View::Exam => view! { <practice::exam::Page /> }.into_any(),
         View::ExamBar => view! { <practice::exam::Bar /> }.into_any(),
         View::Dialog(Dialog::Search) => view! { <search::Search /> }.into_any(),
         View::Dialog(Dialog::Share) => view! { <share::Share /> }.into_any(),
         View::Dialog(Dialog::Clusters) => view! { <library::Clusters /> }.into_any(),
-        View::Dialog(Dialog::Back) => view! { <timeline::Back /> }.into_any(),
         View::Dialog(Dialog::NewCluster) => {
             new_cluster::ask();
             ().into_any()
@@ -131,6 +134,7 @@ fn build_view(view: View) -> Result<AnyView, SplitLoaderError> {
 pub enum Part {
     Author,
     Picture,
+    Timeline,
     Views,
 }
 
@@ -148,6 +152,7 @@ enum State {
 pub struct Parts {
     author: RwSignal<State>,
     picture: RwSignal<State>,
+    timeline: RwSignal<State>,
     views: RwSignal<State>,
     /// The dialog that is open, or will open once its part has loaded.
     pub dialog: RwSignal<Option<Dialog>>,
@@ -156,15 +161,21 @@ pub struct Parts {
 impl Parts {
     pub fn new() -> Self {
         let away = || RwSignal::new(State::Away);
-        Self { author: away(), picture: away(), views: away(), dialog: RwSignal::new(None) }
+        Self { author: away(), picture: away(), timeline: away(), views: away(), dialog: RwSignal::new(None) }
     }
 
     fn state(self, part: Part) -> RwSignal<State> {
         match part {
             Part::Author => self.author,
             Part::Picture => self.picture,
+            Part::Timeline => self.timeline,
             Part::Views => self.views,
         }
+    }
+
+    /// Whether a part has neither arrived nor failed.
+    pub fn is_coming(self, part: Part) -> bool {
+        matches!(self.state(part).get(), State::Away | State::Coming)
     }
 
     /// Loads a part, unless it is already loaded or loading.
@@ -179,6 +190,7 @@ impl Parts {
             let fetched = match part {
                 Part::Author => fetch_author().await,
                 Part::Picture => fetch_picture().await,
+                Part::Timeline => fetch_timeline().await,
                 Part::Views => fetch_views().await,
             };
             // Instantiating the part has taken a while, so its views are drawn in another task.
@@ -201,6 +213,7 @@ pub fn late(view: View) -> AnyView {
     let part = match view {
         View::Author(_) => Part::Author,
         View::Diagram(_) => Part::Picture,
+        View::Timeline => Part::Timeline,
         _ => Part::Views,
     };
     // Signals that other views read must not change while a view is being drawn.
@@ -210,6 +223,7 @@ pub fn late(view: View) -> AnyView {
             let built = match &view {
                 View::Author(view) => at_once(build_author(*view)),
                 View::Diagram(shown) => at_once(build_picture(*shown)),
+                View::Timeline => at_once(build_timeline()),
                 other => at_once(build_view(other.clone())),
             };
             built.and_then(Result::ok).unwrap_or_else(|| ().into_any())
@@ -222,7 +236,7 @@ pub fn late(view: View) -> AnyView {
         }
         .into_any(),
         // The cluster itself takes longer, and the page already says that it is starting.
-        State::Away | State::Coming if part == Part::Picture => ().into_any(),
+        State::Away | State::Coming if matches!(part, Part::Picture | Part::Timeline) => ().into_any(),
         State::Away | State::Coming => view! {
             <p class="late" role="status"><span class="spinner" aria-hidden="true"></span>"Loading this part of the page…"</p>
         }

@@ -98,6 +98,11 @@ impl Record {
         }
     }
 
+    /// Whether its world has begun on this page.
+    pub fn is_new(&self) -> bool {
+        self.opened_at == 0
+    }
+
     pub fn session(&self) -> &Session {
         &self.session
     }
@@ -167,7 +172,9 @@ fn cost(logged: &Logged) -> usize {
         Input::Submit { text, .. } => text.len(),
         Input::Keys { keys, .. } => keys.len(),
         Input::Fault { component, .. } => component.len(),
-        Input::Traffic { namespace, service, .. } => namespace.len() + service.len(),
+        Input::Traffic { namespace, service, .. } | Input::TrafficRate { namespace, service, .. } => {
+            namespace.len() + service.len()
+        }
         Input::Files(parcel) => parcel.files.iter().fold(parcel.gzip.0.len(), |sum, file| sum + file.path.len() + 10),
         Input::Fetched { address, gzip } => address.len() + gzip.0.len(),
         Input::Outside(message) => message.len(),
@@ -179,6 +186,24 @@ fn cost(logged: &Logged) -> usize {
         | Input::CloseTerminal { .. }
         | Input::Resize { .. } => 0,
     }
+}
+
+/// What people call a world.
+pub fn kind(setup: Setup) -> &'static str {
+    match setup {
+        Setup::Etcd { members: 1 } => "One etcd member",
+        Setup::Etcd { members: 5 } => "Five etcd members",
+        Setup::Etcd { .. } => "Three etcd members",
+        Setup::Bare => "A bare machine",
+        Setup::ControlPlane => "A kubeadm control plane",
+        Setup::BareNodes(_) => "Bare nodes",
+        _ => "Kubernetes",
+    }
+}
+
+/// The first name of a session in the library.
+pub fn name(session: &Session) -> String {
+    session.lab.as_ref().map_or_else(|| kind(session.setup).to_owned(), |lab| lab.name.clone())
 }
 
 #[cfg(test)]
@@ -265,6 +290,7 @@ mod tests {
     #[test]
     fn a_record_contains_results_and_typed_generated_names() {
         let command = |at| CommandView {
+            has_messages: false,
             id: 1,
             terminal: TerminalId(0),
             text: "etcdctl get a".into(),

@@ -9,6 +9,7 @@ mod keys;
 mod log;
 mod operations;
 mod preview;
+mod prose;
 mod screen_output;
 mod tabs;
 
@@ -19,10 +20,9 @@ pub use screen_output::ScreenOutput;
 use crate::reactive::{Effect, Memo, live_flag, live_text, live_view, on};
 use crate::{
     dom,
+    layout::piece,
     parts::{View, late, once_loaded},
-    timeline::Timeline,
     waterfall::WaterfallPane,
-    workbench::{FillButton, Layout, Pane, piece},
     world_link::{Phase, WorldLink},
 };
 use input::{InputLine, Keys};
@@ -153,7 +153,6 @@ impl Output {
 #[component]
 pub fn Console() -> impl IntoView {
     let world: WorldLink = expect_context();
-    let layout: Layout = expect_context();
     let output = Output::new(world);
     provide_context(output);
     provide_context(Keys::new(world, output));
@@ -209,7 +208,6 @@ pub fn Console() -> impl IntoView {
                     })}
                 </span>
                 <span class="grow"></span>
-                {live_view(move || layout.is_practice().then(|| view! { <Timeline /> }))}
                 <button
                     type="button"
                     class="button small"
@@ -222,7 +220,6 @@ pub fn Console() -> impl IntoView {
                 <button type="button" class="button small" title="Ctrl-L" on:click=on(move |_| output.clear())>
                     "Clear"
                 </button>
-                <FillButton pane=Pane::Console />
             </div>
             {piece(|| view! { <WaterfallPane /> }.into_any())}
             {once_loaded(View::Transfers)}

@@ -11,7 +11,7 @@ use crate::{
     paint::{Node, el},
     world_link::Scene,
 };
-use protocol::{Power, Role};
+use protocol::{Part, Power, Role};
 
 /// The length of an arrowhead, and the radius of a bend.
 const HEAD: f32 = 7.5;
@@ -26,7 +26,7 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
     let (mut mood, mut has_head) = ("", true);
     if edge.is_between_members() {
         // Members only talk to the leader, or to one that wants to lead.
-        let rank = |name: &str| match scene.members.iter().find(|member| member.name == name) {
+        let rank = |part: &Part| match scene.members.iter().find(|member| part.member() == Some(&member.name)) {
             Some(member) if member.power != Power::Running => 0,
             Some(member) if matches!(member.role, Role::Candidate | Role::PreCandidate) => 2,
             Some(member) => u8::from(member.role == Role::Leader),
@@ -42,17 +42,16 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
         }
     }
     match broken {
+        Some(_) if scene.known.is_off(&edge.b) => (mood, words) = (" absent", ""),
         Some(_) => mood = " broken",
-        None if states[1] == State::Absent && !edge.b.starts_with("pods ") => mood = " absent",
+        None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_)) => mood = " absent",
         None => {}
     }
     let mut group = el("g", &format!("edge {}{mood}", Family::of(&edge.a).class()));
     let mut head = None;
     if let ([.., before, tip], true) = (&mut points[..], has_head) {
         let base = towards(*tip, *before, HEAD);
-        let (x, y) = ((tip.1 - base.1) * 0.56, (base.0 - tip.0) * 0.56);
-        let corners = [*tip, (base.0 + x, base.1 + y), (base.0 - x, base.1 - y)].map(pair);
-        head = Some(el("path", "head").with("d", &format!("M{}z", corners.join("L"))));
+        head = Some(el("path", "head").with("d", &arrowhead(base, *tip)));
         *tip = base;
     }
     group = group.kid(el("path", "line").with("d", &line(&points))).kids_after(head);
@@ -64,6 +63,12 @@ pub fn draw(edge: &Edge, scene: &Scene) -> Node {
     let is_free = |at: &Point| edge.label.is_none_or(|(_, label)| !label.overlaps(Rect::centered(*at, 14.0, 14.0)));
     let place = place.map(|(from, to)| towards(from, to, 24.0)).filter(is_free);
     group.kids_after(broken.zip(place).map(|(state, at)| sign(state, at)))
+}
+
+/// The SVG path of an arrowhead.
+pub fn arrowhead(base: Point, tip: Point) -> String {
+    let (x, y) = ((tip.1 - base.1) * 0.56, (base.0 - tip.0) * 0.56);
+    format!("M{}z", [tip, (base.0 + x, base.1 + y), (base.0 - x, base.1 - y)].map(pair).join("L"))
 }
 
 /// Draws the lines of a label, aligned to the side of the arrow.

@@ -2,18 +2,18 @@
 //! milliseconds, so only its changes are shown, one after the other, each followed by its immediate effects.
 
 use super::schedule::{Slot, is_routine};
-use crate::component::{Family, LEARNER};
-use protocol::{WireFate, WireKind, WireMessage};
+use crate::component::Family;
+use protocol::{Part, WireFate, WireKind, WireMessage};
 
 /// The time from one change to the next, and the duration of a message, in milliseconds.
 const BEAT: f64 = 520.0;
 const FLIGHT: f64 = 280.0;
 /// Changes that would start later than this are left out.
 const LAG: f64 = 2_200.0;
-/// How long a sample of the routine is visible, and the time from one to the next. Motion costs the browser a frame
-/// every 16 ms, and an idle cluster renews a Lease every second.
+/// How long a sample of the routine is visible, and the time from one to the next. Motion is what costs the
+/// browser time, and an idle cluster renews a Lease every second.
 const SAMPLE: f64 = 340.0;
-const SAMPLES: f64 = 4_000.0;
+const SAMPLES: f64 = 8_000.0;
 
 /// What happens to a message.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -34,19 +34,23 @@ pub struct Beats {
     /// The changes that are still to be seen, by their words.
     changes: Vec<String>,
     /// The senders and receivers of the effects of the latest change.
-    effects: Vec<(String, String)>,
+    effects: Vec<(Part, Part)>,
     next_sample: f64,
 }
 
 /// Whether a component or the learner sends a request to an API server.
 fn is_call(message: &WireMessage) -> bool {
-    let is_front = |name: &str| matches!(Family::of(name), Family::ApiServer | Family::Balancer);
+    let is_front = |part: &Part| matches!(Family::of(part), Family::ApiServer | Family::Balancer);
     message.kind == WireKind::Request && is_front(&message.to) && !is_front(&message.from)
 }
 
 impl Beats {
     /// Decides about a message, which is one of `all` that arrived together.
     pub fn choose(&mut self, message: &WireMessage, all: &[WireMessage], now: f64) -> Choice {
+        // Steady traffic between the nodes has lines of its own (`routes.rs`).
+        if message.root == 0 && [&message.from, &message.to].map(Family::of) == [Family::Runtime; 2] {
+            return Choice::Omitted;
+        }
         if is_routine(message) {
             if !is_call(message) || now < self.next_sample.max(self.next) {
                 return Choice::Omitted;
@@ -69,7 +73,7 @@ impl Beats {
             let writes = |other: &WireMessage| other.root == message.root && other.gist.is_change && is_call(other);
             return if all.iter().any(writes) { Choice::Omitted } else { Choice::Usual };
         }
-        if message.from == LEARNER && !message.gist.words.is_empty() {
+        if message.from == Part::Learner && !message.gist.words.is_empty() {
             return Choice::Usual;
         }
         let lane = (message.from.clone(), message.to.clone());
@@ -85,7 +89,7 @@ impl Beats {
 
     fn change(&mut self, message: &WireMessage, now: f64) -> Choice {
         // A new command is shown at once.
-        if self.next <= now || message.from == LEARNER && !self.changes.contains(&message.gist.words) {
+        if self.next <= now || message.from == Part::Learner && !self.changes.contains(&message.gist.words) {
             (self.next, self.changes) = (now, Vec::new());
         }
         if self.next > now + LAG || self.changes.contains(&message.gist.words) {
@@ -131,8 +135,8 @@ mod tests {
     #[test]
     fn each_kind_of_change_is_shown_once_and_in_order() {
         let all = [
-            call(LEARNER, "get deployments", 1),
-            call(LEARNER, "patch deployments/scale", 1),
+            call("learner", "get deployments", 1),
+            call("learner", "patch deployments/scale", 1),
             call("kube-controller-manager", "create pods", 1),
             call("kube-controller-manager", "create pods", 1),
             call("kube-scheduler", "bind pod to worker1", 1),

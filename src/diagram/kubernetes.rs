@@ -3,26 +3,24 @@
 
 use super::{
     labels::{BOLD, first_fitting},
-    layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE, WIDE},
+    layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE, TWO_LINES, WIDE},
+    services::ABOVE,
     workers,
 };
-use crate::component::{BALANCER, CONTROL_PLANE, LEARNER, ON_EVERY_NODE, named};
-use protocol::Nodes;
+use protocol::{Nodes, Part, Program};
 
 /// The requirements for the layout besides the components.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Wants {
     /// The available size in CSS pixels.
     pub size: Point,
-    /// Whether there are Services to draw.
-    pub services: bool,
     /// Control plane nodes whose pods need more than one line.
     pub open: Vec<String>,
 }
 
 const GAP: f32 = 8.0;
 /// The height of the line with the Services.
-const STRIP: f32 = 30.0;
+const STRIP: f32 = 24.0;
 /// The height of the line that represents the collapsed system pods.
 pub const FOLD: f32 = 20.0;
 /// The height of the room for the pods of a control plane node.
@@ -33,9 +31,9 @@ const OWN: f32 = 22.0;
 const COLUMN: f32 = 120.0;
 
 const ASKS: &[&str] = &["sends\nrequests", "requests"];
-const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "creates\npods"];
-const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds\npods"];
-const STORES: &[&str] = &["stores objects", "stores\nobjects"];
+const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "creates\npods", "creates"];
+const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds\npods", "binds"];
+const STORES: &[&str] = &["stores objects", "stores\nobjects", "stores"];
 /// The label of a line between etcd members, while one of them leads.
 pub const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
 
@@ -44,7 +42,7 @@ struct Town<'a> {
     members: &'a [String],
     open: &'a [String],
     is_wide: bool,
-    /// The length of an arrow with a label of two lines.
+    /// The length of an arrow with a label.
     reach: f32,
     picture: Picture,
 }
@@ -53,48 +51,60 @@ struct Town<'a> {
 pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let picture = Picture::for_room(wants.size);
     let (width, height) = (picture.width, picture.height);
-    let spare = height - if width >= WIDE { 364.0 } else { 500.0 };
-    let reach = (32.0 + spare / 6.0).clamp(32.0, 52.0);
+    let spare = height - if width >= WIDE { 380.0 } else { 520.0 };
+    let reach = picture.eased(if width >= WIDE { 27.0 } else { 19.0 }, 34.0) + (spare / 5.0).clamp(0.0, 22.0).round();
     let mut town = Town { nodes, members, open: &wants.open, is_wide: width >= WIDE, reach, picture };
     let (name, hub, bottom) = if nodes.is_highly_available() { town.several() } else { town.single() };
     let mut picture = town.picture;
-    let strip = if wants.services { STRIP } else { 0.0 };
+    let strip = ABOVE + STRIP;
     let top = bottom + reach;
     let within = Rect::new(EDGE, top, width - 2.0 * EDGE, height - EDGE - strip - top);
-    let bottom = workers::place(&mut picture, nodes, within, (name, hub));
-    picture.strip = wants.services.then(|| Rect::new(EDGE, bottom + 6.0, within.w, STRIP - 6.0));
+    let bottom = workers::place(&mut picture, nodes, within, (&name, hub));
+    picture.strip = Some(Rect::new(EDGE, bottom + ABOVE, within.w, STRIP));
     picture.finish(bottom + strip + EDGE)
 }
 
 impl Town<'_> {
     /// The left edge and the top of the control plane. In a tall layout, the learner is above it.
     fn corner(&self, column: f32) -> Point {
-        if self.is_wide { (EDGE + column, EDGE) } else { (16.0, 58.0) }
+        if self.is_wide { (EDGE + column, EDGE) } else { (16.0, self.picture.eased(30.0, 58.0)) }
     }
 
     /// Places the learner, with an arrow to the hub, and the pods without a node; in a wide layout, in `waiting`.
-    fn outside(&mut self, name: &str, hub: Rect, waiting: Rect) {
+    fn outside(&mut self, name: &Part, hub: Rect, waiting: Rect) {
         let y = hub.center().1;
         let (you, way, pods) = if self.is_wide {
             let you = Rect::new(EDGE, y - 20.0, 60.0, 40.0);
             (you, vec![(you.right(), y), (hub.x, y)], waiting)
         } else {
-            let you = Rect::new(EDGE, EDGE, 104.0, 40.0);
-            let waiting = Rect::new(COLUMN, EDGE, self.picture.width - COLUMN - EDGE, 52.0);
+            let you = Rect::new(EDGE, EDGE, 104.0, self.picture.eased(24.0, 40.0));
+            let waiting = Rect::new(COLUMN, EDGE, self.picture.width - COLUMN - EDGE, self.picture.eased(24.0, 52.0));
             (you, vec![(8.0, you.bottom()), (8.0, y), (hub.x, y)], waiting)
         };
-        self.picture.put(LEARNER, "You", "kubectl", Look::Chip, you);
-        self.picture.arrow(LEARNER, name, ASKS, way);
-        self.picture.rooms.push(Room { node: String::new(), pods, fold: None });
+        self.picture.put(
+            &Part::Learner,
+            if you.h < TWO_LINES { "You: kubectl" } else { "You" },
+            "kubectl",
+            Look::Chip,
+            you,
+        );
+        self.picture.arrow(&Part::Learner, name, ASKS, way);
+        self.picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
     }
 
     /// Places the name of a control plane node, its pods, and etcd members that the learner has started. Returns where
     /// they end. The box gets its height from [`Self::close`].
     fn head(&mut self, node: &str, (label, job): (&str, &'static str), frame: Rect) -> f32 {
-        let fold = if frame.w >= 480.0 { 230.0 } else { 56.0 };
-        let is_beside = self.is_wide || frame.w >= 480.0;
+        let fold = if frame.w >= 480.0 {
+            200.0
+        } else if frame.w >= 300.0 {
+            104.0
+        } else {
+            40.0
+        };
+        let is_beside = self.is_wide || frame.w >= 300.0;
         let title = Rect::new(frame.x + 3.0, frame.y + 2.0, frame.w - if is_beside { fold + 12.0 } else { 6.0 }, FOLD);
-        self.picture.put(&named(node), label, job, Look::Node(title), frame);
+        self.picture.put(&Part::Node(node.into()), label, job, Look::Node(title), frame);
         let (inner, mut y) = (frame.inset(GAP), frame.y + TITLE + 2.0);
         let fold = if is_beside {
             Rect::new(inner.right() - fold, title.y, fold, FOLD)
@@ -105,14 +115,14 @@ impl Town<'_> {
         let is_open = self.open.iter().any(|open| open == node);
         let pods = Rect { y, h: if is_open { OPEN } else { 0.0 }, ..inner };
         y += if is_open { OPEN + 6.0 } else { 0.0 };
-        self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold) });
+        self.picture.rooms.push(Room { node: node.to_owned(), pods, fold: Some(fold), trunk: None });
         // kubeadm gives a member the name of its node.
         let is_first = self.nodes.index(node) == Some(0);
         let others: Vec<_> = self.members.iter().filter(|name| is_first && self.nodes.index(name).is_none()).collect();
         for row in others.chunks(((inner.w / 104.0) as usize).max(1)) {
             for (column, name) in (0_u8..).zip(row) {
                 let at = Rect::new(inner.x + 104.0 * f32::from(column), y, 98.0, 38.0);
-                self.picture.put(name, name, "", Look::Store, at);
+                self.picture.put(&Part::Member((*name).clone()), name, "", Look::Store, at);
             }
             y += 44.0;
         }
@@ -120,80 +130,88 @@ impl Town<'_> {
     }
 
     fn close(&mut self, node: &str, bottom: f32) {
-        let name = named(node);
-        if let Some(placed) = self.picture.placed.iter_mut().find(|placed| placed.name == name) {
+        let name = Part::Node(node.into());
+        if let Some(placed) = self.picture.placed.iter_mut().find(|placed| placed.part == name) {
             placed.rect.h = bottom - placed.rect.y;
         }
     }
 
-    /// Places a component of the control plane, with the longest name that fits. Returns its name.
-    fn process(&mut self, node: &str, index: usize, rect: Rect) -> String {
-        let (labels, job): (&[&str], _) = match index {
-            0 => (&[CONTROL_PLANE[0], "apiserver"], "checks every request; the only client of etcd"),
-            1 => (&[CONTROL_PLANE[1], "scheduler"], "picks a node for a pod"),
-            _ => (&[CONTROL_PLANE[2], "controller-manager", "controllers"], "keeps the desired state"),
+    /// Places a component of the control plane, with the longest name that fits.
+    fn process(&mut self, node: &str, program: Program, rect: Rect) -> Part {
+        let (labels, job): (&[&str], _) = match program {
+            Program::ApiServer => (&[program.name(), "apiserver"], "checks every request; the only client of etcd"),
+            Program::Scheduler => (&[program.name(), "scheduler"], "picks a node for a pod"),
+            _ => (&[program.name(), "controller-manager", "controllers"], "keeps the desired state"),
         };
-        let name = self.nodes.process(CONTROL_PLANE[index], node);
+        let name = self.nodes.part(program, node);
         let label = first_fitting(labels, 12.0 * BOLD, rect.w - 6.0);
-        self.picture.put(&name, label, job, if index == 0 { Look::Hub } else { Look::Chip }, rect);
+        self.picture.put(&name, label, job, if program == Program::ApiServer { Look::Hub } else { Look::Chip }, rect);
         name
     }
 
     /// Places the only control plane node. Returns the hub and the bottom of the node.
-    fn single(&mut self) -> (&'static str, Rect, f32) {
-        let (node, api) = (self.nodes.name(0), CONTROL_PLANE[0]);
+    fn single(&mut self) -> (Part, Rect, f32) {
+        let (node, api) = (self.nodes.name(0), Program::ApiServer.all());
         let (left, top) = self.corner(COLUMN);
         let frame = Rect::new(left, top, self.picture.width - EDGE - left, 0.0);
         let mut y = self.head(&node, ("Control plane", "controlplane"), frame);
         let mut inner = frame.inset(GAP);
+        let high = self.picture.eased(if self.is_wide { 34.0 } else { 26.0 }, 38.0);
+        let (gap, own) = (self.picture.eased(5.0, GAP), self.picture.eased(OWN, 26.0));
         if self.is_wide {
             inner.w -= 94.0;
         } else {
-            y = workers::own(&mut self.picture, &node, Rect { y, h: 26.0, ..inner }) + GAP;
+            y = workers::own(&mut self.picture, &node, Rect { y, h: own, ..inner }) + gap;
         }
-        let hub = Rect { y: y + 38.0 + self.reach, h: 40.0, ..inner };
+        let hub = Rect { y: y + high + self.reach, h: high, ..inner };
         let unit = (inner.w - 2.0 * GAP) / 100.0;
         let mut x = inner.x;
-        for (index, share, words) in [(2, 43.0, CONTROLS), (1, 32.0, SCHEDULES), (0, 25.0, STORES)] {
-            let rect = Rect::new(x, y, unit * share, 38.0);
+        let callers = [
+            (Program::ControllerManager, 43.0, CONTROLS),
+            (Program::Scheduler, 32.0, SCHEDULES),
+            (Program::ApiServer, 25.0, STORES),
+        ];
+        for (program, share, words) in callers {
+            let rect = Rect::new(x, y, unit * share, high);
             let way = [(rect.center().0, rect.bottom()), (rect.center().0, hub.y)];
-            if index == 0 {
-                self.picture.put(&node, "etcd", "holds the state", Look::Store, rect);
-                self.picture.arrow(api, &node, words, vec![way[1], way[0]]);
+            if program == Program::ApiServer {
+                let store = Part::Member(node.clone());
+                self.picture.put(&store, "etcd", "holds the state", Look::Store, rect);
+                self.picture.arrow(&api, &store, words, vec![way[1], way[0]]);
             } else {
-                let name = self.process(&node, index, rect);
-                self.picture.arrow(&name, api, words, way.to_vec());
+                let name = self.process(&node, program, rect);
+                self.picture.arrow(&name, &api, words, way.to_vec());
             }
             x = rect.right() + GAP;
         }
-        self.process(&node, 0, hub);
+        self.process(&node, Program::ApiServer, hub);
         if self.is_wide {
             self.own_column(&node, hub);
         }
-        self.outside(api, hub, Rect::new(EDGE, 0.0, COLUMN - GAP, hub.y - 10.0));
-        self.close(&node, hub.bottom() + GAP);
-        (api, hub, hub.bottom() + GAP)
+        self.outside(&api, hub, Rect::new(EDGE, 0.0, COLUMN - GAP, hub.y - 14.0));
+        self.close(&node, hub.bottom() + gap);
+        (api, hub, hub.bottom() + gap)
     }
 
     /// Places the kubelet, kube-proxy and the container runtime of the control plane node to the right of the hub.
     fn own_column(&mut self, node: &str, hub: Rect) {
-        let at = |y: f32| Rect::new(hub.right() + 16.0, hub.y + y, 78.0, OWN);
-        let rects = [at(-4.0), at(21.0), at(-44.0)];
-        let names = ON_EVERY_NODE.map(|part| format!("{part} {node}"));
+        let at = |y: f32| Rect::new(hub.right() + 16.0, hub.center().1 + y, 78.0, OWN);
+        let rects = [at(-28.0), at(-3.0), at(-62.0)];
+        let names = Program::ON_EVERY_NODE.map(|program| program.on(node));
         for ((name, label), rect) in names.iter().zip(workers::LABELS).zip(rects) {
             self.picture.put(name, label, "", Look::Minor, rect);
         }
         self.picture.captions.push(("caption", (rects[2].x + 4.0, rects[2].y - 6.0), "node agents"));
         for (name, rect) in names.iter().zip(&rects[..2]) {
-            let y = rect.center().1;
-            self.picture.arrow(name, CONTROL_PLANE[0], &[], vec![(rect.x, y), (hub.right(), y)]);
+            let y = rect.center().1.max(hub.y + 6.0);
+            self.picture.arrow(name, &Program::ApiServer.all(), &[], vec![(rect.x, y), (hub.right(), y)]);
         }
         let x = rects[0].center().0;
         self.picture.arrow(&names[0], &names[2], &[], vec![(x, rects[0].y), (x, rects[2].bottom())]);
     }
 
     /// Places several control plane nodes above their load balancer. Returns the hub and its bottom.
-    fn several(&mut self) -> (&'static str, Rect, f32) {
+    fn several(&mut self) -> (Part, Rect, f32) {
         let count = self.nodes.control_planes;
         let (left, top) = self.corner(0.0);
         let step = (self.picture.width - EDGE - left + 5.0) / f32::from(count);
@@ -204,13 +222,13 @@ impl Town<'_> {
         let stacks: Vec<_> = (0..).zip(&names).map(|(index, node)| self.stack(node, frame(index), y)).collect();
         let bottom = stacks.iter().map(|(_, api)| api.bottom() + 6.0).fold(0.0, f32::max);
         let (from, to) = if self.is_wide { (COLUMN + 8.0, COLUMN + 6.0) } else { (left + GAP, EDGE) };
-        let hub = Rect::new(from, bottom + self.reach - 10.0, self.picture.width - from - to, 24.0);
-        self.picture.put(BALANCER, BALANCER, "", Look::Hub, hub);
+        let hub = Rect::new(from, bottom + (self.reach - 10.0).max(18.0), self.picture.width - from - to, 24.0);
+        self.picture.put(&Part::Balancer, "load balancer", "", Look::Hub, hub);
         for (index, (node, (store, api))) in names.iter().zip(&stacks).enumerate() {
             self.close(node, bottom);
             let x = hub.center().0.clamp(api.x + 20.0, api.right() - 20.0);
             let way = vec![(x, hub.y), (x, api.bottom())];
-            self.picture.arrow(BALANCER, &self.nodes.process(CONTROL_PLANE[0], node), &["forwards"], way);
+            self.picture.arrow(&Part::Balancer, &Program::ApiServer.on(node), &["forwards"], way);
             for (before, (other, (to, _))) in names.iter().zip(&stacks).enumerate().take(index) {
                 let (y, lane) = (store.center().1, store.y - 7.0);
                 let (start, end) = (to.center().0, store.center().0);
@@ -218,11 +236,12 @@ impl Town<'_> {
                     1 => vec![(to.right(), y), (store.x, y)],
                     _ => vec![(start, to.y), (start, lane), (end, lane), (end, store.y)],
                 };
-                self.picture.arrow(other, node, if index - before == 1 { REPLICATES } else { &[] }, way);
+                let [a, b] = [other, node].map(|name| Part::Member(name.clone()));
+                self.picture.arrow(&a, &b, if index - before == 1 { REPLICATES } else { &[] }, way);
             }
         }
-        self.outside(BALANCER, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, 52.0));
-        (BALANCER, hub, hub.bottom())
+        self.outside(&Part::Balancer, hub, Rect::new(hub.right() + GAP, bottom + 4.0, COLUMN - 4.0, 50.0));
+        (Part::Balancer, hub, hub.bottom())
     }
 
     /// Places the components of one of several control plane nodes. Returns the places of etcd and the API server.
@@ -231,20 +250,23 @@ impl Town<'_> {
         let y = workers::own(&mut self.picture, node, Rect { y, h: OWN, ..inner }) + 12.0;
         let (middle, is_narrow) = (inner.center().0, inner.w < 180.0);
         let store = Rect::new(middle - 42.0, y, 84.0, 36.0);
-        self.picture.put(node, "etcd", "", Look::Store, store);
+        let member = Part::Member(node.into());
+        self.picture.put(&member, "etcd", "", Look::Store, store);
         let y = store.bottom() + if is_narrow { 14.0 } else { 5.0 };
         let (controllers, scheduler) = if is_narrow {
-            let upper = Rect::new(inner.x + 20.0, y, inner.w - 22.0, 24.0);
-            (upper, Rect { y: y + 28.0, w: upper.w - 12.0, ..upper })
+            let upper = Rect::new(inner.x + 20.0, y, inner.w - 22.0, TWO_LINES);
+            (upper, Rect { y: upper.bottom() + 4.0, w: upper.w - 12.0, ..upper })
         } else {
-            let left = Rect::new(inner.x, y, inner.w / 2.0 - 9.0, OWN);
+            let left = Rect::new(inner.x, y, inner.w / 2.0 - 9.0, TWO_LINES);
             (left, Rect { x: middle + 9.0, ..left })
         };
         let hub = Rect { y: scheduler.bottom() + 13.0, h: 24.0, ..inner };
-        let api = self.process(node, 0, hub);
+        let api = self.process(node, Program::ApiServer, hub);
         let lane = if is_narrow { controllers.right() - 6.0 } else { controllers.center().0 };
-        for (index, rect, x) in [(2, controllers, lane), (1, scheduler, scheduler.center().0)] {
-            let name = self.process(node, index, rect);
+        for (program, rect, x) in
+            [(Program::ControllerManager, controllers, lane), (Program::Scheduler, scheduler, scheduler.center().0)]
+        {
+            let name = self.process(node, program, rect);
             self.picture.arrow(&name, &api, &[], vec![(x, rect.bottom()), (x, hub.y)]);
         }
         let way = if is_narrow {
@@ -253,7 +275,7 @@ impl Town<'_> {
         } else {
             vec![(middle, hub.y), (middle, store.bottom())]
         };
-        self.picture.arrow(&api, node, &[], way);
+        self.picture.arrow(&api, &member, &[], way);
         (store, hub)
     }
 }
@@ -268,7 +290,7 @@ mod tests {
     fn cluster(control_planes: u8, workers: u16, size: Point, open: &[String]) -> Picture {
         let nodes = Nodes { control_planes, workers };
         let members: Vec<String> = (0..u32::from(control_planes)).map(|node| nodes.name(node)).collect();
-        picture(&members, nodes, &Wants { size, services: workers < 100, open: open.to_vec() })
+        picture(&members, nodes, &Wants { size, open: open.to_vec() })
     }
 
     #[test]
@@ -282,11 +304,11 @@ mod tests {
             let picture = cluster(control_planes, workers, size, &["controlplane".into()]);
             check(&picture, &about);
             for room in picture.rooms.iter().filter(|room| !room.node.is_empty()) {
-                let own = named(&room.node);
+                let own = Part::Node(room.node.clone());
                 let home = picture.find(&own).map(|placed| placed.rect);
                 assert!(home.is_some_and(|home| home.contains(room.pods)), "the pods leave {own}: {about}");
-                for placed in picture.placed.iter().filter(|placed| placed.name != own && room.pods.h > 0.0) {
-                    assert!(!room.pods.overlaps(placed.rect), "the pods of {own} lie on {}: {about}", placed.name);
+                for placed in picture.placed.iter().filter(|placed| placed.part != own && room.pods.h > 0.0) {
+                    assert!(!room.pods.overlaps(placed.rect), "the pods of {own} lie on {}: {about}", placed.part);
                 }
             }
         }
@@ -303,7 +325,7 @@ mod tests {
                 ("kubelet worker1", "kube-apiserver"),
                 ("kube-proxy worker1", "kube-apiserver"),
             ] {
-                let edge = picture.edges.iter().find(|edge| edge.a == a && edge.b == b);
+                let edge = picture.edges.iter().find(|edge| edge.a == a.into() && edge.b == b.into());
                 assert!(edge.is_some_and(|edge| edge.label.is_some()), "{a} to {b} in {size:?}");
             }
         }
@@ -317,9 +339,21 @@ mod tests {
     }
 
     #[test]
+    fn the_first_cluster_never_scrolls() {
+        for size in ROOMS.into_iter().chain(
+            (300..700_u16).step_by(12).flat_map(|h| [(720.0, h), (356.0, h + 72)]).map(|(w, h)| (w, f32::from(h))),
+        ) {
+            assert!(!cluster(1, 2, size, &[]).is_long, "{size:?}");
+        }
+    }
+
+    #[test]
     fn messages_from_a_crowd_take_the_shared_arrow() {
         let picture = cluster(3, 50, ROOMS[0], &[]);
-        let way = picture.way(BALANCER, "kubelet worker7").unwrap_or_default();
-        assert_eq!((way.len(), way.last().copied()), (3, picture.find("node worker7").map(|node| node.rect.center())));
+        let way = picture.way(&Part::Balancer, &Program::Kubelet.on("worker7")).unwrap_or_default();
+        assert_eq!(
+            (way.len(), way.last().copied()),
+            (3, picture.find(&"node worker7".into()).map(|node| node.rect.center()))
+        );
     }
 }

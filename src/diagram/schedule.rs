@@ -3,8 +3,8 @@
 //! shown at once, but only a few at a time.
 
 use super::beats::{Beats, Choice};
-use crate::component::{Family, LEARNER};
-use protocol::{WireFate, WireKind, WireMessage};
+use crate::component::Family;
+use protocol::{Part, WireFate, WireKind, WireMessage};
 use std::collections::BTreeMap;
 
 /// Wall-clock milliseconds per microsecond of world time: the usual half millisecond is visible for 350 ms.
@@ -18,7 +18,9 @@ const LAG_LIMITS: [f64; 2] = [2_000.0, 1_600.0];
 const CROWD: usize = 40;
 const SHORTEST: f64 = 280.0;
 const LONGEST: f64 = 1_000.0;
-const HEARTBEAT: f64 = 900.0;
+/// How long a heartbeat is visible, and the pause until the next one on its line, during which an idle page rests.
+const HEARTBEAT: f64 = 600.0;
+const REST: f64 = 3_400.0;
 
 /// When a message is visible, in wall-clock milliseconds.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -32,7 +34,7 @@ pub struct Slot {
 pub struct Schedule {
     /// The effects of commands, which wait for nothing else, and all other messages.
     stories: [Story; 2],
-    heartbeats: BTreeMap<(String, String), f64>,
+    heartbeats: BTreeMap<(Part, Part), f64>,
     beats: Beats,
 }
 
@@ -91,6 +93,11 @@ impl Schedule {
         slot
     }
 
+    /// Lets nothing wait for the messages that are scheduled so far.
+    pub fn release(&mut self) {
+        self.stories.iter_mut().for_each(|story| story.ends.clear());
+    }
+
     /// How long it takes until all scheduled messages have arrived, in wall-clock milliseconds.
     pub fn lag(&self, now: f64) -> f64 {
         let ends = self.stories.iter().flat_map(|story| &story.ends);
@@ -103,8 +110,7 @@ impl Schedule {
             return None;
         }
         let end = now + HEARTBEAT;
-        // A short pause between two heartbeats on the same line, so that they do not merge.
-        self.heartbeats.insert(lane, end + HEARTBEAT);
+        self.heartbeats.insert(lane, end + REST);
         Some(Slot { start: now, end })
     }
 }
@@ -114,7 +120,7 @@ impl Story {
         self.ends.retain(|end| *end > now);
         let is_near = |before: u64| message.sent_at.checked_sub(before).is_some_and(|gap| gap <= GAP);
         let mut near = is_near(self.last_sent);
-        if message.from == LEARNER {
+        if message.from == Part::Learner {
             // A new request is shown at once, regardless of the effects of the previous one.
             if !is_near(self.last_asked) {
                 (near, self.last_start) = (false, now - SHORTEST);
@@ -207,6 +213,6 @@ mod tests {
         let mut schedule = Schedule::default();
         assert!(schedule.plan(&message(WireKind::Heartbeat, 0), 0.0).is_some());
         assert!(schedule.plan(&message(WireKind::Heartbeat, 100_000), 100.0).is_none());
-        assert!(schedule.plan(&message(WireKind::Heartbeat, 2_000_000), 2_000.0).is_some());
+        assert!(schedule.plan(&message(WireKind::Heartbeat, 4_000_000), 4_000.0).is_some());
     }
 }

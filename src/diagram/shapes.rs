@@ -5,15 +5,15 @@
 
 use super::{
     labels::{BOLD, SMALL, first_fitting, fit, width},
-    layout::{Look, Placed, Point, Rect, tenths},
+    layout::{Look, Placed, Point, Rect, TWO_LINES, tenths},
     state::{State, role_word},
 };
 use crate::{
-    component::{Family, LEARNER, ON_EVERY_NODE, title},
+    component::{Family, title},
     paint::{Node, el},
     world_link::Scene,
 };
-use protocol::{MemberView, Power};
+use protocol::{Election, MemberView, Part, Power, Program};
 
 /// The number of log entries shown for each member.
 const CELLS: u64 = 12;
@@ -32,8 +32,9 @@ pub fn path_at(class: &str, d: &str, (x, y): Point) -> Node {
     el("path", class).with("d", d).with("transform", &format!("translate({} {})", tenths(x), tenths(y)))
 }
 
-/// Makes a shape the button that opens the panel of `name`. Arrow keys move between these buttons (`keys.rs`).
-pub fn button(shape: Node, name: &str, label: &str, about: &str) -> Node {
+/// Makes a shape the button that opens the panel of a part. Arrow keys move between these buttons (`keys.rs`).
+pub fn button(shape: Node, part: &Part, label: &str, about: &str) -> Node {
+    let name = &part.to_string();
     let id = format!("about-{}", name.replace([' ', '/'], "-"));
     shape
         .with("role", "button")
@@ -46,7 +47,8 @@ pub fn button(shape: Node, name: &str, label: &str, about: &str) -> Node {
 }
 
 /// The group of a part. A key from its name (FNV-1a) lets it keep its element and its focus.
-pub fn part(class: &str, name: &str) -> Node {
+pub fn part(class: &str, part: &Part) -> Node {
+    let name = &part.to_string();
     let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
     el("g", &format!("part {class}")).key(name.bytes().fold(0xcbf2_9ce4_8422_2325, step)).with("data-part", name)
 }
@@ -64,24 +66,32 @@ pub fn sign(state: State, at: Point) -> Node {
 pub fn draw(placed: &Placed, scene: &Scene) -> Node {
     match placed.look {
         Look::Node(_) | Look::Tile => node(placed, scene),
-        Look::Chip | Look::Minor | Look::Hub => chip(placed, State::of(&placed.name, scene)),
+        Look::Chip | Look::Minor | Look::Hub => chip(placed, scene),
         Look::Store | Look::Member => member(placed, scene),
     }
 }
 
 fn node(placed: &Placed, scene: &Scene) -> Node {
-    let Placed { name, label, rect: at, .. } = placed;
-    let status = scene.known.node(name).map(|node| node.status.as_str());
+    let Placed { part: name, label, rect: at, .. } = placed;
+    let view = name.node().and_then(|node| scene.known.node(node));
+    let is_off = scene.known.is_off(name);
+    // For a while, the API server still takes a node without power for ready.
+    let status = view.map(|view| match (is_off, view.is_ready()) {
+        (true, true) => format!("no power, still {}", view.status()),
+        (true, false) => format!("no power, {}", view.status()),
+        (false, _) => view.status(),
+    });
+    let status = status.as_deref();
     let about = format!("node, {}", status.unwrap_or("not part of a cluster"));
-    let health = match status {
+    let health = match view {
         None => "absent",
-        Some("Ready") => "is-ready",
-        Some(status) if status.starts_with("Ready") => "is-cordoned",
-        Some(_) => "is-not-ready",
+        Some(view) if is_off || !view.is_ready() => "is-not-ready",
+        Some(view) if view.is_cordoned => "is-cordoned",
+        Some(_) => "is-ready",
     };
     let own = title(name);
     // A small node has no room for its components, so it shows their trouble itself.
-    let is_broken = || ON_EVERY_NODE.iter().any(|part| State::of(&format!("{part} {own}"), scene).is_broken());
+    let is_broken = || Program::ON_EVERY_NODE.iter().any(|program| State::of(&program.on(&own), scene).is_broken());
     let Look::Node(line) = placed.look else {
         let is_troubled = health == "is-not-ready" || is_broken();
         return part(&format!("node small c-node {health}{}", if is_troubled { " troubled" } else { "" }), name)
@@ -94,7 +104,7 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
     let mut used = width(&shown, 12.0 * BOLD);
     let span = |class: &str, words: &str| el("tspan", class).with("dx", "7").text(words);
     let mut words = text("title", (line.x + 6.0, line.y + 14.5), "").kid(el("tspan", "").text(&shown));
-    if !placed.job.is_empty() {
+    if !placed.job.is_empty() && room > 260.0 {
         used += width(placed.job, SMALL) + 7.0;
         words = words.kid(span("soft", placed.job));
     }
@@ -102,9 +112,10 @@ fn node(placed: &Placed, scene: &Scene) -> Node {
         let short: [&str; 2] = match health {
             "is-ready" => ["✓", ""],
             "is-cordoned" => ["cordoned", "⊘"],
+            _ if view.is_some_and(|view| view.is_ready()) => ["no power", "off"],
             _ => ["NotReady", "✕"],
         };
-        let status = first_fitting(&[status, short[0], short[1], ""], SMALL * BOLD, room - used - 3.0);
+        let status = first_fitting(&[status, short[0], short[1], ""], SMALL * BOLD, room - used + 3.0);
         words = words.kid(span("status", status));
     }
     let troubled = if at.h < 100.0 && is_broken() { " troubled" } else { "" };
@@ -122,33 +133,45 @@ fn lines(group: Node, (x, y): Point, label: &str, second: (&str, &str)) -> Node 
     group.kid(text("label", (x, y - 2.0), label)).kid(text(second.0, (x, y + 11.0), second.1))
 }
 
-fn chip(placed: &Placed, state: State) -> Node {
-    let Placed { name, rect: at, .. } = placed;
+fn chip(placed: &Placed, scene: &Scene) -> Node {
+    let Placed { part: name, rect: at, .. } = placed;
+    let state = State::of(name, scene);
+    let election = scene.known.component(name).and_then(|of| of.election).filter(|_| !state.is_broken());
     let look = match placed.look {
+        _ if election == Some(Election::Waits) => "chip standby",
         Look::Hub => "hub",
         Look::Minor => "chip minor",
         _ => "chip",
     };
-    let size = if at.h >= 36.0 { " large" } else { "" };
-    let about = if name == LEARNER { "where kubectl and etcdctl run" } else { state.word() };
-    let second = match state.is_broken() {
-        true if at.h >= 30.0 => ("word", state.word()),
-        false if at.h >= 36.0 => ("job", first_fitting(&[placed.job, ""], SMALL, at.w - 6.0)),
-        _ => ("", ""),
+    let size = if at.h > TWO_LINES { " large" } else { "" };
+    let (about, job) = match election {
+        Some(Election::Active) => ("running, active", "active"),
+        Some(Election::Waits) => ("running, waits for the Lease", "waits"),
+        None if *name == Part::Learner => ("where kubectl and etcdctl run", placed.job),
+        None => (state.word(), placed.job),
     };
-    let group = part(&format!("{look}{size} {} {}", Family::of(name).class(), state.class()), name);
+    let second = match state.is_broken() {
+        _ if at.h < TWO_LINES => ("", ""),
+        true if scene.known.is_off(name) => ("", ""),
+        true => ("word", state.word()),
+        false => ("job", first_fitting(&[job, ""], SMALL, at.w - 6.0)),
+    };
+    // A node without power has one sign of trouble for everything on it.
+    let is_off = scene.known.is_off(name);
+    let class = if is_off { State::Absent.class() } else { state.class() };
+    let group = part(&format!("{look}{size} {} {class}", Family::of(name).class()), name);
     let group = group.kid(button(rect("body", *at, 7.0), name, &title(name), about));
     lines(group, at.center(), &placed.label, second)
-        .kids_after(state.is_broken().then(|| sign(state, (at.right() - 3.0, at.y + 1.0))))
+        .kids_after((state.is_broken() && !is_off).then(|| sign(state, (at.right() - 3.0, at.y + 1.0))))
 }
 
 fn member(placed: &Placed, scene: &Scene) -> Node {
-    let Placed { name, rect: at, .. } = placed;
+    let Placed { part: name, rect: at, .. } = placed;
     let state = State::of(name, scene);
-    let member = scene.members.iter().find(|member| member.name == *name);
+    let member = scene.members.iter().find(|member| name.member() == Some(&member.name));
     let role = member.map_or("", role_word);
-    let about = member.map_or_else(|| state.word().to_owned(), |member| describe(member, role));
     let is_store = placed.look == Look::Store;
+    let about = member.map_or_else(|| state.word().to_owned(), |member| describe(member, role, is_store));
     // A role only matters among several members.
     let is_alone = is_store && scene.members.len() <= 1;
     let mood = match role {
@@ -164,6 +187,7 @@ fn member(placed: &Placed, scene: &Scene) -> Node {
     let role = first_fitting(&[role, role.trim_start_matches("pre-"), state.word()], SMALL * BOLD, at.w - 14.0);
     if is_store {
         let second = match state {
+            _ if at.h < TWO_LINES + 4.0 => ("", ""),
             State::Missing => (class, state.word()),
             State::Running | State::Absent if is_alone => ("job", first_fitting(&[placed.job, ""], SMALL, at.w - 6.0)),
             _ => (class, role),
@@ -193,11 +217,13 @@ fn member(placed: &Placed, scene: &Scene) -> Node {
     group.kids_after(state.is_broken().then(|| sign(state, (at.right() - 3.0, at.y + 2.0))))
 }
 
-fn describe(member: &MemberView, role: &str) -> String {
+/// Says what is drawn. The log of a control plane grows every second, and is not.
+fn describe(member: &MemberView, role: &str, is_store: bool) -> String {
     let MemberView { term, last_index, commit, .. } = member;
     let cut_off = if member.power == Power::Running && member.cut_off { ", cut off from the network" } else { "" };
     match member.power {
         Power::Stopped => role.to_owned(),
+        _ if is_store => format!("{role}, term {term}{cut_off}"),
         _ => format!("{role}, term {term}, log {last_index}, committed {commit}{cut_off}"),
     }
 }

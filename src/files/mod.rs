@@ -11,8 +11,8 @@ mod tree;
 
 pub use transfers::Transfers;
 
-use crate::reactive::{Effect, RwSignal, live_flag, live_view, on};
-use crate::workbench::{Layout, Pane};
+use crate::layout::{Layout, Pane};
+use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_view, on};
 use crate::{dom, world_link::Phase};
 use document::Documents;
 use gloo_timers::future::TimeoutFuture;
@@ -25,6 +25,8 @@ use wasm_bindgen_futures::spawn_local;
 const HOME: &str = "/root";
 /// The pause between two looks at the open folders, in milliseconds.
 const PAUSE: u32 = 1_000;
+/// The world time by which a new cluster can check a manifest, if it ever can, in microseconds.
+const STARTED: u64 = 3_000_000;
 const NAME_FIELD: &str = "new-file-name";
 
 /// The tab.
@@ -32,7 +34,7 @@ const NAME_FIELD: &str = "new-file-name";
 pub fn Files(shown: Signal<bool>) -> impl IntoView {
     let (hub, layout): (Hub, Layout) = (Hub::get(), expect_context());
     let (tree, documents) = (Tree::new(hub), Documents::new(hub));
-    let is_visible = move || shown.get() && layout.shows(Pane::Cluster) && hub.world.phase.get() == Phase::Ready;
+    let is_visible = move || shown.get() && hub.world.phase.get() == Phase::Ready;
     let refresh = move || async move {
         tree.refresh().await;
         documents.refresh().await;
@@ -42,6 +44,15 @@ pub fn Files(shown: Signal<bool>) -> impl IntoView {
         tree.open.track();
         if is_visible() {
             spawn_local(refresh());
+        }
+    });
+    let has_started = Memo::new(move |_| {
+        let is_up = hub.world.kubernetes.with(|known| !known.pods.is_empty()) || hub.world.clock.get().now > STARTED;
+        is_up && hub.world.phase.get() == Phase::Ready && hub.world.can_answer.get()
+    });
+    Effect::new(move |_| {
+        if layout.is_playground() && has_started.get() {
+            documents.suggest(format!("{HOME}/app.yaml"), include_str!("example.yaml"));
         }
     });
     // Any program can change files at any time.

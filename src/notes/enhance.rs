@@ -1,18 +1,19 @@
 //! The body of a page: the prerendered HTML with interactive elements.
 
 use super::{
-    prerendered::Prerendered,
-    run_in_console,
+    hints, run_in_console,
     worlds::{self, Lack},
 };
 pub use crate::dom::all;
+use crate::paint::el;
 use crate::reactive::{Effect, Memo, live_view, on};
 use crate::{
     component::{Family, named},
     dom,
+    layout::{Covered, Invitation, Layout, Pane, Stage, prerendered::Prerendered},
     parts::{View, late},
-    practice::hints,
-    workbench::{Layout, Pane, Stage},
+    route::Route,
+    router::Router,
     world_link::{Phase, WorldLink},
 };
 use leptos::prelude::*;
@@ -29,6 +30,8 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
     let prerendered: Prerendered = expect_context();
     let body = NodeRef::<leptos::html::Div>::new();
     let stage: Stage = expect_context();
+    let router: Router = expect_context();
+    let is_note = move || router.route.with_untracked(|route| matches!(route, Route::Tour | Route::Note(_)));
     let has_figures = html.contains("<figure class=\"live\">");
     Effect::new(move |_| {
         // The reader sees the prerendered elements where they are until the page is built.
@@ -37,6 +40,9 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             body.set_inner_html(&html);
         }
         enliven(&body);
+        if let Some(run) = worlds::typical_block(&body).filter(|_| is_note()) {
+            world.prefer(worlds::of_block(&run));
+        }
         crate::learning::add_to(&body);
     });
     Effect::new(move |_| {
@@ -53,6 +59,9 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
         let stands = world.phase.get() == Phase::Ready;
         if let Some(body) = body.get().filter(|_| stands) {
             offer_world(world, layout, &body);
+            if is_note() {
+                layout.invite(invitation(world, &body));
+            }
         }
     });
     // A block that waits for the cluster says what it is waiting for.
@@ -71,6 +80,10 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             let Some(run) = button.closest(".run").ok().flatten() else { return };
             if suits(world, layout, &run) {
                 start(world, layout, &run);
+            } else if let Some(hint) = dom::query(&run, ".run-hint") {
+                dom::keep_in_sight(&hint);
+                dom::query(&hint, "button").iter().for_each(dom::focus_element);
+                let _ = hint.class_list().add_1("asks");
             }
         } else if let Ok(Some(button)) = target.closest(".clean-button") {
             let Some(run) = button.closest(".run").ok().flatten() else { return };
@@ -169,10 +182,7 @@ fn enliven(body: &Element) {
         (".typed", "button small put-button", "Put into the console"),
     ] {
         for block in all(body, selector) {
-            if let Some(button) = dom::html(&block, "button", class) {
-                dom::set(&button, "type", "button");
-                button.set_text_content(Some(words));
-            }
+            el("button", class).with("type", "button").text(words).add_to(&block);
         }
     }
     for link in all(body, "a[data-component]") {
@@ -222,14 +232,14 @@ fn suits(world: WorldLink, layout: Layout, run: &Element) -> bool {
         }
         (None, _) => String::new(),
     };
-    let Some(hint) = dom::query(run, ".run-hint").or_else(|| dom::html(run, "p", "run-hint")) else {
+    let Some(hint) = dom::query(run, ".run-hint").or_else(|| el("p", "run-hint").add_to(run)) else {
         return lack.is_none();
     };
     dom::set(&hint, "role", "status");
     hint.set_text_content(Some(&words));
     // A lab determines the contents of its own cluster.
     if let Some(lack) = lack.filter(|_| is_own)
-        && let Some(begin) = dom::html(&hint, "button", "button small")
+        && let Some(begin) = el("button", "button small").add_to(&hint)
     {
         begin.set_text_content(Some(&match lack {
             Lack::Web => "Create web and run them".to_owned(),
@@ -261,6 +271,17 @@ fn offer_world(world: WorldLink, layout: Layout, body: &Element) {
     }
 }
 
+/// Offers the cluster that a note is about, if the learner has work in another kind.
+fn invitation(world: WorldLink, body: &Element) -> Option<Invitation> {
+    let run = worlds::typical_block(body).filter(|_| world.lab.with_untracked(Option::is_none))?;
+    let needed = worlds::of_block(&run);
+    (worlds::lack(world, &run) == Some(Lack::World)).then(|| Invitation {
+        text: format!("This page needs another cluster: {}. Yours is kept.", worlds::called(needed)),
+        covers: Covered::Nothing,
+        accept: std::sync::Arc::new(move || world.start_fresh(needed)),
+    })
+}
+
 /// Shows or hides the explanation of a term right after it.
 fn toggle_term(term: &Element) {
     let open = term.get_attribute("aria-expanded").as_deref() == Some("true");
@@ -271,9 +292,10 @@ fn toggle_term(term: &Element) {
         }
         return;
     }
-    let Some(note) = dom::document().and_then(|document| document.create_element("span").ok()) else { return };
-    note.set_class_name("term-note");
-    dom::set(&note, "role", "note");
-    note.set_text_content(term.get_attribute("title").as_deref());
+    let Some(note) =
+        term.get_attribute("title").and_then(|words| el("span", "term-note").with("role", "note").text(&words).build())
+    else {
+        return;
+    };
     let _ = term.insert_adjacent_element("afterend", &note);
 }

@@ -1,7 +1,8 @@
 //! The view as one tab stop: the arrow keys move the focus between its cards.
 
-use super::{geometry::Rect, lines};
+use super::{geometry::Rect, lines::CARD};
 use crate::dom;
+use protocol::objects::ObjectsView;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
@@ -26,7 +27,10 @@ pub(super) fn keep_stop(host: &Element) {
 /// and right to the nearest one on that side.
 pub(super) fn step(host: &Element, key: &str) -> bool {
     let (Some(from), Ok(found)) = (focused(host), host.query_selector_all(&format!(".{STOP}"))) else { return false };
-    let all: Vec<Element> = (0..found.length()).filter_map(|at| found.get(at)?.dyn_into().ok()).collect();
+    let all: Vec<Element> = (0..found.length())
+        .filter_map(|at| found.get(at)?.dyn_into().ok())
+        .filter(|one: &Element| one.client_width() > 0)
+        .collect();
     let at = all.iter().position(|one| *one == from).unwrap_or(0);
     let (next, previous) = (all.get(at + 1), at.checked_sub(1).and_then(|at| all.get(at)));
     let here = Rect::of(&from);
@@ -48,12 +52,12 @@ pub(super) fn step(host: &Element, key: &str) -> bool {
     true
 }
 
-/// Scrolls the details into view, and their card too if there is room for both.
-pub(super) fn reveal(host: &Element, card: u64) {
-    let parts = [
-        dom::query(host, ".object-details"),
-        lines::element(host, card),
-        dom::query(host, ".object-details .object-command"),
-    ];
-    parts.iter().flatten().for_each(dom::keep_in_sight);
+/// Scrolls to an application that was not among the `known` ones, which are `None` before the first view.
+pub(super) fn show_new(host: &Element, view: Option<&ObjectsView>, known: &mut Option<Vec<u64>>) -> Option<()> {
+    let ids = |view: &ObjectsView| view.spaces.iter().flat_map(|space| &space.apps).map(|app| app.id).collect();
+    let before = std::mem::replace(known, view.map(ids))?;
+    let new = known.as_ref()?.iter().find(|id| !before.contains(id))?;
+    let app = dom::query(host, &format!("[{CARD}=\"{new}\"]"))?.closest(".object-app, .object-chain").ok()??;
+    dom::keep_in_sight(&app);
+    Some(())
 }

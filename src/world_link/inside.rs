@@ -1,6 +1,6 @@
 //! The cluster's internals as known to the page; updated while a view shows them.
 
-use crate::reactive::RwSignal;
+use crate::{dom, reactive::RwSignal};
 use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
 use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};
 
@@ -9,6 +9,8 @@ use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why
 pub struct InsideSignals {
     /// The current subscription.
     pub subscription: RwSignal<Subscription>,
+    /// Whether the browser shows something else, so that the views need not draw.
+    pub is_page_hidden: RwSignal<bool>,
     pub raft: RwSignal<RaftView>,
     pub keys: RwSignal<KeysView>,
     pub objects: RwSignal<Packed<ObjectsView>>,
@@ -16,6 +18,8 @@ pub struct InsideSignals {
     pub objects_query: RwSignal<ObjectsQuery>,
     /// The number of live figures on the page.
     pub figures: RwSignal<usize>,
+    /// Whether the next panel of an object opens with its causes.
+    pub asks_why: RwSignal<bool>,
     /// The latest chain of causes.
     pub why: RwSignal<Option<Why>>,
     /// The latest account of a lab.
@@ -27,13 +31,19 @@ pub struct InsideSignals {
 
 impl InsideSignals {
     pub fn new() -> Self {
+        let is_page_hidden = RwSignal::new(dom::document().is_some_and(|page| page.hidden()));
+        if let Some(page) = dom::document() {
+            dom::listen(&page.clone(), "visibilitychange", move |_: web_sys::Event| is_page_hidden.set(page.hidden()));
+        }
         Self {
+            is_page_hidden,
             subscription: RwSignal::default(),
             raft: RwSignal::default(),
             keys: RwSignal::default(),
             objects: RwSignal::default(),
             objects_query: RwSignal::default(),
             figures: RwSignal::default(),
+            asks_why: RwSignal::default(),
             why: RwSignal::default(),
             debrief: RwSignal::default(),
             watches: RwSignal::default(),

@@ -1,6 +1,7 @@
 //! The page's connection to the world: its known state, and requests to it.
 
 mod branch;
+mod history;
 mod inside;
 mod keeper;
 mod kubernetes;
@@ -10,6 +11,7 @@ mod recovery;
 mod saving;
 mod story;
 mod terminals;
+mod time;
 mod worker;
 
 use crate::library::{Draft, heads};
@@ -21,8 +23,8 @@ pub use keeper::random_seed;
 pub use kubernetes::Known;
 use leptos::prelude::*;
 use protocol::{
-    Candidate, ClockControl, CommandView, Details, Fault, Frame, Input, MemberView, Nodes, PromptView, Setup,
-    TerminalId, ToWorld, Verdict, Waterfall,
+    Candidate, ClockControl, CommandView, Details, Fault, Flow, Frame, Input, MemberView, Nodes, Part, PromptView,
+    Setup, TerminalId, ToWorld, Verdict, Waterfall,
 };
 use recovery::{Failure, Recovery, is_panic};
 use saving::Outbox;
@@ -31,6 +33,7 @@ use std::rc::Rc;
 use story::Playback;
 pub use story::{REPLAY_PARAMETER, Scene, Shot};
 use terminals::Terminals;
+pub use time::{clock_text, duration, seconds_text};
 pub use worker::{Report, WorldWorker};
 
 /// The state of the world.
@@ -156,9 +159,11 @@ pub struct WorldLink {
     pub members: RwSignal<Vec<MemberView>>,
     pub kubernetes: RwSignal<Known>,
     /// The component with an open panel.
-    pub selected: RwSignal<Option<String>>,
+    pub selected: RwSignal<Option<Part>>,
     /// Components that are highlighted by a note or by the span under the pointer.
-    pub highlighted: RwSignal<Vec<String>>,
+    pub highlighted: RwSignal<Vec<Part>>,
+    /// The steady traffic to Services.
+    pub flows: RwSignal<Vec<Flow>>,
     pub details: RwSignal<Option<Details>>,
     /// The prompt of the visible terminal.
     pub prompt: RwSignal<Option<PromptView>>,
@@ -171,6 +176,7 @@ pub struct WorldLink {
     pub waits: RwSignal<String>,
     pub inside: InsideSignals,
     pub playback: Playback,
+    pub history: history::History,
     /// The name of the lab to which this world belongs; `None` in the learner's own cluster.
     pub lab: RwSignal<Option<String>>,
     pub verdict: RwSignal<CheckState>,
@@ -204,6 +210,7 @@ impl WorldLink {
             kubernetes: RwSignal::default(),
             selected: RwSignal::new(None),
             highlighted: RwSignal::new(Vec::new()),
+            flows: RwSignal::default(),
             details: RwSignal::new(None),
             prompt: RwSignal::new(None),
             terminals: Terminals::new(),
@@ -213,6 +220,7 @@ impl WorldLink {
             waits: RwSignal::default(),
             inside: InsideSignals::new(),
             playback: Playback::new(),
+            history: history::History::default(),
             lab: RwSignal::new(lab),
             verdict: RwSignal::new(CheckState::Nothing),
             last_verdict: RwSignal::default(),
@@ -250,6 +258,7 @@ impl WorldLink {
         Effect::new(move |_| {
             let selected = world.selected.get();
             world.details.set(None);
+            world.inside.objects_query.update(|query| query.selected = selected.as_ref().and_then(Part::subject));
             world.send(&ToWorld::Inspect(selected));
         });
         world
@@ -269,6 +278,7 @@ impl WorldLink {
     pub fn load(self) {
         self.forget_world();
         self.can_answer.set(false);
+        self.history.can_serve.set(false);
         messages::preload();
         let script = self.router.asset(&dom::meta("kubarium-worker").unwrap_or_default());
         let spawned = WorldWorker::spawn(&script, self.modules(), move |report| self.handle_report(report));
@@ -291,6 +301,7 @@ impl WorldLink {
         // The time of the old world does not apply to the new one.
         self.clock.update(|clock| clock.now = 0);
         self.kubernetes.set(Known::default());
+        self.flows.set(Vec::new());
         self.prompt.set(None);
         self.fetching.set(false);
         self.terminals.forget();
@@ -300,6 +311,7 @@ impl WorldLink {
         self.inside.forget();
         self.file_news.update(Vec::clear);
         self.playback.forget();
+        self.history.forget();
         self.inner.update_value(|inner| {
             inner.begun += 1;
             inner.waits_for_session = false;
@@ -336,7 +348,7 @@ impl WorldLink {
         self.send(&ToWorld::Hidden(dom::document().is_some_and(|page| page.hidden())));
     }
 
-    /// Whether the current world has any inputs.
+    /// Whether the current world has any inputs besides traffic.
     pub fn is_touched(self) -> bool {
         self.inner.with_value(|inner| inner.keeper.is_touched())
     }
@@ -385,6 +397,9 @@ impl WorldLink {
 
     /// Sends a message. Does nothing while there is no worker.
     pub fn send(self, message: &ToWorld) {
+        if message.ends_look() && self.history.looked_at.get_untracked().is_some() {
+            self.history.looked_at.set(None);
+        }
         if let ToWorld::Input(input) = message {
             self.inner.update_value(|inner| inner.sent.extend(inner.worker.is_some().then(|| input.clone())));
         }
@@ -414,8 +429,8 @@ impl WorldLink {
         self.send(&ToWorld::Input(Input::EndOfInput { terminal: self.terminal() }));
     }
 
-    pub fn fault(self, component: &str, fault: Fault) {
-        self.send(&ToWorld::Input(Input::Fault { component: component.to_owned(), fault }));
+    pub fn fault(self, component: &Part, fault: Fault) {
+        self.send(&ToWorld::Input(Input::Fault { component: component.to_string(), fault }));
     }
 
     /// Drops or delays a message in flight.
@@ -469,6 +484,7 @@ impl WorldLink {
     fn handle_report(self, report: Report) {
         match report {
             Report::Message(bytes) => self.receive(bytes),
+            Report::CanServe => self.history.can_serve.set(true),
             Report::CanAnswer => self.can_answer.set(true),
             Report::Died(reason) if is_panic(&reason) && self.recover(Failure::of(&reason)) => {}
             Report::Died(reason) => self.fail(reason),

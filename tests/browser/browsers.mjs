@@ -136,7 +136,7 @@ const inPage = {
   focus: () => document.querySelector('#console-input').focus(),
   press: (name) => {
     const named = [...document.querySelectorAll('button, [role=button]')].find(
-      (one) => one.getAttribute('aria-label') === name || one.textContent.replace('▶', '').trim() === name,
+      (one) => one.getAttribute('aria-label') === name || one.textContent.trim() === name,
     );
     named.dispatchEvent(new MouseEvent('click', { bubbles: true }));
   },
@@ -149,7 +149,7 @@ const PODS = '^pod default/web-[\\w-]+, Running$';
 async function tour(browser) {
   const says = (words) => async () => (await browser.run(inPage.console)).includes(words);
   const pods = (count) => async () => (await browser.run(inPage.count, PODS)) === count;
-  await browser.open(url);
+  await browser.open(`${url}tour`);
   await browser.run(inPage.watch);
   await until('the console takes commands', () => browser.run(inPage.isReady));
   await until('three pods run', pods(3));
@@ -164,7 +164,7 @@ async function tour(browser) {
   await browser.type('kubectl scale deployment web --replicas=4\n');
   await until('a typed command is answered', says('deployment.apps/web scaled'));
   await until('a fourth pod runs', pods(4));
-  await browser.run(inPage.press, 'Replay');
+  await browser.run(inPage.press, 'Follow kubectl scale deployment web --replicas=4');
   await until('the command is told as a story', () => browser.run(inPage.count, '^Step 1: kubectl asks the API server'));
   await browser.run(inPage.press, 'Back to now');
 
@@ -177,7 +177,7 @@ async function tour(browser) {
   await browser.type('echo re""loaded\n');
   await until('the console goes on', says('\nreloaded'));
 
-  await browser.open(url);
+  await browser.open(`${url}tour`);
   await browser.run(inPage.watch);
   await until('the session is there after a reload', says('\nreloaded'));
   const [leaves, errors] = [await browser.run(inPage.leaves), await browser.run(inPage.errors)];

@@ -13,8 +13,10 @@ mod kubernetes;
 mod lab;
 mod nodes;
 pub mod objects;
+mod part;
 mod session;
 mod story;
+pub mod timeline;
 mod view;
 mod waterfall;
 mod why;
@@ -25,9 +27,13 @@ pub use inside::{
     Child, Folder, Happening, History, Inside, KeysQuery, KeysView, LeaseView, RaftMember, RaftView, SLOW,
     Subscription, VersionView, WatchView,
 };
-pub use kubernetes::{ComponentView, KubernetesNews, NodeView, PodPhase, PodView, ServiceView};
+pub use kubernetes::{
+    ComponentView, Election, FLOW_SECONDS, Flow, KubernetesNews, NodeState, NodeView, PodPhase, PodState, PodView,
+    ServiceView, Visit,
+};
 pub use lab::{LabSetup, Preparation, Verdict};
 pub use nodes::{Nodes, WORKERS_MAX};
+pub use part::{Part, Program};
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
 pub use story::{STEPS_MAX, Story, StoryStep};
 pub use view::{
@@ -49,7 +55,7 @@ pub enum ToWorld {
     /// Controls how fast world time passes; changes nothing in the world.
     Clock(ClockControl),
     /// Selects the component whose panel is open, so that frames contain its [`Details`]. `None` closes it.
-    Inspect(Option<String>),
+    Inspect(Option<Part>),
     /// Requests the causal tree of one command, by [`CommandView::id`].
     Follow(u64),
     /// Requests completions at the cursor (a byte offset into `line`); answered by [`FromWorld::Completion`] with the
@@ -65,12 +71,27 @@ pub enum ToWorld {
     Replay(u64),
     /// Whether the page is hidden. Time soon stops in a world that nobody sees, because a replay has to simulate it again.
     Hidden(bool),
-    /// Requests the causes of an object's state; answered by [`FromWorld::Why`].
+    /// Requests the causes of an object's state, or of the cluster's first fault for the default subject; answered by
+    /// [`FromWorld::Why`].
     Why(Subject),
     /// Looks at files; answered by [`files::FileNews::Answer`] with the same `id`.
     Files { id: u64, query: objects::Packed<files::FileQuery> },
     /// Requests the account of a lab, given the text of its task and solution; answered by [`FromWorld::Debrief`].
     Debrief(String),
+    /// Looks at the past, or hurries on; answered by [`FromWorld::Timeline`].
+    Timeline(timeline::TimelineRequest),
+}
+
+impl ToWorld {
+    /// Whether it needs the present, and so ends a look at the past ([`timeline::TimelineRequest::LookAt`]).
+    pub fn ends_look(&self) -> bool {
+        use timeline::TimelineRequest::{LookAt, Skip};
+        match self {
+            // Real clients wait, as they do while time is paused.
+            Self::Input(input) => !matches!(input, Input::Outside(_)),
+            other => matches!(other, Self::Clock(_) | Self::Replay(_) | Self::Timeline(LookAt(None) | Skip(_))),
+        }
+    }
 }
 
 /// Controls of the world's clock.
@@ -128,10 +149,14 @@ pub enum FromWorld {
     Story(Option<Story>),
     /// The answer to [`ToWorld::Why`].
     Why(Why),
+    /// The steady traffic to Services, a few times a second while there is any.
+    Flows(Vec<Flow>),
     /// News about files and downloads.
     Files(objects::Packed<files::FileNews>),
     /// The answer to [`ToWorld::Debrief`].
     Debrief(Debrief),
+    /// The recent past, once the page has asked for it.
+    Timeline(objects::Packed<timeline::Timeline>),
 }
 
 /// A completion candidate.

@@ -26,6 +26,9 @@ impl Case<'_> {
             command.started_at <= deed.at && !matches!(command.state, CommandState::Ended { at, .. } if at < deed.at)
         };
         let command = match deed.by {
+            By::Setup if self.scene.journal().is_incident => {
+                return self.add(&format!("At {time}, someone {predicate}."), shown, None);
+            }
             By::Setup => return self.add(&format!("The setup of this lab {predicate}."), shown, None),
             By::Button => return self.add(&format!("At {time}, you {predicate} with a button."), shown, Some(deed.at)),
             By::Command(id) => commands.iter().find(|command| command.id == id),
@@ -103,6 +106,24 @@ impl Case<'_> {
         let Some(deed) = self.scene.journal().latest().find(is_deletion) else { return false };
         let shown = self.resource(kind).map(|resource| format!("kubectl get {}{}", resource.plural, within(namespace)));
         self.attribute(deed, &format!("deleted the {} {name}", noun(kind)), shown.as_deref());
+        true
+    }
+
+    /// Names the deletion after which a ReplicaSet has created a pod. Returns whether the journal has one.
+    pub fn blame_replacement(&mut self, pod: &Object, owner: &Object) -> bool {
+        let created = self.time(pod.text("/metadata/creationTimestamp")).filter(|_| owner.kind() == "ReplicaSet");
+        let found = self.scene.journal().latest().find_map(|(index, deed)| {
+            let What::Object { before: Some(before), after, .. } = &deed.what else { return None };
+            // A timestamp has whole seconds.
+            let gone = (created?.abs_diff(deed.at) <= 1_000_000).then(|| parse(before))??;
+            let is_deleted = after.as_ref().is_none_or(|after| parse(after).is_some_and(|it| it.is_terminating()));
+            (is_deleted && gone.controller()?["uid"] == owner.uid()).then_some(((index, deed), gone))
+        });
+        let Some((deed, gone)) = found else { return false };
+        let sentence =
+            "A ReplicaSet keeps comparing its pods with spec.replicas. It was one short, so it created this pod.";
+        self.show(sentence, &crate::words::describe(owner));
+        self.attribute(deed, &format!("deleted {}", title(&gone)), None);
         true
     }
 

@@ -40,12 +40,14 @@ pub(crate) struct Supervision {
     pub publish_ports: fn(&mut World, NodeId),
     /// Why `admin.conf` gets no connection.
     pub connection_error: fn(&World) -> Option<String>,
+    /// Switches a worker on or off.
+    pub switch: fn(&mut World, &str, protocol::Fault),
     /// Answers "Why?".
     pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
     /// Notes the manifests of a node after a button has moved one.
     note_manifests: fn(&mut World, &str, &Files),
     /// Starts or ends the traffic to a Service, by namespace and name.
-    pub send_traffic: fn(&mut World, &str, &str, bool),
+    pub send_traffic: fn(&mut World, &str, &str, Option<u64>),
     pub visiting: crate::kubernetes::Visiting,
 }
 
@@ -55,6 +57,7 @@ impl Supervision {
         visiting: crate::kubernetes::Visiting::SERVICES,
         execute_order: World::execute_on_node,
         execute_request: World::execute_request,
+        switch: World::switch,
         review: World::review_write,
         encode: crate::deferred::encode,
         connection_error: World::admin_error,
@@ -214,7 +217,7 @@ impl World {
     /// Reboots a node's machine. After the boot, its systemd starts its services.
     pub(crate) fn reboot(&mut self, node: &str) {
         self.cluster.run_until(self.now());
-        for service in ["systemd", "kubelet", "container runtime", "kube-proxy", "another kube-scheduler"] {
+        for service in crate::power::SERVICES {
             self.kill(&format!("{service} {node}"));
         }
         self.end_control_plane(node);

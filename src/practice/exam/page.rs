@@ -3,9 +3,9 @@
 use super::desk::Desk;
 use super::record::Exam;
 use super::{PASS, now, result::Results, scoring::Scoring, start::Start};
+use crate::layout::{Layout, Purpose};
 use crate::notes::catalog::Loaded;
 use crate::reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on};
-use crate::workbench::{Arrangement, Layout, Purpose};
 use crate::{console::type_on_after_click, dom};
 use leptos::prelude::*;
 use lesson::exam::Pool;
@@ -37,14 +37,13 @@ pub fn Page() -> impl IntoView {
     let desk = Desk::get();
     let stage = Memo::new(move |_| desk.last(stage).unwrap_or(Stage::Rules));
     let layout: Layout = expect_context();
-    let Arrangement(purpose) = expect_context();
     Effect::new(move |_| {
         let has_task = desk.world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(super::SESSIONS)));
         let is_running = matches!(stage.get(), Stage::Task(..));
-        layout.notes_fill.set(!(is_running || stage.get() == Stage::Result && has_task && !desk.is_scoring.get()));
-        purpose.set(if is_running { Purpose::Practice } else { Purpose::Read });
+        layout.set_working(is_running || stage.get() == Stage::Result && has_task && !desk.is_scoring.get());
+        layout.notes_fill.set(false);
+        layout.purpose.set(if is_running { Purpose::Practice } else { Purpose::Read });
     });
-    on_cleanup(move || layout.notes_fill.set(false));
     let load = move || spawn_local(async move { _ = desk.load_pool().await });
     let has_exam = Memo::new(move |_| stage.get() != Stage::Rules);
     Effect::new(move |_| {
@@ -66,22 +65,22 @@ pub fn Page() -> impl IntoView {
         (Stage::Scoring, Loaded::Here(_)) => view! { <Scoring /> }.into_any(),
         (Stage::Result, Loaded::Here(pool)) => view! { <Results pool=pool /> }.into_any(),
     };
-    view! { <div class="note exam-page">{live_view(shown)}</div> }
+    view! { <div class="note exam-page" class:without-task=live_flag(move || desk.world.lab.with(Option::is_none))>{live_view(shown)}</div> }
 }
 
 fn rules() -> AnyView {
     view! {
         <h1>"Mock exam"</h1>
         <p class="summary">"Find out whether you are ready for the CKA or the CKAD."</p>
-        <div class="prose">
-            <ul>
-                <li>"The tasks are not among the labs, and their names and numbers change every time."</li>
-                <li>"Each task has its own cluster. You can flag a task, leave it and come back."</li>
-                <li>"You have the console and the notes, but no diagram, no hints and no undo."</li>
-                <li>{format!("Only the final state counts. You pass with {PASS} %.")}</li>
-            </ul>
-        </div>
-        <Start />
+        <div class="exam-offer"><Start /></div>
+        <h2>"How it works"</h2>
+        <ul class="exam-rules">
+            <li><strong>"New tasks"</strong>"They are not among the labs, and their names and numbers change every time."</li>
+            <li><strong>"A cluster for each task"</strong>"You can flag a task, leave it and come back."</li>
+            <li><strong>"No help"</strong>"You have the console and the notes, but no diagram, no hints and no undo."</li>
+            <li><strong>{format!("You pass with {PASS} %")}</strong>"Only the final state counts."</li>
+        </ul>
+        <p class="prose">"Not ready yet? Follow the track for the "<a href="tracks/cka">"CKA"</a>" or the "<a href="tracks/ckad">"CKAD"</a>"."</p>
     }
     .into_any()
 }

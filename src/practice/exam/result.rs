@@ -3,9 +3,9 @@
 use super::desk::Desk;
 use super::record::{Exam, score};
 use super::{PASS, scoring::judge, start::Start};
+use crate::layout::{Layout, Pane};
 use crate::notes::{Body, catalog::Catalog};
 use crate::reactive::{RwSignal, each, live_flag, live_text, live_view, on};
-use crate::workbench::{Layout, Pane};
 use crate::{dom, route::Route};
 use leptos::prelude::*;
 use lesson::exam::{DOMAINS, Pool, Task};
@@ -183,7 +183,7 @@ fn advice(desk: Desk, pool: &Pool, exam: &Exam) -> Option<AnyView> {
     let item = |(note, points): &(&str, u32)| {
         let (slug, href) = ((*note).to_owned(), desk.router.href(&Route::Note((*note).to_owned())));
         let title = live_text(move || catalog.title(&slug).unwrap_or_else(|| slug.clone()));
-        view! { <li><a href=href>{title}</a> {format!(": {} % to gain", points / most)}</li> }
+        view! { <li><a href=href>{title}</a> {format!(": {} % to gain", (points + most / 2) / most)}</li> }
     };
     let items = each(lost.iter().take(ADVICE_MAX).map(item));
     let view = view! {

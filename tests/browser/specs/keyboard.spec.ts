@@ -22,11 +22,11 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
   const panel = page.getByRole('region', { name: `${member} details` });
   await expect(panel).toBeVisible();
   for (const action of ['Kill', 'Restart']) {
-    const button = panel.getByRole('button', { name: action, exact: true });
+    const button = panel.getByRole('button', { name: action, exact: true, disabled: false });
     await expect(button).toBeEnabled();
     await button.focus();
     await page.keyboard.press('Enter');
-    // The button disappears with its state, but the focus must not return to the top of the page.
+    // The button is disabled or disappears, but the focus must not return to the top of the page.
     await expect(button).toBeHidden();
     await expect(panel.locator(':focus')).toHaveCount(1);
   }
@@ -34,7 +34,7 @@ test('a member is killed and restarted by keys alone', async ({ site, page }) =>
 });
 
 test('the diagram is one tab stop, and a panel that a key opens gets the focus', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   await arrowTo(page, 'kubelet worker1', 'Shift+Tab');
   await page.keyboard.press('ArrowUp');
   await expect(page.locator('.diagram [tabindex="0"]')).toBeFocused();
@@ -95,7 +95,7 @@ test.describe('at 200 %', () => {
   test.use({ viewport: { width: 640, height: 400 } });
 
   test('a page is read and its commands are run without a pointer', async ({ site, page }) => {
-    await site.open('');
+    await site.open('tour');
     const text = page.locator('#text-pane');
     // The keys scroll the text once the script has started.
     await expect

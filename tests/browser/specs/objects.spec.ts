@@ -1,7 +1,7 @@
 // The tab Objects: cards and their details, traffic, the keyboard, and a legible layout.
 import type { Page } from '@playwright/test';
 import { atEachSize } from '../support/scenes';
-import { button, excess, expect, test, violations } from '../support/site';
+import { button, excess, expect, setSpeed, test, violations } from '../support/site';
 
 const DENY = `echo '{"apiVersion":"networking.k8s.io/v1","kind":"NetworkPolicy","metadata":{"name":"deny"},"spec":{"podSelector":{}}}' | kubectl apply -f -`;
 
@@ -57,7 +57,7 @@ function check(page: Page, scene: string) {
 }
 
 test('traffic reaches the pods of a Service until a policy blocks it', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   const view = await objects(page);
   const service = view.getByRole('button', { name: /^Service website,/ });
   await expect(service).toContainText('3 ready endpoints');
@@ -71,20 +71,20 @@ test('traffic reaches the pods of a Service until a policy blocks it', async ({ 
   await button(page, 'Stop traffic to website').click();
   await expect(button(page, 'Send traffic to website')).toBeVisible();
   await button(page, 'Why? Requests to website have failed').click();
-  const details = page.getByRole('region', { name: 'Details of Service website' });
+  const details = page.getByRole('region', { name: 'service default/website details' });
   await expect(details.getByRole('button', { name: 'Why?' })).toHaveAttribute('aria-pressed', 'true');
   await expect(details.getByRole('listitem').last()).toContainText('created the NetworkPolicy deny');
-  expect(await violations(page, '.cluster')).toEqual([]);
+  expect(await violations(page, '.cluster, .panel')).toEqual([]);
 });
 
 test('the view is one tab stop, and the details offer their commands', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   const view = await objects(page);
   await expect(view.getByRole('button', { name: /^Pod web-/ })).toHaveCount(3);
   await expect(view.locator('button:not([tabindex="-1"])')).toHaveCount(1);
   await view.locator('[tabindex="0"]').focus();
   for (const key of ['ArrowDown', 'ArrowRight', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
-  const details = page.getByRole('region', { name: 'Details of Deployment web' });
+  const details = page.getByRole('region', { name: 'Deployment web details' });
   await details.getByRole('button', { name: 'YAML' }).press('Enter');
   await expect(details).toContainText('replicas: 3');
   await site.outputOf('kubectl scale deployment web --replicas=2');
@@ -99,11 +99,11 @@ test('the view is one tab stop, and the details offer their commands', async ({ 
 });
 
 test('a claim, an autoscaler and broken references are legible', async ({ site, page }) => {
-  await site.ready('');
+  await site.ready('tour');
   const view = await objects(page);
   await site.outputOf(`echo '${JSON.stringify(STORAGE)}' | kubectl apply -f -; kubectl patch deployment web -p '${JSON.stringify(MOUNT)}'`);
   await expect(view.getByRole('button', { name: /^PersistentVolumeClaim data,/ })).toContainText('Bound');
-  await page.getByRole('slider', { name: 'Speed' }).fill('12');
+  await setSpeed(page, 10);
   await site.outputOf('kubectl rollout status deployment web');
   await check(page, 'claim');
 
@@ -131,6 +131,48 @@ test('a live figure shows what its block has created, and nothing else', async (
   await expect(figure.getByRole('button', { name: /^Service florist,/ })).toContainText(/\d+ answered/);
   await expect(figure.getByRole('button', { name: /^Pod / })).toHaveCount(2);
   expect(await violations(page, '.live')).toEqual([]);
-  await page.getByRole('tab', { name: 'Raft', exact: true }).click();
+  await page.getByRole('tab', { name: 'etcd', exact: true }).click();
   await expect(figure).toContainText('pauses');
+});
+
+test('workloads that name each other form a chain, which can be saved as an image', async ({ site, page }) => {
+  await site.ready('tour');
+  const view = await objects(page);
+  await site.outputOf('kubectl create deployment api --image=nginx; kubectl expose deployment api --port=80');
+  await site.outputOf('kubectl set env deployment api DB_HOST=db; kubectl set env deployment web API=http://api; kubectl rollout status deployment web');
+  await expect(view.locator('.object-tier')).toHaveText([/Deployment web,/, /Deployment api,/, /Service db,.*named in DB_HOST.*does not exist/]);
+  await expect(view.getByRole('img', { name: /^The latest rollout/ }).first()).toBeVisible();
+  await button(page, 'Send traffic to website').click();
+  await button(page, '20/s').click();
+  await expect(button(page, '20/s')).toHaveAttribute('aria-pressed', 'true');
+  const download = page.waitForEvent('download');
+  await view.getByRole('button', { name: 'Save as image' }).click();
+  expect((await download).suggestedFilename()).toBe('kubarium.png');
+  await check(page, 'chain');
+  expect(await violations(page, '.object-view')).toEqual([]);
+});
+
+test('a pod has the same panel in both views, until you leave the page', async ({ site, page }) => {
+  await site.ready('tour');
+  await page.getByRole('button', { name: /^pod default\/web-/ }).first().click();
+  const panel = page.getByRole('region', { name: /^pod default\/web-.* details$/ });
+  await panel.getByRole('button', { name: 'YAML' }).click();
+  await expect(panel).toContainText('kind: Pod');
+  const view = await objects(page);
+  await expect(view.getByRole('button', { name: /^Pod web-/, expanded: true })).toHaveCount(1);
+  await view.getByRole('button', { name: /^Pod web-/, expanded: false }).first().click();
+  await expect(panel.getByRole('button', { name: 'Open a terminal here' })).toBeVisible();
+  await page.getByRole('banner').getByRole('link', { name: 'Playground' }).click();
+  await expect(panel).toBeHidden();
+});
+
+test('the panel leaves its instruction in sight, and Kill does not take the place of Restart', async ({ site, page }) => {
+  await site.ready('tour');
+  const instruction = page.locator('.pane-notes p').filter({ hasText: 'click the kubelet' });
+  await instruction.evaluate((text) => text.scrollIntoView({ block: 'end' }));
+  await site.act('kubelet worker1', 'Stop');
+  await expect(instruction).toBeInViewport({ ratio: 0.9 });
+  await site.act('kubelet worker1', 'Restart');
+  await expect(button(page, 'Kill')).toBeEnabled();
+  await expect(page.locator('.panel-faults button:hover')).toHaveCount(0);
 });

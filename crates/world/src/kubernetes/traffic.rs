@@ -19,9 +19,9 @@ const HOPS_MAX: usize = 4;
 const PROXIES: [&str; 3] = ["ingress-nginx/controller", "nginx-gateway-fabric/nginx", "envoyproxy/envoy"];
 
 /// Starts or ends the requests from the console's node to a Service. Does nothing if the Service has no address.
-pub(crate) fn send_traffic(world: &mut World, namespace: &str, service: &str, is_on: bool) {
-    let to = address_of(&world.cluster, namespace, service).filter(|_| is_on);
-    send_load(world, Load { namespace: namespace.into(), service: service.into(), to });
+pub(crate) fn send_traffic(world: &mut World, namespace: &str, service: &str, rate: Option<u64>) {
+    let to = address_of(&world.cluster, namespace, service).filter(|_| rate.is_some());
+    send_load(world, Load { namespace: namespace.into(), service: service.into(), to, rate: rate.unwrap_or(0) });
 }
 
 /// The [`address`] of the Service with this name.
@@ -51,6 +51,12 @@ pub(super) fn loads(cluster: &Cluster) -> Vec<&Load> {
     cluster.components().iter().filter_map(|component| of(component.node)).flat_map(|(_, loads)| loads).collect()
 }
 
+/// The time before which a node may have forgotten requests.
+pub(super) fn forgotten_before(cluster: &Cluster) -> Option<u64> {
+    let of = |node: NodeId| cluster.sim.actor(node)?.component()?.traffic()?.0.forgotten_before();
+    cluster.components().iter().filter_map(|component| of(component.node)).max().map(sim::Time::as_micros)
+}
+
 /// A request on one node.
 #[derive(Clone, Copy)]
 pub(super) struct Hop<'a> {
@@ -69,6 +75,10 @@ pub(super) struct Request<'a> {
 
 /// The requests since a time that the nodes still remember, oldest first.
 pub(super) fn requests(cluster: &Cluster, since: u64) -> Vec<Request<'_>> {
+    // Of earlier requests, only the timeline's counts are kept.
+    if cluster.past.is_some() {
+        return Vec::new();
+    }
     let (mut firsts, mut relayed) = (Vec::new(), BTreeMap::new());
     for component in cluster.components() {
         let Some(node) = component.name.strip_prefix(kube_cluster::MACHINE) else { continue };

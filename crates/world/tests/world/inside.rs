@@ -165,7 +165,7 @@ fn raft_repeats_a_dropped_append() {
     let last = |page: &Page, at: usize| page.raft.members[at].log.last().map(|entry| entry.index);
     let appends = page.catch_kind(WireKind::Append);
     let before = last(&page, 1);
-    let victim = appends.iter().find(|append| append.to == "etcd-1").expect("an append to etcd-1").id;
+    let victim = appends.iter().find(|append| append.to.member() == Some("etcd-1")).expect("an append to etcd-1").id;
     page.send(ToWorld::Input(Input::Drop { message: victim }));
     assert!(page.outcome.starts_with("Dropped: append entries from etcd-0 to etcd-1"), "{}", page.outcome);
     assert!(page.raft.flights.iter().all(|flight| flight.id != victim));
@@ -322,4 +322,14 @@ fn an_open_watch_is_listed_with_its_keys_and_events() {
     assert_eq!(page.watches, [watch(2)]);
     page.run("kill %1");
     assert_eq!(page.watches, []);
+}
+
+#[test]
+fn a_killed_member_keeps_its_log() {
+    let mut page = Page::settled();
+    let before = page.driver.world().members()[0].last_index;
+    page.press("etcd-0", Fault::Kill);
+    page.pass(SECOND);
+    assert!(before > 0);
+    assert_eq!(page.driver.world().members()[0].last_index, before);
 }

@@ -25,5 +25,6 @@ mod sessions;
 mod stored;
 mod story;
 mod sweep;
+mod timeline;
 mod trace_hash;
 mod why;

@@ -1,0 +1,55 @@
+//! The power of a worker node. Without it, all its processes end at once, and nobody is told.
+
+use crate::{World, cluster::Cluster};
+use protocol::{Fault, Part};
+
+/// The processes of a node besides its control plane, each named after the node. Their supervisor comes first.
+pub(crate) const SERVICES: [&str; 5] =
+    ["systemd", "kubelet", "container runtime", "kube-proxy", "another kube-scheduler"];
+
+impl Cluster {
+    /// Whether a node is not switched off.
+    pub fn has_power(&self, node: &str) -> bool {
+        self.node(&format!("machine {node}")).is_none_or(|machine| self.sim.power(machine) != Some(sim::Power::Off))
+    }
+
+    /// The worker that a button switches on or off: Stop and Restart of the node, and Restart of a process that cannot run
+    /// without it.
+    pub fn switched_node(&self, component: &str, fault: Fault) -> Option<String> {
+        let part = Part::from(component);
+        let node = part.node()?;
+        let nodes = self.setup().nodes;
+        let is_worker = self.setup().kubernetes && nodes.index(node)? >= u32::from(nodes.control_planes);
+        let switches = if self.has_power(node) {
+            matches!((&part, fault), (Part::Node(_), Fault::Stop))
+        } else {
+            fault == Fault::Restart
+        };
+        (is_worker && switches).then(|| node.to_owned())
+    }
+}
+
+impl World {
+    /// Switches a worker off, or boots one that is off.
+    pub(crate) fn switch(&mut self, node: &str, fault: Fault) {
+        let (machine, is_on) = (format!("machine {node}"), fault == Fault::Restart);
+        self.journal.press(self.now(), &machine, fault);
+        self.cluster.run_until(self.now());
+        // The services are cut off, because the network would refuse a message to a process that has merely ended.
+        for name in SERVICES.map(|service| format!("{service} {node}")) {
+            let Some(node) = self.cluster.node(&name) else { continue };
+            if !is_on {
+                self.cluster.fault(&sim::Fault::CutOff { node });
+                self.kill(&name);
+            } else if !self.cluster.condition_mut(node).is_some_and(|own| own.cut_incoming && own.cut_outgoing) {
+                self.cluster.fault(&sim::Fault::Reconnect { node });
+            }
+        }
+        if is_on {
+            self.reboot(node);
+        } else if let Some(node) = self.cluster.node(&machine) {
+            self.cluster.fault(&sim::Fault::PowerOff { node });
+            self.refresh_network();
+        }
+    }
+}
