@@ -62,7 +62,7 @@ let machine;
 Object.assign(globalThis, { askMachine: (/** @type {Uint8Array} */ question) => machine?.answer(question) });
 
 // The page says when the remaining code may use the network, and whether the browser may store checkpoints
-// (src/world_link/worker.rs).
+// (src/link/world_link/worker.rs).
 const mayPrefetch = new Promise((done) => addEventListener('message', ({ data }) => data === 'prefetch' && done(true)));
 let hasCheckpoints = false;
 addEventListener('message', ({ data }) => (hasCheckpoints ||= data === 'checkpoints'));
@@ -98,7 +98,7 @@ const prefetch = async () => {
   for (const name of LATER) await parts.prefetch([name], { priority: 'low' });
 };
 
-// The front page waits with its traffic until pods can answer it (src/world_link/history.rs).
+// The front page waits with its traffic until pods can answer it (src/link/world_link/history.rs).
 addEventListener('message', async ({ data }) => {
   if (data !== 'servers') return;
   await restLoaded;

@@ -31,7 +31,7 @@ for (const button of document.querySelectorAll('#shell [data-break]')) {
   });
 }
 
-// Wasm cannot import a script itself (src/files/scripts.rs).
+// Wasm cannot import a script itself (src/views/files/scripts.rs).
 globalThis.loadScript = (path) => import(new URL(path, document.baseURI).href);
 
 const { default: start } = await import(new URL(site.content, document.baseURI).href);

@@ -61,7 +61,7 @@ async function fetchText(address, kibibytes) {
 const base64url = (text) => btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''))
   .replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
 
-/** The requests to one frame (src/author/remote.rs), which wait until the frame listens. */
+/** The requests to one frame (src/pages/author/remote.rs), which wait until the frame listens. */
 class Requests {
   /** Sends a message to the frame; undefined until the frame has loaded. */
   #post;

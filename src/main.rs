@@ -3,39 +3,13 @@
 
 #![forbid(unsafe_code)]
 
-mod app;
-mod author;
-mod breakage;
-mod component;
-mod console;
-mod diagram;
-mod dom;
-mod embed;
-mod etcd_view;
-mod files;
-mod header;
-mod layout;
-mod learning;
-mod library;
-mod new_cluster;
-mod notes;
-mod objects;
-mod paint;
-mod panel;
-mod parts;
-mod practice;
-mod reactive;
-mod route;
-mod router;
-mod session;
-mod share;
-mod storage;
-mod story;
-mod theme;
-mod timeline;
-mod waterfall;
-mod workbench;
-mod world_link;
+mod base;
+mod link;
+mod pages;
+mod views;
+
+use base::{dom, layout};
+use pages::app;
 
 fn main() {
     console_error_panic_hook::set_once();

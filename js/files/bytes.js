@@ -1,5 +1,5 @@
 // The limits of a transfer, and compression in steps that are too short to delay the page. The message of each error in
-// these scripts is the end of a sentence (src/files/intake.rs).
+// these scripts is the end of a sentence (src/views/files/intake.rs).
 
 /** The same as in crates/protocol/src/files.rs. */
 export const [BYTES_MAX, FILES_MAX] = [64 << 20, 10_000];

@@ -1,4 +1,4 @@
-// The editor of the tab Files (src/files/document.rs): a field for the text, with the list of its mistakes below it. The
+// The editor of the tab Files (src/views/files/document.rs): a field for the text, with the list of its mistakes below it. The
 // field is CodeMirror if the build has bundled it and the browser can fetch it, and otherwise a textarea.
 import { suggester } from './fields.js';
 import { check } from './mistakes.js';

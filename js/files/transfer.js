@@ -1,4 +1,4 @@
-// Reads what you drop, choose or fetch, and compresses it for the session (src/files/scripts.rs).
+// Reads what you drop, choose or fetch, and compresses it for the session (src/views/files/scripts.rs).
 import { ARCHIVE, checkKind, unpack } from './archives.js';
 import { BYTES_MAX, FILES_MAX, TOO_LARGE, TOO_MANY, breathe, collect, gzip } from './bytes.js';
 

@@ -14,7 +14,7 @@ use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, href};
 use lesson::{Component, Glossary, Index, IndexEntry, Note, Target, Tour};
 
-/// The placeholder for the parts of a page that need its script (`src/practice`).
+/// The placeholder for the parts of a page that need its script (`src/pages/practice`).
 const CONTROLS: &str = "<!--controls-->";
 /// Pages with fewer headings have no table of contents.
 const CONTENTS_FROM: usize = 3;

@@ -2,7 +2,7 @@
 //! readers without JavaScript can read the notes.
 //!
 //! Each page is the `index.html` of `page.rs` with a different title and the same notes pane that the site draws. The
-//! site takes the text from there instead of fetching it (`src/layout/prerendered.rs`).
+//! site takes the text from there instead of fetching it (`src/base/layout/prerendered.rs`).
 
 use std::fmt::Write as _;
 use std::path::Path;
@@ -16,7 +16,7 @@ use static_server::EMBED;
 use crate::postbuild::{read, write};
 use crate::site;
 
-/// The page below [`EMBED`] that shows any page, depending on its address (`src/route.rs`).
+/// The page below [`EMBED`] that shows any page, depending on its address (`src/base/route.rs`).
 const FRAME: &str = "embed.htm";
 
 /// A route as a file.
@@ -192,7 +192,7 @@ fn main(index: &Index, base: &str, route: &Route, body: &str, poster: &str) -> S
     )
 }
 
-/// The logo, as in the site's header (`src/header.rs`).
+/// The logo, as in the site's header (`src/pages/header.rs`).
 const MARK: &str = "<svg class=\"brand-mark\" viewBox=\"0 0 24 24\" width=\"24\" height=\"24\" aria-hidden=\"true\">\
     <rect x=\"1.5\" y=\"1.5\" width=\"21\" height=\"21\" rx=\"6\" fill=\"none\" stroke=\"currentColor\" stroke-width=\"1.6\"/>\
     <path d=\"M12 8 8 15h8z\" fill=\"none\" stroke=\"currentColor\" stroke-width=\"1.4\"/>\

@@ -1,4 +1,4 @@
-//! Splits modules into parts at `#[wasm_split]` (`crates/wasm-machine/src/parts.rs`, `src/parts.rs`). A script loads the
+//! Splits modules into parts at `#[wasm_split]` (`crates/wasm-machine/src/parts.rs`, `src/pages/linker.rs`). A script loads the
 //! parts when they are first needed.
 
 use std::path::Path;

@@ -1,6 +1,6 @@
 //! Joins the stylesheets. They are separate files in `style/`, but the page cannot be painted before the last
 //! stylesheet has loaded, so the browser gets only one. Those for views that are opened later have `media="not all"`
-//! and form a second one, which does not block the page (`src/parts.rs`).
+//! and form a second one, which does not block the page (`src/pages/linker.rs`).
 
 use std::path::Path;
 

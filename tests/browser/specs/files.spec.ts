@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import { readFileSync } from 'node:fs';
 import { deflateRawSync, crc32, gzipSync } from 'node:zlib';
-import { button, choose, expect, test, violations } from '../support/site';
+import { button, expect, test, violations } from '../support/site';
 
 const MAP = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: mine\n';
 

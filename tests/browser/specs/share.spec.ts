@@ -76,10 +76,10 @@ test('a session goes out as a file and comes back', async ({ site, page }) => {
   const download = page.waitForEvent('download');
   await button(page, 'Download it as a file').click();
   const file = await (await download).path();
-  const choose = page.getByLabel('Open a file');
-  await choose.setInputFiles({ name: 'x.txt', mimeType: 'text/plain', buffer: Buffer.from('no session') });
+  const chooser = page.getByLabel('Open a file');
+  await chooser.setInputFiles({ name: 'x.txt', mimeType: 'text/plain', buffer: Buffer.from('no session') });
   await expect(dialog(page).getByRole('status')).toContainText('not a stored session');
-  await choose.setInputFiles(file);
+  await chooser.setInputFiles(file);
   await expect(dialog(page)).toBeHidden();
   await site.answers();
   expect(await site.outputOf('etcdctl get mine --print-value-only')).toEqual(['kept']);

@@ -1,5 +1,5 @@
 //! The pages of the tracks, their list, and the review. The page's script adds the learner's progress to the elements
-//! with the class `learning` (`src/learning`).
+//! with the class `learning` (`src/pages/learning`).
 
 use std::fmt::Write as _;
 use std::path::Path;

@@ -1,6 +1,6 @@
 //! `xdg-open`: the machine's browser, a full-screen program that shows one page. It draws the page as text, and also
 //! describes its elements in a control sequence, which terminals ignore and the site shows in its preview
-//! (`src/console/preview.rs`).
+//! (`src/views/console/preview.rs`).
 
 mod html;
 mod text;

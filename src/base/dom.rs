@@ -1,0 +1,154 @@
+//! Helpers for the browser's document: events, timers, focus and queries. Elements come from `view!` or `paint`.
+
+use crate::base::reactive::RwSignal;
+use wasm_bindgen::{JsCast, JsValue, closure::Closure};
+use web_sys::{Document, Element, EventTarget, Window};
+
+/// The page's window; `None` outside a browser.
+pub fn window() -> Option<Window> {
+    web_sys::window()
+}
+
+/// The page's document; `None` outside a browser.
+pub fn document() -> Option<Document> {
+    window().and_then(|window| window.document())
+}
+
+/// Sets an attribute. All names are valid, so the browser never refuses one.
+pub fn set(element: &Element, name: &str, value: &str) {
+    let _ = element.set_attribute(name, value);
+}
+
+/// Sets an attribute only if it differs, so that an unchanged diagram causes no layout.
+pub fn set_if_changed(element: &Element, name: &str, value: &str) {
+    if element.get_attribute(name).as_deref() != Some(value) {
+        set(element, name, value);
+    }
+}
+
+/// Sets the text only if it differs.
+pub fn text_if_changed(element: &Element, value: &str) {
+    if element.text_content().as_deref() != Some(value) {
+        element.set_text_content(Some(value));
+    }
+}
+
+/// Adds an event listener that is never removed.
+pub fn listen<E: JsCast>(target: &EventTarget, name: &str, mut handler: impl FnMut(E) + 'static) {
+    let closure = Closure::<dyn FnMut(JsValue)>::new(move |event: JsValue| handler(event.unchecked_into()));
+    let _ = target.add_event_listener_with_callback(name, closure.as_ref().unchecked_ref());
+    closure.forget();
+}
+
+/// Calls a function once after `milliseconds`.
+pub fn after(milliseconds: i32, call: impl FnOnce() + 'static) {
+    if let Some(window) = window() {
+        let callback = Closure::once_into_js(call);
+        let _ = window.set_timeout_with_callback_and_timeout_and_arguments_0(callback.unchecked_ref(), milliseconds);
+    }
+}
+
+/// Calls a function in a new task. Unlike a timer, which browsers delay by at least 4 ms when timers start each other,
+/// the task only waits for other tasks.
+pub fn in_next_task(call: impl FnOnce() + 'static) {
+    let Ok(channel) = web_sys::MessageChannel::new() else { return after(0, call) };
+    let port = channel.port1();
+    let callback = Closure::once_into_js(move || {
+        port.close();
+        call();
+    });
+    channel.port1().set_onmessage(Some(callback.unchecked_ref()));
+    let _ = channel.port2().post_message(&wasm_bindgen::JsValue::NULL);
+}
+
+/// Calls a function once in the next frame.
+pub fn on_next_frame(call: impl FnOnce(f64) + 'static) {
+    if let Some(window) = window() {
+        let callback = Closure::once_into_js(call);
+        let _ = window.request_animation_frame(callback.unchecked_ref());
+    }
+}
+
+/// Milliseconds since the page was opened.
+pub fn now() -> f64 {
+    window().and_then(|window| window.performance()).map_or(0.0, |performance| performance.now())
+}
+
+/// Whether a media query matches.
+pub fn matches_media(query: &str) -> bool {
+    window().and_then(|window| window.match_media(query).ok().flatten()).is_some_and(|media| media.matches())
+}
+
+/// Whether a media query matches, now and after each change.
+pub fn follow_media(query: &str) -> RwSignal<bool> {
+    let matches = RwSignal::new(matches_media(query));
+    if let Some(media) = window().and_then(|window| window.match_media(query).ok().flatten()) {
+        listen(&media, "change", move |event: web_sys::MediaQueryListEvent| matches.set(event.matches()));
+    }
+    matches
+}
+
+/// Whether the user prefers reduced motion.
+pub fn reduced_motion() -> bool {
+    matches_media("(prefers-reduced-motion: reduce)")
+}
+
+/// The content of a `<meta name>` element.
+pub fn meta(name: &str) -> Option<String> {
+    let found = document()?.query_selector(&format!("meta[name=\"{name}\"]")).ok()??;
+    found.get_attribute("content")
+}
+
+/// Moves the focus to the element with this id.
+pub fn focus(id: &str) {
+    if let Some(element) = document().and_then(|document| document.get_element_by_id(id)) {
+        focus_element(&element);
+    }
+}
+
+/// Moves the focus to the first element that matches a selector.
+pub fn focus_first(selector: &str) {
+    if let Some(element) = document().and_then(|document| document.query_selector(selector).ok().flatten()) {
+        focus_element(&element);
+    }
+}
+
+/// Whether no element has the focus, or only a skip link.
+pub fn nobody_has_focus() -> bool {
+    let focused = document().and_then(|page| page.active_element());
+    focused.is_none_or(|element| element.tag_name() == "BODY" || element.class_list().contains("skip-link"))
+}
+
+/// Moves the focus to an HTML or SVG element.
+pub fn focus_element(element: &Element) {
+    if let Some(element) = element.dyn_ref::<web_sys::HtmlElement>() {
+        let _ = element.focus();
+    } else if let Some(element) = element.dyn_ref::<web_sys::SvgElement>() {
+        let _ = element.focus();
+    }
+}
+
+/// The first element under `root` that matches a selector.
+pub fn query(root: &Element, selector: &str) -> Option<Element> {
+    root.query_selector(selector).ok().flatten()
+}
+
+/// All elements under `root` that match a selector.
+pub fn all(root: &Element, selector: &str) -> Vec<Element> {
+    let Ok(found) = root.query_selector_all(selector) else { return Vec::new() };
+    (0..found.length()).filter_map(|at| found.get(at)?.dyn_into().ok()).collect()
+}
+
+/// Scrolls the containers of an element by the minimum to make it visible.
+pub fn keep_in_sight(element: &Element) {
+    let options = web_sys::ScrollIntoViewOptions::new();
+    options.set_block(web_sys::ScrollLogicalPosition::Nearest);
+    options.set_inline(web_sys::ScrollLogicalPosition::Nearest);
+    element.scroll_into_view_with_scroll_into_view_options(&options);
+}
+
+/// Returns a random seed, which only has to differ between learners.
+pub fn random_seed() -> u64 {
+    // Below 2^53, where every integer is exact in a float.
+    (js_sys::Math::random() * 9_007_199_254_740_991.0) as u64
+}

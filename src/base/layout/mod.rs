@@ -1,0 +1,346 @@
+//! What is visible: the panes, and the view of the cluster. Pages and views change it, and the workbench draws it.
+
+pub mod prerendered;
+mod stage;
+mod tabs;
+
+pub use stage::{Stage, once_built, piece};
+pub use tabs::{Tab, TabList, Tabs};
+
+use crate::base::{
+    dom,
+    reactive::{Effect, Memo, RwSignal},
+    route::Route,
+    router::Router,
+};
+use leptos::prelude::*;
+
+/// Below this width, there is room for only one pane.
+const NARROW: &str = "(max-width: 859px)";
+
+/// Above this height, such a screen has room for cluster and console below the notes.
+pub const HIGH: &str = "(min-height: 640px)";
+
+/// A pane of the workbench.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Pane {
+    Notes,
+    Cluster,
+    Console,
+}
+
+impl Pane {
+    pub const ALL: [Self; 3] = [Self::Notes, Self::Cluster, Self::Console];
+
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::Notes => "Notes",
+            Self::Cluster => "Cluster",
+            Self::Console => "Console",
+        }
+    }
+
+    pub const fn id(self) -> &'static str {
+        match self {
+            Self::Notes => "pane-notes",
+            Self::Cluster => "pane-cluster",
+            Self::Console => "pane-console",
+        }
+    }
+}
+
+/// What the screen is arranged for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    /// The notes, beside the diagram above the console.
+    Read,
+    /// The task, beside a console of full height.
+    Practice,
+    /// The diagram beside the console, both large.
+    Teach,
+}
+
+/// A view of the cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ClusterView {
+    Diagram,
+    Objects,
+    /// The view of etcd, from its top.
+    Raft,
+    Files,
+    /// The view of etcd, at its keys.
+    Keys,
+}
+
+impl ClusterView {
+    /// In the order of their tabs.
+    pub const ALL: [Self; 4] = [Self::Diagram, Self::Objects, Self::Raft, Self::Files];
+
+    /// The view whose tab shows this one.
+    pub fn tab(self) -> Self {
+        if self == Self::Keys { Self::Raft } else { self }
+    }
+
+    /// The view with this name in an address or in the header of a note.
+    pub fn named(name: &str) -> Option<Self> {
+        Some(match name {
+            "diagram" => Self::Diagram,
+            "objects" => Self::Objects,
+            "etcd" | "raft" => Self::Raft,
+            "keys" => Self::Keys,
+            "files" => Self::Files,
+            _ => return None,
+        })
+    }
+}
+
+/// A button of the front page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Breakage {
+    KillPod,
+    BadImage,
+    PullPlug,
+    StopEtcd,
+}
+
+/// Says that the cluster beside a page is not the one that the page is about, with a button that starts the right one.
+#[derive(Clone)]
+pub struct Invitation {
+    pub text: String,
+    pub covers: Covered,
+    pub accept: std::sync::Arc<dyn Fn() + Send + Sync>,
+}
+
+/// What an [`Invitation`] takes the place of.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Covered {
+    Nothing,
+    Views,
+    ViewsAndConsole,
+}
+
+/// The visible panes; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Layout {
+    /// Whether there is room for only one pane.
+    pub narrow: Memo<bool>,
+    /// The selected pane if there is room for only one.
+    pub tab: RwSignal<Pane>,
+    /// Whether cluster and console are visible below the notes on a narrow screen.
+    pub below: RwSignal<bool>,
+    /// Whether the notes fill a wide screen.
+    pub notes_fill: RwSignal<bool>,
+    /// The page that has asked for cluster and console, although it usually gets the whole width.
+    working: RwSignal<Option<Route>>,
+    /// The invitation, and the page that has made it.
+    invitation: RwSignal<Option<(Route, Invitation)>>,
+    /// Whether an embedded cluster has the console below it.
+    with_console: bool,
+    pub purpose: RwSignal<Purpose>,
+    /// The selected view in the cluster's pane.
+    pub view: RwSignal<ClusterView>,
+    /// The button of the front page whose story is being told. Each `set` is a press.
+    pub pressed: RwSignal<Option<Breakage>>,
+    router: Router,
+}
+
+impl Layout {
+    pub fn new(router: Router) -> Self {
+        let narrow = dom::follow_media(NARROW);
+        // Embedded pages without notes need no tabs, regardless of their width.
+        let alone = move || router.embedded && matches!(router.route.get(), Route::Cluster | Route::Console);
+        let layout = Self {
+            narrow: Memo::new(move |_| narrow.get() && !alone()),
+            tab: RwSignal::new(Pane::Notes),
+            // In a narrow frame, the goal and the console stay together.
+            below: RwSignal::new(router.is_foreign(&router.route.get_untracked())),
+            notes_fill: RwSignal::new(false),
+            working: RwSignal::new(None),
+            invitation: RwSignal::new(None),
+            with_console: router.embedded && router.asks_for("console"),
+            purpose: RwSignal::new(Purpose::Read),
+            view: RwSignal::new(ClusterView::Diagram),
+            pressed: RwSignal::new(None),
+            router,
+        };
+        Effect::new(move |_| {
+            // A link to the current page switches back to it from another tab.
+            router.visits.track();
+            layout.tab.set(match router.route.get() {
+                Route::Cluster => Pane::Cluster,
+                Route::Console => Pane::Console,
+                _ => Pane::Notes,
+            });
+        });
+        Effect::new(move |_| {
+            let route = router.route.get();
+            layout.working.update(|working| _ = working.take_if(|page| *page != route));
+            layout.invitation.update(|invitation| _ = invitation.take_if(|(page, _)| *page != route));
+            match route {
+                Route::Front => layout.view.set(ClusterView::Diagram),
+                Route::Playground => layout.view.set(ClusterView::Objects),
+                _ => {}
+            }
+        });
+        layout.follow_address();
+        layout
+    }
+
+    /// Begins with the layout that the address asks for.
+    fn follow_address(self) {
+        if let Some(name) = self.router.asked("layout=") {
+            self.set_working(true);
+            self.purpose.set(match name.as_str() {
+                "practice" => Purpose::Practice,
+                "teach" => Purpose::Teach,
+                _ => Purpose::Read,
+            });
+        }
+        let mut seen = self.router.visits.get_untracked();
+        Effect::new(move |_| {
+            // A link leads to a page, which this layout would hide.
+            let visits = self.router.visits.get();
+            if std::mem::replace(&mut seen, visits) != visits && self.purpose.get_untracked() == Purpose::Teach {
+                self.purpose.set(Purpose::Read);
+            }
+        });
+    }
+
+    /// Whether this is the front page, which has the diagram and the console in a grid of its own on any screen.
+    pub fn is_front(self) -> bool {
+        self.router.route.with(|route| *route == Route::Front)
+    }
+
+    /// Whether the editor has the place of the notes.
+    pub fn is_playground(self) -> bool {
+        self.router.route.with(|route| *route == Route::Playground)
+    }
+
+    /// Whether the page has the whole width, and no cluster.
+    pub fn is_wide(self) -> bool {
+        self.router.route.with(|route| !route.has_cluster() && self.working.with(|page| page.as_ref() != Some(route)))
+    }
+
+    /// Whether the page has panes that you can arrange.
+    pub fn has_panes(self) -> bool {
+        !self.is_front() && !self.is_wide()
+    }
+
+    /// Whether the panes are tabs.
+    pub fn has_tabs(self) -> bool {
+        self.narrow.get() && self.has_panes()
+    }
+
+    /// Adds cluster and console to a page that usually gets the whole width, or removes them.
+    pub fn set_working(self, is_working: bool) {
+        self.working.set(is_working.then(|| self.router.route.get_untracked()));
+    }
+
+    /// Shows an invitation until the reader leaves the page, or withdraws it.
+    pub fn invite(self, invitation: Option<Invitation>) {
+        self.invitation.set(invitation.map(|invitation| (self.router.route.get_untracked(), invitation)));
+    }
+
+    pub fn invitation(self) -> Option<Invitation> {
+        self.invitation.get().map(|(_, invitation)| invitation)
+    }
+
+    /// The pane that fills a wide screen.
+    pub fn filled(self) -> Option<Pane> {
+        match self.router.route.get() {
+            _ if self.is_wide() => Some(Pane::Notes),
+            _ if self.is_for(Purpose::Teach) => None,
+            Route::Front => None,
+            Route::Cluster => Some(Pane::Cluster),
+            Route::Console => Some(Pane::Console),
+            _ => self.notes_fill.get().then_some(Pane::Notes),
+        }
+    }
+
+    pub fn shows(self, pane: Pane) -> bool {
+        if !self.has_panes() {
+            return (pane == Pane::Notes) == self.is_wide();
+        }
+        if self.narrow.get() {
+            return self.tab.get() == pane || self.has_more_below();
+        }
+        match self.filled() {
+            Some(Pane::Cluster) if self.with_console => pane != Pane::Notes,
+            Some(filled) => filled == pane,
+            None if self.is_for(Purpose::Practice) => pane != Pane::Cluster,
+            None if self.is_for(Purpose::Teach) => pane != Pane::Notes,
+            None => true,
+        }
+    }
+
+    /// Whether the console stands beside the notes without the cluster, whose clock it then has to show.
+    pub fn is_practice(self) -> bool {
+        self.is_for(Purpose::Practice) && self.filled().is_none()
+    }
+
+    /// Whether a wide screen has the layout for a purpose.
+    pub fn is_for(self, purpose: Purpose) -> bool {
+        !self.narrow.get() && self.has_panes() && self.purpose.get() == purpose
+    }
+
+    /// The pane that makes room for the panel, so that the panel never covers a view; `None` on the front page, which has
+    /// a place of its own for it.
+    pub fn place_of_panel(self) -> Option<Pane> {
+        if self.is_front() {
+            return None;
+        }
+        let order: &[Pane] = match self.narrow.get() || self.with_console {
+            true if !self.has_more_below() => &[Pane::Cluster, Pane::Notes],
+            _ => &[Pane::Notes, Pane::Console],
+        };
+        Some(order.iter().copied().find(|pane| self.shows(*pane)).unwrap_or(Pane::Cluster))
+    }
+
+    /// Whether cluster and console are visible below the notes.
+    pub fn has_more_below(self) -> bool {
+        self.has_tabs() && self.tab.get() == Pane::Notes && self.below.get()
+    }
+
+    /// Makes the result of a command from the notes visible, while the notes stay visible.
+    pub fn reveal_result(self) {
+        if self.narrow.get_untracked() && self.tab.get_untracked() == Pane::Notes && dom::matches_media(HIGH) {
+            self.below.set(true);
+        } else {
+            self.reveal(Pane::Console);
+        }
+    }
+
+    /// Makes a pane visible with as few changes as possible.
+    pub fn reveal(self, pane: Pane) {
+        if pane != Pane::Notes && untrack(|| self.is_wide()) {
+            self.set_working(true);
+        }
+        if self.narrow.get_untracked() {
+            self.tab.set(pane);
+        } else if !untrack(move || self.shows(pane)) {
+            self.notes_fill.set(false);
+            if !untrack(move || self.shows(pane)) {
+                self.purpose.set(Purpose::Read);
+            }
+        }
+    }
+}
+
+/// Gives the document's body a class while the calling view exists, for styles that reach beyond that view.
+pub fn mark_page(class: &'static str) {
+    thread_local! {
+        // A new view is drawn before or after the one that it replaces is cleaned up.
+        static MARKS: std::cell::RefCell<Vec<&'static str>> = const { std::cell::RefCell::new(Vec::new()) };
+    }
+    let apply = move || {
+        if let Some(body) = dom::document().and_then(|page| page.body()) {
+            let _ = body.class_list().toggle_with_force(class, MARKS.with_borrow(|marks| marks.contains(&class)));
+        }
+    };
+    MARKS.with_borrow_mut(|marks| marks.push(class));
+    apply();
+    on_cleanup(move || {
+        MARKS.with_borrow_mut(|marks| marks.iter().position(|mark| *mark == class).map(|at| marks.remove(at)));
+        apply();
+    });
+}

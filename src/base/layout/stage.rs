@@ -1,0 +1,63 @@
+//! Builds the page in pieces, each in a separate task, so that slow phones stay responsive.
+//!
+//! The prerendered copy of the page covers the pieces until the last one is built, so nothing moves on the screen.
+
+use crate::base::{
+    dom,
+    layout::prerendered::Prerendered,
+    reactive::{Memo, RwSignal, live_view},
+};
+use leptos::prelude::*;
+
+/// The progress of building the page; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Stage {
+    /// The number of pieces that have asked for a turn.
+    pieces: StoredValue<u32>,
+    /// The number of turns so far.
+    turns: RwSignal<u32>,
+    is_built: RwSignal<bool>,
+}
+
+impl Stage {
+    pub fn new() -> Self {
+        Self { pieces: StoredValue::new(0), turns: RwSignal::new(0), is_built: RwSignal::new(false) }
+    }
+
+    /// Whether all pieces are built and visible. Before, they have no size and cannot get the focus.
+    pub fn is_built(self) -> bool {
+        self.is_built.get()
+    }
+
+    /// Gives each piece its turn, also those that other pieces add. Then shows the page.
+    pub fn build(self, prerendered: Prerendered) {
+        dom::in_next_task(move || {
+            if self.turns.get_untracked() < self.pieces.get_value() {
+                self.turns.update(|turns| *turns += 1);
+                return self.build(prerendered);
+            }
+            // The text moves from the prerendered copy to the notes before the browser paints again.
+            prerendered.remove();
+            self.is_built.set(true);
+        });
+    }
+}
+
+/// A piece of the page that is drawn in a task of its own while the page is being built, and at once afterwards.
+pub fn piece(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
+    let stage: Stage = expect_context();
+    if stage.is_built.get_untracked() {
+        return draw();
+    }
+    stage.pieces.update_value(|pieces| *pieces += 1);
+    let turn = stage.pieces.get_value();
+    // A memo, so that a piece is not rebuilt at the turn of the next one.
+    let is_due = Memo::new(move |_| stage.turns.get() >= turn);
+    live_view(move || is_due.get().then(|| untrack(&mut draw))).into_any()
+}
+
+/// A part of the page that needs the other pieces, so it is drawn when all of them are built.
+pub fn once_built(mut draw: impl FnMut() -> AnyView + Send + 'static) -> AnyView {
+    let stage: Stage = expect_context();
+    live_view(move || stage.is_built().then(|| untrack(&mut draw))).into_any()
+}

@@ -1,0 +1,14 @@
+//! The foundations: signals, the DOM, addresses, storage and the layout. Nothing here talks to a world.
+
+pub mod component;
+pub mod dom;
+pub mod fetch;
+pub mod layout;
+pub mod paint;
+pub mod parts;
+pub mod reactive;
+pub mod route;
+pub mod router;
+pub mod screen_output;
+pub mod storage;
+pub mod theme;

@@ -1,0 +1,207 @@
+//! The parts of the page that are in separate files: the diagram, which loads before the cluster itself, and the views
+//! that are opened later, including the display for full-screen programs.
+//!
+//! Any module can ask for a view by its name. Only `pages::linker` knows the code behind the names. The part `Views` is
+//! preloaded once the console can answer, so users rarely have to wait for it.
+
+use crate::base::{
+    layout::ClusterView,
+    reactive::{Effect, RwSignal, live_view, on},
+    screen_output::ScreenOutput,
+};
+use leptos::prelude::*;
+use protocol::{KeysQuery, Story, Waterfall};
+use std::future::Future;
+use std::pin::Pin;
+
+/// A view in a part, with its parameters.
+#[derive(Clone)]
+pub enum View {
+    /// The diagram, and whether it is visible.
+    Diagram(Signal<bool>),
+    Objects(Signal<bool>),
+    /// The live figures in the body of a page.
+    Figures(NodeRef<leptos::html::Div>),
+    /// The view of etcd, or only one half of it.
+    Etcd(Signal<bool>, RwSignal<KeysQuery>, Option<ClusterView>),
+    Files(Signal<bool>),
+    /// What the console says about files that come in.
+    Transfers,
+    /// The panel of a component.
+    Panel(protocol::Part),
+    Trace(Waterfall),
+    Replay(Story),
+    /// The content of the timeline, and what its clock opens.
+    Timeline,
+    Drawer(RwSignal<bool>),
+    /// The story of a button on the front page.
+    Captions,
+    Incidents,
+    /// The controls of a lab.
+    LabControls,
+    /// The learner's progress on the list of labs.
+    Labs,
+    /// The page of the mock exam, and the bar above all pages while one of its tasks is open.
+    Exam,
+    ExamBar,
+    Dialog(Dialog),
+    /// The screen of a full-screen program.
+    Terminal(ScreenOutput),
+    /// What lets the page around an embedded one run commands.
+    Remote,
+    Author(Author),
+}
+
+/// The views that need the parser of the content format.
+#[derive(Clone, Copy)]
+pub enum Author {
+    Editor,
+    ForeignLab,
+}
+
+/// The dialogs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Dialog {
+    Search,
+    NewCluster,
+    Share,
+    Clusters,
+}
+
+/// A part in a file of its own.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Part {
+    Author,
+    Picture,
+    Timeline,
+    Views,
+}
+
+/// The way to the code of the parts.
+pub struct Linker {
+    /// Loads a part, and tells whether it has arrived.
+    pub fetch: fn(Part) -> Pin<Box<dyn Future<Output = bool>>>,
+    /// Builds a view; `None` until its part has arrived.
+    pub build: fn(View) -> Option<AnyView>,
+}
+
+/// The loading state of a part.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum State {
+    Away,
+    Coming,
+    Here,
+    Failed,
+}
+
+/// The loading states of the parts; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Parts {
+    linker: &'static Linker,
+    author: RwSignal<State>,
+    picture: RwSignal<State>,
+    timeline: RwSignal<State>,
+    views: RwSignal<State>,
+    /// The dialog that is open, or will open once its part has loaded.
+    pub dialog: RwSignal<Option<Dialog>>,
+}
+
+impl Parts {
+    pub fn new(linker: &'static Linker) -> Self {
+        let away = || RwSignal::new(State::Away);
+        Self { linker, author: away(), picture: away(), timeline: away(), views: away(), dialog: RwSignal::new(None) }
+    }
+
+    fn state(self, part: Part) -> RwSignal<State> {
+        match part {
+            Part::Author => self.author,
+            Part::Picture => self.picture,
+            Part::Timeline => self.timeline,
+            Part::Views => self.views,
+        }
+    }
+
+    /// Whether a part has neither arrived nor failed.
+    pub fn is_coming(self, part: Part) -> bool {
+        matches!(self.state(part).get(), State::Away | State::Coming)
+    }
+
+    /// Loads a part, unless it is already loaded or loading.
+    pub fn fetch(self, part: Part) {
+        let state = self.state(part);
+        if matches!(state.get_untracked(), State::Coming | State::Here) {
+            return;
+        }
+        state.set(State::Coming);
+        use_styles();
+        wasm_bindgen_futures::spawn_local(async move {
+            let has_arrived = (self.linker.fetch)(part).await;
+            // Instantiating the part has taken a while, so its views are drawn in another task.
+            crate::base::dom::in_next_task(move || state.set(if has_arrived { State::Here } else { State::Failed }));
+        });
+    }
+}
+
+/// Enables the styles of all parts. They load with the page, but do not block it (`index.html`).
+pub fn use_styles() {
+    let styles = crate::base::dom::document().and_then(|page| page.query_selector("link[media='not all']").ok()?);
+    if let Some(styles) = styles {
+        let _ = styles.remove_attribute("media");
+    }
+}
+
+/// A view in a part, or a loading message until the part has loaded.
+pub fn late(view: View) -> AnyView {
+    let parts: Parts = expect_context();
+    let part = match view {
+        View::Author(_) => Part::Author,
+        View::Diagram(_) => Part::Picture,
+        View::Timeline => Part::Timeline,
+        _ => Part::Views,
+    };
+    // Signals that other views read must not change while a view is being drawn.
+    crate::base::dom::after(0, move || parts.fetch(part));
+    live_view(move || match parts.state(part).get() {
+        State::Here => (parts.linker.build)(view.clone()).unwrap_or_else(|| ().into_any()),
+        State::Failed => view! {
+            <div class="late" role="alert">
+                <p>"This part of the page could not be loaded."</p>
+                <button type="button" class="button" on:click=on(move |_| parts.fetch(part))>"Try again"</button>
+            </div>
+        }
+        .into_any(),
+        // The cluster itself takes longer, and the page already says that it is starting.
+        State::Away | State::Coming if matches!(part, Part::Picture | Part::Timeline) => ().into_any(),
+        State::Away | State::Coming => view! {
+            <p class="late" role="status"><span class="spinner" aria-hidden="true"></span>"Loading this part of the page…"</p>
+        }
+        .into_any(),
+    })
+    .into_any()
+}
+
+/// A view that nobody waits for. It appears when something else has loaded its part.
+pub fn once_loaded(view: View) -> AnyView {
+    let parts: Parts = expect_context();
+    live_view(move || (parts.views.get() == State::Here).then(|| late(view.clone()))).into_any()
+}
+
+/// A dialog in the part, which opens when it is created. Its owner handles the close event.
+pub fn opened_dialog() -> NodeRef<leptos::html::Dialog> {
+    let dialog = NodeRef::<leptos::html::Dialog>::new();
+    Effect::new(move |_| {
+        if let Some(dialog) = dialog.get() {
+            // A dialog that was just created is not open yet, and that would be the only error.
+            let _ = dialog.show_modal();
+        }
+    });
+    dialog
+}
+
+/// The container for dialogs.
+#[component]
+pub fn Dialogs() -> impl IntoView {
+    let parts: Parts = expect_context();
+    let dialog = move |dialog| view! { <div class="late-dialog">{late(View::Dialog(dialog))}</div> };
+    live_view(move || parts.dialog.get().map(dialog))
+}

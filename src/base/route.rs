@@ -1,0 +1,263 @@
+//! The addresses of the site, relative to its base path.
+
+/// A page of the site.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Route {
+    /// `/`: a cluster to break, and the ways to everything else.
+    Front,
+    /// `/tour`: the first steps.
+    Tour,
+    /// `/learn`: the tour, the tracks and the notes.
+    Learn,
+    /// `/playground`: the editor beside the cluster.
+    Playground,
+    /// `/docs/SLUG`: the manual, or another document.
+    Document(String),
+    /// `/tracks`: every track.
+    Tracks,
+    /// `/tracks/SLUG`: one track.
+    Track(String),
+    /// `/review`: the questions that are due again.
+    Review,
+    /// `/notes`: every note by section.
+    Notes,
+    /// `/notes/SLUG`: one note.
+    Note(String),
+    /// `/incidents`: the incidents, or the one that the part after `#` names.
+    Incidents,
+    /// `/labs`: every lab by section.
+    Labs,
+    /// `/labs/SLUG`: one lab.
+    Lab(String),
+    /// `/exam`: the mock exam.
+    Exam,
+    /// `/cluster`: the diagram fills the screen.
+    Cluster,
+    /// `/console`: the console fills the screen.
+    Console,
+    /// `/write`: the editor for labs.
+    Write,
+    /// Anything else.
+    NotFound,
+}
+
+/// The beginning of the names of the incidents' sessions.
+pub const INCIDENT: &str = "incidents#";
+
+/// The maximum length of a slug; longer ones cannot exist and cause no request.
+const SLUG_LIMIT: usize = 80;
+
+impl Route {
+    /// Parses a path relative to the base, with or without slashes at its ends and a file extension.
+    pub fn parse(path: &str) -> Self {
+        let path = path.strip_suffix(".html").unwrap_or(path);
+        let mut parts = path.split('/').filter(|part| !part.is_empty() && *part != "index");
+        match (parts.next(), parts.next(), parts.next()) {
+            (None, ..) => Self::Front,
+            (Some("learn"), None, _) => Self::Learn,
+            (Some("playground"), None, _) => Self::Playground,
+            (Some("docs"), Some(slug), None) if is_slug(slug) => Self::Document(slug.to_owned()),
+            (Some("tour"), None, _) => Self::Tour,
+            (Some("tracks"), None, _) => Self::Tracks,
+            (Some("tracks"), Some(slug), None) if is_slug(slug) => Self::Track(slug.to_owned()),
+            (Some("review"), None, _) => Self::Review,
+            (Some("notes"), None, _) => Self::Notes,
+            (Some("notes"), Some(slug), None) if is_slug(slug) => Self::Note(slug.to_owned()),
+            (Some("incidents"), None, _) => Self::Incidents,
+            (Some("labs"), None, _) => Self::Labs,
+            (Some("labs"), Some(slug), None) if is_slug(slug) => Self::Lab(slug.to_owned()),
+            (Some("exam"), None, _) => Self::Exam,
+            (Some("cluster"), None, _) => Self::Cluster,
+            (Some("console"), None, _) => Self::Console,
+            (Some("write"), None, _) => Self::Write,
+            _ => Self::NotFound,
+        }
+    }
+
+    /// Whether the page always has a cluster or its console. The others get the whole width.
+    pub fn has_cluster(&self) -> bool {
+        matches!(
+            self,
+            Self::Front | Self::Tour | Self::Note(_) | Self::Lab(_) | Self::Playground | Self::Cluster | Self::Console
+        )
+    }
+
+    /// The path relative to the base, which ends with a slash.
+    pub fn path(&self) -> String {
+        match self {
+            Self::Front | Self::NotFound => String::new(),
+            Self::Tour => "tour".to_owned(),
+            Self::Learn => "learn".to_owned(),
+            Self::Playground => "playground".to_owned(),
+            Self::Document(slug) => format!("docs/{slug}"),
+            Self::Tracks => "tracks".to_owned(),
+            Self::Track(slug) => format!("tracks/{slug}"),
+            Self::Review => "review".to_owned(),
+            Self::Notes => "notes".to_owned(),
+            Self::Note(slug) => format!("notes/{slug}"),
+            Self::Incidents => "incidents".to_owned(),
+            Self::Labs => "labs".to_owned(),
+            Self::Lab(slug) => format!("labs/{slug}"),
+            Self::Exam => "exam".to_owned(),
+            Self::Cluster => "cluster".to_owned(),
+            Self::Console => "console".to_owned(),
+            Self::Write => "write".to_owned(),
+        }
+    }
+}
+
+/// The first segment of the addresses for embedded pages, below the base.
+const EMBED: &str = "embed";
+
+/// The file that shows any page in a frame, selected by `page=` in its query. Every static host serves this address
+/// unchanged: some do not support addresses without an extension, and others redirect from `.html` and lose the query.
+pub const FRAME: &str = "embed.htm";
+
+/// The name of the lab that an embedded page reads from its address (`src/pages/author/foreign.rs`). It exists only there,
+/// because embedded pages have no access to the visitor's sessions and progress.
+pub const FOREIGN: &str = "foreign";
+
+/// The page that an address below the base embeds in another site's page; `None` for a normal page.
+pub fn embedded<'a>(path: &'a str, query: &'a str) -> Option<&'a str> {
+    if path == FRAME {
+        return Some(parameter(query, "page").unwrap_or_default());
+    }
+    let rest = path.strip_suffix(".html").unwrap_or(path).strip_prefix(EMBED)?;
+    if rest.is_empty() { Some(rest) } else { rest.strip_prefix('/') }
+}
+
+/// The value of a query parameter.
+pub fn parameter<'a>(query: &'a str, name: &str) -> Option<&'a str> {
+    query.split('&').find_map(|part| part.strip_prefix(name)?.strip_prefix('='))
+}
+
+/// The route of an address below the base, for normal and embedded pages. For embedded pages, the default is the
+/// cluster.
+pub fn of_page(path: &str, query: &str) -> Route {
+    match embedded(path, query) {
+        Some("") => Route::Cluster,
+        Some(rest) => match Route::parse(rest) {
+            // The editor stores a draft, so other sites cannot show it.
+            Route::Write => Route::NotFound,
+            Route::Front => Route::Tour,
+            route => route,
+        },
+        None => Route::parse(path),
+    }
+}
+
+/// Whether an address of the front page is meant for the tour, which earlier releases show at `/`.
+pub fn asks_for_tour(query: &str, fragment: &str) -> bool {
+    fragment.starts_with("step-") || parameter(query, "layout").is_some()
+}
+
+/// A slug becomes part of a request's path, so only the characters of a note's file name are allowed.
+pub fn is_slug(text: &str) -> bool {
+    text.len() <= SLUG_LIMIT
+        && !text.starts_with('-')
+        && text.bytes().all(|byte| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-')
+}
+
+/// The part of `pathname` below `base`; `None` if it is elsewhere.
+pub fn below_base<'a>(base: &str, pathname: &'a str) -> Option<&'a str> {
+    match pathname.strip_prefix(base) {
+        Some(rest) => Some(rest),
+        // `/kubarium` is the front page of a site under `/kubarium/`.
+        None => (Some(pathname) == base.strip_suffix('/')).then_some(""),
+    }
+}
+
+/// The directory of a document's base address, which always ends with a slash.
+pub fn directory(pathname: &str) -> String {
+    match pathname.rfind('/') {
+        Some(end) => pathname[..=end].to_owned(),
+        None => "/".to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn check(path: &str, expected: &Route) {
+        assert_eq!(&Route::parse(path), expected, "{path:?}");
+    }
+
+    #[test]
+    fn every_route_has_an_address() {
+        check("", &Route::Front);
+        check("/", &Route::Front);
+        check("index.html", &Route::Front);
+        check("tracks/cka", &Route::Track("cka".into()));
+        check("notes", &Route::Notes);
+        check("notes/", &Route::Notes);
+        check("notes/etcd", &Route::Note("etcd".into()));
+        check("notes/kube-apiserver/index.html", &Route::Note("kube-apiserver".into()));
+        check("incidents", &Route::Incidents);
+        check("labs/", &Route::Labs);
+        check("labs/first-steps", &Route::Lab("first-steps".into()));
+        check("labs/first-steps.html", &Route::Lab("first-steps".into()));
+        check("exam", &Route::Exam);
+        check("cluster", &Route::Cluster);
+        check("console/", &Route::Console);
+        check("write.html", &Route::Write);
+    }
+
+    #[test]
+    fn each_page_of_the_site_has_a_route() {
+        for page in &lesson::site::PAGES {
+            assert_eq!(Route::parse(page.path).path(), page.path);
+        }
+    }
+
+    #[test]
+    fn invalid_names_are_not_found() {
+        for path in
+            ["nowhere", "notes/a/b", "notes/..", "notes/%2e%2e", "notes/Etcd", "notes/-x", "labs/A", "cluster/extra"]
+        {
+            check(path, &Route::NotFound);
+        }
+        check(&format!("notes/{}", "a".repeat(SLUG_LIMIT + 1)), &Route::NotFound);
+    }
+
+    #[test]
+    fn a_path_can_be_parsed_again() {
+        let note = Route::Note("etcd-backup".into());
+        let lab = Route::Lab("first-steps".into());
+        for route in [Route::Tour, Route::Notes, note, Route::Labs, lab, Route::Cluster, Route::Console] {
+            check(&route.path(), &route);
+        }
+    }
+
+    #[test]
+    fn embedded_pages_have_the_same_routes_and_start_with_the_cluster() {
+        let check = |address: &str, expected: Route| {
+            let (path, query) = address.split_once('?').unwrap_or((address, ""));
+            assert_eq!((embedded(path, query).is_some(), of_page(path, query)), (true, expected), "{address:?}");
+        };
+        check("embed", Route::Cluster);
+        check("embed/", Route::Cluster);
+        check("embed.html?console", Route::Cluster);
+        check("embed/console", Route::Console);
+        check("embed/labs/first-steps", Route::Lab("first-steps".into()));
+        check("embed/labs/first-steps.html", Route::Lab("first-steps".into()));
+        check("embed/nowhere", Route::NotFound);
+        check("embed.htm?page=write", Route::NotFound);
+        check("embed.htm", Route::Cluster);
+        check("embed.htm?console&pages=notes", Route::Cluster);
+        check("embed.htm?theme=dark&page=labs/first-steps", Route::Lab("first-steps".into()));
+        check("embed.htm?page=labs/First%20steps", Route::NotFound);
+        assert_eq!((embedded("embedded", ""), of_page("embedded", "")), (None, Route::NotFound));
+        assert_eq!((embedded("", "page=labs"), of_page("", "page=labs")), (None, Route::Front));
+    }
+
+    #[test]
+    fn the_base_can_be_any_directory() {
+        assert_eq!(below_base("/", "/notes/etcd"), Some("notes/etcd"));
+        assert_eq!(below_base("/kubarium/", "/kubarium/notes"), Some("notes"));
+        assert_eq!(below_base("/kubarium/", "/kubarium"), Some(""));
+        assert_eq!(below_base("/kubarium/", "/other"), None);
+        assert_eq!(directory("/kubarium/index.html"), "/kubarium/");
+        assert_eq!(directory("/"), "/");
+    }
+}

@@ -1,0 +1,126 @@
+//! Embedding in other pages: handles requests in the address, and notifies the outer page of events.
+//!
+//! `docs/embed.md` describes both sides; `npm/elements.js` is the outer side.
+
+use crate::base::{
+    dom::{self, random_seed},
+    reactive::RwSignal,
+    route::{Route, parameter},
+    router::{Router, query},
+    theme,
+};
+use crate::link::world_link::{Notice, WorldLink};
+use protocol::{Nodes, Session, Setup};
+use web_sys::MessageEvent;
+
+/// An event for the outer page.
+#[derive(Clone, Copy)]
+pub enum Event {
+    /// The page's code is running.
+    Loaded,
+    /// A cluster has started.
+    Ready,
+    /// The goal of the lab is reached.
+    Solved,
+    /// The page in the address does not exist.
+    Missing,
+    /// The page accepts commands (`src/pages/author/remote.rs`).
+    Listening,
+}
+
+/// Notifies the outer page, if there is one. The message contains nothing confidential, because any page can receive
+/// it.
+pub fn tell(router: Router, event: Event) {
+    if !router.embedded {
+        return;
+    }
+    let event = match event {
+        Event::Loaded => "loaded",
+        Event::Ready => "ready",
+        Event::Solved => "solved",
+        Event::Missing => "missing",
+        Event::Listening => "listening",
+    };
+    // A slug needs no escaping.
+    let name = match router.route.get_untracked() {
+        Route::Lab(slug) => slug,
+        _ => String::new(),
+    };
+    let message = format!("{{\"type\":\"kubarium-{event}\",\"version\":1,\"name\":\"{name}\"}}");
+    if let (Some(parent), Ok(message)) =
+        (dom::window().and_then(|window| window.parent().ok().flatten()), js_sys::JSON::parse(&message))
+    {
+        // This only fails if the target is not a valid origin.
+        let _ = parent.post_message(&message, "*");
+    }
+}
+
+/// Handles the requests in the address, and later ones of the outer page. Returns whether that page has asked to run
+/// commands.
+pub fn start(router: Router, world: WorldLink) -> RwSignal<bool> {
+    let query = query();
+    let remote = RwSignal::new(false);
+    query.split('&').for_each(theme::ask);
+    if let Some(window) = dom::window() {
+        dom::listen(&window, "message", move |event: MessageEvent| match event.data().as_string() {
+            Some(word) if word == "listen" && !remote.get_untracked() => remote.set(true),
+            Some(word) => theme::ask(&word),
+            None => {}
+        });
+    }
+    if let Some(name) = parameter(&query, "world") {
+        let opened = setup_of(name, parameter(&query, "workers")).and_then(|setup| {
+            let session = Session::fresh(random_seed(), setup);
+            session.check()?;
+            world.open_session(session);
+            Ok(())
+        });
+        if let Err(reason) = opened {
+            let text = format!("This is not the cluster that the page requested: {reason}.");
+            world.notice.set(Some(Notice { text, offer: None }));
+        }
+    }
+    tell(router, Event::Loaded);
+    remote
+}
+
+/// The world with this name in an address, with the number of workers if it has nodes.
+fn setup_of(name: &str, workers: Option<&str>) -> Result<Setup, String> {
+    // An invalid number is replaced with one that sessions reject.
+    let nodes =
+        |nodes: Nodes| Nodes { workers: workers.map_or(nodes.workers, |text| text.parse().unwrap_or(0)), ..nodes };
+    Ok(match name {
+        "etcd" => Setup::Etcd { members: 3 },
+        "etcd-1" => Setup::Etcd { members: 1 },
+        "etcd-5" => Setup::Etcd { members: 5 },
+        "machine" => Setup::Bare,
+        "control-plane" => Setup::ControlPlane,
+        "kubernetes" => Setup::Kubernetes(nodes(Nodes::FEW)),
+        "at-work" => Setup::AtWork(nodes(Nodes::FEW)),
+        "ha" => Setup::Kubernetes(nodes(Nodes::HIGHLY_AVAILABLE)),
+        "nodes" => Setup::BareNodes(nodes(Nodes::FEW)),
+        "ha-nodes" => Setup::BareNodes(nodes(Nodes::HIGHLY_AVAILABLE)),
+        _ => return Err(format!("there is no world “{name}”")),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::setup_of;
+    use protocol::{Nodes, Setup};
+
+    #[test]
+    fn an_address_selects_the_world_and_its_workers() {
+        let kubernetes = |workers| Ok(Setup::Kubernetes(Nodes { control_planes: 1, workers }));
+        for (name, workers, expected) in [
+            ("etcd", None, Ok(Setup::Etcd { members: 3 })),
+            ("kubernetes", None, kubernetes(2)),
+            ("at-work", None, Ok(Setup::AtWork(Nodes::FEW))),
+            ("kubernetes", Some("5"), kubernetes(5)),
+            ("kubernetes", Some("many"), kubernetes(0)),
+            ("Kubernetes", None, Err("there is no world “Kubernetes”".to_owned())),
+        ] {
+            assert_eq!(setup_of(name, workers), expected, "{name} {workers:?}");
+        }
+    }
+}

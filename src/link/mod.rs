@@ -1,0 +1,9 @@
+//! The links to everything outside of the page: the world's worker, what the browser stores, the site's index, and the
+//! page around an embedded one.
+
+pub mod catalog;
+pub mod embed;
+pub mod library;
+pub mod progress;
+pub mod session;
+pub mod world_link;

@@ -1,0 +1,160 @@
+//! What the learner has read and answered. Labs have a record of their own (`Progress`), whose format earlier
+//! releases insist on.
+
+use crate::base::{route::is_slug, storage};
+
+/// The key in the browser's storage.
+pub const KEY: &str = "kubarium.learning";
+/// The first line of the record. In a progress file, it follows the labs.
+pub const HEAD: &str = "kubarium-learning 1";
+/// After how many days a question comes back: after a wrong answer, and after each right one.
+const INTERVALS: [u32; 4] = [1, 3, 7, 21];
+/// The most items of a list. The site has far fewer steps and questions.
+const ITEMS_MAX: usize = 1_000;
+
+/// The whole record.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Record {
+    /// The track that the learner follows; empty if there is none.
+    pub track: String,
+    /// The path and the title of the note or lab that was open last.
+    pub last: Option<(String, String)>,
+    /// The ids of the finished steps, except for labs.
+    pub done: Vec<String>,
+    pub cards: Vec<Card>,
+}
+
+/// A question that was answered wrongly.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Card {
+    pub note: String,
+    /// The hash of the question's text.
+    pub question: u32,
+    /// How often it has been answered correctly since.
+    streak: usize,
+    /// The [day](today) on which it comes back.
+    pub due: u32,
+}
+
+/// The days since 1970 in the learner's time zone.
+pub fn today() -> u32 {
+    let now = js_sys::Date::new_0();
+    ((now.get_time() - now.get_timezone_offset() * 60_000.0) / 86_400_000.0) as u32
+}
+
+impl Record {
+    /// The stored record.
+    pub fn read() -> Self {
+        let mut record = Self::default();
+        record.merge(&storage::read(KEY).unwrap_or_default());
+        record
+    }
+
+    /// Changes the stored record. It is read anew each time, because other tabs also write it.
+    pub fn change(change: impl FnOnce(&mut Self)) {
+        let mut record = Self::read();
+        change(&mut record);
+        storage::write(KEY, &record.to_text());
+    }
+
+    /// Marks a step as finished.
+    pub fn finish(&mut self, step: &str) {
+        if self.done.len() < ITEMS_MAX && !self.done.iter().any(|done| done == step) {
+            self.done.push(step.to_owned());
+        }
+    }
+
+    /// Records the first answer to a question. Returns the days until it comes back, if the answer has decided that.
+    pub fn answer(&mut self, note: &str, question: u32, is_right: bool, today: u32) -> Option<u32> {
+        let known = self.cards.iter().position(|card| card.note == note && card.question == question);
+        let streak = match known {
+            _ if !is_right => 0,
+            // An early answer does not show that it is remembered.
+            Some(at) if self.cards[at].due <= today => self.cards[at].streak + 1,
+            _ => return None,
+        };
+        if let Some(at) = known {
+            self.cards.remove(at);
+        }
+        let days = *INTERVALS.get(streak)?;
+        self.cards.push(Card { note: note.to_owned(), question, streak, due: today + days });
+        Some(days)
+    }
+
+    /// The questions that are due.
+    pub fn due(&self, today: u32) -> impl Iterator<Item = &Card> {
+        self.cards.iter().filter(move |card| card.due <= today)
+    }
+
+    /// The record as it is stored and exported.
+    pub fn to_text(&self) -> String {
+        let mut lines = vec![HEAD.to_owned()];
+        lines.extend((!self.track.is_empty()).then(|| format!("track {}", self.track)));
+        lines.extend(self.last.iter().map(|(path, title)| format!("last {path} {title}")));
+        lines.extend(self.done.iter().map(|step| format!("done {step}")));
+        let card = |card: &Card| format!("review {} {} {} {}", card.note, card.question, card.streak, card.due);
+        lines.extend(self.cards.iter().map(card));
+        lines.join("\n") + "\n"
+    }
+
+    /// Adds what a text has and this record lacks. The text is untrusted; lines that make no sense are skipped.
+    pub fn merge(&mut self, text: &str) {
+        for line in text.lines() {
+            self.merge_line(line.trim());
+        }
+    }
+
+    fn merge_line(&mut self, line: &str) -> Option<()> {
+        let is_path = |path: &str| path.split_once('/').is_some_and(|(a, b)| !a.is_empty() && is_slug(a) && is_slug(b));
+        match line.split_once(' ')? {
+            ("track", slug) if self.track.is_empty() && is_slug(slug) => slug.clone_into(&mut self.track),
+            ("last", rest) if self.last.is_none() => {
+                let (path, title) = rest.split_once(' ').filter(|(path, _)| is_path(path))?;
+                self.last = Some((path.to_owned(), title.to_owned()));
+            }
+            ("done", step) if is_path(step) => self.finish(step),
+            ("review", rest) if self.cards.len() < ITEMS_MAX => {
+                let mut words = rest.split(' ');
+                let note = words.next().filter(|note| is_slug(note))?.to_owned();
+                let mut number = || words.next()?.parse::<u32>().ok();
+                let (question, streak, due) = (number()?, (number()? as usize).min(INTERVALS.len()), number()?);
+                if !self.cards.iter().any(|card| card.note == note && card.question == question) {
+                    self.cards.push(Card { note, question, streak, due });
+                }
+            }
+            _ => {}
+        }
+        Some(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_wrong_answer_comes_back_after_growing_intervals() {
+        let mut record = Record::default();
+        let mut answer = |is_right, day| record.answer("pods", 7, is_right, day);
+        assert_eq!(answer(true, 0), None);
+        assert_eq!(answer(false, 0), Some(1));
+        assert_eq!(answer(true, 0), None, "it is not due yet");
+        assert_eq!(answer(true, 1), Some(3));
+        assert_eq!(answer(false, 4), Some(1), "a mistake starts over");
+        assert_eq!([5, 8, 15, 36].map(|day| answer(true, day)), [Some(3), Some(7), Some(21), None]);
+        assert_eq!(record.cards, []);
+    }
+
+    #[test]
+    fn a_record_can_be_read_again_and_other_lines_are_skipped() {
+        let text =
+            "kubarium-learning 1\ntrack cka\nlast notes/pods Pods and more\ndone notes/pods\nreview pods 7 1 20\n";
+        let mut record = Record::default();
+        record.merge(
+            "last //elsewhere Title\nlast /elsewhere Title\ndone <b>\nreview ../x 1 1 1\nreview pods 7 x 1\nnew a",
+        );
+        assert_eq!(record, Record::default());
+        record.merge(&text.repeat(2));
+        assert_eq!(record.to_text(), text);
+    }
+}

@@ -1,0 +1,347 @@
+//! The session as the browser stores it: a seed and an input log, as text with a limited size.
+
+use base64::{
+    Engine,
+    engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
+};
+use protocol::{CommandState, CommandView, Ended, Logged, MadeUp, Nodes, SESSION_LIMITS, Session, Setup};
+
+/// The cluster of the tour, which is also the default for pages.
+pub const TOUR: Setup = Setup::Serving(Nodes::FEW);
+
+/// The Playground's cluster, which shows nothing but your application.
+pub const EMPTY: Setup = Setup::Kubernetes(Nodes::FEW);
+
+/// The prefix of the part after `#` in an address with a session.
+pub const LINK: &str = "s=";
+/// Longer links are damaged by some mail and chat programs.
+pub const LINK_BYTES: usize = 48_000;
+
+/// Encodes a session as the part of an address after `#`.
+///
+/// # Errors
+/// If it is too large for a link.
+pub fn to_link(session: &Session) -> Result<String, String> {
+    let text = URL_SAFE_NO_PAD.encode(protocol::encode(session)?);
+    if text.len() > LINK_BYTES {
+        return Err(format!("this session is too long for one ({} kB)", text.len() / 1000));
+    }
+    Ok(format!("{LINK}{text}"))
+}
+
+/// Decodes a session from the text after [`LINK`] in an address, which is untrusted input.
+///
+/// # Errors
+/// See [`from_text`].
+pub fn from_link(text: &str) -> Result<Session, String> {
+    if text.len() > LINK_BYTES {
+        return Err(format!("it is longer than {} kB", LINK_BYTES / 1000));
+    }
+    let bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| "it is not a stored session at all".to_owned())?;
+    Session::read(&bytes)
+}
+
+/// Encodes a session as text for storage.
+///
+/// # Errors
+/// If the session cannot be encoded.
+pub fn to_text(session: &Session) -> Result<String, String> {
+    Ok(STANDARD.encode(protocol::encode(session)?))
+}
+
+/// Decodes a session from stored text, which is untrusted input.
+///
+/// # Errors
+/// Describes why the world cannot accept the session.
+pub fn from_text(text: &str) -> Result<Session, String> {
+    if text.len() / 4 * 3 > SESSION_LIMITS.bytes {
+        return Err(format!("it is larger than {} bytes", SESSION_LIMITS.bytes));
+    }
+    // Links use an alphabet with two different characters, and no padding.
+    let bytes = STANDARD.decode(text.trim()).or_else(|_| URL_SAFE_NO_PAD.decode(text.trim()));
+    let bytes = bytes.map_err(|_| "it is not a stored session at all".to_owned())?;
+    Session::read(&bytes)
+}
+
+/// The initial number of members in a session's world.
+pub fn members_at_first(session: &Session) -> u8 {
+    match (&session.lab, session.setup) {
+        (Some(lab), _) => lab.kubernetes.map_or(lab.members, |nodes| nodes.control_planes),
+        (None, Setup::Etcd { members }) => members,
+        (None, Setup::Bare) => 0,
+        (None, Setup::ControlPlane) => 1,
+        (None, Setup::Kubernetes(nodes) | Setup::BareNodes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes)) => {
+            nodes.control_planes
+        }
+    }
+}
+
+/// The session that is being recorded.
+pub struct Record {
+    session: Session,
+    /// The world time when it was opened.
+    opened_at: u64,
+    /// An upper estimate of the encoded size.
+    bytes: usize,
+    full: bool,
+}
+
+impl Record {
+    /// Continues a session.
+    pub fn of(session: Session) -> Self {
+        let names = session.names.iter().map(|name| 15 + name.owner.len() + name.name.len());
+        let bytes = session.log.iter().map(cost).chain(names).sum::<usize>() + 20 * session.ended.len();
+        Self { opened_at: session.now, session, bytes, full: false }
+    }
+
+    /// Removes the last input: the session then ends at the time before it. Does nothing if there are no inputs.
+    pub fn undo(&mut self) {
+        if let Some(last) = self.session.log.pop() {
+            self.bytes -= cost(&last);
+            self.full = false;
+            self.session.cut(self.session.log.len(), last.at);
+            self.opened_at = last.at;
+        }
+    }
+
+    /// Whether its world has begun on this page.
+    pub fn is_new(&self) -> bool {
+        self.opened_at == 0
+    }
+
+    pub fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// Whether later inputs are missing, because a limit was reached.
+    pub fn is_full(&self) -> bool {
+        self.full
+    }
+
+    /// Whether an input would be added.
+    pub fn has_room_for(&self, logged: &Logged) -> bool {
+        !self.full && self.bytes + cost(logged) <= SESSION_LIMITS.bytes
+    }
+
+    /// Adds an input. Once a limit is reached, nothing more is added, because a log with a gap would replay
+    /// differently. Returns whether this call has reached the limit.
+    pub fn add(&mut self, logged: Logged) -> bool {
+        if self.full {
+            return false;
+        }
+        let cost = cost(&logged);
+        if self.bytes + cost > SESSION_LIMITS.bytes
+            || self.session.log.len() >= SESSION_LIMITS.inputs
+            || logged.at > SESSION_LIMITS.now
+        {
+            self.full = true;
+            return true;
+        }
+        self.bytes += cost;
+        self.session.now = self.session.now.max(logged.at);
+        self.session.log.push(logged);
+        false
+    }
+
+    /// Records that a command has ended. Commands that had ended when the session was opened are already recorded.
+    pub fn end(&mut self, command: &CommandView) {
+        let CommandState::Ended { code, at, digest } = command.state else { return };
+        let ended = Ended { terminal: command.terminal, at, code, digest };
+        let room = !self.full && self.session.ended.len() < SESSION_LIMITS.inputs;
+        if room && at > self.opened_at {
+            self.session.ended.push(ended);
+            self.bytes += 20;
+        }
+    }
+
+    /// Records a generated name that was typed.
+    pub fn name(&mut self, name: MadeUp) {
+        let room = !self.full && self.session.names.len() < SESSION_LIMITS.inputs;
+        if room && !self.session.names.contains(&name) {
+            self.bytes += 15 + name.owner.len() + name.name.len();
+            self.session.names.push(name);
+        }
+    }
+
+    /// Updates the world time. A full record is not updated, because later inputs are missing.
+    pub fn advance(&mut self, now: u64) {
+        if !self.full {
+            self.session.now = self.session.now.max(now.min(SESSION_LIMITS.now));
+        }
+    }
+}
+
+/// The maximum encoded size of an input: its text, the two numbers before it, and their lengths.
+fn cost(logged: &Logged) -> usize {
+    use protocol::Input;
+    32 + match &logged.input {
+        Input::Submit { text, .. } => text.len(),
+        Input::Keys { keys, .. } => keys.len(),
+        Input::Fault { component, .. } => component.len(),
+        Input::Traffic { namespace, service, .. } | Input::TrafficRate { namespace, service, .. } => {
+            namespace.len() + service.len()
+        }
+        Input::Files(parcel) => parcel.files.iter().fold(parcel.gzip.0.len(), |sum, file| sum + file.path.len() + 10),
+        Input::Fetched { address, gzip } => address.len() + gzip.0.len(),
+        Input::Outside(message) => message.len(),
+        Input::Interrupt { .. }
+        | Input::EndOfInput { .. }
+        | Input::Drop { .. }
+        | Input::Delay { .. }
+        | Input::OpenTerminal { .. }
+        | Input::CloseTerminal { .. }
+        | Input::Resize { .. } => 0,
+    }
+}
+
+/// What people call a world.
+pub fn kind(setup: Setup) -> &'static str {
+    match setup {
+        Setup::Etcd { members: 1 } => "One etcd member",
+        Setup::Etcd { members: 5 } => "Five etcd members",
+        Setup::Etcd { .. } => "Three etcd members",
+        Setup::Bare => "A bare machine",
+        Setup::ControlPlane => "A kubeadm control plane",
+        Setup::BareNodes(_) => "Bare nodes",
+        _ => "Kubernetes",
+    }
+}
+
+/// The first name of a session in the library.
+pub fn name(session: &Session) -> String {
+    session.lab.as_ref().map_or_else(|| kind(session.setup).to_owned(), |lab| lab.name.clone())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use protocol::{Input, LabSetup, Nodes, Setup, TerminalId};
+
+    fn submit(at: u64, text: &str) -> Logged {
+        Logged { at, input: Input::Submit { terminal: TerminalId(0), text: text.into() } }
+    }
+
+    #[test]
+    fn a_session_can_be_stored_and_read() {
+        let mut record = Record::of(Session::fresh(7, Setup::Bare));
+        assert!(!record.add(submit(5, "etcdctl put a b")));
+        record.advance(9);
+        let text = to_text(record.session()).expect("plain data can be written");
+        assert_eq!(from_text(&text).as_ref(), Ok(record.session()));
+    }
+
+    #[test]
+    fn a_session_can_be_shared_as_a_link() {
+        let mut record = Record::of(Session::fresh(u64::MAX, Setup::default()));
+        record.add(submit(5, "etcdctl put greeting '¿?~ÿ>'"));
+        let link = to_link(record.session()).expect("it is short");
+        assert!(link.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"=-_".contains(&byte)), "{link}");
+        assert_eq!(link.strip_prefix(LINK).map(from_link), Some(Ok(record.session().clone())));
+        check_not("A".repeat(LINK_BYTES + 1).as_str(), from_link, "longer than");
+        check_not("%20", from_link, "not a stored session");
+        check_not("AAAA", from_link, "another version");
+        record.add(submit(6, &"x".repeat(LINK_BYTES)));
+        assert!(to_link(record.session()).is_err_and(|reason| reason.contains("too long")));
+    }
+
+    fn check_refused(text: &str, part: &str) {
+        check_not(text, from_text, part);
+    }
+
+    fn check_not(text: &str, read: fn(&str) -> Result<Session, String>, part: &str) {
+        let found = read(text);
+        assert!(found.as_ref().is_err_and(|error| error.contains(part)), "{found:?} does not say {part:?}");
+    }
+
+    #[test]
+    fn invalid_sessions_are_rejected_with_a_reason() {
+        check_refused("{\"not\": \"base64\"}", "not a stored session");
+        check_refused(&STANDARD.encode([0xff; 40]), "another version");
+        let cut = protocol::encode(&Session::fresh(1, Setup::default())).expect("plain data can be written");
+        check_refused(&STANDARD.encode(&cut[..3]), "cut short");
+        check_refused(&"A".repeat(SESSION_LIMITS.bytes * 2), "larger than");
+        let mut session = Session::fresh(1, Setup::default());
+        session.version = 9;
+        check_refused(&to_text(&session).expect("plain data can be written"), "another version");
+    }
+
+    #[test]
+    fn a_full_record_reports_its_limit_once() {
+        let mut record = Record::of(Session::fresh(1, Setup::default()));
+        let long = "x".repeat(SESSION_LIMITS.bytes / 2);
+        assert!(!record.add(submit(1, &long)));
+        assert!(record.add(submit(2, &long)));
+        assert!(!record.add(submit(3, "small")), "a gap would replay another story");
+        record.advance(100);
+        assert_eq!(record.session().log.len(), 1);
+        assert_eq!(record.session().now, 1);
+        assert_eq!(record.session().check(), Ok(()));
+    }
+
+    #[test]
+    fn undo_restores_the_previous_session() {
+        let mut record =
+            Record::of(Session::of_lab(1, LabSetup { name: "first".into(), members: 3, ..LabSetup::default() }));
+        record.add(submit(5, "etcdctl put a b"));
+        let before = Session { now: 9, ..record.session().clone() };
+        record.add(submit(9, "etcdctl del a"));
+        record.advance(20);
+        record.undo();
+        assert_eq!(*record.session(), before);
+        record.undo();
+        record.undo();
+        assert_eq!((record.session().log.len(), record.session().now), (0, 5));
+    }
+
+    #[test]
+    fn a_record_contains_results_and_typed_generated_names() {
+        let command = |at| CommandView {
+            has_messages: false,
+            id: 1,
+            terminal: TerminalId(0),
+            text: "etcdctl get a".into(),
+            state: CommandState::Ended { code: 1, at, digest: 7 },
+            started_at: 3,
+        };
+        let mut record = Record::of(Session::fresh(1, Setup::default()));
+        record.add(submit(5, "etcdctl get a"));
+        record.end(&command(6));
+        let name = MadeUp { owner: "web-".into(), ordinal: 2, name: "x8k2p".into() };
+        record.name(name.clone());
+        record.name(name.clone());
+        record.advance(9);
+        let stored =
+            from_text(&to_text(record.session()).expect("plain data can be written")).expect("it is a session");
+        assert_eq!(stored.ended, [Ended { terminal: TerminalId(0), at: 6, code: 1, digest: 7 }]);
+        assert_eq!(stored.names, [name]);
+        let mut again = Record::of(stored);
+        again.end(&command(6));
+        again.end(&command(12));
+        assert_eq!(again.session().ended.len(), 2, "the page hears of all commands again after a reload");
+        again.undo();
+        assert_eq!(again.session().ended.len(), 0);
+    }
+
+    fn check_members(session: &Session, expected: u8) {
+        assert_eq!(members_at_first(session), expected, "{session:?}");
+    }
+
+    #[test]
+    fn the_setup_determines_the_initial_number_of_members() {
+        let own = |setup| Session::fresh(1, setup);
+        check_members(&own(Setup::Etcd { members: 5 }), 5);
+        check_members(&own(Setup::Bare), 0);
+        check_members(&own(Setup::ControlPlane), 1);
+        check_members(&own(Setup::Kubernetes(Nodes::FEW)), 1);
+        check_members(&own(Setup::Kubernetes(Nodes::HIGHLY_AVAILABLE)), 3);
+        let lab = LabSetup { members: 1, ..LabSetup::default() };
+        check_members(&Session::of_lab(1, lab), 1);
+    }
+
+    #[test]
+    fn the_clock_of_a_record_stays_within_the_limit() {
+        let mut record = Record::of(Session::fresh(1, Setup::default()));
+        record.advance(u64::MAX);
+        assert_eq!(record.session().check(), Ok(()));
+    }
+}

@@ -1,0 +1,91 @@
+//! The past of the world as known to the page, and the requests that the front page sends to its Service.
+
+use super::{Phase, WorldLink};
+use crate::base::reactive::{Effect, Memo, RwSignal};
+use leptos::prelude::WithValue;
+use protocol::objects::Packed;
+use protocol::timeline::{NAMESPACE, SERVICE, Timeline, TimelineRequest};
+use protocol::{Frame, Input, Setup, ToWorld, WireKind, WireMessage};
+
+/// The number of messages that are kept.
+const MESSAGES: usize = 40;
+
+/// The signals for the timeline; a handle that can be copied.
+#[derive(Clone, Copy, Default)]
+pub struct History {
+    pub report: RwSignal<Packed<Timeline>>,
+    /// The time that the views show instead of the present.
+    pub looked_at: RwSignal<Option<u64>>,
+    /// The latest messages other than heartbeats, oldest first.
+    pub messages: RwSignal<Vec<WireMessage>>,
+    /// The commands that the stories of the front page have given.
+    pub told: RwSignal<Vec<String>>,
+    /// Whether the worker has the code with which pods answer requests.
+    pub(super) can_serve: RwSignal<bool>,
+    /// Whether the front page has started traffic in this world.
+    has_visitors: RwSignal<bool>,
+}
+
+impl History {
+    pub(super) fn forget(self) {
+        self.report.set(Packed::default());
+        self.looked_at.set(None);
+        self.messages.update(Vec::clear);
+        self.has_visitors.set(false);
+    }
+
+    pub(super) fn observe(self, frame: &Frame) {
+        let is_news = |message: &&WireMessage| !matches!(message.kind, WireKind::Heartbeat | WireKind::HeartbeatAnswer);
+        let news: Vec<_> = frame.wire.iter().rev().filter(is_news).take(MESSAGES).collect();
+        if !news.is_empty() {
+            self.messages.update(|kept| {
+                kept.extend(news.into_iter().rev().cloned());
+                kept.drain(..kept.len().saturating_sub(MESSAGES));
+            });
+        }
+    }
+}
+
+impl WorldLink {
+    /// Sends a request about the timeline.
+    pub fn timeline(self, request: TimelineRequest) {
+        self.send(&ToWorld::Timeline(request));
+    }
+
+    /// Makes the views show an earlier time, or the present.
+    pub fn look_at(self, at: Option<u64>) {
+        self.end_story();
+        if self.history.looked_at.get_untracked() != at {
+            self.history.looked_at.set(at);
+            self.timeline(TimelineRequest::LookAt(at));
+        }
+    }
+
+    /// Starts or ends the front page's traffic.
+    pub fn send_visitors(self, is_on: bool) {
+        self.history.has_visitors.set(is_on);
+        self.send(&ToWorld::Input(Input::Traffic { namespace: NAMESPACE.into(), service: SERVICE.into(), is_on }));
+    }
+
+    /// Sends traffic to an untouched cluster while `is_wanted`. It begins once the pods can answer, because the world
+    /// would stand still, and keep a first command waiting, while their code loads.
+    pub fn welcome_visitors(self, is_wanted: Memo<bool>) {
+        Effect::new(move |_| {
+            let (is_wanted, has_visitors) = (is_wanted.get(), self.history.has_visitors.get_untracked());
+            if self.phase.get() != Phase::Ready || is_wanted == has_visitors {
+                return;
+            }
+            // A command that was typed while the code was loading does not count.
+            let is_new = !self.is_touched() || self.inner.with_value(|inner| inner.keeper.record.is_new());
+            if !is_wanted {
+                self.send_visitors(false);
+            } else if is_new && matches!(self.setup(), Setup::Serving(_)) {
+                if self.history.can_serve.get() {
+                    self.send_visitors(true);
+                } else {
+                    self.inner.with_value(|inner| inner.worker.iter().for_each(super::WorldWorker::fetch_servers));
+                }
+            }
+        });
+    }
+}

@@ -1,0 +1,75 @@
+//! The cluster's internals as known to the page; updated while a view shows them.
+
+use crate::base::{dom, reactive::RwSignal};
+use protocol::objects::{ObjectsQuery, ObjectsView, Packed};
+use protocol::{Debrief, Inside, KeysView, RaftView, Subscription, WatchView, Why};
+
+/// The signals for the views of the internals; a handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct InsideSignals {
+    /// The current subscription.
+    pub subscription: RwSignal<Subscription>,
+    /// Whether the browser shows something else, so that the views need not draw.
+    pub is_page_hidden: RwSignal<bool>,
+    pub raft: RwSignal<RaftView>,
+    pub keys: RwSignal<KeysView>,
+    pub objects: RwSignal<Packed<ObjectsView>>,
+    /// What the tab Objects and the live figures ask for.
+    pub objects_query: RwSignal<ObjectsQuery>,
+    /// The number of live figures on the page.
+    pub figures: RwSignal<usize>,
+    /// Whether the next panel of an object opens with its causes.
+    pub asks_why: RwSignal<bool>,
+    /// The latest chain of causes.
+    pub why: RwSignal<Option<Why>>,
+    /// The latest account of a lab.
+    pub debrief: RwSignal<Option<Debrief>>,
+    pub watches: RwSignal<Vec<WatchView>>,
+    /// The result of the last input that affected a message; empty if there was none.
+    pub outcome: RwSignal<String>,
+}
+
+impl InsideSignals {
+    pub fn new() -> Self {
+        let is_page_hidden = RwSignal::new(dom::document().is_some_and(|page| page.hidden()));
+        if let Some(page) = dom::document() {
+            dom::listen(&page.clone(), "visibilitychange", move |_: web_sys::Event| is_page_hidden.set(page.hidden()));
+        }
+        Self {
+            is_page_hidden,
+            subscription: RwSignal::default(),
+            raft: RwSignal::default(),
+            keys: RwSignal::default(),
+            objects: RwSignal::default(),
+            objects_query: RwSignal::default(),
+            figures: RwSignal::default(),
+            asks_why: RwSignal::default(),
+            why: RwSignal::default(),
+            debrief: RwSignal::default(),
+            watches: RwSignal::default(),
+            outcome: RwSignal::default(),
+        }
+    }
+
+    pub fn take(self, inside: Inside) {
+        match inside {
+            Inside::Raft(view) => self.raft.set(view),
+            Inside::Keys(view) => self.keys.set(view),
+            Inside::Objects(view) => self.objects.set(view),
+            Inside::Watches(watches) => self.watches.set(watches),
+            Inside::Outcome(words) => self.outcome.set(words),
+        }
+    }
+
+    /// Resets the signals for a new world.
+    pub fn forget(self) {
+        self.raft.set(RaftView::default());
+        self.keys.set(KeysView::default());
+        self.objects.set(Packed::default());
+        self.objects_query.set(ObjectsQuery::default());
+        self.why.set(None);
+        self.debrief.set(None);
+        self.watches.set(Vec::new());
+        self.outcome.set(String::new());
+    }
+}

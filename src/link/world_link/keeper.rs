@@ -1,0 +1,128 @@
+//! The current session, with its place in the library.
+
+use crate::base::dom::random_seed;
+use crate::link::{
+    library::{Draft, Entry, Origin, heads},
+    session::{self, Record},
+};
+use protocol::{Digest, Frame, Input, Session, Setup, TerminalId};
+
+/// How far a session is from being stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Standing {
+    /// Only its head is known, until the library has answered.
+    Awaited,
+    /// It comes from a link or a file, and is only stored once it has opened.
+    OnTrial,
+    Current,
+}
+
+pub struct Keeper {
+    pub record: Record,
+    pub entry: Entry,
+    /// See [`Draft::base`].
+    pub base: Option<Digest>,
+    pub standing: Standing,
+}
+
+impl Keeper {
+    pub fn new(entry: Entry, session: Session, standing: Standing) -> Self {
+        Self { record: Record::of(session), entry, base: None, standing }
+    }
+
+    /// A session that is not in the library yet.
+    pub fn unstored(session: Session, origin: Origin) -> Self {
+        let standing = if origin == Origin::Opened { Standing::OnTrial } else { Standing::Current };
+        Self::new(Entry::new(None, session::name(&session), origin), session, standing)
+    }
+
+    /// The session of the head under this key, or else a new one with the world `first`.
+    pub fn of_head(key: &str, first: Setup) -> Self {
+        match heads::read(key) {
+            Some((entry, head)) => Self::new(entry, head, Standing::Awaited),
+            None => Self::unstored(Session::fresh(random_seed(), first), Origin::Own),
+        }
+    }
+
+    /// # Errors
+    /// If the draft has no valid session.
+    pub fn of_draft(draft: &Draft) -> Result<Self, String> {
+        let session = session::from_text(&draft.text)?;
+        Ok(Self { base: draft.base, ..Self::new(draft.entry.clone(), session, Standing::Current) })
+    }
+
+    /// What to write for it. A session without inputs is only written to replace one.
+    pub fn draft(&self) -> Option<Draft> {
+        let is_worth = self.standing == Standing::Current && (self.is_touched() || self.base.is_some());
+        is_worth.then(|| Draft::of(&self.entry, self.record.session(), self.base).ok()).flatten()
+    }
+
+    /// Whether it is the world `first`, which a page has chosen, and has never had an input.
+    pub fn is_default(&self, first: Setup) -> bool {
+        let is_new = self.standing == Standing::Current && !self.is_touched() && self.base.is_none();
+        is_new && self.lab().is_none() && self.setup() == first
+    }
+
+    /// Makes it the session that a reload opens. The world `first` without inputs leaves the choice to the next page.
+    pub fn write_head(&self, first: Setup) {
+        match self.standing {
+            Standing::OnTrial => {}
+            _ if self.is_default(first) => heads::write(None),
+            _ => {
+                let inputs = self.entry.inputs.max(self.record.session().log.len() as u32);
+                heads::write(Some((&Entry { inputs, ..self.entry.clone() }, self.record.session())));
+            }
+        }
+    }
+
+    /// Whether this session has any inputs. Traffic alone is no work, and the front page starts it by itself.
+    pub fn is_touched(&self) -> bool {
+        self.record
+            .session()
+            .log
+            .iter()
+            .any(|logged| !matches!(logged.input, Input::Traffic { .. } | Input::TrafficRate { .. }))
+    }
+
+    /// The lab of this session.
+    pub fn lab(&self) -> Option<String> {
+        self.record.session().lab.as_ref().map(|lab| lab.name.clone())
+    }
+
+    /// The world that the learner has chosen, or that of the lab if it has Kubernetes.
+    pub fn setup(&self) -> Setup {
+        let session = self.record.session();
+        match &session.lab {
+            Some(lab) => lab.kubernetes.map_or(session.setup, Setup::Kubernetes),
+            None => session.setup,
+        }
+    }
+
+    pub fn session(&self) -> Session {
+        self.record.session().clone()
+    }
+
+    /// Continues with another course of the same session.
+    pub fn replace(&mut self, session: Session) {
+        self.record = Record::of(session);
+    }
+
+    /// The lines typed at a terminal since it was last opened, oldest first.
+    pub fn lines(&self, of: TerminalId) -> Vec<String> {
+        let mut lines = Vec::new();
+        for logged in &self.record.session().log {
+            match &logged.input {
+                Input::Submit { terminal, text } if *terminal == of => lines.push(text.clone()),
+                Input::CloseTerminal { terminal } if *terminal == of => lines.clear(),
+                _ => {}
+            }
+        }
+        lines
+    }
+
+    /// Updates the world time and the finished commands.
+    pub fn advance(&mut self, frame: &Frame) {
+        self.record.advance(frame.now);
+        frame.commands.iter().for_each(|command| self.record.end(command));
+    }
+}

@@ -1,0 +1,180 @@
+//! The page: header, landmarks and workbench.
+
+use crate::base::{
+    dom,
+    layout::{Layout, Stage, piece, prerendered::Prerendered},
+    parts::{Author, Dialogs, Part, Parts, View, late},
+    reactive::{Effect, RwSignal, live_text, live_view, on},
+    route::Route,
+    router::Router,
+};
+use crate::link::{
+    catalog::{Catalog, Loaded},
+    embed::{self, Event},
+    progress::Progress,
+    world_link::{Phase, REPLAY_PARAMETER, WorldLink},
+};
+use crate::pages::{
+    header::{BrandMark, Header},
+    linker::LINKER,
+    notes::worlds,
+    workbench::Workbench,
+};
+use leptos::prelude::*;
+use protocol::Setup;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, MouseEvent};
+
+/// The delay before the worker loads, so that its code does not slow down the first paint.
+const WORKER_DELAY_MS: i32 = 50;
+/// The pause before everything else is downloaded, so that it does not slow down a command that was typed ahead.
+const PREFETCH_DELAY_MS: i32 = 1_000;
+
+#[component]
+pub fn App(prerendered: Prerendered) -> impl IntoView {
+    let stage = Stage::new();
+    provide_context(stage);
+    provide_context(prerendered);
+    provide_context(Router::start());
+    let site = piece(|| view! { <Site /> }.into_any());
+    stage.build(prerendered);
+    site
+}
+
+/// Connects the page to the world.
+#[component]
+fn Site() -> impl IntoView {
+    let router: Router = expect_context();
+    let stage: Stage = expect_context();
+    if router.route.get_untracked() == Route::Write {
+        provide_context(Parts::new(&LINKER));
+        return late(View::Author(Author::Editor));
+    }
+    // An embedded page begins in the world that its author expects.
+    let world = WorldLink::new(router, if router.embedded { Setup::default() } else { worlds::first() });
+    provide_context(world);
+    Effect::new(move |_| {
+        // A foreign lab starts the worker when it knows its world.
+        if stage.is_built() && !router.is_foreign(&router.route.get_untracked()) {
+            dom::after(WORKER_DELAY_MS, move || world.load());
+        }
+    });
+    piece(|| view! { <Page /> }.into_any())
+}
+
+/// Downloads what the first answer does not need.
+fn prefetch(router: Router, world: WorldLink, parts: Parts) {
+    world.prefetch();
+    parts.fetch(Part::Views);
+    // start.js lets the browser cache the site. Visitors of another site did not ask for that.
+    if !router.embedded
+        && let (Some(window), Ok(event)) = (dom::window(), web_sys::Event::new("kubarium-stands"))
+    {
+        let _ = window.dispatch_event(&event);
+    }
+}
+
+#[component]
+fn Page() -> impl IntoView {
+    let router: Router = expect_context();
+    let world: WorldLink = expect_context();
+    let catalog = Catalog::fetch(router);
+    provide_context(catalog);
+    provide_context(Progress::restore());
+    let parts = Parts::new(&LINKER);
+    provide_context(parts);
+    let layout = Layout::new(router);
+    provide_context(layout);
+    Effect::new(move |_| {
+        if world.phase.get() == Phase::Ready {
+            parts.fetch(Part::Picture);
+            embed::tell(router, Event::Ready);
+        }
+    });
+    Effect::new(move |_| {
+        if world.phase.get() == Phase::Ready && world.can_answer.get() {
+            dom::after(PREFETCH_DELAY_MS, move || prefetch(router, world, parts));
+        }
+    });
+    // A link can lead to a step of a replay, and can contain a session.
+    if let Some(moment) = router.asked(REPLAY_PARAMETER) {
+        world.follow_link(&moment);
+    }
+    Effect::new(move |_| {
+        // An embedded page opens its session again after a reload.
+        if world.open_link(&router.fragment.get()) && !router.embedded {
+            router.drop_fragment();
+            layout.set_working(true);
+        }
+    });
+    title(router, catalog);
+    let workbench = piece(|| view! { <Workbench /> }.into_any());
+    if router.embedded {
+        let remote = embed::start(router, world);
+        if let Some(body) = dom::document().and_then(|page| page.body()) {
+            let _ = body.class_list().add_1("embedded");
+        }
+        return view! { {workbench}<EmbedBar remote /><Dialogs /> }.into_any();
+    }
+    view! {
+        {piece(|| view! { <Header /> }.into_any())}
+        {workbench}
+        <Dialogs />
+    }
+    .into_any()
+}
+
+/// The title bar of an embedded page, with a link to the full site that includes the current session.
+#[component]
+fn EmbedBar(remote: RwSignal<bool>) -> impl IntoView {
+    let router: Router = expect_context();
+    let world: WorldLink = expect_context();
+    let href = move || router.own_page();
+    // The session changes with every command, so the address is updated when the link is followed.
+    let follow = move |event: MouseEvent| {
+        if let Some(link) = event.current_target().and_then(|link| link.dyn_into::<Element>().ok()) {
+            dom::set(&link, "href", &world.address());
+        }
+    };
+    view! {
+        <footer class="embed-bar">
+            <BrandMark />
+            <span>"Kubarium"</span>
+            <div class="late-dialog">{live_view(move || remote.get().then(|| late(View::Remote)))}</div>
+            <a href=live_text(href) target="_blank" rel="noopener" on:click=on(follow) on:auxclick=on(follow)>
+                "Open in Kubarium"
+            </a>
+        </footer>
+    }
+}
+
+/// Keeps the document's title in sync with the current page.
+fn title(router: Router, catalog: Catalog) {
+    Effect::new(move |_| {
+        let place = match router.route.get() {
+            Route::Front | Route::Write => None,
+            route if router.is_foreign(&route) => return,
+            // Until the index has loaded, the prerendered title is the better one.
+            Route::Note(_) | Route::Lab(_) | Route::Track(_)
+                if catalog.index.with(|index| *index == Loaded::Loading) =>
+            {
+                return;
+            }
+            Route::Track(slug) => Some(catalog.track_title(&slug).unwrap_or(slug)),
+            Route::Note(slug) => Some(catalog.title(&slug).unwrap_or(slug)),
+            Route::Lab(slug) => Some(catalog.lab_title(&slug).unwrap_or(slug)),
+            Route::Tour => Some("Tour".to_owned()),
+            route => {
+                let page = lesson::site::at(&route.path()).filter(|_| route != Route::NotFound);
+                Some(page.map_or("Not found", |page| page.title).to_owned())
+            }
+        };
+        let title = match place {
+            Some(place) => format!("{place} · Kubarium"),
+            None => "Kubarium: a Kubernetes cluster in your browser".to_owned(),
+        };
+        if let Some(document) = dom::document().filter(|document| document.title() != title) {
+            document.set_title(&title);
+        }
+    });
+}

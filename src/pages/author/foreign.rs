@@ -1,0 +1,152 @@
+//! A lab that comes from the address of an embedded page. Such a page stores nothing (`src/base/storage.rs`), so the lab
+//! cannot reach the visitor's sessions or progress. Its text is escaped like that of any other lab.
+
+use super::{message, source, with};
+use crate::base::{
+    component::named,
+    dom,
+    reactive::{Effect, Memo, RwSignal, live_text, live_view},
+    route::FOREIGN,
+    router::Router,
+};
+use crate::link::{
+    library::{Entry, Origin},
+    world_link::{CheckState, WorldLink},
+};
+use crate::pages::notes::{CONTROLS, PageWithControls};
+use base64::{Engine, engine::general_purpose::STANDARD};
+use leptos::prelude::*;
+use lesson::html::{Context, blocks, escape, hints, solution};
+use lesson::{Glossary, Lab};
+
+#[component]
+pub fn ForeignLab() -> impl IntoView {
+    let router: Router = expect_context();
+    let world: WorldLink = expect_context();
+    // `None` until the glossary has been fetched.
+    let glossary = RwSignal::new(None::<Glossary>);
+    wasm_bindgen_futures::spawn_local(async move { glossary.set(Some(source::glossary(router).await)) });
+    let lab = RwSignal::new(None::<Result<Lab, String>>);
+    // The editor changes the address for each new text. So do links to headings, and the way back from a note.
+    let asked = Memo::new(move |_| {
+        let fragment = router.fragment.get();
+        source::split(&fragment).map_or_else(|| router.carried.get_untracked(), |(lab, _)| lab.to_owned())
+    });
+    Effect::new(move |_| {
+        let fragment = asked.get();
+        let read = source::from_fragment(&fragment)
+            .and_then(|text| source::read(&text).map_err(|mistake| format!("Line {}: {}", mistake.line, mistake.what)));
+        match &read {
+            Ok(lab) => untrack(|| start(router, world, lab, fragment)),
+            Err(reason) => complain(reason),
+        }
+        lab.set(Some(read));
+    });
+    // The layout around the lab depends on it.
+    let body = || dom::document().and_then(|page| page.body());
+    Effect::new(move |_| {
+        let state = lab.with(|lab| if matches!(lab, Some(Err(_))) { "refused" } else { "" });
+        body().inspect(|body| dom::set(body, "data-foreign", state));
+    });
+    on_cleanup(move || drop(body().map(|body| body.remove_attribute("data-foreign"))));
+    let page = move || match lab.get()? {
+        Ok(lab) => {
+            let base = router.asset("");
+            let html = page(&Context { base: &base, glossary: &glossary.get()? }, &lab).ok()?;
+            Some(view! { <PageWithControls html /> }.into_any())
+        }
+        Err(reason) => Some(
+            view! {
+                <div class="note lab-refused">
+                    <h1>"This lab cannot start"</h1>
+                    <p class="summary" role="alert">{format!("{reason}.")}</p>
+                </div>
+            }
+            .into_any(),
+        ),
+    };
+    // Only a page of this site, which is the editor, can be seen from inside its frame.
+    let frame = dom::window().and_then(|window| window.frame_element().ok()?);
+    let is_preview = frame.is_some_and(|frame| matches!(frame.closest("main.write"), Ok(Some(_))));
+    view! {
+        <p class="foreign-mark" role="note" hidden=is_preview>
+            <span><strong>"This lab is not part of Kubarium."</strong>" It cannot reach your clusters or your progress."</span>
+            <a href=live_text(move || router.asset(&format!("write.html#{}", asked.get()))) target="_blank" rel="noopener">"Edit a copy"</a>
+        </p>
+        {live_view(page)}
+    }
+}
+
+/// Starts the world of a lab, unless it is already running.
+fn start(router: Router, world: WorldLink, lab: &Lab, fragment: String) {
+    let is_first = router.carried.with_untracked(String::is_empty);
+    if router.carried.get_untracked() != fragment {
+        // The check may have changed.
+        world.verdict.set(CheckState::Nothing);
+        world.last_verdict.set(None);
+    }
+    router.carried.set(fragment);
+    if is_first && let Some((_, session)) = source::split(&router.fragment.get_untracked()) {
+        world.open_link(session);
+    }
+    if world.session().lab.as_ref() != Some(&lab.lab_setup) {
+        let entry = Entry::new(Some(format!("lab/{FOREIGN}")), lab.title.clone(), Origin::Lab);
+        world.start_lab(lab.lab_setup.clone(), entry);
+    }
+    if is_first {
+        world.load();
+    }
+    world.highlighted.set(lab.focus.iter().map(|id| named(id)).collect());
+    if let Some(page) = dom::document() {
+        page.set_title(&format!("{} (not part of Kubarium)", lab.title));
+    }
+}
+
+/// Tells the outer page why its lab does not start.
+fn complain(reason: &str) {
+    if let Some(parent) = dom::window().and_then(|window| window.parent().ok().flatten()) {
+        let refusal = with(with(message("type", "kubarium-refused"), "version", 1), "message", reason);
+        // This only fails if the target is not a valid origin.
+        let _ = parent.post_message(&refusal, "*");
+    }
+}
+
+/// Renders a lab for [`PageWithControls`], without the parts that place it among the site's own labs.
+fn page(context: &Context<'_>, lab: &Lab) -> Result<String, String> {
+    let minutes = (lab.minutes > 0).then(|| format!("{} minutes", lab.minutes));
+    let facts: Vec<String> = minutes.into_iter().chain((!lab.level.is_empty()).then(|| lab.level.clone())).collect();
+    let html = format!(
+        "<header><h1>{}</h1><p class=\"summary\">{}</p></header><p class=\"lab-facts\">{}</p><div \
+         class=\"prose\">{}</div><section class=\"goal\" aria-labelledby=\"goal\" data-world=\"{}\" \
+         data-check=\"{}\"><h2 id=\"goal\">Goal</h2><div class=\"prose\">{}</div></section>{CONTROLS}{}<details \
+         class=\"solution\"><summary>Solution</summary>{}<div class=\"explanation\"><div \
+         class=\"prose\">{}</div></div></details>",
+        escape(&lab.title),
+        escape(&lab.summary),
+        escape(&facts.join(" · ")),
+        blocks(context, &lab.situation),
+        STANDARD.encode(lab.encoded_setup()?),
+        escape(&lab.check),
+        blocks(context, &lab.goal),
+        hints(context, &lab.hints),
+        solution(&lab.solution),
+        blocks(context, &lab.explanation),
+    );
+    // Another site would replace the cluster, which is not stored. Escaped text cannot contain this pattern.
+    Ok(html.replace("<a href=\"https://", "<a target=\"_blank\" href=\"https://"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::pages::author::draft::EXAMPLE;
+
+    #[test]
+    fn markup_in_any_part_of_a_lab_stays_text() {
+        let text = EXAMPLE.replace("shop", "<img src=x>\"<!--controls-->").replace("term:pod", "https://a.example");
+        let html = page(&Context { base: "/", glossary: &Glossary::default() }, &source::read(&text).unwrap()).unwrap();
+        assert!(!html.contains("<img") && html.contains("&lt;img src=x&gt;&quot;"), "{html}");
+        assert_eq!(html.matches(CONTROLS).count(), 1);
+        assert!(html.contains("<a target=\"_blank\" href=\"https://a.example\" rel=\"noopener\">"), "{html}");
+    }
+}

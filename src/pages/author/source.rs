@@ -1,0 +1,125 @@
+//! The text of a lab from elsewhere, which is untrusted: its form in an address, and its mistakes.
+
+use crate::base::{fetch, route::FOREIGN, router::Router};
+use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
+use lesson::{Glossary, Index, Lab, MAX_FILE_BYTES, ParseError, Target};
+
+/// The prefix of the part after `#` in an address with a lab.
+const LINK: &str = "lab=";
+
+/// Encodes a lab as the part of an address after `#`.
+pub fn to_fragment(text: &str) -> String {
+    format!("{LINK}{}", URL_SAFE_NO_PAD.encode(text))
+}
+
+/// Splits the part of an address after `#` into its lab and what follows; `None` if it has no lab.
+pub fn split(fragment: &str) -> Option<(&str, &str)> {
+    fragment.starts_with(LINK).then(|| fragment.split_once('&').unwrap_or((fragment, "")))
+}
+
+/// Decodes what [`to_fragment`] has encoded.
+///
+/// # Errors
+/// Describes why it is not the text of a lab.
+pub fn from_fragment(fragment: &str) -> Result<String, String> {
+    let encoded = fragment.strip_prefix(LINK).ok_or("The address contains no lab")?;
+    if encoded.len() / 4 * 3 > MAX_FILE_BYTES {
+        return Err(format!("The lab is larger than {} KiB", MAX_FILE_BYTES >> 10));
+    }
+    let text = URL_SAFE_NO_PAD.decode(encoded).ok().and_then(|bytes| String::from_utf8(bytes).ok());
+    text.ok_or_else(|| "The link is damaged. Check that you have copied all of it".to_owned())
+}
+
+/// Parses a lab.
+///
+/// # Errors
+/// The first mistake that keeps it from running.
+pub fn read(text: &str) -> Result<Lab, ParseError> {
+    // Some editors begin a file with a byte order mark.
+    let lab = lesson::parse_lab(FOREIGN, text.strip_prefix('\u{feff}').unwrap_or(text))?;
+    if lab.data.is_some() {
+        let what = "`data` names a file of the Kubarium project: store the keys in `## Setup` instead".to_owned();
+        return Err(ParseError { line: line_of(text, "data:"), what });
+    }
+    let what = "the Setup has more than 60 steps, or the header too many flags: join some of them".to_owned();
+    lab.lab_setup.check().map_err(|_| ParseError { line: line_of(text, "## Setup"), what })?;
+    Ok(lab)
+}
+
+/// The number of the first line with this beginning; 1 if there is none.
+pub fn line_of(text: &str, beginning: &str) -> u32 {
+    (1..).zip(text.lines()).find(|(_, line)| line.starts_with(beginning)).map_or(1, |(number, _)| number)
+}
+
+/// The site's glossary; empty if it cannot be fetched, which only leaves terms without their explanation.
+pub async fn glossary(router: Router) -> Glossary {
+    let text = fetch::text(&router.asset("content/glossary.md")).await;
+    text.ok().and_then(|text| lesson::parse_glossary(&text).ok()).unwrap_or_default()
+}
+
+/// The mistakes with which a lab still runs, by line. Links are only checked against what has loaded.
+pub fn warnings(lab: &Lab, glossary: &Glossary, index: Option<&Index>) -> Vec<ParseError> {
+    let lost = |target: &Target| match target {
+        Target::Term(id) if !glossary.terms.is_empty() && !glossary.terms.contains_key(id) => {
+            Some(format!("the glossary has no `{id}`"))
+        }
+        Target::Note { slug, .. } if index?.note(slug).is_none() => Some(format!("there is no note `{slug}`")),
+        Target::Lab(slug) if index?.lab(slug).is_none() => Some(format!("there is no lab `{slug}`")),
+        _ => None,
+    };
+    let links =
+        lab.references.iter().filter_map(|link| Some(ParseError { line: link.line, what: lost(&link.target)? }));
+    let mut all: Vec<ParseError> = lab.warnings.iter().cloned().chain(links).collect();
+    all.sort_by_key(|mistake| mistake.line);
+    // An opening and a closing tag are one mistake.
+    all.dedup();
+    all
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::pages::author::draft::EXAMPLE;
+
+    #[test]
+    fn a_link_carries_any_text_and_a_session() {
+        let fragment = to_fragment("¿?~ÿ> & #") + "&s=abc";
+        let (lab, rest) = split(&fragment).unwrap();
+        assert_eq!((from_fragment(lab).as_deref(), rest), (Ok("¿?~ÿ> & #"), "s=abc"));
+        assert_eq!(split("goal"), None);
+    }
+
+    #[test]
+    fn damaged_and_oversized_links_are_refused() {
+        let large = to_fragment(&"x".repeat(MAX_FILE_BYTES + 3));
+        for (fragment, part) in [("lab=%%", "damaged"), ("lab=_w", "damaged"), (&large, "larger than 256 KiB")] {
+            assert!(from_fragment(fragment).unwrap_err().contains(part), "{part}");
+        }
+    }
+
+    #[test]
+    fn a_mistake_has_the_line_of_its_key_or_section() {
+        assert_eq!(read(&format!("\u{feff}{}", EXAMPLE.replace('\n', "\r\n"))), read(EXAMPLE));
+        for (from, to, at) in [
+            ("level: easy", "level: trivial", "level:"),
+            ("level: easy", "data: keys", "data:"),
+            ("## Hints", "## Tips", "## Tips"),
+            ("# goal 2", "# goal 3", "## Check"),
+            ("```sh\nkubectl set", "```yaml\nkubectl set", "## Solution"),
+        ] {
+            let text = EXAMPLE.replace(from, to);
+            assert_eq!(read(&text).unwrap_err().line, line_of(&text, at), "{to}");
+        }
+    }
+
+    #[test]
+    fn html_and_links_without_a_target_are_warnings() {
+        let glossary = lesson::parse_glossary(include_str!("../../../content/glossary.md")).unwrap();
+        let found = |text: &str| warnings(&read(text).unwrap(), &glossary, Some(&Index::default()));
+        assert_eq!(found(EXAMPLE), []);
+        let text = EXAMPLE.replace("term:pod", "term:pud").replace("The tag", "The <b>tag</b> [x](note:x)");
+        let lines: Vec<u32> = found(&text).iter().map(|mistake| mistake.line).collect();
+        let last = line_of(&text, "The <b>");
+        assert_eq!(lines, [line_of(&text, "A colleague"), last, last]);
+    }
+}

@@ -1,0 +1,101 @@
+//! The learner's path: tracks, the next step, quizzes with their review, and predictions.
+//!
+//! All of it is a part of its own, which works on the elements of a page. Without it, the page stays as the build has
+//! written it, and answers are folded away.
+
+mod home;
+mod predict;
+mod quiz;
+mod review;
+mod steps;
+mod tracks;
+
+use crate::base::{dom, paint::el, parts, route::Route, router::Router, storage};
+use crate::link::progress::{Progress, record};
+use leptos::prelude::*;
+use wasm_bindgen_futures::spawn_local;
+use wasm_split_helpers::{SplitLoaderError, wasm_split};
+use web_sys::Element;
+
+/// What is added to, and for whom.
+struct Page {
+    body: Element,
+    route: Route,
+    router: Router,
+    progress: Progress,
+}
+
+/// Adds the learner's path to a page, or to a piece of it.
+pub fn add_to(body: &Element) {
+    let (Some(router), Some(progress)) = (use_context::<Router>(), use_context::<Progress>()) else { return };
+    let route = router.route.get_untracked();
+    let is_needed = match route {
+        // A first visit does not need the part.
+        Route::Front | Route::Notes => has_begun(progress) && dom::query(body, ".resume-place").is_some(),
+        // The tour is also shown behind the cluster and the console.
+        Route::Tour | Route::Cluster | Route::Console => false,
+        _ => dom::query(body, ".note-footer, .quiz, .predict, .learning, .step-place").is_some(),
+    };
+    if is_needed {
+        let page = Page { body: body.clone(), route, router, progress };
+        parts::use_styles();
+        // The next page tries again if the part cannot be fetched.
+        spawn_local(async move { _ = build(page).await });
+    }
+}
+
+/// Whether the learner has opened a note or a lab before.
+fn has_begun(progress: Progress) -> bool {
+    storage::read(record::KEY).is_some() || progress.labs.with_untracked(|labs| !labs.is_empty())
+}
+
+#[wasm_split(learning, fallible)]
+fn build(page: Page) -> Result<(), SplitLoaderError> {
+    let note = if let Route::Note(slug) = &page.route { Some(slug.as_str()) } else { None };
+    for section in dom::all(&page.body, ".quiz") {
+        quiz::build(&section, note.filter(|_| !page.router.embedded));
+    }
+    for run in dom::all(&page.body, ".run") {
+        predict::build(&run);
+    }
+    if !page.router.embedded && page.body.is_connected() {
+        spawn_local(async move {
+            home::build(&page).await;
+            match &page.route {
+                Route::Learn | Route::Tracks => tracks::build_list(&page).await,
+                Route::Track(slug) => tracks::build_track(&page, slug).await,
+                Route::Review => review::build(&page).await,
+                Route::Note(_) | Route::Lab(_) => steps::build(&page).await,
+                _ => None,
+            };
+        });
+    }
+    Ok(())
+}
+
+/// Creates an element with a text in `parent`.
+fn add(parent: &Element, tag: &'static str, class: &str, text: &str) -> Option<Element> {
+    el(tag, class).text(text).add_to(parent)
+}
+
+impl Page {
+    /// Creates a link to an address below the site's base.
+    fn link(&self, parent: &Element, class: &str, path: &str, text: &str) -> Option<Element> {
+        let link = add(parent, "a", class, text)?;
+        dom::set(&link, "href", &self.router.asset(path));
+        Some(link)
+    }
+
+    /// Creates a large link with a small line above its title.
+    fn signpost(&self, parent: &Element, path: &str, above: &str, title: &str) -> Option<Element> {
+        let link = self.link(parent, "signpost", path, "")?;
+        add(&link, "span", "direction", above)?;
+        add(&link, "span", "", title)?;
+        Some(link)
+    }
+}
+
+/// `1 question`, `2 questions`
+fn count(number: usize, noun: &str) -> String {
+    format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
+}

@@ -1,0 +1,11 @@
+//! The pages, which decide what stands beside their text.
+
+pub mod app;
+mod author;
+mod header;
+mod learning;
+mod linker;
+mod notes;
+mod practice;
+mod shelf;
+mod workbench;

@@ -1,0 +1,150 @@
+//! The list beside a page: the steps of the learner's track, the labs of one subject, or all notes.
+
+use crate::base::{
+    dom,
+    layout::{Stage, piece},
+    reactive::{Effect, Memo, RwSignal, each, live_flag, live_option, live_text, live_view, on},
+    route::Route,
+    router::Router,
+};
+use crate::link::{
+    catalog::{Catalog, Loaded},
+    progress::{Progress, Trail},
+};
+use leptos::prelude::*;
+use lesson::Index;
+
+/// On a screen of this width, the notes are too narrow for a list beside the text (`style/notes.css`).
+const COLLAPSED: &str = "(max-width: 36rem)";
+
+/// What the list shows.
+#[derive(Clone, PartialEq)]
+enum Listed {
+    Nothing,
+    Notes,
+    /// The labs with this subject.
+    Labs(Option<String>),
+    Track(Trail),
+}
+
+#[component]
+pub fn NotesNav() -> impl IntoView {
+    let (catalog, router, progress): (Catalog, Router, Progress) =
+        (expect_context(), expect_context(), expect_context());
+    // In a narrow pane, the list is collapsed when a page opens.
+    let open = RwSignal::new(false);
+    Effect::new(move |_| {
+        router.route.track();
+        open.set(false);
+    });
+    let is_collapsed = dom::follow_media(COLLAPSED);
+    let listed = Memo::new(move |_| {
+        let route = router.route.get();
+        let trail = progress.trail.get().filter(|trail| trail.steps.iter().any(|(step, ..)| *step == route));
+        match (route, trail) {
+            (Route::Note(_) | Route::Lab(_), Some(trail)) => Listed::Track(trail),
+            (Route::Lab(slug), _) => Listed::Labs(catalog.look(|index| Some(index.lab(&slug)?.subject().to_owned()))),
+            (Route::Tour | Route::Note(_) | Route::Cluster | Route::Console, _) => Listed::Notes,
+            _ => Listed::Nothing,
+        }
+    });
+    let label = move || match listed.get() {
+        Listed::Labs(_) => "Labs",
+        Listed::Track(_) => "Your track",
+        Listed::Notes | Listed::Nothing => "Notes",
+    };
+    // A phone only shows the list on request.
+    let is_needed = Memo::new(move |_| open.get() || !is_collapsed.get());
+    let (nav, stage) = (NodeRef::<leptos::html::Nav>::new(), expect_context::<Stage>());
+    Effect::new(move |_| {
+        router.route.track();
+        catalog.index.track();
+        if stage.is_built() && is_needed.get() && listed.get() != Listed::Nothing {
+            dom::on_next_frame(move |_| _ = nav.get_untracked().and_then(|nav| show_current(&nav)));
+        }
+    });
+    view! {
+        <nav node_ref=nav class="notes-nav" aria-label=live_text(label) class:open=live_flag(move || open.get()) hidden=live_flag(move || listed.get() == Listed::Nothing)>
+            <button
+                type="button"
+                class="notes-nav-toggle"
+                aria-expanded=live_text(move || open.get().to_string())
+                aria-controls="notes-list"
+                on:click=on(move |_| open.update(|open| *open = !*open))
+            >
+                "Contents"
+            </button>
+            <div class="notes-list" id="notes-list">
+                {live_view(move || match catalog.index.get() {
+                    Loaded::Loading => view! { <p class="quiet">"Loading the list…"</p> }.into_any(),
+                    Loaded::Failed(reason) => {
+                        view! {
+                            <p class="quiet">{format!("The list could not be loaded: {reason}.")}</p>
+                            <button type="button" class="button" on:click=on(move |_| catalog.fetch_index())>
+                                "Fetch it again"
+                            </button>
+                        }
+                            .into_any()
+                    }
+                    Loaded::Here(_) if !is_needed.get() => ().into_any(),
+                    Loaded::Here(index) => each(groups(&index, listed.get()).into_iter().map(draw)).into_any(),
+                })}
+            </div>
+        </nav>
+    }
+}
+
+/// Scrolls the list to the open page. `scrollIntoView` would also move the place at which the Tab key begins.
+fn show_current(nav: &web_sys::Element) -> Option<()> {
+    let (list, link) = (nav.get_bounding_client_rect(), dom::query(nav, "[aria-current]")?.get_bounding_client_rect());
+    if link.top() < list.top() || link.bottom() > list.bottom() {
+        nav.set_scroll_top(nav.scroll_top() + (link.top() - list.top() - list.height() / 2.0) as i32);
+    }
+    Some(())
+}
+
+/// A heading, if any, and its pages, each with its title and whether it has been read.
+type Group = (Option<String>, Vec<(Route, String, bool)>);
+
+fn groups(index: &Index, listed: Listed) -> Vec<Group> {
+    let page = |route, title: &str| (route, title.to_owned(), false);
+    let (top, sections, route): (_, _, fn(String) -> Route) = match listed {
+        Listed::Nothing => return Vec::new(),
+        Listed::Track(Trail { slug, title, steps }) => {
+            let top = vec![page(Route::Track(slug), "About the track"), page(Route::Notes, "All notes")];
+            return vec![(None, top), (Some(title), steps)];
+        }
+        Listed::Notes => {
+            (vec![page(Route::Tour, "Tour"), page(Route::Notes, "All notes")], index.sections(), Route::Note)
+        }
+        Listed::Labs(subject) => {
+            let mut sections = index.lab_sections();
+            sections.retain(|section| section.pages.first().map(|lab| lab.subject()) == subject.as_deref());
+            (vec![page(Route::Labs, "All labs")], sections, Route::Lab)
+        }
+    };
+    let sections = sections.iter().map(|section| {
+        let pages = section.pages.iter().map(|entry| page(route(entry.slug.clone()), &entry.title));
+        (Some(section.title.to_owned()), pages.collect())
+    });
+    std::iter::once((None, top)).chain(sections).collect()
+}
+
+fn draw((heading, pages): Group) -> AnyView {
+    let (router, progress): (Router, Progress) = (expect_context(), expect_context());
+    progress.labs.track();
+    let link = move |(route, title, is_read): (Route, String, bool)| {
+        let state = match &route {
+            Route::Lab(slug) => (progress.of(slug) == Some(true)).then_some("solved"),
+            _ => is_read.then_some("done"),
+        };
+        let mark = state.map(|state| view! { <span class="solved-mark" role="img" aria-label=state>"✓"</span> });
+        let href = router.href(&route);
+        let current = move || (router.route.get() == route).then_some("page");
+        view! { <li><a href=href aria-current=live_option(current)>{title}</a>{mark}</li> }
+    };
+    piece(move || {
+        let heading = heading.clone().map(|heading| view! { <p class="nav-section">{heading}</p> });
+        view! { {heading}<ul>{each(pages.iter().cloned().map(link))}</ul> }.into_any()
+    })
+}

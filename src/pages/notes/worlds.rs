@@ -1,0 +1,83 @@
+//! The worlds for pages: the first page to be opened starts its own world, and a block says if it needs another one.
+
+use crate::base::dom;
+use crate::link::{
+    session::TOUR,
+    world_link::{Known, WorldLink},
+};
+use protocol::{Nodes, Setup};
+use web_sys::Element;
+
+/// The world of the prerendered page: that of its lab, or of its blocks.
+pub fn first() -> Setup {
+    if let Some(lab) = super::lab::setup() {
+        return if lab.kubernetes.is_some() { TOUR } else { Setup::default() };
+    }
+    let page = dom::document().and_then(|page| page.query_selector("#shell [data-page]").ok()?);
+    page.and_then(|page| typical_block(&page)).map_or(TOUR, |run| of_block(&run))
+}
+
+/// The block whose world a page is about: the first, unless most blocks need Kubernetes and that one does not.
+pub fn typical_block(page: &Element) -> Option<Element> {
+    let (blocks, with_kubernetes) = (dom::all(page, ".run"), dom::all(page, ".run[data-world]"));
+    (if with_kubernetes.len() * 2 > blocks.len() { with_kubernetes } else { blocks }).into_iter().next()
+}
+
+/// The world that a block needs.
+pub fn of_block(run: &Element) -> Setup {
+    match run.get_attribute("data-world").as_deref() {
+        None => Setup::default(),
+        Some("ha") => Setup::AtWork(Nodes::HIGHLY_AVAILABLE),
+        Some(_) => TOUR,
+    }
+}
+
+/// The name of a world that blocks need.
+pub fn called(setup: Setup) -> &'static str {
+    match setup {
+        Setup::Etcd { .. } => "three etcd members",
+        setup if setup.nodes().is_some_and(Nodes::is_highly_available) => "a highly available cluster",
+        _ => "a Kubernetes cluster",
+    }
+}
+
+/// The command that creates the Deployment of the tour, as in the tour's cluster.
+pub const CREATE_WEB: &str =
+    "kubectl create deployment web --image=nginx --replicas=3 && kubectl rollout status deployment web";
+
+/// Why a block cannot be run in the current cluster.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Lack {
+    /// Another kind of cluster is required.
+    World,
+    /// It uses the tour's Deployment `web`, which does not exist in this Kubernetes cluster.
+    Web,
+}
+
+/// Whether the tour's Deployment has pods in this cluster.
+pub fn has_web(known: &Known) -> bool {
+    known.pods.iter().any(|pod| pod.workload == "web" && pod.namespace == "default")
+}
+
+/// What a block requires and the current cluster lacks. In a lab, the cluster can differ from the one in the note.
+pub fn lack(world: WorldLink, run: &Element) -> Option<Lack> {
+    let own = world.setup();
+    let suits = match (of_block(run), own.nodes()) {
+        (Setup::Etcd { .. }, nodes) => nodes.is_none() || world.lab.with_untracked(Option::is_some),
+        (_, Some(_)) if run.get_attribute("data-world").as_deref() == Some("web") => {
+            let (has_web, has_nodes) =
+                world.kubernetes.with_untracked(|known| (has_web(known), !known.nodes.is_empty()));
+            // The learner may have set up a cluster on bare nodes.
+            return match own {
+                Setup::AtWork(_) | Setup::Serving(_) => None,
+                _ if has_web => None,
+                Setup::BareNodes(_) if !has_nodes => Some(Lack::World),
+                _ => Some(Lack::Web),
+            };
+        }
+        // A block for one control plane node also works with several.
+        (needed, Some(own)) => needed.nodes().is_some_and(|needed| own.control_planes >= needed.control_planes),
+        (_, None) => false,
+    };
+    (!suits).then_some(Lack::World)
+}

@@ -1,0 +1,198 @@
+//! The result of an exam: the score by domain, each task with its goals and its solution, and earlier results.
+
+use super::desk::Desk;
+use super::record::{Exam, score};
+use super::{PASS, scoring::judge, start::Start};
+use crate::base::{
+    dom,
+    layout::{Layout, Pane},
+    reactive::{RwSignal, each, live_flag, live_text, live_view, on},
+    route::Route,
+};
+use crate::link::catalog::Catalog;
+use crate::pages::notes::Body;
+use leptos::prelude::*;
+use lesson::exam::{DOMAINS, Pool, Task};
+use lesson::html::escape;
+use std::sync::Arc;
+
+/// The most subjects that are recommended.
+const ADVICE_MAX: usize = 5;
+
+#[component]
+pub fn Results(pool: Arc<Pool>) -> impl IntoView {
+    let desk = Desk::get();
+    let exams = desk.exams.get_untracked();
+    let shown = RwSignal::new(exams.len().saturating_sub(1));
+    let row = |(at, exam): (usize, &Exam)| {
+        let day = js_sys::Date::new(&(exam.began_at as f64).into());
+        let day = format!("{}-{:02}-{:02}", day.get_full_year(), day.get_month() + 1, day.get_date());
+        let words = format!("{}, {} tasks, {day}", exam.name, exam.sheets.len());
+        let show = move |_| shown.set(at);
+        let name = view! {
+            <button type="button" class="button small" aria-pressed=live_text(move || (shown.get() == at).to_string()) on:click=on(show)>
+                {words}
+            </button>
+        };
+        bar(name.into_any(), score(exam.sheets.iter()))
+    };
+    let rows = each(exams.iter().enumerate().rev().map(row));
+    let earlier = (exams.len() > 1).then(|| view! { <h2>"All your results"</h2> <ul class="exam-bars">{rows}</ul> });
+    view! {
+        {live_view(move || exams.get(shown.get()).map(|exam| untrack(|| outcome(desk, &pool, exam))))}
+        {earlier}
+        <h2>"Another exam"</h2>
+        <Start />
+    }
+}
+
+/// A row with a name, a bar and a score.
+fn bar(name: AnyView, score: u32) -> AnyView {
+    view! {
+        <li>
+            <span>{name}</span>
+            <div class="exam-meter marked" class:low={score < PASS} aria-hidden="true"><span style:width=format!("{score}%")></span></div>
+            <strong>{format!("{score} %")}</strong>
+        </li>
+    }
+    .into_any()
+}
+
+fn outcome(desk: Desk, pool: &Arc<Pool>, exam: &Exam) -> AnyView {
+    let total = score(exam.sheets.iter());
+    let verdict = if total >= PASS { "You passed." } else { "You did not pass this time." };
+    let solved = exam.sheets.iter().filter(|sheet| sheet.is_solved()).count();
+    let (count, time) = (exam.sheets.len(), duration(exam.ends_at.saturating_sub(exam.began_at) / 1000));
+    let domains = DOMAINS.iter().filter_map(|domain| {
+        let sheets = || exam.sheets.iter().filter(|sheet| sheet.domain == domain.id);
+        sheets().next().map(|_| bar(domain.name.into_any(), score(sheets())))
+    });
+    dom::on_next_frame(|_| dom::focus("exam-title"));
+    view! {
+        <h1 id="exam-title" tabindex="-1">{format!("Mock {} exam: {total} %", exam.name)}</h1>
+        <p class="summary">{format!("{verdict} The real exam requires {PASS} %. You solved {solved} of {count} tasks completely, in {time}.")}</p>
+        <h2>"Domains"</h2>
+        <ul class="exam-bars">{each(domains)}</ul>
+        {advice(desk, pool, exam)}
+        <h2>"Tasks"</h2>
+        <ol class="exam-sheets">{each((0..count).filter_map(|at| sheet(desk, pool, exam, at)))}</ol>
+    }
+    .into_any()
+}
+
+/// Each goal, with the reason if it was missed.
+fn goals(task: &Task, seed: u64, misses: &[Option<String>]) -> Vec<AnyView> {
+    let values = task.values(seed);
+    each(task.goals.iter().enumerate().map(|(at, goal)| {
+        let is_reached = misses.get(at) == Some(&None);
+        let (mark, name) = if is_reached { ("✓", "Reached") } else { ("✗", "Missed") };
+        let reason = misses.get(at).cloned().flatten().map(|reason| view! { <span class="exam-reason">{reason}</span> });
+        view! { <li class:missed=!is_reached><span role="img" aria-label=name>{mark}</span> <p>{values.fill(goal)} {reason}</p></li> }
+    }))
+}
+
+/// Checks the open cluster of a task again, for practice.
+fn check_again(desk: Desk, pool: &Arc<Pool>, task: &Task, seed: u64, session: String) -> AnyView {
+    let (is_checking, found) = (RwSignal::new(false), RwSignal::new(None::<Vec<Option<String>>>));
+    let (pool, task) = (pool.clone(), Arc::new(task.clone()));
+    let (own_task, own_session) = (task.clone(), session.clone());
+    let check = move |_| {
+        if is_checking.get_untracked() {
+            return;
+        }
+        is_checking.set(true);
+        let (pool, task, session) = (pool.clone(), own_task.clone(), own_session.clone());
+        wasm_bindgen_futures::spawn_local(async move {
+            found.set(judge(desk, &pool, &task, seed, &session).await);
+            is_checking.set(false);
+        });
+    };
+    let said = move || {
+        if is_checking.get() {
+            return Some(view! { <p class="quiet">"The cluster runs on for a minute of its time."</p> }.into_any());
+        }
+        found.get().map(|misses| view! { <ul class="exam-goals">{goals(&task, seed, &misses)}</ul> }.into_any())
+    };
+    view! {
+        <div class="exam-again" hidden=live_flag(move || !desk.is_open(&session))>
+            <button type="button" class="button small" on:click=on(check)>"Check it as it is now"</button>
+            <div role="status">{live_view(said)}</div>
+        </div>
+    }
+    .into_any()
+}
+
+/// A time in seconds, with its units.
+fn duration(seconds: u64) -> String {
+    if seconds < 60 { format!("{seconds} s") } else { format!("{} min {} s", seconds / 60, seconds % 60) }
+}
+
+fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView> {
+    let layout: Layout = expect_context();
+    let sheet = exam.sheets.get(at)?;
+    let task = pool.task(&sheet.task)?;
+    let values = task.values(sheet.seed);
+    let (reached, all) = sheet.goals();
+    let points = match all {
+        0 => "not attempted".to_owned(),
+        1 => format!("{reached} of 1 goal"),
+        _ => format!("{reached} of {all} goals"),
+    };
+    let flagged = if sheet.is_flagged { " · flagged" } else { "" };
+    let facts = format!("{points} · weight {} % · {}{flagged}", exam.share(sheet), duration(sheet.spent / 1000));
+    let solution = values.fill(&format!(
+        "<figure class=\"typed\"><pre><code>{}</code></pre></figure><div class=\"prose\">{}</div>",
+        escape(&task.solution),
+        task.explanation
+    ));
+    let (own_pool, own_exam) = (pool.clone(), exam.clone());
+    let open = move |_| {
+        desk.open(&own_pool, &own_exam, at);
+        layout.reveal(Pane::Console);
+    };
+    let words = if all == 0 { "Try this task now" } else { "Open my cluster as I left it" };
+    let view = view! {
+        <li>
+            <details open={reached < all} class:solved=sheet.is_solved()>
+                <summary>
+                    <span class="exam-number">{(at + 1).to_string()}</span>
+                    <strong>{task.title.clone()}</strong>
+                    <span class="quiet">{facts}</span>
+                </summary>
+                <div class="prose" inner_html=values.fill(&task.text)></div>
+                <ul class="exam-goals">{goals(task, sheet.seed, sheet.misses.as_deref().unwrap_or_default())}</ul>
+                <div class="actions"><button type="button" class="button small" on:click=on(open)>{words}</button></div>
+                {check_again(desk, pool, task, sheet.seed, exam.session(at))}
+                <details class="solution"><summary>"Solution"</summary><Body html=solution class="lab-part" /></details>
+            </details>
+        </li>
+    };
+    Some(view.into_any())
+}
+
+/// The notes about the tasks that cost the most points.
+fn advice(desk: Desk, pool: &Pool, exam: &Exam) -> Option<AnyView> {
+    let catalog: Catalog = expect_context();
+    let mut lost: Vec<(&str, u32)> = Vec::new();
+    for sheet in exam.sheets.iter().filter(|sheet| !sheet.is_solved()) {
+        let Some(task) = pool.task(&sheet.task) else { continue };
+        let points = sheet.weight * (100 - score([sheet].into_iter()));
+        match lost.iter_mut().find(|(note, _)| *note == task.note) {
+            Some((_, sum)) => *sum += points,
+            None => lost.push((&task.note, points)),
+        }
+    }
+    lost.sort_unstable_by_key(|(note, points)| (std::cmp::Reverse(*points), *note));
+    let most = exam.sheets.iter().map(|sheet| sheet.weight).sum::<u32>().max(1);
+    let item = |(note, points): &(&str, u32)| {
+        let (slug, href) = ((*note).to_owned(), desk.router.href(&Route::Note((*note).to_owned())));
+        let title = live_text(move || catalog.title(&slug).unwrap_or_else(|| slug.clone()));
+        view! { <li><a href=href>{title}</a> {format!(": {} % to gain", (points + most / 2) / most)}</li> }
+    };
+    let items = each(lost.iter().take(ADVICE_MAX).map(item));
+    let view = view! {
+        <h2>"What to practice next"</h2>
+        <div class="prose"><p>"Read these notes, and solve the labs that they link to."</p> <ol>{items}</ol></div>
+    };
+    (!lost.is_empty()).then(|| view.into_any())
+}

@@ -1,0 +1,161 @@
+//! `/labs`: filters, the learner's progress with each lab, and the progress as a file. The list itself is a page
+//! created by the build (`xtask/src/pages/lists.rs`).
+
+use crate::base::{
+    dom, paint,
+    reactive::{Effect, RwSignal, live_text, on},
+    storage,
+};
+use crate::link::progress::{BYTES_MAX, Progress};
+use crate::pages::notes::all;
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::{Element, Event, HtmlInputElement, HtmlSelectElement};
+
+/// The storage key of the selected filters, one per line.
+const KEY: &str = "kubarium.labs";
+
+/// Brings the list to life, and adds what comes below it.
+#[component]
+pub fn List() -> impl IntoView {
+    let progress: Progress = expect_context();
+    let redraw = move || _ = page().and_then(|page| draw(&page, progress));
+    // The list is added to the page after this view.
+    Effect::new(move |_| {
+        progress.labs.track();
+        dom::on_next_frame(move |_| redraw());
+    });
+    dom::on_next_frame(move |_| {
+        let Some(group) = page().and_then(|page| dom::query(&page, ".filters")) else { return };
+        let (choices, kept) = (choices(&group), storage::read(KEY).unwrap_or_default());
+        for (choice, value) in choices.iter().zip(kept.lines()) {
+            choice.set_value(value);
+        }
+        dom::listen(&group, "change", move |_: Event| {
+            storage::write(KEY, &choices.iter().map(HtmlSelectElement::value).collect::<Vec<_>>().join("\n"));
+            redraw();
+        });
+        redraw();
+    });
+    view! { <super::exam::EarlierExam /><Taken /> }
+}
+
+pub fn page() -> Option<Element> {
+    dom::document()?.query_selector(".lab-page").ok()?
+}
+
+/// Applies the filters and the learner's progress.
+fn draw(page: &Element, progress: Progress) -> Option<()> {
+    let chosen: Vec<String> = choices(page).iter().map(HtmlSelectElement::value).collect();
+    let is_filtered = chosen.iter().any(|choice| !choice.is_empty());
+    for section in all(page, ".all-labs section") {
+        let labs = all(&section, "li");
+        for lab in &labs {
+            mark(lab, progress);
+            hide(lab, !fits(lab, &chosen));
+        }
+        let solved = all(&section, "li.solved").len();
+        dom::set(&dom::query(&section, "progress")?, "value", &solved.to_string());
+        dom::query(&section, "progress + span")?.set_text_content(Some(&format!("{solved} of {}", labs.len())));
+        hide(&section, dom::query(&section, "li:not([hidden])").is_none());
+        // No lab that matches is folded away.
+        if let Some(more) = dom::query(&section, "summary").filter(|more| more.has_attribute("hidden") != is_filtered) {
+            hide(&more, is_filtered);
+            let _ = more.parent_element()?.toggle_attribute_with_force("open", is_filtered);
+        }
+    }
+    let count = |which: &str| all(page, &format!(".all-labs li{which}")).len();
+    let matching =
+        if is_filtered { format!("Labs that match: {} · ", count(":not([hidden])")) } else { String::new() };
+    let said = format!("{matching}{} of {} solved", count(".solved"), count(""));
+    dom::query(page, ".solved-count")?.set_text_content(Some(&said));
+
+    let first = |which: &str| dom::query(page, &format!(".all-labs li{which}:not([hidden]) a"));
+    let (next, signpost) = (first(".started").or_else(|| first(":not(.solved)")), dom::query(page, ".next-for-you a")?);
+    hide(&signpost, next.is_none());
+    dom::set(&signpost, "href", &next.as_ref()?.get_attribute("href")?);
+    signpost.last_element_child()?.set_text_content(next?.text_content().as_deref());
+    Some(())
+}
+
+/// The filters for exam, level, time and state.
+fn choices(root: &Element) -> Vec<HtmlSelectElement> {
+    all(root, ".filters select").into_iter().filter_map(|found| found.dyn_into().ok()).collect()
+}
+
+fn hide(element: &Element, hidden: bool) {
+    let _ = element.toggle_attribute_with_force("hidden", hidden);
+}
+
+/// Whether a lab matches the filters: it has all keywords, and does not take longer than the selected time.
+fn fits(lab: &Element, chosen: &[String]) -> bool {
+    let marks = lab.get_attribute("data-marks").unwrap_or_default();
+    let minutes = lab.get_attribute("data-minutes").and_then(|minutes| minutes.parse::<u32>().ok()).unwrap_or(0);
+    chosen.iter().filter(|choice| !choice.is_empty()).all(|choice| match choice.parse::<u32>() {
+        Ok(most) => minutes > 0 && minutes <= most,
+        Err(_) if choice == "unsolved" => lab.class_name() != "solved",
+        Err(_) => marks.split(' ').any(|mark| mark == choice),
+    })
+}
+
+/// Shows whether a lab is started or solved.
+fn mark(lab: &Element, progress: Progress) -> Option<()> {
+    let (class, words) = match progress.of(dom::query(lab, "a")?.get_attribute("href")?.rsplit('/').next()?) {
+        Some(true) => ("solved", "Solved"),
+        Some(false) => ("started", "Started"),
+        None => ("", ""),
+    };
+    lab.set_class_name(class);
+    dom::query(lab, ".lab-state").map(|state| state.set_text_content(Some(words)))
+}
+
+/// Exports and imports the progress as a file.
+#[component]
+fn Taken() -> impl IntoView {
+    let progress: Progress = expect_context();
+    let said = RwSignal::new(String::new());
+    let import = move |event: Event| {
+        let Some(input) = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok()) else { return };
+        let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
+        // Allows the same file to be selected again.
+        input.set_value("");
+        if file.size() > BYTES_MAX as f64 {
+            return said.set(format!("This file was not imported: it is larger than {} kB.", BYTES_MAX >> 10));
+        }
+        wasm_bindgen_futures::spawn_local(async move {
+            let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string()).unwrap_or_default();
+            said.set(match progress.import(&text) {
+                Ok(count) => format!("Labs imported: {count}."),
+                Err(reason) => format!("This file was not imported: {reason}."),
+            });
+        });
+    };
+    view! {
+        <section class="taken" aria-labelledby="taken">
+            <h2 id="taken">"Your progress"</h2>
+            <p>
+                {live_text(move || {
+                    if progress.kept.get() {
+                        "Your progress is stored only in this browser. To continue in another one, export it as a file."
+                    } else {
+                        "This browser cannot store your progress. Export it before you close the page."
+                    }
+                })}
+            </p>
+            <div class="actions">
+                <button
+                    type="button"
+                    class="button"
+                    on:click=on(move |_| paint::download("kubarium-progress.txt", &progress.to_text()))
+                >
+                    "Export"
+                </button>
+                <label class="button file-button">
+                    "Import" <input type="file" accept=".txt,text/plain" class="visually-hidden" on:change=on(import) />
+                </label>
+            </div>
+            <p role="status">{live_text(move || said.get())}</p>
+        </section>
+    }
+}

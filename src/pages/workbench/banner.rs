@@ -1,0 +1,110 @@
+//! Notices about the cluster as a whole: that it died, or what happened to the stored session.
+
+use crate::base::{
+    paint,
+    reactive::{live_view, on},
+};
+use crate::link::world_link::{Notice, Offer, Phase, Stage, WorldLink};
+use crate::pages::practice::AwayFromLab;
+use crate::views::share::FILE;
+use leptos::prelude::*;
+
+#[component]
+pub fn Banner() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    view! {
+        <AwayFromLab />
+        {live_view(move || match world.phase.get() {
+            Phase::Failed { reason, during } => {
+                let (title, promise) = words(during);
+                Some(
+                    view! {
+                        <section class="banner failed" role="alert" aria-label="The cluster stopped">
+                            <h2>{title}</h2>
+                            <p>{format!("The reason given: {reason}.")}</p>
+                            <p>{promise}</p>
+                            <div class="actions">
+                                <button type="button" class="button primary" on:click=on(move |_| world.load())>
+                                    "Start again"
+                                </button>
+                                <button type="button" class="button" on:click=on(move |_| world.start_fresh(world.setup()))>
+                                    "Start fresh"
+                                </button>
+                            </div>
+                        </section>
+                    },
+                )
+            }
+            _ => None,
+        })}
+        {live_view(move || {
+            let reason = world.unsaved.get()?;
+            let download = move |_| world.unsaved_texts().iter().for_each(|text| paint::download(FILE, text));
+            Some(view! {
+                <section class="banner failed" role="alert" aria-label="Your work is not stored">
+                    <p>{format!("The browser cannot store this session: {reason}. You may lose it when you close this tab.")}</p>
+                    <div class="actions">
+                        <button type="button" class="button" on:click=on(download)>"Download what is not stored"</button>
+                    </div>
+                </section>
+            })
+        })}
+        {live_view(move || {
+            world.notice
+                .get()
+                .map(|notice| {
+                    view! {
+                        <section class="banner" role="status" aria-label="About your session">
+                            <p>{notice.text}</p>
+                            <div class="actions">
+                                {notice.offer.map(|offer| offered(world, offer))}
+                                <button type="button" class="button" on:click=on(move |_| world.notice.set(None))>
+                                    "Dismiss"
+                                </button>
+                            </div>
+                        </section>
+                    }
+                })
+        })}
+    }
+}
+
+/// The buttons for the session that a notice offers.
+fn offered(world: WorldLink, offer: Offer) -> AnyView {
+    let download = |words: &'static str, text: std::sync::Arc<str>| {
+        view! { <button type="button" class="button" on:click=on(move |_| paint::download(FILE, &text))>{words}</button> }
+    };
+    match (offer, world.aside()) {
+        (Offer::File(text), _) => download("Download it", text).into_any(),
+        (Offer::Aside, Some(aside)) => {
+            let file = download("Download the old session", aside.text.clone());
+            let bring_back = move |_| {
+                if let Err(reason) = world.open_stored(aside.clone()) {
+                    world
+                        .notice
+                        .set(Some(Notice { text: format!("The old session was not opened: {reason}."), offer: None }));
+                }
+            };
+            view! { {file}<button type="button" class="button" on:click=on(bring_back)>"Bring it back"</button> }
+                .into_any()
+        }
+        (Offer::Aside, None) => ().into_any(),
+    }
+}
+
+fn words(during: Stage) -> (&'static str, &'static str) {
+    match during {
+        Stage::Running => (
+            "The cluster stopped unexpectedly",
+            "What you typed is kept. Start again to replay it and bring the cluster back to where it was.",
+        ),
+        Stage::Replaying => (
+            "The cluster stopped while your session was replayed",
+            "What you typed is kept. If it stops at the same place again, start fresh: the old session stays stored.",
+        ),
+        Stage::Loading => (
+            "The cluster could not be started",
+            "You can read the notes without it, and what you typed earlier is kept.",
+        ),
+    }
+}

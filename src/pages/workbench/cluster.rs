@@ -1,0 +1,176 @@
+//! The cluster's pane: its views, and what they share.
+
+use crate::base::{
+    dom,
+    layout::{ClusterView, Layout, Pane, Tab, TabList, piece},
+    parts::{View, late},
+    reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on},
+    router::Router,
+};
+use crate::link::world_link::{Known, Phase, WorldLink};
+use crate::views::{etcd_view, new_cluster::NewCluster, panel::Panel, share::ShareButton, timeline::Timeline};
+use leptos::prelude::*;
+use protocol::{MemberView, Power, Role, Subscription};
+
+/// The tabs for [`ClusterView::ALL`].
+static VIEWS: [Tab; 4] =
+    [("view-diagram", "Diagram"), ("view-objects", "Objects"), ("view-etcd", "etcd"), ("view-files", "Files")];
+
+/// The views of the cluster, with the timeline below them and the panel of a component beside them.
+#[component]
+pub fn ClusterPane() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let layout: Layout = expect_context();
+    // An embedded page can show a single view as a figure.
+    let router: Router = expect_context();
+    let figure = router.asked("view=").filter(|_| router.embedded);
+    let figure = figure.and_then(|name| ClusterView::named(&name));
+    let chosen = layout.view;
+    // Without this pane, the timeline is below the console.
+    let has_timeline = Memo::new(move |_| !layout.is_practice());
+    figure.into_iter().for_each(|view| chosen.set(view));
+    let query = RwSignal::new(etcd_view::first_query());
+    let half = figure.filter(|_| router.asked("view=").as_deref() != Some("etcd"));
+    let shows =
+        move |view: ClusterView| Signal::derive(move || chosen.get().tab() == view && layout.shows(Pane::Cluster));
+    // The world only reports on the visible view.
+    let look = Memo::new(move |_| match chosen.get() {
+        ClusterView::Objects if layout.shows(Pane::Cluster) => Subscription::Objects(world.inside.objects_query.get()),
+        ClusterView::Raft | ClusterView::Keys if layout.shows(Pane::Cluster) => match half {
+            Some(ClusterView::Keys) => Subscription::Keys(query.get()),
+            _ if query.with(|query| query.member.is_empty()) => Subscription::Raft,
+            _ => Subscription::Etcd(query.get()),
+        },
+        _ if world.inside.figures.get() > 0 || world.inside.objects_query.with(|query| query.selected.is_some()) => {
+            Subscription::Objects(world.inside.objects_query.get())
+        }
+        _ => Subscription::Nothing,
+    });
+    Effect::new(move |_| world.inside.subscription.set(look.get()));
+    Effect::new(move |_| {
+        let is_presented = world.playback.is_presented.get();
+        if let Some(body) = dom::document().and_then(|page| page.body()) {
+            let _ = body.class_list().toggle_with_force("presenting", is_presented);
+        }
+        if is_presented {
+            layout.reveal(Pane::Cluster);
+        }
+    });
+    // The browser's own key has ended full-screen mode.
+    let leave = move |_: web_sys::Event| {
+        if dom::document().is_some_and(|page| page.fullscreen_element().is_none()) {
+            world.playback.is_presented.set(false);
+        }
+    };
+    view! {
+        <section class=if figure.is_some() { "cluster single-view" } else { "cluster" } class:presented=live_flag(move || world.playback.is_presented.get()) aria-label="Cluster" on:fullscreenchange=on(leave)>
+            <div class="pane-bar">
+                <h2 class="pane-title">"Cluster"</h2>
+                <div class="views">
+                    {live_view(move || {
+                        // The Playground has the files in a pane of their own.
+                        let tabs: &[Tab] = if layout.is_playground() { &VIEWS[..VIEWS.len() - 1] } else { &VIEWS };
+                        view! { <TabList label="Cluster views" tabs chosen=Signal::derive(move || chosen.get().tab() as usize) choose=Callback::new(move |at: usize| chosen.set(ClusterView::ALL[at])) /> }.into_any()
+                    })}
+                </div>
+                {router.embedded.then(|| view! { <NewCluster /><ShareButton /> })}
+            </div>
+            <div class="stage">
+                <div class="stage-picture" id="view-diagram" role="tabpanel" aria-labelledby="tab-view-diagram" hidden=live_flag(move || chosen.get() != ClusterView::Diagram)>
+                    {once_opened(Signal::derive(move || layout.shows(Pane::Cluster)), View::Diagram(shows(ClusterView::Diagram)))}
+                </div>
+                <div class="object-pane" id="view-objects" role="tabpanel" aria-labelledby="tab-view-objects" hidden=live_flag(move || chosen.get() != ClusterView::Objects)>
+                    {once_opened(shows(ClusterView::Objects), View::Objects(shows(ClusterView::Objects)))}
+                </div>
+                {piece(move || inside("view-etcd", shows(ClusterView::Raft), View::Etcd(shows(ClusterView::Raft), query, half)).into_any())}
+                <div class="inside" id="view-files" role="tabpanel" aria-labelledby="tab-view-files" hidden=live_flag(move || chosen.get() != ClusterView::Files)></div>
+                {piece(super::front::poster)}
+                {piece(|| view! { <Starting /><Announcer /> }.into_any())}
+                {piece(move || view! { <Panel beside=Pane::Cluster /> }.into_any())}
+            </div>
+            {live_view(move || world.playback.story.get().map(|story| late(View::Replay(story))))}
+            {live_view(move || has_timeline.get().then(|| view! { <Timeline /> }))}
+        </section>
+    }
+}
+
+/// The panel of a view.
+fn inside(id: &'static str, shown: Signal<bool>, view: View) -> impl IntoView {
+    view! {
+        <div class="inside" id=id role="tabpanel" aria-labelledby=format!("tab-{id}") tabindex="0" hidden=live_flag(move || !shown.get())>
+            {once_opened(shown, view)}
+        </div>
+    }
+}
+
+/// A view that is created when it is first shown. On a phone, even the diagram is not visible at first.
+pub fn once_opened(shown: Signal<bool>, view: View) -> impl IntoView {
+    let opened = RwSignal::new(false);
+    Effect::new(move |_| {
+        if shown.get() && !opened.get_untracked() {
+            opened.set(true);
+        }
+    });
+    live_view(move || opened.get().then(|| late(view.clone())))
+}
+
+/// Announces changes of the leader and of nodes that are not ready to screen readers, and nothing else: everything else
+/// can be looked up.
+#[component]
+fn Announcer() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let leader = Memo::new(move |_| {
+        world.members.with(|members| {
+            let leads = |member: &&MemberView| member.role == Role::Leader && member.power == Power::Running;
+            let newest = members.iter().filter(leads).max_by_key(|member| member.term);
+            newest.map(|member| (member.name.clone(), member.term))
+        })
+    });
+    let troubled = Memo::new(move |_| world.kubernetes.with(trouble));
+    let words = move || match leader.get() {
+        Some((name, term)) => format!("{name} leads in term {term}{}", troubled.get()),
+        None if world.members.with_untracked(Vec::is_empty) => String::new(),
+        None => "No member leads".to_owned(),
+    };
+    view! { <p class="visually-hidden" role="status">{words}</p> }
+}
+
+/// The nodes that are not ready, as the end of a sentence.
+fn trouble(known: &Known) -> String {
+    let troubled = known.nodes.iter().filter(|node| !node.is_ready());
+    troubled.map(|node| format!("; {} is {}", node.name, node.status())).collect()
+}
+
+/// Shown while there is no world yet.
+#[component]
+fn Starting() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let percent = Memo::new(move |_| if let Phase::Replaying(percent) = world.phase.get() { percent } else { 0 });
+    // The button has to outlast the progress reports.
+    let phase = Memo::new(move |_| match world.phase.get() {
+        Phase::Replaying(_) => Phase::Replaying(0),
+        phase => phase,
+    });
+    view! {
+        <div class="starting" role="status">
+            {live_view(move || match phase.get() {
+                Phase::Waiting | Phase::Loading => {
+                    Some(view! { <p><span class="spinner" aria-hidden="true"></span>"Starting the cluster…"</p> })
+                        .into_any()
+                }
+                Phase::Replaying(_) => {
+                    view! {
+                        <p>
+                            <span class="spinner" aria-hidden="true"></span>
+                            "Restoring your session… "
+                            <span aria-hidden="true">{live_text(move || format!("{} %", percent.get()))}</span>
+                            <button type="button" class="button small" on:click=on(move |_| world.cancel())>"Cancel"</button>
+                        </p>
+                    }
+                        .into_any()
+                }
+                Phase::Ready | Phase::Failed { .. } => ().into_any(),
+            })}
+        </div>
+    }
+}

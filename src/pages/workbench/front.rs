@@ -1,0 +1,122 @@
+//! The front page: its text and its four buttons around the cluster and the console. The build writes its HTML
+//! (`xtask/src/pages/front.rs`).
+
+use crate::base::{
+    dom, fetch,
+    layout::{Breakage, Layout, Stage, prerendered::Prerendered},
+    parts::{Part, Parts, View, late},
+    reactive::{Effect, Memo, RwSignal, live_flag, live_view, on},
+    router::Router,
+};
+use crate::link::world_link::{Phase, WorldLink};
+use crate::pages::notes::{Body, CONTROLS};
+use leptos::prelude::*;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, MouseEvent};
+
+/// The attribute that names a button. `js/start.js` copies it to the root element after a press that comes before
+/// this code.
+const NAME: &str = "data-break";
+const BUTTONS: &str = "button[data-break]";
+
+/// Takes the place of the text if that cannot be fetched.
+const UNAVAILABLE: &str = "<div class=\"front-head\"><h1>Kubarium</h1><p role=\"alert\">A part of this page could not be \
+    loaded. Check your connection, and reload it.</p></div>";
+
+fn breakage(element: &Element) -> Option<Breakage> {
+    Some(match element.get_attribute(NAME)?.as_str() {
+        "pod" => Breakage::KillPod,
+        "image" => Breakage::BadImage,
+        "plug" => Breakage::PullPlug,
+        "etcd" => Breakage::StopEtcd,
+        _ => return None,
+    })
+}
+
+/// What comes before the cluster and the console, and what comes after them.
+pub fn views(layout: Layout) -> (AnyView, AnyView) {
+    let is_front = Memo::new(move |_| layout.is_front());
+    let html = text(is_front);
+    follow_presses(layout, is_front);
+    expect_context::<WorldLink>().welcome_visitors(is_front);
+    let part = move |at: usize| {
+        live_view(move || {
+            let html = html.get().filter(|_| is_front.get())?.split(CONTROLS).nth(at)?.to_owned();
+            Some(view! { <Body html class="front-part" /> })
+        })
+    };
+    let press = move |event: MouseEvent| {
+        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        if let Some(pressed) = target.and_then(|target| breakage(&target.closest(BUTTONS).ok()??)) {
+            layout.pressed.set(Some(pressed));
+        }
+    };
+    let is_telling = Memo::new(move |_| layout.pressed.with(Option::is_some));
+    let above = view! {
+        <div class="front-part" class:telling=live_flag(move || is_telling.get()) on:click=on(press)>
+            {part(0)}
+            {live_view(move || is_telling.get().then(|| view! { <div class="front-story">{late(View::Captions)}</div> }))}
+        </div>
+    };
+    (above.into_any(), part(1).into_any())
+}
+
+/// The page's HTML, which is fetched unless the visit has begun here.
+fn text(is_front: Memo<bool>) -> RwSignal<Option<String>> {
+    let (router, prerendered, stage): (Router, Prerendered, Stage) =
+        (expect_context(), expect_context(), expect_context());
+    let html = RwSignal::new(prerendered.html("front"));
+    Effect::new(move |_| match html.get_untracked() {
+        _ if !is_front.get() || !stage.is_built() => {}
+        Some(html) => {
+            let top = prerendered.take_scrolled(&html);
+            if let Some(main) = dom::document().filter(|_| top > 0).and_then(|page| page.get_element_by_id("main")) {
+                main.set_scroll_top(top);
+            }
+        }
+        None => wasm_bindgen_futures::spawn_local(async move {
+            let found = fetch::text(&router.asset("content/pages/front.html")).await;
+            html.set(Some(found.unwrap_or_else(|_| UNAVAILABLE.to_owned())));
+        }),
+    });
+    html
+}
+
+/// Takes up an early press, marks the pressed button, and ends its story when the visitor leaves.
+fn follow_presses(layout: Layout, is_front: Memo<bool>) {
+    let stage: Stage = expect_context();
+    let root = || dom::document().and_then(|page| page.document_element());
+    Effect::new(move |_| {
+        let Some(root) = root().filter(|_| stage.is_built()) else { return };
+        let early = breakage(&root);
+        layout.pressed.set(if is_front.get() { early } else { None });
+        let _ = root.remove_attribute(NAME);
+    });
+    Effect::new(move |_| {
+        let pressed = layout.pressed.get();
+        for button in root().filter(|_| stage.is_built()).map(|root| dom::all(&root, BUTTONS)).unwrap_or_default() {
+            dom::set(&button, "aria-current", if breakage(&button) == pressed { "true" } else { "false" });
+        }
+    });
+}
+
+/// The picture of the first paint, until the live diagram replaces it.
+pub fn poster() -> AnyView {
+    let (world, layout, parts): (WorldLink, Layout, Parts) = (expect_context(), expect_context(), expect_context());
+    let poster = dom::document().and_then(|page| page.query_selector("#shell .poster").ok()?);
+    // It shows the cluster of a first visit.
+    let html =
+        RwSignal::new(poster.filter(|_| world.setup() == crate::link::session::TOUR).map(|poster| poster.inner_html()));
+    Effect::new(move |_| {
+        let is_starting = || match world.phase.get() {
+            Phase::Failed { .. } => false,
+            Phase::Ready => parts.is_coming(Part::Picture),
+            _ => true,
+        };
+        if html.with_untracked(Option::is_some) && !(layout.is_front() && is_starting()) {
+            // The diagram is measured in one frame, and drawn in the next.
+            dom::on_next_frame(move |_| dom::on_next_frame(move |_| html.set(None)));
+        }
+    });
+    live_view(move || html.get().map(|html| view! { <div class="poster" inner_html=html></div> })).into_any()
+}

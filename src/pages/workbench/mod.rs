@@ -1,0 +1,131 @@
+//! The workbench: notes, diagram and console side by side, or a single pane if the route or the screen requires it.
+
+mod banner;
+mod cluster;
+mod editor;
+mod front;
+mod separator;
+
+use crate::base::{
+    dom,
+    layout::{Covered, HIGH, Layout, Pane, Purpose, Stage, Tabs, piece},
+    reactive::{Effect, Memo, RwSignal, live_flag, live_option, live_text, live_view, on},
+    router::Router,
+};
+use crate::link::world_link::WorldLink;
+use crate::pages::notes::NotesPane;
+use crate::views::{
+    console::{Console, PROMPT},
+    panel::Panel,
+};
+use banner::Banner;
+use cluster::ClusterPane;
+use leptos::prelude::*;
+use separator::{Axis, Separator};
+
+#[component]
+pub fn Workbench() -> impl IntoView {
+    let router: Router = expect_context();
+    let layout: Layout = expect_context();
+    // The link that skips to the console works in any pane.
+    let stage: Stage = expect_context();
+    Effect::new(move |_| {
+        if stage.is_built() && router.fragment.get() == PROMPT {
+            layout.reveal(Pane::Console);
+            dom::on_next_frame(|_| dom::focus(PROMPT));
+        }
+    });
+    // The panel belongs to the page on which it was opened.
+    let world: WorldLink = expect_context();
+    let mut page = router.route.get_untracked();
+    Effect::new(move |_| {
+        if std::mem::replace(&mut page, router.route.get()) != page {
+            world.selected.set(None);
+        }
+    });
+    piece(move || panes(layout))
+}
+
+fn panes(layout: Layout) -> AnyView {
+    let world: WorldLink = expect_context();
+    // The shares of the window in percent.
+    let across = RwSignal::new(46);
+    let down = RwSignal::new(if dom::matches_media(HIGH) { 67 } else { 70 });
+    let is_practice = Memo::new(move |_| layout.is_practice());
+    let hidden = move |pane: Pane| live_flag(move || !layout.shows(pane));
+    let role = move || layout.has_tabs().then_some("tabpanel");
+    let labelled = move |pane: Pane| live_option(move || layout.has_tabs().then(|| format!("tab-{}", pane.id())));
+    let teaches = move || layout.is_for(Purpose::Teach);
+    let split = move || !layout.narrow.get() && layout.has_panes() && layout.filled().is_none() && !teaches();
+    // Without the notes, there is no heading above those of the panes.
+    let alone = move || {
+        (!layout.shows(Pane::Notes) && !layout.is_front())
+            .then(|| if layout.shows(Pane::Cluster) { Pane::Cluster } else { Pane::Console })
+    };
+    let both = move || layout.shows(Pane::Cluster) && layout.shows(Pane::Console);
+    let covers = move |what| live_flag(move || layout.invitation().is_some_and(|invitation| invitation.covers == what));
+    let (above, below) = front::views(layout);
+    view! {
+        {piece(|| view! { <Banner /> }.into_any())}
+        <main
+            id="main"
+            class="workbench"
+            tabindex="-1"
+            class:front=live_flag(move || layout.is_front())
+            class:wide=live_flag(move || layout.is_wide())
+            class:playground=live_flag(move || layout.is_playground())
+            class:covers-views=covers(Covered::Views)
+            class:covers-all=covers(Covered::ViewsAndConsole)
+            class:inspects=live_flag(move || world.selected.with(Option::is_some))
+            class:split=live_flag(split)
+            class:teach=live_flag(teaches)
+            class:practice=live_flag(move || layout.is_for(Purpose::Practice))
+            class:more-below=live_flag(move || layout.has_more_below())
+            style:--across=live_text(move || format!("{}%", across.get()))
+            style:--down=live_text(move || format!("{}%", down.get()))
+        >
+            {piece(move || view! { <Tabs layout=layout /> }.into_any())}
+            {live_view(move || alone().map(|pane| view! { <h1 class="visually-hidden">{pane.label()}</h1> }))}
+            {above}
+            <Panel />
+            <div class="pane pane-notes" id=Pane::Notes.id() role=live_option(role) aria-labelledby=labelled(Pane::Notes) hidden=hidden(Pane::Notes)>
+                {piece(|| view! { <NotesPane /> }.into_any())}
+                {piece(move || editor::view(layout))}
+                <Panel beside=Pane::Notes />
+            </div>
+            <div class="separator-slot" hidden=live_flag(move || !split())>
+                {piece(move || view! { <Separator axis=Axis::Across label="Width of the notes" share=across controls=Pane::Notes.id() /> }.into_any())}
+            </div>
+            <div class="column" hidden=live_flag(move || !layout.shows(Pane::Cluster) && !layout.shows(Pane::Console))>
+                {live_view(move || layout.has_more_below().then(|| {
+                    view! {
+                        <button type="button" class="icon-button close-below" aria-label="Close cluster and console" on:click=on(move |_| layout.below.set(false))>
+                            "✕"
+                        </button>
+                    }
+                }))}
+                {live_view(move || layout.invitation().map(|invitation| {
+                    view! {
+                        <section class="invitation" aria-label="This page has its own cluster">
+                            <p>{invitation.text}</p>
+                            <button type="button" class="button primary" on:click=on(move |_| (invitation.accept)())>"Start it"</button>
+                        </section>
+                    }
+                }))}
+                <div class="pane pane-cluster" class:replaying=live_flag(move || world.playback.story.with(Option::is_some)) class:alone=live_flag(move || !both()) id=Pane::Cluster.id() role=live_option(role) aria-labelledby=labelled(Pane::Cluster) hidden=hidden(Pane::Cluster)>
+                    {piece(|| view! { <ClusterPane /> }.into_any())}
+                </div>
+                <div class="separator-slot" hidden=live_flag(move || !both() || teaches())>
+                    {piece(move || view! { <Separator axis=Axis::Down label="Height of the diagram" share=down controls=Pane::Cluster.id() /> }.into_any())}
+                </div>
+                <div class="pane pane-console" id=Pane::Console.id() role=live_option(role) aria-labelledby=labelled(Pane::Console) hidden=hidden(Pane::Console)>
+                    {piece(|| view! { <Console /> }.into_any())}
+                    <Panel beside=Pane::Console />
+                    {live_view(move || is_practice.get().then(|| view! { <crate::views::timeline::Timeline /> }))}
+                </div>
+            </div>
+            {below}
+        </main>
+    }
+    .into_any()
+}

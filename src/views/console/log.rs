@@ -1,0 +1,389 @@
+//! The output as text nodes, which are added in one batch per frame: a loop of a thousand puts must not delay a frame.
+
+use super::operations::{LINE_LIMIT, Op, clipped, ops};
+use super::prose::{is_prose, pieces};
+use crate::base::{dom, paint::el, reactive::RwSignal};
+use crate::link::world_link::duration;
+use protocol::{CommandState, CommandView, ConsoleChunk, Stream};
+use std::cell::RefCell;
+use std::collections::{BTreeMap, VecDeque};
+use std::rc::Rc;
+use web_sys::Element;
+
+/// The number of lines to keep for scrolling back.
+const SCROLL_BACK: usize = 2_000;
+/// The most lines added per frame.
+const BATCH: usize = 150;
+/// The number of commands that keep their "Follow" button.
+const COMMANDS: usize = 400;
+/// The maximum length of a command in accessible names.
+const QUOTED: usize = 60;
+
+/// The log, and the text that is waiting to be added.
+#[derive(Clone)]
+pub struct Log(Rc<RefCell<Sheet>>);
+
+struct Sheet {
+    root: Element,
+    lines: usize,
+    /// The incomplete last line, with its number of characters.
+    open: Option<(Element, usize)>,
+    waiting: VecDeque<(Stream, Op)>,
+    asked_for_frame: bool,
+    /// The echoed line of each command, which contains its button.
+    places: BTreeMap<u64, Element>,
+    commands: BTreeMap<u64, CommandView>,
+    /// Echoed lines not assigned to a command yet, with their text.
+    echoes: VecDeque<(Element, String)>,
+    /// Commands with changes to process after all waiting text has been added.
+    news: Vec<u64>,
+    /// The text and the element of the incomplete line, which is displayed with the prompt.
+    begun: RwSignal<String>,
+    begins: Option<Element>,
+    /// Whether the log was scrolled back to the beginning of an answer.
+    is_held: bool,
+}
+
+impl Log {
+    pub fn new(root: Element) -> Self {
+        Self(Rc::new(RefCell::new(Sheet {
+            root,
+            lines: 0,
+            open: None,
+            waiting: VecDeque::new(),
+            asked_for_frame: false,
+            places: BTreeMap::new(),
+            commands: BTreeMap::new(),
+            echoes: VecDeque::new(),
+            news: Vec::new(),
+            begun: RwSignal::new(String::new()),
+            begins: None,
+            is_held: false,
+        })))
+    }
+
+    /// Adds the output in a frame.
+    pub fn take(&self, chunks: &[ConsoleChunk], commands: &[CommandView]) {
+        let mut sheet = self.0.borrow_mut();
+        for chunk in chunks {
+            if chunk.stream == Stream::Notice {
+                sheet.waiting.push_back((chunk.stream, Op::Text(chunk.text.clone())));
+                continue;
+            }
+            for op in ops(&chunk.text) {
+                sheet.waiting.push_back((chunk.stream, op));
+            }
+        }
+        // Text that would scroll out of the log before it is visible need not be drawn.
+        while sheet.waiting.len() > SCROLL_BACK * 3 {
+            if let Some((_, Op::Clear)) = sheet.waiting.pop_front() {
+                sheet.clear();
+            }
+        }
+        for command in commands {
+            if sheet.commands.len() == COMMANDS {
+                sheet.commands.pop_first();
+            }
+            sheet.commands.insert(command.id, command.clone());
+            sheet.news.push(command.id);
+        }
+        drop(sheet);
+        self.wake();
+    }
+
+    /// Adds a message of the page itself, for example why an input was refused.
+    pub fn say(&self, words: &str) {
+        let mut sheet = self.0.borrow_mut();
+        if sheet.open.is_some() {
+            sheet.waiting.push_back((Stream::Err, Op::NewLine));
+        }
+        sheet.waiting.push_back((Stream::Err, Op::Text(words.to_owned())));
+        sheet.waiting.push_back((Stream::Err, Op::NewLine));
+        drop(sheet);
+        self.wake();
+    }
+
+    /// Scrolls to the end.
+    pub fn to_end(&self) {
+        self.0.borrow().scroll_back_to(None);
+    }
+
+    /// The text of the incomplete line.
+    pub fn begun(&self) -> RwSignal<String> {
+        self.0.borrow().begun
+    }
+
+    /// Ctrl-L.
+    pub fn clear(&self) {
+        self.0.borrow_mut().clear();
+    }
+
+    /// Clears the log for a new world.
+    pub fn reset(&self) {
+        let mut sheet = self.0.borrow_mut();
+        sheet.clear();
+        sheet.waiting.clear();
+        sheet.commands.clear();
+        sheet.news.clear();
+    }
+
+    pub fn command(&self, id: u64) -> Option<CommandView> {
+        self.0.borrow().commands.get(&id).cloned()
+    }
+
+    fn wake(&self) {
+        let mut sheet = self.0.borrow_mut();
+        if (sheet.waiting.is_empty() && sheet.news.is_empty()) || std::mem::replace(&mut sheet.asked_for_frame, true) {
+            return;
+        }
+        let log = self.clone();
+        dom::on_next_frame(move |_| {
+            let mut sheet = log.0.borrow_mut();
+            sheet.asked_for_frame = false;
+            sheet.write_batch();
+            drop(sheet);
+            log.wake();
+        });
+    }
+}
+
+impl Sheet {
+    /// Scrolls to the end, and from there back until a line is visible.
+    fn scroll_back_to(&self, line: Option<&Element>) {
+        let Some(flow) = self.root.closest(".flow").ok().flatten() else { return };
+        // The container is laid out from the bottom, so its scroll position is 0 there.
+        flow.set_scroll_top(0);
+        if let Some(line) = line.filter(|line| line.client_height() > 0) {
+            let above = line.get_bounding_client_rect().top() - flow.get_bounding_client_rect().top();
+            flow.set_scroll_top(above.min(0.0) as i32);
+        }
+    }
+
+    /// An answer of `why` is read from its beginning, even if it is longer than the console.
+    fn hold_answer(&mut self, id: u64) {
+        let is_why = |command: &&CommandView| {
+            let last = command.text.trim_end().rsplit([';', '&', '\n']).next();
+            matches!(command.state, CommandState::Ended { .. })
+                && last.and_then(|last| last.split_whitespace().next()) == Some("why")
+        };
+        if self.commands.values().next_back().filter(is_why).is_some_and(|latest| latest.id == id) {
+            let lines = std::iter::successors(self.root.last_element_child(), Element::previous_element_sibling);
+            self.scroll_back_to(lines.take_while(|line| !line.class_list().contains("echo")).last().as_ref());
+            self.is_held = true;
+        }
+    }
+
+    fn clear(&mut self) {
+        self.root.set_text_content(None);
+        self.lines = 0;
+        self.open = None;
+        self.places.clear();
+        self.echoes.clear();
+    }
+
+    /// Removes the output since the last typed line.
+    fn clear_output(&mut self) {
+        while let Some(last) = self.root.last_element_child().filter(|last| !last.class_list().contains("echo")) {
+            last.remove();
+            self.lines = self.lines.saturating_sub(1);
+        }
+        self.open = None;
+    }
+
+    fn write_batch(&mut self) {
+        // Nothing here may request a measurement, which would lay out the whole log in every frame. The stylesheet
+        // keeps the end visible by laying out the log from the bottom.
+        let mut lines = 0;
+        if !self.waiting.is_empty() && std::mem::take(&mut self.is_held) {
+            self.scroll_back_to(None);
+        }
+        while lines < BATCH
+            && let Some((stream, op)) = self.waiting.pop_front()
+        {
+            lines += usize::from(op == Op::NewLine);
+            self.write(stream, op);
+        }
+        if self.waiting.is_empty() {
+            for id in std::mem::take(&mut self.news) {
+                self.claim_echo(id);
+                self.mark_ended(id);
+                self.hold_answer(id);
+            }
+        }
+        while self.lines > SCROLL_BACK
+            && let Some(first) = self.root.first_element_child()
+        {
+            first.remove();
+            self.lines -= 1;
+        }
+        self.tell_begun();
+    }
+
+    /// Updates the incomplete line, after which the user can type.
+    fn tell_begun(&mut self) {
+        let now = self.open.as_ref().map(|(line, _)| line.clone()).filter(|line| !line.class_list().contains("echo"));
+        let text = now.as_ref().and_then(|line| line.text_content()).unwrap_or_default();
+        if self.begins != now {
+            let set = |line: &Option<Element>, class: &str| {
+                if let Some(line) = line {
+                    line.set_class_name(class);
+                }
+            };
+            set(&self.begins, "line");
+            set(&now, "line begun");
+            self.begins = now;
+        }
+        if self.begun.with_untracked(|begun| *begun != text) {
+            self.begun.set(text);
+        }
+    }
+
+    fn write(&mut self, stream: Stream, op: Op) {
+        match op {
+            Op::Clear => self.clear(),
+            Op::Redraw => self.clear_output(),
+            Op::Return => {
+                if let Some((line, length)) = &mut self.open {
+                    line.set_text_content(None);
+                    *length = 0;
+                }
+            }
+            Op::NewLine => {
+                if self.open.is_none() {
+                    self.begin_line(stream);
+                }
+                self.open = None;
+            }
+            Op::Text(text) if stream == Stream::Notice => self.add_notice(&text),
+            Op::Text(text) => {
+                if self.open.is_none() {
+                    self.begin_line(stream);
+                }
+                self.append(stream, &text);
+            }
+        }
+    }
+
+    /// Adds a notice. It goes above a line that a program has not finished.
+    fn add_notice(&mut self, text: &str) {
+        let notice = el("div", "console-notice").with("role", "note").with("aria-label", "Not simulated");
+        let Some(notice) = notice.add_to(&self.root) else { return };
+        add_words(&notice, text);
+        if let Some((line, _)) = &self.open {
+            let _ = self.root.append_child(line);
+        }
+        self.lines += 1;
+    }
+
+    fn begin_line(&mut self, stream: Stream) {
+        let Some(line) = el("div", if stream == Stream::Echo { "line echo" } else { "line" }).add_to(&self.root) else {
+            return;
+        };
+        if stream == Stream::Echo {
+            if self.echoes.len() == COMMANDS {
+                self.echoes.pop_front();
+            }
+            self.echoes.push_back((line.clone(), String::new()));
+        }
+        self.lines += 1;
+        self.open = Some((line, 0));
+    }
+
+    fn append(&mut self, stream: Stream, text: &str) {
+        let Some((line, length)) = &mut self.open else { return };
+        let (shown, missing) = clipped(text, LINE_LIMIT.saturating_sub(*length));
+        let wraps = stream == Stream::Echo || is_prose(shown);
+        if wraps {
+            dom::set(line, "data-prose", "");
+        }
+        *length += shown.chars().count();
+        if stream == Stream::Echo
+            && let Some((of, echoed)) = self.echoes.back_mut()
+            && of == line
+        {
+            echoed.push_str(shown);
+        }
+        let error = (stream == Stream::Err).then(|| el("span", "err").add_to(line)).flatten();
+        let parent = error.as_ref().unwrap_or(line);
+        if wraps {
+            add_words(parent, shown);
+        } else {
+            let _ = parent.append_with_str_1(shown);
+        }
+        if missing > 0 {
+            el("span", "more").text(&format!(" … {missing} more characters")).add_to(line);
+        }
+    }
+
+    /// Finds the line in which a command was typed. Earlier lines belong to no command: they are the rest of a previous
+    /// one, or input of a program.
+    fn claim_echo(&mut self, id: u64) {
+        let Some(command) = self.commands.get(&id) else { return };
+        if self.places.contains_key(&id) {
+            return;
+        }
+        let Some(at) = self.echoes.iter().position(|(_, echoed)| is_echo_of(echoed, &command.text)) else { return };
+        if let Some((line, _)) = self.echoes.drain(..=at).next_back() {
+            self.places.insert(id, line);
+        }
+    }
+
+    /// Adds the exit code and the "Follow" button to a finished command.
+    fn mark_ended(&mut self, id: u64) {
+        let Some(command) = self.commands.get(&id) else { return };
+        let CommandState::Ended { code, at, .. } = command.state else { return };
+        let Some(line) = self.places.remove(&id) else { return };
+        if code == 0 && !command.has_messages {
+            return;
+        }
+        let Some(slot) = el("span", "ended").add_to(&line) else { return };
+        let took = duration(at.saturating_sub(command.started_at));
+        el("span", if code == 0 { "took" } else { "took failed" })
+            .text(&if code == 0 { took } else { format!("exit {code} · {took}") })
+            .add_to(&slot);
+        if command.has_messages {
+            let (quoted, missing) = clipped(command.text.trim(), QUOTED);
+            let dots = if missing > 0 { "…" } else { "" };
+            el("button", "follow")
+                .with("type", "button")
+                .with("data-command", &id.to_string())
+                .with("aria-label", &format!("Follow: {quoted}{dots}"))
+                .text("Follow")
+                .add_to(&slot);
+        }
+    }
+}
+
+/// Adds text that may wrap between its words.
+fn add_words(parent: &Element, text: &str) {
+    for (piece, is_flag) in pieces(text) {
+        if is_flag {
+            el("span", "flag").text(piece).add_to(parent);
+        } else {
+            let _ = parent.append_with_str_1(piece);
+        }
+    }
+}
+
+/// Whether an echoed line, including its prompt, shows this command. Long commands are truncated.
+fn is_echo_of(echoed: &str, command: &str) -> bool {
+    let first = command.lines().next().unwrap_or("").trim();
+    match first.strip_suffix('…') {
+        Some(part) => echoed.contains(part),
+        None => echoed.trim_end().ends_with(first),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_echo_of;
+
+    #[test]
+    fn a_command_matches_its_echoed_line() {
+        assert!(is_echo_of("root@kubarium:~# etcdctl get a", "etcdctl get a"));
+        assert!(is_echo_of("root@kubarium:~# for i in 1 2; do", "for i in 1 2; do\necho $i\ndone"));
+        assert!(is_echo_of("$ echo aaaa and so on", "echo aaaa…"));
+        assert!(!is_echo_of("root@kubarium:~# etcdctl get ab", "etcdctl get a"));
+        assert!(!is_echo_of("^C", "etcdctl get a"));
+    }
+}

@@ -1,0 +1,307 @@
+//! The console: a log and an input line, as accessible as a page and as familiar as a terminal.
+
+mod editing;
+mod full_screen;
+mod history;
+mod input;
+mod key_row;
+mod keys;
+mod log;
+mod operations;
+mod preview;
+mod prose;
+mod tabs;
+pub mod waterfall;
+
+use crate::base::{
+    dom,
+    layout::piece,
+    parts::{View, late, once_loaded},
+    reactive::{Effect, Memo, live_flag, live_text, live_view, on},
+    screen_output::ScreenOutput,
+};
+use crate::link::world_link::{Phase, WorldLink};
+use crate::views::console::waterfall::WaterfallPane;
+pub use full_screen::FullScreen;
+pub use input::ID as PROMPT;
+
+use input::{InputLine, Keys};
+use key_row::KeyRow;
+use leptos::prelude::*;
+use log::Log;
+use protocol::{ConsoleChunk, Frame, PromptState, TerminalId};
+use std::sync::Arc;
+use tabs::{TerminalTabs, each_terminal, log_id};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, KeyboardEvent, MouseEvent};
+
+/// The logs of the terminals, which are created when their elements are in the document.
+#[derive(Clone, Copy)]
+pub struct Output {
+    logs: StoredValue<Vec<(TerminalId, Log)>, LocalStorage>,
+    /// The screen output of full-screen programs.
+    drawn: StoredValue<Vec<ScreenOutput>>,
+    /// Frames that arrived before the log of their terminal existed.
+    early: StoredValue<Vec<(TerminalId, Frame)>, LocalStorage>,
+    world: WorldLink,
+}
+
+impl Output {
+    fn new(world: WorldLink) -> Self {
+        Self {
+            logs: StoredValue::new_local(Vec::new()),
+            drawn: StoredValue::new(Vec::new()),
+            early: StoredValue::new_local(Vec::new()),
+            world,
+        }
+    }
+
+    /// The screen output of a terminal.
+    fn drawn(self, terminal: TerminalId) -> ScreenOutput {
+        let find = |all: &mut Vec<ScreenOutput>| match all.iter().find(|drawn| drawn.terminal == terminal) {
+            Some(drawn) => *drawn,
+            None => {
+                all.push(ScreenOutput::new(terminal));
+                all[all.len() - 1]
+            }
+        };
+        self.drawn.try_update_value(find).unwrap_or_else(|| ScreenOutput::new(terminal))
+    }
+
+    /// The incomplete line of the visible terminal, after which typed text appears.
+    pub fn begun(self) -> String {
+        let log = self.of(self.world.terminals.active.get());
+        log.map_or_else(String::new, |log| log.begun().get())
+    }
+
+    fn of(self, terminal: TerminalId) -> Option<Log> {
+        let found =
+            |logs: &Vec<(TerminalId, Log)>| logs.iter().find(|(of, _)| *of == terminal).map(|(_, log)| log.clone());
+        self.logs.with_value(found)
+    }
+
+    /// Calls a function with the log of the visible terminal.
+    fn with(self, call: impl FnOnce(&Log)) {
+        if let Some(log) = self.of(self.world.terminals.active.get_untracked()) {
+            call(&log);
+        }
+    }
+
+    /// Registers a terminal's element once it is in the document.
+    fn stands(self, terminal: TerminalId, root: Element) {
+        let log = Log::new(root);
+        self.early.update_value(|early| {
+            early.retain(|(of, frame)| {
+                if *of == terminal {
+                    log.take(&frame.console, &frame.commands);
+                }
+                *of != terminal
+            });
+        });
+        self.logs.update_value(|logs| {
+            logs.retain(|(of, _)| *of != terminal);
+            logs.push((terminal, log));
+        });
+    }
+
+    /// Distributes a frame to the terminals.
+    fn take(self, frame: &Frame) {
+        for terminal in self.world.terminals.open.get_untracked() {
+            let drawn = self.drawn(terminal);
+            let chunks = frame.console.iter().filter(|chunk| chunk.terminal == terminal);
+            let printed = chunks.map(|chunk| match chunk.stream {
+                protocol::Stream::Notice => chunk.clone(),
+                _ => ConsoleChunk { text: drawn.take(&chunk.text), ..chunk.clone() },
+            });
+            let console: Vec<_> = printed.filter(|chunk| !chunk.text.is_empty()).collect();
+            let commands: Vec<_> =
+                frame.commands.iter().filter(|command| command.terminal == terminal).cloned().collect();
+            if console.is_empty() && commands.is_empty() {
+                continue;
+            }
+            match self.of(terminal) {
+                Some(log) => log.take(&console, &commands),
+                None => {
+                    let part = Frame { console, commands, ..Frame::default() };
+                    self.early.update_value(|early| early.push((terminal, part)));
+                }
+            }
+        }
+    }
+
+    fn closed(self, open: &[TerminalId]) {
+        self.logs.update_value(|logs| logs.retain(|(of, _)| open.contains(of)));
+        self.drawn.update_value(|all| all.retain(|drawn| open.contains(&drawn.terminal)));
+    }
+
+    /// Adds a message of the page itself.
+    pub fn say(self, words: &str) {
+        self.with(|log| log.say(words));
+    }
+
+    /// Scrolls to the end of the output.
+    pub fn to_end(self) {
+        self.with(Log::to_end);
+    }
+
+    /// Ctrl-L.
+    pub fn clear(self) {
+        self.with(Log::clear);
+    }
+}
+
+#[component]
+pub fn Console() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let output = Output::new(world);
+    provide_context(output);
+    provide_context(Keys::new(world, output));
+    world.on_frame(move |frame: &Frame| {
+        if !frame.console.is_empty() || !frame.commands.is_empty() {
+            output.take(frame);
+        }
+    });
+    world.on_reset(move || {
+        output.early.update_value(Vec::clear);
+        output.drawn.get_value().into_iter().for_each(ScreenOutput::reset);
+        output.logs.with_value(|logs| logs.iter().for_each(|(_, log)| log.reset()));
+    });
+    Effect::new(move |_| output.closed(&world.terminals.open.get()));
+
+    let click = move |event: MouseEvent| {
+        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        let Some(button) = target.and_then(|target| target.closest("[data-command]").ok().flatten()) else {
+            return type_on();
+        };
+        let id = button.get_attribute("data-command").and_then(|id| id.parse().ok());
+        let log = output.of(world.terminals.active.get_untracked());
+        if let Some(command) = log.zip(id).and_then(|(log, id)| log.command(id)) {
+            world.follow(command);
+        }
+    };
+    // Text typed while a log or a tab has the focus goes to the prompt, which is focused before the character arrives.
+    let key = move |event: KeyboardEvent| {
+        let is_letter = event.key().chars().count() == 1 && event.key() != " ";
+        let with = event.ctrl_key() || event.meta_key() || event.alt_key();
+        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        if is_letter && !with && target.is_some_and(|target| matches!(target.tag_name().as_str(), "DIV" | "BUTTON")) {
+            dom::focus(PROMPT);
+        }
+    };
+    let running = Memo::new(move |_| {
+        world.prompt.with(|prompt| prompt.as_ref().is_some_and(|prompt| prompt.state == PromptState::Running))
+    });
+    let playing = Memo::new(move |_| world.clock.get().playing);
+    view! {
+        <section class="console" aria-label="Console" on:keydown=on(key)>
+            <div class="pane-bar">
+                <h2 class="pane-title visually-hidden">"Console"</h2>
+                {piece(|| view! { <TerminalTabs /> }.into_any())}
+                <span class="running" class:on=live_flag(move || running.get() || world.queued.get() > 0) aria-live="off">
+                    {live_text(move || match (running.get(), world.queued.get()) {
+                        (false, 0) => String::new(),
+                        (false, _) if world.waits.with(String::is_empty) => "waiting".to_owned(),
+                        (false, _) => "waiting for the cluster".to_owned(),
+                        (true, 0) if !playing.get() => "running; time is paused".to_owned(),
+                        (true, 0) => "running".to_owned(),
+                        (true, waiting) => format!("running, {waiting} waiting"),
+                    })}
+                </span>
+                <span class="grow"></span>
+                <button
+                    type="button"
+                    class="button small"
+                    disabled=live_flag(move || world.phase.get() != Phase::Ready)
+                    title="Ctrl-C"
+                    on:click=on(move |_| world.interrupt())
+                >
+                    "Interrupt"
+                </button>
+                <button type="button" class="button small" title="Ctrl-L" on:click=on(move |_| output.clear())>
+                    "Clear"
+                </button>
+            </div>
+            {piece(|| view! { <WaterfallPane /> }.into_any())}
+            {once_loaded(View::Transfers)}
+            <div class="flow" on:click=on(click)>
+                <div class="flow-text" class:asked=live_flag(move || running.get() && !output.begun().is_empty())>
+                    {piece(move || each_terminal(world, Arc::new(move |terminal| terminal_log(terminal, output))))}
+                    {piece(|| view! { <InputLine /> }.into_any())}
+                </div>
+            </div>
+            {piece(move || each_terminal(world, Arc::new(move |terminal| full_screen_view(terminal, output))))}
+            {piece(|| view! { <KeyRow /> }.into_any())}
+        </section>
+    }
+}
+
+/// Moves the focus to the prompt after a click into the console, unless text was selected. Not on touch screens, where
+/// this would open the keyboard.
+pub fn type_on() {
+    let marks = dom::window().and_then(|window| window.get_selection().ok().flatten());
+    if marks.is_none_or(|marks| marks.is_collapsed()) && dom::matches_media("(pointer: fine)") {
+        dom::focus(PROMPT);
+    }
+}
+
+/// Moves the focus to the prompt after a button that starts another world, unless it was pressed with a key.
+pub fn type_on_after_click() {
+    dom::on_next_frame(|_| {
+        let focused = dom::document().and_then(|page| page.active_element());
+        if focused.is_none_or(|focused| !focused.matches(":focus-visible").unwrap_or(true)) {
+            type_on();
+        }
+    });
+}
+
+/// The log of a terminal. Only the visible terminal's log is available to screen readers.
+fn terminal_log(terminal: TerminalId, output: Output) -> AnyView {
+    let world: WorldLink = expect_context();
+    let root = NodeRef::<leptos::html::Div>::new();
+    Effect::new(move |_| {
+        if let Some(root) = root.get() {
+            output.stands(terminal, (*root).clone().unchecked_into());
+        }
+    });
+    view! {
+        <div
+            class="console-log"
+            id=log_id(terminal)
+            role="log"
+            aria-label="Console output"
+            tabindex="0"
+            hidden=live_flag(move || world.terminals.active.get() != terminal)
+        >
+            <div class="lines" node_ref=root></div>
+        </div>
+    }
+    .into_any()
+}
+
+/// The display for full-screen programs, which covers everything else in the terminal. Created for the first one.
+fn full_screen_view(terminal: TerminalId, output: Output) -> AnyView {
+    let world: WorldLink = expect_context();
+    let drawn = output.drawn(terminal);
+    let was_on = StoredValue::new(false);
+    let is_made = Memo::new(move |_| {
+        let is_on = drawn.is_on.get() || was_on.get_value();
+        was_on.set_value(is_on);
+        is_on
+    });
+    view! {
+        <div
+            class="full"
+            role="region"
+            aria-label="Console screen"
+            hidden=live_flag(move || !drawn.is_on.get() || world.terminals.active.get() != terminal)
+            on:click=on(move |_: MouseEvent| type_on())
+        >
+            {live_view(move || is_made.get().then(|| late(View::Terminal(drawn))))}
+            <p class="full-hint">
+                "Ctrl-Alt-C leaves this program. Ctrl-Shift-V pastes. "
+                <span>"Ctrl-Alt-W, -N and -T stand for Ctrl-W, -N and -T, which browsers keep."</span>
+            </p>
+        </div>
+    }
+    .into_any()
+}

@@ -1,0 +1,110 @@
+//! The tabs of the terminals.
+
+use super::type_on;
+use crate::base::{
+    dom,
+    reactive::{live_flag, live_text, on},
+};
+use crate::link::world_link::{Phase, WorldLink};
+use leptos::prelude::*;
+use protocol::{TERMINALS_MAX, TerminalId};
+use std::sync::Arc;
+use web_sys::{KeyboardEvent, MouseEvent};
+
+fn tab_id(terminal: TerminalId) -> String {
+    format!("terminal-tab-{}", terminal.0)
+}
+
+/// The id of a terminal's log, which its tab controls.
+pub fn log_id(terminal: TerminalId) -> String {
+    format!("terminal-log-{}", terminal.0)
+}
+
+/// Creates a view for every open terminal. Existing views are kept when others are added or removed.
+pub fn each_terminal(world: WorldLink, draw: Arc<dyn Fn(TerminalId) -> AnyView + Send + Sync>) -> AnyView {
+    view! { <For each=move || world.terminals.open.get() key=|terminal| terminal.0 children=move |terminal| draw(terminal) /> }
+        .into_any()
+}
+
+#[component]
+pub fn TerminalTabs() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let terminals = world.terminals;
+    let ready = move || world.phase.get() == Phase::Ready;
+    let key = move |event: KeyboardEvent| {
+        let open = terminals.open.get_untracked();
+        let now = open.iter().position(|terminal| *terminal == terminals.active.get_untracked()).unwrap_or(0);
+        let count = open.len();
+        let next = match event.key().as_str() {
+            "ArrowLeft" => (now + count - 1) % count,
+            "ArrowRight" => (now + 1) % count,
+            "Home" => 0,
+            "End" => count - 1,
+            "Delete" if count > 1 => {
+                event.prevent_default();
+                world.close_terminal(open[now]);
+                return dom::focus(&tab_id(terminals.active.get_untracked()));
+            }
+            _ => return,
+        };
+        event.prevent_default();
+        world.select_terminal(open[next]);
+        dom::focus(&tab_id(open[next]));
+    };
+    let tab = move |terminal: TerminalId| {
+        let selected = move || terminals.active.get() == terminal;
+        view! {
+            <button
+                type="button"
+                role="tab"
+                id=tab_id(terminal)
+                aria-controls=log_id(terminal)
+                aria-selected=live_text(move || selected().to_string())
+                tabindex=live_text(move || if selected() { "0" } else { "-1" })
+                on:click=on(move |event: MouseEvent| {
+                    world.select_terminal(terminal);
+                    // A press of a key has a click count of 0.
+                    if event.detail() > 0 {
+                        type_on();
+                    }
+                })
+            >
+                {format!("Terminal {}", terminal.0 + 1)}
+            </button>
+        }
+    };
+    let several = move || terminals.open.with(|open| open.len() > 1);
+    view! {
+        <div class="terminal-tabs">
+            <div role="tablist" aria-label="Terminals" on:keydown=on(key)>
+                {each_terminal(world, Arc::new(move |terminal| tab(terminal).into_any()))}
+            </div>
+            <button
+                type="button"
+                class="button small"
+                aria-label="New terminal"
+                title="New terminal"
+                disabled=live_flag(move || !ready() || terminals.open.with(|open| open.len() >= TERMINALS_MAX as usize))
+                on:click=on(move |_| {
+                    world.open_terminal();
+                    dom::focus("console-input");
+                })
+            >
+                "+"
+            </button>
+            <button
+                type="button"
+                class="button small"
+                aria-label=live_text(move || format!("Close terminal {}", terminals.active.get().0 + 1))
+                title="Close this terminal (or press Delete on its tab)"
+                hidden=live_flag(move || !several())
+                on:click=on(move |_| {
+                    world.close_terminal(terminals.active.get_untracked());
+                    dom::focus("console-input");
+                })
+            >
+                "×"
+            </button>
+        </div>
+    }
+}

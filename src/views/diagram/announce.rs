@@ -1,0 +1,29 @@
+//! Tells screen readers when all pods of a workload have become ready.
+
+use super::pods::is_own;
+use crate::base::reactive::{Effect, Memo, RwSignal, live_text};
+use crate::link::world_link::{Known, WorldLink};
+use leptos::prelude::*;
+use protocol::PodState;
+
+/// A sentence for each workload whose pods are all ready.
+fn settled(known: &Known) -> Vec<String> {
+    let workloads = known.pods.chunk_by(|a, b| a.workload == b.workload && a.namespace == b.namespace);
+    let ready = workloads.filter(|pods| pods.iter().all(|pod| !is_own(pod) && pod.state == PodState::Ready));
+    ready.filter_map(|pods| Some(format!("{}: {1} of {1} ready", pods.first()?.workload, pods.len()))).collect()
+}
+
+#[component]
+pub fn Workloads() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    // With omitted pods, the numbers would be wrong.
+    let now =
+        Memo::new(move |_| world.kubernetes.with(|known| if known.more == 0 { settled(known) } else { Vec::new() }));
+    let (words, mut before) = (RwSignal::new(String::new()), now.get_untracked());
+    Effect::new(move |_| {
+        let now = now.get();
+        words.set(now.iter().find(|words| !before.contains(words)).cloned().unwrap_or_default());
+        before = now;
+    });
+    view! { <p class="visually-hidden" aria-live="polite">{live_text(move || words.get())}</p> }
+}

@@ -1,0 +1,118 @@
+//! The arrows between components, with their labels. An arrow has the colour of its caller.
+
+use super::{
+    labels::LINE,
+    layout::{Edge, Point, Rect, distance, legs, tenths, towards},
+    shapes::{sign, text},
+    state::State,
+};
+use crate::base::{
+    component::Family,
+    paint::{Node, el},
+};
+use crate::link::world_link::Scene;
+use protocol::{Part, Power, Role};
+
+/// The length of an arrowhead, and the radius of a bend.
+const HEAD: f32 = 7.5;
+const BEND: f32 = 6.0;
+
+/// Draws an arrow in its current state.
+pub fn draw(edge: &Edge, scene: &Scene) -> Node {
+    let states = [&edge.a, &edge.b].map(|name| State::of(name, scene));
+    let broken = states.into_iter().skip(usize::from(edge.is_shared())).find(|state| state.is_broken());
+    let mut points = edge.points.clone();
+    let mut words = edge.label.map_or("", |(words, _)| words);
+    let (mut mood, mut has_head) = ("", true);
+    if edge.is_between_members() {
+        // Members only talk to the leader, or to one that wants to lead.
+        let rank = |part: &Part| match scene.members.iter().find(|member| part.member() == Some(&member.name)) {
+            Some(member) if member.power != Power::Running => 0,
+            Some(member) if matches!(member.role, Role::Candidate | Role::PreCandidate) => 2,
+            Some(member) => u8::from(member.role == Role::Leader),
+            None => 0,
+        };
+        if rank(&edge.b) > rank(&edge.a) {
+            points.reverse();
+        }
+        match rank(&edge.a).max(rank(&edge.b)) {
+            0 => (mood, has_head, words) = (" idle", false, ""),
+            2 => (mood, words) = (" votes", if words.contains('\n') { "asks for\nvotes" } else { "vote?" }),
+            _ => {}
+        }
+    }
+    match broken {
+        Some(_) if scene.known.is_off(&edge.b) => (mood, words) = (" absent", ""),
+        Some(_) => mood = " broken",
+        None if states[1] == State::Absent && !matches!(edge.b, Part::Pods(_)) => mood = " absent",
+        None => {}
+    }
+    let mut group = el("g", &format!("edge {}{mood}", Family::of(&edge.a).class()));
+    let mut head = None;
+    if let ([.., before, tip], true) = (&mut points[..], has_head) {
+        let base = towards(*tip, *before, HEAD);
+        head = Some(el("path", "head").with("d", &arrowhead(base, *tip)));
+        *tip = base;
+    }
+    group = group.kid(el("path", "line").with("d", &line(&points))).kids_after(head);
+    if let Some((_, at)) = edge.label {
+        group = group.kid(label(words, at, &edge.points));
+    }
+    // A short arrow has no room for a sign, which its component has anyway.
+    let place = legs(&points).next().filter(|(from, to)| has_head && distance(*from, *to) > 60.0);
+    let is_free = |at: &Point| edge.label.is_none_or(|(_, label)| !label.overlaps(Rect::centered(*at, 14.0, 14.0)));
+    let place = place.map(|(from, to)| towards(from, to, 24.0)).filter(is_free);
+    group.kids_after(broken.zip(place).map(|(state, at)| sign(state, at)))
+}
+
+/// The SVG path of an arrowhead.
+pub fn arrowhead(base: Point, tip: Point) -> String {
+    let (x, y) = ((tip.1 - base.1) * 0.56, (base.0 - tip.0) * 0.56);
+    format!("M{}z", [tip, (base.0 + x, base.1 + y), (base.0 - x, base.1 - y)].map(pair).join("L"))
+}
+
+/// Draws the lines of a label, aligned to the side of the arrow.
+fn label(words: &str, at: Rect, way: &[Point]) -> Node {
+    let is_beside = |(from, to): &(Point, Point)| {
+        (from.1 - to.1).abs() > 1.0 && from.1.min(to.1) < at.bottom() && from.1.max(to.1) > at.y
+    };
+    let (class, x) = match legs(way).find(is_beside).map(|(from, to)| (from.0 + to.0) / 2.0) {
+        Some(x) if x > at.right() && x < at.right() + 20.0 => ("says end", at.right()),
+        Some(x) if x < at.x && x > at.x - 20.0 => ("says", at.x),
+        _ => ("says middle", at.center().0),
+    };
+    let line = |(index, words): (u8, &str)| text(class, (x, at.y + 10.0 + LINE * f32::from(index)), words);
+    el("g", "").kids((0..).zip(words.lines()).map(line).collect())
+}
+
+fn pair((x, y): Point) -> String {
+    format!("{} {}", tenths(x), tenths(y))
+}
+
+/// The SVG path through these points, with round bends.
+pub fn line(points: &[Point]) -> String {
+    let mut d = String::new();
+    for (index, point) in points.iter().enumerate() {
+        let neighbours = index.checked_sub(1).map(|before| points[before]).zip(points.get(index + 1).copied());
+        d += &match neighbours {
+            Some((before, after)) => {
+                let radius = BEND.min(distance(*point, before) / 2.0).min(distance(*point, after) / 2.0);
+                let [enters, leaves] = [before, after].map(|to| pair(towards(*point, to, radius)));
+                format!("L{enters}Q{} {leaves}", pair(*point))
+            }
+            None => format!("{}{}", if index == 0 { 'M' } else { 'L' }, pair(*point)),
+        };
+    }
+    d
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bends_are_round() {
+        assert_eq!(line(&[(1.0, 2.0), (3.0, 4.5)]), "M1.0 2.0L3.0 4.5");
+        assert_eq!(line(&[(0.0, 0.0), (0.0, 20.0), (20.0, 20.0)]), "M0.0 0.0L0.0 14.0Q0.0 20.0 6.0 20.0L20.0 20.0");
+    }
+}

@@ -1,0 +1,112 @@
+//! The diagram in the document. It has layers, and a layer is only painted again when its own state changes.
+
+use super::{layers, layout::Picture, rooms::Rooms, state::role_word, watches};
+use crate::base::{
+    dom,
+    paint::{Node, Painter, el},
+};
+use crate::link::world_link::Scene;
+use protocol::{ComponentView, Flow, NodeView, WatchView};
+use std::{cell::RefCell, sync::Arc};
+use web_sys::Element;
+
+/// The width of a letter in the name of a member.
+const LETTER: f32 = 7.9;
+
+/// Everything that determines nodes, components and arrows.
+type Shown = (Vec<Arc<NodeView>>, Vec<Arc<ComponentView>>, Vec<String>, Vec<&'static str>);
+
+pub struct Drawing {
+    pub picture: Picture,
+    pub root: Element,
+    /// The `<svg>` above the diagram for what moves, so that the browser does not paint the rest again.
+    pub packets: Element,
+    pub rooms: Rooms,
+    structure: Layer,
+    members: Layer,
+    watches: Layer,
+    shown: RefCell<Option<Shown>>,
+}
+
+/// A group with a painter of its own.
+pub struct Layer(Element, Painter);
+
+impl Layer {
+    /// Replaces the contents of an element with a layer for each class.
+    pub fn stack(parent: &Element, classes: &[&str]) -> impl Iterator<Item = Self> + use<> {
+        parent.set_text_content(None);
+        Painter::default().paint(parent, classes.iter().map(|class| el("g", class)).collect());
+        dom::all(parent, "g").into_iter().map(|group| Self(group, Painter::default()))
+    }
+
+    pub fn paint(&self, nodes: Vec<Node>) {
+        self.1.paint(&self.0, nodes);
+    }
+}
+
+impl Drawing {
+    /// Replaces the contents of an `<svg>`.
+    pub fn build(root: &Element, packets: &Element, picture: Picture) -> Option<Self> {
+        let _ = root.parent_element()?.class_list().toggle_with_force("long", picture.is_long);
+        for svg in [root, packets] {
+            dom::set(svg, "viewBox", &picture.view_box());
+        }
+        let mut layers = Layer::stack(root, &["", "watches", "members", "pods"]);
+        let (structure, watches, members) = (layers.next()?, layers.next()?, layers.next()?);
+        let rooms = Rooms::build(&picture, &layers.next()?.0)?;
+        let (root, packets, shown) = (root.clone(), packets.clone(), RefCell::default());
+        Some(Self { picture, root, packets, rooms, structure, members, watches, shown })
+    }
+
+    /// Shows a scene; `false` if some pods have to wait for the next frame.
+    pub fn show(&self, scene: &Scene, flow: Option<&Flow>, unfolded: &[String]) -> bool {
+        let Scene { members, known } = scene;
+        let now = Some((
+            known.nodes.clone(),
+            known.components.clone(),
+            known.unpowered.clone(),
+            members.iter().map(role_word).collect(),
+        ));
+        if *self.shown.borrow() != now {
+            self.shown.replace(now);
+            self.structure.paint(layers::structure(&self.picture, scene));
+        }
+        self.members.paint(layers::members(&self.picture, scene));
+        self.picture.rooms.is_empty() || self.rooms.show(&self.picture, known, flow, unfolded)
+    }
+
+    /// Updates the open watches. In Kubernetes, there are too many, so only the panels list them.
+    pub fn show_watches(&self, watches: &[WatchView]) {
+        if self.picture.rooms.is_empty() {
+            self.watches.paint(watches::lines(&self.picture, watches));
+        }
+    }
+}
+
+/// Truncates a text to `letters` characters, including an ellipsis.
+pub fn cut(text: &str, letters: usize) -> String {
+    let mut shown: String = text.chars().take(letters).collect();
+    if shown.len() < text.len() {
+        shown.pop();
+        shown.push('…');
+    }
+    shown
+}
+
+/// The number of letters that fit. The accessible name is never truncated.
+pub fn letters(room: f32) -> usize {
+    // A card has room for a few dozen letters.
+    (room / LETTER) as usize
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn long_names_are_truncated() {
+        assert_eq!(cut("etcd-0", letters(60.0)), "etcd-0");
+        assert_eq!(cut("controlplane", letters(60.0)), "contro…");
+        assert_eq!(cut("etcd controlplane", letters(136.0)), "etcd controlplane");
+    }
+}

@@ -1,0 +1,306 @@
+//! The positions of everything on the diagram, in units of its view box. A unit is at least a pixel.
+
+use crate::base::component::is_meant;
+use protocol::{Part, Program};
+
+/// A point on the diagram.
+pub type Point = (f32, f32);
+
+/// The space around the diagram.
+pub const EDGE: f32 = 2.0;
+/// The height of the line with a node's name.
+pub const TITLE: f32 = 22.0;
+/// The least height of a box with two lines.
+pub const TWO_LINES: f32 = 30.0;
+/// The width of the buttons in the bottom right corner.
+pub const TOOLS: f32 = 56.0;
+/// Below this width, the layouts are tall.
+pub const WIDE: f32 = 620.0;
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub struct Rect {
+    pub x: f32,
+    pub y: f32,
+    pub w: f32,
+    pub h: f32,
+}
+
+impl Rect {
+    pub const fn new(x: f32, y: f32, w: f32, h: f32) -> Self {
+        Self { x, y, w, h }
+    }
+
+    pub fn centered((x, y): Point, w: f32, h: f32) -> Self {
+        Self::new(x - w / 2.0, y - h / 2.0, w, h)
+    }
+
+    pub fn center(self) -> Point {
+        (self.x + self.w / 2.0, self.y + self.h / 2.0)
+    }
+
+    pub fn right(self) -> f32 {
+        self.x + self.w
+    }
+
+    pub fn bottom(self) -> f32 {
+        self.y + self.h
+    }
+
+    /// The rectangle that is smaller by `margin` on each side.
+    pub fn inset(self, margin: f32) -> Self {
+        Self::new(self.x + margin, self.y + margin, self.w - 2.0 * margin, self.h - 2.0 * margin)
+    }
+
+    pub fn overlaps(self, other: Self) -> bool {
+        self.x < other.right() && other.x < self.right() && self.y < other.bottom() && other.y < self.bottom()
+    }
+
+    pub fn contains(self, other: Self) -> bool {
+        other.x >= self.x && other.y >= self.y && other.right() <= self.right() && other.bottom() <= self.bottom()
+    }
+
+    /// Where the line from the centre to a point outside crosses the border.
+    pub fn exit(self, to: Point) -> Point {
+        let (x, y) = self.center();
+        let (dx, dy) = (to.0 - x, to.1 - y);
+        let part = (self.w / 2.0 / dx.abs().max(0.01)).min(self.h / 2.0 / dy.abs().max(0.01));
+        (x + dx * part, y + dy * part)
+    }
+}
+
+/// The appearance of a component.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum Look {
+    /// A box around other components, with the place of its name.
+    Node(Rect),
+    /// A node in a crowd: only its name.
+    Tile,
+    /// A name in a small box.
+    Chip,
+    /// A chip that is beside the point where it is, such as the kubelet of a control plane node.
+    Minor,
+    /// The bar at which the arrows meet.
+    Hub,
+    /// An etcd member in a control plane.
+    Store,
+    /// An etcd member with its term and its log.
+    Member,
+}
+
+/// A component with its position.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Placed {
+    pub part: Part,
+    /// The displayed label, without text that the surrounding box already contains.
+    pub label: String,
+    /// What it does, in a few words; shown if there is room.
+    pub job: &'static str,
+    pub look: Look,
+    pub rect: Rect,
+}
+
+/// An arrow from a caller `a` to `b`. A program without a node stands for all of its processes.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Edge {
+    pub a: Part,
+    pub b: Part,
+    pub points: Vec<Point>,
+    /// What the caller does: the best wording first, then shorter ones. A line break divides lines.
+    pub words: &'static [&'static str],
+    /// The wording that fits, and its place.
+    pub label: Option<(&'static str, Rect)>,
+}
+
+impl Edge {
+    pub fn new(a: &Part, b: &Part, points: Vec<Point>) -> Self {
+        Self { a: a.clone(), b: b.clone(), points, words: &[], label: None }
+    }
+
+    /// Whether it stands for the arrows of all workers.
+    pub fn is_shared(&self) -> bool {
+        matches!(self.a, Part::Process(Program::Kubelet | Program::KubeProxy, None))
+    }
+
+    /// Whether it is between two etcd members, of which either can be the caller.
+    pub fn is_between_members(&self) -> bool {
+        matches!((&self.a, &self.b), (Part::Member(_), Part::Member(_)))
+    }
+}
+
+/// The space for the pods of a node.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Room {
+    /// Empty for the pods without a node.
+    pub node: String,
+    pub pods: Rect,
+    /// The line for the system pods, if there is room for one.
+    pub fold: Option<Rect>,
+    /// Where the traffic of a Service runs up beside the node, if there is room for that.
+    pub trunk: Option<f32>,
+}
+
+/// The complete layout.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Picture {
+    pub width: f32,
+    pub height: f32,
+    /// The components. Boxes come before their contents.
+    pub placed: Vec<Placed>,
+    pub edges: Vec<Edge>,
+    /// Frames around several components, and the backgrounds of pods, each with its CSS class.
+    pub frames: Vec<(&'static str, Rect)>,
+    /// Texts that belong to no component, each with its CSS class and the left end of its baseline.
+    pub captions: Vec<(&'static str, Point, &'static str)>,
+    /// Where the members would be if there were any.
+    pub empty: Option<Point>,
+    /// Empty in a world with only etcd.
+    pub rooms: Vec<Room>,
+    /// The space for the Services, or for the watches of etcd.
+    pub strip: Option<Rect>,
+    /// Whether the diagram is too long to be visible as a whole, and scrolls.
+    pub is_long: bool,
+}
+
+impl Picture {
+    /// An empty picture for a space of this size in CSS pixels. Large screens and projectors get larger text.
+    pub fn for_room((width, height): Point) -> Self {
+        let zoom = (width / 760.0).min(height / 364.0).clamp(1.0, 2.6);
+        let width = (width / zoom).max(320.0);
+        // More height would only be empty.
+        Self { width, height: (height / zoom).min(if width >= WIDE { 520.0 } else { 640.0 }), ..Self::default() }
+    }
+
+    /// A length that is `tight` in the lowest pane that shows a small cluster whole, and grows to `easy` with the pane.
+    pub fn eased(&self, tight: f32, easy: f32) -> f32 {
+        let (low, high) = if self.width >= WIDE { (300.0, 380.0) } else { (372.0, 520.0) };
+        (tight + (easy - tight) * ((self.height - low) / (high - low)).clamp(0.0, 1.0)).round()
+    }
+
+    /// The attribute `viewBox`.
+    pub fn view_box(&self) -> String {
+        format!("0 0 {} {}", tenths(self.width), tenths(self.height))
+    }
+
+    /// Makes the picture at least as long as its contents, and labels the arrows.
+    pub fn finish(mut self, bottom: f32) -> Self {
+        self.is_long = bottom > self.height + 1.0;
+        self.height = self.height.max(bottom);
+        super::labels::place(&mut self);
+        self
+    }
+
+    pub fn put(&mut self, part: &Part, label: &str, job: &'static str, look: Look, rect: Rect) {
+        self.placed.push(Placed { part: part.clone(), label: label.to_owned(), job, look, rect });
+    }
+
+    pub fn arrow(&mut self, a: &Part, b: &Part, words: &'static [&'static str], points: Vec<Point>) {
+        self.edges.push(Edge { words, ..Edge::new(a, b, points) });
+    }
+
+    pub fn find(&self, part: &Part) -> Option<&Placed> {
+        self.placed.iter().find(|placed| placed.part == *part)
+    }
+
+    /// Finds a component, or the node it runs on if that is in a crowd.
+    pub fn stands(&self, part: &Part) -> Option<&Placed> {
+        self.find(part).or_else(|| self.find(&Part::Node(part.node()?.into())))
+    }
+
+    /// The path of a message, which follows the arrow between the components, if there is one.
+    pub fn way(&self, from: &Part, to: &Part) -> Option<Vec<Point>> {
+        let forward = |from: &Part, to: &Part| {
+            let exact = self.edges.iter().find(|edge| edge.b == *to && edge.a == *from);
+            if let Some(edge) = exact {
+                return Some(edge.points.clone());
+            }
+            let shared = self.edges.iter().find(|edge| edge.b == *to && is_meant(&edge.a, from))?;
+            Some([&[self.stands(from)?.rect.center()], &shared.points[..]].concat())
+        };
+        let back = || forward(to, from).map(|way| way.into_iter().rev().collect());
+        forward(from, to).or_else(back).or_else(|| {
+            let (from, to) = (self.stands(from)?.rect, self.stands(to)?.rect);
+            (from != to).then(|| vec![from.exit(to.center()), to.exit(from.center())])
+        })
+    }
+}
+
+/// Formats a coordinate with one decimal. The standard formatting of floats would be larger than all numbers on the
+/// page.
+pub fn tenths(value: f32) -> String {
+    // The diagram is a few thousand tenths wide.
+    let tenths = (value * 10.0).round() as i32;
+    let sign = if tenths < 0 { "-" } else { "" };
+    format!("{sign}{}.{}", tenths.abs() / 10, tenths.abs() % 10)
+}
+
+pub fn distance(from: Point, to: Point) -> f32 {
+    ((to.0 - from.0).powi(2) + (to.1 - from.1).powi(2)).sqrt()
+}
+
+/// The point at a distance from `from` in the direction of `to`.
+pub fn towards(from: Point, to: Point, length: f32) -> Point {
+    let part = length / distance(from, to).max(0.01);
+    (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part)
+}
+
+/// The straight pieces of a path.
+pub fn legs(way: &[Point]) -> impl Iterator<Item = (Point, Point)> {
+    way.iter().copied().zip(way.iter().copied().skip(1))
+}
+
+/// The point at a fraction (0 to 1) of a path's length.
+pub fn along(way: &[Point], share: f32) -> Point {
+    let mut left = legs(way).map(|(from, to)| distance(from, to)).sum::<f32>() * share.clamp(0.0, 1.0);
+    for (from, to) in legs(way) {
+        let leg = distance(from, to);
+        if left <= leg && leg > 0.0 {
+            return towards(from, to, left);
+        }
+        left -= leg;
+    }
+    way.last().copied().unwrap_or_default()
+}
+
+#[cfg(test)]
+pub mod tests {
+    use super::*;
+
+    /// The sizes of a laptop, a projector, a tablet and a phone; then of the lowest panes on a laptop and a phone.
+    pub const ROOMS: [Point; 6] =
+        [(680.0, 364.0), (1_900.0, 900.0), (560.0, 700.0), (380.0, 600.0), (728.0, 292.0), (356.0, 372.0)];
+
+    /// Checks that everything is inside the picture, that boxes do not overlap, and that no arrow crosses a component.
+    pub fn check(picture: &Picture, about: &str) {
+        let whole = Rect::new(0.0, 0.0, picture.width, picture.height);
+        for (index, a) in picture.placed.iter().enumerate() {
+            assert!(whole.contains(a.rect), "{} leaves the picture: {about}, {:?}", a.part, a.rect);
+            assert!(a.rect.h >= 22.0 && a.rect.w >= 24.0, "{} is too small: {about}", a.part);
+            let is_node = matches!(a.look, Look::Node(_));
+            for b in &picture.placed[index + 1..] {
+                let holds = is_node && a.rect.contains(b.rect);
+                assert!(holds || !a.rect.inset(0.1).overlaps(b.rect), "{} lies on {}: {about}", a.part, b.part);
+            }
+            let solid = if let Look::Node(title) = a.look { title } else { a.rect };
+            for edge in &picture.edges {
+                let crosses = super::super::labels::crosses(&edge.points, solid.inset(1.0));
+                assert!(!crosses, "the arrow from {} to {} crosses {}: {about}", edge.a, edge.b, a.part);
+            }
+        }
+    }
+
+    #[test]
+    fn coordinates_have_one_decimal_place() {
+        assert_eq!(tenths(0.0), "0.0");
+        assert_eq!(tenths(12.34), "12.3");
+        assert_eq!(tenths(-0.46), "-0.5");
+    }
+
+    #[test]
+    fn positions_on_a_line_are_proportional_to_its_length() {
+        let way = [(0.0, 0.0), (10.0, 0.0), (10.0, 30.0)];
+        assert_eq!(along(&way, 0.0), (0.0, 0.0));
+        assert_eq!(along(&way, 0.625), (10.0, 15.0));
+        assert_eq!(along(&way, 2.0), (10.0, 30.0));
+        assert_eq!(along(&[], 0.5), (0.0, 0.0));
+    }
+}

@@ -1,0 +1,219 @@
+//! Determines when the diagram shows a change: not before the messages that caused it have arrived on the diagram.
+
+use super::{
+    draw::Drawing,
+    keys,
+    layout::Picture,
+    packets::Packets,
+    pointing::{self, Marks},
+};
+use crate::base::{dom, layout::Layout, paint, reactive::RwSignal};
+use crate::link::world_link::{Known, Scene, WorldLink};
+use leptos::prelude::untrack;
+use protocol::{Flow, Frame, Part, WireKind};
+use std::cell::{Cell, RefCell};
+use std::collections::VecDeque;
+use std::rc::Rc;
+
+/// The most waiting scenes; older ones are skipped.
+const WAITING: usize = 60;
+/// With more pods than this, the diagram rests for so many milliseconds between two scenes.
+const CROWDED: (usize, i32) = (60, 400);
+/// For how many microseconds after a change a command may read without counting as a look at the result.
+const SAME_BREATH: u64 = 250_000;
+
+/// The diagram, with the scenes that wait for their messages; a handle.
+#[derive(Clone)]
+pub struct Stage {
+    pub drawing: Rc<RefCell<Option<Drawing>>>,
+    pub packets: Packets,
+    world: WorldLink,
+    pub layout: Layout,
+    pub unfolded: RwSignal<Vec<String>>,
+    /// The part under the pointer, or with the keyboard's focus.
+    pub pointed: RwSignal<Option<Part>>,
+    shown: Rc<RefCell<Scene>>,
+    /// The marks in the document, and the pods and Services for which they were set.
+    marked: Rc<RefCell<Option<(Marks, Known)>>>,
+    /// Each with the time at which it is due, in milliseconds since the page was opened.
+    waiting: Rc<RefCell<VecDeque<(f64, Scene)>>>,
+    is_timed: Rc<Cell<bool>>,
+    /// Whether a crowded scene waits to be drawn.
+    is_resting: Rc<Cell<bool>>,
+    /// Whether the diagram is on the screen. If not, nothing is drawn.
+    pub is_seen: Rc<Cell<bool>>,
+    /// The command of the learner's latest change, and its world time.
+    changed: Rc<Cell<(u64, u64)>>,
+    /// Whether it will be redrawn in the browser's next frame.
+    is_stale: Rc<Cell<bool>>,
+}
+
+impl Stage {
+    pub fn new(world: WorldLink, layout: Layout, unfolded: RwSignal<Vec<String>>) -> Self {
+        Self {
+            drawing: Rc::default(),
+            packets: Packets::default(),
+            world,
+            layout,
+            unfolded,
+            pointed: RwSignal::default(),
+            shown: Rc::default(),
+            marked: Rc::default(),
+            waiting: Rc::default(),
+            is_timed: Rc::default(),
+            is_resting: Rc::default(),
+            is_seen: Rc::default(),
+            changed: Rc::default(),
+            is_stale: Rc::default(),
+        }
+    }
+
+    /// Redraws the current scene, once for all changes before the browser's next frame.
+    pub fn redraw(&self) {
+        if self.is_seen.get() && !self.is_stale.replace(true) {
+            let stage = self.clone();
+            dom::on_next_frame(move |_| stage.draw());
+        }
+    }
+
+    /// Draws the current scene.
+    pub fn draw(&self) {
+        self.is_stale.set(false);
+        let Some(drawing) = &*self.drawing.borrow() else { return };
+        let (world, scene) = (self.world, &*self.shown.borrow());
+        let is_complete = drawing.show(scene, self.flow().as_ref(), &self.unfolded.get_untracked());
+        self.packets.keep_on(drawing.rooms.routes.borrow().as_ref());
+        if !is_complete {
+            self.redraw();
+        }
+        world.inside.watches.with_untracked(|watches| drawing.show_watches(watches));
+        let (selected, highlighted) = (world.selected.get_untracked(), world.highlighted.get_untracked());
+        let marks = Marks { selected, highlighted, pointed: self.pointed.get_untracked() };
+        // Without any marks, new pods need none.
+        let is_plain = marks == Marks::default();
+        let is_set = |(before, known): &(Marks, Known)| *before == marks && (is_plain || *known == scene.known);
+        if !self.marked.borrow().as_ref().is_some_and(is_set) {
+            pointing::mark(drawing, &marks, &scene.known);
+            self.marked.replace(is_complete.then(|| (marks, scene.known.clone())));
+        }
+        keys::keep_a_stop(&drawing.root);
+    }
+
+    /// Replaces the drawing, and shows the current scene in it. The focus stays on the same part.
+    pub fn rebuild(&self, root: &web_sys::Element, packets: &web_sys::Element, picture: Picture) {
+        let focused = paint::focused();
+        self.packets.clear();
+        self.marked.replace(None);
+        self.drawing.replace(Drawing::build(root, packets, picture));
+        self.draw();
+        if let Some(does) = focused {
+            paint::focus_again(&does);
+        }
+    }
+
+    /// Shows a scene as soon as all current messages have arrived.
+    pub fn follow(&self, scene: Scene) {
+        let lag = self.packets.lag();
+        let mut waiting = self.waiting.borrow_mut();
+        if lag <= 0.0 && waiting.is_empty() {
+            drop(waiting);
+            return self.advance(scene);
+        }
+        if waiting.len() == WAITING {
+            waiting.pop_front();
+        }
+        waiting.push_back((dom::now() + lag, scene));
+        drop(waiting);
+        self.wait();
+    }
+
+    /// Shows a scene in the next frame, and drops all waiting scenes and messages.
+    pub fn cut_to(&self, scene: Scene) {
+        self.waiting.borrow_mut().clear();
+        *self.shown.borrow_mut() = scene;
+        self.redraw();
+    }
+
+    /// Shows the next scene of a running cluster.
+    fn advance(&self, scene: Scene) {
+        let is_crowded = scene.known.pods.len() > CROWDED.0;
+        *self.shown.borrow_mut() = scene;
+        if !is_crowded {
+            self.redraw();
+        } else if !self.is_resting.replace(true) {
+            let stage = self.clone();
+            dom::after(CROWDED.1, move || {
+                stage.is_resting.set(false);
+                stage.redraw();
+            });
+        }
+    }
+
+    /// Plays the messages of a frame.
+    pub fn play(&self, frame: &Frame) {
+        let Some(drawing) = &*self.drawing.borrow() else { return };
+        // A slow clock shows everything.
+        let is_busy = !drawing.picture.rooms.is_empty() && frame.playing && frame.speed > protocol::SLOW;
+        // Among many pods, a single message of a component explains nothing.
+        let is_crowded = self.shown.borrow().known.pods.len() > CROWDED.0;
+        let requests = || frame.wire.iter().filter(|of| of.from == Part::Learner && of.kind == WireKind::Request);
+        if !(is_busy && is_crowded) || requests().next().is_some() {
+            self.packets.add_sampled(&drawing.picture, &drawing.packets, &frame.wire, is_busy);
+        }
+        if let Some(change) = requests().rfind(|request| request.gist.is_change) {
+            self.changed.set((change.root, change.sent_at));
+        }
+        // Once the console may have printed the result of a change, the diagram must not show the time before it.
+        let (command, at) = self.changed.get();
+        let is_late = frame.now > at + SAME_BREATH;
+        let has_told =
+            frame.console.iter().any(|chunk| chunk.stream.is_output() && (is_late || chunk.command != command));
+        if is_busy && has_told && !self.waiting.borrow().is_empty() {
+            self.packets.release();
+            self.waiting.borrow_mut().clear();
+            self.advance(self.live());
+        }
+    }
+
+    /// The traffic that is drawn: the latest that was started. A step of a story has none. The front page shows
+    /// the ways to a Service before the first request takes them, as its poster does.
+    pub fn flow(&self) -> Option<Flow> {
+        let flow = self.world.flows.with_untracked(|flows| flows.last().cloned());
+        let unused = || {
+            let service =
+                self.shown.borrow().known.services.first().cloned().filter(|_| untrack(|| self.layout.is_front()))?;
+            Some(Flow { namespace: service.namespace.clone(), service: service.name.clone(), ..Flow::default() })
+        };
+        flow.or_else(unused).filter(|_| self.world.playback.shot.with_untracked(Option::is_none))
+    }
+
+    /// Shows the scenes that are due, and schedules the rest.
+    fn wait(&self) {
+        let now = dom::now();
+        let mut due = None;
+        let mut waiting = self.waiting.borrow_mut();
+        while waiting.front().is_some_and(|(at, _)| *at <= now) {
+            due = waiting.pop_front().map(|(_, scene)| scene);
+        }
+        let next = waiting.front().map(|(at, _)| at - now);
+        drop(waiting);
+        if let Some(scene) = due {
+            self.advance(scene);
+        }
+        if let Some(next) = next
+            && !self.is_timed.replace(true)
+        {
+            let stage = self.clone();
+            dom::after(next as i32 + 1, move || {
+                stage.is_timed.set(false);
+                stage.wait();
+            });
+        }
+    }
+
+    /// The latest state of the cluster.
+    pub fn live(&self) -> Scene {
+        let known: Known = self.world.kubernetes.get_untracked();
+        Scene { members: self.world.members.get_untracked(), known }
+    }
+}

@@ -1,0 +1,134 @@
+//! The state of a component, as the diagram shows it.
+
+use crate::link::world_link::Scene;
+use protocol::{MemberView, Part, Power, Role};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum State {
+    Running,
+    Stopped,
+    Paused,
+    CutOff,
+    /// Its node is part of the cluster, but it has not run since the learner arrived.
+    Missing,
+    /// It is only described here.
+    Absent,
+}
+
+impl State {
+    /// The state of a process or of the learner.
+    pub fn of(part: &Part, Scene { members, known }: &Scene) -> Self {
+        let member = || members.iter().find(|member| part.member() == Some(&member.name));
+        let process = known.component(part).map(|component| (component.power, component.cut_off));
+        match process.or_else(|| member().map(|member| (member.power, member.cut_off))) {
+            Some((Power::Stopped, _)) => Self::Stopped,
+            Some((Power::Paused, _)) => Self::Paused,
+            Some((Power::Running, true)) => Self::CutOff,
+            Some((Power::Running, false)) => Self::Running,
+            None if *part == Part::Learner => Self::Running,
+            None if matches!(part, Part::Node(_) | Part::Pods(_)) => Self::Absent,
+            None if part.node().is_some_and(|node| known.node(node).is_some()) => Self::Missing,
+            None => Self::Absent,
+        }
+    }
+
+    pub fn word(self) -> &'static str {
+        match self {
+            Self::Running => "running",
+            Self::Stopped => "stopped",
+            Self::Paused => "paused",
+            Self::CutOff => "cut off",
+            Self::Missing => "down",
+            Self::Absent => "described here, not running",
+        }
+    }
+
+    pub fn class(self) -> &'static str {
+        match self {
+            Self::Running => "live",
+            Self::Stopped | Self::Missing => "is-stopped",
+            Self::Paused => "is-paused",
+            Self::CutOff => "is-cut-off",
+            Self::Absent => "absent",
+        }
+    }
+
+    /// Whether it should work, but does not.
+    pub fn is_broken(self) -> bool {
+        !matches!(self, Self::Running | Self::Absent)
+    }
+}
+
+/// The label for a member's role.
+pub fn role_word(member: &MemberView) -> &'static str {
+    match (member.power, member.cut_off, member.role) {
+        (Power::Stopped, ..) => "stopped",
+        (Power::Paused, ..) => "paused",
+        (Power::Running, true, Role::Leader) => "leader, cut off",
+        (Power::Running, true, _) => "cut off",
+        (Power::Running, false, Role::Follower) => "follower",
+        (Power::Running, false, Role::PreCandidate) => "pre-candidate",
+        (Power::Running, false, Role::Candidate) => "candidate",
+        (Power::Running, false, Role::Leader) => "leader",
+        (Power::Running, false, Role::Learner) => "learner",
+    }
+}
+
+#[cfg(test)]
+pub mod tests {
+    use super::*;
+    use protocol::{ComponentView, KubernetesNews, NodeState, NodeView};
+
+    /// A healthy member.
+    pub fn member() -> MemberView {
+        MemberView {
+            name: "etcd-0".into(),
+            power: Power::Running,
+            cut_off: false,
+            role: Role::Leader,
+            term: 1,
+            leader: None,
+            vote: None,
+            commit: 0,
+            applied: 0,
+            last_index: 0,
+            revision: 1,
+            db_size: 0,
+            cut_outgoing: false,
+            cut_incoming: false,
+            slow_disk: false,
+            clock_stopped: false,
+        }
+    }
+
+    fn check(power: Power, cut_off: bool, role: Role, expected: &str) {
+        assert_eq!(role_word(&MemberView { power, cut_off, role, ..member() }), expected);
+    }
+
+    #[test]
+    fn a_stopped_leader_is_not_labelled_as_leader() {
+        check(Power::Running, false, Role::Leader, "leader");
+        check(Power::Stopped, false, Role::Leader, "stopped");
+        check(Power::Paused, true, Role::Leader, "paused");
+        check(Power::Running, true, Role::Follower, "cut off");
+        check(Power::Running, true, Role::Leader, "leader, cut off");
+    }
+
+    #[test]
+    fn a_process_that_never_ran_is_only_broken_on_a_node_of_the_cluster() {
+        let mut scene = Scene::default();
+        scene.known.take(KubernetesNews {
+            nodes: vec![NodeView { name: "worker1".into(), state: NodeState::NotReady, is_cordoned: false }],
+            components: vec![ComponentView {
+                part: "kube-proxy worker1".into(),
+                power: Power::Running,
+                cut_off: true,
+                election: None,
+            }],
+            ..KubernetesNews::default()
+        });
+        let states =
+            ["kubelet worker1", "kubelet worker2", "kube-proxy worker1"].map(|name| State::of(&name.into(), &scene));
+        assert_eq!(states, [State::Missing, State::Absent, State::CutOff]);
+    }
+}

@@ -1,0 +1,320 @@
+//! The diagram's SVG element: lays out the cluster, keeps the picture up to date, and handles clicks and keys.
+
+use super::{
+    announce::Workloads,
+    etcd, image, keys,
+    kubernetes::{self, Wants},
+    layout::Point,
+    pods,
+    pointing::part_of,
+    presenter,
+    scene::Stage,
+    services,
+    state::role_word,
+    tools::Tools,
+};
+use crate::base::{
+    dom,
+    reactive::{Effect, Memo, RwSignal, on},
+};
+use crate::link::world_link::{Known, WorldLink};
+use leptos::prelude::*;
+use protocol::{Flow, Frame, MemberView, Nodes, PodView};
+use std::sync::Arc;
+use wasm_bindgen::{JsCast, prelude::Closure};
+use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
+
+/// The padding around the diagram in the stylesheet, in pixels.
+const PADDING: Point = (8.0, 8.0);
+
+type Root = NodeRef<leptos::svg::Svg>;
+
+#[component]
+pub fn Diagram(shown: Signal<bool>) -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let (root, motion) = (Root::new(), Root::new());
+    let size = RwSignal::new(None);
+    let unfolded = RwSignal::new(Vec::<String>::new());
+    let stage = Stage::new(world, expect_context(), unfolded);
+    lay_out(world, (root, motion), size, stage.clone());
+    follow_cluster(world, &stage);
+    follow_traffic(world, &stage);
+    let seen = stage.clone();
+    Effect::new(move |_| {
+        seen.is_seen.set(shown.get() && size.with(Option::is_some));
+        if !seen.is_seen.get() {
+            seen.packets.clear();
+        }
+        seen.redraw();
+    });
+    keep_selection_in_sight(world, root);
+    presenter::listen(world, expect_context());
+    Effect::new(move |_| {
+        if let Some(room) = root.get().and_then(|root| root.parent_element()?.parent_element()) {
+            observe(&room, size);
+        }
+    });
+    let (pointed, saved) = (stage.pointed, stage.clone());
+    let save = move || {
+        if let Some(drawing) = &*saved.drawing.borrow() {
+            image::save(&drawing.root, (drawing.picture.width, drawing.picture.height));
+        }
+    };
+    world.on_frame(move |frame: &Frame| {
+        if stage.is_seen.get() && world.playback.shot.with_untracked(Option::is_none) {
+            stage.play(frame);
+        }
+    });
+    let point_at = move |part: Option<Element>| {
+        let name = part.as_ref().and_then(part_of);
+        if pointed.get_untracked() != name {
+            pointed.set(name);
+        }
+    };
+    // A finger does not leave, so the rest of the diagram would stay dim.
+    let hover = move |event: PointerEvent| point_at(closest(&event, PART).filter(|_| event.pointer_type() != "touch"));
+    let focus = move |event: web_sys::FocusEvent| {
+        if let (Some(root), Some(button)) = (root.get_untracked(), closest(&event, "[role=button]")) {
+            keys::stop_at(&root, &button);
+            if button.matches(":focus-visible").unwrap_or(false) {
+                point_at(closest(&event, PART));
+            }
+        }
+    };
+    let click = move |event: MouseEvent| {
+        // The learner now wants to see the whole cluster react.
+        point_at(None);
+        choose(world, unfolded, &event);
+    };
+    let key = move |event: KeyboardEvent| {
+        let key = event.key();
+        // In a presentation, the arrow keys change the step.
+        let is_free = !world.playback.is_presented.get_untracked() && !event.alt_key() && !event.meta_key();
+        if key == "Escape" {
+            world.selected.set(None);
+        } else if key == "Enter" || key == " " {
+            event.prevent_default();
+            choose(world, unfolded, &event);
+        } else if let (Some(root), Some(button)) = (root.get_untracked(), closest(&event, "[role=button]"))
+            && is_free
+            && keys::step(&root, &button, &key)
+        {
+            event.prevent_default();
+        }
+    };
+    // Without a tabindex, Chromium makes an SVG element with listeners for the focus a tab stop of its own.
+    view! {
+        <div class="diagram-box">
+            <svg
+                class="diagram scene"
+                tabindex="-1"
+                role="group"
+                aria-label="Cluster diagram"
+                aria-describedby="diagram-keys"
+                preserveAspectRatio="xMidYMid meet"
+                node_ref=root
+                on:click=on(click)
+                on:keydown=on(key)
+                on:pointerover=on(hover)
+                on:pointerleave=on(move |_| point_at(None))
+                on:focusin=on(focus)
+                on:focusout=on(move |_| point_at(None))
+            ></svg>
+            <svg class="packets scene" aria-hidden="true" node_ref=motion></svg>
+            <Tools save=save />
+        </div>
+        <p id="diagram-keys" hidden>"Arrow keys move between the parts, and Enter opens one."</p>
+        <Workloads />
+    }
+}
+
+/// The group of a component, a pod or a Service.
+const PART: &str = "[data-part]";
+
+/// The target of an event, or its nearest ancestor that matches a selector.
+fn closest(event: &Event, selector: &str) -> Option<Element> {
+    event.target()?.dyn_into::<Element>().ok()?.closest(selector).ok()?
+}
+
+/// Builds the picture when the members, the nodes or the available size change.
+fn lay_out(world: WorldLink, (root, motion): (Root, Root), size: RwSignal<Option<Point>>, stage: Stage) {
+    let parts = Memo::new(move |_| {
+        // A new world begins with a new phase.
+        world.phase.track();
+        (member_names(world), world.nodes())
+    });
+    let unfolded = stage.unfolded;
+    let open = Memo::new(move |_| world.kubernetes.with(|known| open_nodes(known, unfolded.get())));
+    Effect::new(move |_| {
+        let (Some(root), Some(motion), Some(size)) = (root.get(), motion.get(), size.get()) else { return };
+        let (members, nodes) = parts.get();
+        let picture = match nodes {
+            Some(nodes) => {
+                let wants = Wants { size, open: open.get() };
+                kubernetes::picture(&members, nodes, &wants)
+            }
+            None => etcd::picture(size, &members),
+        };
+        // Collapsing a line changes nothing else.
+        if stage.drawing.borrow().as_ref().is_some_and(|drawing| drawing.picture == picture) {
+            return stage.redraw();
+        }
+        stage.rebuild(&root, &motion, picture);
+    });
+}
+
+/// The names of the members. Before the world has reported any, they follow from the expected number.
+fn member_names(world: WorldLink) -> Vec<String> {
+    let names: Vec<String> =
+        world.members.with(|members: &Vec<MemberView>| members.iter().map(|member| member.name.clone()).collect());
+    if !names.is_empty() {
+        return names;
+    }
+    match (world.nodes(), world.members_at_first()) {
+        (Some(nodes), count) => (0..u32::from(count)).map(|node| nodes.name(node)).collect(),
+        (None, 1) => vec!["etcd".to_owned()],
+        (None, count) => (0..count).map(|member| format!("etcd-{member}")).collect(),
+    }
+}
+
+/// The control plane nodes whose pods need more than one line: those with pods of the learner, and unfolded ones.
+fn open_nodes(known: &Known, unfolded: Vec<String>) -> Vec<String> {
+    let mut open = unfolded;
+    let is_there = |pod: &&Arc<PodView>| Nodes::is_control_plane(&pod.node) && !pods::is_own(pod);
+    for pod in known.pods.iter().filter(is_there) {
+        if !open.contains(&pod.node) {
+            open.push(pod.node.clone());
+        }
+    }
+    open.retain(|node| Nodes::is_control_plane(node));
+    open.sort_unstable();
+    open
+}
+
+/// Shows the current state of the cluster, or the step of a replay.
+fn follow_cluster(world: WorldLink, stage: &Stage) {
+    // Kubernetes writes to etcd every second, and its diagram shows neither logs nor watches.
+    let has_rooms = Memo::new(move |_| {
+        world.phase.track();
+        world.nodes().is_some()
+    });
+    let role = |member: &MemberView| (member.name.clone(), role_word(member), member.role, member.term);
+    let roles = Memo::new(move |_| world.members.with(|members| members.iter().map(role).collect::<Vec<_>>()));
+    let marked = stage.clone();
+    Effect::new(move |_| {
+        marked.unfolded.track();
+        marked.pointed.track();
+        world.selected.track();
+        world.highlighted.track();
+        if !has_rooms.get() {
+            world.inside.watches.track();
+        }
+        marked.redraw();
+    });
+    let powers = Memo::new(move |_| {
+        let members = world.members.with(|members| members.iter().map(|of| (of.power, of.cut_off)).collect::<Vec<_>>());
+        let components = world.kubernetes.with(|known| known.components.clone());
+        (members, components)
+    });
+    let powered = stage.clone();
+    Effect::new(move |_| {
+        // Changes made to a component are visible at once.
+        powers.with(|_| ());
+        if world.playback.shot.with_untracked(Option::is_none) {
+            powered.packets.clear();
+            powered.cut_to(powered.live());
+        }
+    });
+    let live = stage.clone();
+    Effect::new(move |_| {
+        if has_rooms.get() {
+            roles.with(|_| ())
+        } else {
+            world.members.track()
+        }
+        world.kubernetes.track();
+        if world.playback.shot.with_untracked(Option::is_none) {
+            live.follow(live.live());
+        }
+    });
+    let replayed = stage.clone();
+    Effect::new(move |_| match world.playback.shot.get() {
+        Some(shot) => {
+            replayed.cut_to(shot.before);
+            if let Some(drawing) = &*replayed.drawing.borrow() {
+                replayed.packets.play(&drawing.picture, &drawing.packets, &shot.wire);
+            }
+            replayed.follow(shot.after);
+        }
+        None => {
+            replayed.packets.clear();
+            replayed.cut_to(replayed.live());
+        }
+    });
+}
+
+/// Draws the lines of the traffic when they change, and sends each request along its line.
+fn follow_traffic(world: WorldLink, stage: &Stage) {
+    let state =
+        |flow: &Flow| (flow.namespace.clone(), flow.service.clone(), flow.failing.clone(), services::verdict(flow));
+    let layout = stage.layout;
+    let lines = Memo::new(move |_| (layout.is_front(), world.flows.with(|flows| flows.last().map(state))));
+    let (lined, stage) = (stage.clone(), stage.clone());
+    Effect::new(move |_| lines.with(|_| lined.redraw()));
+    Effect::new(move |_| {
+        world.flows.track();
+        if let Some(flow) = stage.flow().filter(|_| stage.is_seen.get())
+            && let Some(drawing) = &*stage.drawing.borrow()
+            && let Some(routes) = &*drawing.rooms.routes.borrow()
+        {
+            stage.packets.visit(routes, &drawing.packets, &flow.visits);
+        }
+    });
+}
+
+/// An open panel takes space; its component stays visible.
+fn keep_selection_in_sight(world: WorldLink, root: Root) {
+    Effect::new(move |_| {
+        let Some(name) = world.selected.get() else { return };
+        dom::on_next_frame(move |_| {
+            let group =
+                root.get_untracked().and_then(|root| dom::query(&root, &format!("[data-component=\"{name}\"]")));
+            if let Some(group) = group {
+                dom::keep_in_sight(&group);
+            }
+        });
+    });
+}
+
+/// Opens or closes the panel of the component that an event is for, or its line of system pods.
+fn choose(world: WorldLink, unfolded: RwSignal<Vec<String>>, event: &Event) {
+    let Some(group) = closest(event, "[data-part],[data-fold]") else { return };
+    if let Some(node) = group.get_attribute("data-fold") {
+        return unfolded.update(|all| match all.iter().position(|known| *known == node) {
+            Some(at) => drop(all.remove(at)),
+            None => all.push(node),
+        });
+    }
+    let name = part_of(&group);
+    world.selected.update(|selected| *selected = if *selected == name { None } else { name });
+}
+
+/// Keeps `size` in sync with the inner size of the container; `None` while that is hidden.
+fn observe(room: &Element, size: RwSignal<Option<Point>>) {
+    let target = room.clone();
+    let callback = Closure::<dyn FnMut()>::new(move || {
+        // Rounding to several pixels avoids a new layout for each step of the separator.
+        // The height includes a panel below the diagram, so that opening one does not change the layout.
+        let height = target.parent_element().map_or(0, |stage| stage.client_height());
+        let [width, height] = [target.client_width(), height].map(|length| (length / 4 * 4) as f32);
+        let fitting = (width > 0.0 && height > 0.0).then_some((width - PADDING.0, height - PADDING.1));
+        if size.get_untracked() != fitting {
+            size.set(fitting);
+        }
+    });
+    if let Ok(observer) = ResizeObserver::new(callback.as_ref().unchecked_ref()) {
+        observer.observe(room);
+    }
+    // The diagram exists as long as the page.
+    callback.forget();
+}

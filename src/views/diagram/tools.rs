@@ -1,0 +1,68 @@
+//! The two buttons in the corner of the diagram: its legend, and saving it as an image.
+
+use super::kinds;
+use crate::base::reactive::{Memo, RwSignal, each, live_text, live_view, on};
+use crate::link::world_link::WorldLink;
+use leptos::prelude::*;
+use protocol::WireKind;
+
+#[component]
+pub fn Tools(save: impl Fn() + 'static) -> impl IntoView {
+    let is_open = RwSignal::new(false);
+    let close_by_key = move |event: web_sys::KeyboardEvent| {
+        if event.key() == "Escape" {
+            is_open.set(false);
+        }
+    };
+    view! {
+        <div class="diagram-tools">
+            <button
+                type="button"
+                aria-label="Legend"
+                title="Legend"
+                aria-expanded=live_text(move || is_open.get().to_string())
+                on:click=on(move |_| is_open.update(|is_open| *is_open = !*is_open))
+                on:keydown=on(close_by_key)
+            >
+                {icon("M2 10a8 8 0 1 0 16 0a8 8 0 1 0-16 0M10 9v5M10 6v.2")}
+            </button>
+            {live_view(move || is_open.get().then(legend))}
+            <button type="button" aria-label="Save as image" title="Save as image" on:click=on(move |_| save())>
+                {icon("M10 3v10M6 9l4 4 4-4M3.5 14v3h13v-3")}
+            </button>
+        </div>
+    }
+}
+
+fn icon(shape: &'static str) -> impl IntoView {
+    view! { <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true"><path d=shape /></svg> }
+}
+
+/// The shapes that can appear in this cluster, with their meanings.
+fn legend() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    // A single member sends no messages of Raft.
+    let has_raft = Memo::new(move |_| world.members.with(|members| members.len() > 1));
+    let line = |mark: kinds::Mark| {
+        view! {
+            <li>
+                <svg viewBox="-9 -9 18 18" width="16" height="16" aria-hidden="true">
+                    <path class=format!("packet {}", mark.class) d=mark.shape />
+                </svg>
+                {mark.label}
+            </li>
+        }
+    };
+    let lines = move || {
+        let appears =
+            |kind: &WireKind| has_raft.get() || matches!(kind, WireKind::Request | WireKind::Reply | WireKind::Event);
+        let visits = [true, false].into_iter().filter(|_| world.has_kubernetes()).map(kinds::visit);
+        each(kinds::LEGEND.into_iter().filter(appears).map(kinds::mark).chain(visits).map(line))
+    };
+    view! {
+        <div class="diagram-legend">
+            <p>"Each arrow starts at the caller."</p>
+            <ul aria-label="Legend: messages on the wire; a hollow shape is the answer">{live_view(lines)}</ul>
+        </div>
+    }
+}

@@ -1,0 +1,68 @@
+//! The view of etcd: its members, their keys, and their Raft logs.
+
+mod keys;
+mod raft;
+
+pub use keys::first_query;
+
+use crate::base::{
+    dom,
+    layout::{ClusterView, Layout},
+    reactive::{Effect, Memo, RwSignal, each, live_flag, on},
+};
+use crate::link::world_link::WorldLink;
+use keys::KeyView;
+use leptos::prelude::*;
+use protocol::KeysQuery;
+use raft::RaftView;
+
+/// The sections: their ids and their names.
+const MEMBERS: (&str, &str) = ("etcd-members", "Members");
+const KEYS: (&str, &str) = ("etcd-keys", "Keys");
+const LOG: (&str, &str) = ("etcd-log", "Raft log");
+
+/// All sections, or `only` those for Raft or for the keys, in an embedded figure.
+#[component]
+pub fn EtcdView(shown: Signal<bool>, query: RwSignal<KeysQuery>, only: Option<ClusterView>) -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let layout: Layout = expect_context();
+    let is_visible = Memo::new(move |_| shown.get() && !world.inside.is_page_hidden.get());
+    let shown = Signal::derive(move || is_visible.get());
+    let keys = move || view! { <div id=KEYS.0 tabindex="-1"><KeyView shown=shown query=query /></div> }.into_any();
+    match only {
+        Some(ClusterView::Keys) => return keys(),
+        Some(_) => return view! { <RaftView shown=shown between=().into_any() /> }.into_any(),
+        None => {}
+    }
+    // A page can ask for a section. The ring above the keys only has its size once the members are known.
+    let wanted = Memo::new(move |_| (layout.view.get(), world.members.with(Vec::len) > 1));
+    Effect::new(move |_| {
+        let (id, _) = if wanted.get() == (ClusterView::Keys, true) { KEYS } else { MEMBERS };
+        dom::on_next_frame(move |_| {
+            scroll_to(id);
+        });
+    });
+    let jump = |(id, name): (&'static str, &'static str)| {
+        let go = move |_| {
+            dom::focus(id);
+            scroll_to(id);
+        };
+        view! { <button type="button" on:click=on(go)>{name}</button> }
+    };
+    view! {
+        <div class="etcd-sections" role="group" aria-label="Go to" hidden=live_flag(move || world.members.with(Vec::is_empty))>
+            {each([MEMBERS, KEYS, LOG].map(jump))}
+        </div>
+        <RaftView shown=shown between=keys() />
+    }
+    .into_any()
+}
+
+/// Scrolls the view, and nothing around it, until a section is right below the buttons.
+fn scroll_to(id: &str) -> Option<()> {
+    let section = dom::document()?.get_element_by_id(id)?;
+    let pane = section.closest(".inside").ok()??;
+    let buttons = dom::query(&pane, ".etcd-sections")?.get_bounding_client_rect();
+    pane.scroll_by_with_x_and_y(0.0, section.get_bounding_client_rect().top() - buttons.bottom());
+    Some(())
+}

@@ -1,0 +1,255 @@
+//! The file in the editor, and the changes that are not saved yet.
+
+use super::hub::Hub;
+use super::scripts::{self, Editor};
+use super::{size, split, suggestion};
+use crate::base::{
+    dom,
+    layout::{Layout, Pane},
+    reactive::{Memo, RwSignal, live_flag, live_text, on},
+};
+use js_sys::{Array, Uint8Array};
+use leptos::prelude::*;
+use protocol::Input;
+use protocol::files::{FileAnswer, FileEntry, FileQuery, Parcel, ParcelFile};
+use wasm_bindgen::{JsCast, JsValue};
+use wasm_bindgen_futures::{future_to_promise, spawn_local};
+
+/// The largest file that the editor opens, in bytes.
+const EDITED_MAX: u64 = 2 << 20;
+const PLACE: &str = "file-editor";
+
+/// A file as it was last read.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Document {
+    pub path: String,
+    /// `None` for a new file.
+    entry: Option<FileEntry>,
+    /// With `\n` at the ends of lines, or why the editor cannot show it.
+    text: Result<String, &'static str>,
+    /// Whether its lines end with `\r\n`, which saving keeps.
+    is_from_windows: bool,
+}
+
+/// A handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Documents {
+    hub: Hub,
+    pub open: RwSignal<Option<Document>>,
+    /// The texts that are not saved, by path.
+    drafts: RwSignal<Vec<(String, String)>>,
+    /// What went wrong last with the open file.
+    trouble: RwSignal<String>,
+    editor: StoredValue<Option<Editor>, LocalStorage>,
+}
+
+impl Documents {
+    pub fn new(hub: Hub) -> Self {
+        let (open, drafts, trouble) = (RwSignal::default(), RwSignal::default(), RwSignal::default());
+        Self { hub, open, drafts, trouble, editor: StoredValue::new_local(None) }
+    }
+
+    /// Whether a file has changes that are not saved. Reactive.
+    pub fn is_edited(self, path: &str) -> bool {
+        self.drafts.with(|drafts| drafts.iter().any(|(of, _)| of == path))
+    }
+
+    fn draft(self, path: &str) -> Option<String> {
+        self.drafts.with_untracked(|drafts| drafts.iter().find(|(of, _)| of == path).map(|(_, text)| text.clone()))
+    }
+
+    fn path(self) -> Option<String> {
+        self.open.with_untracked(|open| open.as_ref().map(|open| open.path.clone()))
+    }
+
+    /// The properties of a file, which may not exist; `None` if the world does not answer.
+    async fn entry(self, path: &str) -> Option<Option<FileEntry>> {
+        let (folder, name) = split(path);
+        let FileAnswer::Folders(found) = self.hub.ask(FileQuery::List(vec![folder.to_owned()])).await else {
+            return None;
+        };
+        Some(found.into_iter().flatten().find(|entry| entry.name == name))
+    }
+
+    async fn read(self, path: String) -> Option<Document> {
+        const BINARY: &str = "This file is not UTF-8 text, so the editor does not open it.";
+        let entry = self.entry(&path).await?;
+        let text = match &entry {
+            None => Ok(String::new()),
+            Some(entry) if entry.is_folder => Err("This is a folder."),
+            Some(entry) if entry.size > EDITED_MAX => Err("The editor opens files of up to 2 MiB."),
+            Some(_) => match self.hub.ask(FileQuery::Read(path.clone())).await {
+                FileAnswer::Content(bytes) if bytes.0.contains(&0) => Err(BINARY),
+                FileAnswer::Content(bytes) => String::from_utf8(bytes.0.to_vec()).map_err(|_| BINARY),
+                _ => Err("This file cannot be read."),
+            },
+        };
+        let is_from_windows = text.as_ref().is_ok_and(|text| text.contains("\r\n"));
+        Some(Document { path, entry, text: text.map(|text| text.replace("\r\n", "\n")), is_from_windows })
+    }
+
+    /// Opens a file, which does not have to exist, and moves the focus into it.
+    pub fn show(self, path: String) {
+        spawn_local(async move {
+            let Some(document) = self.prepare(path).await else { return };
+            self.present(document);
+            // The editor is hidden until the page is drawn again.
+            dom::on_next_frame(move |_| self.editor.with_value(|editor| editor.iter().for_each(Editor::focus)));
+        });
+    }
+
+    /// Opens a file unless one is open. If it does not exist, it begins with `example`, which is not saved.
+    pub fn suggest(self, path: String, example: &'static str) {
+        spawn_local(async move {
+            let Some(document) = self.prepare(path).await.filter(|_| self.path().is_none()) else { return };
+            if document.entry.is_none() && self.draft(&document.path).is_none() {
+                self.drafts.update(|drafts| drafts.push((document.path.clone(), example.to_owned())));
+            }
+            self.present(document);
+        });
+    }
+
+    async fn prepare(self, path: String) -> Option<Document> {
+        self.trouble
+            .set(self.load_editor().await.err().map_or(String::new(), |why| format!("There is no editor: {why}.")));
+        self.read(path).await
+    }
+
+    fn present(self, document: Document) {
+        let text = self.draft(&document.path).or(document.text.clone().ok()).unwrap_or_default();
+        let is_checked = self.hub.world.has_kubernetes() && suggestion::is_manifest(&document.path);
+        let path = document.path.clone();
+        self.open.set(Some(document));
+        if let Some(editor) = self.editor.get_value() {
+            editor.open(&path, &text, is_checked);
+        }
+    }
+
+    /// Follows what programs do to the open file. It never replaces what you have typed.
+    pub async fn refresh(self) {
+        let Some(path) = self.path() else { return };
+        let Some(entry) = self.entry(&path).await else { return };
+        if self.open.with_untracked(|open| open.as_ref().is_none_or(|open| open.entry == entry)) {
+            return;
+        }
+        let Some(new) = self.read(path.clone()).await else { return };
+        let Some(old) = self.open.get_untracked().filter(|open| open.path == path) else { return };
+        if new.text == old.text {
+            self.open.set(Some(new));
+        } else if self.draft(&path).is_some() {
+            self.trouble.set("The file has changed on the machine. If you save, you replace it.".to_owned());
+            self.open.set(Some(new));
+        } else if new.entry.is_none() {
+            self.open.set(None);
+        } else {
+            self.present(new);
+        }
+    }
+
+    async fn load_editor(self) -> Result<(), String> {
+        let script = scripts::editing().await?;
+        let place = dom::document().and_then(|page| page.get_element_by_id(PLACE));
+        let Some(place) = place.filter(|_| self.editor.with_value(Option::is_none)) else { return Ok(()) };
+        let changed = scripts::listener(move |_| self.note_change());
+        let save = scripts::listener(move |_| self.save(None));
+        let apply = self.asker(|texts| {
+            FileQuery::Apply(texts.unchecked_into::<Array>().iter().filter_map(|text| text.as_string()).collect())
+        });
+        let schema = self.asker(|version| FileQuery::Schema(version.as_string().unwrap_or_default()));
+        self.editor.set_value(Some(scripts::result(script.create(&place, &changed, &save, &apply, &schema)).await?));
+        Ok(())
+    }
+
+    /// A function with which the editor asks the world.
+    fn asker(self, query: fn(JsValue) -> FileQuery) -> JsValue {
+        scripts::callback(move |value| {
+            let answer = async move {
+                Ok(match self.hub.ask(query(value)).await {
+                    FileAnswer::Content(content) => String::from_utf8_lossy(&content.0).as_ref().into(),
+                    FileAnswer::Messages(all) => all.iter().map(JsValue::from).collect::<Array>().into(),
+                    FileAnswer::Nothing | FileAnswer::Folders(_) => JsValue::UNDEFINED,
+                })
+            };
+            future_to_promise(answer).into()
+        })
+    }
+
+    fn note_change(self) {
+        let Some((path, editor)) = self.path().zip(self.editor.get_value()) else { return };
+        let text = editor.text();
+        let is_saved =
+            self.open.with_untracked(|open| open.as_ref().is_some_and(|open| open.text.as_ref() == Ok(&text)));
+        self.drafts.update(|drafts| {
+            drafts.retain(|(of, _)| *of != path);
+            drafts.extend((!is_saved).then_some((path, text)));
+        });
+    }
+
+    /// Saves the open file, and then applies it in the console of this layout, if there is one.
+    fn save(self, applies: Option<Layout>) {
+        spawn_local(async move {
+            let Some(document) = self.open.get_untracked() else { return };
+            let command = format!("kubectl apply -f {}", suggestion::word(&document.path));
+            let saved = self.write(document).await;
+            if let (Ok(()), Some(layout)) = (&saved, applies) {
+                layout.reveal(if untrack(|| layout.is_playground()) { Pane::Cluster } else { Pane::Console });
+                self.hub.world.run(command);
+            }
+            self.trouble.set(saved.err().map_or(String::new(), |why| format!("The file is not saved: {why}.")));
+        });
+    }
+
+    async fn write(self, Document { path, entry, is_from_windows, .. }: Document) -> Result<(), String> {
+        let Some(text) = self.draft(&path).or(entry.is_none().then(String::new)) else { return Ok(()) };
+        let content = if is_from_windows { text.replace('\n', "\r\n") } else { text.clone() };
+        let gzip = scripts::bytes(scripts::transfer().await?.pack_bytes(&Uint8Array::from(content.as_bytes()))).await?;
+        let files = vec![ParcelFile { path: path.clone(), size: content.len() as u32, is_executable: false }];
+        self.hub.store(Input::Files(Parcel { files, gzip })).await?;
+        // You may have typed more, or opened another file.
+        self.drafts.update(|drafts| drafts.retain(|draft| (&draft.0, &draft.1) != (&path, &text)));
+        self.open.update(|open| {
+            open.iter_mut().filter(|open| open.path == path).for_each(|open| open.text = Ok(text.clone()))
+        });
+        Ok(())
+    }
+
+    pub fn view(self) -> AnyView {
+        let layout: Layout = expect_context();
+        let about =
+            move |tell: fn(&Document) -> String| self.open.with(|open| open.as_ref().map(tell).unwrap_or_default());
+        let path = Memo::new(move |_| about(|open| open.path.clone()));
+        let refusal =
+            Memo::new(move |_| about(|open| open.text.as_ref().err().copied().unwrap_or_default().to_owned()));
+        let is_new = move || self.open.with(|open| open.as_ref().is_some_and(|open| open.entry.is_none()));
+        let is_text = move || refusal.with(String::is_empty);
+        let is_saved = move || !is_new() && !self.is_edited(&path.get());
+        let state = move || match is_saved() {
+            true => about(|open| size(open.entry.as_ref().map_or(0, |entry| entry.size))),
+            false => "not saved".to_owned(),
+        };
+        let can_apply = move || is_text() && self.hub.world.has_kubernetes() && suggestion::is_manifest(&path.get());
+        let close = move |_| {
+            self.open.set(None);
+            dom::on_next_frame(|_| dom::focus("new-file"));
+        };
+        view! {
+            <div class="files-empty">
+                <p><strong>"Bring your own files"</strong></p>
+                <p>"Drop manifests, a folder or an archive anywhere on this page. They land in the home directory and stay in your browser."</p>
+                <p>"Choose a file to edit or download it."</p>
+            </div>
+            <div class="document">
+                <div class="files-bar">
+                    <h3 class="document-name"><code>{live_text(move || path.get())}</code>" "<span class="meaning">{live_text(state)}</span></h3>
+                    <button type="button" class="button small" title="Ctrl-S" hidden=live_flag(move || !is_text()) aria-disabled=live_text(move || is_saved().to_string()) on:click=on(move |_| self.save(None))>"Save"</button>
+                    <button type="button" class="button small primary" title="Saves the file and runs kubectl apply" hidden=live_flag(move || !can_apply()) on:click=on(move |_| self.save(Some(layout)))>"Apply"</button>
+                    <button type="button" class="button small" title="Downloads the file as it is saved" disabled=live_flag(is_new) on:click=on(move |_| self.hub.download(path.get_untracked(), false))>"Download"</button>
+                    <button type="button" class="icon-button" aria-label="Close the file" on:click=on(close)>"✕"</button>
+                </div>
+                <p class="document-trouble" aria-live="polite">{live_text(move || self.trouble.get() + &refusal.get())}</p>
+                <div class="file-editor" id=PLACE hidden=live_flag(move || !is_text())></div>
+            </div>
+        }
+        .into_any()
+    }
+}

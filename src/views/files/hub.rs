@@ -1,0 +1,188 @@
+//! What the tab and the console share: the exchange with the world, and the state of transfers.
+
+use crate::base::reactive::{Effect, RwSignal};
+use crate::link::world_link::{Phase, WorldLink};
+use leptos::prelude::expect_context;
+use protocol::files::{FileAnswer, FileNews, FileQuery, Wanted};
+use protocol::{CommandView, Input, SESSION_LIMITS, ToWorld, objects::Packed};
+use std::cell::{Cell, RefCell};
+use std::future::poll_fn;
+use std::task::{Poll, Waker};
+
+/// The most commands and addresses that are remembered.
+const REMEMBERED: usize = 50;
+
+/// The state of the latest transfer.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Report {
+    /// It runs, and can be cancelled.
+    Busy,
+    /// What has arrived, and a command to continue with.
+    Done(String, Option<String>),
+    Failed(String),
+}
+
+/// An address that a command has asked for since the cluster was opened.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Address {
+    pub wanted: Wanted,
+    pub is_fetched: bool,
+}
+
+/// A handle that can be copied.
+#[derive(Clone, Copy)]
+pub struct Hub {
+    pub world: WorldLink,
+    pub report: RwSignal<Option<Report>>,
+    /// What a running transfer is doing.
+    pub progress: RwSignal<String>,
+    /// The addresses that the latest failed command has missed.
+    pub offer: RwSignal<Vec<Wanted>>,
+    pub addresses: RwSignal<Vec<Address>>,
+    /// Incremented when the page has written files.
+    pub changes: RwSignal<u32>,
+    commands: RwSignal<Vec<CommandView>>,
+}
+
+/// A request whose answer a task waits for.
+struct Waiting {
+    id: u64,
+    is_input: bool,
+    answer: Option<FileNews>,
+    waker: Option<Waker>,
+}
+
+thread_local! {
+    // A context would have to be provided by code that the first paint downloads.
+    static HUB: Cell<Option<Hub>> = const { Cell::new(None) };
+    static WAITING: RefCell<Vec<Waiting>> = const { RefCell::new(Vec::new()) };
+    static LAST_ID: Cell<u64> = const { Cell::new(0) };
+}
+
+impl Hub {
+    /// The page's hub. The first caller owns it, and must live as long as the page.
+    pub fn get() -> Self {
+        let hub = HUB.get().unwrap_or_else(Self::new);
+        HUB.set(Some(hub));
+        hub
+    }
+
+    fn new() -> Self {
+        let world: WorldLink = expect_context();
+        let hub = Self {
+            world,
+            report: RwSignal::default(),
+            progress: RwSignal::default(),
+            offer: RwSignal::default(),
+            addresses: RwSignal::default(),
+            changes: RwSignal::default(),
+            commands: RwSignal::default(),
+        };
+        Effect::new(move |_| {
+            if !world.file_news.with(Vec::is_empty) {
+                let mut all = Vec::new();
+                world.file_news.update(|news| all = std::mem::take(news));
+                all.iter().filter_map(Packed::open).for_each(|news| hub.take(news));
+            }
+        });
+        world.on_frame(move |frame| {
+            if !frame.commands.is_empty() {
+                hub.commands.update(|known| {
+                    known.extend(frame.commands.iter().cloned());
+                    known.drain(..known.len().saturating_sub(REMEMBERED));
+                });
+            }
+        });
+        world.on_reset(move || {
+            hub.report.set(None);
+            hub.offer.set(Vec::new());
+            hub.addresses.set(Vec::new());
+            hub.commands.set(Vec::new());
+            WAITING.take().into_iter().filter_map(|waiting| waiting.waker).for_each(Waker::wake);
+        });
+        hub
+    }
+
+    fn take(self, news: FileNews) {
+        let id = match news {
+            FileNews::Wanted(wanted) => return self.want(wanted),
+            FileNews::Answer { id, .. } => Some(id),
+            FileNews::Stored { .. } => None,
+        };
+        let waker = WAITING.with_borrow_mut(|all| {
+            let is_for = |one: &&mut Waiting| id.map_or(one.is_input && one.answer.is_none(), |id| one.id == id);
+            let waiting = all.iter_mut().find(is_for)?;
+            waiting.answer = Some(news);
+            waiting.waker.take()
+        });
+        waker.into_iter().for_each(Waker::wake);
+    }
+
+    fn want(self, wanted: Wanted) {
+        if !wanted.is_built_in {
+            self.offer.update(|offer| {
+                offer.retain(|other| other.command == wanted.command && other.address != wanted.address);
+                offer.truncate(REMEMBERED);
+                offer.push(wanted.clone());
+            });
+        }
+        self.addresses.update(|all| {
+            all.retain(|other| other.wanted.address != wanted.address);
+            all.insert(0, Address { wanted, is_fetched: false });
+            all.truncate(REMEMBERED);
+        });
+    }
+
+    /// The line of a recent command, unless the list of commands has shortened it.
+    pub fn command(self, id: u64) -> Option<String> {
+        let found = self.commands.with_untracked(|all| all.iter().find(|command| command.id == id).cloned());
+        found.map(|command| command.text).filter(|text| !text.ends_with('…'))
+    }
+
+    /// Sends a message with a new id, and waits for its answer; `None` if the world is not ready, or is replaced.
+    async fn request(self, message: impl FnOnce(u64) -> ToWorld) -> Option<FileNews> {
+        if self.world.phase.get_untracked() != Phase::Ready {
+            return None;
+        }
+        LAST_ID.set(LAST_ID.get() + 1);
+        let id = LAST_ID.get();
+        let message = message(id);
+        let is_input = matches!(message, ToWorld::Input(_));
+        WAITING.with_borrow_mut(|all| all.push(Waiting { id, is_input, answer: None, waker: None }));
+        self.world.send(&message);
+        poll_fn(|context| {
+            WAITING.with_borrow_mut(|all| match all.iter().position(|one| one.id == id) {
+                None => Poll::Ready(None),
+                Some(at) if all[at].answer.is_some() => Poll::Ready(all.remove(at).answer),
+                Some(at) => {
+                    all[at].waker = Some(context.waker().clone());
+                    Poll::Pending
+                }
+            })
+        })
+        .await
+    }
+
+    /// Asks the world about files.
+    pub async fn ask(self, query: FileQuery) -> FileAnswer {
+        match self.request(|id| ToWorld::Files { id, query: Packed::of(&query) }).await {
+            Some(FileNews::Answer { answer, .. }) => answer,
+            _ => FileAnswer::Nothing,
+        }
+    }
+
+    /// Gives the world an input with files.
+    ///
+    /// # Errors
+    /// Why nothing has changed, as the end of a sentence.
+    pub async fn store(self, input: Input) -> Result<(), String> {
+        if !self.world.has_room_for(&input) {
+            return Err(format!("the session would be larger than {} MiB", SESSION_LIMITS.bytes >> 20));
+        }
+        let Some(FileNews::Stored { refusal }) = self.request(|_| ToWorld::Input(input)).await else {
+            return Err("the cluster is not ready".to_owned());
+        };
+        self.changes.update(|count| *count += 1);
+        refusal.map_or(Ok(()), Err)
+    }
+}

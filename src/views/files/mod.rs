@@ -1,0 +1,183 @@
+//! Files in and out: the tab "Files" with its editor, what you drop on the page, and downloads from the Internet.
+
+mod document;
+mod hub;
+mod intake;
+mod internet;
+mod scripts;
+mod suggestion;
+mod transfers;
+mod tree;
+
+pub use transfers::Transfers;
+
+use crate::base::{
+    dom,
+    layout::{Layout, Pane},
+    reactive::{Effect, Memo, RwSignal, live_flag, live_view, on},
+};
+use crate::link::world_link::Phase;
+use document::Documents;
+use gloo_timers::future::TimeoutFuture;
+use hub::Hub;
+use leptos::prelude::*;
+use tree::Tree;
+use wasm_bindgen_futures::spawn_local;
+
+/// The learner's home directory.
+const HOME: &str = "/root";
+/// The pause between two looks at the open folders, in milliseconds.
+const PAUSE: u32 = 1_000;
+/// The world time by which a new cluster can check a manifest, if it ever can, in microseconds.
+const STARTED: u64 = 3_000_000;
+const NAME_FIELD: &str = "new-file-name";
+
+/// The tab.
+#[component]
+pub fn Files(shown: Signal<bool>) -> impl IntoView {
+    let (hub, layout): (Hub, Layout) = (Hub::get(), expect_context());
+    let (tree, documents) = (Tree::new(hub), Documents::new(hub));
+    let is_visible = move || shown.get() && hub.world.phase.get() == Phase::Ready;
+    let refresh = move || async move {
+        tree.refresh().await;
+        documents.refresh().await;
+    };
+    Effect::new(move |_| {
+        hub.changes.track();
+        tree.open.track();
+        if is_visible() {
+            spawn_local(refresh());
+        }
+    });
+    let has_started = Memo::new(move |_| {
+        let is_up = hub.world.kubernetes.with(|known| !known.pods.is_empty()) || hub.world.clock.get().now > STARTED;
+        is_up && hub.world.phase.get() == Phase::Ready && hub.world.can_answer.get()
+    });
+    Effect::new(move |_| {
+        if layout.is_playground() && has_started.get() {
+            documents.suggest(format!("{HOME}/app.yaml"), include_str!("example.yaml"));
+        }
+    });
+    // Any program can change files at any time.
+    spawn_local(async move {
+        loop {
+            TimeoutFuture::new(PAUSE).await;
+            if untrack(is_visible) {
+                refresh().await;
+            }
+        }
+    });
+    let is_naming = RwSignal::new(false);
+    let name = move |_| {
+        is_naming.set(true);
+        dom::on_next_frame(|_| dom::focus(NAME_FIELD));
+    };
+    view! {
+        <div class="files" class:has-document=live_flag(move || documents.open.with(Option::is_some))>
+            <div class="files-alone" aria-live="polite">
+                {live_view(move || (!layout.shows(Pane::Console)).then(|| transfers::reports(hub, layout)))}
+            </div>
+            <div class="files-side">
+                <div class="files-bar">
+                    <button type="button" class="button small" on:click=on(move |_| hub.choose(false, None))>"Add files"</button>
+                    <button type="button" class="button small" on:click=on(move |_| hub.choose(true, None))>"Add a folder"</button>
+                    <button type="button" class="button small" id="new-file" on:click=on(name)>"New file"</button>
+                </div>
+                {live_view(move || is_naming.get().then(|| name_form(documents, is_naming)))}
+                <div class="files-list">
+                    {tree.view(documents)}
+                    {internet::addresses(hub)}
+                </div>
+            </div>
+            {documents.view()}
+        </div>
+    }
+}
+
+/// Asks for the name of a new file.
+fn name_form(documents: Documents, is_naming: RwSignal<bool>) -> AnyView {
+    let field = NodeRef::<leptos::html::Input>::new();
+    let create = move |_| {
+        let name = field.get_untracked().map(|field| field.value()).unwrap_or_default();
+        if let Some(path) = path_of(&name) {
+            is_naming.set(false);
+            documents.show(path);
+        }
+    };
+    let key = move |event: web_sys::KeyboardEvent| match event.key().as_str() {
+        "Enter" => {
+            event.prevent_default();
+            create(());
+        }
+        "Escape" => {
+            is_naming.set(false);
+            dom::focus("new-file");
+        }
+        _ => {}
+    };
+    view! {
+        <div class="files-bar">
+            <input id=NAME_FIELD node_ref=field aria-label="Name of the new file" placeholder="pod.yaml" spellcheck="false" autocapitalize="off" autocomplete="off" on:keydown=on(key) />
+            <button type="button" class="button small primary" on:click=on(move |_| create(()))>"Create"</button>
+        </div>
+    }
+    .into_any()
+}
+
+/// The absolute path for a name as the shell would read it in the home directory; `None` if it is not that of a file.
+fn path_of(name: &str) -> Option<String> {
+    let name = name.trim();
+    let whole =
+        if name.starts_with('/') { name.to_owned() } else { format!("{HOME}/{}", name.trim_start_matches("~/")) };
+    let mut parts = Vec::new();
+    for part in whole.split('/').filter(|part| !matches!(*part, "" | ".")) {
+        if part == ".." {
+            parts.pop();
+        } else {
+            parts.push(part);
+        }
+    }
+    (!matches!(whole.rsplit('/').next(), Some("" | "." | ".."))).then(|| format!("/{}", parts.join("/")))
+}
+
+/// Splits an absolute path into its folder and its name.
+fn split(path: &str) -> (&str, &str) {
+    match path.rsplit_once('/') {
+        Some(("", name)) => ("/", name),
+        Some(parts) => parts,
+        None => ("/", path),
+    }
+}
+
+/// A number of bytes, in the units of the limits.
+fn size(bytes: u64) -> String {
+    match bytes {
+        1 => "1 byte".to_owned(),
+        ..1_024 => format!("{bytes} bytes"),
+        1_024..1_048_576 => format!("{} KiB", (bytes + 512) >> 10),
+        _ => {
+            let tenths = (bytes * 10 + (1 << 19)) >> 20;
+            format!("{}.{} MiB", tenths / 10, tenths % 10)
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::path_of;
+
+    #[test]
+    fn a_new_file_is_in_the_home_directory_unless_its_path_says_otherwise() {
+        for (name, expected) in [
+            (" pod.yaml ", Some("/root/pod.yaml")),
+            ("~/a//./b", Some("/root/a/b")),
+            ("../../tmp/a", Some("/tmp/a")),
+            ("/etc/hosts", Some("/etc/hosts")),
+            ("", None),
+            ("a/", None),
+            ("..", None),
+        ] {
+            assert_eq!(path_of(name).as_deref(), expected, "{name}");
+        }
+    }
+}

@@ -1,0 +1,13 @@
+//! The views of a world. None of them knows the text beside it.
+
+pub mod breakage;
+pub mod console;
+pub mod diagram;
+pub mod etcd_view;
+pub mod files;
+pub mod new_cluster;
+pub mod objects;
+pub mod panel;
+pub mod share;
+pub mod story;
+pub mod timeline;

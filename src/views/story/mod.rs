@@ -1,0 +1,142 @@
+//! The story of a command, step by step, with captions below the diagram, which shows the state at each step.
+
+use crate::base::{
+    dom,
+    layout::{ClusterView, Layout, Pane},
+    reactive::{Effect, each, live_option, live_text, on},
+};
+use crate::link::world_link::{Known, Scene, Shot, WorldLink};
+use leptos::prelude::*;
+use protocol::Story;
+use wasm_bindgen::JsCast;
+use web_sys::{Element, KeyboardEvent};
+
+/// The id of the timeline's track, which gets the focus after a story.
+pub const TRACK: &str = "timeline-track";
+
+/// The state of the cluster before the first step, and after each.
+fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
+    // Workloads keep their current colours, and stories do not include the state of component processes.
+    let (workloads, components) = (now.workloads.clone(), now.components.clone());
+    let mut known = Known { workloads, components, ..Known::default() };
+    known.take(story.before.clone());
+    let members = story.steps.first().map(|step| step.members.clone()).unwrap_or_default();
+    let mut scenes = vec![Scene { members, known: known.clone() }];
+    for step in &story.steps {
+        known.take(step.news.clone());
+        scenes.push(Scene { members: step.members.clone(), known: known.clone() });
+    }
+    scenes
+}
+
+#[component]
+pub fn Replay(story: Story) -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let layout: Layout = expect_context();
+    // The captions are about the diagram, so another view ends them.
+    layout.view.set(ClusterView::Diagram);
+    layout.reveal(Pane::Cluster);
+    Effect::new(move |_| {
+        if layout.view.get() != ClusterView::Diagram {
+            world.end_story();
+        }
+    });
+    let at = world.playback.at;
+    let last = story.steps.len().saturating_sub(1);
+    // A link may name a step that does not exist in this release.
+    at.set(at.get_untracked().min(last));
+    let scenes = world.kubernetes.with_untracked(|now| scenes(&story, now));
+    let label = format!("Replay of {}", story.text);
+    let captions: Vec<String> = story.steps.iter().map(|step| step.caption.clone()).collect();
+    let steps = StoredValue::new(story.steps);
+    Effect::new(move |_| {
+        let now = at.get();
+        steps.with_value(|steps| {
+            let Some(step) = steps.get(now) else { return };
+            let (before, after) = (scenes[now].clone(), scenes[now + 1].clone());
+            world.highlighted.set(step.about.clone());
+            world.playback.shot.set(Some(Shot { before, wire: step.wire.clone(), after }));
+        });
+    });
+    let close = move || {
+        world.end_story();
+        dom::after(0, || dom::focus(TRACK));
+    };
+    let key = move |event: web_sys::Event| {
+        let event: KeyboardEvent = event.unchecked_into();
+        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+        let is_here = target.is_some_and(|target| target.closest(".replay").is_ok_and(|replay| replay.is_some()));
+        // A presentation fills the page, so its keys also work after a click on the diagram.
+        if event.default_prevented() || !(is_here || world.playback.is_presented.get_untracked()) {
+            return;
+        }
+        let now = at.get_untracked();
+        match event.key().as_str() {
+            "ArrowRight" => at.set((now + 1).min(last)),
+            "ArrowLeft" => at.set(now.saturating_sub(1)),
+            "Home" => at.set(0),
+            "End" => at.set(last),
+            "f" => present(world),
+            "Escape" if world.playback.is_presented.get_untracked() => present(world),
+            "Escape" => close(),
+            _ => return,
+        }
+        event.prevent_default();
+    };
+    let listener = window_event_listener_untyped("keydown", key);
+    on_cleanup(move || listener.remove());
+    let shown = captions.clone();
+    let dots = captions.into_iter().enumerate().map(|(index, caption)| {
+        let label = format!("Step {}: {caption}", index + 1);
+        view! {
+            <li>
+                <button
+                    type="button"
+                    aria-label=label
+                    aria-current=live_option(move || (at.get() == index).then_some("step"))
+                    on:click=on(move |_| at.set(index))
+                >
+                    {(index + 1).to_string()}
+                </button>
+            </li>
+        }
+    });
+    dom::after(0, || dom::focus("replay-caption"));
+    view! {
+        <section class="replay" aria-label=label>
+            <p class="replay-caption" id="replay-caption" tabindex="-1" aria-live="polite">
+                <span class="replay-number">{live_text(move || (at.get() + 1).to_string())}</span>
+                {live_text(move || shown.get(at.get()).cloned().unwrap_or_default())}
+            </p>
+            <div class="replay-steps">
+                <button type="button" class="button" aria-label="Previous step" disabled=move || at.get() == 0 on:click=on(move |_| at.update(|at| *at = at.saturating_sub(1)))>
+                    "←"
+                </button>
+                <ol>{each(dots)}</ol>
+                <button type="button" class="button primary" aria-label="Next step" disabled=move || at.get() == last on:click=on(move |_| at.update(|at| *at = (*at + 1).min(last)))>
+                    "→"
+                </button>
+                <button type="button" class="button" title="Diagram and captions on the full screen (F)" on:click=on(move |_| present(world))>
+                    {live_text(move || if world.playback.is_presented.get() { "Leave the presentation" } else { "Present" })}
+                </button>
+                <button type="button" class="button" on:click=on(move |_| close())>"Back to now"</button>
+            </div>
+        </section>
+    }
+}
+
+/// Expands diagram and captions to the whole page, and to the whole screen if the browser allows it; or restores the
+/// layout.
+fn present(world: WorldLink) {
+    let Some(page) = dom::document() else { return };
+    let is_presented = !world.playback.is_presented.get_untracked();
+    world.playback.is_presented.set(is_presented);
+    if !is_presented {
+        if page.fullscreen_element().is_some() {
+            page.exit_fullscreen();
+        }
+    } else if let Ok(Some(cluster)) = page.query_selector(".cluster") {
+        // If the browser refuses, the page stays as large as its window.
+        let _ = cluster.request_fullscreen();
+    }
+}

@@ -1,0 +1,155 @@
+//! The timeline below the views: the clock, what you did and what followed, and the ways back and ahead.
+
+mod axis;
+mod drawer;
+mod picture;
+mod speed;
+mod track;
+pub mod words;
+
+pub use drawer::Drawer;
+
+use crate::base::{
+    dom,
+    parts::{View, late},
+    reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on},
+};
+use crate::link::world_link::{Phase, WorldLink, clock_text, seconds_text};
+use leptos::prelude::*;
+use protocol::ClockControl;
+use protocol::timeline::{self, SKIP_LIMIT, Skipped, TimelineRequest};
+use web_sys::KeyboardEvent;
+
+/// The id of the button that opens the drawer.
+const CLOCK: &str = "timeline-clock";
+/// For how many milliseconds the timeline says that a skip has found nothing.
+const NOTE_MS: i32 = 4_000;
+
+/// The timeline's place. Its content loads once there is a world.
+#[component]
+pub fn Timeline() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let has_begun = RwSignal::new(false);
+    Effect::new(move |_| {
+        if !has_begun.get_untracked() && world.phase.get() == Phase::Ready {
+            has_begun.set(true);
+        }
+    });
+    view! {
+        <div class="timeline" class:looks-back=live_flag(move || world.history.looked_at.get().is_some()) role="group" aria-label="Timeline">
+            {live_view(move || has_begun.get().then(|| late(View::Timeline)))}
+        </div>
+    }
+}
+
+/// The world's latest report, which is empty until there is one.
+pub fn report(world: WorldLink) -> Memo<timeline::Timeline> {
+    Memo::new(move |_| world.history.report.with(|packed| packed.open().unwrap_or_default()))
+}
+
+/// The content of the timeline.
+#[component]
+pub fn Bar() -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let (report, looked_at, is_open) = (report(world), world.history.looked_at, RwSignal::new(false));
+    let is_paused = Memo::new(move |_| !world.clock.get().playing);
+    let runs = move || !is_paused.get() && looked_at.get().is_none();
+    let is_idle = move || world.phase.get() != Phase::Ready;
+    let toggle = move || if runs() { "Pause time" } else { "Play" };
+    let time = Memo::new(move |_| match (looked_at.get(), world.clock.get()) {
+        (Some(at), _) => seconds_text(at),
+        (None, clock) if clock.speed < speed::REAL => clock_text(clock.now),
+        (None, clock) => seconds_text(clock.now),
+    });
+    let pace = Memo::new(move |_| match report.with(|report| report.skip) {
+        Skipped::Running => "fast".to_owned(),
+        _ => speed::short(world.clock.get().speed),
+    });
+    let key = move |event: KeyboardEvent| {
+        if event.key() == "Escape" && looked_at.get_untracked().is_some() {
+            event.prevent_default();
+            track::back_to_now(world);
+        }
+    };
+    view! {
+        <div class="timeline-bar" on:keydown=on(key)>
+            <button
+                type="button"
+                class="icon-button timeline-play"
+                aria-label=live_text(toggle)
+                title=live_text(toggle)
+                disabled=live_flag(is_idle)
+                on:click=on(move |_| world.clock(if untrack(runs) { ClockControl::Pause } else { ClockControl::Play }))
+            >
+                {icon(live_text(move || if runs() { "M5 3.5h3.5v13H5zM11.5 3.5H15v13h-3.5z" } else { "M5 3.5v13l11-6.5z" }))}
+            </button>
+            <button
+                type="button"
+                class="icon-button"
+                aria-label="Step"
+                title="Step to the next message"
+                hidden=live_flag(move || !is_paused.get())
+                on:click=on(move |_| world.clock(ClockControl::Step))
+            >
+                {icon(live_text(|| "M4 3.5v13l8-6.5zM13.5 3.5H16v13h-2.5z"))}
+            </button>
+            <track::Track report />
+            <Skip report />
+            <button
+                type="button"
+                class="icon-button timeline-clock"
+                id=CLOCK
+                title="Speed, events and messages"
+                aria-expanded=live_text(move || is_open.get().to_string())
+                disabled=live_flag(is_idle)
+                on:click=on(move |_| is_open.update(|is_open| *is_open = !*is_open))
+            >
+                <span class="visually-hidden">"Clock "</span>
+                <span class="clock">{live_text(move || time.get())}</span>
+                <span class="timeline-pace">{live_text(move || pace.get())}</span>
+            </button>
+        </div>
+        {live_view(move || is_open.get().then(|| view! { <div class="timeline-drawer">{late(View::Drawer(is_open))}</div> }))}
+    }
+}
+
+/// The button that skips ahead, and what has come of it.
+#[component]
+fn Skip(report: Memo<timeline::Timeline>) -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let (asked_at, found, is_in_vain) = (RwSignal::new(None), RwSignal::new(String::new()), RwSignal::new(false));
+    let skips = Memo::new(move |_| report.with(|report| report.skips));
+    Effect::new(move |_| {
+        let (1.., Some(from)) = (skips.get(), asked_at.get_untracked()) else { return };
+        asked_at.set(None);
+        report.with_untracked(|report| {
+            is_in_vain.set(report.skip == Skipped::InVain);
+            found.set(match report.marks.iter().find(|mark| mark.at > from) {
+                _ if report.skip == Skipped::InVain => {
+                    format!("Nothing happened in {} minutes.", SKIP_LIMIT / 60_000_000)
+                }
+                Some(mark) => words::sentence(&mark.event),
+                None => format!("It is {}.", seconds_text(report.now)),
+            });
+        });
+        dom::after(NOTE_MS, move || is_in_vain.set(false));
+    });
+    let skip = move |_| {
+        asked_at.set(Some(report.with_untracked(|report| report.now)));
+        world.end_story();
+        world.timeline(TimelineRequest::Skip(SKIP_LIMIT));
+    };
+    view! {
+        <button type="button" class="button small timeline-skip" aria-label="Skip ahead" title="Skip ahead to the next event" disabled=live_flag(move || world.phase.get() != Phase::Ready) on:click=on(skip)>
+            <span>"Skip ahead"</span>
+            {icon(live_text(|| "M2 4.5v11l8-5.5zM10 4.5v11l8-5.5z"))}
+        </button>
+        <p class=live_text(move || if is_in_vain.get() { "timeline-note" } else { "visually-hidden" }) aria-live="polite">
+            {live_text(move || found.get())}
+        </p>
+    }
+}
+
+fn icon(path: Box<dyn FnMut() -> String + Send>) -> AnyView {
+    view! { <svg viewBox="0 0 20 20" width="16" height="16" aria-hidden="true"><path d=path fill="currentColor" /></svg> }.into_any()
+}

@@ -1,0 +1,134 @@
+//! Draws the track: requests as bars, marks on a line, and the labels for which there is room.
+
+use super::{axis::Axis, words};
+use crate::base::paint::{Node, el};
+use protocol::timeline::{Event, Mark, Timeline};
+use std::fmt::Write;
+
+/// The height of the line, and the height and the distance of the bars above it, in pixels.
+const LINE: i32 = 24;
+const BAR: u32 = 15;
+const PITCH: usize = 5;
+/// The estimated width of a letter, and the least room between two labels.
+const LETTER: f64 = 6.3;
+const GAP: f64 = 8.0;
+
+/// The class that gives a mark its shape and colour.
+pub fn class(event: &Event) -> &'static str {
+    match event {
+        Event::Command(_) => "is-command",
+        _ if event.is_input() => "is-fault",
+        _ if event.is_trouble() => "is-trouble",
+        _ => "is-effect",
+    }
+}
+
+fn visible<'a>(timeline: &'a Timeline, axis: &Axis) -> Vec<&'a Mark> {
+    let (from, to) = axis.span();
+    timeline.marks.iter().filter(|mark| (from..=to).contains(&mark.at)).collect()
+}
+
+fn path(class: &str, outline: &str) -> Node {
+    el("path", class).with("d", outline)
+}
+
+/// The line with its bars, its marks and the cursor.
+pub fn line(timeline: &Timeline, axis: &Axis, cursor: Option<u64>, width: f64) -> Vec<Node> {
+    let end = axis.x(u64::MAX) as usize;
+    let (mut good, mut bad) = (String::new(), String::new());
+    for x in (0..end).step_by(PITCH) {
+        let (answered, failed) = timeline.requests_between(axis.time(x as f64), axis.time((x + PITCH) as f64));
+        if answered + failed > 0 {
+            // A single failure among many requests stays visible.
+            let red = (BAR * failed / (answered + failed)).max(3 * failed.min(1));
+            let _ = write!(good, "M{} {}v-{}", x + 2, LINE - 4, BAR - red);
+            let _ = write!(bad, "M{} {}v{red}", x + 2, LINE - 4 - BAR as i32);
+        }
+    }
+    let at = axis.x(cursor.unwrap_or(u64::MAX)) as i32;
+    let mut nodes = vec![
+        path("track-answered", &good),
+        path("track-failed", &bad),
+        path("track-line", &format!("M0 {LINE}H{}", width as i32)),
+        path("track-line is-past", &format!("M0 {LINE}H{at}")),
+    ];
+    // Of marks at the same time, the first is the cause.
+    let mut marks = visible(timeline, axis);
+    marks.dedup_by_key(|mark| mark.at);
+    for mark in marks {
+        let shape = match &mark.event {
+            Event::Command(_) => "m-4-4h8v8h-8z",
+            event if event.is_input() => "m0-6 6 6-6 6-6-6z",
+            event if event.is_trouble() => "m0-5 5 9h-10z",
+            _ => "m-4 0a4 4 0 1 0 8 0a4 4 0 1 0-8 0",
+        };
+        let outline = format!("M{} {LINE}{shape}", axis.x(mark.at) as i32);
+        let title = el("title", "").text(&words::sentence(&mark.event));
+        nodes.push(path(&format!("track-mark {}", class(&mark.event)), &outline).kid(title));
+    }
+    nodes.push(path("track-cursor", &format!("M{at} 4V{LINE}m-5 0a5 5 0 1 0 10 0a5 5 0 1 0-10 0")));
+    nodes
+}
+
+/// The labels. That of a command with messages is a button that follows it, and that of `latest` is a Tab stop.
+pub fn labels(timeline: &Timeline, axis: &Axis, latest: Option<u64>, width: f64) -> Vec<Node> {
+    let rank = |event: &Event| match event {
+        Event::Command(command) if Some(command.id) == latest => 0,
+        Event::Command(command) if !command.has_messages => 5,
+        Event::Command(_) => 3,
+        _ if event.is_input() => 1,
+        _ if event.is_trouble() => 2,
+        _ => 4,
+    };
+    let (marks, mut taken, mut nodes) = (visible(timeline, axis), Vec::<(f64, f64)>::new(), Vec::new());
+    for mark in (0..=5).flat_map(|turn| marks.iter().rev().filter(move |mark| rank(&mark.event) == turn)) {
+        let followed = words::followed(&mark.event);
+        let place = |text: String| {
+            let length = (text.chars().count() as f64 * LETTER + followed.map_or(0.0, |_| 26.0)).max(24.0);
+            // Centred if possible, but at least with an end below its mark.
+            let lefts = [0.5, 0.4, 0.6, 0.3, 0.7, 0.15, 0.85]
+                .map(|share| (axis.x(mark.at) - share * length).min(width + GAP - length).max(-GAP));
+            let is_free = |left: &f64| taken.iter().all(|(from, to)| left + length + GAP <= *from || to + GAP <= *left);
+            Some((text, lefts.into_iter().find(is_free)?, length))
+        };
+        let is_narrow = width < 130.0 * marks.len() as f64;
+        let Some((text, left, length)) = words::labels(&mark.event).into_iter().skip(is_narrow.into()).find_map(place)
+        else {
+            continue;
+        };
+        taken.push((left, left + length));
+        let pixels = |length: f64| (length as i32).to_string();
+        let label = |x: f64| el("text", class(&mark.event)).with("x", &pixels(x)).with("y", "15").text(&text);
+        nodes.push(match followed {
+            None => label(left + length / 2.0).with("aria-hidden", "true").does(&format!("look {}", mark.at)),
+            Some(command) => el("g", "track-follow")
+                .key(command.id)
+                .does(&format!("follow {}", command.id))
+                .with("role", "button")
+                .with("aria-label", &format!("Follow {}", command.text.trim()))
+                .with("tabindex", if Some(command.id) == latest { "0" } else { "-1" })
+                .kid(el("title", "").text(&format!("Follow {}", command.text.trim())))
+                .kid(path("track-reach", &format!("M{} 0h{1}v24h-{1}z", pixels(left), pixels(length))))
+                .kid(
+                    el("rect", "")
+                        .with("x", &pixels(left))
+                        .with("y", "2")
+                        .with("width", &pixels(length))
+                        .with("height", "18")
+                        .with("rx", "9"),
+                )
+                .kid(path("", &format!("M{} 7v8l6-4z", pixels(left + 8.0))))
+                .kid(label(left + length / 2.0 + 6.0)),
+        });
+    }
+    if timeline.marks.is_empty() {
+        let hint = match (timeline.requests.is_empty(), width > 420.0) {
+            (true, true) => "What you do, and what follows, appears here.",
+            (true, false) => "No events yet",
+            (false, true) => "Green bars are answered requests, red ones failed. Drag to look back.",
+            (false, false) => "Green: answered requests",
+        };
+        nodes.push(el("text", "track-hint").with("y", "15").text(hint));
+    }
+    nodes
+}

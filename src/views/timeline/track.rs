@@ -1,0 +1,152 @@
+//! The track: a slider over the marks, and what you can do at an earlier moment.
+
+use super::{axis::Axis, picture, words};
+use crate::base::{
+    dom,
+    paint::{self, Painter},
+    reactive::{Effect, Memo, RwSignal, live_flag, live_text, on},
+};
+use crate::link::world_link::{WorldLink, seconds_text};
+use crate::views::story::TRACK;
+use leptos::prelude::*;
+use protocol::timeline::Timeline;
+use wasm_bindgen::{JsCast, closure::Closure};
+use web_sys::{KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
+
+/// Within this many pixels, a mark attracts the pointer.
+const REACH: f64 = 9.0;
+
+/// Ends a look at the past, whose buttons go with it.
+pub fn back_to_now(world: WorldLink) {
+    world.look_at(None);
+    dom::focus(TRACK);
+}
+
+/// Where a key moves the cursor, which is `None` at the present; `None` if the key means nothing here.
+fn moved(timeline: &Timeline, cursor: Option<u64>, key: &str) -> Option<Option<u64>> {
+    let (mut times, at) = (timeline.marks.iter().map(|mark| mark.at), cursor.unwrap_or(u64::MAX));
+    Some(match key {
+        "ArrowLeft" | "ArrowDown" => times.rfind(|time| *time < at).or(Some(timeline.since)),
+        "ArrowRight" | "ArrowUp" => times.find(|time| *time > at),
+        "Home" => Some(timeline.since),
+        "End" => None,
+        _ => return None,
+    })
+}
+
+/// The width of an element, now and after each change.
+fn width_of(element: NodeRef<leptos::html::Div>) -> RwSignal<f64> {
+    let width = RwSignal::new(0.0);
+    Effect::new(move |_| {
+        let Some(element) = element.get() else { return };
+        let measured = element.clone();
+        let callback = Closure::<dyn FnMut()>::new(move || width.set(measured.client_width().into()));
+        if let Ok(observer) = ResizeObserver::new(callback.into_js_value().unchecked_ref()) {
+            observer.observe(&element);
+        }
+    });
+    width
+}
+
+#[component]
+pub fn Track(report: Memo<Timeline>) -> impl IntoView {
+    let world: WorldLink = expect_context();
+    let cursor = world.history.looked_at;
+    let (slider, line, labels) =
+        (NodeRef::new(), NodeRef::<leptos::svg::Svg>::new(), NodeRef::<leptos::svg::Svg>::new());
+    let width = width_of(slider);
+    let axis = Memo::new(move |_| {
+        report.with(|report| {
+            let times: Vec<u64> = report.marks.iter().map(|mark| mark.at).collect();
+            Axis::new((report.since, report.now), &times, cursor.get(), width.get())
+        })
+    });
+    let painters = (Painter::default(), Painter::default());
+    Effect::new(move |_| {
+        let (Some(line), Some(labels)) = (line.get(), labels.get()) else { return };
+        let (axis, latest) = (axis.get(), world.playback.latest.with(|latest| latest.as_ref().map(|(id, _)| *id)));
+        report.with(|report| {
+            painters.0.paint(&line, picture::line(report, &axis, cursor.get(), width.get()));
+            painters.1.paint(&labels, picture::labels(report, &axis, latest, width.get()));
+        });
+    });
+    let drag = move |event: PointerEvent| {
+        let Some(slider) = slider.get_untracked() else { return };
+        if event.type_() == "pointerdown" && event.button() == 0 {
+            let _ = slider.set_pointer_capture(event.pointer_id());
+        } else if !slider.has_pointer_capture(event.pointer_id()) {
+            return;
+        }
+        let x = f64::from(event.client_x()) - slider.get_bounding_client_rect().left();
+        let at = axis.with_untracked(|axis| axis.snapped(x, REACH));
+        world.look_at(Some(at).filter(|at| *at < report.with_untracked(|report| report.now)));
+    };
+    let command = Memo::new(move |_| {
+        let at = cursor.get()?;
+        report.with(|report| {
+            report.marks.iter().filter(|mark| mark.at == at).find_map(|mark| Some(words::followed(&mark.event)?.id))
+        })
+    });
+    let follow = move || command.get_untracked().into_iter().for_each(|id| world.replay(id));
+    let key = move |event: KeyboardEvent| {
+        match report.with_untracked(|report| moved(report, cursor.get_untracked(), &event.key())) {
+            Some(at) if !event.alt_key() => world.look_at(at),
+            _ if event.key() == "Enter" => follow(),
+            _ => return,
+        }
+        event.prevent_default();
+    };
+    let press = move |event: &web_sys::Event| {
+        let does = paint::pressed(event.target());
+        match does.as_ref().and_then(|does| does.split_once(' ')).map(|(verb, number)| (verb, number.parse())) {
+            Some(("follow", Ok(id))) => world.replay(id),
+            Some(("look", Ok(at))) => world.look_at(Some(at)),
+            _ => return,
+        }
+        event.prevent_default();
+    };
+    let said = Memo::new(move |_| match cursor.get() {
+        Some(at) => format!("{} · {}", seconds_text(at), report.with(|report| words::moment(&report.marks, at))),
+        None => "Now".to_owned(),
+    });
+    // In percent, which does not change while time passes, so that a screen reader stays silent.
+    let value =
+        Memo::new(move |_| cursor.get().map_or(100, |at| 100 * at / report.with(|report| report.now.max(at).max(1))));
+    let resume = move |_| {
+        cursor.get_untracked().into_iter().for_each(|at| world.continue_from(at));
+        dom::focus(TRACK);
+    };
+    view! {
+        <div class="timeline-track">
+            <div
+                id=TRACK
+                role="slider"
+                tabindex="0"
+                aria-label="Moment"
+                aria-valuenow=live_text(move || value.get().to_string())
+                aria-valuetext=live_text(move || said.get())
+                node_ref=slider
+                on:pointerdown=on(drag)
+                on:pointermove=on(drag)
+                on:pointercancel=on(move |_| world.look_at(None))
+                on:keydown=on(key)
+            >
+                <svg aria-hidden="true" node_ref=line></svg>
+            </div>
+            <svg
+                class="track-labels"
+                role="group"
+                aria-label="Marks"
+                node_ref=labels
+                on:click=on(move |event: MouseEvent| press(&event))
+                on:keydown=on(move |event: KeyboardEvent| if matches!(event.key().as_str(), "Enter" | " ") { press(&event) })
+            ></svg>
+        </div>
+        <div class="timeline-past" role="group" aria-label="Earlier moment" hidden=live_flag(move || cursor.get().is_none())>
+            <p>{live_text(move || said.get())}</p>
+            <button type="button" class="button small" hidden=live_flag(move || command.get().is_none()) on:click=on(move |_| follow())>"Follow"</button>
+            <button type="button" class="button small" title="What came later is put aside, and you can bring it back" on:click=on(resume)>"Continue from here"</button>
+            <button type="button" class="button small primary" on:click=on(move |_| back_to_now(world))>"Back to now"</button>
+        </div>
+    }
+}
