@@ -1,11 +1,8 @@
-// Takes the README's screenshot: the first screen, with the answer to a command. Usage: node screenshot.mjs FILE
+// Takes the README's screenshot: the front page after one of its stories. Usage: node screenshot.mjs FILE
 import { chromium, expect as base } from '@playwright/test';
 import { CHROMIUM } from './support/chromium.mjs';
 
-const COMMAND = 'kubectl get pods -o wide';
-const PODS = 3;
-// Wide enough that the console shows each row of the answer in one line.
-const VIEWPORT = { width: 1760, height: 990 };
+const VIEWPORT = { width: 1440, height: 780 };
 
 const file = process.argv[2];
 if (!file) throw new Error('usage: node screenshot.mjs FILE');
@@ -16,16 +13,11 @@ const browser = await chromium.launch(CHROMIUM);
 try {
   const page = await browser.newPage({ viewport: VIEWPORT, colorScheme: 'light', serviceWorkers: 'block' });
   await page.goto(process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/');
-  await expect(page.getByRole('button', { name: /^pod default\/web-[\w-]+, Running$/ })).toHaveCount(PODS);
-
-  const input = page.getByRole('textbox', { name: 'Console input' });
-  await expect(input).toBeEditable();
-  await input.fill(COMMAND);
-  await input.press('Enter');
-  // A command gets this button when it has ended.
-  await expect(page.getByRole('button', { name: `Follow: ${COMMAND}` })).toBeVisible();
-  const log = page.getByRole('log', { name: 'Console output' });
-  await expect.poll(async () => (await log.innerText()).match(/web-\S+ +1\/1 +Running/g)?.length).toBe(PODS);
+  await expect(page.getByRole('group', { name: 'Timeline' })).toContainText('answered requests');
+  await page.locator('button[data-break="plug"]').click();
+  await expect(page.getByRole('button', { name: 'Plug it back in' })).toBeVisible();
+  // The diagram shows the last messages one after the other.
+  await page.waitForTimeout(4_000);
 
   await page.evaluate(() => document.fonts.ready);
   await page.screenshot({ path: file, animations: 'disabled' });

@@ -33,7 +33,7 @@ struct Route {
 pub fn write_all(content: &Content, out: &Path, base: &str) -> Result<(), String> {
     let page = read(&out.join("index.html"))?;
     let index = content.index();
-    let poster = read(&out.join("content/poster.html")).unwrap_or_default();
+    let poster = read(&out.join("content/poster.html"))?;
     // Hosts answer unknown addresses with this page, and the router shows that there is nothing.
     write(&out.join("404.html"), &page)?;
     for route in routes(content, &index) {

@@ -11,13 +11,16 @@ use crate::base::{
     paint::{self, Node, Painter, button, el},
     reactive::{Effect, Memo, RwSignal, live_text, live_view, on},
 };
-use crate::link::world_link::{Phase, WorldLink};
+use crate::link::{
+    session::TOUR,
+    world_link::{Phase, WorldLink},
+};
 use crate::views::timeline;
 use director::{Director, Halt, SECOND};
 use leptos::prelude::*;
 use plan::{Obstacle, Repair};
+use protocol::Subject;
 use protocol::timeline::{Timeline, TimelineRequest};
-use protocol::{Nodes, Setup, Subject};
 use std::sync::Arc;
 use web_sys::MouseEvent;
 
@@ -154,7 +157,7 @@ pub fn Captions() -> impl IntoView {
             card.repair.set(None);
             match world.lab.get_untracked() {
                 Some(_) => world.leave_lab(),
-                None => world.start_fresh(Setup::Serving(Nodes::FEW)),
+                None => world.start_fresh(TOUR),
             }
             layout.pressed.update(|_| {});
         }

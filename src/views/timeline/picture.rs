@@ -38,9 +38,9 @@ pub fn line(timeline: &Timeline, axis: &Axis, cursor: Option<u64>, width: f64) -
     let (mut good, mut bad) = (String::new(), String::new());
     for x in (0..end).step_by(PITCH) {
         let (answered, failed) = timeline.requests_between(axis.time(x as f64), axis.time((x + PITCH) as f64));
-        if answered + failed > 0 {
+        if let Some(share) = (BAR * failed).checked_div(answered + failed) {
             // A single failure among many requests stays visible.
-            let red = (BAR * failed / (answered + failed)).max(3 * failed.min(1));
+            let red = share.max(3 * failed.min(1));
             let _ = write!(good, "M{} {}v-{}", x + 2, LINE - 4, BAR - red);
             let _ = write!(bad, "M{} {}v{red}", x + 2, LINE - 4 - BAR as i32);
         }
