@@ -248,6 +248,21 @@ impl Director {
         self.settle(RECOVERY).await
     }
 
+    /// Begins the way back without waiting for it, because the next page expects a cluster that works.
+    pub fn leave(&self) {
+        let world = self.world;
+        match self.card.repair.get_untracked() {
+            Some(Repair::RollBack(_)) if !self.has_typed(1) => {
+                world.run(format!("kubectl rollout undo deployment/{DEPLOYMENT} -n {NAMESPACE}"));
+            }
+            Some(Repair::PlugIn(node)) => world.fault(&Part::Node(node), Fault::Restart),
+            Some(Repair::StartEtcd) if !self.has_etcd() => {
+                self.members().iter().for_each(|member| world.fault(member, Fault::Restart));
+            }
+            _ => {}
+        }
+    }
+
     async fn settle(&self, limit: u64) -> Result<(), Halt> {
         let is_unsettled =
             |survey: &Survey| plan::healthy(survey, self.has_etcd()).is_err_and(|obstacle| obstacle.may_pass);

@@ -21,7 +21,7 @@ use leptos::prelude::*;
 use plan::{Obstacle, Repair};
 use protocol::Subject;
 use protocol::timeline::{Timeline, TimelineRequest};
-use std::sync::Arc;
+use std::sync::{Arc, Weak};
 use web_sys::MouseEvent;
 
 /// A step of a story.
@@ -133,6 +133,9 @@ pub fn Captions() -> impl IntoView {
         }
     });
     on_cleanup(move || {
+        if !untrack(|| layout.is_front()) && world.phase.get_untracked() == Phase::Ready {
+            Director::new(world, card, Weak::new()).leave();
+        }
         card.running.set(Arc::default());
         world.highlighted.set(Vec::new());
         release(world);

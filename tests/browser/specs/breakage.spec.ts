@@ -54,3 +54,11 @@ test('a first visit has traffic, which does not count as work', async ({ site, p
   await site.ready();
   await site.leader();
 });
+
+test('the next page gets a cluster that works', async ({ site, page }) => {
+  await site.ready('./');
+  await press(page, 'etcd');
+  await expect(card(page)).toContainText('no answer', SLOW);
+  await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Playground' }).click();
+  expect(await site.outputOf('kubectl get deployments -o name')).toEqual(['deployment.apps/web']);
+});
