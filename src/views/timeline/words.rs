@@ -39,7 +39,7 @@ pub fn labels(event: &Event) -> [String; 2] {
         Event::Pods(pods) => (format!("{} {}", count(pods.count, "pod"), state(&pods.change)), state(&pods.change)),
         Event::Node { name, is_ready: true } => (format!("{name} Ready"), "Ready"),
         Event::Node { name, is_ready: false } => (format!("{name} NotReady"), "NotReady"),
-        Event::Process { process, runs: true } => (format!("{} starts", title(process)), "restart"),
+        Event::Process { process, runs: true } => (format!("{} starts", title(process)), "start"),
         Event::Process { process, runs: false } => (format!("{} exits", title(process)), "exit"),
         Event::Leader(Some(name)) => (format!("{name} leads"), "leader"),
         Event::Leader(None) => ("no leader".into(), "no leader"),

@@ -16,8 +16,10 @@ async function begin(site: Site, page: Page, path?: string) {
     await expect.poll(() => node_says(page, node), { timeout: 60_000 }).toMatch(/node, ready$/);
   }
   // Pods are rejected until their namespace has its service account, so a Deployment's pods appear later.
-  const coredns = page.getByRole('button', { name: /^pod kube-system\/coredns-[\w-]+, Running$/ });
-  await expect(coredns).toHaveCount(2, { timeout: 60_000 });
+  // The two of CoreDNS are the last system pods.
+  const folds = page.getByRole('button', { name: /^\d+ system pods? on/ });
+  const systemPods = () => folds.evaluateAll((all) => all.reduce((sum, fold) => sum + Number.parseInt(fold.ariaLabel ?? ''), 0));
+  await expect.poll(systemPods, { timeout: 60_000 }).toBe(9);
   await setSpeed(page, 1);
 }
 

@@ -16,13 +16,16 @@ const UNFOLDED: usize = 4;
 /// The choices for the maximum duration of a lab, in minutes.
 const MINUTES: [u32; 3] = [5, 10, 20];
 
+/// The notes that most people come to look up.
+const MAIN_NOTES: [&str; 5] = ["cluster-architecture", "pods", "deployments", "services", "key-value-store"];
+
 /// Writes `learn.html`, `notes.html` and `labs.html` to `folder`.
 pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
     let say = |error: std::io::Error| format!("{}: {error}", folder.display());
     std::fs::create_dir_all(folder).map_err(say)?;
     let learn = format!(
         "{}{}{}<h2 class=\"index-title\">Or look up a subject <a href=\"{base}notes\">All notes with summaries</a></h2>{}",
-        index_head(&LEARN),
+        index_head(&LEARN) + &main_notes(index, base),
         tracks::resume(base),
         tracks::list(content, base),
         subjects(index, base)
@@ -31,6 +34,13 @@ pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Res
     std::fs::write(folder.join("learn.html"), learn + &footer(base)).map_err(say)?;
     std::fs::write(folder.join("notes.html"), notes + &footer(base)).map_err(say)?;
     std::fs::write(folder.join("labs.html"), labs(content, index, base)).map_err(say)
+}
+
+fn main_notes(index: &Index, base: &str) -> String {
+    let folder = format!("{base}notes");
+    let links: String = MAIN_NOTES.iter().filter_map(|slug| Some(link(&folder, index.note(slug)?))).collect();
+    let all = format!("<a href=\"{folder}\">All {} notes</a>", index.notes.len());
+    format!("<nav class=\"main-notes\" aria-label=\"Main subjects\">{links}{all}</nav>")
 }
 
 /// A link that shows the summary of its page to the pointer.

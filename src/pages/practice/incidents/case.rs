@@ -24,6 +24,7 @@ pub fn view(incident: Incident) -> AnyView {
     arrange(watch);
     let (ticket, title) = (incident.ticket, incident.application.title.clone());
     let (level, faults) = LEVELS[ticket.level()];
+    let level = if ticket == super::today() { "Incident of the day" } else { level };
     let story = incident.fill(&incident.application.story);
     let mut reports: Vec<String> = Vec::new();
     for report in incident.faults.iter().map(|fault| incident.fill(&fault.symptom)) {
@@ -137,7 +138,7 @@ fn controls(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSigna
         }
     };
     view! {
-        <section class="lab-controls" aria-label="Your work">
+        <section class="lab-controls" class:is-waiting=live_flag(move || !is_active.get()) aria-label="Your work">
             <p role="status" class=live_text(move || status(watch).0)>{live_text(move || status(watch).1)}</p>
             <div class="actions">
                 {button("Check", "button primary", Watch::check)}
