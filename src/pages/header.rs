@@ -82,6 +82,8 @@ fn cluster_menu() -> AnyView {
             if untrack(|| layout.is_wide()) {
                 router.go(&Route::Playground);
             }
+            // The dialog gives the focus back to where it was, and this item is hidden by then.
+            crate::base::dom::focus_first("[popovertarget=cluster-menu]");
             parts.dialog.set(Some(dialog));
         };
         view! { <button type="button" hidden=live_flag(is_hidden) on:click=on(open)>{label}</button> }
