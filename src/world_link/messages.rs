@@ -77,6 +77,8 @@ impl WorldLink {
             FromWorld::Inside(inside) => self.inside.take(inside),
             FromWorld::Why(why) => self.inside.why.set(Some(why)),
             FromWorld::Files(news) => self.file_news.update(|all| all.push(news)),
+            // Drills have worlds of their own.
+            FromWorld::Trial(_) => {}
             FromWorld::Debrief(debrief) => self.inside.debrief.set(Some(debrief)),
             FromWorld::Timeline(report) => self.history.report.set(report),
             FromWorld::Story(story) => self.show_story(story),

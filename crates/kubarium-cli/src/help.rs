@@ -47,6 +47,9 @@ Commands for authors:
   incidents DIR [NAME...]          prove incidents with these faults; `faults/` names all, `hard-7` one incident
        [--seeds N] [--from SEED]   prove the incidents of N seeds, with the levels in turn
        [--verbose]                 also print their chains of causes
+  drills DIR [NAME...]             prove the drills of these tools, decks or ids
+       [--seeds N] [--from SEED]   prove them with the values of N seeds
+       [--sample N] [--verbose]    prove only N of them for each seed; also print what each answer does
   runs DIR [NAME...]               prove the run blocks of a content folder
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare
   bench [NAME]                     time the simulation

@@ -1,6 +1,7 @@
 //! Proves the labs: each must be unsolved at first, stay unsolved when only time passes, and be solved by its own
 //! solution. Its check must also judge its other solutions correctly.
 
+pub mod drills;
 pub mod incidents;
 mod tasks;
 

@@ -48,6 +48,7 @@ fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String
         "conformance" => conformance::command(rest),
         "labs" => labs::run(rest),
         "incidents" => labs::incidents::run(rest),
+        "drills" => labs::drills::run(rest),
         "runs" => runs::run(rest),
         "bench" => bench::run(rest),
         "help" | "--help" | "-h" => output::print(help::USAGE).map(drop),

@@ -7,6 +7,8 @@ mod values;
 
 pub use draw::{Drawn, draw};
 pub use pool::{Pool, SETTLE};
+pub(crate) use pool::{RECORD, UNIT};
+pub(crate) use values::placeholders;
 pub use task::{Task, parse_task};
 pub use values::{Values, mix};
 

@@ -9,6 +9,7 @@ use std::path::Path;
 use crate::anchors;
 use crate::block::{Reference, Run, Target};
 use crate::component::{Components, parse_components};
+use crate::drill::{Drills, parse_deck};
 use crate::error::ParseError;
 use crate::exam::{Pool, parse_task};
 use crate::glossary::{Glossary, parse_glossary};
@@ -28,6 +29,7 @@ pub struct Content {
     pub pool: Pool,
     /// What incidents are drawn from.
     pub incidents: Stock,
+    pub drills: Drills,
     pub tour: Tour,
     pub glossary: Glossary,
     pub components: Components,
@@ -49,7 +51,7 @@ impl fmt::Display for Problem {
 }
 
 /// Reads and parses the folder: `notes/**/*.md`, `labs/**/*.md`, `tour.md`, `glossary.md`, `components.md`, and
-/// `anchors.txt`, `tracks/` and `exam/` if they exist.
+/// `anchors.txt`, `tracks/`, `drills/` and `exam/` if they exist.
 ///
 /// # Errors
 /// All files that cannot be read or parsed.
@@ -74,13 +76,15 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
     let tasks: Vec<_> = pages(root, "exam", parse_task, &mut problems).into_iter().map(|(_, task)| task).collect();
     let pool = Pool { common: fs::read_to_string(root.join("exam/common.sh")).unwrap_or_default(), tasks };
     let incidents = incidents(root, &mut problems);
+    let decks = pages(root, "drills", parse_deck, &mut problems).into_iter().map(|(_, deck)| deck).collect();
+    let drills = Drills { common: fs::read_to_string(root.join("drills/common.sh")).unwrap_or_default(), decks };
     let tour = single(root, "tour.md", parse_tour, &mut problems);
     let glossary = single(root, "glossary.md", parse_glossary, &mut problems);
     let components = single(root, "components.md", parse_components, &mut problems);
     let tracks = pages(root, "tracks", parse_track, &mut problems);
     match (tour, glossary, components) {
         (Some(tour), Some(glossary), Some(components)) if problems.is_empty() => {
-            Ok(Content { notes, labs, pool, incidents, tour, glossary, components, tracks })
+            Ok(Content { notes, labs, pool, incidents, drills, tour, glossary, components, tracks })
         }
         _ => Err(problems),
     }
@@ -129,6 +133,7 @@ impl Content {
         all.extend(self.tracks.iter().map(|(_, track)| search::of_track(track)));
         all.extend(notes.into_iter().flat_map(search::of_note));
         all.extend(labs.into_iter().map(search::of_lab));
+        all.extend(self.drills.decks.iter().map(search::of_deck));
         all.extend(search::of_terms(&self.glossary));
         all
     }
@@ -158,6 +163,10 @@ impl Content {
         for fault in &self.incidents.faults {
             let note = Reference { line: 1, target: Target::Note { slug: fault.note.clone(), heading: None } };
             checker.references(&format!("incidents/faults/{}.md", fault.slug), None, &[note]);
+        }
+        for (_, drill) in self.drills.all() {
+            let note = |slug: &String| Reference { line: 1, target: Target::Note { slug: slug.clone(), heading: None } };
+            checker.references(&format!("drills/{}", drill.id), None, &drill.notes.iter().map(note).collect::<Vec<_>>());
         }
         checker.references("tour.md", None, &self.tour.references);
         checker.warnings("tour.md", &self.tour.warnings);

@@ -224,7 +224,7 @@ fn items(block: Block) -> Vec<Vec<Block>> {
 }
 
 /// The world described in the header; three members without TLS by default.
-fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, ParseError> {
+pub(crate) fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, ParseError> {
     let refused = |key: &str, what: String| ParseError::new(front.line(key), what);
     let yes = |key: &str| match front.get(key) {
         None | Some("no") => Ok(false),

@@ -17,6 +17,7 @@ mod part;
 mod session;
 mod story;
 pub mod timeline;
+pub mod trial;
 mod view;
 mod waterfall;
 mod why;
@@ -80,6 +81,8 @@ pub enum ToWorld {
     Debrief(String),
     /// Looks at the past, or hurries on; answered by [`FromWorld::Timeline`].
     Timeline(timeline::TimelineRequest),
+    /// Runs something in a fork of a world that is ready; answered by [`FromWorld::Trial`].
+    Trial(objects::Packed<trial::Trial>),
 }
 
 impl ToWorld {
@@ -157,6 +160,8 @@ pub enum FromWorld {
     Debrief(Debrief),
     /// The recent past, once the page has asked for it.
     Timeline(objects::Packed<timeline::Timeline>),
+    /// The answer to [`ToWorld::Trial`].
+    Trial(objects::Packed<trial::Outcome>),
 }
 
 /// A completion candidate.

@@ -8,7 +8,7 @@ use protocol::{Debrief, Verdict};
 /// check makes several requests.
 const LIMIT: u64 = 60_000_000;
 /// The number of budget checks before a check is aborted. This ends a check that loops without letting time pass.
-const TURNS: u32 = 1_000;
+pub(crate) const TURNS: u32 = 1_000;
 /// The most characters of a check's output that are shown.
 const SAYS_MAX: usize = 1_000;
 
@@ -19,6 +19,8 @@ pub(crate) struct Check {
     /// The world time at which it is aborted.
     limit: u64,
     turns: u32,
+    /// The most characters of its output that the verdict contains.
+    pub says_max: usize,
 }
 
 impl World {
@@ -49,12 +51,12 @@ impl Check {
     /// Starts a script in a fork.
     pub fn in_fork(mut fork: World, script: &str) -> Self {
         let job = fork.begin(script);
-        Self { limit: fork.now() + LIMIT, fork, job, turns: TURNS }
+        Self { limit: fork.now() + LIMIT, fork, job, turns: TURNS, says_max: SAYS_MAX }
     }
 
     /// Runs the check to its end; `None` while it waits for the code of a program.
     pub fn advance(&mut self) -> Option<Verdict> {
-        let Self { fork, job, limit, turns } = self;
+        let Self { fork, job, limit, turns, .. } = self;
         let mut in_time = || {
             *turns = turns.saturating_sub(1);
             *turns > 0
@@ -72,7 +74,7 @@ impl Check {
     }
 
     fn verdict(&self) -> Verdict {
-        let says = String::from_utf8_lossy(&self.job.stdout()).trim().chars().take(SAYS_MAX).collect();
+        let says = String::from_utf8_lossy(&self.job.stdout()).trim().chars().take(self.says_max).collect();
         match self.job.code() {
             Some(code) => Verdict { reached: code == 0, says },
             None => Verdict {

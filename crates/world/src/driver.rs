@@ -5,7 +5,7 @@ mod serving;
 mod timeline;
 
 use crate::{
-    World, WorldSetup,
+    Trials, World, WorldSetup,
     check::Check,
     checkpoint::{Checkpoint, Progress},
     clock_step::ClockStep,
@@ -18,6 +18,7 @@ use crate::{
     wire,
 };
 use machine_api::{Maker, Named};
+use protocol::objects::Packed;
 use protocol::timeline::Skipped;
 use protocol::{
     Candidate, ClockControl, CommandView, ConsoleChunk, Details, Frame, FromWorld, Input, Inside, Logged, MemberView,
@@ -75,6 +76,7 @@ pub struct Driver {
     /// The completion request that waits for code to load.
     pending_completion: Option<PendingCompletion>,
     queries: Queries,
+    trials: Trials,
     behind: bool,
     /// How long code has been loading, in microseconds of wall time, and whether the page was informed.
     fetching: u64,
@@ -197,6 +199,7 @@ impl Driver {
             check: None,
             pending_completion: None,
             queries: Queries::default(),
+            trials: Trials::default(),
             behind: false,
             fetching: 0,
             fetching_reported: false,
@@ -252,6 +255,7 @@ impl Driver {
             ToWorld::Files { id, query } => {
                 self.queries.ask(self.replay.is_none().then_some(&self.world), id, query.open(), out);
             }
+            ToWorld::Trial(trial) => self.start_trial(&trial),
             ToWorld::Complete { id, terminal, line, cursor } => {
                 self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
                 self.complete(out);
@@ -280,9 +284,10 @@ impl Driver {
     /// Answers the pending completion request once the required code is loaded. Only the latest request is answered.
     fn complete(&mut self, out: &mut Vec<FromWorld>) {
         let Some(PendingCompletion { id, terminal, line, cursor }) = &self.pending_completion else { return };
-        if let Some((start, candidates)) = self.world.complete(*terminal, line, *cursor) {
+        let world = self.trials.stage().unwrap_or(&self.world);
+        if let Some((start, candidates)) = world.complete(*terminal, line, *cursor) {
             let named = |candidate: Candidate| match (Named::read(&candidate.text), self.kubernetes) {
-                (Some(wanted), Some(kubernetes)) => (kubernetes.complete)(&self.world, &wanted),
+                (Some(wanted), Some(kubernetes)) => (kubernetes.complete)(world, &wanted),
                 (Some(_), None) => Vec::new(),
                 (None, _) => vec![candidate],
             };
@@ -299,6 +304,16 @@ impl Driver {
             Some(verdict) => out.push(FromWorld::Verdict { id, verdict }),
             None => self.check = Some((id, check)),
         }
+    }
+
+    #[inline(never)] // It stays out of the first download.
+    fn start_trial(&mut self, trial: &Packed<protocol::trial::Trial>) {
+        trial.open().into_iter().for_each(|trial| self.trials.start(&self.world, trial));
+    }
+
+    #[inline(never)]
+    fn continue_trial(&mut self, out: &mut Vec<FromWorld>) {
+        out.extend(self.trials.advance().map(|outcome| FromWorld::Trial(Packed::of(&outcome))));
     }
 
     fn clock(&mut self, control: ClockControl) {
@@ -339,6 +354,9 @@ impl Driver {
         self.complete(out);
         self.continue_check(out);
         self.queries.advance(out);
+        if self.trials.is_running() {
+            self.continue_trial(out);
+        }
         self.behind = !(self.continue_step(in_time) && self.take_inputs(in_time, out));
         let speed = u64::from(self.time.pass(wall, self.speed));
         let is_held = self.continue_skip(wall, in_time) || self.time.past.is_some();

@@ -273,6 +273,7 @@ fn task(line: &str) -> Result<Task, String> {
             Some(Task::Traffic(namespace.into(), name.into()))
         }
         ("cut-off", [name]) => Some(Task::Press(name.clone(), Fault::CutOff)),
+        ("slow-disk", [name]) => Some(Task::Press(name.clone(), Fault::SlowDisk)),
         _ => Operation::parse(&op, &args).map(Task::Operate),
     };
     task.ok_or_else(|| format!("its lab has an unknown step: {line:?}"))

@@ -13,8 +13,8 @@ pub const SETTLE: u64 = 60_000_000;
 const CONSOLE: &str = "echo 'alias k=kubectl' >> ~/.bashrc; rm -f /usr/bin/why /usr/local/bin/why";
 
 /// The separators of ASCII for tasks and their fields. Text compresses better than postcard in base64.
-const RECORD: &str = "\u{1e}";
-const UNIT: &str = "\u{1f}";
+pub(crate) const RECORD: &str = "\u{1e}";
+pub(crate) const UNIT: &str = "\u{1f}";
 
 /// All tasks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use super::{DOMAINS, Values};
+use super::{DOMAINS, Values, placeholders};
 use crate::attempt::{self, Attempt};
 use crate::block::Block;
 use crate::error::ParseError;
@@ -89,7 +89,7 @@ pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
         return Err(of_key("weight", "`weight` is a number from 1 to 10"));
     }
     let values = Values::draw(&task.placeholders, 0).map_err(|what| of_key("values", &what))?;
-    if let Some(name) = placeholder(&values.fill(body)) {
+    if let Some(name) = placeholders(&values.fill(body)).next() {
         return Err(of_key("values", &format!("`values` does not declare the placeholder `{name}`")));
     }
     let of_body = |what: String| ParseError::new(first_line, what);
@@ -109,7 +109,7 @@ pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
         }
     }
     let needs = [
-        (placeholder(&task.text).is_some(), "a section `## Task` with a placeholder"),
+        (placeholders(&task.text).next().is_some(), "a section `## Task` with a placeholder"),
         ((1..=GOALS_MAX).contains(&task.goals.len()), "a section `## Check` with one to five lines `# goal: …`"),
         (!task.solution.is_empty(), "a section `## Solution`"),
     ];
@@ -117,12 +117,6 @@ pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
         Some((_, what)) => Err(of_body(format!("a task needs {what}"))),
         None => Ok(task),
     }
-}
-
-/// The name of the first placeholder in a text. Go's templates have dots or spaces in their braces.
-fn placeholder(text: &str) -> Option<&str> {
-    let mut names = text.split("{{").skip(1).filter_map(|rest| Some(rest.split_once("}}")?.0));
-    names.find(|name| name.bytes().all(|byte| byte.is_ascii_lowercase()))
 }
 
 /// Converts a check to a script that runs the part for each goal in a subshell. Also returns the goals.

@@ -37,10 +37,21 @@ impl Values {
         declarations.map(|one| draw(one).ok_or_else(|| refuse(one))).collect::<Result<_, _>>().map(Self)
     }
 
+    /// Adds a value that no seed chooses.
+    pub(crate) fn add(&mut self, name: &str, value: &str) {
+        self.0.push((format!("{{{{{name}}}}}"), value.to_owned()));
+    }
+
     /// Replaces each `{{name}}` in a text with its value.
     pub fn fill(&self, text: &str) -> String {
         self.0.iter().fold(text.to_owned(), |text, (placeholder, value)| text.replace(placeholder, value))
     }
+}
+
+/// The names of the placeholders in a text. Go's templates have dots or spaces in their braces.
+pub(crate) fn placeholders(text: &str) -> impl Iterator<Item = &str> {
+    let names = text.split("{{").skip(1).filter_map(|rest| Some(rest.split_once("}}")?.0));
+    names.filter(|name| name.bytes().all(|byte| byte.is_ascii_lowercase()))
 }
 
 /// A random number for a seed and a name: the name's bytes go through the finalizer of SplitMix64.

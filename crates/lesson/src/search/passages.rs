@@ -49,6 +49,12 @@ pub(crate) fn of_track(track: &crate::track::Track) -> Passage {
     passage(&format!("tracks/{}", track.slug), &track.title, "", "", track.summary.clone())
 }
 
+pub(crate) fn of_deck(deck: &crate::drill::Deck) -> Passage {
+    let (page, commands) = (crate::site::DRILLS, deck.drills.iter().map(|drill| drill.command.as_str()));
+    let text = format!("Practice {}: {}.", deck.tool, commands.collect::<Vec<_>>().join(", "));
+    passage(page.path, page.title, &deck.slug, &deck.title, text)
+}
+
 pub(crate) fn of_terms(glossary: &Glossary) -> Vec<Passage> {
     let term =
         |term: &crate::Term| Passage { title: term.name.clone(), text: term.sentence.clone(), ..Passage::default() };

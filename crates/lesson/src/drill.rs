@@ -1,0 +1,102 @@
+//! Drills: one line of task, answered with one command. The site and `kubarium drills` judge answers with this code.
+
+mod file;
+mod question;
+mod state;
+
+pub use file::parse_deck;
+pub use question::{Judgment, Question};
+pub use state::{Change, Item, State};
+
+use crate::exam::{RECORD, UNIT};
+use protocol::LabSetup;
+
+/// The programs that have drills.
+pub const TOOLS: [&str; 2] = ["etcdctl", "kubectl"];
+/// The most drills at the end of a note.
+const PER_NOTE: usize = 3;
+
+/// The drills of one file, which share a subject and a world.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Deck {
+    pub slug: String,
+    pub title: String,
+    /// One of [`TOOLS`].
+    pub tool: String,
+    /// Decks with the same header keys have equal worlds, so one world serves them all.
+    pub world: LabSetup,
+    pub drills: Vec<Drill>,
+    /// The text of the file.
+    source: String,
+}
+
+/// A drill. Its texts and scripts contain placeholders.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Drill {
+    /// `DECK/COMMAND`, in addresses and in the learner's record.
+    pub id: String,
+    /// What it practices, such as `get --prefix`.
+    pub command: String,
+    /// Plain text, with code between backticks.
+    pub task: String,
+    /// The notes that it fits, the best one first.
+    pub notes: Vec<String>,
+    /// Right answers. The first is the model, whose result all others have to match.
+    pub right: Vec<String>,
+    pub wrong: Vec<Mistake>,
+    placeholders: String,
+    setup: String,
+    /// Prints the [`State`].
+    view: String,
+    /// Tests what the state does not show, such as the output.
+    check: String,
+    meanwhile: String,
+    seconds: u32,
+}
+
+/// A typical wrong answer.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Mistake {
+    pub line: String,
+    /// What it does, for anyone whose answer has the same result.
+    pub because: String,
+}
+
+/// All drills.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Drills {
+    /// The shell functions of all scripts.
+    pub common: String,
+    pub decks: Vec<Deck>,
+}
+
+impl Drills {
+    /// Every drill with its deck, in the order of the files.
+    pub fn all(&self) -> impl Iterator<Item = (&Deck, &Drill)> {
+        self.decks.iter().flat_map(|deck| deck.drills.iter().map(move |drill| (deck, drill)))
+    }
+
+    /// The drills of the tools, decks and ids in a list with commas.
+    pub fn named(&self, names: &str) -> Vec<(&Deck, &Drill)> {
+        let is_named = |own: &String| names.split(',').any(|name| name == own);
+        self.all().filter(|(deck, drill)| [&deck.tool, &deck.slug, &drill.id].into_iter().any(is_named)).collect()
+    }
+
+    /// The drills with which a note ends.
+    pub fn of_note(&self, slug: &str) -> Vec<&Drill> {
+        let drills = self.all().map(|(_, drill)| drill);
+        drills.filter(|drill| drill.notes.iter().any(|note| note == slug)).take(PER_NOTE).collect()
+    }
+
+    /// The file for the site.
+    pub fn to_text(&self) -> String {
+        self.decks.iter().fold(self.common.clone(), |text, deck| text + RECORD + &deck.slug + UNIT + &deck.source)
+    }
+
+    /// Reads the file for the site; `None` if it is another file.
+    pub fn from_text(text: &str) -> Option<Self> {
+        let deck = |record: &str| record.split_once(UNIT).and_then(|(slug, source)| parse_deck(slug, source).ok());
+        let (common, records) = text.split_once(RECORD)?;
+        Some(Self { common: common.to_owned(), decks: records.split(RECORD).map(deck).collect::<Option<_>>()? })
+    }
+}
