@@ -242,7 +242,7 @@ function equip(selector, signal, run, interrupt) {
 // Static site generators import scripts outside of a browser. There, this file defines nothing.
 class Embedded extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = [
-    'console', 'files', 'height', 'loading', 'manifest', 'name', 'note', 'run-blocks', 'session', 'site', 'src', 'theme',
+    'console', 'drills', 'files', 'height', 'loading', 'manifest', 'name', 'note', 'run-blocks', 'session', 'site', 'src', 'theme',
     'title', 'view', 'width', 'workers', 'world',
   ];
 
@@ -512,7 +512,13 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
 }
 
 class Cluster extends Embedded {
+  /** The names of drills, as the part of the frame's address after `#`. */
+  carried() {
+    return this.getAttribute('drills')?.match(/[^\s,]+/g)?.join(',');
+  }
+
   page() {
+    if (this.hasAttribute('drills')) return 'drills';
     const note = this.getAttribute('note');
     if (note === null) return '';
     if (!isName(note)) throw new Error(`“${note}” is no name of a note. A note’s name is the end of its address, such as etcd-quick-start.`);
@@ -527,11 +533,11 @@ class Cluster extends Embedded {
   }
 
   what() {
-    return `note “${this.getAttribute('note')}”`;
+    return this.hasAttribute('drills') ? `drill “${this.carried()}”` : `note “${this.getAttribute('note')}”`;
   }
 
   label() {
-    return 'A simulated Kubernetes cluster';
+    return this.hasAttribute('drills') ? 'Drills for the command line' : 'A simulated Kubernetes cluster';
   }
 }
 

@@ -25,6 +25,8 @@ pub enum Route {
     Note(String),
     /// `/incidents`: the incidents, or the one that the part after `#` names.
     Incidents,
+    /// `/drills`: the map of the drills, or a round of those that the part after `#` names.
+    Drills,
     /// `/labs`: every lab by section.
     Labs,
     /// `/labs/SLUG`: one lab.
@@ -64,6 +66,7 @@ impl Route {
             (Some("notes"), None, _) => Self::Notes,
             (Some("notes"), Some(slug), None) if is_slug(slug) => Self::Note(slug.to_owned()),
             (Some("incidents"), None, _) => Self::Incidents,
+            (Some("drills"), None, _) => Self::Drills,
             (Some("labs"), None, _) => Self::Labs,
             (Some("labs"), Some(slug), None) if is_slug(slug) => Self::Lab(slug.to_owned()),
             (Some("exam"), None, _) => Self::Exam,
@@ -96,6 +99,7 @@ impl Route {
             Self::Notes => "notes".to_owned(),
             Self::Note(slug) => format!("notes/{slug}"),
             Self::Incidents => "incidents".to_owned(),
+            Self::Drills => "drills".to_owned(),
             Self::Labs => "labs".to_owned(),
             Self::Lab(slug) => format!("labs/{slug}"),
             Self::Exam => "exam".to_owned(),

@@ -11,7 +11,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, Event, MouseEvent, Url};
 
 /// The IDs of the page's main element and of the text in it.
-const MAIN: &str = "main";
+pub const MAIN: &str = "main";
 pub const TEXT: &str = "text-pane";
 
 /// The router of the page; a handle that can be copied.

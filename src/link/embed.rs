@@ -20,7 +20,7 @@ pub enum Event {
     Loaded,
     /// A cluster has started.
     Ready,
-    /// The goal of the lab is reached.
+    /// The goal of the lab is reached, or all drills of a round are solved.
     Solved,
     /// The page in the address does not exist.
     Missing,

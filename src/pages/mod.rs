@@ -2,6 +2,7 @@
 
 pub mod app;
 mod author;
+mod drills;
 mod header;
 mod learning;
 mod linker;

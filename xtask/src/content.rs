@@ -20,7 +20,7 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
     })?;
     // The site only needs the tasks as one file, without their other solutions.
     for file in
-        site::files(&source)?.into_iter().filter(|file| !file.starts_with("exam") && !file.starts_with("incidents"))
+        site::files(&source)?.into_iter().filter(|file| !["exam", "incidents", "drills"].iter().any(|folder| file.starts_with(folder)))
     {
         let to = out.join(&file);
         if let Some(folder) = to.parent() {
@@ -34,6 +34,7 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
     std::fs::write(out.join("search.txt"), lesson::search::write(&content.passages())).map_err(say)?;
     std::fs::write(out.join("exam.txt"), content.pool.to_text()).map_err(say)?;
     std::fs::write(out.join("incidents.txt"), content.incidents.to_text()).map_err(say)?;
+    std::fs::write(out.join("drills.txt"), content.drills.to_text()).map_err(say)?;
     Ok(content)
 }
 

@@ -2,6 +2,7 @@
 //! parser of about 45 kB. A page without its script uses the same fragments.
 
 mod docs;
+mod drills;
 mod front;
 mod lab;
 mod lists;
@@ -10,6 +11,7 @@ mod tracks;
 use std::fmt::Write as _;
 use std::path::Path;
 
+use lesson::drill::Drill;
 use lesson::folder::Content;
 use lesson::html::{Context, blocks, escape, href};
 use lesson::{Component, Glossary, Index, IndexEntry, Note, Target, Tour};
@@ -27,7 +29,8 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<(), String>
     let context = Context { base, glossary: &content.glossary };
     let index = content.index();
     for (_, note) in &content.notes {
-        std::fs::write(folder.join(format!("{}.html", note.slug)), self::note(&context, note, &index)).map_err(say)?;
+        let page = self::note(&context, note, &content.drills.of_note(&note.slug), &index);
+        std::fs::write(folder.join(format!("{}.html", note.slug)), page).map_err(say)?;
     }
     lab::write(&context, content, &index, &folder.join("labs"))?;
     lists::write(content, &index, base, &folder.join("lists"))?;
@@ -42,7 +45,7 @@ pub fn write(content: &Content, base: &str, folder: &Path) -> Result<(), String>
     std::fs::write(folder.join("components.html"), components).map_err(say)
 }
 
-fn note(context: &Context<'_>, note: &Note, index: &Index) -> String {
+fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) -> String {
     let mut page = head(&note.section, &note.title, &note.summary, &note.focus, &note.view);
     let headings = note.headings();
     if headings.len() >= CONTENTS_FROM {
@@ -52,7 +55,7 @@ fn note(context: &Context<'_>, note: &Note, index: &Index) -> String {
         }
         page.push_str("</ul></details>");
     }
-    let _ = write!(page, "{}<footer class=\"note-footer\">", lesson::html::body(context, note));
+    let _ = write!(page, "{}{}<footer class=\"note-footer\">", lesson::html::body(context, note), drills::of_note(context.base, drills));
     if !note.since.is_empty() {
         let _ = write!(page, "<p class=\"since\">Checked against {}</p>", escape(&note.since));
     }
@@ -177,7 +180,7 @@ mod tests {
         let second = parse("notes/20-second.md", "Words.\n");
         let notes = [("notes/10-first.md".to_owned(), first.clone()), ("notes/20-second.md".to_owned(), second)];
         let glossary = Glossary::default();
-        let page = note(&context(&glossary), &first, &Index::new(&notes, &[]));
+        let page = note(&context(&glossary), &first, &[], &Index::new(&notes, &[]));
         assert!(page.contains("<h1>A &amp; B</h1>"), "{page}");
         assert!(page.contains("<a href=\"#two\">Two</a>"), "{page}");
         assert!(page.contains("<a class=\"after\" href=\"/x/notes/second\">"), "{page}");

@@ -114,7 +114,7 @@ fn routes(content: &Content, index: &Index) -> Vec<Route> {
     routes.extend(PAGES.iter().map(|page| {
         let fragment = match page.path {
             "" => Some("front".to_owned()),
-            "learn" | "tracks" | "review" | "notes" | "labs" => Some(format!("lists/{}", page.path)),
+            "learn" | "tracks" | "review" | "notes" | "drills" | "labs" => Some(format!("lists/{}", page.path)),
             path => path.starts_with("docs/").then(|| path.to_owned()),
         };
         let name = if page.path.is_empty() { "index" } else { page.path };

@@ -27,6 +27,7 @@ static STEPS: [Step; 23] = [
     step(Lane::Code, "real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
     step(Lane::Code, "clients", &[], clients::step, "the real kubectl, Helm and etcdctl on `kubarium up`"),
     step(Lane::Code, "labs", &[], labs, "each lab is solved by its solution, and only by it"),
+    step(Lane::Code, "drills", &[], drills, "a sample of the drills accepts right answers, and no wrong ones"),
     step(Lane::Code, "storms", &[], storms, "random faults against etcd find planted bugs, and no others"),
     step(Lane::Code, "tidy", &[], house_rules, "the rules of this repository"),
     step(Lane::Code, "deny", &[], deny, "cargo-deny, if it is installed"),
@@ -131,9 +132,21 @@ fn add_test(tally: &mut Tally, line: &str) {
 
 /// Proves the labs, and prints one line for each.
 fn labs() -> Result<Outcome, String> {
+    prove(&["labs", "--sample", "3"])
+}
+
+/// The sample and its values change with each commit. A failure names the seed.
+fn drills() -> Result<Outcome, String> {
+    let commits = sh::output(sh::command("git").args(["rev-list", "--count", "HEAD"]));
+    // An archive of the sources has no history.
+    prove(&["drills", "--sample", "24", "--from", commits.as_deref().map_or("1", str::trim)])
+}
+
+/// Runs a command of the program that proves the content.
+fn prove(words: &[&str]) -> Result<Outcome, String> {
     let mut tally = Tally::default();
     let mut proofs = Command::new(program("kubarium-cli")?);
-    proofs.args(["labs", "--sample", "3"]).arg(sh::root().join("content"));
+    proofs.args(words).arg(sh::root().join("content"));
     let result = sh::run_lines(&mut proofs, |line| tally.add_line(line));
     match result {
         // It failed without a failed lab, so there was a compile error, or the content is invalid.

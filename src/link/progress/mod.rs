@@ -1,5 +1,6 @@
 //! The started and solved labs: stored in the browser, and exported as a file.
 
+pub mod drills;
 pub mod record;
 
 use crate::base::{

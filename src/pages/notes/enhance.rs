@@ -44,6 +44,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
             world.prefer(worlds::of_block(&run));
         }
         crate::pages::learning::add_to(&body);
+        crate::pages::drills::add_to(&body);
     });
     Effect::new(move |_| {
         // Measuring at once would cause an additional layout.

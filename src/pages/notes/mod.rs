@@ -184,6 +184,7 @@ fn follow_route(router: Router, catalog: Catalog, page: RwSignal<Page>) {
             Route::Tracks => "lists/tracks".to_owned(),
             Route::Review => "lists/review".to_owned(),
             Route::Notes => "lists/notes".to_owned(),
+            Route::Drills => "lists/drills".to_owned(),
             Route::Labs => "lists/labs".to_owned(),
             Route::Exam => return show(Page::Exam),
             Route::NotFound | Route::Write => return show(Page::Missing),

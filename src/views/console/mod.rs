@@ -1,6 +1,6 @@
 //! The console: a log and an input line, as accessible as a page and as familiar as a terminal.
 
-mod editing;
+pub mod editing;
 mod full_screen;
 mod history;
 mod input;

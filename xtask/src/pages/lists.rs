@@ -16,7 +16,7 @@ const UNFOLDED: usize = 4;
 /// The choices for the maximum duration of a lab, in minutes.
 const MINUTES: [u32; 3] = [5, 10, 20];
 
-/// Writes `learn.html`, `notes.html` and `labs.html` to `folder`.
+/// Writes `learn.html`, `notes.html`, `drills.html` and `labs.html` to `folder`.
 pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
     let say = |error: std::io::Error| format!("{}: {error}", folder.display());
     std::fs::create_dir_all(folder).map_err(say)?;
@@ -30,6 +30,7 @@ pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Res
     let notes = index_head(&NOTES) + &tracks::resume(base) + &notes(index, base);
     std::fs::write(folder.join("learn.html"), learn + &footer(base)).map_err(say)?;
     std::fs::write(folder.join("notes.html"), notes + &footer(base)).map_err(say)?;
+    std::fs::write(folder.join("drills.html"), super::drills::page()).map_err(say)?;
     std::fs::write(folder.join("labs.html"), labs(content, index, base)).map_err(say)
 }
 

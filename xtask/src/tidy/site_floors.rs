@@ -8,7 +8,7 @@ const FLOORS: [(&str, &str); 4] = [
     ("base", "reactive dom paint fetch storage route router theme component layout screen_output parts"),
     ("link", "session library progress catalog world_link embed"),
     ("views", "console diagram objects etcd_view files story panel timeline breakage new_cluster share"),
-    ("pages", "learning notes header practice shelf author workbench linker app"),
+    ("pages", "learning drills notes header practice shelf author workbench linker app"),
 ];
 
 pub fn lower_modules_only() -> Result<Vec<String>, String> {

@@ -8,7 +8,7 @@ function member(name: string, client: number, peer: number, more: string): strin
   return `etcd --name ${name} ${urls} ${peers} ${more}`;
 }
 
-test.describe('drills', () => {
+test.describe('disasters', () => {
   test('a terminal of its own for a server, and one to work in', async ({ site, page }) => {
     await site.ready();
     await site.run(member('lone', 12379, 12380, ''));

@@ -1,0 +1,153 @@
+//! Which drills the learner knows, when each is due again, and the days with practice.
+
+use crate::base::{route::is_slug, storage};
+
+/// The key in the browser's storage.
+pub const KEY: &str = "kubarium.drills";
+/// The days until a drill comes back, by level. A miss leads to level 0, and each success to the next one.
+const INTERVALS: [u32; 5] = [1, 3, 7, 21, 60];
+/// The level of a drill that the learner knew when they first saw it.
+const KNOWN_AT_ONCE: usize = 2;
+/// The most cards, and the most days. The site has far fewer drills.
+const ITEMS_MAX: usize = 5_000;
+
+/// The whole record. Both lists are sorted, so the order of merges does not matter.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Record {
+    cards: Vec<(String, Card)>,
+    days: Vec<u32>,
+}
+
+/// The standing of one drill.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Card {
+    /// The day on which it has reached its level.
+    day: u32,
+    level: usize,
+}
+
+impl Card {
+    /// The day on which it comes back.
+    pub fn due(self) -> u32 {
+        self.day.saturating_add(INTERVALS[self.level])
+    }
+
+    /// Whether the latest answer that counted was right.
+    pub fn is_known(self) -> bool {
+        self.level > 0
+    }
+}
+
+impl Record {
+    /// The stored record.
+    pub fn read() -> Self {
+        let mut record = Self::default();
+        record.merge(&storage::read(KEY).unwrap_or_default());
+        record
+    }
+
+    /// Changes the stored record.
+    pub fn change<T>(change: impl FnOnce(&mut Self) -> T) -> T {
+        let mut record = Self::read();
+        let result = change(&mut record);
+        storage::write(KEY, &record.to_text());
+        result
+    }
+
+    /// The standing of a drill that was answered before.
+    pub fn card(&self, id: &str) -> Option<Card> {
+        self.position(id).ok().map(|at| self.cards[at].1)
+    }
+
+    fn position(&self, id: &str) -> Result<usize, usize> {
+        self.cards.binary_search_by(|(other, _)| other.as_str().cmp(id))
+    }
+
+    /// Records the first try at a drill. Returns the days until it comes back.
+    pub fn answer(&mut self, id: &str, is_right: bool, today: u32) -> u32 {
+        let card = match self.card(id) {
+            _ if !is_right => Card { day: today, level: 0 },
+            None => Card { day: today, level: KNOWN_AT_ONCE },
+            // An early answer does not show that it is remembered.
+            Some(card) if card.due() > today => card,
+            Some(card) => Card { day: today, level: (card.level + 1).min(INTERVALS.len() - 1) },
+        };
+        self.add_card(id, card);
+        self.add_day(today);
+        card.due() - today
+    }
+
+    /// Whether the learner has practiced on a day.
+    pub fn has_day(&self, day: u32) -> bool {
+        self.days.binary_search(&day).is_ok()
+    }
+
+    /// The days in a row with practice. Today does not break the row before it is over.
+    pub fn streak(&self, today: u32) -> usize {
+        usize::from(self.has_day(today)) + (0..today).rev().take_while(|day| self.has_day(*day)).count()
+    }
+
+    /// The record as it is stored and exported.
+    pub fn to_text(&self) -> String {
+        let cards = self.cards.iter().map(|(id, card)| format!("drill {id} {} {}\n", card.day, card.level));
+        cards.chain(self.days.iter().map(|day| format!("day {day}\n"))).collect()
+    }
+
+    /// Adds another record. The text is untrusted; lines that make no sense are skipped.
+    pub fn merge(&mut self, text: &str) {
+        text.lines().for_each(|line| _ = self.merge_line(line));
+    }
+
+    fn merge_line(&mut self, line: &str) -> Option<()> {
+        match line.split(' ').collect::<Vec<_>>()[..] {
+            ["day", day] => self.add_day(day.parse().ok()?),
+            ["drill", id, day, level] if id.splitn(2, '/').all(is_slug) => {
+                let level = level.parse().ok().filter(|level| *level < INTERVALS.len())?;
+                self.add_card(id, Card { day: day.parse().ok()?, level });
+            }
+            _ => {}
+        }
+        Some(())
+    }
+
+    /// Of two cards for a drill, the later one counts, and on the same day the one with the lower level.
+    fn add_card(&mut self, id: &str, card: Card) {
+        match self.position(id).map(|at| &mut self.cards[at].1) {
+            Ok(own) if (card.day, own.level) > (own.day, card.level) => *own = card,
+            Ok(_) => {}
+            Err(at) => self.cards.insert(at, (id.to_owned(), card)),
+        }
+        self.cards.truncate(ITEMS_MAX);
+    }
+
+    fn add_day(&mut self, day: u32) {
+        if let Err(at) = self.days.binary_search(&day) {
+            self.days.insert(at, day);
+            self.days.drain(..self.days.len().saturating_sub(ITEMS_MAX));
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Record;
+
+    #[test]
+    fn a_missed_drill_comes_back_after_growing_intervals() {
+        let mut record = Record::default();
+        let answers = [(true, 0), (false, 1), (true, 1), (true, 2), (true, 3), (true, 5), (true, 12), (true, 33), (true, 93)];
+        assert_eq!(answers.map(|(is_right, day)| record.answer("keys/put", is_right, day)), [7, 1, 1, 3, 2, 7, 21, 60, 60]);
+        assert_eq!([3, 4, 5, 7].map(|day| record.streak(day)), [4, 4, 1, 0]);
+    }
+
+    #[test]
+    fn merging_keeps_the_latest_answers_in_any_order() {
+        let one = "drill a/a 5 2\ndrill a/b 5 2\nday 5\ndrill <b> 1 1\ndrill a/c 1 9\nday x";
+        let other = "drill a/b 5 0\ndrill a/a 4 0\nday 4\nday 5";
+        for texts in [[one, other, one], [other, one, other]] {
+            let mut record = Record::default();
+            texts.into_iter().for_each(|text| record.merge(text));
+            assert_eq!(record.to_text(), "drill a/a 5 2\ndrill a/b 5 0\nday 4\nday 5\n");
+        }
+    }
+}

@@ -1,0 +1,97 @@
+//! The line in which you type an answer.
+
+use super::{screen::Action, world::World};
+use crate::base::dom;
+use crate::base::paint::{Node, button, el};
+use crate::views::console::editing::{Line, common_prefix};
+use wasm_bindgen::JsCast;
+use web_sys::{HtmlTextAreaElement, KeyboardEvent};
+
+pub const ID: &str = "drill-input";
+/// The action of an element that inserts the text after this.
+pub const INSERT: &str = "insert ";
+
+/// The prompt. It stays the same element for a whole round, so it keeps the focus.
+pub fn view(placeholder: &str) -> Node {
+    let attributes = [
+        ("id", ID),
+        ("aria-label", "Your command"),
+        ("aria-describedby", "drill-task drill-hint"),
+        ("placeholder", placeholder),
+        ("rows", "1"),
+        ("maxlength", "2000"),
+        ("enterkeyhint", "go"),
+        ("autocapitalize", "off"),
+        ("autocomplete", "off"),
+        ("autocorrect", "off"),
+        ("spellcheck", "false"),
+    ];
+    el("div", "drill-prompt").kid(attributes.into_iter().fold(el("textarea", ""), |area, (name, value)| area.with(name, value)))
+}
+
+/// The keys that are hard to reach on a phone.
+pub fn keys(tool: &str) -> Node {
+    let insert = |text: &str| button("", &format!("{INSERT}{text}"), text);
+    let recall = button("", "recall", "↑").with("aria-label", "Previous command");
+    let first = [insert(&format!("{tool} ")), button("", "complete", "Tab"), recall];
+    el("div", "drill-keys").kids(first.into_iter().chain(["-", "/", "=", ":", "'", "|"].map(insert)).collect())
+}
+
+fn area() -> Option<HtmlTextAreaElement> {
+    dom::document()?.get_element_by_id(ID)?.dyn_into().ok()
+}
+
+pub fn line() -> Option<Line> {
+    let area = area()?;
+    Some(Line::from_browser(area.value(), area.selection_start().ok()??))
+}
+
+pub fn show(line: &Line) {
+    if let Some(area) = area() {
+        area.set_value(&line.text);
+        // If the browser does not move the cursor, it stays at the end.
+        let _ = area.set_selection_range(line.browser_cursor(), line.browser_cursor());
+    }
+}
+
+/// Empties the prompt, and returns its text.
+pub fn take() -> Option<String> {
+    let text = line()?.text.trim().to_owned();
+    area()?.set_value("");
+    Some(text)
+}
+
+/// Handles a key in the prompt.
+pub fn press(event: &KeyboardEvent) -> Option<Action> {
+    let area = event.target()?.dyn_into::<HtmlTextAreaElement>().ok()?;
+    let is_empty = area.value().is_empty();
+    let action = match event.key().as_str() {
+        _ if event.is_composing() || event.shift_key() => return None,
+        "Enter" => take().map(|text| if text == "?" { Action::Reveal } else { Action::Submit(text) }),
+        // On an empty line, Tab moves on to the buttons.
+        "Tab" if !is_empty => Some(Action::Complete),
+        "ArrowUp" if is_empty => Some(Action::Recall),
+        key if key == "Escape" || key == "u" && event.ctrl_key() => take().and(None),
+        _ => return None,
+    };
+    event.prevent_default();
+    action
+}
+
+/// Completes the word before the cursor as the shell does, or else with a value from the task. Returns the candidates if
+/// there are several.
+pub async fn complete(world: &World, task: &str) -> Result<Vec<String>, String> {
+    let Some(asked) = line() else { return Ok(Vec::new()) };
+    let (mut start, mut candidates) = world.complete(&asked.text, asked.cursor).await?;
+    if candidates.is_empty() {
+        let head = &asked.text[..asked.cursor];
+        start = head.rfind([' ', '=']).map_or(0, |at| at + 1);
+        let values = task.split('`').skip(1).step_by(2);
+        candidates = values.filter(|value| value.starts_with(&head[start..])).map(str::to_owned).collect();
+    }
+    let common = common_prefix(candidates.iter().map(String::as_str));
+    if start + common.len() > asked.cursor && line().as_ref() == Some(&asked) {
+        show(&asked.replaced(start, common));
+    }
+    Ok(if candidates.len() > 1 { candidates } else { Vec::new() })
+}

@@ -1,0 +1,24 @@
+//! The places in which the site draws drills (`src/pages/drills`).
+
+use lesson::drill::Drill;
+use lesson::html::escape;
+use lesson::site::DRILLS;
+
+/// The page `/drills`, until its code has loaded.
+pub fn page() -> String {
+    format!("<div class=\"drills\">{}<p class=\"late\" role=\"status\">Loading the drills…</p></div>", super::index_head(&DRILLS))
+}
+
+/// The end of a note with these drills. The link starts them in its own place.
+pub fn of_note(base: &str, drills: &[&Drill]) -> String {
+    let count = match drills.len() {
+        0 => return String::new(),
+        1 => "Try a drill".to_owned(),
+        count => format!("Try {count} drills"),
+    };
+    let ids = escape(&drills.iter().map(|drill| drill.id.as_str()).collect::<Vec<_>>().join(","));
+    format!(
+        "<h2 class=\"index-title\">Type it from memory</h2><div class=\"drills\"><a class=\"signpost\" href=\"{base}drills#{ids}\" \
+         data-drills=\"{ids}\"><span class=\"direction\">One task, one command</span><span>{count} on this subject</span></a></div>"
+    )
+}
