@@ -55,7 +55,12 @@ fn note(context: &Context<'_>, note: &Note, drills: &[&Drill], index: &Index) ->
         }
         page.push_str("</ul></details>");
     }
-    let _ = write!(page, "{}{}<footer class=\"note-footer\">", lesson::html::body(context, note), drills::of_note(context.base, drills));
+    let _ = write!(
+        page,
+        "{}{}<footer class=\"note-footer\">",
+        lesson::html::body(context, note),
+        drills::of_note(context.base, drills)
+    );
     if !note.since.is_empty() {
         let _ = write!(page, "<p class=\"since\">Checked against {}</p>", escape(&note.since));
     }

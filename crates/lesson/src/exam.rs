@@ -8,8 +8,8 @@ mod values;
 pub use draw::{Drawn, draw};
 pub use pool::{Pool, SETTLE};
 pub(crate) use pool::{RECORD, UNIT};
-pub(crate) use values::placeholders;
 pub use task::{Task, parse_task};
+pub(crate) use values::placeholders;
 pub use values::{Values, mix};
 
 /// A domain of an exam.

@@ -165,8 +165,13 @@ impl Content {
             checker.references(&format!("incidents/faults/{}.md", fault.slug), None, &[note]);
         }
         for (_, drill) in self.drills.all() {
-            let note = |slug: &String| Reference { line: 1, target: Target::Note { slug: slug.clone(), heading: None } };
-            checker.references(&format!("drills/{}", drill.id), None, &drill.notes.iter().map(note).collect::<Vec<_>>());
+            let note =
+                |slug: &String| Reference { line: 1, target: Target::Note { slug: slug.clone(), heading: None } };
+            checker.references(
+                &format!("drills/{}", drill.id),
+                None,
+                &drill.notes.iter().map(note).collect::<Vec<_>>(),
+            );
         }
         checker.references("tour.md", None, &self.tour.references);
         checker.warnings("tour.md", &self.tour.warnings);

@@ -14,8 +14,14 @@ const fn page(path: &'static str, title: &'static str, summary: &'static str) ->
 }
 
 /// The paths and the labels of the links in the header.
-pub const DOORS: [(&str, &str); 6] =
-    [("learn", "Learn"), ("drills", "Drills"), ("labs", "Labs"), ("incidents", "Incidents"), ("exam", "Exam"), ("playground", "Playground")];
+pub const DOORS: [(&str, &str); 6] = [
+    ("learn", "Learn"),
+    ("drills", "Drills"),
+    ("labs", "Labs"),
+    ("incidents", "Incidents"),
+    ("exam", "Exam"),
+    ("playground", "Playground"),
+];
 
 pub const FRONT: Page = page(
     "",
@@ -28,7 +34,11 @@ pub const TRACKS: Page =
     page("tracks", "Tracks", "A track leads you through notes and labs in small steps, and remembers where you are.");
 pub const REVIEW: Page = page("review", "Review", "Questions that you got wrong come back after 1, 3, 7 and 21 days.");
 pub const NOTES: Page = page("notes", "Notes", "How a Kubernetes cluster works, one component at a time.");
-pub const DRILLS: Page = page("drills", "Drills", "One task, one command. Practice for five minutes a day, until you type etcdctl and kubectl from memory.");
+pub const DRILLS: Page = page(
+    "drills",
+    "Drills",
+    "One task, one command. Practice for five minutes a day, until you type etcdctl and kubectl from memory.",
+);
 pub const LABS: Page =
     page("labs", "Labs", "Each lab gives you a cluster and a goal. How you reach the goal is up to you.");
 

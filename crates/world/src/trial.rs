@@ -60,7 +60,8 @@ impl Trials {
             Some(line) => Step::Line(Typed::start(self.stage().unwrap_or(world).fork(), line)),
             None => Step::Idle(world.fork()),
         };
-        self.running = Some(Box::new(Running { step, scripts: trial.scripts.into_iter(), outcome: Outcome::default() }));
+        self.running =
+            Some(Box::new(Running { step, scripts: trial.scripts.into_iter(), outcome: Outcome::default() }));
     }
 
     /// Runs the trial to its end; `None` if there is none, or while it waits for the code of a program.
@@ -147,7 +148,8 @@ impl Typed {
             self.fork = self.fork.fork();
         }
         for (path, stream) in [(OUTPUT, Stream::Out), (ERRORS, Stream::Err)] {
-            let text: String = console.iter().filter(|chunk| chunk.stream == stream).map(|chunk| &*chunk.text).collect();
+            let text: String =
+                console.iter().filter(|chunk| chunk.stream == stream).map(|chunk| &*chunk.text).collect();
             self.fork.machine.write(path, text.as_bytes());
         }
         self.fork

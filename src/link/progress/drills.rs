@@ -135,8 +135,12 @@ mod tests {
     #[test]
     fn a_missed_drill_comes_back_after_growing_intervals() {
         let mut record = Record::default();
-        let answers = [(true, 0), (false, 1), (true, 1), (true, 2), (true, 3), (true, 5), (true, 12), (true, 33), (true, 93)];
-        assert_eq!(answers.map(|(is_right, day)| record.answer("keys/put", is_right, day)), [7, 1, 1, 3, 2, 7, 21, 60, 60]);
+        let answers =
+            [(true, 0), (false, 1), (true, 1), (true, 2), (true, 3), (true, 5), (true, 12), (true, 33), (true, 93)];
+        assert_eq!(
+            answers.map(|(is_right, day)| record.answer("keys/put", is_right, day)),
+            [7, 1, 1, 3, 2, 7, 21, 60, 60]
+        );
         assert_eq!([3, 4, 5, 7].map(|day| record.streak(day)), [4, 4, 1, 0]);
     }
 

@@ -7,7 +7,8 @@ use lesson::drill::{Deck, Drill, Drills, TOOLS};
 use lesson::site::DRILLS;
 
 /// The states of a drill, for the styles and in words.
-const STATES: [(&str, &str); 4] = [("known", "known"), ("due", "due again"), ("missed", "missed"), ("new", "not tried")];
+const STATES: [(&str, &str); 4] =
+    [("known", "known"), ("due", "due again"), ("missed", "missed"), ("new", "not tried")];
 
 /// The whole page. `unknown` has the names in the address, if no drill has them.
 pub fn page(screen: &Screen, drills: &Drills, unknown: &str) -> Vec<Node> {
@@ -17,14 +18,21 @@ pub fn page(screen: &Screen, drills: &Drills, unknown: &str) -> Vec<Node> {
         el("p", "summary").text(DRILLS.summary),
     ];
     if !unknown.is_empty() {
-        page.push(el("p", "drill-verdict").with("role", "alert").text(&format!("There are no drills with the name “{unknown}”.")));
+        page.push(
+            el("p", "drill-verdict")
+                .with("role", "alert")
+                .text(&format!("There are no drills with the name “{unknown}”.")),
+        );
     }
     page.push(el("div", "drill-tools").kids(TOOLS.map(|tool| map.door(tool)).into()));
     for tool in TOOLS {
         let legend = STATES.map(|(state, words)| el("span", "").with("data-state", state).text(words));
         let title = el("h2", "").text(&format!("Your map of {tool}"));
         page.push(el("div", "drill-top drill-legend").kid(title).kid(el("p", "drill-chips").kids(legend.into())));
-        page.push(el("div", "drill-map").kids(drills.decks.iter().filter(|deck| deck.tool == tool).map(|deck| map.deck(deck)).collect()));
+        page.push(
+            el("div", "drill-map")
+                .kids(drills.decks.iter().filter(|deck| deck.tool == tool).map(|deck| map.deck(deck)).collect()),
+        );
     }
     page
 }
@@ -63,16 +71,27 @@ impl Map<'_> {
     fn door(&self, tool: &str) -> Node {
         let all = self.drills.named(tool);
         let cards = || all.iter().filter_map(|(_, drill)| self.record.card(&drill.id));
-        let (known, due) = (cards().filter(|card| card.is_known()).count(), cards().filter(|card| card.due() <= self.today).count());
+        let (known, due) =
+            (cards().filter(|card| card.is_known()).count(), cards().filter(|card| card.due() <= self.today).count());
         let words = match (known, due, all.len()) {
             (0, 0, all) => format!("{all} drills, the basics first"),
             (_, 0, all) => format!("You know {known} of {all}"),
             (.., all) => format!("You know {known} of {all} · {due} due today"),
         };
-        let squares = all.iter().map(|(_, drill)| el("i", "").with("data-state", self.state(drill).0).with("title", &drill.command));
-        let start = self.screen.link("button primary", tool).with("aria-label", &format!("Start a round of {tool}")).text("Start a round");
+        let squares = all
+            .iter()
+            .map(|(_, drill)| el("i", "").with("data-state", self.state(drill).0).with("title", &drill.command));
+        let start = self
+            .screen
+            .link("button primary", tool)
+            .with("aria-label", &format!("Start a round of {tool}"))
+            .text("Start a round");
         el("section", "")
-            .kid(el("div", "drill-top").kid(el("div", "").kid(el("h2", "").text(tool)).kid(el("p", "").text(&words))).kid(start))
+            .kid(
+                el("div", "drill-top")
+                    .kid(el("div", "").kid(el("h2", "").text(tool)).kid(el("p", "").text(&words)))
+                    .kid(start),
+            )
             .kid(el("div", "drill-squares").with("aria-hidden", "true").kids(squares.collect()))
     }
 
@@ -82,7 +101,8 @@ impl Map<'_> {
             let link = self.screen.link("", &drill.id).with("aria-label", &format!("{}: {words}", drill.command));
             link.with("data-state", state).text(&drill.command)
         };
-        let start = self.screen.link("", &deck.slug).with("aria-label", &format!("Practice {}", deck.title)).text("Practice");
+        let start =
+            self.screen.link("", &deck.slug).with("aria-label", &format!("Practice {}", deck.title)).text("Practice");
         el("section", "")
             .kid(el("div", "drill-top").kid(el("h3", "").text(&deck.title)).kid(start))
             .kid(el("p", "drill-chips").kids(deck.drills.iter().map(chip).collect()))

@@ -44,7 +44,10 @@ fn open(host: Element, router: Router, names: String) {
     spawn_local(async move {
         if show(host.clone(), router, names).await.is_err() {
             host.set_text_content(None);
-            el("p", "late").with("role", "alert").text("The drills could not be loaded. Reload the page to try again.").add_to(&host);
+            el("p", "late")
+                .with("role", "alert")
+                .text("The drills could not be loaded. Reload the page to try again.")
+                .add_to(&host);
         }
     });
 }

@@ -26,7 +26,8 @@ pub fn view(placeholder: &str) -> Node {
         ("autocorrect", "off"),
         ("spellcheck", "false"),
     ];
-    el("div", "drill-prompt").kid(attributes.into_iter().fold(el("textarea", ""), |area, (name, value)| area.with(name, value)))
+    el("div", "drill-prompt")
+        .kid(attributes.into_iter().fold(el("textarea", ""), |area, (name, value)| area.with(name, value)))
 }
 
 /// The keys that are hard to reach on a phone.

@@ -67,7 +67,10 @@ impl<'a> Turn<'a> {
 
     fn record(&mut self, is_known: bool) {
         let id = &self.drill.id;
-        self.grade.get_or_insert_with(|| Grade { is_known, days: Record::change(|record| record.answer(id, is_known, today())) });
+        self.grade.get_or_insert_with(|| Grade {
+            is_known,
+            days: Record::change(|record| record.answer(id, is_known, today())),
+        });
     }
 }
 
@@ -94,7 +97,9 @@ pub async fn play(screen: &Screen, drills: &Drills, pool: &[Entry<'_>]) -> Resul
         entries = loop {
             match screen.actions.next().await? {
                 Action::Start => break choose(pool, &Record::read(), today(), dom::random_seed()),
-                Action::RepeatMissed => break turns.iter().filter(|turn| !turn.is_known()).map(|turn| (turn.deck, turn.drill)).collect(),
+                Action::RepeatMissed => {
+                    break turns.iter().filter(|turn| !turn.is_known()).map(|turn| (turn.deck, turn.drill)).collect();
+                }
                 _ => {}
             }
         };
@@ -160,7 +165,8 @@ fn choose<'a>(pool: &[Entry<'a>], record: &Record, today: u32, seed: u64) -> Vec
     }
     [&mut due, &mut new, &mut others].into_iter().for_each(|list| list.sort_unstable());
     let (first, overflow) = due.split_at(due.len().min(DUE_MAX));
-    let chosen: Vec<usize> = [first, &new, overflow, &others].concat().into_iter().take(LENGTH).map(|(_, at)| at).collect();
+    let chosen: Vec<usize> =
+        [first, &new, overflow, &others].concat().into_iter().take(LENGTH).map(|(_, at)| at).collect();
     // In the order of the files, drills with the same world follow each other.
     pool.iter().enumerate().filter(|(at, _)| chosen.contains(at)).map(|(_, entry)| *entry).collect()
 }
@@ -176,7 +182,8 @@ mod tests {
         let pool: Vec<_> = deck.drills.iter().map(|drill| (&deck, drill)).collect();
         let mut record = Record::default();
         (0..10).for_each(|n| _ = record.answer(&format!("t/{n}"), n != 8, 100));
-        let round = |day| choose(&pool, &record, day, 1).iter().map(|(_, drill)| &*drill.command).collect::<Vec<_>>().join(" ");
+        let round =
+            |day| choose(&pool, &record, day, 1).iter().map(|(_, drill)| &*drill.command).collect::<Vec<_>>().join(" ");
         assert_eq!(round(100), "10 11 12 13 14 15 16 17 18 19");
         assert_eq!(round(101), "8 10 11 12 13 14 15 16 17 18");
         assert_eq!(round(200), "0 1 2 3 4 5 8 10 11 12");

@@ -49,9 +49,14 @@ impl Screen {
     fn new(root: Element, router: Router) -> Self {
         let actions = Inbox::new(&root);
         let (keys, clicks) = (actions.clone(), actions.clone());
-        dom::listen(&root, "keydown", move |event: KeyboardEvent| prompt::press(&event).into_iter().for_each(|action| keys.push(action)));
+        dom::listen(&root, "keydown", move |event: KeyboardEvent| {
+            prompt::press(&event).into_iter().for_each(|action| keys.push(action))
+        });
         dom::listen(&root, "click", move |event: MouseEvent| {
-            paint::pressed(event.target()).and_then(|word| click(&word)).into_iter().for_each(|action| clicks.push(action));
+            paint::pressed(event.target())
+                .and_then(|word| click(&word))
+                .into_iter()
+                .for_each(|action| clicks.push(action));
         });
         // A phone closes its keyboard when the prompt loses the focus.
         dom::listen(&root, "mousedown", |event: MouseEvent| {

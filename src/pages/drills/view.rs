@@ -23,8 +23,17 @@ pub fn round(screen: &Screen, turns: &[Turn<'_>], at: usize) -> Node {
     let hint = "`Tab` completes, also names from the task. `↑` repeats. `Esc` clears. `?` and `Enter` show an answer.";
     let main = el("div", "drill-main").kids(vec![
         el("div", "drill-top").kid(subject).kid(dots(turns, Some(at))),
-        el(heading, "drill-task").with("id", "drill-task").with("aria-live", "polite").with("aria-atomic", "true").kids(task),
-        el("div", "drill-console").kids(vec![log(turn), prompt::view(placeholder), el("p", "drill-candidates").text(&turn.candidates.join("  ")), prompt::keys(&turn.deck.tool)]),
+        el(heading, "drill-task")
+            .with("id", "drill-task")
+            .with("aria-live", "polite")
+            .with("aria-atomic", "true")
+            .kids(task),
+        el("div", "drill-console").kids(vec![
+            log(turn),
+            prompt::view(placeholder),
+            el("p", "drill-candidates").text(&turn.candidates.join("  ")),
+            prompt::keys(&turn.deck.tool),
+        ]),
         el("div", "").with("role", "status").kids_after(verdict(turn, !screen.router.embedded)),
         buttons(screen, turn),
         el("p", "drill-hint").with("id", "drill-hint").kids(words(hint, false)),
@@ -36,7 +45,9 @@ pub fn round(screen: &Screen, turns: &[Turn<'_>], at: usize) -> Node {
 fn words(text: &str, inserts: bool) -> Vec<Node> {
     let span = |(at, part): (usize, &str)| match at % 2 {
         0 => el("span", "").text(part),
-        _ if inserts => el("code", "").does(&format!("{}{part}", prompt::INSERT)).with("title", "Click to type this").text(part),
+        _ if inserts => {
+            el("code", "").does(&format!("{}{part}", prompt::INSERT)).with("title", "Click to type this").text(part)
+        }
         _ => el("code", "").text(part),
     };
     text.split('`').enumerate().map(span).collect()
@@ -48,7 +59,10 @@ fn dots(turns: &[Turn<'_>], current: Option<usize>) -> Node {
         el("i", if Some(at) == current { "is-current" } else { "" }).with("data-state", state)
     };
     let label = current.map_or("The round is over".to_owned(), |at| format!("Drill {} of {}", at + 1, turns.len()));
-    el("p", "drill-dots").with("role", "img").with("aria-label", &label).kids(turns.iter().enumerate().map(dot).collect())
+    el("p", "drill-dots")
+        .with("role", "img")
+        .with("aria-label", &label)
+        .kids(turns.iter().enumerate().map(dot).collect())
 }
 
 fn log(turn: &Turn<'_>) -> Node {
@@ -56,8 +70,13 @@ fn log(turn: &Turn<'_>) -> Node {
     let mut lines = Vec::new();
     for Answer { line, outcome, .. } in &turn.answers {
         lines.push(echo(line));
-        lines.extend(outcome.console.chunk_by(|one, other| one.stream == other.stream && one.stream.is_output()).map(output));
-        lines.extend((outcome.end == Some(End::Running)).then(|| el("p", "drill-aside").text("It was still running, so the drill stopped it.")));
+        lines.extend(
+            outcome.console.chunk_by(|one, other| one.stream == other.stream && one.stream.is_output()).map(output),
+        );
+        lines.extend(
+            (outcome.end == Some(End::Running))
+                .then(|| el("p", "drill-aside").text("It was still running, so the drill stopped it.")),
+        );
     }
     lines.extend(turn.pending.iter().map(echo));
     let log = el("div", "drill-log").with("role", "group").with("aria-label", "Output").with("tabindex", "0");
@@ -66,7 +85,10 @@ fn log(turn: &Turn<'_>) -> Node {
 
 /// Chunks of one stream.
 fn output(chunks: &[ConsoleChunk]) -> Node {
-    let mut characters = chunks.iter().flat_map(|chunk| chunk.text.chars()).filter(|c| !c.is_ascii_control() || matches!(c, '\n' | '\t'));
+    let mut characters = chunks
+        .iter()
+        .flat_map(|chunk| chunk.text.chars())
+        .filter(|c| !c.is_ascii_control() || matches!(c, '\n' | '\t'));
     let mut text: String = characters.by_ref().take(SHOWN_MAX).collect();
     text.extend(characters.next().map(|_| '…'));
     let class = match chunks.first().map(|chunk| chunk.stream) {
@@ -102,7 +124,8 @@ fn verdict(turn: &Turn<'_>, is_stored: bool) -> Option<Node> {
         Some((line, None)) => (parts(&model) < parts(line)).then_some("Shorter:"),
         _ => turn.is_revealed.then_some("One answer:"),
     };
-    let answer = label.map(|label| el("p", "drill-answer").kid(el("span", "").text(label)).kid(el("code", "").text(&model)));
+    let answer =
+        label.map(|label| el("p", "drill-answer").kid(el("span", "").text(label)).kid(el("code", "").text(&model)));
     let said = [el("strong", "").text(&format!("{title} "))].into_iter().chain(words(text, false)).collect();
     Some(el("div", "drill-verdict").with("data-tone", tone).kid(el("p", "").kids(said)).kids_after(answer))
 }
@@ -116,7 +139,10 @@ fn buttons(screen: &Screen, turn: &Turn<'_>) -> Node {
     };
     // In another tab, so that the round goes on.
     let note = turn.drill.notes.first().filter(|_| screen.is_page()).map(|note| {
-        el("a", "").with("href", &screen.router.href(&Route::Note(note.clone()))).with("target", "_blank").text("Read the note")
+        el("a", "")
+            .with("href", &screen.router.href(&Route::Note(note.clone())))
+            .with("target", "_blank")
+            .text("Read the note")
     });
     el("div", "drill-buttons").kids(buttons).kids_after(note)
 }
@@ -135,7 +161,10 @@ fn changes(turn: &Turn<'_>) -> Node {
         _ => None,
     };
     let list = el("ul", "").kids(items.iter().map(card).collect());
-    panel.kid(title(if has_changed { "What changed" } else { "In the cluster" })).kid(list).kids_after(remark.map(|text| el("p", "quiet").text(text)))
+    panel
+        .kid(title(if has_changed { "What changed" } else { "In the cluster" }))
+        .kid(list)
+        .kids_after(remark.map(|text| el("p", "quiet").text(text)))
 }
 
 fn card(item: &Item<'_>) -> Node {
@@ -165,14 +194,24 @@ pub fn summary(screen: &Screen, turns: &[Turn<'_>]) -> Node {
         ("Not a single miss.", vec![button("button primary", "start", "Start another round")])
     } else {
         let repeat = button("button primary", "repeat", "Repeat what you missed");
-        ("What you missed comes back tomorrow, with other values.", vec![repeat, button("button", "start", "Start another round")])
+        (
+            "What you missed comes back tomorrow, with other values.",
+            vec![repeat, button("button", "start", "Start another round")],
+        )
     };
     let is_stored = !screen.router.embedded;
     let title = el(if screen.is_page() { "h2" } else { "h3" }, "drill-task").with("id", "drill-score");
-    el("div", "drill-summary").key(2).with("role", "group").with("aria-labelledby", "drill-score")
+    el("div", "drill-summary")
+        .key(2)
+        .with("role", "group")
+        .with("aria-labelledby", "drill-score")
         .kid(el("div", "drill-top").kid(dots(turns, None)).kids_after(is_stored.then(map::streak)))
         .kid(title.text(&format!("{known} of {all} from memory")))
         .kids_after(is_stored.then(|| el("p", "summary").text(remark)))
-        .kid(el("div", "drill-buttons").kids(buttons).kids_after(is_stored.then(|| screen.link("", "").text("See your map"))))
+        .kid(
+            el("div", "drill-buttons")
+                .kids(buttons)
+                .kids_after(is_stored.then(|| screen.link("", "").text("See your map"))),
+        )
         .kid(el("ol", "").kids(turns.iter().filter_map(row).collect()))
 }

@@ -63,7 +63,12 @@ impl World {
 
     /// Where the word before the cursor begins, and its completions on the stage of the current drill.
     pub async fn complete(&self, line: &str, cursor: usize) -> Result<(usize, Vec<String>), String> {
-        self.worker.send(&ToWorld::Complete { id: 0, terminal: TerminalId(0), line: line.into(), cursor: cursor as u32 })?;
+        self.worker.send(&ToWorld::Complete {
+            id: 0,
+            terminal: TerminalId(0),
+            line: line.into(),
+            cursor: cursor as u32,
+        })?;
         loop {
             if let FromWorld::Completion { start, candidates, .. } = self.next().await? {
                 return Ok((start as usize, candidates.into_iter().map(|candidate| candidate.text).collect()));

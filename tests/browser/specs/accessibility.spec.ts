@@ -13,7 +13,7 @@ test('the page has two looks, and neither has violations, wherever one is', asyn
     seen.add(await background());
   }
   expect(seen.size).toBe(2);
-  for (const place of ['Learn', 'Labs', 'Incidents', 'Exam', 'Playground']) {
+  for (const place of ['Learn', 'Drills', 'Labs', 'Incidents', 'Exam', 'Playground']) {
     await door(page, place).click();
     await expect(page.getByRole('heading', { level: 1, name: place })).toBeVisible();
     expect(await violations(page), place).toEqual([]);

@@ -6,7 +6,10 @@ use lesson::site::DRILLS;
 
 /// The page `/drills`, until its code has loaded.
 pub fn page() -> String {
-    format!("<div class=\"drills\">{}<p class=\"late\" role=\"status\">Loading the drills…</p></div>", super::index_head(&DRILLS))
+    format!(
+        "<div class=\"drills\">{}<p class=\"late\" role=\"status\">Loading the drills…</p></div>",
+        super::index_head(&DRILLS)
+    )
 }
 
 /// The end of a note with these drills. The link starts them in its own place.

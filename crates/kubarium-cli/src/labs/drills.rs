@@ -101,7 +101,9 @@ impl Prover<'_> {
                 (None, None) => None,
                 (Some(_), None) => Some("a right answer is rejected"),
                 (None, Some(_)) => Some("a wrong answer is accepted"),
-                (Some(miss), Some(own)) => (miss.is_empty() || !miss.starts_with(&own)).then_some("it does not get its reason"),
+                (Some(miss), Some(own)) => {
+                    (miss.is_empty() || !miss.starts_with(&own)).then_some("it does not get its reason")
+                }
             };
             holds &= problem.is_none();
             if problem.is_some() || self.is_verbose {
@@ -130,7 +132,8 @@ mod tests {
              right: etcdctl put k {{{{id}}}}\n wrong: etcdctl put k 8 # Eight.\n {answers}"
         );
         let drills = Drills { common: String::new(), decks: vec![lesson::drill::parse_deck("t.md", &text).unwrap()] };
-        Prover { drills: &drills, seed: 1, is_verbose: false, started: None }.prove(&drills.decks[0], &drills.decks[0].drills[0])
+        Prover { drills: &drills, seed: 1, is_verbose: false, started: None }
+            .prove(&drills.decks[0], &drills.decks[0].drills[0])
     }
 
     #[test]

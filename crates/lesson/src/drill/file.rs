@@ -62,7 +62,8 @@ fn add(drill: &mut Drill, line: &str) -> Result<(), String> {
         "seconds" => drill.seconds = value.parse().map_err(|_| "`seconds` is a whole number")?,
         "right" => drill.right.push(value.to_owned()),
         "wrong" => {
-            let (line, because) = value.split_once(" # ").ok_or("write a mistake as `wrong: COMMAND # What it does.`")?;
+            let (line, because) =
+                value.split_once(" # ").ok_or("write a mistake as `wrong: COMMAND # What it does.`")?;
             drill.wrong.push(Mistake { line: line.to_owned(), because: because.to_owned() });
         }
         other => return Err(format!("a drill has no key `{other}`")),

@@ -44,7 +44,10 @@ impl Question {
         let open: String = [&drill.task, &drill.check].into_iter().chain(lines).map(|text| values.fill(text)).collect();
         let names: Vec<&str> = placeholders(&open).collect();
         let echoes = names.iter().fold(String::new(), |echoes, name| echoes + "echo \"${" + name + ":?}\"\n");
-        let setup = format!("prepare\n(\nset -e\n{{ :\n{}}} >&2\n{echoes}) 2>/tmp/.setup || {{ tail -n 3 /tmp/.setup; exit 1; }}", drill.setup);
+        let setup = format!(
+            "prepare\n(\nset -e\n{{ :\n{}}} >&2\n{echoes}) 2>/tmp/.setup || {{ tail -n 3 /tmp/.setup; exit 1; }}",
+            drill.setup
+        );
         let scripts = [&setup, &drill.view].map(|script| format!("{common}\n{}", values.fill(script)));
         let outcome = run(Trial { line: None, scripts: scripts.into() }).await?;
         let [setup, view] = verdicts(&outcome)?;
@@ -63,7 +66,8 @@ impl Question {
     /// The trial of an answer.
     pub fn trial(&self, line: &str) -> Trial {
         let Drill { view, check, meanwhile, seconds, .. } = &self.drill;
-        let script = |own: &String| if own.is_empty() { ":".into() } else { format!("{}\n{}\n:", self.common, self.fill(own)) };
+        let script =
+            |own: &String| if own.is_empty() { ":".into() } else { format!("{}\n{}\n:", self.common, self.fill(own)) };
         let line = Line { text: line.to_owned(), meanwhile: script(meanwhile), seconds: *seconds };
         Trial { line: Some(line), scripts: vec![script(view), script(check)] }
     }
@@ -96,8 +100,12 @@ impl Question {
         let deviation = after.deviation(&State::read(&desired.says));
         let miss = match outcome.end {
             Some(End::Incomplete) => Some("The line is incomplete. Check its quotes and brackets.".to_owned()),
-            Some(End::FullScreen) => Some("That opens a full-screen program. A drill needs a command that does it all in one line.".to_owned()),
-            Some(End::Exited(1..)) if is_unchanged && outcome.end != model.end => Some("The command failed.".to_owned()),
+            Some(End::FullScreen) => Some(
+                "That opens a full-screen program. A drill needs a command that does it all in one line.".to_owned(),
+            ),
+            Some(End::Exited(1..)) if is_unchanged && outcome.end != model.end => {
+                Some("The command failed.".to_owned())
+            }
             Some(End::Running) if is_unchanged && deviation.is_some() => {
                 Some("The command keeps waiting. If it waits for input, put that into the line.".to_owned())
             }
@@ -106,7 +114,8 @@ impl Question {
         };
         let is_alike = |(other, mistake): &(&Outcome, &Mistake)| {
             // A change speaks for itself. Without one, a typo can have the same output as a missing option.
-            let is_same_command = || is_same_output(other, outcome) && options(line) == options(&self.fill(&mistake.line));
+            let is_same_command =
+                || is_same_output(other, outcome) && options(line) == options(&self.fill(&mistake.line));
             other.end == outcome.end && other.verdicts == outcome.verdicts && (!is_unchanged || is_same_command())
         };
         let typical = mistakes.iter().zip(&self.drill.wrong).find(is_alike);

@@ -33,8 +33,10 @@ impl State {
 
     /// The items of both states, with the new ones last. The order of items and facts is no difference.
     pub fn since<'a>(&'a self, earlier: &'a Self) -> Vec<Item<'a>> {
-        let whole = |(name, facts): &'a (String, Vec<String>), change| {
-            Item { name, change, facts: facts.iter().map(|fact| (fact.as_str(), Change::Same)).collect() }
+        let whole = |(name, facts): &'a (String, Vec<String>), change| Item {
+            name,
+            change,
+            facts: facts.iter().map(|fact| (fact.as_str(), Change::Same)).collect(),
         };
         let (mut items, mut left): (_, Vec<_>) = (Vec::new(), self.0.iter().collect());
         for item @ (name, old) in &earlier.0 {
@@ -58,7 +60,8 @@ impl State {
     /// A sentence about the first difference from the desired state, if there is one.
     pub fn deviation(&self, desired: &Self) -> Option<String> {
         let Item { name, change, facts } = self.since(desired).into_iter().find(|item| item.change != Change::Same)?;
-        let those = |change| facts.iter().filter(|fact| fact.1 == change).map(|fact| fact.0).collect::<Vec<_>>().join("`, `");
+        let those =
+            |change| facts.iter().filter(|fact| fact.1 == change).map(|fact| fact.0).collect::<Vec<_>>().join("`, `");
         Some(match (change, those(Change::Added).as_str(), those(Change::Removed).as_str()) {
             (Change::Added, ..) => format!("`{name}` should not exist."),
             (Change::Removed, ..) => format!("`{name}` should exist, but it does not."),

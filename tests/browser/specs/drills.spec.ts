@@ -1,0 +1,82 @@
+// Drills: a round by keyboard, the map, the end of a note on a phone, and an embedded round.
+import type { Page } from '@playwright/test';
+import { button, door, excess, expect, test, violations } from '../support/site';
+
+const prompt = (page: Page) => page.getByRole('textbox', { name: 'Your command' });
+const verdict = (page: Page) => page.locator('.drill-verdict');
+
+/** Waits for a task, and returns its values. */
+async function task(page: Page, words: RegExp): Promise<string[]> {
+  await expect(page.locator('#drill-task')).toHaveText(words, { timeout: 60_000 });
+  return page.locator('#drill-task code').allTextContents();
+}
+
+async function enter(page: Page, line = '') {
+  await page.keyboard.insertText(line);
+  await page.keyboard.press('Enter');
+}
+
+test('a round works by keyboard, explains a mistake, and brings it back the next day', async ({ page }) => {
+  await page.goto('drills#keys/put,keys/get,leases/put-lease');
+  const [color, name] = await task(page, /^Store \w+ under the key/);
+  await enter(page, `printf ${color} | etcdctl put ${name}`);
+  await expect(verdict(page)).toContainText('Right. This drill comes back in 7 days.');
+  await enter(page);
+
+  const [port] = await task(page, /^Read the key/);
+  await enter(page, '?');
+  await expect(verdict(page)).toContainText(`etcdctl get ${port}`);
+  await enter(page, `etcdctl get ${port}`);
+  await enter(page);
+
+  const [, key, lease] = await task(page, /disappears with the lease/);
+  await enter(page, `etcdctl put "${key}" ready`);
+  await expect(verdict(page)).toContainText('without a lease');
+  await expect(page.locator('[data-change=new]')).toContainText(`${key}`);
+  expect(await violations(page)).toEqual([]);
+  await page.keyboard.press('ArrowUp');
+  await page.keyboard.insertText(` --lease ${lease?.slice(0, 2)}`);
+  await page.keyboard.press('Tab');
+  await expect(prompt(page)).toHaveValue(`etcdctl put "${key}" ready --lease ${lease}`);
+  await enter(page);
+  await expect(verdict(page)).toContainText('Right, this time. This drill comes back tomorrow.');
+  await enter(page);
+  await expect(page.getByRole('heading', { name: '1 of 3 from memory' })).toBeVisible();
+  await expect(button(page, 'Repeat what you missed')).toBeFocused();
+
+  await door(page, 'Drills').click();
+  await expect(page.getByRole('link', { name: 'put: known' })).toBeVisible();
+  await page.clock.setFixedTime(Date.now() + 25 * 3_600_000);
+  await page.reload();
+  await expect(page.getByRole('link', { name: 'put --lease: missed' })).toBeVisible();
+  await expect(page.getByText('2 due today')).toBeVisible();
+  await page.getByRole('link', { name: 'Start a round of etcdctl' }).press('Enter');
+  await task(page, /^Read the key/);
+  await expect(page.getByRole('img', { name: 'Drill 1 of 10' })).toBeVisible();
+});
+
+test('a note ends with drills, which fit a phone', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await site.open('notes/labels-and-selectors');
+  await page.getByRole('link', { name: 'Try 3 drills' }).click();
+  await task(page, /^List the pods with the label/);
+  await button(page, 'kubectl').click();
+  await page.keyboard.insertText('get po -l ');
+  await page.locator('#drill-task code').click();
+  await page.locator('.drills').getByRole('button', { name: 'Run' }).click();
+  await expect(verdict(page)).toContainText('Right.');
+  await expect(page).toHaveURL(/labels-and-selectors$/);
+  expect(await excess(page)).toBeLessThanOrEqual(0);
+});
+
+test('an embedded round recovers from a failed download, and reports its end', async ({ page }) => {
+  await page.route('**/drills.txt', (route) => route.fulfill({ body: 'another file' }), { times: 1 });
+  await page.goto('embed.htm?page=drills#keys/version');
+  await button(page, 'Try again').click();
+  await task(page, /^Print the version/);
+  const solved = page.evaluate(() => new Promise((done) => addEventListener('message', ({ data }) => data.type === 'kubarium-solved' && done(true))));
+  await prompt(page).click();
+  await enter(page, 'etcdctl version');
+  await button(page, 'Next').click();
+  expect(await solved).toBe(true);
+});
