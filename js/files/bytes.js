@@ -50,8 +50,13 @@ export async function collect(stream, limit, excess, progress) {
     chunks.push(next.value);
     progress?.(size);
   }
-  const all = new Uint8Array(size);
-  size = 0;
+  return join(chunks);
+}
+
+/** @param {Bytes[]} chunks */
+export async function join(chunks) {
+  const all = new Uint8Array(chunks.reduce((sum, { length }) => sum + length, 0));
+  let size = 0;
   for (const chunk of chunks) {
     all.set(chunk, size);
     size += chunk.length;

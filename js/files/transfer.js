@@ -1,6 +1,7 @@
 // Reads what you drop, choose or fetch, and compresses it for the session (src/files/scripts.rs).
 import { ARCHIVE, checkKind, unpack } from './archives.js';
 import { BYTES_MAX, FILES_MAX, TOO_LARGE, TOO_MANY, breathe, collect, gzip } from './bytes.js';
+import { CLUTTER } from './names.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 /** @typedef {File | FileSystemEntry} Source */
@@ -10,8 +11,8 @@ import { BYTES_MAX, FILES_MAX, TOO_LARGE, TOO_MANY, breathe, collect, gzip } fro
 const PATIENCE = 20_000;
 /** How many files are opened or read at the same time. */
 const AT_ONCE = 100;
-/** What Git and macOS keep beside the files. */
-const CLUTTER = /(^|\/)(\.git|\.DS_Store|\._[^/]*)(\/|$)/;
+/** The names under which the site offers its own files. */
+const OWN_FILE = /^kubarium-(session|backup|progress)[^/]*\.txt$/;
 
 let running = new AbortController();
 const begin = () => (running = new AbortController()).signal;
@@ -142,6 +143,7 @@ export async function pack(sources, progress) {
   const signal = begin();
   const found = await gather(sources, signal, progress);
   const [files, parts] = [/** @type {{ path: string, size: number, isExecutable: boolean }[]} */ ([]), /** @type {Bytes[]} */ ([])];
+  const paths = new Set();
   let [size, links, count] = [0, 0, 0];
   for await (const { path, content } of batched(found, async (one) => ({ path: one.path, content: await read(one) }), signal)) {
     progress(`Reading file ${(count += 1)} of ${found.length}…`);
@@ -150,18 +152,20 @@ export async function pack(sources, progress) {
     // A browser does not know the permissions of a file, so a script is recognized by its `#!`.
     const plain = { path, content, isExecutable: content[0] === 0x23 && content[1] === 0x21 };
     for (const entry of isAlone && ARCHIVE.test(path) ? await unpack(path, content, signal) : [plain]) {
-      if (CLUTTER.test(entry.path)) continue;
       if (!entry.content) {
         links += 1;
         continue;
       }
+      if (paths.has(entry.path)) throw new Error(`two files have the name ${entry.path.slice(0, 80)}`);
+      paths.add(entry.path);
       parts.push(entry.content);
       if (files.push({ path: entry.path, size: entry.content.length, isExecutable: entry.isExecutable }) > FILES_MAX) throw new Error(TOO_MANY);
       if ((size += entry.content.length) > BYTES_MAX) throw new Error('it expands to more than 64 MiB');
     }
   }
   if (files.length === 0) throw new Error('it contains no files');
-  const remark = links === 0 ? '' : `${links === 1 ? '1 link is' : `${links} links are`} left out.`;
+  const hint = files.length === 1 && OWN_FILE.test(files[0].path) ? 'To open it in Kubarium instead, choose Import in Your clusters.' : '';
+  const remark = links === 0 ? hint : `${links === 1 ? '1 link is' : `${links} links are`} left out.`;
   return { files, remark, gzip: await gzip(parts, signal, (done) => progress(`Compressing… ${Math.floor((done * 100) / size)} %`)) };
 }
 
