@@ -3,7 +3,7 @@
 
 /**
  * A memory without its empty pages.
- * @typedef {{ pages: number[], count: number, data: Blob }} Image
+ * @typedef {{ pages: number[], count: number, data: Blob | ArrayBuffer }} Image
  */
 /**
  * When it was stored, by which build, and its label.
@@ -53,7 +53,7 @@ const keysOf = async (store) => /** @type {Key[]} */ (await result(store.getAllK
 
 /**
  * @param {WebAssembly.Memory} memory
- * @returns {Image}
+ * @returns {Image & { data: Blob }}
  */
 const copy = ({ buffer }) => {
   const count = buffer.byteLength / PAGE;
@@ -79,10 +79,14 @@ export const store = async (label, memories) => {
   // A page without HTTPS cannot ask.
   const { quota = Infinity, usage = 0 } = (await navigator.storage?.estimate()) ?? {};
   if (quota - usage < 4 * size) return;
-  await withStore('readwrite', async (store) => {
-    for (const key of (await keysOf(store)).slice(0, 1 - KEPT)) store.delete(key);
-    await result(store.put(images, [Date.now(), BUILD, label]));
-  });
+  /** @param {Image[]} value */
+  const put = (value) =>
+    withStore('readwrite', async (store) => {
+      for (const key of (await keysOf(store)).slice(0, 1 - KEPT)) store.delete(key);
+      await result(store.put(value, [Date.now(), BUILD, label]));
+    });
+  // In a private window, Safari stores no Blobs.
+  await put(images).catch(async () => put(await Promise.all(images.map(async (image) => ({ ...image, data: await image.data.arrayBuffer() })))));
 };
 
 /**
@@ -99,7 +103,7 @@ export const find = async (fit) => {
     return best && result(store.get(best));
   });
   if (!images) return undefined;
-  const contents = await Promise.all(images.map(({ data }) => data.arrayBuffer()));
+  const contents = await Promise.all(images.map(async ({ data }) => (data instanceof Blob ? data.arrayBuffer() : data)));
   if (images.some(({ pages }, at) => contents[at].byteLength !== pages.length * PAGE)) return undefined;
   return (memories) => {
     for (const [at, { pages, count }] of images.entries()) {

@@ -15,11 +15,16 @@ const link = (code) => {
 
 const background = new AbortController();
 
+// Not every browser passes a synchronous request to the service worker, so its copy for offline use is read in advance.
+let storedRest;
+globalThis.caches?.match(place.href, { ignoreVary: true }).then(async (found) => (storedRest = await found?.arrayBuffer())).catch(() => {});
+
 // The module calls this when it needs the code before it has been fetched. The call returns when the code is there, so
 // no time passes in the world.
 const fetchNow = () => {
   // Two downloads of the file would share the line.
   background.abort();
+  if (storedRest) return link(new WebAssembly.Module(storedRest));
   const request = new XMLHttpRequest();
   // Browsers delay a request for an address until earlier ones have ended, which they cannot while this script waits.
   request.open('GET', `${place}?now`, false);

@@ -40,6 +40,17 @@ const [FIRST, LATER] = self.name === 'kubernetes'
  */
 const failed = (error) => setTimeout(() => { throw error; });
 
+// Without a network, Firefox can fail a worker's request without asking the service worker (Bugzilla 2067202).
+const fetchOnline = fetch;
+/** @type {typeof fetch} */
+const fetchOrCached = (address, options) =>
+  fetchOnline(address, options).catch(async (error) => {
+    const cached = error instanceof TypeError && (await globalThis.caches?.match(address, { ignoreVary: true }).catch(() => undefined));
+    if (!cached) throw error;
+    return cached;
+  });
+Object.assign(globalThis, { fetch: fetchOrCached });
+
 /** @param {string} name A script that the build writes. */
 const script = (name) => import(`./${name}.js`);
 
