@@ -13,7 +13,7 @@
 const PAGE = 64 << 10;
 /** How many are kept. Going back needs the ones before the latest. */
 const KEPT = 4;
-/** Also named in src/link/library/database.rs, which deletes it when the storage is full. */
+/** Also named in src/link/store/database.rs, which deletes it when the storage is full. */
 const NAME = 'kubarium-checkpoints';
 /** The worker's folder has a hash of its files in its name. */
 const BUILD = `${import.meta.url} ${self.name}`;

@@ -1,4 +1,4 @@
-//! The foundations: signals, the DOM, addresses, storage and the layout. Nothing here talks to a world.
+//! The foundations: signals, the DOM, addresses and the layout. Nothing here talks to a world.
 
 pub mod component;
 pub mod dom;
@@ -10,5 +10,3 @@ pub mod reactive;
 pub mod route;
 pub mod router;
 pub mod screen_output;
-pub mod storage;
-pub mod theme;

@@ -4,7 +4,6 @@ use crate::base::{
     dom,
     reactive::RwSignal,
     route::{self, FOREIGN, FRAME, Route, below_base, directory},
-    storage,
 };
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
@@ -58,9 +57,6 @@ impl Router {
             _ if embedded => format!("{base}embed/"),
             _ => base.clone(),
         };
-        if embedded {
-            storage::forget_with_the_page();
-        }
         let router = Self {
             base: StoredValue::new(base),
             start: StoredValue::new(start),

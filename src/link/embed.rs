@@ -7,9 +7,11 @@ use crate::base::{
     reactive::RwSignal,
     route::{Route, parameter},
     router::{Router, query},
-    theme,
 };
-use crate::link::world_link::{Notice, WorldLink};
+use crate::link::{
+    theme,
+    world_link::{Notice, WorldLink},
+};
 use protocol::{Nodes, Session, Setup};
 use web_sys::MessageEvent;
 

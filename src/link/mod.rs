@@ -3,7 +3,9 @@
 
 pub mod catalog;
 pub mod embed;
-pub mod library;
+pub mod opening;
 pub mod progress;
 pub mod session;
+pub mod store;
+pub mod theme;
 pub mod world_link;

@@ -4,7 +4,8 @@ use base64::{
     Engine,
     engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD},
 };
-use protocol::{CommandState, CommandView, Ended, Logged, MadeUp, Nodes, SESSION_LIMITS, Session, Setup};
+use protocol::{CommandState, CommandView, Digest, Ended, Logged, MadeUp, Nodes, SESSION_LIMITS, Session, Setup};
+use std::sync::Arc;
 
 /// The cluster of the tour, which is also the default for pages.
 pub const TOUR: Setup = Setup::Serving(Nodes::FEW);
@@ -16,13 +17,23 @@ pub const EMPTY: Setup = Setup::Kubernetes(Nodes::FEW);
 pub const LINK: &str = "s=";
 /// Longer links are damaged by some mail and chat programs.
 pub const LINK_BYTES: usize = 48_000;
+/// The largest file of a session, with room for line breaks.
+pub const FILE_BYTES: usize = SESSION_LIMITS.bytes / 2 * 3;
+/// Why a text that is not even in base64 is refused.
+pub const NO_SESSION: &str = "it is not a stored session at all";
+
+/// Postcard's encoding of stored data.
+pub fn encode(value: &impl serde::Serialize) -> Vec<u8> {
+    let Ok(bytes) = protocol::encode(value) else { unreachable!("only lists of unknown length have no encoding") };
+    bytes
+}
 
 /// Encodes a session as the part of an address after `#`.
 ///
 /// # Errors
 /// If it is too large for a link.
 pub fn to_link(session: &Session) -> Result<String, String> {
-    let text = URL_SAFE_NO_PAD.encode(protocol::encode(session)?);
+    let text = URL_SAFE_NO_PAD.encode(encode(session));
     if text.len() > LINK_BYTES {
         return Err(format!("this session is too long for one ({} kB)", text.len() / 1000));
     }
@@ -34,19 +45,19 @@ pub fn to_link(session: &Session) -> Result<String, String> {
 /// # Errors
 /// See [`from_text`].
 pub fn from_link(text: &str) -> Result<Session, String> {
+    // Mail and chat programs take the punctuation after a link for a part of it.
+    let mut words = text.split(|letter: char| !letter.is_ascii_alphanumeric() && !matches!(letter, '-' | '_'));
+    let text = words.next().filter(|text| !text.is_empty()).ok_or(NO_SESSION)?;
     if text.len() > LINK_BYTES {
         return Err(format!("it is longer than {} kB", LINK_BYTES / 1000));
     }
-    let bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| "it is not a stored session at all".to_owned())?;
+    let bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| NO_SESSION)?;
     Session::read(&bytes)
 }
 
-/// Encodes a session as text for storage.
-///
-/// # Errors
-/// If the session cannot be encoded.
-pub fn to_text(session: &Session) -> Result<String, String> {
-    Ok(STANDARD.encode(protocol::encode(session)?))
+/// Encodes a session as the text of its file.
+pub fn to_text(session: &Session) -> String {
+    STANDARD.encode(encode(session))
 }
 
 /// Decodes a session from stored text, which is untrusted input.
@@ -54,12 +65,14 @@ pub fn to_text(session: &Session) -> Result<String, String> {
 /// # Errors
 /// Describes why the world cannot accept the session.
 pub fn from_text(text: &str) -> Result<Session, String> {
+    // Editors and mail programs wrap long lines.
+    let text: String = text.lines().map(str::trim).collect();
     if text.len() / 4 * 3 > SESSION_LIMITS.bytes {
         return Err(format!("it is larger than {} bytes", SESSION_LIMITS.bytes));
     }
     // Links use an alphabet with two different characters, and no padding.
-    let bytes = STANDARD.decode(text.trim()).or_else(|_| URL_SAFE_NO_PAD.decode(text.trim()));
-    let bytes = bytes.map_err(|_| "it is not a stored session at all".to_owned())?;
+    let bytes = STANDARD.decode(&text).or_else(|_| URL_SAFE_NO_PAD.decode(&text));
+    let bytes = bytes.map_err(|_| NO_SESSION)?;
     Session::read(&bytes)
 }
 
@@ -76,32 +89,66 @@ pub fn members_at_first(session: &Session) -> u8 {
     }
 }
 
+/// A session with its digest after each input, so that comparing two of its states never reads its files again.
+#[derive(Clone, Debug)]
+pub struct Course {
+    session: Session,
+    /// The first one is that of its world alone.
+    digests: Vec<Digest>,
+    bytes: usize,
+}
+
+impl Course {
+    pub fn of(session: Session) -> Arc<Self> {
+        let names = session.names.iter().map(|name| 15 + name.owner.len() + name.name.len());
+        let bytes = session.log.iter().map(cost).chain(names).sum::<usize>() + 20 * session.ended.len();
+        let mut inputs = session.log.iter();
+        let digests = std::iter::successors(session.digest_at(0), |digest| Some(digest.with(inputs.next()?))).collect();
+        Arc::new(Self { session, digests, bytes })
+    }
+
+    pub fn session(&self) -> &Session {
+        &self.session
+    }
+
+    /// An upper estimate of the encoded size of what happened in it.
+    pub fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// The same as [`Session::digest`].
+    pub fn digest(&self) -> Digest {
+        self.digests[self.session.log.len()]
+    }
+
+    /// The number of inputs after which it had this digest, if it ever had.
+    pub fn inputs_at(&self, digest: Digest) -> Option<usize> {
+        self.digests.iter().rposition(|own| *own == digest)
+    }
+}
+
 /// The session that is being recorded.
 pub struct Record {
-    session: Session,
+    course: Arc<Course>,
     /// The world time when it was opened.
     opened_at: u64,
-    /// An upper estimate of the encoded size.
-    bytes: usize,
     full: bool,
 }
 
 impl Record {
     /// Continues a session.
     pub fn of(session: Session) -> Self {
-        let names = session.names.iter().map(|name| 15 + name.owner.len() + name.name.len());
-        let bytes = session.log.iter().map(cost).chain(names).sum::<usize>() + 20 * session.ended.len();
-        Self { opened_at: session.now, session, bytes, full: false }
+        Self::continuing(Course::of(session))
     }
 
-    /// Removes the last input: the session then ends at the time before it. Does nothing if there are no inputs.
-    pub fn undo(&mut self) {
-        if let Some(last) = self.session.log.pop() {
-            self.bytes -= cost(&last);
-            self.full = false;
-            self.session.cut(self.session.log.len(), last.at);
-            self.opened_at = last.at;
-        }
+    /// The same for a session from the store.
+    pub fn continuing(course: Arc<Course>) -> Self {
+        Self { opened_at: course.session.now, course, full: false }
+    }
+
+    /// Its current state, which later inputs do not change.
+    pub fn course(&self) -> Arc<Course> {
+        Arc::clone(&self.course)
     }
 
     /// Whether its world has begun on this page.
@@ -110,7 +157,7 @@ impl Record {
     }
 
     pub fn session(&self) -> &Session {
-        &self.session
+        &self.course.session
     }
 
     /// Whether later inputs are missing, because a limit was reached.
@@ -120,7 +167,7 @@ impl Record {
 
     /// Whether an input would be added.
     pub fn has_room_for(&self, logged: &Logged) -> bool {
-        !self.full && self.bytes + cost(logged) <= SESSION_LIMITS.bytes
+        !self.full && self.course.bytes + cost(logged) <= SESSION_LIMITS.bytes
     }
 
     /// Adds an input. Once a limit is reached, nothing more is added, because a log with a gap would replay
@@ -130,16 +177,18 @@ impl Record {
             return false;
         }
         let cost = cost(&logged);
-        if self.bytes + cost > SESSION_LIMITS.bytes
-            || self.session.log.len() >= SESSION_LIMITS.inputs
+        if self.course.bytes + cost > SESSION_LIMITS.bytes
+            || self.course.session.log.len() >= SESSION_LIMITS.inputs
             || logged.at > SESSION_LIMITS.now
         {
             self.full = true;
             return true;
         }
-        self.bytes += cost;
-        self.session.now = self.session.now.max(logged.at);
-        self.session.log.push(logged);
+        let course = Arc::make_mut(&mut self.course);
+        course.digests.push(course.digest().with(&logged));
+        course.bytes += cost;
+        course.session.now = course.session.now.max(logged.at);
+        course.session.log.push(logged);
         false
     }
 
@@ -147,26 +196,29 @@ impl Record {
     pub fn end(&mut self, command: &CommandView) {
         let CommandState::Ended { code, at, digest } = command.state else { return };
         let ended = Ended { terminal: command.terminal, at, code, digest };
-        let room = !self.full && self.session.ended.len() < SESSION_LIMITS.inputs;
+        let room = !self.full && self.course.session.ended.len() < SESSION_LIMITS.inputs;
         if room && at > self.opened_at {
-            self.session.ended.push(ended);
-            self.bytes += 20;
+            let course = Arc::make_mut(&mut self.course);
+            course.session.ended.push(ended);
+            course.bytes += 20;
         }
     }
 
     /// Records a generated name that was typed.
     pub fn name(&mut self, name: MadeUp) {
-        let room = !self.full && self.session.names.len() < SESSION_LIMITS.inputs;
-        if room && !self.session.names.contains(&name) {
-            self.bytes += 15 + name.owner.len() + name.name.len();
-            self.session.names.push(name);
+        let room = !self.full && self.course.session.names.len() < SESSION_LIMITS.inputs;
+        if room && !self.course.session.names.contains(&name) {
+            let course = Arc::make_mut(&mut self.course);
+            course.bytes += 15 + name.owner.len() + name.name.len();
+            course.session.names.push(name);
         }
     }
 
     /// Updates the world time. A full record is not updated, because later inputs are missing.
     pub fn advance(&mut self, now: u64) {
         if !self.full {
-            self.session.now = self.session.now.max(now.min(SESSION_LIMITS.now));
+            let course = Arc::make_mut(&mut self.course);
+            course.session.now = course.session.now.max(now.min(SESSION_LIMITS.now));
         }
     }
 }
@@ -207,7 +259,7 @@ pub fn kind(setup: Setup) -> &'static str {
     }
 }
 
-/// The first name of a session in the library.
+/// The first name of a session in the store.
 pub fn name(session: &Session) -> String {
     session.lab.as_ref().map_or_else(|| kind(session.setup).to_owned(), |lab| lab.name.clone())
 }
@@ -226,7 +278,8 @@ mod tests {
         let mut record = Record::of(Session::fresh(7, Setup::Bare));
         assert!(!record.add(submit(5, "etcdctl put a b")));
         record.advance(9);
-        let text = to_text(record.session()).expect("plain data can be written");
+        assert_eq!(record.course().digest(), record.session().digest());
+        let text = to_text(record.session());
         assert_eq!(from_text(&text).as_ref(), Ok(record.session()));
     }
 
@@ -238,6 +291,9 @@ mod tests {
         assert!(link.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"=-_".contains(&byte)), "{link}");
         assert_eq!(link.strip_prefix(LINK).map(from_link), Some(Ok(record.session().clone())));
         check_not("A".repeat(LINK_BYTES + 1).as_str(), from_link, "longer than");
+        for after in [".", ").", ",", "%3E", "%22;", "%E3%80%82"] {
+            assert_eq!(from_link(&format!("{}{after}", &link[LINK.len()..])).as_ref(), Ok(record.session()), "{after}");
+        }
         check_not("%20", from_link, "not a stored session");
         check_not("AAAA", from_link, "another version");
         record.add(submit(6, &"x".repeat(LINK_BYTES)));
@@ -262,7 +318,7 @@ mod tests {
         check_refused(&"A".repeat(SESSION_LIMITS.bytes * 2), "larger than");
         let mut session = Session::fresh(1, Setup::default());
         session.version = 9;
-        check_refused(&to_text(&session).expect("plain data can be written"), "another version");
+        check_refused(&to_text(&session), "another version");
     }
 
     #[test]
@@ -276,21 +332,6 @@ mod tests {
         assert_eq!(record.session().log.len(), 1);
         assert_eq!(record.session().now, 1);
         assert_eq!(record.session().check(), Ok(()));
-    }
-
-    #[test]
-    fn undo_restores_the_previous_session() {
-        let mut record =
-            Record::of(Session::of_lab(1, LabSetup { name: "first".into(), members: 3, ..LabSetup::default() }));
-        record.add(submit(5, "etcdctl put a b"));
-        let before = Session { now: 9, ..record.session().clone() };
-        record.add(submit(9, "etcdctl del a"));
-        record.advance(20);
-        record.undo();
-        assert_eq!(*record.session(), before);
-        record.undo();
-        record.undo();
-        assert_eq!((record.session().log.len(), record.session().now), (0, 5));
     }
 
     #[test]
@@ -310,16 +351,13 @@ mod tests {
         record.name(name.clone());
         record.name(name.clone());
         record.advance(9);
-        let stored =
-            from_text(&to_text(record.session()).expect("plain data can be written")).expect("it is a session");
+        let stored = from_text(&to_text(record.session())).expect("it is a session");
         assert_eq!(stored.ended, [Ended { terminal: TerminalId(0), at: 6, code: 1, digest: 7 }]);
         assert_eq!(stored.names, [name]);
         let mut again = Record::of(stored);
         again.end(&command(6));
         again.end(&command(12));
         assert_eq!(again.session().ended.len(), 2, "the page hears of all commands again after a reload");
-        again.undo();
-        assert_eq!(again.session().ended.len(), 0);
     }
 
     fn check_members(session: &Session, expected: u8) {

@@ -12,6 +12,7 @@ use crate::link::{
     catalog::{Catalog, Loaded},
     embed::{self, Event},
     progress::Progress,
+    store,
     world_link::{Phase, REPLAY_PARAMETER, WorldLink},
 };
 use crate::pages::{
@@ -35,7 +36,11 @@ pub fn App(prerendered: Prerendered) -> impl IntoView {
     let stage = Stage::new();
     provide_context(stage);
     provide_context(prerendered);
-    provide_context(Router::start());
+    let router = Router::start();
+    if router.embedded {
+        store::forget_with_the_page();
+    }
+    provide_context(router);
     let site = piece(|| view! { <Site /> }.into_any());
     stage.build(prerendered);
     site

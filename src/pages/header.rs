@@ -6,9 +6,8 @@ use crate::base::{
     reactive::{Effect, each, live_flag, live_option, live_text, on},
     route::Route,
     router::Router,
-    theme::ThemeButton,
 };
-use crate::link::{session, world_link::WorldLink};
+use crate::link::{session, theme::ThemeButton, world_link::WorldLink};
 use crate::pages::notes::search::SearchButton;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;

@@ -107,9 +107,14 @@ pub fn table(caption: &str, columns: &[&str], rows: Vec<Node>) -> Node {
 
 /// Offers a text as a file download.
 pub fn download(name: &str, text: &str) {
+    download_parts(name, &js_sys::Array::of1(&text.into()));
+}
+
+/// The same for a list of strings, which together may be longer than a string can be.
+pub fn download_parts(name: &str, parts: &js_sys::Array) {
     let options = BlobPropertyBag::new();
     options.set_type("text/plain");
-    let Ok(blob) = Blob::new_with_str_sequence_and_options(&js_sys::Array::of1(&text.into()), &options) else { return };
+    let Ok(blob) = Blob::new_with_str_sequence_and_options(parts, &options) else { return };
     let Ok(address) = Url::create_object_url_with_blob(&blob) else { return };
     download_from(name, &address);
     let _ = Url::revoke_object_url(&address);

@@ -1,12 +1,13 @@
 //! Replaces the current session with another one: a new one, a lab's, a shared one, a stored one, or an earlier state of
-//! the same one. The current session stays in the library.
+//! the same one. The current session stays in the store.
 
-use super::keeper::{Keeper, Standing};
+use super::handover::Held;
+use super::keeper::{Keeper, Role, Standing};
 use super::{Inner, Notice, Offer, Phase, WorldLink};
 use crate::base::dom::random_seed;
 use crate::link::{
-    library::{Draft, Entry, Origin, heads},
     session,
+    store::{self, Draft, Entry, Origin, heads},
 };
 use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{ClockControl, CommandView, LabSetup, Logged, SESSION_VERSION, Session, Setup, ToWorld};
@@ -14,16 +15,12 @@ use protocol::{ClockControl, CommandView, LabSetup, Logged, SESSION_VERSION, Ses
 impl Inner {
     /// Keeps the current session as an entry of its own, unless the one that was put aside continues it.
     fn put_copy_aside(&mut self, suffix: &str) {
-        let (session, entry) = (self.keeper.record.session(), &self.keeper.entry);
-        let aside = self.aside.as_ref().and_then(|aside| session::from_text(&aside.text).ok());
-        if !self.keeper.is_touched()
-            || aside.is_some_and(|aside| aside.digest_at(session.log.len()) == Some(session.digest()))
-        {
-            return;
+        let (course, entry) = (self.keeper.record.course(), &self.keeper.entry);
+        let has_it = |aside: &Draft| aside.entry.id != entry.id && aside.continues(course.digest());
+        if self.keeper.is_touched() && !self.aside.as_ref().is_some_and(has_it) {
+            let copy = Entry::new(None, format!("{} ({suffix})", entry.name), entry.origin);
+            store::get().post(self.aside.insert(Draft::of(copy.touched(), course, None)).clone());
         }
-        self.aside =
-            Draft::of(&Entry::new(None, format!("{} ({suffix})", entry.name), entry.origin), session, None).ok();
-        self.aside.iter().for_each(|aside| self.outbox.add(aside.clone()));
     }
 }
 
@@ -38,7 +35,7 @@ impl WorldLink {
         self.inner.with_value(|inner| inner.keeper.session())
     }
 
-    /// The entry of the current session in the library.
+    /// The entry of the current session in the store.
     pub fn entry(self) -> Entry {
         self.inner.with_value(|inner| inner.keeper.entry.clone())
     }
@@ -51,6 +48,11 @@ impl WorldLink {
     /// The session that this page has put aside last.
     pub fn aside(self) -> Option<Draft> {
         self.inner.with_value(|inner| inner.aside.clone())
+    }
+
+    /// Forgets that a session was put aside, because it is deleted.
+    pub fn forget_aside(self, id: &str) {
+        self.inner.update_value(|inner| _ = inner.aside.take_if(|aside| aside.entry.id == id));
     }
 
     /// The address at which this session can be continued on a page of its own; without the session if it is too long
@@ -67,14 +69,18 @@ impl WorldLink {
             let was_touched = aside.is_some();
             inner.aside = aside.or(inner.aside.take());
             inner.keeper = keeper;
+            inner.saving.switches += 1;
+            inner.held.clear();
             was_touched
         });
+        self.set_role(Role::Unclaimed);
         self.begin_changed();
         was_touched == Some(true)
     }
 
     /// Stores the keeper's session, and starts it as soon as there is a worker for it.
-    fn begin_changed(self) {
+    pub(super) fn begin_changed(self) {
+        self.inner.update_value(|inner| inner.recovery = None);
         self.inner.with_value(|inner| inner.keeper.write_head(inner.first));
         self.store_soon();
         self.selected.set(None);
@@ -120,7 +126,10 @@ impl WorldLink {
         self.switch(Keeper::new(entry, Session::of_lab(random_seed(), lab), Standing::Awaited));
     }
 
-    fn start_over(self, lab: LabSetup) {
+    pub(super) fn start_over(self, lab: LabSetup) {
+        if self.hold(&|| Held::StartOver(lab.clone())) {
+            return;
+        }
         self.inner.update_value(|inner| {
             inner.put_copy_aside("earlier attempt");
             inner.keeper.replace(Session::of_lab(random_seed(), lab));
@@ -142,12 +151,6 @@ impl WorldLink {
         }
     }
 
-    /// Goes back to the time before the last input.
-    pub fn undo(self) {
-        self.inner.update_value(|inner| inner.keeper.record.undo());
-        self.begin_changed();
-    }
-
     /// Goes back to the time before an input, by its index in the log, and pauses there. The later inputs are saved.
     pub fn rewind(self, input: usize) {
         if let Some(first) = self.inputs().get(input) {
@@ -160,7 +163,10 @@ impl WorldLink {
         self.go_back(self.inputs().partition_point(|logged| logged.at < at), at);
     }
 
-    fn go_back(self, input: usize, at: u64) {
+    pub(super) fn go_back(self, input: usize, at: u64) {
+        if self.hold(&|| Held::GoBack { input, at }) {
+            return;
+        }
         let mut earlier = self.session();
         let has_later = input < earlier.log.len() && self.is_touched();
         earlier.cut(input, at);
@@ -198,13 +204,13 @@ impl WorldLink {
         true
     }
 
-    /// Opens a session of the library.
+    /// Opens a session of the store.
     ///
     /// # Errors
     /// If it is invalid; the current one then stays.
     pub fn open_stored(self, draft: Draft) -> Result<(), String> {
         // Another tab may have continued it, so it is read again.
-        self.switch(Keeper::new(draft.entry, session::from_text(&draft.text)?, Standing::Awaited));
+        self.switch(Keeper { standing: Standing::Awaited, ..Keeper::of_draft(draft)? });
         Ok(())
     }
 
@@ -243,7 +249,7 @@ impl WorldLink {
 
     /// Explains why the simulation does not accept a session, and continues with another one.
     pub(super) fn session_refused(self, reason: &str) {
-        let offer = session::to_text(&self.session()).ok().map(|text| Offer::File(text.into()));
+        let offer = Some(Offer::File(session::to_text(&self.session()).into()));
         let text = if self.lab.get_untracked().is_some() {
             self.leave_lab();
             format!("The lab could not be started: {reason}. Your own cluster is back.")

@@ -1,20 +1,32 @@
-//! The current session, with its place in the library.
+//! The current session, with its place in the store.
 
 use crate::base::dom::random_seed;
 use crate::link::{
-    library::{Draft, Entry, Origin, heads},
     session::{self, Record},
+    store::{Draft, Entry, Origin, heads, locks::Claim},
 };
 use protocol::{Digest, Frame, Input, Session, Setup, TerminalId};
 
 /// How far a session is from being stored.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Standing {
-    /// Only its head is known, until the library has answered.
+    /// Only its head is known, until the store has answered.
     Awaited,
     /// It comes from a link or a file, and is only stored once it has opened.
     OnTrial,
     Current,
+}
+
+/// What this tab may do with the stored session.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Role {
+    /// It has not asked for the lock yet.
+    Unclaimed,
+    Writer,
+    /// Another tab writes it, so this one may be outdated.
+    Watcher,
+    /// It waits for the lock, and then for the stored session.
+    Claiming(Claim),
 }
 
 pub struct Keeper {
@@ -23,14 +35,17 @@ pub struct Keeper {
     /// See [`Draft::base`].
     pub base: Option<Digest>,
     pub standing: Standing,
+    pub role: Role,
+    /// Whether it is stored even without inputs.
+    pub is_pinned: bool,
 }
 
 impl Keeper {
     pub fn new(entry: Entry, session: Session, standing: Standing) -> Self {
-        Self { record: Record::of(session), entry, base: None, standing }
+        Self { record: Record::of(session), entry, base: None, standing, role: Role::Unclaimed, is_pinned: false }
     }
 
-    /// A session that is not in the library yet.
+    /// A session that is not in the store yet.
     pub fn unstored(session: Session, origin: Origin) -> Self {
         let standing = if origin == Origin::Opened { Standing::OnTrial } else { Standing::Current };
         Self::new(Entry::new(None, session::name(&session), origin), session, standing)
@@ -46,20 +61,54 @@ impl Keeper {
 
     /// # Errors
     /// If the draft has no valid session.
-    pub fn of_draft(draft: &Draft) -> Result<Self, String> {
-        let session = session::from_text(&draft.text)?;
-        Ok(Self { base: draft.base, ..Self::new(draft.entry.clone(), session, Standing::Current) })
+    pub fn of_draft(Draft { entry, course, base }: Draft) -> Result<Self, String> {
+        let record = Record::continuing(course.map_err(|unreadable| unreadable.reason)?);
+        Ok(Self { record, entry, base, standing: Standing::Current, role: Role::Unclaimed, is_pinned: true })
     }
 
-    /// What to write for it. A session without inputs is only written to replace one.
+    /// Takes the stored session if it has something new. Returns whether it has.
+    pub fn catch_up(&mut self, stored: Option<Self>) -> bool {
+        let is_awaited = self.standing == Standing::Awaited;
+        if is_awaited {
+            self.standing = Standing::Current;
+        }
+        let Some(stored) = stored else { return false };
+        let is_new =
+            is_awaited || ![self.base, Some(self.record.course().digest())].contains(&Some(stored.entry.digest));
+        if is_new {
+            *self = stored;
+        } else {
+            self.base = stored.base;
+        }
+        is_new
+    }
+
+    pub fn may_write(&self) -> bool {
+        matches!(self.role, Role::Unclaimed | Role::Writer)
+    }
+
+    /// How the tab has to ask for the lock now, if at all. No other tab knows a session without a head.
+    pub fn claim(&self, first: Setup) -> Option<Claim> {
+        match self.role {
+            Role::Claiming(claim) => Some(claim),
+            Role::Unclaimed if self.standing != Standing::OnTrial && !self.is_default(first) => Some(Claim::IfFree),
+            _ => None,
+        }
+    }
+
+    fn is_worth_storing(&self) -> bool {
+        self.is_pinned || self.base.is_some() || self.is_touched()
+    }
+
+    /// What to write for it.
     pub fn draft(&self) -> Option<Draft> {
-        let is_worth = self.standing == Standing::Current && (self.is_touched() || self.base.is_some());
-        is_worth.then(|| Draft::of(&self.entry, self.record.session(), self.base).ok()).flatten()
+        let is_worth = self.standing == Standing::Current && self.is_worth_storing();
+        is_worth.then(|| Draft::of(self.entry.touched(), self.record.course(), self.base))
     }
 
     /// Whether it is the world `first`, which a page has chosen, and has never had an input.
     pub fn is_default(&self, first: Setup) -> bool {
-        let is_new = self.standing == Standing::Current && !self.is_touched() && self.base.is_none();
+        let is_new = self.standing == Standing::Current && !self.is_worth_storing();
         is_new && self.lab().is_none() && self.setup() == first
     }
 

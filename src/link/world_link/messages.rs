@@ -1,8 +1,10 @@
 //! Handles the messages from the worker. This code is a part, which loads while the worker does.
 
+use super::handover::is_automatic;
 use super::keeper::Standing;
 use super::worker::NOT_LOADED;
 use super::{CheckState, Clock, Completion, Followed, Inner, Notice, Phase, WorldLink};
+use crate::link::store;
 use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{CommandState, Frame, FromWorld, Logged, ToWorld, Verdict};
 use std::task::{Context, Poll, Waker};
@@ -58,6 +60,7 @@ impl WorldLink {
             FromWorld::Ready => {
                 self.phase.set(Phase::Ready);
                 self.accept();
+                self.release_held();
                 self.run_queued();
             }
             FromWorld::SessionRefused { reason } => self.session_refused(&reason),
@@ -112,7 +115,13 @@ impl WorldLink {
         let add = |inner: &mut Inner| {
             inner.sent.pop_front();
             inner.heard += 1;
-            inner.keeper.record.add(logged)
+            // It was under way when another tab took over.
+            let is_late = !inner.keeper.may_write() && !is_automatic(&logged.input);
+            let is_full = inner.keeper.record.add(logged);
+            if is_late && let Some(draft) = inner.keeper.draft() {
+                store::get().post(draft);
+            }
+            is_full
         };
         let is_full = self.inner.try_update_value(add).unwrap_or(false);
         if is_full {
@@ -138,6 +147,7 @@ impl WorldLink {
 
     fn show(self, frame: &Frame) {
         self.inner.update_value(|inner| inner.keeper.advance(frame));
+        self.confirm_recovery(frame.now);
         if frame.commands.iter().any(|command| matches!(command.state, CommandState::Ended { .. })) {
             self.store_soon();
         }

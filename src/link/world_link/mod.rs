@@ -1,6 +1,7 @@
 //! The page's connection to the world: its known state, and requests to it.
 
 mod branch;
+mod handover;
 mod history;
 mod inside;
 mod keeper;
@@ -20,9 +21,10 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{
-    library::{Draft, heads},
     session,
+    store::{self, Draft, heads},
 };
+use handover::Held;
 use inside::InsideSignals;
 use keeper::Keeper;
 pub use kubernetes::Known;
@@ -32,7 +34,7 @@ use protocol::{
     Setup, TerminalId, ToWorld, Verdict, Waterfall,
 };
 use recovery::{Failure, Recovery, is_panic};
-use saving::Outbox;
+use saving::Saving;
 use std::collections::VecDeque;
 use std::rc::Rc;
 use story::Playback;
@@ -124,10 +126,11 @@ struct Inner {
     keeper: Keeper,
     /// The world to start if no session is stored.
     first: Setup,
-    outbox: Outbox,
+    saving: Saving,
+    held: Vec<Held>,
     /// The session that this page has put aside last.
     aside: Option<Draft>,
-    /// Whether the worker has loaded before the library has answered.
+    /// Whether the worker has loaded before the store has answered.
     waits_for_session: bool,
     on_frame: Vec<FrameListener>,
     on_reset: Vec<ResetListener>,
@@ -156,9 +159,11 @@ pub struct WorldLink {
     router: Router,
     pub phase: RwSignal<Phase>,
     pub notice: RwSignal<Option<Notice>>,
-    /// Why the last write to the library failed.
+    /// Why the last write to the store failed.
     pub unsaved: RwSignal<Option<String>>,
-    /// Incremented when a session has been read from the library.
+    /// Whether another tab writes the session.
+    pub is_elsewhere: RwSignal<bool>,
+    /// Incremented when a session has been read from the store.
     pub restored: RwSignal<u32>,
     pub clock: RwSignal<Clock>,
     pub members: RwSignal<Vec<MemberView>>,
@@ -201,14 +206,18 @@ pub struct WorldLink {
 impl WorldLink {
     /// Restores the stored session, or starts one with the world `first`. [`Self::load`] starts the worker.
     pub fn new(router: Router, first: Setup) -> Self {
-        let old = heads::old();
+        let notice = heads::move_in().map(|damaged| Notice {
+            text: format!("The stored session could not be read: {}. It is kept in Your clusters.", damaged.reason),
+            offer: Some(Offer::File(damaged.text)),
+        });
         let keeper = Keeper::of_head(heads::CURRENT, first);
         let lab = keeper.lab();
         let world = Self {
             router,
             phase: RwSignal::new(Phase::Waiting),
-            notice: RwSignal::default(),
+            notice: RwSignal::new(notice),
             unsaved: RwSignal::default(),
+            is_elsewhere: RwSignal::default(),
             restored: RwSignal::default(),
             clock: RwSignal::new(Clock { now: 0, playing: true, speed: 1000 }),
             members: RwSignal::new(Vec::new()),
@@ -237,7 +246,8 @@ impl WorldLink {
                 worker: None,
                 keeper,
                 first,
-                outbox: Outbox::default(),
+                saving: Saving::default(),
+                held: Vec::new(),
                 aside: None,
                 waits_for_session: false,
                 on_frame: Vec::new(),
@@ -254,7 +264,10 @@ impl WorldLink {
                 heard: 0,
             }),
         };
-        world.restore(old);
+        world.restore();
+        if let Some(window) = dom::window() {
+            dom::listen(&window, "focus", move |_: web_sys::Event| world.take_over_if_free());
+        }
         if let Some(page) = dom::document() {
             dom::listen(&page, "visibilitychange", move |_: web_sys::Event| world.tell_visibility());
         }
@@ -289,7 +302,7 @@ impl WorldLink {
         let spawned = WorldWorker::spawn(&script, self.modules(), move |report| self.handle_report(report));
         match spawned {
             Ok(worker) => self.inner.update_value(|inner| {
-                if crate::base::storage::is_lasting() {
+                if store::is_lasting() {
                     worker.allow_checkpoints();
                 }
                 // Dropping the old worker ends it.
@@ -406,6 +419,9 @@ impl WorldLink {
             self.history.looked_at.set(None);
         }
         if let ToWorld::Input(input) = message {
+            if !handover::is_automatic(input) && self.hold(&|| Held::Input(input.clone())) {
+                return;
+            }
             self.inner.update_value(|inner| inner.sent.extend(inner.worker.is_some().then(|| input.clone())));
         }
         let sent = self.inner.with_value(|inner| inner.worker.as_ref().map(|worker| worker.send(message)));

@@ -14,6 +14,8 @@ const SUSPECTS_MAX: usize = 8;
 const TEXT_MAX: usize = 80;
 /// How far a replay can be ahead of its last progress report, with a margin, in microseconds of world time.
 const AHEAD: u64 = 2 * REPLAY_REPORT_INTERVAL;
+/// How far the world must get past the moment of a failure before the omitted input is named, in microseconds.
+const PROOF: u64 = 2_000_000;
 
 /// Whether the simulation itself stopped, because of a panic or a lack of memory. Code that did not load causes other
 /// errors.
@@ -53,6 +55,8 @@ pub struct Recovery {
     whole: Session,
     /// Indexes into its log, the most likely last.
     suspects: Vec<usize>,
+    /// What to say once the world has lasted without the current suspect.
+    finding: Option<String>,
 }
 
 impl Recovery {
@@ -66,12 +70,25 @@ impl Recovery {
         let mut suspects: Vec<usize> = (0..known).filter(|place| whole.log[*place].at <= reached).collect();
         suspects.sort_by_key(|place| (is_under_way(&whole, *place), *place));
         suspects.drain(..suspects.len().saturating_sub(SUSPECTS_MAX));
-        Self { whole, suspects }
+        Self { whole, suspects, finding: None }
     }
 
     /// Whether a session is the one that was opened last, without further inputs.
     fn is_about(&self, session: &Session) -> bool {
         session.seed == self.whole.seed && session.log.len() + 1 == self.whole.log.len()
+    }
+
+    /// Whether a session has failed again although the current suspect is missing. What was typed since then is kept.
+    fn goes_on(&mut self, session: &Session, sent: &[Input]) -> bool {
+        if self.finding.is_none() {
+            return sent.is_empty() && self.is_about(session);
+        }
+        self.whole.now = self.whole.now.max(session.now);
+        let (known, at) = (self.whole.log.len(), self.whole.now);
+        self.whole.log.extend(session.log.iter().skip(known - 1).cloned());
+        self.whole.log.extend(sent.iter().map(|input| Logged { at, input: input.clone() }));
+        self.suspects = (known..self.whole.log.len()).chain(self.suspects.iter().copied()).collect();
+        true
     }
 
     /// The session without the next suspect, and the suspect's name.
@@ -115,42 +132,57 @@ impl WorldLink {
     /// gives way to the clock.
     pub(super) fn watch_interrupt(self) {
         let state = move || self.inner.with_value(|inner| (inner.begun, inner.heard));
-        let before = state();
+        let may_work = move || self.can_answer.get_untracked() && !self.fetching.get_untracked();
+        let (before, could_work) = (state(), may_work());
         dom::after(PATIENCE, move || {
-            let is_silent = state() == before && self.inner.with_value(|inner| !inner.sent.is_empty());
-            let may_work = self.can_answer.get_untracked() && !self.fetching.get_untracked();
-            if is_silent && may_work && self.phase.get_untracked() == Phase::Ready {
-                self.inner.update_value(|inner| inner.sent.retain(|input| !matches!(input, Input::Interrupt { .. })));
-                self.recover(Failure::Hang);
+            let is_interrupt = |input: &Input| matches!(input, Input::Interrupt { .. });
+            let is_open = state().0 == before.0 && self.inner.with_value(|inner| inner.sent.iter().any(is_interrupt));
+            if !is_open || self.phase.get_untracked() != Phase::Ready {
+                return;
             }
+            // The worker may be busy with an earlier input, or wait for code, and hang afterwards.
+            if state() != before || !could_work || !may_work() {
+                return self.watch_interrupt();
+            }
+            self.inner.update_value(|inner| inner.sent.retain(|input| !is_interrupt(input)));
+            self.recover(Failure::Hang);
         });
+    }
+
+    /// Names the omitted input once the world has got past its failure.
+    pub(super) fn confirm_recovery(self, now: u64) {
+        let finding = self.inner.try_update_value(|inner| {
+            inner.recovery.as_mut().filter(|recovery| now >= recovery.whole.now + PROOF)?.finding.take()
+        });
+        if let Some(text) = finding.flatten() {
+            self.notice.set(Some(Notice { text, offer: None }));
+        }
     }
 
     /// Opens the session again without the input that caused the failure; `false` if that was not found.
     pub(super) fn recover(self, failure: Failure) -> bool {
         let is_ready = self.phase.get_untracked() == Phase::Ready;
-        let next = self.inner.try_update_value(|inner| {
+        let has_suspect = self.inner.try_update_value(|inner| {
             let session = inner.keeper.session();
-            let sent = std::mem::take(&mut inner.sent);
-            let mut recovery = match inner.recovery.take() {
-                Some(recovery) if sent.is_empty() && recovery.is_about(&session) => recovery,
-                _ => Recovery::of(session, sent, (!is_ready).then_some(inner.replayed)),
+            let sent = Vec::from_iter(std::mem::take(&mut inner.sent));
+            let earlier = inner.recovery.take_if(|recovery| recovery.goes_on(&session, &sent));
+            let mut recovery =
+                earlier.unwrap_or_else(|| Recovery::of(session, sent, (!is_ready).then_some(inner.replayed)));
+            let Some((session, name)) = recovery.next() else {
+                inner.keeper.replace(recovery.whole);
+                inner.recovery = None;
+                return false;
             };
-            let next = recovery.next();
-            match &next {
-                Some((session, _)) => {
-                    inner.keeper.replace(session.clone());
-                    inner.recovery = Some(recovery);
-                }
-                None => inner.keeper.replace(recovery.whole),
-            }
-            next.map(|(_, name)| name)
+            recovery.finding = Some(format!("{name} {}. Your session was opened again without it.", failure.words()));
+            inner.keeper.replace(session);
+            inner.recovery = Some(recovery);
+            true
         });
-        let Some(name) = next.flatten() else {
+        if has_suspect != Some(true) {
             self.notice.set(None);
             return false;
-        };
-        let text = format!("{name} {}. Your session was opened again without it.", failure.words());
+        }
+        let text = format!("One of your inputs {}. Your session is being replayed to find it.", failure.words());
         self.notice.set(Some(Notice { text, offer: None }));
         self.store_soon();
         self.load();
@@ -219,6 +251,15 @@ mod tests {
         };
         assert_eq!(times(&session), [(10, 12), (30, 33)]);
         assert_eq!(recovery.whole, told);
+    }
+
+    #[test]
+    fn a_wrong_suspect_comes_back_with_what_was_typed_meanwhile() {
+        let typed = [(10, 0, "cause &", Some(11)), (20, 0, "harmless", Some(21)), (30, 0, "later", None)];
+        let mut recovery = Recovery::of(session(&typed[..2]), [], None);
+        recovery.finding = recovery.next().map(|(_, name)| name);
+        assert!(recovery.goes_on(&session(&[typed[0], typed[2]]), &[]));
+        assert_eq!(recovery.next().map(|(next, _)| next.log), Some(session(&typed[1..]).log));
     }
 
     #[test]

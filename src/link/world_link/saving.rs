@@ -1,191 +1,204 @@
-//! Writes sessions to the library, and reads the one that the page waits for. A draft stays in the outbox until it is
-//! written, so a failed write loses nothing while the page is open.
+//! Keeps the current session and the store in step. One task does so, in rounds: it gets the lock of the session, writes
+//! the outbox, and reads the session if the page waits for it.
 
-use super::keeper::{Keeper, Standing};
-use super::{Inner, Notice, Offer, WorldLink};
-use crate::base::{dom, storage};
-use crate::link::library::{self, Draft, Written, heads};
+use super::keeper::{Keeper, Role, Standing};
+use super::{Inner, Notice, WorldLink};
+use crate::link::store::{self, Draft, Entry, Written, locks, locks::Claim};
 use gloo_timers::future::TimeoutFuture;
 use leptos::prelude::{UpdateValue, WithValue};
+use std::{pin::Pin, rc::Rc};
 use wasm_bindgen_futures::spawn_local;
+use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
-/// The pause between two writes in milliseconds. Each writes the whole log, so quick inputs are written together.
+/// The pause between two rounds in milliseconds, so that quick inputs are written together.
 const PAUSE: u32 = 300;
 
-/// The drafts that are not written yet, oldest first, each with its key if it is also in `localStorage`.
+/// The state of the task.
 #[derive(Default)]
-pub struct Outbox {
-    drafts: Vec<(Draft, Option<String>)>,
-    /// Whether the current session has changed since its last draft.
-    is_outdated: bool,
-    is_writing: bool,
+pub struct Saving {
+    /// Whether anything has changed since the last round began.
+    is_due: bool,
+    is_running: bool,
+    /// The number of rounds that have begun.
+    rounds: u64,
+    /// Incremented when the page turns to another session, which outdates what a round has found.
+    pub switches: u64,
+    /// The lock that this page has, with the id of its session.
+    lock: Option<(String, locks::Lock)>,
 }
 
-impl Outbox {
-    /// Adds a draft in place of an older one that this page has made of the same session.
-    pub fn add(&mut self, draft: Draft) {
-        self.drafts.retain(|(other, key)| other.entry.id != draft.entry.id || key.is_some());
-        self.drafts.push((draft, None));
-    }
+/// What a round has found out about the session that the page has claimed.
+struct Found {
+    is_writer: bool,
+    stored: Result<Option<Draft>, String>,
+}
 
-    /// The draft of a session that has the most inputs, or the latest of this page.
-    fn find(&self, id: &str) -> Option<Draft> {
-        let own = self.drafts.iter().filter(|(draft, _)| draft.entry.id == id);
-        own.max_by_key(|(draft, key)| (key.is_none(), draft.entry.inputs)).map(|(draft, _)| draft.clone())
-    }
+type Round = Pin<Box<dyn Future<Output = Found>>>;
+
+// A visit that stores nothing never loads this part.
+#[wasm_split(library, fallible)]
+fn begin_exchange(world: WorldLink, id: String, claim: Option<Claim>) -> Result<Round, SplitLoaderError> {
+    Ok(Box::pin(world.exchange(id, claim)))
 }
 
 impl Inner {
-    /// Puts the current session into the outbox.
-    pub(super) fn post(&mut self) {
-        self.outbox.is_outdated = false;
-        self.keeper.draft().into_iter().for_each(|draft| self.outbox.add(draft));
-    }
-
-    /// Notes the result of a write. Returns whether the current session has become a copy.
-    fn note(&mut self, (draft, key): &(Draft, Option<String>), written: &Written) -> bool {
-        self.outbox.drafts.retain(|(other, other_key)| other != draft || other_key != key);
-        if let Some(key) = key {
-            storage::remove(key);
-            return false;
+    /// Puts the current session into the outbox, unless another tab writes it.
+    pub(super) fn post(&self) {
+        if let Some(draft) = self.keeper.draft().filter(|_| self.keeper.may_write()) {
+            store::get().post(draft);
         }
-        let copy = match written {
-            Written::Outdated => return false,
-            Written::Stored => None,
-            Written::Copied(copy) => Some(copy),
-        };
-        let is_current = self.keeper.entry.id == draft.entry.id;
-        let later = self.outbox.drafts.iter_mut().map(|(later, _)| (&mut later.entry, &mut later.base));
-        for (entry, base) in later.chain([(&mut self.keeper.entry, &mut self.keeper.base)]) {
-            if entry.id == draft.entry.id {
-                *base = Some(draft.entry.digest);
-                copy.into_iter().for_each(|copy| (entry.id, entry.name) = (copy.id.clone(), copy.name.clone()));
-            }
-        }
-        is_current && copy.is_some()
     }
 }
 
 impl WorldLink {
-    /// Takes over what earlier pages and releases have left, and opens the tab's session.
-    pub(super) fn restore(self, old: Vec<(heads::Left, Option<String>)>) {
-        let mut drafts = heads::left();
-        for (left, trouble) in old {
-            if let Some(reason) = trouble {
-                let text = format!("The stored session could not be read: {reason}. It is kept in Your clusters.");
-                self.notice.set(Some(Notice { text, offer: Some(Offer::File(left.0.text.clone())) }));
-            }
-            drafts.push(left);
-        }
-        self.inner.update_value(|inner| {
-            inner.outbox.drafts.extend(drafts.into_iter().map(|(draft, key)| (draft, Some(key))))
+    /// Opens the tab's session, and stores it from now on.
+    pub(super) fn restore(self) {
+        store::guard(move || {
+            self.inner.with_value(Inner::post);
+            self.store_soon();
         });
-        self.write();
-        if let Some(window) = dom::window() {
-            dom::listen(&window, "pagehide", move |_: web_sys::Event| self.leave_drafts());
-        }
-    }
-
-    /// The database may not finish a write of a page that closes, but `localStorage` does.
-    fn leave_drafts(self) {
-        self.inner.update_value(|inner| {
-            inner.post();
-            for (draft, key) in inner.outbox.drafts.iter_mut().filter(|(_, key)| key.is_none()) {
-                *key = heads::leave(draft);
-            }
-        });
-        self.write();
-    }
-
-    /// Stores the current session soon.
-    pub(super) fn store_soon(self) {
-        self.inner.update_value(|inner| inner.outbox.is_outdated = true);
-        self.write();
+        self.store_soon();
     }
 
     /// Waits until the current session is written, or has failed to be.
     pub async fn saved(self) {
+        let next = self.inner.with_value(|inner| inner.saving.rounds + 1);
         self.store_soon();
-        while self.inner.with_value(|inner| inner.outbox.is_writing) {
+        while self.inner.with_value(|inner| inner.saving.is_running && inner.saving.rounds <= next) {
             TimeoutFuture::new(20).await;
         }
     }
 
-    /// Empties the outbox, and then reads an awaited session. One task does so at a time.
-    pub(super) fn write(self) {
-        if self.inner.try_update_value(|inner| std::mem::replace(&mut inner.outbox.is_writing, true)) != Some(false) {
+    /// Stores the session even without inputs, because something else belongs to it.
+    pub fn pin(self) {
+        if self.inner.try_update_value(|inner| std::mem::replace(&mut inner.keeper.is_pinned, true)) == Some(false) {
+            self.inner.with_value(|inner| inner.keeper.write_head(inner.first));
+            self.store_soon();
+        }
+    }
+
+    /// Has another round begin soon.
+    pub(super) fn store_soon(self) {
+        let was_running = self.inner.try_update_value(|inner| {
+            inner.saving.is_due = true;
+            std::mem::replace(&mut inner.saving.is_running, true)
+        });
+        if was_running != Some(false) {
             return;
         }
         spawn_local(async move {
             loop {
-                self.write_all().await;
-                self.read_awaited().await;
-                let state = |inner: &Inner| (inner.keeper.standing == Standing::Awaited, inner.outbox.is_outdated);
-                match self.inner.with_value(state) {
+                self.round().await;
+                match self.inner.with_value(|inner| (inner.saving.is_due, inner.keeper.role)) {
+                    (false, _) => return self.inner.update_value(|inner| inner.saving.is_running = false),
+                    (true, Role::Writer) => TimeoutFuture::new(PAUSE).await,
                     (true, _) => {}
-                    (false, true) => TimeoutFuture::new(PAUSE).await,
-                    (false, false) => return self.inner.update_value(|inner| inner.outbox.is_writing = false),
                 }
             }
         });
     }
 
-    async fn write_all(self) {
+    async fn round(self) {
         self.inner.update_value(|inner| {
-            if inner.outbox.is_outdated {
-                inner.post();
-            }
+            inner.saving.is_due = false;
+            inner.saving.rounds += 1;
+            inner.post();
         });
-        let drafts = self.inner.with_value(|inner| inner.outbox.drafts.clone());
-        if drafts.is_empty() || !storage::is_lasting() {
-            return;
-        }
-        let mut trouble = None;
-        for posted in drafts {
-            match library::write(posted.0.clone()).await {
-                Ok(written) if self.inner.try_update_value(|inner| inner.note(&posted, &written)) == Some(true) => {
-                    self.inner.with_value(|inner| inner.keeper.write_head(inner.first));
-                    let text = "Another tab has also continued this cluster. Both are kept: this one is now a copy in Your clusters.";
-                    self.notice.set(Some(Notice { text: text.to_owned(), offer: None }));
-                }
-                Ok(_) => {}
-                Err(reason) => trouble = Some(reason),
+        let wish = move || self.inner.with_value(|inner| (inner.saving.switches, inner.keeper.claim(inner.first)));
+        let (id, (switches, claim)) = (self.entry().id, wish());
+        let has_lock = self.inner.with_value(|inner| inner.saving.lock.is_some());
+        let mut found = Found { is_writer: true, stored: Ok(store::get().posted(&id)) };
+        if store::is_lasting() && (claim.is_some() || has_lock || store::get().has_pending()) {
+            if let Ok(exchange) = begin_exchange(self, id, claim).await {
+                found = exchange.await;
+            } else {
+                let reason = "the code for storing it could not be loaded".to_owned();
+                self.unsaved.set(store::get().has_pending().then(|| reason.clone()));
+                found.stored = found.stored.and_then(|posted| posted.map(Some).ok_or(reason));
             }
         }
+        if claim.is_some() && wish() == (switches, claim) {
+            self.take_found(found);
+        }
+    }
+
+    async fn exchange(self, id: String, claim: Option<Claim>) -> Found {
+        let store = store::get();
+        let is_due = |(of, lock): &mut (String, locks::Lock)| *of != id || lock.is_wanted();
+        if let Some((of, _lock)) = self.inner.try_update_value(|inner| inner.saving.lock.take_if(is_due)).flatten() {
+            self.stand_back(&of);
+            // The next writer must find everything, even if the database refuses.
+            self.flush().await;
+            store.leave();
+        }
+        let has_lock = move || self.inner.with_value(|inner| inner.saving.lock.is_some());
+        if let Some(claim) = claim.filter(|_| !has_lock()) {
+            let lock = locks::lock(&format!("session {id}"), claim, Rc::new(move || self.store_soon())).await;
+            self.inner.update_value(|inner| inner.saving.lock = lock.map(|lock| (id.clone(), lock)));
+        }
+        if claim.is_some() || !has_lock() {
+            store.collect().await;
+        }
+        self.flush().await;
+        let is_read = self.inner.with_value(|inner| match inner.keeper.role {
+            Role::Claiming(_) if inner.saving.lock.is_some() => true,
+            _ => inner.keeper.standing == Standing::Awaited,
+        });
+        let stored = if is_read { store.session(&id).await.map_err(String::from) } else { Ok(None) };
+        Found { is_writer: has_lock(), stored }
+    }
+
+    async fn flush(self) {
+        let trouble = store::get().flush(&|entry, written| self.note(entry, written)).await.err().map(String::from);
         if self.unsaved.with_untracked(|shown| *shown != trouble) {
             self.unsaved.set(trouble);
         }
     }
 
-    async fn read_awaited(self) {
-        let awaited =
-            |inner: &Inner| (inner.keeper.standing == Standing::Awaited).then(|| inner.keeper.entry.id.clone());
-        let Some(id) = self.inner.with_value(awaited) else { return };
-        let found = match self.inner.with_value(|inner| inner.outbox.find(&id)) {
-            None if storage::is_lasting() => library::read(&id).await,
-            draft => Ok(draft),
-        };
-        // The learner may have opened another one meanwhile.
-        if self.inner.with_value(awaited) != Some(id) {
+    /// Notes the result of a write.
+    fn note(self, entry: &Entry, written: &Written) {
+        if self.entry().id != entry.id {
             return;
         }
-        let found = found.and_then(|draft| draft.as_ref().map(Keeper::of_draft).transpose());
-        let was_stored = self.entry().inputs > 0;
-        if let Some(reason) = found.as_ref().err().filter(|_| was_stored) {
+        self.inner.update_value(|inner| written.apply(entry, &mut inner.keeper.entry, &mut inner.keeper.base));
+        match written {
+            Written::Stored => {}
+            Written::Outdated => self.stand_back(&entry.id),
+            Written::Copied(_) => {
+                self.inner.update_value(|inner| {
+                    inner.saving.switches += 1;
+                    inner.keeper.write_head(inner.first);
+                });
+                self.set_role(Role::Unclaimed);
+                self.store_soon();
+                let text = "Another tab has also continued this cluster. Both are kept: this one is now a copy in Your clusters.";
+                self.notice.set(Some(Notice { text: text.to_owned(), offer: None }));
+            }
+        }
+    }
+
+    /// Continues with the stored session if the page has waited for it, or if another tab has changed it.
+    fn take_found(self, Found { is_writer, stored }: Found) {
+        let stored = stored.and_then(|draft| draft.map(Keeper::of_draft).transpose());
+        let was_awaited = self.inner.with_value(|inner| inner.keeper.standing == Standing::Awaited);
+        if let Some(reason) = stored.as_ref().err().filter(|_| was_awaited && self.entry().inputs > 0) {
             let text = format!(
-                "The stored session could not be read: {reason}. It is unchanged, and this cluster starts anew."
+                "The stored session could not be read: {reason}. It is unchanged, and this cluster starts again."
             );
             self.notice.set(Some(Notice { text, offer: None }));
         }
-        self.inner.update_value(|inner| match found {
-            Ok(Some(keeper)) => inner.keeper = keeper,
-            // The write of a session with another beginning keeps both.
-            _ => inner.keeper.standing = Standing::Current,
-        });
-        self.restored.update(|count| *count += 1);
-        if self.inner.try_update_value(|inner| std::mem::take(&mut inner.waits_for_session)) == Some(true) {
+        let is_replaced =
+            self.inner.try_update_value(|inner| inner.keeper.catch_up(stored.ok().flatten())) == Some(true);
+        self.set_role(if is_writer { Role::Writer } else { Role::Watcher });
+        if was_awaited || is_replaced {
+            self.restored.update(|count| *count += 1);
+        }
+        if is_replaced && !was_awaited {
+            self.replay_taken();
+        } else if self.inner.try_update_value(|inner| std::mem::take(&mut inner.waits_for_session)) == Some(true) {
             self.start_session();
         }
+        self.release_held();
     }
 
     /// Whether the session can store an input.
@@ -194,9 +207,9 @@ impl WorldLink {
             .with_value(|inner| inner.keeper.record.has_room_for(&protocol::Logged { at: 0, input: input.clone() }))
     }
 
-    /// The sessions that are not written, as files.
-    pub fn unsaved_texts(self) -> Vec<std::sync::Arc<str>> {
-        self.inner.update_value(Inner::post);
-        self.inner.with_value(|inner| inner.outbox.drafts.iter().map(|(draft, _)| draft.text.clone()).collect())
+    /// The sessions that are not written.
+    pub fn unwritten(self) -> Vec<Draft> {
+        self.inner.with_value(Inner::post);
+        store::get().unwritten()
     }
 }

@@ -10,7 +10,7 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{
-    library::{Entry, Origin},
+    store::{Entry, Origin},
     world_link::{CheckState, WorldLink},
 };
 use crate::pages::notes::{CONTROLS, PageWithControls};

@@ -12,16 +12,17 @@ use crate::base::{
     reactive::{Effect, Memo, RwSignal, each, live_flag, live_text, live_view, on},
     route::{FOREIGN, FRAME},
     router::Router,
-    theme::ThemeButton,
 };
 use crate::link::{
     catalog::{Catalog, Loaded},
+    opening::{ACCEPT, Chosen},
     session::LINK_BYTES,
+    theme::ThemeButton,
 };
 use crate::pages::header::Doors;
-use crate::views::share::{CopyField, chosen_text, snippet};
+use crate::views::share::{CopyField, snippet};
 use leptos::prelude::*;
-use lesson::{Glossary, Lab, MAX_FILE_BYTES, ParseError};
+use lesson::{Glossary, Lab, ParseError};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Event, Window};
@@ -31,6 +32,8 @@ const PAUSE: i32 = 700;
 const PREVIEW: &str = "preview";
 /// The most mistakes in the list; the editor marks all.
 const LISTED: usize = 20;
+/// The most other drafts that are offered at a time.
+const OTHERS: usize = 3;
 
 type Parsed = Memo<Result<Lab, ParseError>>;
 
@@ -114,13 +117,40 @@ fn Origin(draft: Draft) -> impl IntoView {
         .into_any(),
     }
     };
+    let imported = move || Some(draft.imported.get()).filter(|words| !words.is_empty());
     let refusal = move || Some(draft.refusal.get()).filter(|words| !words.is_empty());
     view! {
         <section aria-label="About this text" aria-live="polite">
             {live_view(move || refusal().map(|words| view! { <p class="banner failed">{words}</p> }))}
+            {live_view(move || imported().map(|words| view! { <p class="banner">{words}</p> }))}
             {live_view(banner)}
+            {live_view(move || each(draft.others.get().into_iter().take(OTHERS).map(|text| other_draft(draft, text))))}
         </section>
     }
+}
+
+/// Offers a draft from another tab or an import.
+fn other_draft(draft: Draft, text: String) -> AnyView {
+    let title = source::read(&text).map_or(String::new(), |lab| format!("“{}”, ", lab.title));
+    let words = format!("You have another draft ({title}{} characters). Both are kept.", text.chars().count());
+    let (text, is_asking) = (StoredValue::new(text), RwSignal::new(false));
+    let with_text = move |act: fn(Draft, &str)| {
+        act(draft, &text.get_value());
+        dom::after(0, || go_to(1));
+    };
+    let delete = move |_| if is_asking.get_untracked() { with_text(Draft::delete) } else { is_asking.set(true) };
+    view! {
+        <div class="banner">
+            <p>{words}</p>
+            <div class="actions">
+                <button type="button" class="button small" on:click=on(move |_| with_text(Draft::turn_to))>"Open the other draft"</button>
+                <button type="button" class="button small" on:click=on(delete)>
+                    {live_text(move || if is_asking.get() { "Yes, delete it" } else { "Delete the other draft" })}
+                </button>
+            </div>
+        </div>
+    }
+    .into_any()
 }
 
 /// The name under which a lab is downloaded.
@@ -138,13 +168,18 @@ fn Tools(draft: Draft, lab: Parsed, proof: RwSignal<Option<Proof>>, is_sharing: 
     let prove =
         move |_| if untrack(is_proving) { proof.set(None) } else { with_lab(&|lab| proof::start(router, lab, proof)) };
     let open = move |event: Event| {
-        let text = chosen_text(&event, 1 << 20);
+        let chosen = Chosen::of(&event);
         spawn_local(async move {
-            let text = text.await.and_then(|text| match text {
-                text if text.len() > MAX_FILE_BYTES => Err(format!("it is larger than {} KiB", MAX_FILE_BYTES >> 10)),
-                text if text.contains('\0') => Err("it is not text in UTF-8".to_owned()),
-                text => Ok(text),
-            });
+            let text = match chosen.await {
+                Ok(chosen) if !chosen.may_be_lab() => match chosen.import().await {
+                    Ok(said) => {
+                        draft.refusal.set(String::new());
+                        return draft.imported.set(said);
+                    }
+                    Err(reason) => Err(reason),
+                },
+                chosen => chosen.and_then(|chosen| chosen.lab()),
+            };
             draft.open("a file", text.map_err(|reason| format!("The file was not opened: {reason}")));
         });
     };
@@ -153,7 +188,7 @@ fn Tools(draft: Draft, lab: Parsed, proof: RwSignal<Option<Proof>>, is_sharing: 
         <div class="pane-bar">
             <h1 id="write-title">"Write a lab"</h1>
             <label class="button small file-button">
-                "Open" <input type="file" accept=".md,text/markdown,text/plain" class="visually-hidden" on:change=on(open) />
+                "Open" <input type="file" accept=ACCEPT class="visually-hidden" on:change=on(open) />
             </label>
             <button type="button" class="button small" on:click=on(move |_| paint::download(&file_name(lab), &draft.text.get_untracked()))>
                 "Download"

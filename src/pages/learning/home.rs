@@ -5,7 +5,7 @@ use super::{
     steps::{Way, outlines},
 };
 use crate::base::{dom, paint::el};
-use crate::link::progress::record::{Record, today};
+use crate::link::store::kinds::learning::{Record, today};
 
 pub(super) async fn build(page: &Page) -> Option<()> {
     let place = dom::query(&page.body, ".resume-place").filter(|_| super::has_begun(page.progress))?;

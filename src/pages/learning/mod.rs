@@ -10,8 +10,11 @@ mod review;
 mod steps;
 mod tracks;
 
-use crate::base::{dom, paint::el, parts, route::Route, router::Router, storage};
-use crate::link::progress::{Progress, record};
+use crate::base::{dom, paint::el, parts, route::Route, router::Router};
+use crate::link::{
+    progress::Progress,
+    store::{self, Kind},
+};
 use leptos::prelude::*;
 use wasm_bindgen_futures::spawn_local;
 use wasm_split_helpers::{SplitLoaderError, wasm_split};
@@ -46,7 +49,7 @@ pub fn add_to(body: &Element) {
 
 /// Whether the learner has opened a note or a lab before.
 fn has_begun(progress: Progress) -> bool {
-    storage::read(record::KEY).is_some() || progress.labs.with_untracked(|labs| !labs.is_empty())
+    !store::read(Kind::Learning).is_empty() || progress.labs.with_untracked(|labs| !labs.is_empty())
 }
 
 #[wasm_split(learning, fallible)]

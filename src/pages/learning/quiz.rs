@@ -6,7 +6,7 @@ use crate::base::{
     dom::{self, all},
     paint::el,
 };
-use crate::link::progress::record::{Record, today};
+use crate::link::store::kinds::learning::{Record, today};
 use std::cell::Cell;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlInputElement};

@@ -2,7 +2,7 @@
 
 use super::{Page, add, count, quiz};
 use crate::base::{dom, fetch, paint::el};
-use crate::link::progress::record::{Record, today};
+use crate::link::store::kinds::learning::{Record, today};
 
 /// The most questions at a time, so that a long break does not end in a wall of them.
 const QUESTIONS_MAX: usize = 10;

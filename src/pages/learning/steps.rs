@@ -2,7 +2,7 @@
 
 use super::{Page, add};
 use crate::base::{dom, fetch, paint::el, route::Route};
-use crate::link::progress::{Trail, record::Record};
+use crate::link::{progress::Trail, store::kinds::learning::Record};
 use lesson::track::{Outline, Step, read_outlines};
 use web_sys::{Element, Event};
 

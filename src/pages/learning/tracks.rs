@@ -5,7 +5,7 @@ use super::{
     steps::{Way, outlines},
 };
 use crate::base::dom::{self, all};
-use crate::link::progress::record::Record;
+use crate::link::store::kinds::learning::Record;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event};
 

@@ -4,17 +4,17 @@
 use crate::base::{
     dom, paint,
     reactive::{Effect, RwSignal, live_text, on},
-    storage,
 };
-use crate::link::progress::{BYTES_MAX, Progress};
+use crate::link::{
+    opening::{ACCEPT, Chosen},
+    progress::Progress,
+    store::{self, Kind},
+    world_link::WorldLink,
+};
 use crate::pages::notes::all;
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::JsFuture;
-use web_sys::{Element, Event, HtmlInputElement, HtmlSelectElement};
-
-/// The storage key of the selected filters, one per line.
-const KEY: &str = "kubarium.labs";
+use web_sys::{Element, Event, HtmlSelectElement};
 
 /// Brings the list to life, and adds what comes below it.
 #[component]
@@ -28,12 +28,14 @@ pub fn List() -> impl IntoView {
     });
     dom::on_next_frame(move |_| {
         let Some(group) = page().and_then(|page| dom::query(&page, ".filters")) else { return };
-        let (choices, kept) = (choices(&group), storage::read(KEY).unwrap_or_default());
+        let (choices, kept) = (choices(&group), store::read(Kind::Filters));
         for (choice, value) in choices.iter().zip(kept.lines()) {
             choice.set_value(value);
         }
         dom::listen(&group, "change", move |_: Event| {
-            storage::write(KEY, &choices.iter().map(HtmlSelectElement::value).collect::<Vec<_>>().join("\n"));
+            store::change(Kind::Filters, |_| {
+                choices.iter().map(HtmlSelectElement::value).collect::<Vec<_>>().join("\n")
+            });
             redraw();
         });
         redraw();
@@ -115,18 +117,14 @@ fn mark(lab: &Element, progress: Progress) -> Option<()> {
 fn Taken() -> impl IntoView {
     let progress: Progress = expect_context();
     let said = RwSignal::new(String::new());
+    let world: WorldLink = expect_context();
     let import = move |event: Event| {
-        let Some(input) = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok()) else { return };
-        let Some(file) = input.files().and_then(|files| files.get(0)) else { return };
-        // Allows the same file to be selected again.
-        input.set_value("");
-        if file.size() > BYTES_MAX as f64 {
-            return said.set(format!("This file was not imported: it is larger than {} kB.", BYTES_MAX >> 10));
-        }
+        let chosen = Chosen::of(&event);
         wasm_bindgen_futures::spawn_local(async move {
-            let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string()).unwrap_or_default();
-            said.set(match progress.import(&text) {
-                Ok(count) => format!("Labs imported: {count}."),
+            said.set(match async { chosen.await?.open(world).await }.await {
+                Ok(said) => {
+                    said.unwrap_or_else(|| "The file has a session, which is now your open cluster.".to_owned())
+                }
                 Err(reason) => format!("This file was not imported: {reason}."),
             });
         });
@@ -152,7 +150,7 @@ fn Taken() -> impl IntoView {
                     "Export"
                 </button>
                 <label class="button file-button">
-                    "Import" <input type="file" accept=".txt,text/plain" class="visually-hidden" on:change=on(import) />
+                    "Import" <input type="file" accept=ACCEPT class="visually-hidden" on:change=on(import) />
                 </label>
             </div>
             <p role="status">{live_text(move || said.get())}</p>

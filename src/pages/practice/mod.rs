@@ -20,8 +20,8 @@ use crate::base::{
 use crate::link::{
     catalog::Catalog,
     embed::{self, Event},
-    library::{Entry, Origin},
     progress::Progress,
+    store::{Entry, Origin},
     world_link::{CheckState, Phase, WorldLink},
 };
 use crate::pages::notes::{
@@ -191,7 +191,6 @@ pub fn LabControls() -> impl IntoView {
             <div role="alert">{live_view(question)}</div>
             <div class="actions">
                 {with_active("Check", |world| world.check(attribute("data-check"), true))}
-                {with_active("Undo", WorldLink::undo)}
                 <button
                     type="button"
                     class="button"

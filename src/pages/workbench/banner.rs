@@ -6,7 +6,7 @@ use crate::base::{
 };
 use crate::link::world_link::{Notice, Offer, Phase, Stage, WorldLink};
 use crate::pages::practice::AwayFromLab;
-use crate::views::share::FILE;
+use crate::views::{console::type_on, share::FILE};
 use leptos::prelude::*;
 
 #[component]
@@ -38,8 +38,22 @@ pub fn Banner() -> impl IntoView {
             _ => None,
         })}
         {live_view(move || {
+            let take_over = move |_| {
+                world.take_over();
+                type_on();
+            };
+            world.is_elsewhere.get().then(|| view! {
+                <section class="banner" role="status" aria-label="Open in another tab">
+                    <p>"This cluster is open in another tab, so what you see here may be outdated. When you type a command, this tab catches up and takes over."</p>
+                    <div class="actions">
+                        <button type="button" class="button" on:click=on(take_over)>"Take over"</button>
+                    </div>
+                </section>
+            })
+        })}
+        {live_view(move || {
             let reason = world.unsaved.get()?;
-            let download = move |_| world.unsaved_texts().iter().for_each(|text| paint::download(FILE, text));
+            let download = move |_| world.unwritten().iter().for_each(|draft| paint::download(FILE, &draft.to_text()));
             Some(view! {
                 <section class="banner failed" role="alert" aria-label="Your work is not stored">
                     <p>{format!("The browser cannot store this session: {reason}. You may lose it when you close this tab.")}</p>
@@ -71,13 +85,14 @@ pub fn Banner() -> impl IntoView {
 
 /// The buttons for the session that a notice offers.
 fn offered(world: WorldLink, offer: Offer) -> AnyView {
-    let download = |words: &'static str, text: std::sync::Arc<str>| {
-        view! { <button type="button" class="button" on:click=on(move |_| paint::download(FILE, &text))>{words}</button> }
+    let download = |words: &'static str, text: Box<dyn Fn() -> String>| {
+        view! { <button type="button" class="button" on:click=on(move |_| paint::download(FILE, &text()))>{words}</button> }
     };
     match (offer, world.aside()) {
-        (Offer::File(text), _) => download("Download it", text).into_any(),
+        (Offer::File(text), _) => download("Download it", Box::new(move || text.to_string())).into_any(),
         (Offer::Aside, Some(aside)) => {
-            let file = download("Download the old session", aside.text.clone());
+            let old = aside.clone();
+            let file = download("Download the old session", Box::new(move || old.to_text()));
             let bring_back = move |_| {
                 if let Err(reason) = world.open_stored(aside.clone()) {
                     world

@@ -1,12 +1,13 @@
 //! The file in the editor, and the changes that are not saved yet.
 
+use super::edits::Edits;
 use super::hub::Hub;
 use super::scripts::{self, Editor};
 use super::{size, split, suggestion};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
-    reactive::{Memo, RwSignal, live_flag, live_text, on},
+    reactive::{Effect, Memo, RwSignal, each, live_flag, live_text, live_view, on},
 };
 use js_sys::{Array, Uint8Array};
 use leptos::prelude::*;
@@ -36,8 +37,7 @@ pub struct Document {
 pub struct Documents {
     hub: Hub,
     pub open: RwSignal<Option<Document>>,
-    /// The texts that are not saved, by path.
-    drafts: RwSignal<Vec<(String, String)>>,
+    edits: Edits,
     /// What went wrong last with the open file.
     trouble: RwSignal<String>,
     editor: StoredValue<Option<Editor>, LocalStorage>,
@@ -45,17 +45,19 @@ pub struct Documents {
 
 impl Documents {
     pub fn new(hub: Hub) -> Self {
-        let (open, drafts, trouble) = (RwSignal::default(), RwSignal::default(), RwSignal::default());
-        Self { hub, open, drafts, trouble, editor: StoredValue::new_local(None) }
+        let (open, edits, trouble) = (RwSignal::default(), Edits::new(hub.world), RwSignal::default());
+        Effect::new(move |_| {
+            hub.world.phase.track();
+            if edits.follow_session() {
+                open.set(None);
+            }
+        });
+        Self { hub, open, edits, trouble, editor: StoredValue::new_local(None) }
     }
 
     /// Whether a file has changes that are not saved. Reactive.
     pub fn is_edited(self, path: &str) -> bool {
-        self.drafts.with(|drafts| drafts.iter().any(|(of, _)| of == path))
-    }
-
-    fn draft(self, path: &str) -> Option<String> {
-        self.drafts.with_untracked(|drafts| drafts.iter().find(|(of, _)| of == path).map(|(_, text)| text.clone()))
+        self.edits.paths().iter().any(|edited| edited == path)
     }
 
     fn path(self) -> Option<String> {
@@ -102,8 +104,8 @@ impl Documents {
     pub fn suggest(self, path: String, example: &'static str) {
         spawn_local(async move {
             let Some(document) = self.prepare(path).await.filter(|_| self.path().is_none()) else { return };
-            if document.entry.is_none() && self.draft(&document.path).is_none() {
-                self.drafts.update(|drafts| drafts.push((document.path.clone(), example.to_owned())));
+            if document.entry.is_none() {
+                self.edits.propose(document.path.clone(), example.to_owned());
             }
             self.present(document);
         });
@@ -116,7 +118,7 @@ impl Documents {
     }
 
     fn present(self, document: Document) {
-        let text = self.draft(&document.path).or(document.text.clone().ok()).unwrap_or_default();
+        let text = self.edits.text(&document.path).or(document.text.clone().ok()).unwrap_or_default();
         let is_checked = self.hub.world.has_kubernetes() && suggestion::is_manifest(&document.path);
         let path = document.path.clone();
         self.open.set(Some(document));
@@ -136,7 +138,7 @@ impl Documents {
         let Some(old) = self.open.get_untracked().filter(|open| open.path == path) else { return };
         if new.text == old.text {
             self.open.set(Some(new));
-        } else if self.draft(&path).is_some() {
+        } else if self.edits.text(&path).is_some() {
             self.trouble.set("The file has changed on the machine. If you save, you replace it.".to_owned());
             self.open.set(Some(new));
         } else if new.entry.is_none() {
@@ -179,10 +181,32 @@ impl Documents {
         let text = editor.text();
         let is_saved =
             self.open.with_untracked(|open| open.as_ref().is_some_and(|open| open.text.as_ref() == Ok(&text)));
-        self.drafts.update(|drafts| {
-            drafts.retain(|(of, _)| *of != path);
-            drafts.extend((!is_saved).then_some((path, text)));
-        });
+        if !self.edits.set(&path, (!is_saved).then_some(&text)) {
+            self.trouble.set("The browser cannot store these changes. Save them before you close the page.".to_owned());
+        }
+    }
+
+    /// Gives up the changes to the open file.
+    fn discard(self) {
+        let Some(document) = self.open.get_untracked() else { return };
+        self.edits.set(&document.path, None);
+        self.trouble.set(String::new());
+        self.present(document);
+        self.show_other_changes();
+        self.editor.with_value(|editor| editor.iter().for_each(Editor::focus));
+    }
+
+    /// Once this tab is done with its changes to the open file, shows those that another tab has stored.
+    fn show_other_changes(self) {
+        let Some(document) = self.open.get_untracked().filter(|open| self.edits.text(&open.path).is_none()) else {
+            return;
+        };
+        self.edits.read();
+        if self.edits.text(&document.path).is_some() {
+            self.trouble
+                .set("Another tab has also changed this file. This is its text: save or discard it.".to_owned());
+            self.present(document);
+        }
     }
 
     /// Saves the open file, and then applies it in the console of this layout, if there is one.
@@ -196,21 +220,38 @@ impl Documents {
                 self.hub.world.run(command);
             }
             self.trouble.set(saved.err().map_or(String::new(), |why| format!("The file is not saved: {why}.")));
+            self.show_other_changes();
         });
     }
 
     async fn write(self, Document { path, entry, is_from_windows, .. }: Document) -> Result<(), String> {
-        let Some(text) = self.draft(&path).or(entry.is_none().then(String::new)) else { return Ok(()) };
+        let Some(text) = self.edits.text(&path).or(entry.is_none().then(String::new)) else { return Ok(()) };
         let content = if is_from_windows { text.replace('\n', "\r\n") } else { text.clone() };
         let gzip = scripts::bytes(scripts::transfer().await?.pack_bytes(&Uint8Array::from(content.as_bytes()))).await?;
         let files = vec![ParcelFile { path: path.clone(), size: content.len() as u32, is_executable: false }];
         self.hub.store(Input::Files(Parcel { files, gzip })).await?;
         // You may have typed more, or opened another file.
-        self.drafts.update(|drafts| drafts.retain(|draft| (&draft.0, &draft.1) != (&path, &text)));
+        if self.edits.text(&path).as_ref() == Some(&text) {
+            self.edits.set(&path, None);
+        }
         self.open.update(|open| {
             open.iter_mut().filter(|open| open.path == path).for_each(|open| open.text = Ok(text.clone()))
         });
         Ok(())
+    }
+
+    /// The closed files with changes. A new one is nowhere else.
+    pub fn unsaved(self) -> AnyView {
+        let paths = Memo::new(move |_| {
+            self.open.track();
+            Vec::from_iter(self.edits.paths().into_iter().filter(|path| self.path().as_ref() != Some(path)))
+        });
+        let item = move |path: String| {
+            let words = path.clone();
+            view! { <li><button type="button" class="button small" on:click=on(move |_| self.show(path.clone()))>{words}</button></li> }
+        };
+        let list = move |paths: Vec<String>| view! { <h3>"Not saved"</h3><ul class="addresses">{each(paths.into_iter().map(item))}</ul> };
+        live_view(move || Some(paths.get()).filter(|paths| !paths.is_empty()).map(list)).into_any()
     }
 
     pub fn view(self) -> AnyView {
@@ -228,6 +269,13 @@ impl Documents {
             false => "not saved".to_owned(),
         };
         let can_apply = move || is_text() && self.hub.world.has_kubernetes() && suggestion::is_manifest(&path.get());
+        let is_asking = RwSignal::new(false);
+        let discard = move |_| {
+            is_asking.update(|is_asking| *is_asking ^= true);
+            if !is_asking.get_untracked() {
+                self.discard();
+            }
+        };
         let close = move |_| {
             self.open.set(None);
             dom::on_next_frame(|_| dom::focus("new-file"));
@@ -243,6 +291,9 @@ impl Documents {
                     <h3 class="document-name"><code>{live_text(move || path.get())}</code>" "<span class="meaning">{live_text(state)}</span></h3>
                     <button type="button" class="button small" title="Ctrl-S" hidden=live_flag(move || !is_text()) aria-disabled=live_text(move || is_saved().to_string()) on:click=on(move |_| self.save(None))>"Save"</button>
                     <button type="button" class="button small primary" title="Saves the file and runs kubectl apply" hidden=live_flag(move || !can_apply()) on:click=on(move |_| self.save(Some(layout)))>"Apply"</button>
+                    <button type="button" class="button small" title="Gives up the changes that are not saved" hidden=live_flag(move || !self.is_edited(&path.get())) on:click=on(discard) on:blur=on(move |_| is_asking.set(false))>
+                        {live_text(move || if is_asking.get() { "Yes, discard" } else { "Discard" })}
+                    </button>
                     <button type="button" class="button small" title="Downloads the file as it is saved" disabled=live_flag(is_new) on:click=on(move |_| self.hub.download(path.get_untracked(), false))>"Download"</button>
                     <button type="button" class="icon-button" aria-label="Close the file" on:click=on(close)>"✕"</button>
                 </div>

@@ -176,6 +176,9 @@ impl Hub {
     /// # Errors
     /// Why nothing has changed, as the end of a sentence.
     pub async fn store(self, input: Input) -> Result<(), String> {
+        if self.world.is_elsewhere.get_untracked() {
+            self.world.taken_over().await;
+        }
         if !self.world.has_room_for(&input) {
             return Err(format!("the session would be larger than {} MiB", SESSION_LIMITS.bytes >> 20));
         }

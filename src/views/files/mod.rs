@@ -1,6 +1,7 @@
 //! Files in and out: the tab "Files" with its editor, what you drop on the page, and downloads from the Internet.
 
 mod document;
+mod edits;
 mod hub;
 mod intake;
 mod internet;
@@ -86,6 +87,7 @@ pub fn Files(shown: Signal<bool>) -> impl IntoView {
                 {live_view(move || is_naming.get().then(|| name_form(documents, is_naming)))}
                 <div class="files-list">
                     {tree.view(documents)}
+                    {documents.unsaved()}
                     {internet::addresses(hub)}
                 </div>
             </div>

@@ -7,11 +7,13 @@ use crate::base::{
     parts::{Dialog, Parts, opened_dialog},
     reactive::{RwSignal, live_text, on},
     router::Router,
-    storage,
 };
-use crate::link::{session, world_link::WorldLink};
+use crate::link::{
+    opening::{ACCEPT, Chosen},
+    session, store,
+    world_link::WorldLink,
+};
 use leptos::prelude::*;
-use protocol::SESSION_LIMITS;
 use snippet::SessionSnippet;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
@@ -78,22 +80,6 @@ pub fn CopyField(text: String, what: &'static str, label: &'static str, said: Rw
     }
 }
 
-/// The text of the file that was chosen in an input, if it has at most `limit` bytes.
-pub fn chosen_text(event: &Event, limit: usize) -> impl Future<Output = Result<String, String>> + use<> {
-    let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
-    let file = input.as_ref().and_then(|input| input.files()?.get(0));
-    // Allows the same file to be selected again.
-    input.iter().for_each(|input| input.set_value(""));
-    async move {
-        let file = file.ok_or("no file was chosen")?;
-        if file.size() > limit as f64 {
-            return Err(format!("the file is larger than {} MiB", limit >> 20));
-        }
-        let text = JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string());
-        text.ok_or_else(|| "the browser cannot read the file".to_owned())
-    }
-}
-
 /// The dialog, which opens when it is created.
 #[component]
 pub fn Share() -> impl IntoView {
@@ -113,15 +99,16 @@ pub fn Share() -> impl IntoView {
         Err(reason) => said.set(format!("The session could not be opened: {reason}.")),
     };
     let choose = move |event: Event| {
-        let text = chosen_text(&event, SESSION_LIMITS.bytes / 2 * 3);
+        let chosen = Chosen::of(&event);
         spawn_local(async move {
-            opened(text.await.and_then(|text| session::from_text(&text)).map(|session| world.open_session(session)));
+            match async { chosen.await?.open(world).await }.await {
+                Ok(None) => close(),
+                Ok(Some(words)) => said.set(words),
+                Err(reason) => said.set(format!("The file could not be opened: {reason}.")),
+            }
         });
     };
-    let keep = move || match session::to_text(&world.session()) {
-        Ok(text) => paint::download(FILE, &text),
-        Err(reason) => said.set(format!("The session could not be saved: {reason}.")),
-    };
+    let keep = move || paint::download(FILE, &session::to_text(&world.session()));
     let snippet = link.clone().ok().map(|link| view! { <SessionSnippet link said /> });
     let link = match link {
         Ok(text) => view! { <CopyField text what="link" label="Link to this session" said /> }.into_any(),
@@ -131,7 +118,7 @@ pub fn Share() -> impl IntoView {
         }
     };
     let put_aside = world.aside().map(|aside| {
-        let text = aside.text.clone();
+        let old = aside.clone();
         let words = match aside.entry.inputs {
             1 => "It holds one input.".to_owned(),
             count => format!("It holds {count} inputs."),
@@ -144,7 +131,7 @@ pub fn Share() -> impl IntoView {
                 <button
                     type="button"
                     class="button"
-                    on:click=on(move |_| paint::download(FILE, &text))
+                    on:click=on(move |_| paint::download(FILE, &old.to_text()))
                 >
                     "Download it"
                 </button>
@@ -166,14 +153,14 @@ pub fn Share() -> impl IntoView {
             <div class="actions">
                 <button type="button" class="button" on:click=on(move |_| keep())>"Download it as a file"</button>
                 <label class="button file-button">
-                    "Open a file" <input type="file" accept=".txt,text/plain" class="visually-hidden" on:change=on(choose) />
+                    "Open a file" <input type="file" accept=ACCEPT class="visually-hidden" on:change=on(choose) />
                 </label>
             </div>
             {snippet}
             {put_aside}
             <p role="status">{live_text(move || said.get())}</p>
             <div class="actions">
-                {storage::is_lasting().then(|| view! {
+                {store::is_lasting().then(|| view! {
                     <button type="button" class="button" on:click=on(move |_| parts.dialog.set(Some(Dialog::Clusters)))>"Your clusters"</button>
                 })}
                 <button type="button" class="button" on:click=on(move |_| close())>"Close"</button>

@@ -5,8 +5,8 @@ use super::{read, short_path, sources};
 /// The folders of `src/` and their modules, from the bottom to the top. A module uses only those before it, so there
 /// is no cycle on a floor either.
 const FLOORS: [(&str, &str); 4] = [
-    ("base", "reactive dom paint fetch storage route router theme component layout screen_output parts"),
-    ("link", "session library progress catalog world_link embed"),
+    ("base", "reactive dom paint fetch route router component layout screen_output parts"),
+    ("link", "session store theme progress catalog world_link opening embed"),
     ("views", "console diagram objects etcd_view files story panel timeline breakage new_cluster share"),
     ("pages", "learning notes header practice shelf author workbench linker app"),
 ];

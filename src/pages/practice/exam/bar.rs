@@ -76,7 +76,10 @@ fn Running() -> impl IntoView {
     keep_to_the_console(desk);
     Effect::new(move |_| {
         let time = desk.now.get();
-        if untrack(|| desk.last(|exam| time.saturating_sub(exam.booked_at) >= BOOKING)) == Some(true) {
+        // Two tabs that write at the same moment could undo a click.
+        if !desk.world.is_elsewhere.get_untracked()
+            && untrack(|| desk.last(|exam| time.saturating_sub(exam.booked_at) >= BOOKING)) == Some(true)
+        {
             desk.change(|exam| exam.book(time));
         }
     });

@@ -1,20 +1,16 @@
 //! The state that the views of the exam share: the stored exams, the pool of tasks and the time.
 
 use super::now;
-use super::record::{self, Exam};
-use crate::base::{dom, fetch, reactive::RwSignal, router::Router, storage};
+use crate::base::{dom, fetch, reactive::RwSignal, router::Router};
+use crate::link::store::kinds::exams::{self, Exam};
 use crate::link::{
     catalog::Loaded,
-    library::{Entry, Origin},
+    store::{self, Entry, Kind, Origin},
     world_link::WorldLink,
 };
 use leptos::prelude::{Owner, expect_context};
 use lesson::exam::Pool;
 use std::{cell::Cell, sync::Arc};
-
-const KEY: &str = "kubarium.exams";
-/// The number of exams that are kept.
-const KEPT: usize = 20;
 
 thread_local! {
     static DESK: Cell<Option<Desk>> = const { Cell::new(None) };
@@ -30,12 +26,20 @@ pub struct Desk {
     /// The time, which is updated every second while an exam is running.
     pub now: RwSignal<u64>,
     pub is_scoring: RwSignal<bool>,
+    /// Whether this tab waits for another one to score.
+    pub is_waiting: RwSignal<bool>,
     pub router: Router,
     pub world: WorldLink,
 }
 
-fn stored() -> Option<Vec<Exam>> {
-    record::from_text(&storage::read(KEY)?)
+fn stored() -> Vec<Exam> {
+    let mut all = exams::from_text(&store::read(Kind::Exams)).unwrap_or_default();
+    // An import can bring a second unfinished exam, which gets its turn after the first.
+    if let Some(at) = all.iter().rposition(Exam::is_unfinished) {
+        let exam = all.remove(at);
+        all.push(exam);
+    }
+    all
 }
 
 impl Desk {
@@ -48,18 +52,17 @@ impl Desk {
         // The signals outlive that view.
         let owner = Owner::default();
         let desk = owner.with(|| Self {
-            exams: RwSignal::new(stored().unwrap_or_default()),
+            exams: RwSignal::new(stored()),
             pool: RwSignal::new(Loaded::Loading),
             now: RwSignal::new(now()),
             is_scoring: RwSignal::new(false),
+            is_waiting: RwSignal::new(false),
             router,
             world,
         });
         std::mem::forget(owner);
         DESK.set(Some(desk));
-        if let Some(window) = dom::window() {
-            dom::listen(&window, "storage", move |_: web_sys::Event| desk.read_again());
-        }
+        store::watch(move || desk.read_again());
         desk.tick();
         desk
     }
@@ -93,9 +96,10 @@ impl Desk {
     }
 
     /// Takes over what another tab has stored.
-    fn read_again(self) {
-        if let Some(exams) = stored().filter(|stored| self.exams.with_untracked(|exams| exams != stored)) {
-            self.exams.set(exams);
+    pub fn read_again(self) {
+        let stored = stored();
+        if self.exams.with_untracked(|exams| *exams != stored) {
+            self.exams.set(stored);
         }
     }
 
@@ -106,28 +110,30 @@ impl Desk {
 
     /// Changes the last exam, and stores it.
     pub fn change(self, change: impl FnOnce(&mut Exam)) {
-        self.exams.update(|exams| {
-            if let Some(exam) = exams.last_mut() {
-                change(exam);
-            }
-            storage::write(KEY, &record::to_text(exams));
-        });
+        let mut all = stored();
+        if let Some(exam) = all.last_mut() {
+            change(exam);
+            store::change(Kind::Exams, |_| exams::to_text(&all));
+        }
+        self.exams.set(all);
     }
 
     /// Adds an exam unless one is running. Returns whether the browser has stored it.
     pub fn add(self, exam: Exam) -> bool {
-        let mut exams = self.exams.get_untracked();
+        let (before, mut exams) = (store::read(Kind::Exams), stored());
         // A second click or another tab has already started one.
         if exams.last().is_some_and(|last| !last.is_over) {
             return true;
         }
         exams.push(exam);
-        exams.drain(..exams.len().saturating_sub(KEPT));
+        exams.drain(..exams.len().saturating_sub(exams::KEPT));
         self.now.set(now());
-        storage::write(KEY, &record::to_text(&exams)) && {
-            self.exams.set(exams);
-            true
+        let is_stored = store::change(Kind::Exams, |_| exams::to_text(&exams));
+        if !is_stored {
+            store::change(Kind::Exams, |_| before);
         }
+        self.read_again();
+        is_stored
     }
 
     /// Whether the cluster of this session is open. Reactive.

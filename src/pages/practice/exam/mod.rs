@@ -1,22 +1,20 @@
 //! The mock exam: tasks from the pool against the clock, each in its own cluster, and a score from their final state.
 //!
-//! [`record`] is what the browser stores, and [`desk`] shares it between the views. All of this is in the part `views`.
+//! [`desk`] shares the stored exams between the views. All of this is in the part `views`.
 
 mod bar;
 mod desk;
 pub mod of_labs;
 mod page;
-mod record;
 mod result;
 mod scoring;
 mod start;
 
+pub use crate::link::store::kinds::exams::SESSIONS;
 pub use bar::Bar;
 pub use page::Page;
 pub use start::EarlierExam;
 
-/// The beginning of the names of the tasks' sessions.
-pub const SESSIONS: &str = "exam/";
 /// The score that passes the CKA and the CKAD, in percent.
 const PASS: u32 = 66;
 

@@ -1,7 +1,6 @@
 //! `/exam`: the rules before the first exam, the open task during an exam, and the result after it.
 
 use super::desk::Desk;
-use super::record::Exam;
 use super::{PASS, now, result::Results, scoring::Scoring, start::Start};
 use crate::base::{
     dom,
@@ -9,6 +8,7 @@ use crate::base::{
     reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view, on},
 };
 use crate::link::catalog::Loaded;
+use crate::link::store::kinds::exams::Exam;
 use crate::views::console::type_on_after_click;
 use leptos::prelude::*;
 use lesson::exam::Pool;

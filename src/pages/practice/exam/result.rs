@@ -1,7 +1,6 @@
 //! The result of an exam: the score by domain, each task with its goals and its solution, and earlier results.
 
 use super::desk::Desk;
-use super::record::{Exam, score};
 use super::{PASS, scoring::judge, start::Start};
 use crate::base::{
     dom,
@@ -10,6 +9,7 @@ use crate::base::{
     route::Route,
 };
 use crate::link::catalog::Catalog;
+use crate::link::store::kinds::exams::{Exam, score};
 use crate::pages::notes::Body;
 use leptos::prelude::*;
 use lesson::exam::{DOMAINS, Pool, Task};

@@ -1,13 +1,13 @@
 //! Starts an exam.
 
 use super::desk::Desk;
-use super::record::{Exam, Sheet};
 use super::{now, of_labs};
 use crate::base::{
     dom::random_seed,
     reactive::{RwSignal, each, live_text, live_view, on},
     route::Route,
 };
+use crate::link::store::kinds::exams::{Exam, Sheet};
 use leptos::prelude::*;
 use lesson::exam::{Drawn, Pool, draw};
 use std::sync::Arc;

@@ -9,7 +9,7 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{
-    library::{Entry, Origin},
+    store::{Entry, Origin},
     world_link::{Phase, WorldLink},
 };
 use crate::pages::notes::Body;
@@ -141,7 +141,6 @@ fn controls(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSigna
             <p role="status" class=live_text(move || status(watch).0)>{live_text(move || status(watch).1)}</p>
             <div class="actions">
                 {button("Check", "button primary", Watch::check)}
-                {button("Undo", "button", |watch| watch.world.undo())}
                 <button
                     type="button"
                     class=live_text(move || if is_active.get() { "button" } else { "button primary" })

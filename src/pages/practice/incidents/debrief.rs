@@ -7,7 +7,7 @@ use crate::base::{
     route::Route,
     router::Router,
 };
-use crate::link::{catalog::Catalog, library::Origin};
+use crate::link::{catalog::Catalog, store::Origin};
 use crate::pages::notes::Body;
 use leptos::prelude::*;
 use lesson::html::escape;

@@ -12,25 +12,25 @@ use crate::base::{
     layout::Layout,
     reactive::{Effect, RwSignal, live_view, on},
     router::Router,
-    storage,
 };
-use crate::link::catalog::Loaded;
+use crate::link::{
+    catalog::Loaded,
+    store::{self, Kind},
+};
 use leptos::prelude::*;
 use lesson::incident::{Stock, Ticket};
 use std::sync::Arc;
 
-/// The tickets of the incidents that you have resolved, one on each line.
-pub const KEY: &str = "kubarium.incidents";
 /// The name of each level, and its number of faults.
 const LEVELS: [(&str, &str); 3] = [("Easy", "One fault"), ("Medium", "Two faults"), ("Hard", "Three faults")];
 
 fn resolved() -> Vec<Ticket> {
-    storage::read(KEY).unwrap_or_default().lines().filter_map(Ticket::parse).collect()
+    store::read(Kind::Incidents).lines().filter_map(Ticket::parse).collect()
 }
 
 fn note_resolved(ticket: Ticket) {
     if !resolved().contains(&ticket) {
-        storage::write(KEY, &format!("{}{ticket}\n", storage::read(KEY).unwrap_or_default()));
+        store::change(Kind::Incidents, |earlier| format!("{earlier}{ticket}\n"));
     }
 }
 

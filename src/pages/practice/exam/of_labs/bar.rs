@@ -8,7 +8,10 @@ use crate::base::{
     router::Router,
 };
 use crate::link::{catalog::Catalog, world_link::WorldLink};
-use crate::pages::practice::{attribute, exam::clock};
+use crate::pages::practice::{
+    attribute,
+    exam::{clock, now},
+};
 use leptos::prelude::*;
 use web_sys::Element;
 
@@ -23,21 +26,21 @@ pub struct Sitting {
 impl Sitting {
     /// The sitting at a lab, if an exam is running and includes it.
     pub fn of(lab: &str) -> Option<Sitting> {
-        let exam = Exam::restore().filter(|exam| exam.left().is_some())?;
+        let exam = Exam::restore().filter(|exam| exam.left(now()).is_some())?;
         let at = exam.tasks.iter().position(|task| task.lab == lab)?;
         Some(Sitting { exam: RwSignal::new(exam), at })
     }
 
-    /// The id of the task's session in the library.
+    /// The id of the task's session in the store.
     pub fn id(self) -> String {
-        self.exam.with_untracked(|exam| format!("exam/{}/{}", exam.ends_at, exam.tasks[self.at].lab))
+        self.exam.with_untracked(|exam| exam.session(&exam.tasks[self.at].lab))
     }
 
     /// Records for each goal of the task whether it is reached.
     pub fn record(self, marks: &[bool]) {
         self.exam.update(|exam| {
             let lab = exam.tasks[self.at].lab.clone();
-            if exam.left().is_some() {
+            if exam.left(now()).is_some() {
                 exam.record(&lab, marks);
                 exam.keep();
             }
@@ -47,7 +50,7 @@ impl Sitting {
     /// Ends the exam and shows its result.
     fn end(self, router: Router) {
         self.exam.update(|exam| {
-            exam.end();
+            exam.end(now());
             exam.keep();
         });
         router.go(&Route::Labs);
@@ -58,7 +61,7 @@ impl Sitting {
         if !face.is_connected() {
             return;
         }
-        match self.exam.with_untracked(Exam::left) {
+        match self.exam.with_untracked(|exam| exam.left(now())) {
             Some(left) => {
                 dom::text_if_changed(&face, &clock(left));
                 dom::after(1000, move || self.run_clock(router, face));

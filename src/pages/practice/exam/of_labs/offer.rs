@@ -7,13 +7,13 @@ use crate::base::{
     router::Router,
 };
 use crate::link::catalog::Catalog;
-use crate::pages::practice::exam::PASS;
+use crate::pages::practice::exam::{PASS, now};
 use leptos::prelude::*;
 
 /// `is_kept` becomes false when the learner gives up the result.
 #[component]
 pub fn Offer(is_kept: RwSignal<bool>) -> impl IntoView {
-    Exam::restore().map(|exam| match exam.left() {
+    Exam::restore().map(|exam| match exam.left(now()) {
         Some(_) => view! { <Running exam=exam /> }.into_any(),
         None => view! { <Outcome ended=exam is_kept=is_kept /> }.into_any(),
     })
@@ -24,7 +24,7 @@ fn Running(exam: Exam) -> impl IntoView {
     let router: Router = expect_context();
     let next = exam.tasks.iter().find(|task| task.goals == 0 || task.reached < task.goals).or(exam.tasks.first());
     let href = router.href(&next.map_or(Route::Labs, |task| Route::Lab(task.lab.clone())));
-    let left = exam.left().unwrap_or(0).div_ceil(60);
+    let left = exam.left(now()).unwrap_or(0).div_ceil(60);
     view! {
         <h2>{format!("Mock {} exam", exam.name)}</h2>
         <p>{format!("Your exam is running. Minutes left: {left}.")}</p>

@@ -1,24 +1,16 @@
 //! The dialog "Your clusters".
 
-mod backup;
-
 use crate::base::{
     dom, paint,
     parts::{Parts, opened_dialog},
     reactive::{RwSignal, each, live_text, live_view, on},
-    storage,
 };
 use crate::link::{
-    library::{self, Entry, Origin, Request},
-    progress::{
-        Progress,
-        record::{self, Record},
-    },
-    session,
+    opening::{ACCEPT, Chosen},
+    store::{self, Entry, Kind, Origin, backup, kinds::edits},
     world_link::WorldLink,
 };
-use crate::views::share::{FILE, chosen_text};
-use backup::Backup;
+use crate::views::share::FILE;
 use leptos::prelude::*;
 use std::future::Future;
 use wasm_bindgen::JsValue;
@@ -30,7 +22,6 @@ use web_sys::{Event, SubmitEvent};
 struct Shelf {
     world: WorldLink,
     parts: Parts,
-    progress: Progress,
     /// `None` until the database has answered.
     entries: RwSignal<Option<Vec<Entry>>>,
     /// The result of the last action.
@@ -43,54 +34,48 @@ impl Shelf {
         spawn_local(async move {
             let said = action.await.unwrap_or_else(|reason| format!("That did not work: {reason}."));
             if changes {
-                self.entries.set(Some(library::list().await.unwrap_or_default()));
+                self.entries.set(Some(store::get().list().await.0));
             }
             self.said.set(said);
         });
     }
 
     async fn open(self, id: String) -> Result<String, String> {
-        let draft = library::read(&id).await?.ok_or("another tab has deleted it")?;
+        let draft = store::get().session(&id).await?.ok_or("another tab has deleted it")?;
         self.world.open_stored(draft)?;
         self.parts.dialog.set(None);
         Ok(String::new())
     }
 
     async fn export(self) -> Result<String, String> {
-        let mut backup = Backup::default();
-        for entry in library::list().await? {
-            backup.sessions.extend(library::read(&entry.id).await?);
-        }
-        backup.values.extend(backup::VALUES.into_iter().filter_map(|key| Some((key, storage::read(key)?))));
-        paint::download(backup::FILE, &backup.to_text());
-        Ok(format!("The file has {} and your progress.", counted(backup.sessions.len(), "cluster")))
+        self.world.saved().await;
+        let lines = js_sys::Array::new();
+        let report = store::get().export(&mut |line| _ = lines.push(&line.into())).await;
+        paint::download_parts(backup::FILE, &lines);
+        Ok(report.words("The file has", "The file is empty, because nothing is stored yet."))
     }
 
-    /// Adds what is in a backup or in the file of a session. Nothing that is stored here is replaced.
-    async fn import(self, text: String) -> Result<String, String> {
-        let Some(backup) = Backup::read(&text) else {
-            self.world.open_session(session::from_text(&text)?);
+    async fn import(self, chosen: Chosen) -> Result<String, String> {
+        let said = chosen.open(self.world).await?;
+        if said.is_none() {
             self.parts.dialog.set(None);
-            return Ok(String::new());
-        };
-        let (backup, known) = (backup?, library::list().await?);
-        let mut added = 0;
-        for draft in backup.sessions {
-            if !known.iter().any(|entry| (entry.digest, entry.size) == (draft.entry.digest, draft.entry.size)) {
-                library::write(draft).await?;
-                added += 1;
-            }
         }
-        for (key, value) in backup.values {
-            if key == backup::PROGRESS {
-                self.progress.import(&value)?;
-            } else if key == record::KEY {
-                Record::change(|record| record.merge(&value));
-            } else if storage::read(key).is_none() {
-                storage::write(key, &value);
-            }
-        }
-        Ok(format!("Imported {} and your progress.", counted(added, "cluster")))
+        Ok(said.unwrap_or_default())
+    }
+
+    async fn delete(self, id: String) -> Result<String, String> {
+        dom::focus_first(".clusters h2");
+        self.world.forget_aside(&id);
+        store::get().delete(&id).await?;
+        // There may now be room for what was refused.
+        self.world.saved().await;
+        Ok("The cluster is deleted.".to_owned())
+    }
+
+    async fn rename(self, id: String, name: String) -> Result<String, String> {
+        dom::focus_first(".clusters h2");
+        store::get().rename(&id, name).await?;
+        Ok("The cluster is renamed.".to_owned())
     }
 }
 
@@ -138,19 +123,21 @@ fn row(shelf: Shelf, at: usize, entry: Entry) -> AnyView {
     let is_open = shelf.world.entry().id == entry.id;
     let (mode, name, facts) = (RwSignal::new(Mode::Showing), entry.name.clone(), facts(&entry));
     let (can_open, title) = (!is_open && entry.origin != Origin::Damaged, name.clone());
+    let last = Some(entry.last_command).filter(|line| !line.is_empty());
+    let last = last.map(|line| view! { <span class="last-command">"Last command: "<code>{line}</code></span> });
     let id = StoredValue::new(entry.id);
     // The button that had the focus is gone after a change.
     let change = move |to: Mode| {
         mode.set(to);
         dom::after(0, move || dom::focus_first(&format!(".clusters li:nth-child({}) :is(input, button)", at + 1)));
     };
-    let done = move |request: Request, words: &'static str| {
-        dom::focus_first(".clusters h2");
-        shelf.act(true, async move { library::change(request).await.map(|()| words.to_owned()) });
-    };
     let download = move || {
         shelf.act(false, async move {
-            library::read(&id.get_value()).await?.iter().for_each(|draft| paint::download(FILE, &draft.text));
+            store::get()
+                .session(&id.get_value())
+                .await?
+                .iter()
+                .for_each(|draft| paint::download(FILE, &draft.to_text()));
             Ok(String::new())
         });
     };
@@ -166,14 +153,14 @@ fn row(shelf: Shelf, at: usize, entry: Entry) -> AnyView {
         .collect(),
         Mode::Deleting => vec![
             button("Keep", &name, move || change(Mode::Showing)),
-            button("Yes, delete", &name, move || done(Request::Delete(id.get_value()), "The cluster is deleted.")),
+            button("Yes, delete", &name, move || shelf.act(true, shelf.delete(id.get_value()))),
         ],
         Mode::Renaming => {
             let field = NodeRef::<leptos::html::Input>::new();
             let rename = move |event: SubmitEvent| {
                 event.prevent_default();
                 let name = field.get_untracked().map(|field| field.value()).unwrap_or_default();
-                done(Request::Rename(id.get_value(), name), "The cluster is renamed.");
+                shelf.act(true, shelf.rename(id.get_value(), name));
             };
             let form = view! {
                 <form class="share-link" on:submit=on(rename)>
@@ -186,7 +173,7 @@ fn row(shelf: Shelf, at: usize, entry: Entry) -> AnyView {
     };
     view! {
         <li aria-current=is_open.then_some("true")>
-            <p><strong>{title}</strong>{is_open.then(|| view! { <em class="kind">"open"</em> })}<span>{facts}</span></p>
+            <p><strong>{title}</strong>{is_open.then(|| view! { <em class="kind">"open"</em> })}<span>{facts}</span>{last}</p>
             <div class="actions">{live_view(actions)}</div>
         </li>
     }
@@ -203,20 +190,22 @@ async fn is_persisted() -> Option<bool> {
 #[component]
 pub fn Clusters() -> impl IntoView {
     let (world, parts): (WorldLink, Parts) = (expect_context(), expect_context());
-    let shelf =
-        Shelf { world, parts, progress: expect_context(), entries: RwSignal::new(None), said: RwSignal::default() };
+    let shelf = Shelf { world, parts, entries: RwSignal::new(None), said: RwSignal::default() };
     let (dialog, is_safe) = (opened_dialog(), RwSignal::new(false));
     shelf.act(true, async move {
         is_safe.set(is_persisted().await == Some(true));
         world.saved().await;
-        library::list().await.map(|_| String::new())
+        let trouble = store::get().list().await.1.map(String::from);
+        Ok(trouble.map_or(String::new(), |reason| format!("The list may be incomplete: {reason}.")))
     });
     let list = move || match shelf.entries.get() {
         None => {
             view! { <p class="late"><span class="spinner" aria-hidden="true"></span>"Reading the list…"</p> }.into_any()
         }
         Some(mut entries) => {
-            entries.retain(|entry| entry.inputs > 0 || entry.origin == Origin::Damaged);
+            let edited = store::read(Kind::Edits);
+            let has_edits = |entry: &Entry| !edits::of(&edited, &entry.id).is_empty();
+            entries.retain(|entry| entry.inputs > 0 || entry.origin == Origin::Damaged || has_edits(entry));
             if entries.is_empty() {
                 return view! { <p class="nothing">"Nothing is stored yet. A cluster appears here after your first command in it."</p> }.into_any();
             }
@@ -231,8 +220,8 @@ pub fn Clusters() -> impl IntoView {
         }
     };
     let import = move |event: Event| {
-        let text = chosen_text(&event, backup::BYTES_MAX);
-        shelf.act(true, async move { shelf.import(text.await?).await });
+        let chosen = Chosen::of(&event);
+        shelf.act(true, async move { shelf.import(chosen.await?).await });
     };
     view! {
         <dialog class="search share clusters" aria-labelledby="clusters" node_ref=dialog on:close=on(move |_: Event| parts.dialog.set(None))>
@@ -243,7 +232,7 @@ pub fn Clusters() -> impl IntoView {
             <form class="actions" method="dialog">
                 <button type="button" class="button" on:click=on(move |_| shelf.act(false, shelf.export()))>"Export everything"</button>
                 <label class="button file-button">
-                    "Import" <input type="file" accept=".txt,text/plain" class="visually-hidden" on:change=on(import) />
+                    "Import" <input type="file" accept=ACCEPT class="visually-hidden" on:change=on(import) />
                 </label>
                 <button class="button">"Close"</button>
             </form>

@@ -1,10 +1,8 @@
-//! What the learner has read and answered. Labs have a record of their own (`Progress`), whose format earlier
-//! releases insist on.
+//! What the learner has read and answered. Labs have a record of their own, whose format earlier releases insist on.
 
-use crate::base::{route::is_slug, storage};
+use crate::base::route::is_slug;
+use crate::link::store::{self, Kind};
 
-/// The key in the browser's storage.
-pub const KEY: &str = "kubarium.learning";
 /// The first line of the record. In a progress file, it follows the labs.
 pub const HEAD: &str = "kubarium-learning 1";
 /// After how many days a question comes back: after a wrong answer, and after each right one.
@@ -42,11 +40,23 @@ pub fn today() -> u32 {
     ((now.get_time() - now.get_timezone_offset() * 60_000.0) / 86_400_000.0) as u32
 }
 
+pub(super) fn merge(ours: &str, theirs: &str) -> String {
+    let mut record = Record::default();
+    record.merge(ours);
+    record.merge(theirs);
+    record.to_text()
+}
+
+/// Whether a record has a finished step or an answer. The first paint needs this, and so does without the parser.
+pub(super) fn has_results(text: &str) -> bool {
+    text.lines().any(|line| line.starts_with("done ") || line.starts_with("review "))
+}
+
 impl Record {
     /// The stored record.
     pub fn read() -> Self {
         let mut record = Self::default();
-        record.merge(&storage::read(KEY).unwrap_or_default());
+        record.merge(&store::read(Kind::Learning));
         record
     }
 
@@ -54,7 +64,7 @@ impl Record {
     pub fn change(change: impl FnOnce(&mut Self)) {
         let mut record = Self::read();
         change(&mut record);
-        storage::write(KEY, &record.to_text());
+        store::change(Kind::Learning, |_| record.to_text());
     }
 
     /// Marks a step as finished.
@@ -98,7 +108,7 @@ impl Record {
     }
 
     /// Adds what a text has and this record lacks. The text is untrusted; lines that make no sense are skipped.
-    pub fn merge(&mut self, text: &str) {
+    fn merge(&mut self, text: &str) {
         for line in text.lines() {
             self.merge_line(line.trim());
         }

@@ -1,4 +1,4 @@
-//! The browser's storage for this site. It may be disabled or full: reads then return nothing, and writes report the
+//! The browser's `localStorage`. It may be disabled or full: reads then return nothing, and writes report the
 //! failure.
 //!
 //! An embedded page (`/embed`) keeps everything in memory instead: it always starts in the state that its author

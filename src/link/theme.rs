@@ -3,11 +3,9 @@
 use crate::base::{
     dom,
     reactive::{RwSignal, live_text, on},
-    storage,
 };
+use crate::link::store::{self, Kind};
 use leptos::prelude::*;
-
-const KEY: &str = "kubarium.theme";
 
 /// The reader's selection.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -33,7 +31,7 @@ impl Theme {
 }
 
 fn stored() -> Option<Theme> {
-    match storage::read(KEY)?.as_str() {
+    match store::read(Kind::Theme).as_str() {
         "light" => Some(Theme::Light),
         "dark" => Some(Theme::Dark),
         _ => None,
@@ -74,7 +72,7 @@ pub fn ThemeButton() -> impl IntoView {
         theme.set(next);
         apply(next);
         // Without storage, the selection is lost when the page is closed.
-        storage::write(KEY, next.name());
+        store::change(Kind::Theme, |_| next.name().to_owned());
     };
     view! {
         <button

@@ -1,11 +1,14 @@
 //! The exams that the browser stores: the running one, and earlier ones with their results.
 
-use super::SESSIONS;
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde::{Deserialize, Serialize};
 
+/// The beginning of the names of the tasks' sessions.
+pub const SESSIONS: &str = "exam/";
 /// The first line of the stored text. New fields need a new version, because the rest is in postcard's encoding.
 const HEAD: &str = "kubarium-exams 1\n";
+/// The number of exams beyond which a new one replaces the oldest.
+pub const KEPT: usize = 100;
 /// A longer time without a sign of life means that the page was closed. Timers of hidden tabs run once a minute.
 const PRESENT: u64 = 70_000;
 
@@ -70,7 +73,7 @@ impl Exam {
         (sheet.weight * 100 + all / 2) / all
     }
 
-    /// The name of a task's session, which is also its id in the library.
+    /// The name of a task's session, which is also its id in the store.
     pub fn session(&self, at: usize) -> String {
         format!("{SESSIONS}{}/{}", self.began_at, at + 1)
     }
@@ -106,6 +109,25 @@ impl Exam {
     pub fn unscored(&self) -> Option<usize> {
         self.sheets.iter().position(|sheet| sheet.misses.is_none())
     }
+
+    /// Whether it still has to be ended or scored.
+    pub fn is_unfinished(&self) -> bool {
+        !self.is_over || self.unscored().is_some()
+    }
+}
+
+/// Of two states of one exam, the one that has come further is kept.
+pub(super) fn merge(ours: &str, theirs: &str) -> Result<String, String> {
+    let mut all = from_text(ours).unwrap_or_default();
+    let progress = |exam: &Exam| (exam.is_over, exam.unscored().unwrap_or(usize::MAX), exam.booked_at);
+    let order = |exam: &Exam| (exam.is_unfinished(), exam.began_at);
+    for exam in from_text(theirs).filter(|exams| exams.len() <= 10 * KEPT).ok_or("its exams are damaged")? {
+        all.retain(|known| known.began_at != exam.began_at || progress(known) >= progress(&exam));
+        if all.iter().all(|known| known.began_at != exam.began_at) {
+            all.insert(all.partition_point(|known| order(known) < order(&exam)), exam);
+        }
+    }
+    Ok(to_text(&all))
 }
 
 pub fn to_text(exams: &[Exam]) -> String {

@@ -1,0 +1,185 @@
+//! The whole store as one file. It is text with a line for each thing: `session ENTRY TEXT` or `value KEY TEXT`, where
+//! all but the key is in base64. It is written and read line by line, so its size has no limit.
+
+use super::{Browser, Draft, Entry, Kind, Origin, Store, Written};
+use crate::link::session::{self, FILE_BYTES};
+use base64::{Engine, engine::general_purpose::STANDARD};
+
+pub const FILE: &str = "kubarium-backup.txt";
+/// The first line.
+pub const HEAD: &str = "kubarium-backup 1";
+
+/// What an export or an import has done.
+#[derive(Debug, Default, PartialEq, Eq)]
+pub struct Report {
+    pub sessions: usize,
+    pub kinds: Vec<Kind>,
+    /// A sentence for each thing that went wrong.
+    pub troubles: Vec<String>,
+}
+
+impl Report {
+    /// The most troubles that are named.
+    const NAMED: usize = 3;
+
+    /// Lists the things after `beginning`, or says `nothing`. The troubles follow.
+    pub fn words(&self, beginning: &str, nothing: &str) -> String {
+        let clusters = format!("{} cluster{}", self.sessions, if self.sessions == 1 { "" } else { "s" });
+        let mut things = Vec::from_iter((self.sessions > 0).then_some(clusters.as_str()));
+        things.extend(self.kinds.iter().map(|kind| kind.noun()));
+        things.dedup();
+        let mut sentences = match things.as_slice() {
+            [] if self.troubles.is_empty() => vec![nothing.to_owned()],
+            [] => Vec::new(),
+            [one] => vec![format!("{beginning} {one}.")],
+            [others @ .., last] => vec![format!("{beginning} {} and {last}.", others.join(", "))],
+        };
+        sentences.extend(self.troubles.iter().take(Self::NAMED).cloned());
+        if self.troubles.len() > Self::NAMED {
+            sentences.push(format!("Further problems: {}.", self.troubles.len() - Self::NAMED));
+        }
+        sentences.join(" ")
+    }
+}
+
+fn session_line(draft: &Draft) -> String {
+    let text = if draft.entry.origin == Origin::Damaged { STANDARD.encode(draft.to_text()) } else { draft.to_text() };
+    format!("session {} {text}\n", STANDARD.encode(session::encode(&draft.entry)))
+}
+
+impl<B: Browser> Store<B> {
+    /// Gives the lines of the file to `put`. They include what the browser has refused to store.
+    pub async fn export(&self, put: &mut dyn FnMut(&str)) -> Report {
+        self.collect().await;
+        self.flush_records();
+        let unwritten = self.unwritten();
+        let mut report = Report { sessions: unwritten.len(), ..Report::default() };
+        put(&format!("{HEAD}\n"));
+        unwritten.iter().for_each(|draft| put(&session_line(draft)));
+        let entries = self.stored_entries().await.unwrap_or_else(|_| {
+            report
+                .troubles
+                .push("The browser's database cannot be read, so any clusters in it are missing.".to_owned());
+            Vec::new()
+        });
+        for entry in entries {
+            if unwritten.iter().any(|draft| draft.entry.id == entry.id && draft.continues(entry.digest)) {
+                continue;
+            }
+            match self.stored_session(&entry.id).await {
+                Ok(Some(draft)) => {
+                    put(&session_line(&draft));
+                    report.sessions += 1;
+                }
+                Ok(None) => {}
+                Err(trouble) => {
+                    report.troubles.push(format!("“{}” is left out: {}.", entry.name, String::from(trouble)))
+                }
+            }
+        }
+        for &kind in Kind::ALL {
+            let text = self.record(kind);
+            if !text.is_empty() {
+                put(&format!("value {} {}\n", kind.key(), STANDARD.encode(text)));
+                report.kinds.push(kind);
+            }
+        }
+        report
+    }
+
+    /// Begins an import.
+    pub fn import(&self) -> Import<'_, B> {
+        self.flush_records();
+        Import { store: self, line: String::new(), lines: 0, report: Report::default() }
+    }
+}
+
+/// Merges untrusted things into the store, each by the rule of its kind.
+pub struct Import<'a, B> {
+    store: &'a Store<B>,
+    /// The line of a backup that has begun, and the number of those before it.
+    line: String,
+    lines: usize,
+    report: Report,
+}
+
+impl<B: Browser> Import<'_, B> {
+    /// After this many troubles, the rest of a file is not worth reading.
+    const TROUBLES_MAX: usize = 1_000;
+
+    /// Reads the next stretch of a backup.
+    pub async fn feed(&mut self, text: &str) {
+        for part in text.split_inclusive('\n') {
+            if self.report.troubles.len() >= Self::TROUBLES_MAX {
+                return;
+            }
+            // A longer line is damaged in any case.
+            if self.line.len() <= FILE_BYTES {
+                self.line += part;
+            }
+            if part.ends_with('\n') {
+                let line = std::mem::take(&mut self.line);
+                self.lines += 1;
+                if !["", HEAD].contains(&line.trim())
+                    && self.add_line(line.trim_end_matches(['\r', '\n'])).await.is_none()
+                {
+                    self.report.troubles.push(format!("Line {} is damaged, and is left out.", self.lines));
+                }
+            }
+        }
+    }
+
+    async fn add_line(&mut self, line: &str) -> Option<()> {
+        let decoded = |text: &str| String::from_utf8(STANDARD.decode(text).ok()?).ok();
+        let (word, rest) = line.split_once(' ')?;
+        let (name, text) = rest.split_once(' ')?;
+        match (word, Kind::ALL.iter().find(|kind| kind.key() == name)) {
+            ("value", Some(&kind)) => self.add_record(kind, &decoded(text)?).ok()?,
+            ("session", _) => {
+                let entry: Entry = protocol::decode(&STANDARD.decode(name).ok()?).ok()?;
+                let draft = match entry.origin {
+                    Origin::Damaged => Draft::of_text(entry, &decoded(text)?, None),
+                    _ => Some(Draft::of_text(entry, text, None)).filter(|draft| draft.course.is_ok())?,
+                };
+                self.add_session(&draft).await;
+            }
+            _ => self.report.troubles.push(format!("Line {} needs a later version of this site.", self.lines)),
+        }
+        Some(())
+    }
+
+    /// # Errors
+    /// If the text is not a record of this kind.
+    pub fn add_record(&mut self, kind: Kind, text: &str) -> Result<(), String> {
+        let ours = self.store.record(kind);
+        let merged = kind.merge(&ours, text)?;
+        let is_changed = merged != ours;
+        if !self.store.set_record(kind, merged) {
+            self.report.troubles.push(format!("The browser cannot store the {}, so keep the file.", kind.noun()));
+        } else if is_changed {
+            self.report.kinds.push(kind);
+        }
+        Ok(())
+    }
+
+    /// Stores a session, unless the store has it.
+    pub async fn add_session(&mut self, draft: &Draft) {
+        let (new, known) = (&draft.entry, self.store.stored_entries().await.unwrap_or_default());
+        // An earlier import may have made it a copy. But labs and exams find their session by its id.
+        let has_id = known.iter().any(|entry| entry.id == new.id);
+        if (has_id || new.origin == Origin::Opened) && known.iter().any(|entry| entry.digest == new.digest) {
+            return;
+        }
+        match self.store.write(draft).await.map_err(String::from) {
+            Ok(Written::Outdated) => {}
+            Ok(Written::Stored | Written::Copied(_)) => self.report.sessions += 1,
+            Err(reason) => self.report.troubles.push(format!("“{}” was not imported: {reason}.", new.name)),
+        }
+    }
+
+    /// Ends the last line, and says what has changed.
+    pub async fn finish(mut self) -> Report {
+        self.feed("\n").await;
+        self.report
+    }
+}

@@ -1,0 +1,124 @@
+//! The real browser: IndexedDB, beside the values of [`local`].
+
+use super::tables::{Table, Transaction, Trouble};
+use super::{Browser, local};
+use idb::{
+    DatabaseEvent, Factory, KeyRange, ObjectStore, ObjectStoreParams, Query, TransactionMode, TransactionResult,
+};
+use js_sys::Uint8Array;
+use wasm_bindgen::JsValue;
+
+const NAME: &str = "kubarium";
+/// Version 1, of release 08b8b677, has the first two object stores.
+const VERSION: u32 = 2;
+/// In the order of [`Table`].
+const STORES: [&str; 5] = ["entries", "sessions", "pieces", "files", "users"];
+/// The cache of `js/checkpoints.js`.
+const CHECKPOINTS: &str = "kubarium-checkpoints";
+
+/// The browser in which the page runs.
+pub struct Web;
+
+impl Browser for Web {
+    fn get(&self, key: &str) -> Option<String> {
+        local::read(key)
+    }
+
+    fn set(&self, key: &str, value: &str) -> bool {
+        local::write(key, value)
+    }
+
+    fn remove(&self, key: &str) {
+        local::remove(key);
+    }
+
+    fn keys(&self, prefix: &str) -> Vec<String> {
+        local::keys(prefix)
+    }
+
+    fn new_id(&self) -> String {
+        super::draft::new_id()
+    }
+
+    async fn begin(&self, writes: bool) -> Result<impl Transaction, Trouble> {
+        let mut opening = factory()?.open(NAME, Some(VERSION))?;
+        opening.on_upgrade_needed(|event| {
+            for name in STORES {
+                // This fails for a store that exists. Without one, every transaction fails.
+                let _ =
+                    event.database().and_then(|database| database.create_object_store(name, ObjectStoreParams::new()));
+            }
+        });
+        let database = opening.await?;
+        let mode = if writes { TransactionMode::ReadWrite } else { TransactionMode::ReadOnly };
+        let transaction = database.transaction(&STORES, mode);
+        // It closes after the transaction, so it never blocks the upgrade of a later release.
+        database.close();
+        Ok(Open(Some(transaction?)))
+    }
+
+    async fn make_room(&self) {
+        if let Ok(Ok(deleting)) = factory().map(|factory| factory.delete(CHECKPOINTS)) {
+            let _ = deleting.await;
+        }
+    }
+
+    fn persist(&self) {
+        // A page without HTTPS cannot ask.
+        let storage = crate::base::dom::window().map(|window| window.navigator().storage());
+        let _ = storage.filter(|storage| !storage.is_undefined()).map(|storage| storage.persist());
+    }
+}
+
+fn factory() -> Result<Factory, Trouble> {
+    if local::is_lasting() { Ok(Factory::new()?) } else { Err(Trouble::Refused) }
+}
+
+impl From<idb::Error> for Trouble {
+    fn from(_: idb::Error) -> Self {
+        Self::Refused
+    }
+}
+
+/// A transaction until its commit.
+struct Open(Option<idb::Transaction>);
+
+impl Open {
+    fn store(&self, table: Table) -> Result<ObjectStore, Trouble> {
+        Ok(self.0.as_ref().ok_or(Trouble::Refused)?.object_store(STORES[table as usize])?)
+    }
+}
+
+fn query([first, last]: [&str; 2]) -> Result<Query, Trouble> {
+    Ok(KeyRange::bound(&first.into(), &last.into(), None, None)?.into())
+}
+
+impl Transaction for Open {
+    async fn values(&self, table: Table, range: Option<[&str; 2]>) -> Result<Vec<Vec<u8>>, Trouble> {
+        // Release 08b8b677 has stored the files of sessions as strings.
+        let bytes =
+            |value: JsValue| value.as_string().map_or_else(|| Uint8Array::from(value).to_vec(), String::into_bytes);
+        Ok(self.store(table)?.get_all(range.map(query).transpose()?, None)?.await?.into_iter().map(bytes).collect())
+    }
+
+    async fn put(&self, table: Table, key: &str, value: &[u8]) -> Result<(), Trouble> {
+        self.store(table)?.put(&Uint8Array::from(value), Some(&key.into()))?.await?;
+        Ok(())
+    }
+
+    async fn delete(&self, table: Table, range: [&str; 2]) -> Result<(), Trouble> {
+        Ok(self.store(table)?.delete(query(range)?)?.await?)
+    }
+
+    async fn commit(mut self) -> Result<(), Trouble> {
+        let result = self.0.take().ok_or(Trouble::Refused)?.await?;
+        (result == TransactionResult::Committed).then_some(()).ok_or(Trouble::Refused)
+    }
+}
+
+impl Drop for Open {
+    fn drop(&mut self) {
+        // Otherwise, the browser would commit the first half of a write that has failed.
+        let _ = self.0.take().map(idb::Transaction::abort);
+    }
+}

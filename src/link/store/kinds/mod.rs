@@ -1,0 +1,86 @@
+//! The kinds of small records, with their formats. To add one, give it a line in the table and a rule in [`Kind::merge`].
+//! Export and import then include it.
+
+pub mod edits;
+pub mod exams;
+pub mod lab_exam;
+pub mod labs;
+pub mod learning;
+pub mod texts;
+
+macro_rules! kinds {
+    ($($(#[$doc:meta])* $name:ident: $key:literal, $noun:literal;)*) => {
+        /// A kind of small record. The store has one text of each.
+        #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+        pub enum Kind {
+            $($(#[$doc])* $name,)*
+        }
+
+        impl Kind {
+            pub(super) const ALL: &[Self] = &[$(Self::$name),*];
+
+            /// Its name in `localStorage` and in backups, which never changes.
+            pub(super) fn key(self) -> &'static str {
+                match self {
+                    $(Self::$name => $key,)*
+                }
+            }
+
+            /// What the messages of export and import call it.
+            pub(super) fn noun(self) -> &'static str {
+                match self {
+                    $(Self::$name => $noun,)*
+                }
+            }
+        }
+    };
+}
+
+kinds! {
+    /// See [`labs`].
+    Labs: "kubarium.progress", "progress in labs";
+    /// See [`learning`].
+    Learning: "kubarium.learning", "progress in tracks";
+    /// The tickets of the resolved incidents, one on each line.
+    Incidents: "kubarium.incidents", "resolved incidents";
+    /// See [`exams`].
+    Exams: "kubarium.exams", "exams";
+    /// [`texts`] in the format of [`lab_exam`].
+    LabExam: "kubarium.exam", "exams";
+    /// The [`texts`] of `/write`.
+    LabDrafts: "kubarium.draft", "drafts of labs";
+    /// See [`edits`].
+    Edits: "kubarium.edits", "unsaved files";
+    /// The selected filters of `/labs`, one on each line.
+    Filters: "kubarium.labs", "settings";
+    /// `light` or `dark`.
+    Theme: "kubarium.theme", "settings";
+}
+
+impl Kind {
+    /// A record with everything of both; `ours` wins where only one can. Either may be empty, and `theirs` is untrusted.
+    /// Merging the same text again must change nothing.
+    ///
+    /// # Errors
+    /// Why `theirs` is invalid, as the end of a sentence.
+    pub(super) fn merge(self, ours: &str, theirs: &str) -> Result<String, String> {
+        match self {
+            Self::Labs => labs::merge(ours, theirs),
+            Self::Learning => Ok(learning::merge(ours, theirs)),
+            Self::Incidents => Ok(texts::union(ours, theirs, "\n") + "\n"),
+            Self::Exams => exams::merge(ours, theirs),
+            Self::LabExam | Self::LabDrafts | Self::Edits => Ok(texts::merge(ours, theirs)),
+            Self::Filters | Self::Theme => Ok(if ours.is_empty() { theirs } else { ours }.to_owned()),
+        }
+    }
+
+    /// Whether the page asks before it closes with this text unwritten.
+    pub(super) fn is_work(self, text: &str) -> bool {
+        match self {
+            Self::Filters | Self::Theme => false,
+            // Merely opening a note also changes this record.
+            Self::Learning => learning::has_results(text),
+            _ => true,
+        }
+    }
+}
