@@ -2,7 +2,7 @@
 
 use super::screen::Screen;
 use crate::base::paint::{Node, el};
-use crate::link::progress::{drills::Record, record::today};
+use crate::link::store::kinds::{drills::Record, learning::today};
 use lesson::drill::{Deck, Drill, Drills, TOOLS};
 use lesson::site::DRILLS;
 

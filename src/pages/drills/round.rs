@@ -4,7 +4,7 @@ use super::screen::{Action, Screen};
 use super::{prompt, view, world::World};
 use crate::base::{dom, paint};
 use crate::link::embed::{self, Event};
-use crate::link::progress::{drills::Record, record::today};
+use crate::link::store::kinds::{drills::Record, learning::today};
 use crate::views::console::editing::Line;
 use lesson::drill::{Deck, Drill, Drills, Judgment, Question};
 use protocol::trial::Outcome;

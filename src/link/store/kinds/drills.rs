@@ -1,9 +1,8 @@
 //! Which drills the learner knows, when each is due again, and the days with practice.
 
-use crate::base::{route::is_slug, storage};
+use crate::base::route::is_slug;
+use crate::link::store::{self, Kind};
 
-/// The key in the browser's storage.
-pub const KEY: &str = "kubarium.drills";
 /// The days until a drill comes back, by level. A miss leads to level 0, and each success to the next one.
 const INTERVALS: [u32; 5] = [1, 3, 7, 21, 60];
 /// The level of a drill that the learner knew when they first saw it.
@@ -38,11 +37,17 @@ impl Card {
     }
 }
 
+pub(super) fn merge(ours: &str, theirs: &str) -> String {
+    let mut record = Record::default();
+    [ours, theirs].into_iter().for_each(|text| record.merge(text));
+    record.to_text()
+}
+
 impl Record {
     /// The stored record.
     pub fn read() -> Self {
         let mut record = Self::default();
-        record.merge(&storage::read(KEY).unwrap_or_default());
+        record.merge(&store::read(Kind::Drills));
         record
     }
 
@@ -50,7 +55,7 @@ impl Record {
     pub fn change<T>(change: impl FnOnce(&mut Self) -> T) -> T {
         let mut record = Self::read();
         let result = change(&mut record);
-        storage::write(KEY, &record.to_text());
+        store::change(Kind::Drills, |_| record.to_text());
         result
     }
 
@@ -88,13 +93,13 @@ impl Record {
     }
 
     /// The record as it is stored and exported.
-    pub fn to_text(&self) -> String {
+    fn to_text(&self) -> String {
         let cards = self.cards.iter().map(|(id, card)| format!("drill {id} {} {}\n", card.day, card.level));
         cards.chain(self.days.iter().map(|day| format!("day {day}\n"))).collect()
     }
 
     /// Adds another record. The text is untrusted; lines that make no sense are skipped.
-    pub fn merge(&mut self, text: &str) {
+    fn merge(&mut self, text: &str) {
         text.lines().for_each(|line| _ = self.merge_line(line));
     }
 
