@@ -109,7 +109,8 @@ def facts: .kind as $kind |
   elif $kind == "HorizontalPodAutoscaler" then .spec | "\(.minReplicas) to \(.maxReplicas) replicas",
     (.metrics[]?.resource | "\(.name): \(.target.averageValue // "\(.target.averageUtilization)%")")
   elif .rules then .rules[] | "\(.verbs[]) \(.resources[])" + (.resourceNames // [] | map(" " + .) | join(""))
-  elif .roleRef then (.roleRef | "grants \(.kind) \(.name)"), (.subjects[]? | "to \(.kind) \(if .namespace then .namespace + ":" else "" end)\(.name)")
+  elif .roleRef then (.roleRef | "grants \(.kind) \(.name)"), (.subjects[]? | "to \(.kind) \(if .namespace then .namespace + ":" else "" end)\(.name)" |
+    sub("User system:serviceaccount:"; "ServiceAccount "))
   else (.spec.hard | pairs), (.spec.minAvailable | fact("min available")), (.spec.maxUnavailable | fact("max unavailable")),
     (.spec.selector.matchLabels | pairs | fact("selects")), (.value | fact("value")) end;
 def own: .metadata | (.deletionTimestamp or (.namespace // "" | startswith("kube-")) or (.name | test("^(kube|system|default$)"))) | not;
@@ -135,6 +136,8 @@ hides() { for text; do ! output | grep -aqwF -- "$text" || fail "The output shou
 matches() { output | grep -aqE -- "$1" || fail "$2"; }
 # prints WORD...: the output is these words, whatever is between them.
 prints() { test "$(echo $(tr -d '"\r' < $OUTPUT))" = "$*" || fail "The output should be only \`$*\`."; }
+# logged WORD...: the same for a log, whose lines may begin with their source and their time.
+logged() { sed -i -E 's/^(\[pod\S+ )?([0-9]\S+Z )?//' $OUTPUT; prints "$@"; }
 # in_order WORD...: the first lines with these words come in this order.
 in_order() {
   shows "$@"

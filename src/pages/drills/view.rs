@@ -9,6 +9,7 @@ use protocol::{ConsoleChunk, Stream, trial::End};
 
 /// The most characters of an answer's output that are shown.
 const SHOWN_MAX: usize = 20_000;
+const UNCHANGED: &str = "In this drill\u{2019}s cluster";
 
 /// The drill at a position of the round.
 pub fn round(screen: &Screen, turns: &[Turn<'_>], at: usize) -> Node {
@@ -53,6 +54,11 @@ fn words(text: &str, inserts: bool) -> Vec<Node> {
     text.split('`').enumerate().map(span).collect()
 }
 
+/// A command line that wraps between its words, and not after the hyphens of an option.
+fn command(line: &str) -> Node {
+    el("code", "drill-command").kids(line.split_inclusive(' ').map(|word| el("span", "").text(word)).collect())
+}
+
 fn dots(turns: &[Turn<'_>], current: Option<usize>) -> Node {
     let dot = |(at, turn): (usize, &Turn<'_>)| {
         let state = turn.grade.map_or("new", |grade| if grade.is_known { "known" } else { "missed" });
@@ -66,7 +72,7 @@ fn dots(turns: &[Turn<'_>], current: Option<usize>) -> Node {
 }
 
 fn log(turn: &Turn<'_>) -> Node {
-    let echo = |line: &String| el("p", "drill-echo").text(line);
+    let echo = |line: &String| el("p", "drill-echo").kid(command(line));
     let mut lines = Vec::new();
     for Answer { line, outcome, .. } in &turn.answers {
         lines.push(echo(line));
@@ -124,8 +130,7 @@ fn verdict(turn: &Turn<'_>, is_stored: bool) -> Option<Node> {
         Some((line, None)) => (parts(&model) < parts(line)).then_some("Shorter:"),
         _ => turn.is_revealed.then_some("One answer:"),
     };
-    let answer =
-        label.map(|label| el("p", "drill-answer").kid(el("span", "").text(label)).kid(el("code", "").text(&model)));
+    let answer = label.map(|label| el("p", "drill-answer").kid(el("span", "").text(label)).kid(command(&model)));
     let said = [el("strong", "").text(&format!("{title} "))].into_iter().chain(words(text, false)).collect();
     Some(el("div", "drill-verdict").with("data-tone", tone).kid(el("p", "").kids(said)).kids_after(answer))
 }
@@ -151,7 +156,7 @@ fn buttons(screen: &Screen, turn: &Turn<'_>) -> Node {
 fn changes(turn: &Turn<'_>) -> Node {
     let panel = el("div", "drill-state").with("role", "group").with("aria-label", "State of the cluster");
     let title = |text| el("p", "drill-state-title").text(text);
-    let Some(question) = &turn.question else { return panel.kid(title("In the cluster")) };
+    let Some(question) = &turn.question else { return panel.kid(title(UNCHANGED)) };
     let latest = turn.answers.last().map(|answer| &answer.judgment);
     let items = latest.map_or(&question.before, |judgment| &judgment.after).since(&question.before);
     let has_changed = items.iter().any(|item| item.change != Change::Same);
@@ -162,7 +167,7 @@ fn changes(turn: &Turn<'_>) -> Node {
     };
     let list = el("ul", "").kids(items.iter().map(card).collect());
     panel
-        .kid(title(if has_changed { "What changed" } else { "In the cluster" }))
+        .kid(title(if has_changed { "What changed" } else { UNCHANGED }))
         .kid(list)
         .kids_after(remark.map(|text| el("p", "quiet").text(text)))
 }
@@ -187,7 +192,7 @@ pub fn summary(screen: &Screen, turns: &[Turn<'_>]) -> Node {
         let (task, model) = turn.texts()?;
         let (state, label) = if turn.is_known() { ("known", "Known") } else { ("missed", "Missed") };
         let mark = el("i", "").with("data-state", state).with("role", "img").with("aria-label", label);
-        let line = el("code", "").text(turn.solution().map_or(&model, |answer| &answer.line));
+        let line = command(turn.solution().map_or(&model, |answer| &answer.line));
         Some(el("li", "").kid(mark).kid(el("p", "").kids(words(&task, false))).kid(line))
     };
     let (remark, buttons) = if known == all {
