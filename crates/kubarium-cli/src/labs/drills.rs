@@ -152,7 +152,7 @@ mod tests {
             ("view: true", "$ true"),
             ("setup: false", "its setup fails"),
         ] {
-            let problem = prove(answer).unwrap_err();
+            let problem = prove(answer).expect_err(answer);
             assert!(problem.contains(expected), "{answer}: {problem}");
         }
     }

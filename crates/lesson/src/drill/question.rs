@@ -44,8 +44,10 @@ impl Question {
         let open: String = [&drill.task, &drill.check].into_iter().chain(lines).map(|text| values.fill(text)).collect();
         let names: Vec<&str> = placeholders(&open).collect();
         let echoes = names.iter().fold(String::new(), |echoes, name| echoes + "echo \"${" + name + ":?}\"\n");
+        // `set -e` would have no effect on the left of `||`.
         let setup = format!(
-            "prepare\n(\nset -e\n{{ :\n{}}} >&2\n{echoes}) 2>/tmp/.setup || {{ tail -n 3 /tmp/.setup; exit 1; }}",
+            "prepare\n(\nset -e\n{{ :\n{}}} >&2\n{echoes}) 2>/tmp/.setup\n\
+             test $? = 0 || {{ tail -n 3 /tmp/.setup; exit 1; }}",
             drill.setup
         );
         let scripts = [&setup, &drill.view].map(|script| format!("{common}\n{}", values.fill(script)));
