@@ -1,13 +1,13 @@
 // The mock exam: tasks against the clock, each in its own cluster, and a score from their final state.
-import { button, excess, expect, test, violations } from '../support/site';
+import { button, excess, expect, Site, test, violations } from '../support/site';
 
 const outcome = (name: string | RegExp) => ({ level: 2, name });
 
-test('an exam keeps the work on each task, and scores the final state', async ({ site, page }) => {
+test('an exam keeps the work on each task, and scores the final state, whatever a second tab does', async ({ site, page, context }) => {
   test.slow();
   // With a pool of two tasks, the test knows what is drawn.
   let fetches = 0;
-  await page.route('**/content/exam.txt', async (route) => {
+  await context.route('**/content/exam.txt', async (route) => {
     fetches += 1;
     const [common, ...tasks] = (await (await route.fetch()).text()).split('\x1e');
     const chosen = tasks.filter((task) => task.startsWith('paused-rollout') || task.startsWith('downward-api'));
@@ -30,8 +30,14 @@ test('an exam keeps the work on each task, and scores the final state', async ({
   const wording = await text.innerText();
   await expect(site.input).toBeEditable({ timeout: 90_000 });
   await site.answers();
+  // This tab keeps showing the task without its solution.
+  const second = new Site(await context.newPage());
+  await second.open('notes/pods');
+  await expect(second.log).toContainText('ready-', { timeout: 90_000 });
+  await second.outputOf('echo aside');
   // The rollout has only begun when the task is left.
-  await site.outputOf(`k -n ${namespace} rollout resume deployment ${app}`);
+  await site.outputOf(`k -n ${namespace} rollout resume deployment ${app}`, 90_000);
+  await expect(site.log).toContainText('echo aside');
   await button(page, 'Flag').click();
   expect(await violations(page, '.exam-top, .exam-page')).toEqual([]);
   await bar.getByRole('link', { name: `Task ${other}` }).click();
@@ -39,9 +45,14 @@ test('an exam keeps the work on each task, and scores the final state', async ({
   await page.reload();
   await expect(bar.getByRole('link', { name: `Task ${own}, flagged` })).toBeVisible();
 
+  // A hidden tab leaves the scoring to the other one.
+  await page.evaluate(() => void Object.defineProperty(document, 'hidden', { value: true, configurable: true }));
   await button(page, 'End the exam').click();
   await button(page, 'Yes, end the exam').click();
+  await expect(button(page, 'Score it here')).toBeVisible();
   await expect(page.getByRole('heading', { level: 1, name: 'Mock CKAD exam: 25 %' })).toBeVisible({ timeout: 90_000 });
+  await second.page.close();
+  await page.evaluate(() => Reflect.deleteProperty(document, 'hidden'));
   await expect(page.getByText('.spec.revisionHistoryLimit is 10, not')).toBeVisible();
   expect(await violations(page, '.exam-page')).toEqual([]);
   await button(page, 'Open my cluster as I left it').click();

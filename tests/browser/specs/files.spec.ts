@@ -1,7 +1,9 @@
 // Files in and out, the editor, and downloads. No request leaves the machine: the test answers for GitHub.
 import type { Page } from '@playwright/test';
-import { readFileSync } from 'node:fs';
-import { deflateRawSync, crc32, gzipSync } from 'node:zlib';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { randomBytes } from 'node:crypto';
+import { gzipSync } from 'node:zlib';
+import { tar, tarEntry, zip } from '../support/archives';
 import { button, expect, test, violations } from '../support/site';
 
 const MAP = 'apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: mine\n';
@@ -16,20 +18,6 @@ async function choose(page: Page, action: string, name: string, content: string 
   const chooser = page.waitForEvent('filechooser');
   await button(page, action).click();
   await (await chooser).setFiles({ name, mimeType: 'application/octet-stream', buffer: Buffer.from(content) });
-}
-
-function tar(name: string, content: Buffer, size = content.length): Buffer {
-  const header = Buffer.alloc(512);
-  for (const [at, text] of [[0, name], [100, '644'], [124, size.toString(8)], [156, '0'], [257, 'ustar']] as const) header.write(text, at);
-  return Buffer.concat([header, content, Buffer.alloc(1536)]);
-}
-
-function zip(name: string, content: string): Buffer {
-  const [local, central, end, data] = [Buffer.alloc(30), Buffer.alloc(46), Buffer.alloc(22), deflateRawSync(content)];
-  local.writeUInt32LE(0x04034b50);
-  for (const [at, value] of [[0, 0x02014b50], [10, 8], [16, crc32(content)], [20, data.length], [28, name.length]]) central.writeUInt32LE(value, at);
-  for (const [at, value] of [[0, 0x06054b50], [10, 1], [16, local.length + data.length]]) end.writeUInt32LE(value, at);
-  return Buffer.concat([local, data, central, Buffer.from(name), end]);
 }
 
 test('a dropped manifest is corrected in the editor, applied and downloaded', async ({ site, page }) => {
@@ -65,20 +53,78 @@ test('archives are unpacked, and bad ones change nothing', async ({ site, page }
   await tab(page);
   const text = Buffer.from('one\n');
   for (const [name, content, words] of [
-    ['up.tar', tar('a/../../x', text), 'it names a path outside of its folder'],
-    ['root.zip', zip('/etc/x', 'x'), 'it names a path outside of its folder'],
-    ['cut.tar', tar('x', text, 9000), 'it is damaged or cut short'],
-    ['bomb.zip', zip('x', '0'.repeat((64 << 20) + 1)), 'it expands to more than 64 MiB'],
+    ['up.tar', tar(tarEntry('a/../../x', text)), 'it names a path outside of its folder'],
+    ['root.zip', zip(['/etc/x'], 'x'), 'it names a path outside of its folder'],
+    ['cut.tar', tar(tarEntry('x', text, 9000)), 'it is damaged or cut short'],
+    ['bomb.zip', zip(['x'], '0'.repeat((64 << 20) + 1)), 'it expands to more than 64 MiB'],
     ['plain.tgz', 'text', 'plain.tgz is not in gzip format'],
     ['page.yaml', '\n<!DOCTYPE html>', 'page.yaml is a web page'],
-    ['app.tgz', gzipSync(tar('app/a', text)), 'app/a (4 bytes) is in your home directory'],
+    ['app.tgz', gzipSync(tar(tarEntry('app/a', text))), 'app/a (4 bytes) is in your home directory'],
     ['app', 'x', '/root/app: Is a directory'],
-    ['loose.zip', zip('b', 'two\n'), 'loose/b (4 bytes) is in your home directory'],
+    ['loose.zip', zip(['b'], 'two\n'), 'loose/b (4 bytes) is in your home directory'],
   ] as const) {
     await choose(page, 'Add files', name, content);
     await expect(page.getByRole('region', { name: 'Console', exact: true })).toContainText(words);
   }
   expect(await site.outputOf('cat app/a loose/b; ls -d x /x /etc/x up cut bomb *.tgz *.yaml 2> /dev/null')).toEqual(['one', 'two']);
+});
+
+test('text that is not saved survives a reload, also in a cluster without a command', async ({ site, page }) => {
+  await site.open();
+  await site.leader();
+  const view = await tab(page);
+  await button(page, 'New file').click();
+  await view.getByRole('textbox', { name: 'Name of the new file' }).fill('plan.txt');
+  await button(page, 'Create').click();
+  const text = view.getByRole('textbox', { name: 'Text of /root/plan.txt' });
+  await text.pressSequentially('half done');
+  await page.reload();
+  await site.leader();
+  await tab(page);
+  await button(page, '/root/plan.txt').click();
+  await expect(text).toHaveText('half done');
+  await button(page, 'Discard').click();
+  await button(page, 'Yes, discard').click();
+  await expect(text).toHaveText('');
+});
+
+test('beside 30 MB of files, a command writes little, and a reload loses nothing', async ({ site, page }) => {
+  await site.ready();
+  await tab(page);
+  await page.evaluate(() => {
+    const [{ put }, { setItem }, { dataset }] = [IDBObjectStore.prototype, Storage.prototype, document.documentElement];
+    const count = (size: number) => (dataset.written = String(Number(dataset.written ?? 0) + size));
+    IDBObjectStore.prototype.put = function (value, key) {
+      // The last command only survives in what the page leaves behind.
+      if (dataset.closing) throw new DOMException('closing', 'AbortError');
+      if (this.name === 'files') this.transaction.addEventListener('complete', () => Object.assign(dataset, { hasFile: 'yes', written: '0' }));
+      count(value.length);
+      return put.call(this, value, key);
+    };
+    Storage.prototype.setItem = function (key, value) {
+      count(value.length);
+      setItem.call(this, key, value);
+    };
+  });
+  const [root, path, chooser] = [page.locator('html'), test.info().outputPath('large'), page.waitForEvent('filechooser')];
+  writeFileSync(path, randomBytes(30_000_000));
+  await button(page, 'Add files').click();
+  await (await chooser).setFiles(path);
+  await expect(root).toHaveAttribute('data-has-file', 'yes', { timeout: 120_000 });
+  await root.evaluate((root) => delete root.dataset.hasFile);
+  await site.outputOf('echo one >> k');
+  // The list waits until the session is written.
+  await button(page, 'Clusters').click();
+  await button(page, 'Your clusters').click();
+  await expect(page.getByRole('dialog')).toContainText('echo one >> k');
+  await page.keyboard.press('Escape');
+  await expect(root).not.toHaveAttribute('data-has-file');
+  expect(Number(await root.getAttribute('data-written'))).toBeLessThan(100_000);
+  await root.evaluate((root) => (root.dataset.closing = 'yes'));
+  await site.outputOf('echo two >> k');
+  await page.reload();
+  await expect(site.log).toContainText('echo two', { timeout: 120_000 });
+  expect(await site.outputOf('cat k; stat -c %s large')).toEqual(['one', 'two', '30000000']);
 });
 
 test.describe(() => {

@@ -1,6 +1,6 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
-import { button, door, excess, expect, setSpeed, type Site, test, violations } from '../support/site';
+import { button, clock, door, excess, expect, setSpeed, type Site, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -164,14 +164,16 @@ test('a lab leaves the learner their own cluster, and a reload leaves them the l
   expect(await site.outputOf('etcdctl get mine')).toEqual(['mine', 'yes']);
 });
 
-test('an input is undone, and work is given up only when asked twice', async ({ site, page }) => {
+test('going back keeps a copy, and work is given up only when asked twice', async ({ site, page }) => {
   await site.open('labs/first-steps');
   await start(page);
   await site.answers();
   await site.run('etcdctl put /pay/currency EUR; etcdctl put /pay/retries 3');
   await expect(site.log).toContainText('OK');
   await check(page, /^Solved/);
-  await button(page, 'Undo').click();
+  await clock(page).click();
+  await page.getByRole('button', { name: /^Continue from before etcdctl put/ }).click();
+  await expect(button(page, 'Bring it back')).toBeVisible();
   await expect(button(page, 'Check')).toBeEnabled();
   await check(page, /^Not yet/);
 
@@ -255,7 +257,7 @@ test('progress is taken along as a file, and other files are refused in words', 
     taken.getByLabel('Import').setInputFiles({ name, mimeType: 'text/plain', buffer: Buffer.from(text) });
   await give('other.txt', '{"solved": true}');
   await expect(taken.getByRole('status')).toContainText('not imported: it is not a progress file');
-  await give('large.txt', Buffer.alloc(200_000, 'x'));
+  await give('large.txt', `kubarium-progress 1\n${'solved a\n'.repeat(20_000)}`);
   await expect(taken.getByRole('status')).toContainText('not imported: it is larger');
   await give('progress.txt', 'kubarium-progress 1\nsolved first-steps\nstarted ranges\n');
   await expect(taken.getByRole('status')).toContainText('Labs imported: 2');
@@ -285,7 +287,6 @@ test('a lab is worked with the keyboard alone', async ({ site, page }) => {
   await page.keyboard.press('Enter');
   await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
   await expect(button(page, 'Start over')).toBeFocused();
-  await page.keyboard.press('Shift+Tab');
   await page.keyboard.press('Shift+Tab');
   await expect(button(page, 'Check')).toBeFocused();
   await page.keyboard.press('Enter');

@@ -1,10 +1,13 @@
 // Your clusters: no tab, link, lab or failed write loses a session.
 import { button, choose, ETCD, expect, newCluster, Site, test, violations } from '../support/site';
 import { HOUR, sessionFile, sessionLink, WORLDS } from '../support/session';
+import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 
 const dialog = (page: Page) => page.getByRole('dialog', { name: 'Your clusters' });
 const about = (page: Page) => page.getByRole('status', { name: 'About your session' });
+const elsewhere = (page: Page) => page.getByRole('status', { name: 'Open in another tab' });
+const file = (text: string) => ({ name: 'x.txt', mimeType: 'text/plain', buffer: Buffer.from(text) });
 const putting = (value: string) => [`etcdctl put mine ${value}`];
 const mine = (site: Site) => site.outputOf('etcdctl get mine --print-value-only');
 
@@ -27,6 +30,7 @@ test('two links leave your cluster, which you can rename, open, export, delete a
     await expect(site.log).toContainText(`put mine ${value}`);
   }
   await listed(page, 3);
+  await expect(dialog(page).getByRole('listitem').first()).toContainText('Last command: etcdctl put mine two');
   expect(await violations(page, 'dialog')).toEqual([]);
   await dialog(page).getByRole('listitem').filter({ hasText: 'Your cluster' }).getByRole('button', { name: /^Rename/ }).click();
   await expect(dialog(page).getByRole('textbox', { name: 'Name' })).toBeFocused();
@@ -47,7 +51,32 @@ test('two links leave your cluster, which you can rename, open, export, delete a
   expect(await mine(site)).toEqual(['own']);
 });
 
-test('an idle tab replaces nothing, and two tabs that type keep a cluster each', async ({ site, page, context }) => {
+test('a second tab says so, and catches up when it takes over', async ({ site, page, context }) => {
+  await site.ready();
+  await site.outputOf('etcdctl put mine first');
+  await written(page);
+  const other = new Site(await context.newPage());
+  await other.open();
+  await expect(other.log).toContainText('put mine first');
+  await expect(elsewhere(other.page)).toBeVisible();
+  await site.outputOf('etcdctl put mine second');
+  expect(await mine(other)).toEqual(['second']);
+  await expect(elsewhere(other.page)).toBeHidden();
+  await other.outputOf('etcdctl put mine third');
+  await button(page, 'Take over').click();
+  await expect(site.log).toContainText('put mine third');
+  await page.reload();
+  await listed(page, 1);
+  await expect(elsewhere(page)).toBeHidden();
+
+  // A tab that does not answer loses the cluster, too.
+  await other.page.evaluate(() => (BroadcastChannel.prototype.postMessage = () => {}));
+  expect(await mine(other)).toEqual(['third']);
+  await expect(elsewhere(page)).toBeVisible();
+});
+
+test('without locks, an idle tab replaces nothing, and two tabs that type keep a cluster each', async ({ site, page, context }) => {
+  await context.addInitScript(() => Reflect.deleteProperty(Navigator.prototype, 'locks'));
   await site.ready();
   await site.outputOf('etcdctl put mine first');
   await written(page);
@@ -92,6 +121,36 @@ test('a full storage is reported with the download, until a write succeeds', asy
   await listed(page, 2);
 });
 
+test('without a database, a hidden page leaves its work, and one that cannot asks and exports it', async ({ site, page }) => {
+  await page.addInitScript(() => Reflect.deleteProperty(window, 'indexedDB'));
+  await site.ready();
+  await site.outputOf('etcdctl put mine left');
+  const fillUp = () => {
+    Storage.prototype.setItem = () => {
+      throw new DOMException('full', 'QuotaExceededError');
+    };
+  };
+  const asked: string[] = [];
+  page.on('dialog', (question) => {
+    asked.push(question.type());
+    void question.dismiss();
+  });
+  await page.evaluate(() => document.dispatchEvent(new Event('visibilitychange', { bubbles: true })));
+  await page.evaluate(fillUp);
+  await page.reload();
+  await expect(site.log).toContainText('put mine left');
+
+  await page.evaluate(fillUp);
+  await site.outputOf('etcdctl put mine refused');
+  await page.close({ runBeforeUnload: true });
+  await expect.poll(() => asked).toEqual(['beforeunload']);
+  await listed(page, 1);
+  const download = page.waitForEvent('download');
+  await button(page, 'Export everything').click();
+  const session = /^session \S+ (.*)$/m.exec(readFileSync(await (await download).path(), 'utf8'))?.[1] ?? '';
+  expect(atob(session)).toContain('put mine refused');
+});
+
 test('a tab that dies between the two halves of a write leaves the session before it', async ({ site, page, context }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine whole');
@@ -132,10 +191,86 @@ test('what earlier releases have stored moves in whole', async ({ site, page }) 
   await expect(site.log).toContainText('put mine aside');
 });
 
-test('each task of an exam keeps its cluster', async ({ site, page }) => {
+/** A browser in the formats of release 08b8b677: two sessions, a command that a closing page has left, and the export. */
+const RELEASED: { values: object; rows: { id: string; entry: string; session: string }[]; backup: string } = JSON.parse(
+  readFileSync(new URL('../support/stored-08b8b677.json', import.meta.url), 'utf8'),
+);
+
+test('the first version of the database moves in whole', async ({ site, page }) => {
+  await page.goto('robots.txt');
+  await page.evaluate(async ({ values, rows }) => {
+    Object.assign(localStorage, values);
+    const opening = indexedDB.open('kubarium', 1);
+    opening.onupgradeneeded = () => {
+      const [entries, sessions] = ['entries', 'sessions'].map((name) => opening.result.createObjectStore(name));
+      for (const { id, entry, session } of rows) {
+        entries.put(Uint8Array.from(atob(entry), (letter) => letter.charCodeAt(0)), id);
+        sessions.put(session, id);
+      }
+    };
+    await new Promise((done) => (opening.onsuccess = done));
+    opening.result.close();
+  }, RELEASED);
+  await site.open();
+  await expect(site.log).toContainText(/put mine lab[^]*LEFT/);
+  await expect(button(page, 'Use the light theme')).toBeVisible();
+  await button(page, 'Leave the lab').click();
+  await expect(site.log).toContainText('put mine own');
+  await site.outputOf('echo later');
+  await written(page, 2);
+  await page.reload();
+  await expect(site.log).toContainText(/put mine own[^]*later/);
+});
+
+test('any button opens any of the files, and says what it has added', async ({ site, page }) => {
+  await site.open();
+  await choose(page, 'Clusters', 'Share');
+  await page.getByLabel('Open a file').setInputFiles(file(RELEASED.backup));
+  await expect(page.getByRole('dialog').getByRole('status')).toHaveText(/^Imported 2 clusters, progress in labs.* and settings\.$/);
+  await page.keyboard.press('Escape');
+  await listed(page, 2);
+  for (const [text, said] of [
+    ['kubarium-progress 1\nsolved watch\n', 'Imported progress in labs.'],
+    [`\ufeff${RELEASED.backup.replaceAll('\n', '\r\n')}`, 'already has everything'],
+    ['---\ntitle: Mine\n---\n', 'Imported drafts of labs.'],
+  ]) {
+    await page.getByLabel('Import', { exact: true }).setInputFiles(file(text));
+    await expect(dialog(page).getByRole('status')).toContainText(said);
+  }
+  await button(page, 'Open Three etcd members').click();
+  await expect(site.log).toContainText('put mine own');
+});
+
+test('two tabs of the editor for labs keep a draft each', async ({ page, context, site: _ }) => {
+  const editor = (tab: Page) => tab.getByRole('textbox', { name: 'The lab in Markdown' });
+  await page.goto('robots.txt');
+  await page.evaluate(() => localStorage.setItem('kubarium.draft', 'old'));
+  const other = await context.newPage();
+  for (const tab of [page, other]) {
+    await tab.goto('write');
+    await expect(editor(tab)).toHaveValue('old');
+  }
+  await editor(other).fill('much work');
+  await expect(button(page, 'Open the other draft')).toBeVisible();
+  await other.close();
+  await editor(page).fill('old ');
+  await page.reload();
+  await expect(editor(page)).toHaveValue('old ');
+  await button(page, 'Open the other draft').click();
+  await expect(editor(page)).toHaveValue('much work');
+  await button(page, 'Delete the other draft').click();
+  await button(page, 'Yes, delete it').click();
+  await expect(button(page, 'Open the other draft')).toBeHidden();
+  await page.getByLabel('Open', { exact: true }).setInputFiles(file(RELEASED.backup));
+  await expect(page.getByText('Imported 2 clusters')).toBeVisible();
+  await expect(editor(page)).toHaveValue('much work');
+});
+
+test('each task of an exam of 0d361efc keeps its cluster, also the one that was open', async ({ site, page }) => {
   await page.goto('robots.txt');
   const exam = `kubarium-exam 1\nCKA ${Date.now() + 600_000}\nfirst-steps 0 0 0\nranges 0 0 0\n`;
-  await page.evaluate((exam) => localStorage.setItem('kubarium.exam', exam), exam);
+  const old = { 'kubarium.exam': exam, 'kubarium.session.lab': RELEASED.rows.find(({ id }) => id === 'lab/first-steps')?.session };
+  await page.evaluate((old) => void Object.assign(localStorage, old), old);
   await site.open('labs/first-steps');
   await expect(button(page, 'Start over')).toBeVisible();
   await site.answers();
@@ -145,6 +280,7 @@ test('each task of an exam keeps its cluster', async ({ site, page }) => {
   await page.getByRole('link', { name: /^Task 1/ }).click();
   await expect(site.log).toContainText('notes.txt');
   expect(await site.outputOf('cat notes.txt')).toEqual(['kept']);
+  expect(await mine(site)).toEqual(['lab']);
 });
 
 test('a link that takes too long is cancelled, and is never stored', async ({ site, page }) => {

@@ -56,12 +56,41 @@ test('a long session reopens and goes back without its replay, and with it if th
   expect(await site.outputOf('echo $colour')).toEqual(['blue']);
 });
 
+test('a browser that stores no Blobs still has checkpoints', async ({ site, page }) => {
+  await site.ready();
+  await page.workers()[0].evaluate(() => {
+    const { put } = IDBObjectStore.prototype;
+    IDBObjectStore.prototype.put = function (images, key) {
+      if (images[0].data instanceof Blob) throw new DOMException('no Blobs', 'UnknownError');
+      return put.call(this, images, key);
+    };
+  });
+  await page.evaluate((hash) => (location.hash = hash), sessionLink(WORLDS.etcd, ['colour=blue'], HOUR / 4));
+  await expect.poll(() => hasCheckpoint(page), { timeout: 90_000 }).toBe(true);
+  await site.answers();
+  const reports = await countReports(page);
+  await page.reload();
+  expect(await site.outputOf('echo $colour')).toEqual(['blue']);
+  expect(await reports()).toBeLessThan(4);
+});
+
 test('Ctrl-C ends a command even if the simulation hangs', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put before hang');
   await site.run('sleep 12345');
   await expect(site.log).toContainText('sleep 12345');
-  await page.workers()[0].evaluate(() => void setTimeout(() => { for (;;); }));
+  // The worker takes one more input, but never the Ctrl-C.
+  await page.evaluate(() => {
+    const { postMessage } = Worker.prototype;
+    const held: unknown[] = [];
+    Worker.prototype.postMessage = function (message) {
+      if (!(message instanceof Uint8Array)) return postMessage.call(this, message);
+      if (held.push(message) < 2) return;
+      Worker.prototype.postMessage = postMessage;
+      this.postMessage(held[0]);
+    };
+  });
+  await site.input.press('Control+d');
   await site.input.press('Control+c');
   await expect(page.getByRole('status').filter({ hasText: '"sleep 12345" did not stop for Ctrl-C' })).toBeVisible();
   await site.answers();

@@ -1,5 +1,5 @@
 // A session is a seed and an input log. A reload replays it; a damaged session is rejected with an explanation.
-import { expect, MEMBERS, test } from '../support/site';
+import { expect, MEMBERS, Site, test } from '../support/site';
 
 test('reloading restores cluster, console and faults', async ({ site, page }) => {
   await site.ready();
@@ -71,6 +71,8 @@ test.describe('when the simulation panics', () => {
         throw new WebAssembly.RuntimeError('planned');
       }, 500);
     });
+    // It is only a suspect until the replay without it has lasted.
+    await expect(page.getByRole('status').filter({ hasText: 'One of your inputs made the simulation fail' })).toBeVisible();
     await expect(page.getByRole('status').filter({ hasText: '"sleep 12345" made the simulation fail' })).toBeVisible();
     await site.answers();
     expect(await site.outputOf('etcdctl get before')).toEqual(['before', 'panic']);
@@ -99,4 +101,13 @@ test.describe('when the worker does not come', () => {
       });
     }
   });
+});
+
+test('a worker whose requests fail takes its module from the copy for offline use', async ({ page }) => {
+  const [site, module] = [new Site(page), '**/worker-*/kubarium-cluster-etcd_bg.wasm'];
+  const request = page.waitForRequest(module);
+  await site.open();
+  await page.evaluate(async (address) => (await caches.open('copy')).add(address), (await request).url());
+  await page.route(module, (route) => route.abort());
+  await site.ready();
 });
