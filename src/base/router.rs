@@ -4,14 +4,13 @@ use crate::base::{
     dom,
     reactive::RwSignal,
     route::{self, FOREIGN, FRAME, Route, below_base, directory},
-    storage,
 };
 use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, Event, MouseEvent, Url};
 
 /// The IDs of the page's main element and of the text in it.
-const MAIN: &str = "main";
+pub const MAIN: &str = "main";
 pub const TEXT: &str = "text-pane";
 
 /// The router of the page; a handle that can be copied.
@@ -58,9 +57,6 @@ impl Router {
             _ if embedded => format!("{base}embed/"),
             _ => base.clone(),
         };
-        if embedded {
-            storage::forget_with_the_page();
-        }
         let router = Self {
             base: StoredValue::new(base),
             start: StoredValue::new(start),

@@ -7,9 +7,11 @@ use crate::base::{
     reactive::RwSignal,
     route::{Route, parameter},
     router::{Router, query},
-    theme,
 };
-use crate::link::world_link::{Notice, WorldLink};
+use crate::link::{
+    theme,
+    world_link::{Notice, WorldLink},
+};
 use protocol::{Nodes, Session, Setup};
 use web_sys::MessageEvent;
 
@@ -20,7 +22,7 @@ pub enum Event {
     Loaded,
     /// A cluster has started.
     Ready,
-    /// The goal of the lab is reached.
+    /// The goal of the lab is reached, or all drills of a round are solved.
     Solved,
     /// The page in the address does not exist.
     Missing,

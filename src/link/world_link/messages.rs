@@ -1,8 +1,10 @@
 //! Handles the messages from the worker. This code is a part, which loads while the worker does.
 
+use super::handover::is_automatic;
 use super::keeper::Standing;
 use super::worker::NOT_LOADED;
 use super::{CheckState, Clock, Completion, Followed, Inner, Notice, Phase, WorldLink};
+use crate::link::store;
 use leptos::prelude::{UpdateValue, WithValue};
 use protocol::{CommandState, Frame, FromWorld, Logged, ToWorld, Verdict};
 use std::task::{Context, Poll, Waker};
@@ -58,6 +60,7 @@ impl WorldLink {
             FromWorld::Ready => {
                 self.phase.set(Phase::Ready);
                 self.accept();
+                self.release_held();
                 self.run_queued();
             }
             FromWorld::SessionRefused { reason } => self.session_refused(&reason),
@@ -77,6 +80,8 @@ impl WorldLink {
             FromWorld::Inside(inside) => self.inside.take(inside),
             FromWorld::Why(why) => self.inside.why.set(Some(why)),
             FromWorld::Files(news) => self.file_news.update(|all| all.push(news)),
+            // Drills have worlds of their own.
+            FromWorld::Trial(_) => {}
             FromWorld::Debrief(debrief) => self.inside.debrief.set(Some(debrief)),
             FromWorld::Timeline(report) => self.history.report.set(report),
             FromWorld::Story(story) => self.show_story(story),
@@ -112,7 +117,13 @@ impl WorldLink {
         let add = |inner: &mut Inner| {
             inner.sent.pop_front();
             inner.heard += 1;
-            inner.keeper.record.add(logged)
+            // It was under way when another tab took over.
+            let is_late = !inner.keeper.may_write() && !is_automatic(&logged.input);
+            let is_full = inner.keeper.record.add(logged);
+            if is_late && let Some(draft) = inner.keeper.draft() {
+                store::get().post(draft);
+            }
+            is_full
         };
         let is_full = self.inner.try_update_value(add).unwrap_or(false);
         if is_full {
@@ -138,6 +149,7 @@ impl WorldLink {
 
     fn show(self, frame: &Frame) {
         self.inner.update_value(|inner| inner.keeper.advance(frame));
+        self.confirm_recovery(frame.now);
         if frame.commands.iter().any(|command| matches!(command.state, CommandState::Ended { .. })) {
             self.store_soon();
         }

@@ -1,75 +1,84 @@
-// The disaster drills, using only the console and the buttons of the diagram, as learners do.
-import { ALL_ENDPOINTS, expect, test } from '../support/site';
+// Drills: a round by keyboard, the map, the end of a note on a phone, and an embedded round.
+import type { Page } from '@playwright/test';
+import { button, door, excess, expect, test, violations } from '../support/site';
 
-/** The command that starts a member by hand with these ports. */
-function member(name: string, client: number, peer: number, more: string): string {
-  const urls = `--listen-client-urls http://127.0.0.1:${client} --advertise-client-urls http://127.0.0.1:${client}`;
-  const peers = `--listen-peer-urls http://127.0.0.1:${peer} --initial-advertise-peer-urls http://127.0.0.1:${peer}`;
-  return `etcd --name ${name} ${urls} ${peers} ${more}`;
+const prompt = (page: Page) => page.getByRole('textbox', { name: 'Your command' });
+const verdict = (page: Page) => page.locator('.drill-verdict');
+
+/** Waits for a task, and returns its values. */
+async function task(page: Page, words: RegExp): Promise<string[]> {
+  await expect(page.locator('#drill-task')).toHaveText(words, { timeout: 60_000 });
+  return page.locator('#drill-task code').allTextContents();
 }
 
-test.describe('drills', () => {
-  test('a terminal of its own for a server, and one to work in', async ({ site, page }) => {
-    await site.ready();
-    await site.run(member('lone', 12379, 12380, ''));
-    await expect(site.log).toContainText('ready to serve client requests', { timeout: 30_000 });
-    await page.getByRole('button', { name: 'New terminal' }).click();
-    await expect(page.getByRole('tab', { name: 'Terminal 2' })).toHaveAttribute('aria-selected', 'true');
-    await expect(site.log).toHaveCount(1);
-    expect(await site.outputOf('etcdctl --endpoints=127.0.0.1:12379 put a b')).toEqual(['OK']);
-    await page.getByRole('tab', { name: 'Terminal 2' }).press('ArrowLeft');
-    await expect(site.log).toContainText('serving client traffic insecurely');
-    await site.input.press('Control+c');
-    await expect(site.log).toContainText('closed etcd server', { timeout: 20_000 });
-    await page.reload();
-    await expect(page.getByRole('tab', { name: 'Terminal 2' })).toBeVisible({ timeout: 30_000 });
-    await site.answers();
-    await expect(site.log).toContainText('closed etcd server');
-  });
+async function enter(page: Page, line = '') {
+  await page.keyboard.insertText(line);
+  await page.keyboard.press('Enter');
+}
 
-  test('a snapshot brings a cluster back that has lost its quorum', async ({ site }) => {
-    await site.ready();
-    await site.leader();
-    expect(await site.outputOf('etcdctl put greeting hello')).toEqual(['OK']);
-    await site.outputOf('etcdctl snapshot save backup.db');
-    for (const name of ['etcd-0', 'etcd-1', 'etcd-2']) await site.act(name, 'Kill');
-    const failed = await site.outputOf('etcdctl --command-timeout=1s get greeting 2>&1');
-    expect(failed.join('\n')).toContain('context deadline exceeded');
-    const cluster = 'a=http://127.0.0.1:2380';
-    await site.outputOf(
-      `etcdutl snapshot restore backup.db --name a --initial-cluster ${cluster} --initial-advertise-peer-urls ${cluster.slice(2)} --data-dir new.etcd`,
-    );
-    await site.run(`${member('a', 2379, 2380, `--data-dir new.etcd --initial-cluster ${cluster}`)} 2>etcd.log &`);
-    await expect
-      .poll(async () => (await site.outputOf('etcdctl --command-timeout=2s get greeting --print-value-only')).at(-1), {
-        timeout: 30_000,
-      })
-      .toBe('hello');
-  });
+test('a round works by keyboard, explains a mistake, and brings it back the next day', async ({ page }) => {
+  await page.goto('drills#keys/put,keys/get,leases/put-lease');
+  const [color, name] = await task(page, /^Store \w+ under the key/);
+  await enter(page, `printf ${color} | etcdctl put ${name}`);
+  await expect(verdict(page)).toContainText('Right. This drill comes back in 7 days.');
+  await enter(page);
 
-  test('one-way cuts, stopped clocks and slow disks have their buttons', async ({ site }) => {
-    await site.ready();
-    const leader = await site.leader();
-    await site.act(leader, 'Stop the clock');
-    const others = ['etcd-0', 'etcd-1', 'etcd-2'].filter((name) => name !== leader);
-    await site.leader(others);
-    await site.act(leader, 'Start the clock');
-    const next = await site.leader();
-    await site.act(next, 'Cut outgoing');
-    await site.leader(['etcd-0', 'etcd-1', 'etcd-2'].filter((name) => name !== next));
-    await site.act(next, 'Reconnect');
-    for (const name of ['etcd-0', 'etcd-1', 'etcd-2']) await site.act(name, 'Slow disk');
-    await site.run(`time etcdctl ${ALL_ENDPOINTS} put slow disk`);
-    await expect(site.log).toContainText(/real\s+0m[1-9]/, { timeout: 30_000 });
-    for (const name of ['etcd-0', 'etcd-1', 'etcd-2']) await site.act(name, 'Normal disk');
-    expect(await site.outputOf(`etcdctl ${ALL_ENDPOINTS} put quick disk`)).toContain('OK');
-  });
+  const [port] = await task(page, /^Read the key/);
+  await enter(page, '?');
+  await expect(verdict(page)).toContainText(`etcdctl get ${port}`);
+  await enter(page, `etcdctl get ${port}`);
+  await enter(page);
 
-  test('a database with zeros in it keeps a member from starting', async ({ site }) => {
-    await site.ready();
-    await site.act('etcd-1', 'Kill');
-    await site.outputOf('dd if=/dev/zero of=/var/lib/etcd/etcd-1.etcd/member/snap/db bs=4096 count=2 2>/dev/null');
-    await site.run(member('etcd-1', 22379, 22380, '--data-dir /var/lib/etcd/etcd-1.etcd'));
-    await expect(site.log).toContainText('panic: failed to open database', { timeout: 20_000 });
-  });
+  const [, key, lease] = await task(page, /disappears with the lease/);
+  await enter(page, `etcdctl put "${key}" ready`);
+  await expect(verdict(page)).toContainText('without a lease');
+  await expect(page.locator('[data-change=new]')).toContainText(`${key}`);
+  expect(await violations(page)).toEqual([]);
+  await page.keyboard.press('ArrowUp');
+  await page.keyboard.insertText(` --lease ${lease?.slice(0, 2)}`);
+  await page.keyboard.press('Tab');
+  await expect(prompt(page)).toHaveValue(`etcdctl put "${key}" ready --lease ${lease}`);
+  await enter(page);
+  await expect(verdict(page)).toContainText('Right, this time. This drill comes back tomorrow.');
+  await enter(page);
+  await expect(page.getByRole('heading', { name: '1 of 3 from memory' })).toBeVisible();
+  await expect(button(page, 'Repeat what you missed')).toBeFocused();
+
+  await door(page, 'Drills').click();
+  await expect(page.getByRole('link', { name: 'put: known' })).toBeVisible();
+  await page.clock.setFixedTime(Date.now() + 25 * 3_600_000);
+  await page.reload();
+  await expect(page.getByRole('link', { name: 'put --lease: missed' })).toBeVisible();
+  await expect(page.getByText('2 due today')).toBeVisible();
+  await page.getByRole('link', { name: 'Start a round of etcdctl' }).press('Enter');
+  await task(page, /^Read the key/);
+  await expect(page.getByRole('img', { name: 'Drill 1 of 10' })).toBeVisible();
+});
+
+test('a note ends with drills, which fit a phone', async ({ site, page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await site.open('notes/labels-and-selectors');
+  // Until the page's code runs, the link leads to the page of the drills.
+  await expect(button(page, 'Check the answer')).toBeVisible();
+  await page.getByRole('link', { name: 'Try 3 drills' }).click();
+  await task(page, /^List the pods with the label/);
+  await button(page, 'kubectl').click();
+  await page.keyboard.insertText('get po -l ');
+  await page.locator('#drill-task code').click();
+  await page.locator('.drills').getByRole('button', { name: 'Run' }).click();
+  await expect(verdict(page)).toContainText('Right.');
+  await expect(page).toHaveURL(/labels-and-selectors$/);
+  expect(await excess(page)).toBeLessThanOrEqual(0);
+});
+
+test('an embedded round recovers from a failed download, and reports its end', async ({ page }) => {
+  await page.route('**/drills.txt', (route) => route.fulfill({ body: 'another file' }), { times: 1 });
+  await page.goto('embed.htm?page=drills#keys/version');
+  await button(page, 'Try again').click();
+  await task(page, /^Print the version/);
+  const solved = page.evaluate(() => new Promise((done) => addEventListener('message', ({ data }) => data.type === 'kubarium-solved' && done(true))));
+  await prompt(page).click();
+  await enter(page, 'etcdctl version');
+  await button(page, 'Next').click();
+  expect(await solved).toBe(true);
 });

@@ -19,7 +19,7 @@ const MINUTES: [u32; 3] = [5, 10, 20];
 /// The notes that most people come to look up.
 const MAIN_NOTES: [&str; 5] = ["cluster-architecture", "pods", "deployments", "services", "key-value-store"];
 
-/// Writes `learn.html`, `notes.html` and `labs.html` to `folder`.
+/// Writes `learn.html`, `notes.html`, `drills.html` and `labs.html` to `folder`.
 pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
     let say = |error: std::io::Error| format!("{}: {error}", folder.display());
     std::fs::create_dir_all(folder).map_err(say)?;
@@ -33,6 +33,7 @@ pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Res
     let notes = index_head(&NOTES) + &tracks::resume(base) + &notes(index, base);
     std::fs::write(folder.join("learn.html"), learn + &footer(base)).map_err(say)?;
     std::fs::write(folder.join("notes.html"), notes + &footer(base)).map_err(say)?;
+    std::fs::write(folder.join("drills.html"), super::drills::page()).map_err(say)?;
     std::fs::write(folder.join("labs.html"), labs(content, index, base)).map_err(say)
 }
 
