@@ -177,9 +177,10 @@ async fn download(cli: &Cli, address: &str) -> Result<String, Failure> {
 
 fn directory(cli: &Cli, name: &str, recursive: bool, names: &mut Vec<String>) {
     let Ok(entries) = cli.process.fs().list(&cli.process.path(name)) else { return };
-    for (entry, _) in entries {
+    for (entry, about) in entries {
         let inner = if name == "." { entry.clone() } else { format!("{}/{entry}", name.trim_end_matches('/')) };
-        if cli.process.fs().is_dir(&cli.process.path(&inner)) {
+        // Go's `filepath.Walk` does not follow links.
+        if about.kind == shell::Kind::Dir {
             if recursive {
                 directory(cli, &inner, recursive, names);
             }

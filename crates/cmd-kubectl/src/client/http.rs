@@ -233,6 +233,7 @@ impl Client {
     pub async fn call(&self, method: &str, path: &str, accept: &str, body: Body<'_>) -> Result<Vec<u8>, Failure> {
         let mut answer = self.open(method, path, accept, body).await?;
         let bytes = answer.body().await;
+        self.process.decode(bytes.len()).await;
         self.log().body("Response", &bytes);
         match answer.head.status {
             status if status >= 400 => Err(refusal(status, &bytes)),

@@ -46,13 +46,8 @@ impl Fields {
 
     /// Adds unquoted text from the script, which can match files but is not split.
     pub fn text(&mut self, text: &str) {
-        for c in text.chars() {
-            // A backslash is a literal character here, because the parser has already removed the escapes.
-            if c == '\\' {
-                self.current.pattern.push('\\');
-            }
-            self.current.pattern.push(c);
-        }
+        // A backslash is a literal character here, because the parser has already removed the escapes.
+        self.current.pattern.push_str(&text.replace('\\', r"\\"));
         self.current.globs = true;
         self.open = true;
     }

@@ -10,6 +10,7 @@ use super::session::{Value, Var};
 use super::shell::{Called, Shell};
 use super::slice;
 use crate::grammar::ast::{Index, Param, ParamOp, ReplaceMode};
+use crate::os::meter::{self, Work};
 use crate::terminal::prompt::expand_escapes;
 
 /// Whether a parameter expands to several words inside double quotes: `$@`, `${a[@]}`.
@@ -140,7 +141,18 @@ impl Shell {
             self.emit_list(&names, false, mode, out);
             return Ok(());
         }
+        if let (ParamOp::Length, Some(Index::All | Index::Star), None) =
+            (&param.op, &param.index, self.shell_list(&name))
+        {
+            emit(out, &self.session.borrow().element_count(&name).to_string(), mode);
+            return Ok(());
+        }
         let found = self.find(&name, param, io).await?;
+        match &found {
+            Found::Nothing => {}
+            Found::Text(text) => meter::count(Work::Transfer, text.len()),
+            Found::List(items, _) => meter::count(Work::Step, items.len()),
+        }
         let missing = matches!(&found, Found::Nothing) || matches!(&found, Found::List(items, _) if items.is_empty());
         let empty = match &found {
             Found::Nothing => true,
@@ -399,33 +411,17 @@ fn replace(text: &str, pattern: &Pattern, with: &dyn Fn(&[char]) -> String, mode
         },
         ReplaceMode::First | ReplaceMode::All => {
             let mut out = String::new();
-            let mut at = 0;
-            let mut done = false;
-            while at < chars.len() {
-                let found = if done { None } else { longest_at(pattern, &chars[at..]) };
-                match found {
-                    Some(length) => {
-                        out.push_str(&with(&chars[at..at + length]));
-                        at += length;
-                        done = mode == ReplaceMode::First;
-                    }
-                    None => {
-                        out.push(chars[at]);
-                        at += 1;
-                    }
+            let mut rest = &chars[..];
+            while let Some(found) = pattern.find(rest) {
+                out.extend(&rest[..found.start]);
+                out.push_str(&with(&rest[found.clone()]));
+                rest = &rest[found.end..];
+                if mode == ReplaceMode::First || !meter::need(out.len() as u64) {
+                    break;
                 }
             }
+            out.extend(rest);
             out
         }
-    }
-}
-
-/// The length of the longest non-empty match that begins here.
-fn longest_at(pattern: &Pattern, chars: &[char]) -> Option<usize> {
-    match pattern.fixed_length() {
-        Some(length) => {
-            (length > 0 && length <= chars.len() && pattern.matches_chars(&chars[..length])).then_some(length)
-        }
-        None => pattern.prefix(chars, true).filter(|length| *length > 0),
     }
 }

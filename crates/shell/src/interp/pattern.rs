@@ -1,7 +1,9 @@
 //! Shell patterns: `*`, `?`, `[…]`, and the groups of extended patterns. A backslash escapes the next character.
 
+use crate::os::meter::{self, Work};
 use sorted::{SortedMap, SortedSet};
 use std::cell::RefCell;
+use std::ops::Range;
 use std::rc::Rc;
 
 /// Positions in a text. Even in a long text, a pattern usually reaches only few of them.
@@ -41,6 +43,9 @@ pub fn escape(text: &str, out: &mut String) {
 
 /// Undoes [`escape`].
 pub fn unescape(pattern: &str) -> String {
+    if !pattern.contains('\\') {
+        return pattern.to_owned();
+    }
     let mut out = String::with_capacity(pattern.len());
     let mut chars = pattern.chars();
     while let Some(c) = chars.next() {
@@ -132,6 +137,9 @@ impl Pattern {
         let mut from = from.clone();
         for piece in &self.0 {
             let Some(first) = from.first().copied() else { break };
+            if meter::is_exceeded() {
+                return Offsets::new();
+            }
             from = match piece {
                 Piece::Star => (first..=text.len()).collect(),
                 Piece::Group(kind, all) => subject.group_ends(*kind, all, &from),
@@ -140,6 +148,7 @@ impl Pattern {
                     taken.map(|at| at + 1).collect()
                 }
             };
+            meter::count(Work::Scan, 1 + from.len());
         }
         from
     }
@@ -155,61 +164,72 @@ impl Pattern {
         self.matches_chars(&chars)
     }
 
-    /// Like [`Pattern::matches`]. Only the last star is tried again, so the time is at most the length of the pattern
-    /// times that of the text.
+    /// Like [`Pattern::matches`].
     pub fn matches_chars(&self, text: &[char]) -> bool {
-        if self.has_groups() {
-            return self.ends_of(text).contains(&text.len());
-        }
-        let pieces = &self.0;
-        let (mut p, mut t) = (0, 0);
-        let mut star: Option<(usize, usize)> = None;
-        while t < text.len() {
-            match pieces.get(p) {
-                Some(Piece::Star) => {
-                    star = Some((p + 1, t));
-                    p += 1;
-                }
-                Some(piece) if piece.takes(text[t]) => {
-                    p += 1;
-                    t += 1;
-                }
-                _ => {
-                    let Some((after, from)) = star else { return false };
-                    star = Some((after, from + 1));
-                    p = after;
-                    t = from + 1;
-                }
-            }
-        }
-        pieces[p..].iter().all(|piece| *piece == Piece::Star)
+        self.prefix(text, true) == Some(text.len())
     }
 
-    /// The end of the longest or shortest match at the start of `text`.
+    /// The parts between the stars.
+    fn parts(&self) -> impl DoubleEndedIterator<Item = &[Piece]> {
+        self.0.split(|piece| matches!(piece, Piece::Star))
+    }
+
+    /// The end of the longest or shortest match at the start of `text`. Without groups, the time is at most the length of
+    /// the pattern times that of the text.
     pub fn prefix(&self, text: &[char], longest: bool) -> Option<usize> {
         if self.has_groups() {
             let ends = self.ends_of(text);
             let end = if longest { ends.last() } else { ends.first() };
             return end.copied();
         }
-        let fits = |end: &usize| self.matches_chars(&text[..*end]);
-        if longest { (0..=text.len()).rev().find(fits) } else { (0..=text.len()).find(fits) }
+        let mut parts = self.parts().peekable();
+        let mut end = parts.next().filter(|first| begins(first, text))?.len();
+        // The earliest place of each part leaves the most room for the others.
+        while let Some(part) = parts.next() {
+            end += search(part, &text[end..], longest && parts.peek().is_none())? + part.len();
+        }
+        Some(end)
     }
 
     /// The start of the longest or shortest match at the end of `text`.
     pub fn suffix(&self, text: &[char], longest: bool) -> Option<usize> {
-        let subject = Subject::new(text);
-        let fits = |start: &usize| match self.has_groups() {
-            true => self.ends(&subject, &Offsets::from([*start])).contains(&text.len()),
-            false => self.matches_chars(&text[*start..]),
-        };
-        if longest { (0..=text.len()).find(fits) } else { (0..=text.len()).rev().find(fits) }
+        if self.has_groups() {
+            let subject = Subject::new(text);
+            let fits = |start: &usize| self.ends(&subject, &Offsets::from([*start])).contains(&text.len());
+            return if longest { (0..=text.len()).find(fits) } else { (0..=text.len()).rev().find(fits) };
+        }
+        let mut parts = self.parts().rev().peekable();
+        let last = parts.next()?;
+        let mut start = text.len().checked_sub(last.len()).filter(|start| begins(last, &text[*start..]))?;
+        while let Some(part) = parts.next() {
+            start = search(part, &text[..start], !longest || parts.peek().is_some())?;
+        }
+        Some(start)
     }
 
-    /// The length of all matches, if the pattern contains no star and no group.
-    pub fn fixed_length(&self) -> Option<usize> {
-        (!self.has_groups() && !self.0.contains(&Piece::Star)).then_some(self.0.len())
+    /// The first match that is not empty, and as long as possible.
+    pub fn find(&self, text: &[char]) -> Option<Range<usize>> {
+        let at = |start: usize| Some(start..start + self.prefix(&text[start..], true).filter(|length| *length > 0)?);
+        if self.has_groups() {
+            return (0..text.len()).find_map(at);
+        }
+        // If the other parts do not follow the first place of the first part, they follow no later one either.
+        at(search(self.parts().next()?, text, false)?)
     }
+}
+
+/// Whether a text begins with a part of a pattern that has no star and no group.
+fn begins(part: &[Piece], text: &[char]) -> bool {
+    let taken = part.iter().zip(text).take_while(|(piece, c)| piece.takes(**c)).count();
+    meter::count(Work::Scan, 1 + taken);
+    taken == part.len()
+}
+
+/// The first or the last place of such a part in a text.
+fn search(part: &[Piece], text: &[char], last: bool) -> Option<usize> {
+    let mut starts = 0..=text.len().checked_sub(part.len())?;
+    let fits = |start: &usize| meter::is_exceeded() || begins(part, &text[*start..]);
+    if last { starts.rfind(fits) } else { starts.find(fits) }
 }
 
 impl Piece {
@@ -346,5 +366,31 @@ fn member(chars: &[char], at: usize) -> Option<(char, usize)> {
     match chars.get(at)? {
         '\\' => Some((*chars.get(at + 1)?, at + 2)),
         c => Some((*c, at + 1)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// All words with up to this many letters.
+    fn words(letters: &str, most: u32) -> Vec<String> {
+        let Some(fewer) = most.checked_sub(1) else { return vec![String::new()] };
+        let longer = |word: String| letters.chars().map(move |letter| format!("{word}{letter}"));
+        words(letters, fewer).into_iter().flat_map(longer).chain([String::new()]).collect()
+    }
+
+    #[test]
+    fn the_search_for_parts_agrees_with_the_matcher_for_groups() {
+        for source in words("ab*?", 4) {
+            let patterns = [Pattern::new(&source), Pattern::with_groups(&format!("@({source})"), true)];
+            for text in words("ab", 4) {
+                let text: Vec<char> = text.chars().collect();
+                let [plain, grouped] = patterns.each_ref().map(|one| {
+                    ([false, true].map(|long| (one.prefix(&text, long), one.suffix(&text, long))), one.find(&text))
+                });
+                assert_eq!(plain, grouped, "{source} in {text:?}");
+            }
+        }
     }
 }

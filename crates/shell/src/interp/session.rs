@@ -4,7 +4,7 @@ use super::jobs::SharedJobs;
 use crate::os::loader::DEFAULT_PATH;
 use sorted::SortedMap;
 use std::cell::RefCell;
-use std::collections::VecDeque;
+use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 /// The maximum number of lines in `history`.
@@ -59,8 +59,15 @@ pub(crate) enum Value {
     #[default]
     Unset,
     Text(String),
-    Array(SortedMap<u64, String>),
-    Map(SortedMap<String, String>),
+    Array(BTreeMap<u64, String>),
+    Map(BTreeMap<String, String>),
+}
+
+/// Creates the content of an array. `collect` would add a sort for each type to the wasm module.
+pub(crate) fn array_of<K: Ord>(items: impl IntoIterator<Item = (K, String)>) -> BTreeMap<K, String> {
+    let mut array = BTreeMap::new();
+    array.extend(items);
+    array
 }
 
 /// What completes the arguments of a command.

@@ -11,6 +11,7 @@ use crate::grammar::{ParseError, Parser};
 use crate::io::{Reader, Writer};
 use crate::os::future::{Either, LocalBoxFuture, race};
 use crate::os::kernel::Kernel;
+use crate::os::meter::{self, Work};
 use crate::os::process::{Child, ExitStatus, Process, Signal, SpawnError, Spec, Stdio, start_with};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -436,7 +437,9 @@ impl Shell {
         group: Option<u32>,
         body: impl FnOnce(Rc<Shell>, Io) -> LocalBoxFuture<'static, super::Ran> + 'static,
     ) -> Result<Child, SpawnError> {
-        let copied = self.kernel().usage.copy(self.session.borrow().size()).ok_or(SpawnError::NoMemory)?;
+        let size = self.session.borrow().size();
+        meter::count(Work::Transfer, size);
+        let copied = self.kernel().usage.copy(size).ok_or(SpawnError::NoMemory)?;
         let session = Rc::new(RefCell::new(self.session.borrow().clone()));
         let spec = Spec {
             args: vec!["bash".to_owned()],

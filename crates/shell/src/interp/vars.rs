@@ -1,9 +1,9 @@
 //! Reads and writes a session's variables.
 
-use super::session::{Session, Value, Var};
+use super::session::{Session, Value, Var, array_of};
 use super::slice::change_case;
 use crate::grammar::arith::Variables;
-use sorted::SortedMap;
+use std::collections::BTreeMap;
 
 /// The maximum size of a variable in bytes.
 const MAX_TEXT: usize = 16 << 20;
@@ -14,16 +14,31 @@ const LARGE: usize = 64 << 10;
 const ITEM: usize = 32;
 
 /// Resolves an array index. A negative one counts from the end.
-fn place(items: &SortedMap<u64, String>, index: i64) -> Option<u64> {
+fn place(items: &BTreeMap<u64, String>, index: i64) -> Option<u64> {
     match u64::try_from(index) {
         Ok(index) => Some(index),
         Err(_) => items.keys().next_back().map_or(0, |last| last + 1).checked_sub(index.unsigned_abs()),
     }
 }
 
+/// Takes the elements out of a variable. A string becomes the first one.
+fn take_array(var: &mut Var) -> BTreeMap<u64, String> {
+    match std::mem::take(&mut var.value) {
+        Value::Array(items) => items,
+        Value::Text(text) => array_of([(0, text)]),
+        _ => BTreeMap::new(),
+    }
+}
+
 /// The reason why a variable was not changed, as bash words it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Refused(pub String);
+
+impl Refused {
+    fn too_large(name: &str, length: usize) -> Self {
+        Self(format!("{name}: cannot allocate {length} bytes"))
+    }
+}
 
 impl Session {
     /// The variable that a name stands for: another one if it was declared with `-n`.
@@ -42,7 +57,7 @@ impl Session {
     /// Checks the size of a value, which limits for example a loop that doubles a variable.
     fn fits(&self, name: &str, length: usize) -> Result<(), Refused> {
         let is_too_much = length > MAX_TEXT || length >= LARGE && self.size() + length > MAX_ALL;
-        if is_too_much { Err(Refused(format!("{name}: cannot allocate {length} bytes"))) } else { Ok(()) }
+        if is_too_much { Err(Refused::too_large(name, length)) } else { Ok(()) }
     }
 
     /// The bytes of all variables and arguments.
@@ -125,22 +140,29 @@ impl Session {
             map.extend(items.into_iter().map(|(key, value)| (key.unwrap_or_default(), value)));
             return Ok(());
         }
-        let mut array = match self.vars.get(name).map(|var| &var.value) {
-            Some(Value::Array(old)) if append => old.clone(),
-            Some(Value::Text(old)) if append => SortedMap::from([(0, old.clone())]),
-            _ => Default::default(),
+        let mut added = Vec::with_capacity(items.len());
+        let mut next = match self.vars.get(name).map(|var| &var.value) {
+            Some(Value::Array(old)) if append => old.keys().next_back().map_or(0, |last| last + 1),
+            Some(Value::Text(_)) if append => 1,
+            _ => 0,
         };
-        let mut next = array.keys().next_back().map_or(0, |last| last + 1);
         for (key, value) in items {
             if let Some(key) = key {
                 next = u64::try_from(crate::grammar::arith::evaluate(&key, self).map_err(Refused)?).unwrap_or(0);
             }
             let value = self.converted(name, &value, false)?;
-            array.insert(next, value);
+            added.push((next, value));
             next += 1;
         }
-        self.fits(name, array.len() * ITEM)?;
-        self.var_mut(name)?.value = Value::Array(array);
+        let length = (if append { self.element_count(name) } else { 0 } + added.len()) * ITEM;
+        // Comparing it with the size of all variables would make each append as slow as copying the array.
+        if length > MAX_TEXT {
+            return Err(Refused::too_large(name, length));
+        }
+        let var = self.var_mut(name)?;
+        let mut array = if append { take_array(var) } else { BTreeMap::new() };
+        array.extend(added);
+        var.value = Value::Array(array);
         Ok(())
     }
 
@@ -172,17 +194,10 @@ impl Session {
             return Err(Refused(format!("{name}[{key}]: bad array subscript")));
         };
         let var = self.var_mut(name)?;
-        if !matches!(var.value, Value::Array(_)) {
-            let old = std::mem::take(&mut var.value);
-            var.value = Value::Array(match old {
-                Value::Text(text) => SortedMap::from([(0, text)]),
-                _ => Default::default(),
-            });
-        }
-        if let Value::Array(items) = &mut var.value {
-            let old = items.entry(index).or_default();
-            *old = if append { format!("{old}{text}") } else { text.to_owned() };
-        }
+        let mut items = take_array(var);
+        let old = items.entry(index).or_default();
+        *old = if append { format!("{old}{text}") } else { text.to_owned() };
+        var.value = Value::Array(items);
         Ok(())
     }
 
@@ -215,6 +230,16 @@ impl Session {
         }
     }
 
+    /// The number of elements of an array.
+    pub(crate) fn element_count(&self, name: &str) -> usize {
+        match self.vars.get(self.resolved(name)).map(|var| &var.value) {
+            Some(Value::Array(items)) => items.len(),
+            Some(Value::Map(items)) => items.len(),
+            Some(Value::Text(_)) => 1,
+            _ => 0,
+        }
+    }
+
     /// The keys of an array in order.
     pub(crate) fn keys(&self, name: &str) -> Vec<String> {
         match self.vars.get(self.resolved(name)).map(|var| &var.value) {
@@ -228,14 +253,14 @@ impl Session {
     /// Replaces the elements of an array.
     pub(crate) fn set_array(&mut self, name: &str, items: impl IntoIterator<Item = String>) {
         let name = self.resolved(name).to_owned();
-        let items = items.into_iter().enumerate().map(|(i, item)| (i as u64, item)).collect::<SortedMap<_, _>>();
+        let items = array_of((0..).zip(items));
         self.vars.entry(name).or_default().value = Value::Array(items);
     }
 
     /// Whether a variable or an element (`name[key]`) has a value.
     pub(crate) fn is_set(&mut self, name: &str) -> bool {
         match name.split_once('[') {
-            Some((_, "@]" | "*]")) => !self.elements(name.split('[').next().unwrap_or(name)).is_empty(),
+            Some((_, "@]" | "*]")) => self.element_count(name.split('[').next().unwrap_or(name)) > 0,
             Some((array, key)) => self.element(array, key.trim_end_matches(']')).is_some(),
             None => self.get(name).is_some(),
         }

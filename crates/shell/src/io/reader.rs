@@ -3,6 +3,7 @@
 use super::pipe::PipeReader;
 use super::{IoError, Stream, Tty};
 use crate::os::kernel::Kernel;
+use crate::os::meter::{self, Work};
 use std::cell::Cell;
 use std::rc::Rc;
 
@@ -151,6 +152,13 @@ impl Reader {
     }
 
     async fn read_some(&self, max: usize, stop: Option<u8>) -> Result<Vec<u8>, IoError> {
+        // The pause comes first, so that dropping the future loses no data.
+        meter::pause().await;
+        meter::count(Work::Call, 1);
+        self.take(max, stop).await.inspect(|part| meter::count(Work::Transfer, part.len()))
+    }
+
+    async fn take(&self, max: usize, stop: Option<u8>) -> Result<Vec<u8>, IoError> {
         match &*self.0 {
             Source::Null => Ok(Vec::new()),
             Source::Zero(kernel, reads) => {
@@ -159,6 +167,7 @@ impl Reader {
             }
             Source::Random(kernel, reads) => {
                 kernel.work(device_cost(reads)).await;
+                meter::count(Work::Scan, max.min(4096));
                 Ok((0..max.min(4096)).map(|_| (kernel.random() >> 32) as u8).collect())
             }
             Source::Bytes { data, at } => {

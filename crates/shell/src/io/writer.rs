@@ -4,6 +4,7 @@ use super::memory::Capture;
 use super::pipe::PipeWriter;
 use super::{IoError, Stream, Tty};
 use crate::os::kernel::Kernel;
+use crate::os::meter::{self, Work};
 use crate::os::process::{Proc, Signal};
 use crate::vfs::{FsError, Vfs};
 use std::cell::{Cell, RefCell};
@@ -76,6 +77,9 @@ impl Writer {
     }
 
     fn put_bytes(&self, data: &[u8]) {
+        if !admits(data) {
+            return;
+        }
         match &*self.sink {
             Sink::Null | Sink::Full => {}
             // There is no way to report the error.
@@ -93,6 +97,7 @@ impl Writer {
     /// Waits until the pipe has room for the data from [`put`](Writer::put). If the reader is closed, this behaves like
     /// [`Writer::write_all`].
     pub async fn flush(&self) {
+        meter::pause().await;
         if let Sink::Pipe(pipe) = &*self.sink
             && pipe.drained().await.is_err()
         {
@@ -106,7 +111,8 @@ impl Writer {
     /// # Errors
     /// [`IoError::BrokenPipe`] in that case, or an error of the file system.
     pub async fn write_all(&self, data: &[u8]) -> Result<(), IoError> {
-        if data.is_empty() {
+        meter::pause().await;
+        if data.is_empty() || !admits(data) {
             return Ok(());
         }
         match &*self.sink {
@@ -144,6 +150,13 @@ impl Writer {
         }
         false
     }
+}
+
+/// Counts a write. Returns whether the running process may still write.
+fn admits(data: &[u8]) -> bool {
+    meter::count(Work::Call, usize::from(!data.is_empty()));
+    meter::count(Work::Transfer, data.len());
+    !meter::is_exceeded()
 }
 
 impl FileSink {

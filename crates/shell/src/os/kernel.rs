@@ -4,6 +4,7 @@
 //! reference cycle.
 
 use super::future::LocalBoxFuture;
+use super::meter::Spent;
 use super::process::{ExitStatus, Proc, Signal};
 use super::usage::Usage;
 use super::{Costs, Program};
@@ -57,6 +58,7 @@ pub(crate) struct Kernel {
     /// Whether its tools are those of BusyBox.
     pub is_busybox: Cell<bool>,
     pub usage: Usage,
+    pub spent: Cell<Spent>,
     pub notices: RefCell<crate::Notices>,
     /// Programs that give a notice when they start, and its text.
     pub caveat: Cell<Option<(&'static [&'static str], &'static str)>>,
@@ -88,6 +90,7 @@ impl Kernel {
             outside: RefCell::default(),
             is_busybox: Cell::new(false),
             usage: Usage::default(),
+            spent: Cell::default(),
             notices: RefCell::default(),
             caveat: Cell::new(None),
         }
@@ -137,7 +140,7 @@ impl Kernel {
 
     /// The machine's files with the permissions of a process.
     pub fn files_of(&self, process: &Proc) -> Files {
-        Files::new(self.files.clone(), process.user.borrow().clone())
+        Files::new(self.files.clone(), process.user.borrow().clone()).metered()
     }
 
     pub fn hostname(&self) -> String {
@@ -173,6 +176,9 @@ impl Kernel {
         let now = self.now.get().max(now);
         self.now.set(now);
         self.files.borrow_mut().set_clock(now);
+        if self.next_timer().is_none_or(|next| next > now) {
+            return;
+        }
         let due = {
             let mut timers = self.timers.borrow_mut();
             let later = timers.split_off(&(now.saturating_add(1), 0));
@@ -242,6 +248,7 @@ impl Kernel {
             return;
         }
         if process.catches(signal) {
+            process.is_signalled.set(true);
             process.notify(signal);
             return;
         }

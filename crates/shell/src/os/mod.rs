@@ -4,6 +4,7 @@ pub mod future;
 pub mod job;
 pub(crate) mod kernel;
 pub(crate) mod loader;
+pub(crate) mod meter;
 mod mirrors;
 pub mod process;
 mod signal;

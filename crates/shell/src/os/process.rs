@@ -2,6 +2,7 @@
 
 use super::future::LocalBoxFuture;
 use super::kernel::Kernel;
+use super::meter::{self, Work};
 pub use super::signal::{ExitStatus, Signal};
 use super::usage::{Busy, Memory};
 use super::{Program, loader};
@@ -43,6 +44,8 @@ pub(crate) struct Proc {
     pub elapsed: Cell<u64>,
     /// The running script, if it is a shell.
     pub script: RefCell<Option<Rc<Script>>>,
+    /// Whether it has caught a signal since it last ran.
+    pub is_signalled: Cell<bool>,
     pending: RefCell<VecDeque<Signal>>,
     wakers: RefCell<Vec<Waker>>,
 }
@@ -258,6 +261,12 @@ impl Process {
     /// Uses a CPU for this duration. This takes longer if CPU time is limited.
     pub fn work(&self, micros: u64) -> impl Future<Output = ()> + 'static {
         self.kernel.work(micros)
+    }
+
+    /// Spends the time to decode a server's response of this many bytes.
+    pub async fn decode(&self, bytes: usize) {
+        meter::count(Work::Decode, bytes);
+        meter::pause().await;
     }
 
     /// Keeps CPUs busy until the returned value is dropped.
@@ -511,7 +520,7 @@ pub(crate) fn start_with(
     spec: Spec,
     body: impl FnOnce(Process) -> LocalBoxFuture<'static, i32>,
 ) -> Result<Child, SpawnError> {
-    if kernel.processes.borrow().len() >= super::kernel::MAX_PROCESSES {
+    if kernel.processes.borrow().len() >= super::kernel::MAX_PROCESSES || meter::is_exceeded() {
         return Err(SpawnError::TooMany);
     }
     let pid = kernel.next_pid();
@@ -537,6 +546,7 @@ pub(crate) fn start_with(
         is_init: Cell::new(false),
         elapsed: Cell::new(0),
         script: RefCell::default(),
+        is_signalled: Cell::new(false),
         pending: RefCell::default(),
         wakers: RefCell::default(),
     });
@@ -556,7 +566,7 @@ pub(crate) fn start_with(
     let (ending, task) = (kernel.clone(), record.task);
     let finished = record.clone();
     let whole = Box::pin(async move {
-        let code = future.await;
+        let code = meter::run(&ending, &finished, future).await;
         ending.finish(&finished, ExitStatus::exited(code));
     });
     kernel.spawned.borrow_mut().push((task, whole));

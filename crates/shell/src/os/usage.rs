@@ -130,6 +130,7 @@ impl Usage {
 impl Kernel {
     /// Uses CPU time on behalf of a program.
     pub fn work(self: &Rc<Self>, micros: u64) -> Sleep {
+        super::meter::deduct(micros);
         self.sleep(self.usage.spend(self.now.get(), micros))
     }
 

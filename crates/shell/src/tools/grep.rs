@@ -232,16 +232,12 @@ impl Search {
         let mut parts = VecDeque::new();
         if self.end == '\0' {
             let data = reader.read_to_end(WHOLE_LIMIT).await.unwrap_or_default();
-            parts.extend(data.split_inclusive(|byte| *byte == 0).map(<[u8]>::to_vec));
+            parts.extend(super::input::records(&data, 0).into_iter().map(<[u8]>::to_vec));
         }
         loop {
             let next =
                 if self.end == '\0' { parts.pop_front() } else { reader.read_line(LINE_LIMIT).await.ok().flatten() };
             let Some(line) = next else { break };
-            // A line as long as those of `/dev/zero` takes time, so that a `timeout` ends the search.
-            if line.len() >= LINE_LIMIT {
-                process.work(5_000_000).await;
-            }
             number += 1;
             let start = offset;
             offset += line.len();

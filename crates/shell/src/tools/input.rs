@@ -3,12 +3,15 @@
 use crate::interp::redirect::open_reader;
 use crate::io::{IoError, Reader};
 use crate::options::name;
+use crate::os::meter::{self, Work};
 use crate::os::process::Process;
 
 /// The maximum length of a line. Longer lines are read in pieces.
 pub const LINE_LIMIT: usize = 16 << 20;
 /// The maximum input of tools that need all of it at once.
 pub const WHOLE_LIMIT: usize = 64 << 20;
+/// The bytes that a tool needs for a line in memory, besides its text.
+const LINE_SIZE: u64 = 96;
 
 /// Opens an operand; `-` is standard input. Prints an error in the tool's name if that fails.
 pub fn open(process: &Process, operand: &str) -> Option<Reader> {
@@ -44,6 +47,7 @@ pub async fn whole(process: &Process, operands: &[String]) -> (Vec<u8>, bool) {
             continue;
         };
         match reader.read_to_end(WHOLE_LIMIT).await {
+            Ok(more) if !meter::need((data.len() + more.len()) as u64) => return (Vec::new(), false),
             Ok(more) => data.extend_from_slice(&more),
             Err(error) => {
                 exhaust(process, &error).await;
@@ -69,11 +73,20 @@ pub fn lines(data: &[u8]) -> Vec<&[u8]> {
 
 /// The same for lines that end with another character.
 pub fn lines_by(data: &[u8], end: u8) -> Vec<&[u8]> {
-    let mut lines: Vec<&[u8]> = data.split(|b| *b == end).collect();
-    if lines.last().is_some_and(|last| last.is_empty()) {
-        lines.pop();
+    records(data, end).into_iter().map(|line| line.strip_suffix(&[end]).unwrap_or(line)).collect()
+}
+
+/// Splits data into lines with their ends, if the process has the memory for them.
+pub fn records(data: &[u8], end: u8) -> Vec<&[u8]> {
+    let mut records = Vec::new();
+    for record in data.split_inclusive(|byte| *byte == end) {
+        if !meter::need(data.len() as u64 + records.len() as u64 * LINE_SIZE) {
+            return Vec::new();
+        }
+        records.push(record);
     }
-    lines
+    meter::count(Work::Step, records.len());
+    records
 }
 
 /// Lets other processes run after a unit of work, so that time passes and Ctrl-C works.

@@ -95,7 +95,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             if !out.is_empty() {
                 out.push('\n');
             }
-            listing.directory(&dir, titled, &mut out);
+            listing.directory(&dir, 0, titled, &mut out);
         }
         process.print(out).await;
         // BusyBox exits with 1 after any error.
@@ -125,7 +125,7 @@ impl Listing<'_> {
         }
     }
 
-    fn directory(&self, dir: &str, titled: bool, out: &mut String) {
+    fn directory(&self, dir: &str, depth: usize, titled: bool, out: &mut String) {
         let full = self.process.path(dir);
         let mut entries = match self.process.fs().list(&full) {
             Ok(entries) => entries,
@@ -163,8 +163,14 @@ impl Listing<'_> {
         if self.recursive {
             for (name, meta) in &entries {
                 if meta.kind == Kind::Dir && name != "." && name != ".." {
+                    let below = path::join(dir, name);
+                    if self.follow && self.process.fs().loop_start(&self.process.cwd, &below, depth + 1).is_some() {
+                        self.process.eprint(format!("ls: {below}: not listing already-listed directory\n"));
+                        self.code.set(2);
+                        continue;
+                    }
                     out.push('\n');
-                    self.directory(&path::join(dir, name), true, out);
+                    self.directory(&below, depth + 1, true, out);
                 }
             }
         }

@@ -1,6 +1,7 @@
 //! POSIX regular expressions, translated to the Perl syntax of `regex-lite`.
 
 use super::backtrack::Backtracker;
+use crate::os::meter::{self, Work};
 use regex_lite::RegexBuilder;
 
 /// A compiled regular expression.
@@ -56,7 +57,7 @@ impl Regex {
     pub fn is_match(&self, text: &str) -> bool {
         match &self.0 {
             // This is faster than finding where the match ends.
-            Engine::Lite(regex) => regex.is_match(text),
+            Engine::Lite(regex) => scan(text, 0, || regex.shortest_match(text), |end| Some(*end)).is_some(),
             Engine::Backtracker(regex) => regex.captures_at(text, 0).is_some(),
         }
     }
@@ -64,7 +65,8 @@ impl Regex {
     /// The first match that starts at or after a byte offset.
     pub fn find_at(&self, text: &str, start: usize) -> Option<(usize, usize)> {
         match &self.0 {
-            Engine::Lite(regex) => regex.find_at(text, start).map(|found| (found.start(), found.end())),
+            Engine::Lite(regex) => scan(text, start, || regex.find_at(text, start), |found| Some(found.end()))
+                .map(|found| (found.start(), found.end())),
             Engine::Backtracker(regex) => regex.captures_at(text, start)?[0],
         }
     }
@@ -75,7 +77,7 @@ impl Regex {
             Engine::Lite(regex) => regex,
             Engine::Backtracker(regex) => return regex.captures_at(text, start),
         };
-        let found = regex.captures_at(text, start)?;
+        let found = scan(text, start, || regex.captures_at(text, start), |found| Some(found.get(0)?.end()))?;
         Some(found.iter().map(|group| group.map(|g| (g.start(), g.end()))).collect())
     }
 
@@ -92,6 +94,17 @@ impl Regex {
             Engine::Backtracker(regex) => regex.group_names().to_vec(),
         }
     }
+}
+
+/// Runs a search from `start`, and counts the text up to the `end` of its match as work.
+fn scan<T>(text: &str, start: usize, search: impl FnOnce() -> Option<T>, end: fn(&T) -> Option<usize>) -> Option<T> {
+    if meter::is_exceeded() {
+        return None;
+    }
+    let found = search();
+    meter::count(Work::Step, 1);
+    meter::count(Work::Scan, found.as_ref().and_then(end).unwrap_or(text.len()).saturating_sub(start));
+    found
 }
 
 /// Escapes a text, so that the expression matches it literally.

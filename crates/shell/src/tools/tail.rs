@@ -99,7 +99,7 @@ async fn follow_file(process: &Process, operand: &str) {
     let mut printed = process.fs().metadata(&path).map_or(0, |meta| meta.size);
     loop {
         process.sleep(100_000).await;
-        let Ok(data) = process.fs().read(&path) else { continue };
+        let Ok(data) = process.fs().with(|files| files.read(&path)) else { continue };
         let size = data.len() as u64;
         if size < printed {
             process.eprint(format!("tail: {operand}: file truncated\n"));

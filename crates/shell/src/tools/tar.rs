@@ -221,8 +221,7 @@ fn collect(process: &Process, request: &Request, full: &str, stored: &str, entri
     let stored = stored.trim_end_matches('/');
     entries.push(Entry::new(format!("{stored}/"), meta.mode, Vec::new()));
     // A link can lead back to a directory that contains it.
-    let is_this = |(at, _)| files.metadata(&full[..usize::max(at, 1)]).is_ok_and(|outer| outer.id == meta.id);
-    if request.dereferences && full != "/" && full.match_indices('/').any(is_this) {
+    if request.dereferences && full != "/" && files.loop_start("/", full, usize::MAX).is_some() {
         return true;
     }
     for (child, _) in files.list(full).unwrap_or_default() {

@@ -4,6 +4,7 @@ use super::input::open;
 use crate::io::{IoError, Reader};
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
+use crate::os::meter::{self, Work};
 use crate::os::process::Process;
 use crate::read_options;
 
@@ -55,6 +56,7 @@ async fn count(reader: &Reader, in_detail: bool) -> Result<Counts, IoError> {
             held.extend_from_slice(&piece);
             let end = if piece.is_empty() { held.len() } else { whole_characters(&held) };
             String::from_utf8_lossy(&held[..end]).chars().for_each(|c| counts.add(c));
+            meter::count(Work::Scan, end);
             held.drain(..end);
         }
         if piece.is_empty() {

@@ -5,7 +5,7 @@ use std::rc::Rc;
 
 /// The numbers of the capabilities that override file permissions (`capabilities(7)`).
 const CHOWN: u8 = 0;
-const DAC_OVERRIDE: u8 = 1;
+pub(super) const DAC_OVERRIDE: u8 = 1;
 const FOWNER: u8 = 3;
 
 /// Access that a process needs to a file or directory.

@@ -22,6 +22,8 @@ pub enum FsError {
     ReadOnly,
     /// The content of the file is not stored: see [`Vfs::allocate`](super::Vfs::allocate).
     TooLarge,
+    /// The process has exceeded its budget, and is about to be killed.
+    Interrupted,
 }
 
 impl fmt::Display for FsError {
@@ -40,6 +42,7 @@ impl fmt::Display for FsError {
             FsError::Invalid => "Invalid argument",
             FsError::ReadOnly => "Read-only file system",
             FsError::TooLarge => "File too large",
+            FsError::Interrupted => "Interrupted system call",
         })
     }
 }

@@ -1,7 +1,8 @@
 //! Symbolic links.
 
-use super::access::SEARCH;
+use super::access::{DAC_OVERRIDE, SEARCH};
 use super::{Body, FsError, Vfs, path};
+use crate::os::meter;
 
 pub(super) const MAX_LINKS: usize = 16;
 
@@ -47,9 +48,20 @@ impl Vfs {
         if self.node(&name).is_some() { Ok(name) } else { Err(FsError::NotFound) }
     }
 
+    /// The file system and the id of a file, like its device and inode. Follows symbolic links.
+    pub(super) fn identity(&self, name: &str) -> Option<(*const Self, u64)> {
+        match self.beyond(name) {
+            Some(beyond) => beyond.look(|files, path| files.identity(path)),
+            None => Some((self, self.metadata(name).ok()?.id)),
+        }
+    }
+
     /// Resolves symbolic links in all components, but in the last one only if `follow` is set. The last component need
     /// not exist.
     pub(super) fn locate(&self, name: &str, follow: bool) -> Result<String, FsError> {
+        if meter::is_exceeded() {
+            return Err(FsError::Interrupted);
+        }
         let mut name = name.to_owned();
         for _ in 0..MAX_LINKS {
             match self.first_link(&name, follow)? {
@@ -65,7 +77,9 @@ impl Vfs {
         if !name.starts_with('/') {
             return Err(FsError::NotFound);
         }
-        let mut at = 0;
+        // Nodes are stored under their real paths. So if the parent is among them, there is no link above it.
+        let is_dir = |end: usize| self.node(&name[..end]).is_some_and(|node| matches!(node.body, Body::Dir));
+        let mut at = name.rfind('/').filter(|end| *end > 1 && self.user.can(DAC_OVERRIDE) && is_dir(*end)).unwrap_or(0);
         while let Some(offset) =
             name[at + 1..].find('/').map(|o| at + 1 + o).or((at + 1 < name.len()).then_some(name.len()))
         {

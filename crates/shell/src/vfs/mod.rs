@@ -19,6 +19,7 @@ pub use files::Files;
 pub use pool::Pool;
 
 use sorted::SortedMap;
+use std::cell::Cell;
 use std::rc::Rc;
 
 /// All files of a machine. A [`Clone`] is an independent copy (copy-on-write); [`Files`] is the shared handle for
@@ -43,6 +44,8 @@ pub struct Vfs {
     user: Rc<User>,
     /// The number of changes so far.
     changes: u64,
+    /// The steps that lookups have taken since [`Files`] last counted them.
+    steps: Cell<usize>,
 }
 
 #[derive(Clone)]

@@ -2,9 +2,13 @@
 
 /// Resolves `name` relative to the directory `cwd`, and removes `.` and `..`.
 pub fn resolve(cwd: &str, name: &str) -> String {
+    let whole = if name.starts_with('/') { name.to_owned() } else { join(cwd, name) };
+    // Most paths need no change, and this test is much faster than taking a deep one apart.
+    if whole.starts_with('/') && !whole.ends_with('/') && !whole.contains("//") && !whole.contains("/.") {
+        return whole;
+    }
     let mut parts: Vec<&str> = Vec::new();
-    let base = if name.starts_with('/') { "" } else { cwd };
-    for part in base.split('/').chain(name.split('/')) {
+    for part in whole.split('/') {
         match part {
             "" | "." => {}
             ".." => {

@@ -8,6 +8,8 @@ use std::rc::Rc;
 /// The size of a file in addition to its content, so that creating empty files reaches the limit, too.
 const NODE_COST: u64 = 256;
 pub(super) const MAX_NAME: usize = 255;
+/// `PATH_MAX` of Linux. It also bounds the recursion of tools that walk a tree.
+const MAX_PATH: usize = 4_096;
 
 impl Vfs {
     /// Creates an empty file system with this maximum size in bytes.
@@ -29,6 +31,7 @@ impl Vfs {
             locks,
             user,
             changes,
+            steps: 0.into(),
         };
         vfs.put("/", 0o755, Body::Dir);
         vfs
@@ -110,6 +113,8 @@ impl Vfs {
     }
 
     pub(super) fn node(&self, name: &str) -> Option<&Node> {
+        // Comparing long paths takes longer.
+        self.steps.set(self.steps.get().saturating_add(1 + name.len() / 128));
         self.nodes.get(name).map(|node| &**node)
     }
 
@@ -126,7 +131,7 @@ impl Vfs {
     pub(super) fn place(&self, name: &str, bytes: u64) -> Result<String, FsError> {
         self.check_writable()?;
         let name = self.locate(name, true)?;
-        if path::file_name(&name).len() > MAX_NAME {
+        if path::file_name(&name).len() > MAX_NAME || name.len() >= MAX_PATH {
             return Err(FsError::NameTooLong);
         }
         let (old, parent) = (self.node(&name), self.node(path::parent(&name)).ok_or(FsError::NotFound)?);
@@ -315,9 +320,12 @@ impl Vfs {
     /// # Errors
     /// If one of them is a file.
     pub fn mkdir_all(&mut self, name: &str) -> Result<(), FsError> {
-        let mut done = String::new();
-        for part in name.split('/').filter(|part| !part.is_empty()) {
-            done = format!("{done}/{part}");
+        // Usually the parent exists, so the directories above it need no check.
+        let has_parent = |end: &usize| self.metadata(&name[..*end]).is_ok_and(|meta| meta.kind == Kind::Dir);
+        let (done, rest) = name.split_at(name.rfind('/').filter(has_parent).unwrap_or(0));
+        let mut done = done.trim_end_matches('/').to_owned();
+        for part in rest.split('/').filter(|part| !part.is_empty()) {
+            done.extend(["/", part]);
             match self.metadata(&done) {
                 Ok(meta) if meta.kind == Kind::Dir => {}
                 Ok(_) => return Err(FsError::Exists),

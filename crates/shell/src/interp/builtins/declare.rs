@@ -4,7 +4,7 @@ use super::layout;
 use crate::grammar::ast::AssignValue;
 use crate::grammar::{Parser, is_name};
 use crate::interp::io::Io;
-use crate::interp::session::{Session, Value, Var};
+use crate::interp::session::{Session, Value, Var, array_of};
 use crate::interp::shell::Shell;
 use crate::interp::slice::{double_quote, shell_quote};
 use crate::interp::{Flow, Ran};
@@ -166,9 +166,9 @@ async fn one(shell: &Shell, arg: &str, flags: Flags, io: &Io) -> Result<Result<(
         // A string becomes the first element.
         let old = if let Value::Text(text) = &var.value { Some(text.clone()) } else { None };
         if flags.map && !matches!(var.value, Value::Map(_)) {
-            var.value = Value::Map(old.map(|text| ("0".to_owned(), text)).into_iter().collect());
+            var.value = Value::Map(array_of(old.map(|text| ("0".to_owned(), text))));
         } else if flags.array && !matches!(var.value, Value::Array(_)) {
-            var.value = Value::Array(old.map(|text| (0, text)).into_iter().collect());
+            var.value = Value::Array(array_of(old.map(|text| (0, text))));
         }
     }
     if let Some(value) = value {

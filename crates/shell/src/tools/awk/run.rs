@@ -4,6 +4,7 @@ use super::arrays::{Array, Arrays};
 use super::eval::split_by;
 use super::parse::{Block, Expr, Program, Statement};
 use super::value::{Value, number_text};
+use crate::os::meter::{self, Work};
 use crate::tools::input;
 use crate::tools::printf::Printer;
 use crate::tools::regex::Regex;
@@ -174,6 +175,7 @@ impl Machine {
         text.clone_into(&mut self.record);
         let separator = self.globals.get("FS").map(Value::to_text).unwrap_or_default();
         self.fields = self.split(text, &separator);
+        meter::count(Work::Step, self.fields.len());
         self.globals.insert("NF".to_owned(), Value::Number(self.fields.len() as f64));
     }
 
@@ -216,7 +218,13 @@ impl Machine {
 
     fn tick(&mut self) -> Done<()> {
         self.steps += 1;
-        if self.steps > STEP_LIMIT { Err(Leave::Error("the program takes too long".to_owned())) } else { Ok(()) }
+        meter::count(Work::Step, 1);
+        let fits = meter::need(self.arrays.size() + self.out.len() as u64);
+        if self.steps > STEP_LIMIT || !fits {
+            Err(Leave::Error("the program takes too long".to_owned()))
+        } else {
+            Ok(())
+        }
     }
 
     /// Runs all rules on the current record.
@@ -387,7 +395,9 @@ impl Machine {
         if !self.outputs.contains(&name) {
             self.outputs.insert(name.clone());
         }
-        self.redirected.entry((name, operator)).or_default().extend(bytes);
+        let pending = self.redirected.entry((name, operator)).or_default();
+        pending.extend(bytes);
+        meter::need(pending.len() as u64);
         Ok(())
     }
 

@@ -1,5 +1,6 @@
 //! The values of awk: numbers, strings, and input that can be either.
 
+use crate::os::meter::{self, Work};
 use crate::tools::number::general;
 use std::cmp::Ordering;
 use std::rc::Rc;
@@ -46,7 +47,10 @@ impl Value {
         match self {
             Value::Unset => String::new(),
             Value::Number(number) => number_text(*number, "%.6g"),
-            Value::Text(text) | Value::Numeric(text, _) => text.to_string(),
+            Value::Text(text) | Value::Numeric(text, _) => {
+                meter::count(Work::Copy, text.len());
+                text.to_string()
+            }
         }
     }
 

@@ -5,6 +5,7 @@
 mod parse;
 
 use crate::interp::pattern::in_class;
+use crate::os::meter::{self, Work};
 use parse::{Alternatives, BEHIND, Node, parse};
 use std::rc::Rc;
 
@@ -39,10 +40,13 @@ impl Backtracker {
         let (changes, untried, spans) = Default::default();
         let mut search = Search { regex: self, text, steps, spans, changes, untried };
         let mut from = start;
-        while from <= text.len() && search.steps > 0 {
+        while from <= text.len() && search.steps > 0 && !meter::is_exceeded() {
             search.spans = vec![None; self.names.len()];
             search.spans[0] = Some((from, from));
-            if let Some(end) = search.find(&self.whole, from, None)
+            let before = search.steps;
+            let end = search.find(&self.whole, from, None);
+            meter::count(Work::Scan, before - search.steps);
+            if let Some(end) = end
                 && search.steps > 0
             {
                 let begin = search.spans[0].map_or(from, |(begin, _)| begin);

@@ -6,6 +6,7 @@ mod regex;
 use crate::interp::pattern::Pattern;
 use crate::io::Reader;
 use crate::os::future::LocalBoxFuture;
+use crate::os::meter;
 use crate::os::process::Process;
 use crate::tools::owners::Names;
 use crate::tools::pipes::run_command;
@@ -396,6 +397,17 @@ impl Search<'_> {
         // Each entry with its depth, and whether its content was already pushed.
         let mut stack = vec![(name, meta, 0, false)];
         while let Some((name, meta, depth, was_entered)) = stack.pop() {
+            meter::pause().await;
+            if self.settings.follows
+                && meta.kind == Kind::Dir
+                && let Some(start) = self.process.fs().loop_start(&self.process.cwd, &name, depth)
+            {
+                let start = if root.trim_end_matches('/') == start { root } else { start };
+                self.complain(format_args!(
+                    "File system loop detected; '{name}' is part of the same file system loop as '{start}'."
+                ));
+                continue;
+            }
             let full = self.process.path(&name);
             let may_enter =
                 meta.kind == Kind::Dir && self.settings.most.is_none_or(|most| depth < most) && depth < DEEPEST;

@@ -3,6 +3,7 @@
 use super::parse::{Filter, Function, Node, Pattern, Piece};
 use super::paths::{index, slice};
 use super::value::{DEEPEST, Value};
+use crate::os::meter::{self, Work};
 use sorted::SortedMap;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
@@ -131,7 +132,8 @@ impl Machine {
     pub fn tick(&self) -> Step {
         let steps = self.steps.get() + 1;
         self.steps.set(steps);
-        if steps > STEP_LIMIT { error("the filter takes too long") } else { Ok(()) }
+        meter::count(Work::Step, 1);
+        if steps > STEP_LIMIT || meter::is_exceeded() { error("the filter takes too long") } else { Ok(()) }
     }
 
     pub fn eval(&self, filter: &Filter, scope: &Scope, input: Item, out: Out) -> Step {
@@ -151,8 +153,10 @@ impl Machine {
 
     /// All outputs of a filter.
     pub fn collect(&self, filter: &Filter, scope: &Scope, input: &Value) -> Result<Vec<Value>, Stop> {
-        let mut all = Vec::new();
+        let (mut all, mut size) = (Vec::new(), 0);
         self.eval(filter, scope, Item::plain(input.clone()), &mut |item| {
+            size += item.value.own_size();
+            meter::need(size);
             all.push(item.value);
             Ok(())
         })?;

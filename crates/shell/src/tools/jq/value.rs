@@ -1,5 +1,6 @@
 //! Parses, prints and compares JSON values.
 
+use crate::os::meter::{self, Work};
 use std::cmp::Ordering;
 use std::rc::Rc;
 
@@ -10,6 +11,8 @@ pub const LONGEST: usize = 64 << 20;
 const MAX_DEPTH: u32 = 200;
 /// The same for a value that a filter builds.
 pub const DEEPEST: usize = 400;
+/// The bytes of an item of an array or object, without its content.
+const ITEM: usize = 24;
 
 #[derive(Debug, Clone, PartialEq)]
 pub enum Value {
@@ -42,15 +45,18 @@ use Value::{Array, Bool, Null, Number, Object, Text};
 
 impl Value {
     pub fn text(text: impl AsRef<str>) -> Self {
+        meter::count(Work::Copy, text.as_ref().len());
         Text(Rc::from(text.as_ref()))
     }
 
     pub fn array(items: Vec<Value>) -> Self {
+        meter::count(Work::Copy, items.len() * ITEM);
         let depth = items.iter().map(Value::depth).max().unwrap_or(0) + 1;
         Array(Parts { all: Rc::new(items), depth })
     }
 
     pub fn object(items: Vec<(Rc<str>, Value)>) -> Self {
+        meter::count(Work::Copy, items.len() * ITEM);
         let depth = items.iter().map(|(_, value)| value.depth()).max().unwrap_or(0) + 1;
         Object(Parts { all: Rc::new(items), depth })
     }
@@ -61,6 +67,19 @@ impl Value {
             Array(Parts { depth, .. }) | Object(Parts { depth, .. }) => *depth,
             _ => 0,
         }
+    }
+
+    /// The bytes that it does not share with other values.
+    pub fn own_size(&self) -> u64 {
+        ITEM as u64
+            + match self {
+                Text(text) if Rc::strong_count(text) == 1 => text.len() as u64,
+                Array(items) if Rc::strong_count(&items.all) == 1 => items.iter().map(Self::own_size).sum(),
+                Object(items) if Rc::strong_count(&items.all) == 1 => {
+                    items.iter().map(|(_, item)| item.own_size()).sum()
+                }
+                _ => 0,
+            }
     }
 
     pub fn is_true(&self) -> bool {

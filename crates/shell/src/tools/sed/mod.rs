@@ -3,11 +3,12 @@
 mod parse;
 mod run;
 
-use super::input::{LINE_LIMIT, WHOLE_LIMIT, open, or_stdin};
+use super::input::{LINE_LIMIT, WHOLE_LIMIT, open, or_stdin, records};
 use crate::interp::redirect::{Open, open_writer};
 use crate::io::Writer;
 use crate::options::Spec;
 use crate::os::future::LocalBoxFuture;
+use crate::os::meter;
 use crate::os::process::Process;
 use crate::read_options;
 use parse::Action;
@@ -132,9 +133,10 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
                 };
                 machine.restart();
                 machine.file.clone_from(operand);
-                let all: Vec<&[u8]> = data.split_inclusive(|byte| *byte == end).collect();
+                let all = records(&data, end);
                 for (i, line) in all.iter().enumerate() {
                     machine.raw_line(line, i + 1 == all.len());
+                    meter::pause().await;
                     if machine.quit.is_some() {
                         break;
                     }
@@ -177,7 +179,7 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
                 }
                 // These lines are not read one by one, or each file has its own last line.
                 let data = reader.read_to_end(WHOLE_LIMIT).await.unwrap_or_default();
-                let all: Vec<&[u8]> = data.split_inclusive(|byte| *byte == end).collect();
+                let all = records(&data, end);
                 for (i, line) in all.iter().enumerate() {
                     machine.raw_line(line, i + 1 == all.len());
                     write_output(&process, &mut machine, &files).await;

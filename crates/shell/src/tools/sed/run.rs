@@ -2,6 +2,7 @@
 
 use super::parse::{Action, Address, Command, Piece, Range, Second};
 use crate::interp::slice::change_case;
+use crate::os::meter::{self, Work};
 use crate::tools::regex::Regex;
 use sorted::SortedMap;
 
@@ -216,7 +217,9 @@ impl Machine {
         let mut substituted = false;
         while at < self.commands.len() {
             work += 1 + self.pattern.len() / 100;
-            if work > WORK_LIMIT {
+            meter::count(Work::Step, 1);
+            meter::count(Work::Copy, self.pattern.len());
+            if work > WORK_LIMIT || !meter::need((self.out.len() + self.after.len()) as u64) {
                 (self.quit, self.endless) = (Some(4), true);
                 break;
             }
@@ -329,7 +332,7 @@ impl Machine {
                 }
                 Action::HoldAppend => {
                     if self.hold.len() + self.pattern.len() < SPACE_LIMIT {
-                        self.hold = format!("{}\n{}", self.hold, self.pattern);
+                        self.hold.extend(["\n", &self.pattern]);
                     }
                     next
                 }
@@ -405,7 +408,7 @@ fn substitute(text: &str, regex: &Regex, with: &[Piece], global: bool, nth: u64)
             append(&mut out, text, &groups, with);
             copied = to;
             changed = true;
-            if !global {
+            if !global || !meter::need(out.len() as u64) {
                 break;
             }
         }
