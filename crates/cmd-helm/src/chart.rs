@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use json::{Value, json};
-use shell::{Process, path};
+use shell::{FsError, Process, path};
 
 use crate::functions::is_like;
 use crate::{repository, values, version};
@@ -12,6 +12,8 @@ use cmd_kubectl::failure::Failure;
 
 /// The maximum depth of nested charts.
 const DEEPEST: usize = 8;
+/// The largest file in the directory of a chart (`MaxDecompressedFileSize`).
+const FILE_MAX: usize = 5 << 20;
 
 /// A chart.
 #[derive(Clone, Debug, Default)]
@@ -167,7 +169,10 @@ fn checked(mut metadata: Value) -> Result<Value, String> {
 }
 
 /// All files in a directory with their relative paths, except those that `.helmignore` excludes.
-pub fn directory(process: &Process, at: &str) -> Vec<(String, Vec<u8>)> {
+///
+/// # Errors
+/// Helm's message if a file is too large, or links form a loop.
+pub fn directory(process: &Process, at: &str) -> Result<Vec<(String, Vec<u8>)>, String> {
     let ignored =
         process.fs().read(&path::join(at, ".helmignore")).map(|text| String::from_utf8_lossy(&text).into_owned());
     let ignored = ignored.unwrap_or_default() + "\ntemplates/.?*";
@@ -192,13 +197,24 @@ pub fn directory(process: &Process, at: &str) -> Vec<(String, Vec<u8>)> {
             }
             if is_folder {
                 folders.push(inner);
-            } else if let Ok(content) = process.fs().read(&full) {
-                files.push((inner, content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&content).to_vec()));
+                continue;
+            }
+            match process.fs().read(&full) {
+                Ok(content) if content.len() > FILE_MAX => {
+                    let name = go_compat::quote(path::file_name(&full));
+                    return Err(format!("chart file {name} is larger than the maximum file size {FILE_MAX}"));
+                }
+                Ok(content) => {
+                    files.push((inner, content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&content).to_vec()))
+                }
+                // Helm follows links until the kernel refuses the path (`internal/sympath`).
+                Err(FsError::Loop) => return Err(format!("open {full}: too many levels of symbolic links")),
+                Err(_) => {}
             }
         }
     }
     files.sort();
-    files
+    Ok(files)
 }
 
 /// Loads the chart of an argument: a directory, an archive, `REPOSITORY/CHART`, or a URL.
@@ -208,7 +224,7 @@ pub fn directory(process: &Process, at: &str) -> Vec<(String, Vec<u8>)> {
 pub async fn load(cli: &Cli, name: &str) -> Result<Chart, Failure> {
     let at = cli.process.path(name);
     let files = if cli.process.fs().is_dir(&at) {
-        directory(&cli.process, &at)
+        directory(&cli.process, &at).map_err(Failure::plain)?
     } else if let Ok(archive) = cli.process.fs().read(&at) {
         let words = || {
             Failure::plain(format!(

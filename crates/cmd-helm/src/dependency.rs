@@ -48,7 +48,7 @@ fn text<'a>(value: &'a Value, field: &str) -> &'a str {
 }
 
 fn list(cli: &Cli) -> Result<(), Failure> {
-    let chart = Chart::of(directory(&cli.process, &cli.process.path(folder(cli)))).map_err(Failure::plain)?;
+    let chart = directory(&cli.process, &cli.process.path(folder(cli))).and_then(Chart::of).map_err(Failure::plain)?;
     if chart.dependencies().is_empty() {
         cli.eprintln("WARNING: no dependencies at charts");
         return Ok(());
@@ -85,7 +85,7 @@ fn digest(wanted: &[Value], locked: &[Value]) -> String {
 /// Helm's message for a chart that does not exist.
 pub async fn fetch(cli: &Cli, folder: &str, is_locked: bool) -> Result<(), Failure> {
     let at = cli.process.path(folder);
-    let chart = Chart::of(directory(&cli.process, &at)).map_err(Failure::plain)?;
+    let chart = directory(&cli.process, &at).and_then(Chart::of).map_err(Failure::plain)?;
     let wanted = chart.dependencies();
     let lock = chart.file("Chart.lock").and_then(|text| values::parse(&text).ok()).unwrap_or_default();
     let locked = lock["dependencies"].as_array().filter(|_| is_locked);
@@ -139,7 +139,7 @@ async fn download(cli: &Cli, at: &str, parent: &Chart, one: &Value) -> Result<Op
         return Ok(None);
     }
     let files = if let Some(path) = from.strip_prefix("file://") {
-        directory(&cli.process, &shell::path::resolve(at, path))
+        directory(&cli.process, &shell::path::resolve(at, path)).map_err(Failure::plain)?
     } else {
         cli.println(format_args!("Downloading {name} from repo {from}"));
         let archive = match from.strip_prefix('@').or(from.strip_prefix("alias:")) {

@@ -131,7 +131,7 @@ async fn show(cli: &Cli, files: &[&str]) -> Result<(), Failure> {
 async fn findings(cli: &Cli, at: &str, set: &json::Value) -> Vec<(&'static str, String)> {
     let files = directory(&cli.process, at);
     let mut found = Vec::new();
-    let chart = match Chart::of(files) {
+    let chart = match files.and_then(Chart::of) {
         Ok(chart) => chart,
         Err(why) => return vec![("ERROR", format!("Chart.yaml: {why}"))],
     };
@@ -212,7 +212,7 @@ async fn package(cli: &Cli) -> Result<(), Failure> {
         if cli.flags.bool("dependency-update") {
             dependency::fetch(cli, path, false).await?;
         }
-        let mut files = directory(&cli.process, &cli.process.path(path));
+        let mut files = directory(&cli.process, &cli.process.path(path)).map_err(Failure::plain)?;
         for (flag, field) in [("version", "version"), ("app-version", "appVersion")] {
             let given = cli.flags.text(flag);
             if given.is_empty() {

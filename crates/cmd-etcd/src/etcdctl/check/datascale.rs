@@ -45,7 +45,8 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     invocation.println(head);
     let done = Cell::new(0);
     let make = || load::random_put(&invocation, &check.prefix, KEY_SIZE, VALUE_SIZE);
-    let when = |number: u64| (number < limit).then_some(0);
+    let writes = load::affordable(&invocation, limit);
+    let when = |number: u64| (number < writes).then_some(0);
     let measured = load::write(&invocation, &check.clients, &make, &when, &|| done.set(done.get() + 1)).await;
     let seconds = measured.total.get() / 1_000_000;
     invocation.print(load::bar(done.get(), limit, seconds) + "\n");

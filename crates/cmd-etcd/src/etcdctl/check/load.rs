@@ -20,6 +20,20 @@ const CLEANUP: i64 = 30_000_000_000;
 /// The width of a progress bar without a terminal.
 const BAR_WIDTH: usize = 80;
 
+/// The most writes of a check. Every member keeps them in memory, so the large loads would need gigabytes.
+const WRITES_MAX: u64 = 100_000;
+
+/// The number of writes that a check makes out of those that it wants. Gives a notice if they are fewer.
+pub fn affordable(invocation: &Invocation, wanted: u64) -> u64 {
+    if wanted > WRITES_MAX {
+        invocation.process.notice(format!(
+            "Kubarium has no memory for the {wanted} writes of this load, so the check ends after {WRITES_MAX}; use \
+             --load=s or --load=m for a whole check."
+        ));
+    }
+    wanted.min(WRITES_MAX)
+}
+
 /// A size of load.
 #[derive(Clone, Copy, Debug)]
 pub struct Load {

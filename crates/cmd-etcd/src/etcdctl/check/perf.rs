@@ -33,10 +33,8 @@ async fn run(mut invocation: Invocation) -> Result<(), Exit> {
     let interrupt = Box::pin(invocation.process.catch_interrupt());
     let stopped = std::cell::Cell::new(false);
     let make = || load::random_put(&invocation, &check.prefix, KEY_SIZE, VALUE_SIZE);
-    let when = |number: u64| {
-        let at = number * 1_000_000 / check.load.limit;
-        (at < DURATION * 1_000_000 && !stopped.get()).then_some(at)
-    };
+    let writes = load::affordable(&invocation, check.load.limit * DURATION);
+    let when = |number: u64| (number < writes && !stopped.get()).then_some(number * 1_000_000 / check.load.limit);
     let writing = load::write(&invocation, &check.clients, &make, &when, &|| {});
     let watching = async {
         if let Either::First(()) = race(interrupt, show_progress(&invocation)).await {
