@@ -448,7 +448,10 @@ impl Actor for ControllerManager {
     }
 
     fn next_wakeup(&self) -> Option<Time> {
-        let queues = self.states.iter().filter_map(|state| state.queue.next_wakeup());
+        // Without a free worker, keys that are due wait for a response or for the end of a worker's time.
+        let queues = self.states.iter().zip(CONTROLLERS).filter_map(|(state, controller)| {
+            state.queue.next_wakeup().filter(|_| state.queue.busy() < controller.workers)
+        });
         // Keys that are due wait for the informers, whose events wake it up.
         let queues = queues.min().filter(|_| self.client.synced()).into_iter();
         let busy = self.states.iter().filter_map(|state| state.busy.first().map(|(until, _)| *until));

@@ -11,6 +11,8 @@ pub(super) static CONTROLLER: Controller =
     Controller { account: "statefulset-controller", workers: 5, seeds: &[], enqueue, sync };
 
 const VOICE: &str = "statefulset-controller";
+/// The maximum number of pods that are created at once (`MaxBatchSize`). Their creation causes the next round.
+const BATCH: usize = 500;
 
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let Some(object) = change.object() else { return };
@@ -93,8 +95,10 @@ fn manage_pods(
     let in_order = set.text("/spec/podManagementPolicy") != "Parallel";
     let partition = set.number("/spec/updateStrategy/rollingUpdate/partition").unwrap_or(0);
     let mut calls = Vec::new();
+    let find = |number: i64| all.binary_search_by_key(&number, |(ordinal, _)| *ordinal).ok().map(|at| all[at]);
     for number in first..first + wanted {
-        match all.iter().find(|(ordinal, _)| *ordinal == number) {
+        match find(number) {
+            None if calls.len() == BATCH => break,
             None => {
                 // Pods below the partition keep the old template.
                 let revision = if number - first >= partition || current == update { update } else { current };
@@ -150,7 +154,7 @@ fn manage_pods(
     // Outdated pods are replaced from the highest ordinal down, each after the previous one is available.
     for number in (first + partition.max(0)..first + wanted).rev() {
         // A pod that was just created is not available yet.
-        let Some((_, pod)) = all.iter().find(|(ordinal, _)| *ordinal == number) else { return };
+        let Some((_, pod)) = find(number) else { return };
         if pod.label(history::HASH) != Some(update) && !pod.is_terminating() {
             return plan.step(vec![delete(set, pod)]);
         }
