@@ -35,6 +35,7 @@ FILES are any of:
                         of GitHub, and k8s.io/examples. With --online=always, they also replace the built-in files
 
   --seed N              where random numbers come from (default 1): the same seed begins with the same cluster
+  --memory MIB          the program ends if the cluster needs more memory than this (default 768)
   -h, --help            this text
   -V, --version         the version
 

@@ -10,6 +10,7 @@ mod exchange;
 pub mod help;
 mod kubernetes;
 mod labs;
+mod memory;
 mod online;
 mod options;
 mod output;

@@ -14,6 +14,8 @@ pub struct World {
     /// Whether the number of nodes was given, which selects a Kubernetes cluster if no other option selects a world.
     has_nodes: bool,
     seed: Option<u64>,
+    /// The budget in MiB.
+    pub memory: Option<u64>,
     pub exchange: crate::exchange::Exchange,
 }
 
@@ -27,6 +29,7 @@ impl World {
             "members" => self.members = Some(number(name, parser)?),
             "bare-machine" => self.members = Some(0),
             "seed" => self.seed = Some(number(name, parser)?),
+            "memory" => self.memory = Some(number(name, parser)?),
             "kubernetes" => self.kubernetes = true,
             "bare-nodes" => self.bare_nodes = true,
             "control-plane-only" => self.control_plane_only = true,

@@ -1,6 +1,6 @@
 //! Runs a script in the console of a fresh world.
 
-use crate::{exchange::Exchange, kubernetes, options, output};
+use crate::{exchange::Exchange, kubernetes, memory, options, output};
 use lexopt::{Arg, Parser, ValueExt};
 use machine_api::{Job, Maker};
 use protocol::{Session, Setup};
@@ -49,6 +49,7 @@ pub fn run(words: &[String]) -> Result<ExitCode, String> {
     }
     let session = world.session().map_err(|error| format!("run: {error}"))?;
     let file = file.ok_or("run: which file? `-` is standard input")?;
+    memory::limit(world.memory, || {});
     if file == "-" {
         return script(&session, &world.exchange, io::stdin().lock(), json);
     }

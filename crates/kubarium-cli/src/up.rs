@@ -36,7 +36,9 @@ pub fn run(words: &[String]) -> Result<ExitCode, String> {
             "port" => port = options::port(&name, &mut parser)?,
             "webhook-port" => webhook_ports.push(options::port(&name, &mut parser)?),
             "speed" => speed = options::number(&name, &mut parser)?.try_into().unwrap_or(0),
-            "copy" | "copy-out" | "online" => return Err(format!("up: --{name} is for the simulated console")),
+            "copy" | "copy-out" | "online" | "memory" => {
+                return Err(format!("up: --{name} is for the simulated console"));
+            }
             _ if world.take(&name, &mut parser)? => {}
             _ => return Err(unknown(Arg::Long(&name).unexpected())),
         }

@@ -56,6 +56,12 @@ fn a_script_can_contain_and_print_any_bytes() {
 }
 
 #[test]
+fn a_cluster_that_outgrows_its_memory_ends_with_a_message() {
+    let script = "echo before\nx=$(printf %60000s); for i in {1..10000}; do a[i]=$x; done\n";
+    check(PROGRAM, "run --memory 100 -", script, (137, "before", "needed more than 100 MiB of memory"));
+}
+
+#[test]
 fn notices_are_not_part_of_the_output() {
     check(PROGRAM, "run -", "trivy 2> /dev/null\n", (0, "", "kubarium: Kubarium has no program trivy"));
     check(

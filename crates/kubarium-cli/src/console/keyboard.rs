@@ -104,22 +104,36 @@ fn take_characters(bytes: &mut Vec<u8>) -> String {
 #[cfg(unix)]
 pub fn restore_at_termination() {
     use nix::sys::signal::{SigSet, Signal};
+
+    let (signals, restore) = (SigSet::from(Signal::SIGTERM), restorer());
+    if signals.thread_block().is_ok() {
+        std::thread::spawn(move || {
+            let _ = signals.wait();
+            restore();
+            std::process::exit(128 + Signal::SIGTERM as i32);
+        });
+    }
+}
+
+/// A function that puts the terminal back into its present state, right before the program exits.
+#[cfg(unix)]
+pub fn restorer() -> impl FnOnce() + Send {
     use nix::sys::termios::{SetArg, tcgetattr, tcsetattr};
     use std::io::Write;
 
-    let signals = SigSet::from(Signal::SIGTERM);
-    let Ok(before) = tcgetattr(std::io::stdin()).and_then(|before| signals.thread_block().map(|()| before)) else {
-        return;
-    };
-    std::thread::spawn(move || {
-        let _ = signals.wait();
-        // The lock keeps the world from drawing again.
-        let mut out = std::io::stdout().lock();
+    let before = tcgetattr(std::io::stdin());
+    move || {
+        // The lock is never released, which keeps the world from drawing again.
+        let mut out = std::mem::ManuallyDrop::new(std::io::stdout().lock());
         let screen = if IS_FULL_SCREEN.load(Ordering::SeqCst) { "\x1b[?1049l" } else { "" };
         let _ = writeln!(out, "\x1b[m\x1b[?2004l\x1b[?25h{screen}\r");
-        let _ = tcsetattr(std::io::stdin(), SetArg::TCSANOW, &before);
-        std::process::exit(128 + Signal::SIGTERM as i32);
-    });
+        let _ = before.and_then(|before| tcsetattr(std::io::stdin(), SetArg::TCSANOW, &before));
+    }
+}
+
+#[cfg(not(unix))]
+pub fn restorer() -> impl FnOnce() + Send {
+    || {}
 }
 
 #[cfg(not(unix))]

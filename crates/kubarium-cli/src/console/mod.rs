@@ -5,7 +5,7 @@ mod keyboard;
 mod live;
 mod screen;
 
-use crate::{exchange::Exchange, options, run};
+use crate::{memory, options, run};
 use editor::{Editor, Entered};
 use lexopt::{Arg, Parser};
 use live::Live;
@@ -36,6 +36,7 @@ pub fn console(words: &[String]) -> Result<ExitCode, String> {
     }
     let session = world.session()?;
     if !stdin().is_terminal() {
+        memory::limit(world.memory, || {});
         return run::script(&session, &world.exchange, stdin().lock(), false);
     }
     if !stdout().is_terminal() {
@@ -45,15 +46,16 @@ pub fn console(words: &[String]) -> Result<ExitCode, String> {
                 .to_string(),
         );
     }
-    talk(session, world.exchange)
+    talk(session, world)
 }
 
 /// Reads lines and sends them to the world until its shell ends. Returns the shell's exit code.
-fn talk(session: Session, exchange: Exchange) -> Result<ExitCode, String> {
+fn talk(session: Session, world: options::World) -> Result<ExitCode, String> {
     let screen = Arc::new(Screen::new());
     let setup = session.setup;
     keyboard::restore_at_termination();
-    let live = Live::begin(session, exchange, &screen)?;
+    memory::limit(world.memory, keyboard::restorer());
+    let live = Live::begin(session, world.exchange, &screen)?;
     let mut editor = Editor::new(&live, &screen)?;
     live.wait_until_begun(&screen)?;
     screen.say(&greeting(setup));
