@@ -13,11 +13,11 @@ use serde_json::Value;
 use crate::args::Args;
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::site::{self, Build};
-use crate::{clients, install, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker};
+use crate::{clients, install, mutants, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 23] = [
+static STEPS: [Step; 24] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),
@@ -34,7 +34,7 @@ static STEPS: [Step; 23] = [
     step(Lane::Site, "size", &["build"], sizes, "the site's downloads are within their budgets"),
     step(Lane::Code, "parity", &["build", "chromium"], parity, "the simulation does the same natively and in wasm"),
     step(Lane::Code, "install", &["build"], installs, "the program from an archive"),
-    step(Lane::Code, BY_NAME, &[], cargo_installs, "the program by `cargo install`; runs only if you name it"),
+    step(Lane::Code, "cargo-install", &[], cargo_installs, "the program by `cargo install`; runs only if you name it"),
     step(Lane::Site, "browser", &["build", "chromium"], browser, "the site in Chromium"),
     step(
         Lane::Site,
@@ -53,10 +53,11 @@ static STEPS: [Step; 23] = [
     ),
     step(Lane::Last, "stutter", &["build", "chromium"], stutter, "browser tests that measure time"),
     step(Lane::Last, "lighthouse", &["build", "chromium"], lighthouse, "Lighthouse's scores for the site"),
+    step(Lane::Last, "mutants", &[], mutants::step, "tests notice mistakes in changed lines; runs only if you name it"),
 ];
 
-/// The step that compiles the whole program once more, which takes too long for every change.
-const BY_NAME: &str = "cargo-install";
+/// The steps that compile the whole program once more, which takes too long for every change.
+const BY_NAME: [&str; 2] = ["cargo-install", "mutants"];
 
 /// The steps of `cargo xtask check`. None of them needs Node, a browser or a system package.
 const QUICK: [&str; 4] = ["format", "clippy", "tests", "tidy"];
@@ -72,7 +73,7 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
         STEPS.iter().for_each(|step| println!("  {:<14} {}", step.name, step.about));
         return Ok(());
     }
-    let usual = || STEPS.iter().filter(|step| step.name != BY_NAME).map(|step| step.name.to_owned()).collect();
+    let usual = || STEPS.iter().filter(|step| !BY_NAME.contains(&step.name)).map(|step| step.name.to_owned()).collect();
     schedule::main(&STEPS, &if words.is_empty() { usual() } else { words })
 }
 
