@@ -3,6 +3,7 @@
 mod at_work;
 mod bare_nodes;
 mod basics;
+mod budget;
 mod checkpoints;
 mod debrief;
 mod decisions;
