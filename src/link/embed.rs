@@ -111,7 +111,7 @@ mod tests {
 
     #[test]
     fn an_address_selects_the_world_and_its_workers() {
-        let kubernetes = |workers| Ok(Setup::Kubernetes(Nodes { control_planes: 1, workers }));
+        let kubernetes = |workers| Ok(Setup::Kubernetes(Nodes::new(1, workers)));
         for (name, workers, expected) in [
             ("etcd", None, Ok(Setup::Etcd { members: 3 })),
             ("kubernetes", None, kubernetes(2)),

@@ -202,6 +202,7 @@ pub fn kind(setup: Setup) -> &'static str {
         Setup::Etcd { .. } => "Three etcd members",
         Setup::Bare => "A bare machine",
         Setup::ControlPlane => "A kubeadm control plane",
+        Setup::BareNodes(nodes) if nodes.is_plain() => "Plain machines",
         Setup::BareNodes(_) => "Bare nodes",
         _ => "Kubernetes",
     }

@@ -13,7 +13,7 @@ use protocol::{Nodes, Setup, WORKERS_MAX};
 use wasm_bindgen::JsCast;
 use web_sys::{Event, HtmlDialogElement, HtmlInputElement, MouseEvent};
 
-/// The worlds in the order of the dialog.
+/// The worlds in the order of the dialog. Plain machines follow them.
 const WORLDS: [Setup; 10] = [
     Setup::Serving(Nodes::FEW),
     Setup::Kubernetes(Nodes::FEW),
@@ -56,11 +56,15 @@ const FORM: &str = "<form method=dialog><h2 id=new-cluster>New cluster</h2><div 
     <label><input type=radio name=world value=8><span><strong>Bare nodes</strong>\
     <span class=quiet>Create the cluster with kubeadm.</span></span></label>\
     <label><input type=radio name=world value=9><span><strong>Bare control plane of three</strong>\
-    <span class=quiet>The same, behind a load balancer.</span></span></label></fieldset></div>\
+    <span class=quiet>The same, behind a load balancer.</span></span></label>\
+    <label><input type=radio name=world value=10><span><strong>Plain machines</strong>\
+    <span class=quiet>Download and start every component.</span></span></label></fieldset></div>\
     <p class=workers><label>Workers <input type=number name=workers min=1 max=100 required></label></p>\
+    <p class='workers machines' hidden><label>Machines <input name=machines value='jumpbox, server, node-0, node-1' \
+    autocapitalize=none autocomplete=off spellcheck=false></label></p>\
     <p class=quiet>Your current cluster stays in Your clusters, where you can open it again.</p>\
     <div class=actions><button class='button primary' value=start>Start</button>\
-    <button class=button value=''>Cancel</button></div></form>";
+    <button class=button value='' formnovalidate>Cancel</button></div></form>";
 
 /// The button of an embedded page, which has no header with a menu.
 #[component]
@@ -109,8 +113,15 @@ pub fn ask() {
         dom::query(dialog, which).and_then(|radio| radio.dyn_into::<HtmlInputElement>().ok())
     };
     // The current world and its number of workers are preselected. A world that is not in the list counts as none.
-    let workers = world.nodes().unwrap_or_default().workers;
-    let now = WORLDS.iter().position(|setup| with_workers(*setup, workers) == world.setup()).unwrap_or(0);
+    let plain = world.nodes().filter(|nodes| nodes.is_plain());
+    let workers = world.nodes().filter(|_| plain.is_none()).unwrap_or_default().workers;
+    if let (Some(nodes), Some(names)) = (plain, radio(&dialog, "[name=machines]")) {
+        names.set_value(nodes.names.list());
+    }
+    let now = WORLDS
+        .iter()
+        .position(|setup| with_workers(*setup, workers) == world.setup())
+        .unwrap_or(plain.map_or(0, |_| WORLDS.len()));
     let first = radio(&dialog, &format!("[value=\"{now}\"]"));
     let count = radio(&dialog, "[name=workers]");
     if let Some(count) = &count {
@@ -123,18 +134,27 @@ pub fn ask() {
         if let Some(count) = radio(dialog, "[name=workers]") {
             count.set_disabled(!has_nodes(chosen));
         }
+        for (line, is_hidden) in dom::all(dialog, ".workers").iter().zip([chosen.is_none(), chosen.is_some()]) {
+            let _ = line.toggle_attribute_with_force("hidden", is_hidden);
+        }
+        if let Some(names) = radio(dialog, "[name=machines]") {
+            names.set_disabled(chosen.is_some());
+            names.set_custom_validity(Nodes::plain(&names.value()).err().unwrap_or_default());
+        }
     };
     let shown = dialog.clone();
-    dom::listen(&dialog, "change", move |_: Event| offer(&shown));
+    dom::listen(&dialog, "input", move |_: Event| offer(&shown));
     let shown = dialog.clone();
     dom::listen(&dialog, "close", move |_: Event| {
         let chosen = radio(&shown, ":checked").and_then(|radio| WORLDS.get(radio.value().parse::<usize>().ok()?));
         let workers = count.as_ref().and_then(|count| count.value().parse().ok()).unwrap_or(workers);
+        let machines = || Nodes::plain(&radio(&shown, "[name=machines]")?.value()).ok().map(Setup::BareNodes);
+        let chosen = chosen.map(|setup| with_workers(*setup, workers)).or_else(machines);
         shown.remove();
         parts.dialog.set(None);
         // Escape and the other button return no choice.
         if let Some(setup) = chosen.filter(|_| shown.return_value() == "start") {
-            world.start_fresh(with_workers(*setup, workers));
+            world.start_fresh(setup);
             type_on_after_click();
         }
     });

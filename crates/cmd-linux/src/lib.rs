@@ -9,12 +9,13 @@ mod service;
 mod system;
 mod why;
 
+use machine_api::by_hand::{Program, RUNTIME_HELPERS};
 use program::{Services, Tool};
 
-use service::{crictl, ctr, dmesg, executor, journalctl, kubelet, systemctl};
+use service::{component, crictl, ctr, dmesg, executor, journalctl, systemctl};
 use system::{
     accounts, apparmor, conntrack, df, envsubst, git, hosts, ip, kernel, lookup, lsof, nsenter, packages, ping,
-    processes, resources, sockets, swap, trust, users, wget, yq,
+    processes, resources, sockets, ssh_copy_id, swap, trust, users, wget, yq,
 };
 
 pub use busybox::OLD_NSLOOKUP;
@@ -32,7 +33,8 @@ pub static TOOLS: &[Tool] = &[
     }),
     Tool::new(&["chpasswd"], |process, _| Box::pin(users::chpasswd(process))),
     Tool::new(&["conntrack"], |process, env| Box::pin(conntrack::run(process, Services::of_node(&env)))).on_nodes(),
-    Tool::new(&["containerd"], |process, _| Box::pin(ctr::daemon(process))).on_nodes(),
+    Tool::new(&["containerd"], |process, env| Box::pin(ctr::daemon(process, env))).on_nodes(),
+    Tool::instant(&RUNTIME_HELPERS, component::helper).on_nodes().not_installed(),
     Tool::new(&["cri-dockerd"], |process, _| Box::pin(system::cri_dockerd(process))).not_installed(),
     Tool::new(&["crictl"], |process, env| Box::pin(crictl::run(process, Services::of_node(&env)))).on_nodes(),
     Tool::new(&["ctr"], |process, env| Box::pin(ctr::run(process, Services::of_node(&env)))).on_nodes(),
@@ -56,12 +58,21 @@ pub static TOOLS: &[Tool] = &[
         Box::pin(async move { ip::firewall::run(&process, &env).await })
     }),
     Tool::new(&["journalctl"], |process, env| Box::pin(journalctl::run(process, Services::of_node(&env)))),
-    Tool::instant(&["kube-apiserver", "kube-controller-manager", "kube-proxy", "kube-scheduler"], system::component)
+    Tool::new(&["kube-apiserver"], |process, env| Box::pin(component::run(process, env, Program::ApiServer)))
         .not_installed(),
-    Tool::new(&["kubelet"], |process, _| Box::pin(kubelet::run(process))),
+    Tool::new(&["kube-controller-manager"], |process, env| {
+        Box::pin(component::run(process, env, Program::ControllerManager))
+    })
+    .not_installed(),
+    Tool::new(&["kube-proxy"], |process, env| Box::pin(component::run(process, env, Program::KubeProxy)))
+        .not_installed(),
+    Tool::new(&["kube-scheduler"], |process, env| Box::pin(component::run(process, env, Program::Scheduler)))
+        .not_installed(),
+    Tool::new(&["kubelet"], |process, env| Box::pin(component::run(process, env, Program::Kubelet))),
     Tool::instant(&["lsb_release"], hosts::lsb_release),
     Tool::instant(&["lsblk", "lscpu"], resources::disks),
-    Tool::instant(&["lsmod", "modprobe", "rmmod"], kernel::modules),
+    Tool::instant(&["lsmod"], kernel::modules),
+    Tool::instant(&["modprobe", "rmmod"], kernel::modules).in_directory("/usr/sbin"),
     Tool::new(&["lsof"], |process, env| Box::pin(lsof::run(process, Services::of(&env)))),
     Tool::instant(&["mkswap"], swap::mkswap),
     Tool::instant(&["mount", "nproc"], resources::disks).also_in_containers(),
@@ -77,12 +88,14 @@ pub static TOOLS: &[Tool] = &[
         .on_nodes()
         .in_directory("/usr/sbin"),
     Tool::new(&["service"], |process, _| Box::pin(async move { processes::service(&process).await })),
+    Tool::new(&["ssh-copy-id"], |process, _| Box::pin(async move { ssh_copy_id::run(&process).await })).on_nodes(),
     Tool::new(&["su", "sudo"], |process, _| Box::pin(accounts::run_as(process))),
-    Tool::instant(&["swapoff"], swap::swapoff),
-    Tool::instant(&["swapon"], swap::swapon),
-    Tool::instant(&["sysctl"], kernel::sysctl),
+    Tool::instant(&["swapoff"], swap::swapoff).in_directory("/usr/sbin"),
+    Tool::instant(&["swapon"], swap::swapon).in_directory("/usr/sbin"),
+    Tool::instant(&["sysctl"], kernel::sysctl).in_directory("/usr/sbin"),
     Tool::new(&["systemctl"], |process, env| Box::pin(systemctl::run(process, Services::of_node(&env)))),
-    Tool::new(&["systemd-executor"], |process, _| Box::pin(executor::run(process))).in_directory("/lib/systemd"),
+    Tool::new(&["systemd-executor"], |process, env| Box::pin(executor::run(process, Services::of(&env))))
+        .in_directory("/lib/systemd"),
     Tool::new(&["top"], |process, _| Box::pin(async move { resources::top(&process).await })).also_in_containers(),
     Tool::instant(&["update-ca-certificates"], trust::run),
     Tool::instant(&["uptime", "w", "who"], resources::uptime),

@@ -11,7 +11,6 @@ mod releases;
 
 use net::HttpResponse;
 use sha2::{Digest, Sha256};
-use shell::Os;
 
 use program::web::{ASSETS, HOSTS};
 
@@ -78,7 +77,7 @@ fn kubernetes(path: &str) -> Option<HttpResponse> {
     if path.starts_with("stable") && path.ends_with(".txt") {
         return Some(page(200, "text/plain", program::versions::KUBECTL));
     }
-    let (_, name) = path.strip_prefix('v')?.split_once("/bin/linux/amd64/")?;
+    let (version, name) = path.strip_prefix('v')?.split_once("/bin/linux/amd64/")?;
     let (program, is_sum) = name.strip_suffix(".sha256").map_or((name, false), |program| (program, true));
     let known = [
         "kube-apiserver",
@@ -91,7 +90,7 @@ fn kubernetes(path: &str) -> Option<HttpResponse> {
         "kubelet",
     ];
     known.contains(&program).then(|| {
-        let image = Os::executable_image(program);
+        let image = ::program::installed::program(program, &format!("v{version}"));
         if !is_sum {
             return page(200, "application/octet-stream", image);
         }

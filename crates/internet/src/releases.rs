@@ -17,7 +17,12 @@ struct Archive {
     programs: &'static str,
 }
 
-static ARCHIVES: [Archive; 4] = [
+static ARCHIVES: [Archive; 5] = [
+    Archive {
+        address: "github.com/containerd/containerd/releases/download/vVERSION/containerd-VERSION-linux-amd64.tar.gz",
+        folder: "bin/",
+        programs: "containerd containerd-shim-runc-v2 containerd-stress ctr",
+    },
     Archive {
         address: "github.com/etcd-io/etcd/releases/download/vVERSION/etcd-vVERSION-linux-amd64.tar.gz",
         folder: "etcd-vVERSION-linux-amd64/",
@@ -54,7 +59,7 @@ pub(super) fn find(address: &str) -> Option<HttpResponse> {
     let found = ARCHIVES.iter().find_map(|known| Some((known, version(known.address, address)?)));
     let content = match found {
         Some((archive, version)) => archive.pack(version),
-        None => package(address).or_else(|| repository(address))?,
+        None => runc(address).or_else(|| package(address)).or_else(|| repository(address))?,
     };
     Some(page(200, "application/octet-stream", content))
 }
@@ -68,6 +73,11 @@ impl Archive {
         let entries: Vec<_> = Some(top).filter(|_| !folder.is_empty()).into_iter().chain(programs).collect();
         shell::archive(&entries)
     }
+}
+
+fn runc(address: &str) -> Option<Vec<u8>> {
+    let version = version("github.com/opencontainers/runc/releases/download/vVERSION/runc.amd64", address)?;
+    Some(installed::program("runc", version))
 }
 
 /// The package of `cri-dockerd`, with only the parts that `dpkg` reads here.

@@ -27,6 +27,7 @@ CLUSTER is one of:
   --kubernetes          a Kubernetes cluster; --workers N sets its workers (1 to 100, default 2),
                         --control-planes 3 makes it highly available
   --bare-nodes          nodes without a cluster, which you set up with kubeadm; takes the same two options
+  --machines A,B,C      1 to 8 plain Debian machines, where you download and start every component; you are on the first
 
 FILES are any of:
   --copy PATH           copies a file or a folder into the home directory; repeat it for several

@@ -9,6 +9,7 @@ pub struct World {
     members: Option<u64>,
     kubernetes: bool,
     bare_nodes: bool,
+    machines: Option<Nodes>,
     control_plane_only: bool,
     nodes: Nodes,
     /// Whether the number of nodes was given, which selects a Kubernetes cluster if no other option selects a world.
@@ -21,7 +22,7 @@ impl World {
     /// Parses an option, with its value, if it selects a world. Returns whether it does.
     ///
     /// # Errors
-    /// If its value is not a number.
+    /// If its value is invalid.
     pub fn take(&mut self, name: &str, parser: &mut Parser) -> Result<bool, String> {
         match name {
             "members" => self.members = Some(number(name, parser)?),
@@ -29,6 +30,11 @@ impl World {
             "seed" => self.seed = Some(number(name, parser)?),
             "kubernetes" => self.kubernetes = true,
             "bare-nodes" => self.bare_nodes = true,
+            "machines" => {
+                let list = parser.value().map_err(|_| "--machines takes names, as in: --machines server,node-0")?;
+                self.machines =
+                    Some(Nodes::plain(&list.to_string_lossy()).map_err(|why| format!("--machines: {why}"))?);
+            }
             "control-plane-only" => self.control_plane_only = true,
             "control-planes" => {
                 self.nodes.control_planes = number(name, parser)?.try_into().unwrap_or(u8::MAX);
@@ -62,7 +68,7 @@ impl World {
             None if self.has_nodes => Setup::Kubernetes(self.nodes),
             None => Setup::default(),
         };
-        let session = Session::fresh(self.seed.unwrap_or(1), setup);
+        let session = Session::fresh(self.seed.unwrap_or(1), self.machines.map_or(setup, Setup::BareNodes));
         session.check()?;
         Ok(session)
     }
@@ -104,7 +110,7 @@ mod tests {
 
     #[test]
     fn options_select_every_cluster_of_the_site() {
-        let nodes = |control_planes, workers| Nodes { control_planes, workers };
+        let nodes = Nodes::new;
         for (line, expected) in [
             ("", Setup::Etcd { members: 3 }),
             ("--members 5", Setup::Etcd { members: 5 }),

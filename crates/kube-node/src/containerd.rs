@@ -117,6 +117,10 @@ impl Daemon for Containerd {
         Summary::default()
     }
 
+    fn log(&mut self) -> Option<&mut Log> {
+        Some(&mut self.log)
+    }
+
     fn on_disk(&mut self, _folder: &str, files: &[(String, Vec<u8>)]) {
         self.file = files.iter().find(|(path, _)| path == CONFIG).map(|(_, content)| content.clone());
     }

@@ -2,11 +2,10 @@
 //! kubelet's with `RestartSec=10` (`kubernetes/release`, `kubelet.service`), containerd's with `RestartSec=5`. A killed
 //! process is therefore restarted, but not a stopped one.
 
-use kube_runtime::files;
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
 use machine_api::node::{ActiveState, Request, Response, Service, Status, UnitVerb};
-use protocol::Nodes;
+
 use sim::{Actor, Input, Micros, NodeId, Out, Time};
 
 /// A unit and its state.
@@ -129,20 +128,16 @@ impl Unit {
 pub struct Systemd {
     units: [Unit; 2],
     now: Time,
-    disk: Disk,
 }
-
-/// What determines the files on a node's disk: the cluster's nodes, the index of this one, and whether it is set up.
-pub type Disk = (Nodes, u32, bool);
 
 impl Systemd {
     /// Creates a service manager for these two processes.
-    pub fn new(kubelet: NodeId, containerd: NodeId, disk: Disk) -> Self {
+    pub fn new(kubelet: NodeId, containerd: NodeId) -> Self {
         let units = [
             Unit::new(Service::Containerd.unit(), containerd, Micros::secs(5)),
             Unit::new(Service::Kubelet.unit(), kubelet, Micros::secs(10)),
         ];
-        Self { units, now: Time::ZERO, disk }
+        Self { units, now: Time::ZERO }
     }
 }
 
@@ -172,7 +167,7 @@ impl Actor for Systemd {
 
     fn crash(&mut self, _lose_unsynced: bool) {
         let [containerd, kubelet] = &self.units;
-        *self = Self::new(kubelet.process, containerd.process, self.disk);
+        *self = Self::new(kubelet.process, containerd.process);
         self.units.iter_mut().for_each(|unit| unit.is_booting = true);
     }
 
@@ -186,10 +181,6 @@ impl Daemon for Systemd {
 
     fn answer(&self, request: &Request, _now: Time) -> Option<Response> {
         match request {
-            Request::Disk => {
-                let (nodes, node, is_set_up) = self.disk;
-                Some(Response::Disk(files::of(nodes, node, is_set_up)))
-            }
             Request::Status(service) => {
                 let unit = self.units.iter().find(|unit| unit.name == service.unit())?;
                 Some(Response::Status(unit.status()))

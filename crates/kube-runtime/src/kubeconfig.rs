@@ -79,7 +79,7 @@ impl Kubeconfig {
                 Url::parse(url, "https").ok_or_else(|| format!("host must be a URL or a host:port pair: {url:?}"))?
             }
         };
-        let folder = path.rsplit_once('/').map_or("", |(folder, _)| folder);
+        let folder = path.rsplit_once('/').map_or(".", |(folder, _)| folder);
         let pem = |of: &Value, owner: &str, field: &str| {
             let what = field.replace("client-certificate", "client-cert");
             match (text(of, &format!("{field}-data")), text(of, field)) {

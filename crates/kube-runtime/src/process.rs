@@ -20,6 +20,8 @@ pub fn number(process: NodeId) -> u32 {
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Stage {
     Dead,
+    /// It is about to start with the command line from a shell or a unit.
+    Prepared,
     /// It has started. The first message contains its command line, if there is one.
     Started(Time),
     Runs,
@@ -60,7 +62,7 @@ impl Process {
 
     fn run(&mut self, now: Time, out: &mut Out<Msg, Note>) {
         let checked = self.program.check(&self.invocation.arguments);
-        match (checked.map(|()| self.configure()), self.component.log()) {
+        match (checked.map(|()| self.read_files()), self.component.log()) {
             (Ok(Ok(())), _) => {
                 self.stage = Stage::Runs;
                 return self.component.handle(now, Input::Start, out);
@@ -72,7 +74,7 @@ impl Process {
         out.exit(1);
     }
 
-    fn configure(&mut self) -> Result<(), String> {
+    fn read_files(&mut self) -> Result<(), String> {
         self.component.configure(&self.invocation)?;
         self.guard.iter_mut().try_for_each(|guard| guard.configure(&self.invocation))?;
         self.open_port()
@@ -97,6 +99,7 @@ impl Process {
 impl Component for Process {
     fn handle(&mut self, now: Time, input: Input<Msg>, out: &mut Out<Msg, Note>) {
         match (&self.stage, input) {
+            (Stage::Prepared, Input::Start) => self.run(now, out),
             (_, Input::Start) => {
                 self.stage = Stage::Started(now);
                 self.lines_sent = self.component.log().map_or(0, |log| log.count());
@@ -117,7 +120,7 @@ impl Component for Process {
 
     fn next_wakeup(&self) -> Option<Time> {
         match self.stage {
-            Stage::Dead => None,
+            Stage::Dead | Stage::Prepared => None,
             Stage::Started(at) => Some(at),
             Stage::Runs => {
                 let review = self.guard.as_ref().and_then(|guard| guard.client.next_wakeup());
@@ -156,6 +159,11 @@ impl Component for Process {
 impl Daemon for Process {
     fn summary(&self) -> Summary {
         self.component.summary()
+    }
+
+    fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {
+        (self.invocation, self.starter, self.stage) = (Arc::new(invocation.clone()), None, Stage::Prepared);
+        Ok(())
     }
 
     fn listener(&self) -> Option<Listener> {

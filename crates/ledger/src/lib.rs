@@ -6,6 +6,7 @@
 #![forbid(unsafe_code)]
 
 mod annotations;
+mod by_hand;
 mod cases;
 mod fields;
 mod images;
@@ -16,6 +17,7 @@ mod settings;
 mod spelling;
 
 pub use annotations::{ANNOTATIONS, GROUPS};
+pub use by_hand::of_start;
 pub use fields::fields;
 pub use images::{IMAGES, NGINX};
 pub use marks::{Gap, Mark, Marks, When};

@@ -157,16 +157,7 @@ pub fn of_command_line(words: &[&str]) -> Vec<String> {
     let Some((program, words)) = words.split_first() else { return Vec::new() };
     let program = program.rsplit('/').next().unwrap_or(program);
     let Some(marks) = FLAGS.iter().find(|marks| marks.subject == program) else { return Vec::new() };
-    let exists = |name: &str| {
-        kube_runtime::flags::names(program)
-            .is_none_or(|mut all| all.any(|known| known == name.trim_start_matches("experimental-")))
-    };
-    let notice = |(at, word): (usize, &&str)| {
-        let flag = word.strip_prefix("--")?;
-        let next = words.get(at + 1).copied().filter(|next| !next.starts_with('-'));
-        let (name, value) = flag.split_once('=').unwrap_or((flag, next.unwrap_or("true")));
-        marks.notice(name, &value.into(), &|| format!("the flag --{name} of {program}")).filter(|_| exists(name))
-    };
+    let exists = |name: &str| has_flag(program, name);
     // The simulation has kubeadm's value built in for a flag that it does not read.
     let manifests = kube_api::kubeadm::MANIFESTS.iter().filter(|(file, _)| file.strip_suffix(".yaml") == Some(program));
     let usual = manifests
@@ -180,7 +171,26 @@ pub fn of_command_line(words: &[&str]) -> Vec<String> {
     let starts = words.iter().filter_map(|word| word.strip_prefix("--")?.split('=').next()).all(exists);
     let gone = usual.filter(|name| starts && is_built_in(name) && !is_given(name));
     let gone = gone.map(|name| removal(&format!("the flag --{name} of {program}")));
-    words.iter().enumerate().filter_map(notice).chain(gone.take(MOST)).collect()
+    of_flags(program, words).into_iter().chain(gone.take(MOST)).collect()
+}
+
+fn has_flag(program: &str, name: &str) -> bool {
+    kube_runtime::flags::names(program)
+        .is_none_or(|mut all| all.any(|known| known == name.trim_start_matches("experimental-")))
+}
+
+/// The notices for the flags that a program is given.
+pub(crate) fn of_flags(program: &str, words: &[&str]) -> Vec<String> {
+    let Some(marks) = FLAGS.iter().find(|marks| marks.subject == program) else { return Vec::new() };
+    let notice = |(at, word): (usize, &&str)| {
+        let flag = word.strip_prefix("--")?;
+        let next = words.get(at + 1).copied().filter(|next| !next.starts_with('-'));
+        let (name, value) = flag.split_once('=').unwrap_or((flag, next.unwrap_or("true")));
+        marks
+            .notice(name, &value.into(), &|| format!("the flag --{name} of {program}"))
+            .filter(|_| has_flag(program, name))
+    };
+    words.iter().enumerate().filter_map(notice).collect()
 }
 
 /// The notices for a configuration file in YAML.

@@ -71,6 +71,17 @@ pub fn read(root: &Path) -> Result<Content, Vec<Problem>> {
             }
         }
     }
+    for at in 0..labs.len() {
+        let (earlier, [(path, lab), ..]) = labs.split_at_mut(at) else { continue };
+        let Some(name) = &lab.after else { continue };
+        let found = earlier
+            .iter()
+            .find(|(_, other)| other.slug == *name)
+            .ok_or_else(|| format!("`after` names {name}, which is not an earlier lab"));
+        if let Err(what) = found.and_then(|(_, other)| lab.continue_from(other)) {
+            problems.push(Problem { file: path.clone(), error: ParseError::new(1, what) });
+        }
+    }
     let tasks: Vec<_> = pages(root, "exam", parse_task, &mut problems).into_iter().map(|(_, task)| task).collect();
     let pool = Pool { common: fs::read_to_string(root.join("exam/common.sh")).unwrap_or_default(), tasks };
     let incidents = incidents(root, &mut problems);

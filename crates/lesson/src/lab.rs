@@ -10,9 +10,9 @@ use crate::note::{normalize, number_and_name};
 use crate::text::plain_text;
 use crate::{exam, front, goals, markdown, sections};
 
-const KEYS: [&str; 16] = [
-    "title", "summary", "order", "section", "focus", "since", "world", "members", "tls", "mirror", "flags", "data",
-    "exam", "minutes", "level", "note",
+const KEYS: [&str; 18] = [
+    "title", "summary", "order", "section", "focus", "since", "world", "machines", "after", "members", "tls", "mirror",
+    "flags", "data", "exam", "minutes", "level", "note",
 ];
 
 /// The first step of a lab with Kubernetes: waits until the control plane responds, its nodes are ready, its own pods
@@ -64,6 +64,8 @@ pub struct Lab {
     pub hints: Vec<Vec<Block>>,
     /// The recorded keys to load into the store first: the name of a file in `labs/data`, without its extension.
     pub data: Option<String>,
+    /// The lab whose solution this one continues.
+    pub after: Option<String>,
     /// The initial world.
     pub lab_setup: LabSetup,
     /// The check, which runs in a fork of the world. Exit code 0 means that the goal is reached.
@@ -109,6 +111,26 @@ impl Lab {
         protocol::encode(&self.lab_setup)
     }
 
+    /// Begins the preparation with the setup and the solution of an earlier lab.
+    ///
+    /// # Errors
+    /// That lab has another world, or its solution presses a button.
+    pub fn continue_from(&mut self, earlier: &Self) -> Result<(), String> {
+        let world = |lab: &Self| LabSetup { name: String::new(), steps: Vec::new(), ..lab.lab_setup.clone() };
+        if world(self) != world(earlier) {
+            return Err("`after` names a lab with another world".into());
+        }
+        let mut steps = earlier.lab_setup.steps.clone();
+        for step in &earlier.solution {
+            let Move::Commands(text) = step else {
+                return Err("`after` names a lab whose solution presses a button".into());
+            };
+            steps.push(Preparation::Script(text.clone()));
+        }
+        self.lab_setup.steps.splice(..0, steps);
+        self.lab_setup.check()
+    }
+
     /// Adds recorded keys to the beginning of the preparation. Each line consists of a key, a space and a value.
     pub fn load(&mut self, recorded: &str) {
         let script = format!(
@@ -143,6 +165,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
         goal: Vec::new(),
         hints: Vec::new(),
         data: front.get("data").map(str::to_string),
+        after: front.get("after").map(str::to_string),
         lab_setup: lab_setup(slug, &front)?,
         check: String::new(),
         solution: Vec::new(),
@@ -184,7 +207,8 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
                         format!("the goal has {items} items, and the check has to judge each: see `# goal {item}`");
                     return Err(ParseError::new(first_line, what));
                 }
-                let as_administrator = lab.lab_setup.kubernetes.map_or("", |_| AS_ADMINISTRATOR);
+                let as_administrator =
+                    lab.lab_setup.kubernetes.filter(|nodes| !nodes.is_plain()).map_or("", |_| AS_ADMINISTRATOR);
                 lab.check = format!("{as_administrator}{check}");
             }
             "Explanation" => lab.explanation = part.body,
@@ -238,8 +262,11 @@ fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, ParseError> {
         };
         flags.push((name.trim().to_string(), value.trim().to_string()));
     }
+    let machines =
+        front.get("machines").map(Nodes::plain).transpose().map_err(|why| refused("machines", why.into()))?;
     let kubernetes = match front.get("world") {
-        None => None,
+        None => machines,
+        Some(_) if machines.is_some() => return Err(refused("world", "a lab has `world` or `machines`".into())),
         Some("kubernetes") => Some(Nodes::FEW),
         Some("ha") => Some(Nodes::HIGHLY_AVAILABLE),
         Some(other) => {
@@ -258,7 +285,7 @@ fn lab_setup(name: &str, front: &front::Front) -> Result<LabSetup, ParseError> {
         mirror: yes("mirror")?,
         kubernetes,
         flags,
-        steps: kubernetes.map(kubernetes_ready).into_iter().collect(),
+        steps: kubernetes.filter(|nodes| !nodes.is_plain()).map(kubernetes_ready).into_iter().collect(),
     };
     lab_setup.check().map_err(|what| refused("members", what))?;
     Ok(lab_setup)

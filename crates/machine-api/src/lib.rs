@@ -7,6 +7,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod by_hand;
 mod candidate;
 mod client;
 mod disk;
@@ -31,4 +32,4 @@ pub use messages::{Arrival, Event, Launch, MachineRequest, Message, Network, Sen
 pub use names::{HOME, LEARNER, Listener, MANIFESTS, Names, OWN_ADDRESSES, is_own, resolves};
 pub use outside::Outside;
 pub use server::MachineServer;
-pub use unit::{Disk, Unit};
+pub use unit::{Disk, LOADED_UNITS, Unit};

@@ -113,6 +113,8 @@ pub enum MachineRequest {
     Disk { node: String, files: Vec<(String, Vec<u8>)> },
     /// Restarts the kubelet of a node, or stops it and everything it runs.
     Kubelet { node: String, runs: bool },
+    /// Starts a component of Kubernetes for this program, which owns it like a member.
+    Start { program: u64, node: String, start: crate::by_hand::Start },
 }
 
 /// An event of a member that its program reacts to.
@@ -130,4 +132,6 @@ pub enum Event {
     Killed,
     /// The answer to a tool's request; `None` if no service answered.
     Answer(Option<node::Response>),
+    /// A component of Kubernetes wrote log lines.
+    Printed(Vec<String>),
 }

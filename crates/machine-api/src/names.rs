@@ -43,11 +43,18 @@ impl Names {
         self.listener(host, port).or_else(gateway)
     }
 
+    /// The kernel of the machine with this address, if its packets do not leave through the common gateway.
+    pub fn kernel(&self, address: &str) -> Option<NodeId> {
+        if let Listener::Client(kernel) = self.listener(address, 0)? { Some(kernel) } else { None }
+    }
+
     fn listener(&self, host: &str, port: u16) -> Option<Listener> {
         let host = if host == "localhost" { "127.0.0.1" } else { host };
         let at = |host: &str| self.listeners.get(&(host.to_string(), port)).copied();
         let everywhere = || at("0.0.0.0").or_else(|| at("::")).filter(|_| is_own(host));
-        at(host).or_else(everywhere)
+        // Debian gives a machine's own name the address 127.0.1.1, at which a server on all interfaces answers.
+        let on_both = || host.starts_with("127.").then(|| at(OWN_ADDRESSES[0]).and(at(OWN_ADDRESSES[1]))).flatten();
+        at(host).or_else(everywhere).or_else(on_both)
     }
 
     /// Whether the address is already in use.

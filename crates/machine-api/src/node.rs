@@ -33,6 +33,8 @@ pub enum Request {
     Why(why::Question),
     /// Brings the files of the etcd member with this data directory up to date.
     DataDir(String),
+    /// Reports a change in a unit that runs in the shell.
+    Report(crate::by_hand::OwnUnit),
     /// What the kernel would do with a connection.
     Route(why::Connection),
     /// What the name server in the pod with this address would answer.

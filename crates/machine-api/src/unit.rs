@@ -2,6 +2,8 @@
 
 /// The directories that are searched for unit files.
 const DIRECTORIES: [&str; 3] = ["/etc/systemd/system", "/run/systemd/system", "/lib/systemd/system"];
+/// What systemd has in memory: a folder for each unit, with copies of its files under their whole paths.
+pub const LOADED_UNITS: &str = "/run/systemd/loaded";
 /// The sections of a service.
 const SECTIONS: [&str; 3] = ["Unit", "Service", "Install"];
 
@@ -12,6 +14,21 @@ pub trait Disk {
 
     /// The names in a directory, sorted.
     fn list(&self, directory: &str) -> Vec<String>;
+}
+
+/// A disk on which the files of a unit are as systemd has loaded them. Environment files are read at each start.
+struct Loaded<'a>(&'a dyn Disk, &'a str);
+
+impl Disk for Loaded<'_> {
+    fn read(&self, path: &str) -> Option<String> {
+        let Self(disk, name) = self;
+        let is_unit = DIRECTORIES.iter().any(|directory| path.strip_suffix(name) == Some(&format!("{directory}/")));
+        disk.read(&format!("{LOADED_UNITS}/{name}{path}")).or_else(|| disk.read(path).filter(|_| !is_unit))
+    }
+
+    fn list(&self, directory: &str) -> Vec<String> {
+        self.0.list(&format!("{LOADED_UNITS}/{}{directory}", self.1))
+    }
 }
 
 /// A service, as defined by its unit file and its drop-ins.
@@ -65,6 +82,23 @@ impl Unit {
         }
         unit.command = unit.command.iter().flat_map(|word| unit.expand(word)).collect();
         Some(unit)
+    }
+
+    /// The unit that systemd has in memory, or else the one on the disk.
+    pub fn in_effect(disk: &dyn Disk, name: &str) -> Option<Self> {
+        Self::load(&Loaded(disk, name), name).or_else(|| Self::load(disk, name))
+    }
+
+    /// The values of a setting that can be repeated, since an empty one has last reset it.
+    pub fn values(&self, name: &str) -> Vec<&str> {
+        let all: Vec<&str> =
+            self.settings.iter().filter(|(known, _)| known == name).map(|(_, value)| value.as_str()).collect();
+        all.rsplit(|value| value.is_empty()).next().unwrap_or_default().to_vec()
+    }
+
+    /// The words of a command such as `ExecStartPre`, with environment variables expanded.
+    pub fn command_of(&self, line: &str) -> Vec<String> {
+        words(line.trim_start_matches(['-', '+'])).iter().flat_map(|word| self.expand(word)).collect()
     }
 
     /// Why systemd refuses to load the unit, if it does (src/core/service.c, `service_verify`).

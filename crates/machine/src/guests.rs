@@ -4,7 +4,7 @@
 use crate::{Code, hosting::Hosting, net::Net, node::Node, provision, ssh};
 use machine_api::{HOME, Setup};
 use net::Response;
-use program::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Transport};
+use program::transport::{Call, CallError, CallStream, Endpoint, LocalBoxFuture, Tls, Transport};
 use program::web::Web;
 use protocol::Nodes;
 use shell::{Files, Os, Vfs};
@@ -85,7 +85,7 @@ impl Guests {
         let Cluster { setup, code, net, .. } = &*self.0;
         os.set_notices(net.notices());
         crate::data_dirs::follow(os, &guest.node.hosting, net.notices());
-        let transport = Rc::new(FromNode { net: net.clone(), address: guest.node.address.clone() });
+        let transport = Rc::new(FromNode { net: net.at(&guest.node.address), address: guest.node.address.clone() });
         provision::install_programs(os, *code, transport, &guest.node, setup);
         ssh::install(os, &self.reach(), self.0.code.containers);
     }
@@ -100,12 +100,12 @@ impl Guests {
             os.set_epoch(setup.epoch.cast_signed());
             let files = os.files();
             crate::system::lay_out(&files, true);
-            for directory in [HOME, "/mnt", "/opt", "/srv", "/tmp", "/etc/kubernetes/manifests", "/var/lib/kubelet"] {
+            for directory in [HOME, "/mnt", "/opt", "/srv", "/tmp"] {
                 // A new file system has enough space for these directories.
                 let _ = files.mkdir_all(directory);
             }
             let _ = files.write("/etc/hostname", format!("{name}\n"));
-            provision::add_runtime(&files);
+            provision::add_packages(&files, setup);
             if !setup.bare {
                 provision::set_up(&files, setup, name, address);
             }
@@ -186,7 +186,12 @@ impl FromNode {
     }
 
     fn resolve(&self, to: &Endpoint) -> Endpoint {
-        Endpoint { host: if Self::is_own(to) { self.address.clone() } else { to.host.clone() }, ..to.clone() }
+        if !Self::is_own(to) {
+            return to.clone();
+        }
+        // The certificate has to be valid for the name that the client has used.
+        let tls = to.tls.clone().map(|tls| Tls { server_name: tls.server_name.or(Some(to.host.clone())), ..tls });
+        Endpoint { host: self.address.clone(), port: to.port, tls }
     }
 }
 

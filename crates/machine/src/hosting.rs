@@ -1,4 +1,4 @@
-//! The `etcd` processes on the machines, which receive events from their members in the world.
+//! The programs on the machines that own a process in the world, such as `etcd`, and receive its events.
 
 use machine_api::{Event, MachineRequest, Names, is_own, node};
 use program::Services;
@@ -43,17 +43,33 @@ pub(crate) struct Hosting {
     node: Rc<str>,
     /// Its address, unless it is the learner's machine.
     address: Option<Rc<str>>,
+    is_plain: bool,
 }
 
 impl Hosting {
-    /// The services of a node without running programs.
-    pub fn new(node: &str) -> Self {
-        Self { state: Rc::default(), node: node.into(), address: None }
+    /// The services of the first of these nodes, without running programs.
+    pub fn new(nodes: protocol::Nodes) -> Self {
+        Self { state: Rc::default(), node: nodes.name(0).into(), address: None, is_plain: nodes.is_plain() }
+    }
+
+    /// The name of this machine's node.
+    pub fn node(&self) -> &str {
+        &self.node
+    }
+
+    /// Sends a request for a new program, which then receives its events.
+    fn link(&self, request: impl FnOnce(u64) -> MachineRequest) -> Launched {
+        let mut state = self.state.borrow_mut();
+        state.last += 1;
+        let id = state.last;
+        state.links.insert(id, Link::default());
+        state.requests.push(request(id));
+        Launched { hosting: self.clone(), id }
     }
 
     /// The services of another node.
     pub fn at(&self, node: &str, address: &str) -> Self {
-        Self { state: Rc::clone(&self.state), node: node.into(), address: Some(address.into()) }
+        Self { node: node.into(), address: Some(address.into()), ..self.clone() }
     }
 
     /// The services of a copy of the machine, without running programs.
@@ -82,7 +98,7 @@ impl Hosting {
     /// The path of such a directory on this machine, if it is here.
     pub fn local_path<'a>(&self, dir: &'a str) -> Option<&'a str> {
         let (machine, path) = dir.split_at(dir.find('/')?);
-        (machine.strip_suffix(':').unwrap_or(crate::provision::NAME) == &*self.node).then_some(path)
+        machine.strip_suffix(':').map_or(self.address.is_none(), |name| name == &*self.node).then_some(path)
     }
 
     /// What the world calls an address that is used here. Only the learner's machine has a separate loopback interface.
@@ -133,17 +149,8 @@ impl Host for Hosting {
     }
 
     fn ask(&self, request: node::Request) -> LocalBoxFuture<'static, Option<node::Response>> {
-        let program = {
-            let mut state = self.state.borrow_mut();
-            state.last += 1;
-            let program = state.last;
-            state.links.insert(program, Link::default());
-            let node = self.node.to_string();
-            state.requests.push(MachineRequest::Ask { program, node, request });
-            program
-        };
         // The answer does not come from a member, but arrives as an event in the same way.
-        let mut asked = Launched { hosting: self.clone(), id: program };
+        let mut asked = self.link(|program| MachineRequest::Ask { program, node: self.node.to_string(), request });
         Box::pin(async move {
             match asked.next().await {
                 Event::Answer(answer) => answer,
@@ -153,12 +160,15 @@ impl Host for Hosting {
     }
 
     fn launch(&self, _command: u64, launch: Launch) -> Box<dyn Handle> {
-        let mut state = self.state.borrow_mut();
-        state.last += 1;
-        let id = state.last;
-        state.links.insert(id, Link::default());
-        state.requests.push(MachineRequest::Launch { program: id, launch: Box::new(ordered(self, launch)) });
-        Box::new(Launched { hosting: self.clone(), id })
+        Box::new(self.link(|program| MachineRequest::Launch { program, launch: Box::new(ordered(self, launch)) }))
+    }
+
+    fn start(&self, start: machine_api::by_hand::Start) -> Box<dyn Handle> {
+        Box::new(self.link(|program| MachineRequest::Start { program, node: self.node.to_string(), start }))
+    }
+
+    fn is_plain(&self) -> bool {
+        self.is_plain
     }
 }
 

@@ -54,7 +54,7 @@ struct Local {
 
 impl Local {
     fn new(setup: &Setup, code: Code) -> Self {
-        let (net, hosting) = (Net::with_web(code.web, Downloads::new(code.online)), Hosting::new(provision::NAME));
+        let (net, hosting) = (Net::with_web(code.web, Downloads::new(code.online)), Hosting::new(setup.nodes));
         let os = provision::build(setup, code, &net, &hosting);
         let guests = Guests::of(setup, code, &net, &hosting, &os);
         let mut machine = Self::on(setup.clone(), code, os, net, hosting, guests);
@@ -74,6 +74,8 @@ impl Local {
         net.set_clock(os.clock(), setup.epoch.cast_signed());
         if setup.kubernetes {
             net.belong_to(os.files());
+        }
+        if setup.kubernetes && !setup.nodes.is_plain() {
             podman::install(&os, &podman, &setup, code, &net);
         }
         let latest = None;
@@ -150,7 +152,7 @@ impl Local {
 
     /// Changes by programs to the files that kubelets use, since the last call.
     fn changed_files(&mut self) -> Vec<MachineRequest> {
-        let nodes = std::iter::once((provision::NAME, &self.os)).chain(self.guests.nodes());
+        let nodes = std::iter::once((self.hosting.node(), &self.os)).chain(self.guests.nodes());
         let watched = &mut self.watched;
         let changes = |(node, os): (&str, &Os)| watched.entry(node.to_owned()).or_default().changes(node, &os.files());
         nodes.flat_map(changes).collect()
@@ -371,7 +373,7 @@ impl Machine for Local {
         let others =
             self.guests.nodes().filter_map(|(name, os)| Some((name.into(), os.clone(), fork.guests.os(name)?)));
         let nodes: Vec<_> =
-            std::iter::once((provision::NAME.into(), self.os.clone(), fork.os.clone())).chain(others).collect();
+            std::iter::once((self.hosting.node().into(), self.os.clone(), fork.os.clone())).chain(others).collect();
         let environment = || ContainerEnvironment(fork.setup.clone(), fork.code, fork.net.clone(), fork.podman.clone());
         if let Some(podman) = self.podman.get() {
             let _ = fork.podman.set(podman.fork(environment(), (self.os.files(), fork.os.files())));

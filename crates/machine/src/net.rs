@@ -205,9 +205,9 @@ impl State {
 /// The address for calls to programs of this machine, which no process in the network has.
 const OWN: NodeId = NodeId(u32::MAX);
 
-/// The network stack of the learner's machine.
+/// The network stack of the learner's machine, and the address of another node that uses it.
 #[derive(Clone, Default)]
-pub(crate) struct Net(Rc<RefCell<State>>);
+pub(crate) struct Net(Rc<RefCell<State>>, Option<Rc<str>>);
 
 impl Net {
     /// The network stack for a copy of the machine on which nothing is running: with the same names, but without open
@@ -222,12 +222,17 @@ impl Net {
             last_call: state.last_call,
             ..State::default()
         };
-        Self(Rc::new(RefCell::new(fork)))
+        Self(Rc::new(RefCell::new(fork)), None)
     }
 
     /// Creates a network with access to these web servers.
     pub fn with_web(web: Web, downloads: Downloads) -> Self {
-        Self(Rc::new(RefCell::new(State { web: Some(web), downloads, ..State::default() })))
+        Self(Rc::new(RefCell::new(State { web: Some(web), downloads, ..State::default() })), None)
+    }
+
+    /// The same network for the node with this address.
+    pub fn at(&self, address: &str) -> Self {
+        Self(Rc::clone(&self.0), Some(address.into()))
     }
 
     /// The notices of all machines and containers on this network.
@@ -310,8 +315,9 @@ impl Net {
         match (state.own_port(to), state.resolve(to)) {
             (Some(port), _) => call = state.hand_over(id, port, message(id)),
             (None, Ok(node)) => {
-                call.to = node;
-                state.send(node, message(id), command);
+                let kernel = self.1.as_ref().filter(|_| state.is_routed(to)).and_then(|own| state.names.kernel(own));
+                call.to = kernel.unwrap_or(node);
+                state.send(call.to, message(id), command);
             }
             (None, Err(error)) => {
                 state.report_rejection(id, to, &error, command);

@@ -13,7 +13,7 @@ const DISK: u64 = 256 << 20;
 /// The folder of kubeadm for etcd's certificates.
 const PKI: &str = "/etc/kubernetes/pki/etcd";
 /// The name of the learner's machine as a node.
-pub(crate) const NAME: &str = "controlplane";
+const NAME: &str = "controlplane";
 const ADDRESS: &str = "172.18.0.10";
 /// The socket of containerd.
 const SOCKET: &str = "/run/containerd/containerd.sock";
@@ -26,17 +26,24 @@ const MANIFESTS: &str = "/etc/kubernetes/manifests";
 /// etcd's manifest from kubeadm.
 const ETCD_MANIFEST: &str = include_str!("etcd.yaml");
 
+/// The tools that you have to download on a plain machine, and those that only work in kubeadm's layout.
+const DOWNLOADED: [&str; 8] = ["containerd", "crictl", "ctr", "etcdctl", "etcdutl", "helm", "kubectl", "kubelet"];
+const FOR_KUBEADM: [&str; 3] = ["kind", "kubeadm", "minikube"];
+
 /// Creates a machine with the files for this setup, connected to `net`.
 pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> Os {
     let os = Os::with_code(Vfs::new(DISK), setup.seed, code.shell);
     os.set_epoch(setup.epoch.cast_signed());
     let files = os.files();
     crate::system::lay_out(&files, setup.kubernetes);
-    for directory in [HOME, "/mnt", "/opt", "/srv", "/var/lib/etcd", "/tmp", "/etc/systemd/system"] {
+    for directory in [HOME, "/mnt", "/opt", "/srv", "/tmp", "/etc/systemd/system"] {
         // A new file system has enough space for a few folders.
         let _ = files.mkdir_all(directory);
     }
-    let name = if setup.kubernetes { NAME } else { "kubarium" };
+    if !setup.nodes.is_plain() {
+        let _ = files.mkdir_all("/var/lib/etcd");
+    }
+    let name = if setup.kubernetes { hosting.node() } else { "kubarium" };
     let _ = files.write("/etc/hostname", format!("{name}\n"));
     if setup.tls && !setup.bare {
         let _ = files.mkdir_all(PKI);
@@ -53,15 +60,12 @@ pub(crate) fn build(setup: &Setup, code: Code, net: &Net, hosting: &Hosting) -> 
         let _ = files.write(&format!("{MANIFESTS}/etcd.yaml"), ETCD_MANIFEST);
     }
     if setup.kubernetes {
-        add_runtime(&files);
+        add_packages(&files, setup);
     }
     if setup.kubernetes && !setup.bare {
         set_up(&files, setup, NAME, ADDRESS);
     }
-    if setup.bare {
-        for directory in [MANIFESTS, "/var/lib/kubelet"] {
-            let _ = files.mkdir_all(directory);
-        }
+    if setup.bare && !setup.nodes.is_plain() {
         let _ = files.write(&format!("{HOME}/kube-flannel.yml"), internet::FLANNEL);
     }
     install_own_programs(&os, code, net, hosting, setup);
@@ -94,7 +98,8 @@ pub(crate) fn set_up(files: &Files, setup: &Setup, name: &str, address: &str) {
 
 /// Installs the programs of the learner's machine. A fork has to install them again, for its own network.
 pub(crate) fn install_own_programs(os: &Os, code: Code, net: &Net, hosting: &Hosting, setup: &Setup) {
-    let node = Node { name: NAME.into(), address: ADDRESS.into(), can_control: true, hosting: hosting.clone() };
+    let node =
+        Node { name: hosting.node().into(), address: ADDRESS.into(), can_control: true, hosting: hosting.clone() };
     install_programs(os, code, Rc::new(net.clone()), &node, setup);
     // Otherwise, its file comes from an archive.
     if setup.etcd {
@@ -110,18 +115,19 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
         node: setup.kubernetes.then(|| Rc::new(node.clone()) as Rc<dyn program::Node>),
         host: Some(Rc::new(node.hosting.clone())),
     };
+    let is_plain = setup.nodes.is_plain();
     for (name, listing, program) in code.programs(environment) {
         let has_it = match listing.machines {
             Machines::All => true,
             Machines::Nodes => setup.kubernetes,
-            Machines::Learners => node.name == NAME,
+            Machines::Learners => node.address == ADDRESS || is_plain,
             Machines::None => false,
         };
-        if !has_it {
+        if !has_it || is_plain && FOR_KUBEADM.contains(&name) {
             continue;
         }
         os.register(name, program);
-        if let Some(directory) = listing.directory {
+        if let Some(directory) = listing.directory.filter(|_| !(is_plain && DOWNLOADED.contains(&name))) {
             // The disk of a new machine has enough space for its programs, and a fork replaces the existing ones.
             let _ = os.files().write_executable(&format!("{directory}/{name}"), &Os::executable_image(name));
         }
@@ -132,15 +138,24 @@ pub(crate) fn install_programs(os: &Os, code: Code, transport: Rc<dyn Transport>
     }
 }
 
-/// Adds the files from the packages of containerd and its network plugins.
-pub(crate) fn add_runtime(files: &Files) {
+/// Adds the files from a node's packages: Debian's, and unless it is a plain machine, those of Kubernetes and containerd.
+pub(crate) fn add_packages(files: &Files, setup: &Setup) {
+    for directory in
+        ["/etc/modules-load.d", "/etc/sysctl.d", "/etc/systemd/system", "/run", "/usr/share/keyrings", "/var/lib"]
+    {
+        let _ = files.mkdir_all(directory);
+    }
+    let _ = files.with(|files| files.symlink("/run", "/var/run"));
+    if setup.nodes.is_plain() {
+        return;
+    }
+    let _ = files.mkdir_all(MANIFESTS).and_then(|()| files.mkdir_all("/var/lib/kubelet"));
     for plugin in container_api::NETWORK_PLUGINS {
         let _ = files
             .write_executable(&format!("{}/{plugin}", container_api::PLUGIN_FOLDER), &Os::executable_image(plugin));
     }
-    let _ = files.mkdir_all("/usr/share/keyrings");
+
     let _ = files.mkdir_all(shell::path::parent(SOCKET)).and_then(|()| files.write(SOCKET, ""));
-    let _ = files.with(|files| files.symlink("/run", "/var/run"));
 }
 
 /// The session of a new terminal.

@@ -180,6 +180,10 @@ async fn scp(process: Process, reach: &MachinesHandle) -> i32 {
         return 1;
     };
     let Some(to) = place(&process, reach, target).await else { return 255 };
+    // An upload of several files creates their directory (OpenSSH: scp.c, `source_sftp`).
+    if sources.len() > 1 && target.contains(':') && to.files.is_dir(path::parent(&to.path)) {
+        let _ = to.files.mkdir_all(&to.path);
+    }
     let into_directory = to.files.is_dir(&to.path);
     if !into_directory && (sources.len() > 1 || target.ends_with('/')) {
         process.eprint(format!("scp: {}: No such file or directory\n", to.path));

@@ -1,7 +1,9 @@
 //! Watches the files of a node that affect its kubelet: the manifest directory, which the kubelet watches
 //! (`pkg/kubelet/config/file_linux.go`), and the files that it reads when it starts.
 
-use machine_api::{MANIFESTS, MachineRequest};
+use machine_api::by_hand::{ADDED_NETWORK, OPEN_FILES, RUNTIME_HELPERS, places};
+use machine_api::{LOADED_UNITS, MANIFESTS, MachineRequest};
+use program::resolver::text;
 use shell::Files;
 use std::rc::Rc;
 
@@ -33,7 +35,7 @@ const DATA: [&str; 8] = ["/var/", "/usr/", "/proc", "/sys", "/dev", "/run", "/et
 const LARGEST: u64 = 256 << 10;
 const MOST: usize = 500;
 /// The state of the kernel.
-const KERNEL: [&str; 2] = ["/proc/swaps", machine_api::firewall::PATH];
+const KERNEL: [&str; 3] = ["/proc/swaps", ADDED_NETWORK, machine_api::firewall::PATH];
 const CONFIG: &str = "/var/lib/kubelet/config.yaml";
 
 /// Single files that affect the kubelet or containerd.
@@ -112,8 +114,8 @@ fn pointed_to(found: &Found) -> Vec<String> {
 
 /// The manifest directory from the kubelet's configuration.
 fn folder_of_manifests(files: &Files) -> String {
-    let config = files.read(CONFIG).unwrap_or_default();
-    let config = String::from_utf8_lossy(&config);
+    let opened = text(files, &format!("{OPEN_FILES}/kubelet"));
+    let config: String = opened.lines().chain([CONFIG]).map(|path| text(files, path) + "\n").collect();
     let named = config.lines().find_map(|line| line.strip_prefix("staticPodPath:"));
     let named = named.map(|path| path.trim().trim_matches(['"', '\'']).trim_end_matches('/'));
     named.filter(|path| path.starts_with('/')).unwrap_or(MANIFESTS).to_owned()
@@ -139,6 +141,11 @@ pub(crate) fn of_kubelet(files: &Files) -> Found {
     KERNEL.iter().for_each(|path| add_all(files, path, &mut found));
     mounted(files).iter().for_each(|path| add_all(files, path.trim_end_matches('/'), &mut found));
     SETTINGS.iter().for_each(|path| add_all(files, path, &mut found));
+    add_all(files, &format!("{LOADED_UNITS}/kubelet.service"), &mut found);
+    for (_, opened) in of_folder(files, OPEN_FILES) {
+        String::from_utf8_lossy(&opened).lines().for_each(|path| add_all(files, path, &mut found));
+        RUNTIME_HELPERS.into_iter().flat_map(places).for_each(|path| add_all(files, &path, &mut found));
+    }
     pointed_to(&found).iter().for_each(|path| add_all(files, path, &mut found));
     // A manifest can name a kubeconfig, which names certificates.
     let mut named = [paths_in(&found), paths_in(&of_folder(files, MANIFESTS))].concat();

@@ -67,4 +67,10 @@ pub trait Host {
 
     /// Starts a member on behalf of the learner's `command`.
     fn launch(&self, command: u64, launch: Launch) -> Box<dyn Member>;
+
+    /// Starts a component of Kubernetes.
+    fn start(&self, start: machine_api::by_hand::Start) -> Box<dyn Member>;
+
+    /// Whether it is a plain machine, which has no packages of Kubernetes.
+    fn is_plain(&self) -> bool;
 }

@@ -19,16 +19,16 @@ pub fn program(name: &str, version: &str) -> Vec<u8> {
     [Os::executable_image(name), format!("{version}\n").into_bytes()].concat()
 }
 
+/// The version in the file of the running program, if a package or a download has put one there.
+pub fn own(process: &Process) -> Option<String> {
+    let content = process.fs().read(&process.executable()?).ok()?;
+    String::from_utf8_lossy(&content).lines().nth(1).filter(|version| !version.is_empty()).map(str::to_owned)
+}
+
 /// The release of `etcd`, `etcdctl` or `etcdutl`. A program from an archive names it in its file; otherwise it is that
 /// of the machine.
 pub fn etcd(process: &Process, machine: &Release) -> Release {
-    let content = process.executable().and_then(|path| process.fs().read(&path).ok());
-    let named = content.and_then(|content| {
-        let images = ["etcd", "etcdctl", "etcdutl"].map(Os::executable_image);
-        let version = images.iter().find_map(|image| content.strip_prefix(image.as_slice()))?;
-        Some(String::from_utf8_lossy(version).trim().to_owned()).filter(|version| !version.is_empty())
-    });
-    named.map_or_else(|| machine.clone(), |version| Release::new(&version))
+    own(process).map_or_else(|| machine.clone(), |version| Release::new(&version))
 }
 
 /// The version of a program in `/usr/bin`, such as `v1.36.3`, if a package has installed it.

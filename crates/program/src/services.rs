@@ -47,7 +47,17 @@ impl Services {
 
     /// The service with this systemd unit, if it runs in the simulation instead of the machine's shell.
     pub fn service(&self, unit: &str) -> Option<Service> {
-        Service::ALL.into_iter().find(|service| self.0.is_some() && service.unit() == unit)
+        Service::ALL.into_iter().find(|service| self.0.is_some() && !self.is_plain() && service.unit() == unit)
+    }
+
+    /// See [`Host::is_plain`].
+    pub fn is_plain(&self) -> bool {
+        self.0.as_ref().is_some_and(|host| host.is_plain())
+    }
+
+    /// Reports a change in a unit that runs in the shell.
+    pub async fn report(&self, unit: machine_api::by_hand::OwnUnit) {
+        self.ask(Request::Report(unit)).await;
     }
 
     async fn ask(&self, request: Request) -> Option<Response> {

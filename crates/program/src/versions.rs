@@ -10,3 +10,4 @@ pub const CRICTL: &str = "1.36.0";
 pub const CURL: &str = "8.14.1";
 pub const IPTABLES: &str = "1.8.11";
 pub const OPENSSL: &str = "3.5.1";
+pub const RUNC: &str = "1.3.4";

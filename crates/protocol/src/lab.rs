@@ -21,7 +21,7 @@ pub struct LabSetup {
     pub tls: bool,
     /// Adds a second cluster with one member, on port 42379.
     pub mirror: bool,
-    /// A Kubernetes cluster as set up by kubeadm, instead of etcd members alone.
+    /// A Kubernetes cluster as set up by kubeadm, or plain machines, instead of etcd members alone.
     pub kubernetes: Option<Nodes>,
     /// Additional flags of every server: names without dashes, and values.
     pub flags: Vec<(String, String)>,

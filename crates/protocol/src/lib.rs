@@ -11,6 +11,7 @@ mod input;
 mod inside;
 mod kubernetes;
 mod lab;
+mod machines;
 mod nodes;
 pub mod objects;
 mod part;
@@ -32,6 +33,7 @@ pub use kubernetes::{
     ServiceView, Visit,
 };
 pub use lab::{LabSetup, Preparation, Verdict};
+pub use machines::MachineNames;
 pub use nodes::{Nodes, WORKERS_MAX};
 pub use part::{Part, Program};
 pub use session::{Digest, Ended, Logged, MadeUp, SESSION_LIMITS, SESSION_VERSION, Session, SessionLimits, Setup};
@@ -47,6 +49,7 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 /// A message from the page to the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[expect(clippy::large_enum_variant, reason = "a message is encoded or handled at once")]
 pub enum ToWorld {
     /// The first message: build the world of this session and replay its log.
     Start(Session),

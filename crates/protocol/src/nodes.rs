@@ -1,14 +1,15 @@
 //! The nodes of a Kubernetes cluster: their number, names and addresses.
 
-use crate::{Part, Program};
-use serde::{Deserialize, Serialize};
+use crate::{MachineNames, Part, Program};
 
 /// The number of nodes of each kind. Control plane nodes come first in the order of nodes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Nodes {
     /// The number of control plane nodes, each with an etcd member: 1 or 3.
     pub control_planes: u8,
     pub workers: u16,
+    /// Empty unless these are [plain machines](Self::plain), which all count as workers.
+    pub names: MachineNames,
 }
 
 /// The most workers in a session: more than anyone can follow, and still within the memory of a browser tab.
@@ -16,12 +17,17 @@ pub const WORKERS_MAX: u16 = 100;
 
 impl Nodes {
     /// A control plane node and two workers, as in the notes.
-    pub const FEW: Self = Self { control_planes: 1, workers: 2 };
+    pub const FEW: Self = Self::new(1, 2);
     /// Three control plane nodes with stacked etcd, and two workers.
-    pub const HIGHLY_AVAILABLE: Self = Self { control_planes: 3, workers: 2 };
+    pub const HIGHLY_AVAILABLE: Self = Self::new(3, 2);
 
     /// The name of the first control plane node.
     pub const FIRST: &str = "controlplane";
+
+    /// The nodes of a cluster in kubeadm's layout.
+    pub const fn new(control_planes: u8, workers: u16) -> Self {
+        Self { control_planes, workers, names: MachineNames::NONE }
+    }
 
     /// Whether a node of some cluster has this name.
     pub fn is_name(name: &str) -> bool {
@@ -48,6 +54,7 @@ impl Nodes {
     pub fn name(self, index: u32) -> String {
         let control_planes = u32::from(self.control_planes);
         match index {
+            _ if self.is_plain() => self.names.list().split(',').nth(index as usize).unwrap_or_default().to_owned(),
             0 => Self::FIRST.to_owned(),
             index if index < control_planes => format!("controlplane{}", index + 1),
             index => format!("worker{}", index + 1 - control_planes),
@@ -65,14 +72,14 @@ impl Nodes {
         (0..self.count()).find(|index| self.name(*index) == name)
     }
 
-    /// The name of a control plane process on a node. With a single control plane node, it is the program's name.
+    /// The name of a control plane process on a node. On the only control plane node, it is the program's name.
     pub fn process(self, program: &str, node: &str) -> String {
-        if self.is_highly_available() { format!("{program} {node}") } else { program.to_owned() }
+        if self.control_planes == 1 && node == Self::FIRST { program.to_owned() } else { format!("{program} {node}") }
     }
 
     /// The process of a program on a node.
     pub fn part(self, program: Program, node: &str) -> Part {
-        let is_single = !self.is_highly_available() && Program::CONTROL_PLANE.contains(&program);
+        let is_single = self.control_planes == 1 && Program::CONTROL_PLANE.contains(&program);
         if is_single { program.all() } else { program.on(node) }
     }
 
@@ -90,7 +97,7 @@ impl Nodes {
     /// # Errors
     /// Describes what is wrong.
     pub fn check(self) -> Result<(), String> {
-        if !matches!(self.control_planes, 1 | 3) {
+        if !matches!(self.control_planes, 1 | 3) && !self.is_plain() {
             return Err(format!("a cluster has 1 or 3 control plane nodes, not {}", self.control_planes));
         }
         if !(1..=WORKERS_MAX).contains(&self.workers) {

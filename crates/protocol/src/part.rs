@@ -68,6 +68,11 @@ impl Program {
         }
     }
 
+    /// The name of its executable.
+    pub fn command(self) -> &'static str {
+        if self == Self::Runtime { "containerd" } else { self.name() }
+    }
+
     /// Its process on a node. For a program of the control plane, use [`Nodes::part`].
     pub fn on(self, node: &str) -> Part {
         Part::Process(self, Some(node.to_owned()))

@@ -92,6 +92,7 @@ pub enum Setup {
     /// A Kubernetes cluster as set up by kubeadm, with an etcd member on each control plane node.
     Kubernetes(Nodes),
     /// The same nodes before `kubeadm` has run: each has a kubelet and a container runtime, but there is no cluster.
+    /// [Plain machines](Nodes::plain) do not even have these.
     BareNodes(Nodes),
     /// A running Kubernetes cluster: every node is ready, and three pods of the Deployment `web` are running before the
     /// learner starts.
@@ -246,6 +247,9 @@ impl Session {
         }
         match self.setup {
             Setup::Etcd { members } => check_members(members)?,
+            Setup::Kubernetes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes) if nodes.is_plain() => {
+                return Err("plain machines begin without a cluster".into());
+            }
             Setup::Kubernetes(nodes) | Setup::BareNodes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes) => {
                 nodes.check()?
             }
@@ -307,7 +311,7 @@ mod tests {
         check(|session| session.setup = Setup::Bare, Ok(()));
         check(|session| session.setup = Setup::ControlPlane, Ok(()));
         let nodes = |control_planes, workers| {
-            move |session: &mut Session| session.setup = Setup::Kubernetes(Nodes { control_planes, workers })
+            move |session: &mut Session| session.setup = Setup::Kubernetes(Nodes::new(control_planes, workers))
         };
         check(nodes(1, 10), Ok(()));
         check(nodes(3, 2), Ok(()));

@@ -57,6 +57,8 @@ pub struct MemberView {
     pub slow_disk: bool,
     /// Whether its clock is stopped, so that its timers do not expire.
     pub clock_stopped: bool,
+    /// The index of its machine among the [`Nodes`](crate::Nodes).
+    pub machine: u32,
 }
 
 impl MemberView {

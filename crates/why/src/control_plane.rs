@@ -4,7 +4,7 @@ use crate::case::{Case, Fault};
 use crate::processes::imposed;
 use crate::scene::Member;
 use crate::words::{count, on_node, quote};
-use crate::{logs, members, nodes};
+use crate::{logs, members, nodes, units};
 use kube_api::kubeadm::kubeconfig::ADMIN;
 use kube_runtime::client::pods::is;
 use machine_api::MANIFESTS;
@@ -32,6 +32,26 @@ pub fn hosts(case: &Case) -> Vec<String> {
     (0..u32::from(nodes.control_planes)).map(|index| nodes.name(index)).collect()
 }
 
+/// The nodes that should run a program: on plain machines, those on which it has been started.
+fn hosts_of(case: &Case, program: &str) -> Vec<String> {
+    let nodes = layout(case);
+    if !nodes.is_plain() {
+        return hosts(case);
+    }
+    let has_run = |node: &String| {
+        case.scene.own_log(&nodes.process(program, node)).is_some() || !containers(case, program, node).is_empty()
+    };
+    (0..nodes.count()).map(|index| nodes.name(index)).filter(has_run).collect()
+}
+
+/// Explains why a program works on none of its nodes.
+fn everywhere(case: &mut Case, program: &str) -> Fault {
+    match &hosts_of(case, program)[..] {
+        [] => units::absent(case, program),
+        hosts => hosts.iter().fold(None, |fault, node| component(case, program, node).or(fault)),
+    }
+}
+
 fn process_name(case: &Case, program: &str, node: &str) -> String {
     if program == "etcd" { node.to_owned() } else { layout(case).process(program, node) }
 }
@@ -44,7 +64,7 @@ pub fn title(case: &Case, program: &str, node: &str) -> String {
         SCHEDULER => "the scheduler",
         _ => return format!("the etcd member on {node}"),
     };
-    if layout(case).is_highly_available() { format!("{title} on {node}") } else { title.to_owned() }
+    if layout(case).control_planes != 1 { format!("{title} on {node}") } else { title.to_owned() }
 }
 
 /// The containers of a static pod, the newest first.
@@ -57,6 +77,11 @@ fn containers(case: &Case, program: &str, node: &str) -> Vec<Container> {
 /// Whether a component works. One whose flags are wrong can run for a while before it exits.
 fn works(case: &Case, program: &str, node: &str) -> bool {
     let is_failing = || {
+        let waits_for_etcd =
+            |log: Vec<String>| log.last().is_some_and(|line| line.contains("addrConn.createTransport"));
+        if case.scene.own_log(&process_name(case, program, node)).is_some_and(waits_for_etcd) {
+            return true;
+        }
         let Some(container) = containers(case, program, node).into_iter().next() else { return false };
         let is_new = case.scene.now().saturating_sub(container.started) < SETTLING * 1_000_000;
         is_new && logs::lines(case, node, &container.id).last().is_some_and(|line| logs::is_complaint(line))
@@ -68,13 +93,24 @@ fn works(case: &Case, program: &str, node: &str) -> bool {
 /// Whether clients can use the API.
 pub fn has_api(case: &Case) -> bool {
     let has_balancer = case.scene.process(BALANCER).is_none_or(|process| process.works());
-    has_balancer && members::has_quorum(case) && hosts(case).iter().any(|node| works(case, API_SERVER, node))
+    has_balancer
+        && members::has_quorum(case)
+        && hosts_of(case, API_SERVER).iter().any(|node| works(case, API_SERVER, node))
 }
 
 /// The faults of etcd.
 pub fn etcd(case: &mut Case) -> Fault {
-    let down = |case: &mut Case, member: &Member| drop(component(case, "etcd", &member.name));
-    members::cluster(case, down, ETCDCTL)
+    if case.scene.members().is_empty() {
+        return units::absent(case, "etcd");
+    }
+    let down = |case: &mut Case, member: &Member| {
+        if !(units::is_plain(case)
+            && units::down(case, "etcd", &member.node, (&member.name, &format!("the member {}", member.name))))
+        {
+            component(case, "etcd", &member.name);
+        }
+    };
+    members::cluster(case, down, if units::is_plain(case) { "etcdctl" } else { ETCDCTL })
 }
 
 /// Explains why clients cannot use the API, if they cannot.
@@ -91,14 +127,14 @@ pub fn api(case: &mut Case) -> Fault {
             "kubectl get --raw /readyz?verbose",
         );
         etcd(case);
-    } else if hosts(case).iter().any(|node| works(case, API_SERVER, node)) {
+    } else if hosts_of(case, API_SERVER).iter().any(|node| works(case, API_SERVER, node)) {
         let shown = format!("nc -zv {} 6443", Nodes::BALANCER);
         if !imposed(case, BALANCER, "the load balancer", &shown) {
             case.show("The load balancer in front of the API servers is not running.", &shown);
             case.blame_fault(BALANCER, "the load balancer", &[Press::Stop, Press::Kill]);
         }
     } else {
-        hosts(case).iter().for_each(|node| drop(component(case, API_SERVER, node)));
+        everywhere(case, API_SERVER);
     }
     question
 }
@@ -108,21 +144,26 @@ pub fn leader(case: &mut Case, program: &str) -> Fault {
     if let Some(question) = api(case) {
         return Some(question);
     }
-    let hosts = hosts(case);
-    if hosts.iter().any(|node| works(case, program, node)) {
+    if hosts_of(case, program).iter().any(|node| works(case, program, node)) {
         return idle(case, program);
     }
-    hosts.iter().fold(None, |fault, node| component(case, program, node).or(fault))
+    everywhere(case, program)
 }
 
 /// Explains why the scheduler or the controller manager runs without doing its work, if it does.
 pub fn idle(case: &mut Case, program: &str) -> Fault {
-    let node = &hosts(case).into_iter().find(|node| works(case, program, node))?;
+    let node = &hosts_of(case, program).into_iter().find(|node| works(case, program, node))?;
     // Without an election, nobody renews the lease.
     if manifest_of(case, program, node).contains("--leader-elect=false") {
         return None;
     }
-    let lease = case.get("Lease", "kube-system", program)?;
+    let Some(lease) = case.get("Lease", "kube-system", program) else {
+        return case.suspect(&mut |case| {
+            let (name, title) = (process_name(case, program, node), title(case, program, node));
+            case.show(&format!("{title} runs, but has never held its lease."), "kubectl get leases -n kube-system");
+            units::complaint(case, program, node, &name).then(|| format!("Why does {title} do nothing?"))
+        });
+    };
     if case.is_recent(lease.text("/spec/renewTime"), LEASE) {
         return None;
     }
@@ -145,7 +186,9 @@ pub fn component(case: &mut Case, program: &str, node: &str) -> Fault {
         case.say(&format!("{title} is down, for the reasons above."));
         return question;
     }
-    if imposed(case, &name, &title, &shown) {
+    if imposed(case, &name, &title, &shown)
+        || containers(case, program, node).is_empty() && units::down(case, program, node, (&name, &title))
+    {
         return question;
     }
     let manifest = format!("{MANIFESTS}/{program}.yaml");
@@ -188,6 +231,11 @@ pub fn component(case: &mut Case, program: &str, node: &str) -> Fault {
 
 /// Quotes a component's error, and names the changes in its files. Returns whether there are any of either.
 fn failure(case: &mut Case, program: &str, node: &str) -> bool {
+    if containers(case, program, node).is_empty()
+        && units::complaint(case, program, node, &process_name(case, program, node))
+    {
+        return true;
+    }
     let manifest = format!("{MANIFESTS}/{program}.yaml");
     let mut error = String::new();
     if let Some(container) = containers(case, program, node).first() {

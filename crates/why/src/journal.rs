@@ -212,10 +212,14 @@ impl Journal {
             None => {
                 let mut known = initial();
                 known.retain(|(path, _)| matters(path));
+                let has_packages = known.iter().any(|(path, _)| path == "/etc/default/kubelet");
                 let plugins =
                     container_api::NETWORK_PLUGINS.map(|name| format!("{}/{name}", container_api::PLUGIN_FOLDER));
                 known.extend(
-                    plugins.into_iter().filter(|path| !now.contains_key(path)).map(|path| (path, String::new())),
+                    plugins
+                        .into_iter()
+                        .filter(|path| has_packages && !now.contains_key(path))
+                        .map(|path| (path, String::new())),
                 );
                 // The machine creates its programs and a few other files itself, so their first content is not known here.
                 let is_own = |path: &str| {

@@ -30,6 +30,7 @@ mod scene;
 mod scheduling;
 mod services;
 mod storage;
+mod units;
 mod words;
 mod workloads;
 
@@ -64,7 +65,9 @@ pub fn of_etcd(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, Strin
         return Err("this cluster has no Kubernetes; without arguments, why examines etcd".into());
     }
     let case = &mut Case::new(scene);
-    let question = members::etcd(case).unwrap_or_else(|| {
+    let question = members::etcd(case);
+    let question = question.or_else(|| scene.units().iter().find_map(|(node, unit)| units::failed(case, node, unit)));
+    let question = question.unwrap_or_else(|| {
         let text = match scene.members().len() {
             0 => "No etcd server has been started yet.",
             _ => "Kubarium finds no fault: all members run, they have a leader, and there is no alarm.",

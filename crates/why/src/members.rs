@@ -94,9 +94,12 @@ fn unsupervised(case: &mut Case, member: &Member) {
     let shown = format!("etcdctl --endpoints {} endpoint status", member.client_url);
     if let Some(failure) = &member.view.failure {
         case.show(&format!("{title} has ended with an error: {}", quote(failure)), &shown);
+        crate::units::of_program(case, "etcd", &member.node);
     } else {
         case.show(&format!("{title} is not running."), &shown);
-        if !case.blame_fault(name, &title, &[protocol::Fault::Stop, protocol::Fault::Kill]) {
+        if !case.blame_fault(name, &title, &[protocol::Fault::Stop, protocol::Fault::Kill])
+            && !crate::units::of_program(case, "etcd", &member.node)
+        {
             case.say("Kubarium has no record of what ended it.");
         }
     }

@@ -153,7 +153,7 @@ fn service(case: &mut Case, node: &str, service: Service, process: &str) {
     if !case.enter(format!("process {process}")) {
         return case.say(&format!("{title} is down, for the reasons above."));
     }
-    if imposed(case, process, &title, &shown) {
+    if imposed(case, process, &title, &shown) || crate::units::down(case, unit(service), node, (process, &title)) {
         return;
     }
     let is_known = match case.scene.ask(node, &Request::Status(service)) {

@@ -3,7 +3,7 @@
 use crate::case::{Case, Fault};
 use crate::control_plane::{self, API_SERVER, CONTROLLER_MANAGER, SCHEDULER};
 use crate::words::{count, title, within};
-use crate::{names, others, workloads};
+use crate::{names, others, units, workloads};
 use kube_api::Object;
 use protocol::{Subject, Why};
 
@@ -53,6 +53,9 @@ pub fn cluster(case: &mut Case) -> Vec<Why> {
     };
     // Without the API, the other components fail and the stored objects are out of date.
     ask(case, None, &mut control_plane::api);
+    for (node, unit) in case.scene.units() {
+        ask(case, None, &mut |case| units::failed(case, &node, &unit));
+    }
     if control_plane::has_api(case) {
         ask(case, None, &mut control_plane::connection);
         ask(case, None, &mut control_plane::etcd);
@@ -65,7 +68,12 @@ pub fn cluster(case: &mut Case) -> Vec<Why> {
             }
         }
         for program in [CONTROLLER_MANAGER, SCHEDULER] {
-            ask(case, None, &mut |case| control_plane::idle(case, program));
+            let rule = if units::is_plain(case) { control_plane::leader } else { control_plane::idle };
+            ask(case, None, &mut |case| rule(case, program));
+        }
+        if let Some(nodes) = case.scene.nodes().filter(|nodes| nodes.is_plain()) {
+            (0..nodes.count())
+                .for_each(|index| ask(case, None, &mut |case| units::unregistered(case, &nodes.name(index))));
         }
         for node in case.list("Node", "").iter() {
             ask(case, Some(node), &mut |case| others::object(case, node));

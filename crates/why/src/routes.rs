@@ -89,6 +89,9 @@ fn proxy(case: &mut Case, node: &str) {
         return;
     }
     case.show(&format!("kube-proxy writes these rules, but it is not running on {node}."), shown);
+    if crate::units::down(case, "kube-proxy", node, (&process, &title)) {
+        return;
+    }
     let is_it = |pod: &Object| pod.label("k8s-app") == Some("kube-proxy") && pod.text("/spec/nodeName") == node;
     let own = case.select("Pod", "kube-system", &is_it);
     let is_known = case.blame_fault(&process, &title, &[protocol::Fault::Stop, protocol::Fault::Kill])

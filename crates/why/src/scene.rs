@@ -31,6 +31,12 @@ pub trait Scene {
 
     /// Why a client with `admin.conf` gets no connection to the only API server, if it gets none.
     fn connection_error(&self) -> Option<String>;
+    /// The units of your own that have been started and still have a file, each with its node.
+    fn units(&self) -> Vec<(String, machine_api::by_hand::OwnUnit)>;
+
+    /// The log of a component, if you have started it yourself at some time.
+    fn own_log(&self, process: &str) -> Option<Vec<String>>;
+
     /// The latest commands of all terminals.
     fn commands(&self) -> Vec<CommandView>;
 
@@ -60,6 +66,8 @@ impl Process {
 pub struct Member {
     /// The name of its process.
     pub name: String,
+    /// The machine on which it runs.
+    pub node: String,
     pub view: View,
     pub client_url: String,
     pub data_dir: String,

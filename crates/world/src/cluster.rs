@@ -1,5 +1,6 @@
 //! The cluster: the simulated processes by name, and their addresses.
 
+use crate::etcd_flags::{DEFAULTS, set_flag};
 use crate::{condition::Condition, messages, node::Node, operations::socket, pipe::Pipe, setup::WorldSetup};
 use etcd::server::{Config, Server};
 use kube_runtime::{Msg, Placed};
@@ -14,16 +15,6 @@ pub(crate) const LEARNER_NAME: &str = "learner";
 /// The only member of the second cluster.
 pub(crate) const MIRROR: &str = "mirror";
 
-/// The defaults of the flags in [`set_flag`] that matter after a member's first start.
-const DEFAULTS: [(&str, &str); 7] = [
-    ("force-new-cluster", "false"),
-    ("max-request-bytes", "1572864"),
-    ("max-txn-ops", "128"),
-    ("pre-vote", "true"),
-    ("quota-backend-bytes", "0"),
-    ("snapshot-count", "10000"),
-    ("strict-reconfig-check", "true"),
-];
 /// kubeadm's data directory for etcd.
 const DATA_DIR: &str = "/var/lib/etcd";
 
@@ -99,6 +90,10 @@ pub(crate) struct Cluster {
     pub past: Option<std::sync::Arc<crate::history::Moment>>,
     members: Vec<Member>,
     components: Vec<Component>,
+    /// The API servers among them.
+    pub api_servers: Vec<NodeId>,
+    /// The components that you have started yourself at some time.
+    pub by_hand: sorted::SortedSet<NodeId>,
     seed: u64,
     scheme: &'static str,
     setup: WorldSetup,
@@ -110,8 +105,17 @@ impl Cluster {
         let mut sim = Sim::drifting(seed, setup.drift);
         [LEARNER, kube_runtime::addresses::SHIMS].into_iter().for_each(|address| sim.add_outside(address));
         let scheme = if setup.tls { "https" } else { "http" };
-        let mut cluster =
-            Self { sim, past: None, members: Vec::new(), components: Vec::new(), seed, scheme, setup: setup.clone() };
+        let mut cluster = Self {
+            sim,
+            past: None,
+            members: Vec::new(),
+            components: Vec::new(),
+            api_servers: Vec::new(),
+            by_hand: Default::default(),
+            seed,
+            scheme,
+            setup: setup.clone(),
+        };
         let names: Vec<String> = match (setup.members, setup.tls) {
             _ if setup.kubelet => Vec::new(),
             (n, true) if setup.kubernetes || n == 1 => (0..u32::from(n)).map(|node| setup.nodes.name(node)).collect(),
@@ -260,6 +264,7 @@ impl Cluster {
             // simulated without TLS.
             let is_secure = listens.iter().any(|(_, port)| !matches!(*port, 0 | 10_248..=10_250 | 10_256));
             let tls = is_secure.then_some(ServerTls { certificate, client_authority: None });
+            self.api_servers.extend(name.starts_with("kube-apiserver").then_some(node));
             self.components.push(Component { name, node, listens, tls, condition: Condition::default() });
             if starts {
                 self.fault(&Fault::Restart { node, wipe: false });
@@ -269,7 +274,9 @@ impl Cluster {
 
     /// Sets where a component listens, unless it is in the network of a pod.
     pub fn set_port(&mut self, node: NodeId, listens: Vec<(String, u16)>, tls: Option<ServerTls>) {
-        if let Some(component) = self.components.iter_mut().find(|one| one.node == node && one.tls.is_some()) {
+        if let Some(component) =
+            self.components.iter_mut().find(|one| one.node == node && !one.name.starts_with(kube_cluster::SCHEDULERS))
+        {
             (component.listens, component.tls) = (listens, tls);
         }
     }
@@ -360,6 +367,11 @@ impl Cluster {
             }
         }
         names
+    }
+
+    /// The index of the node on which a member runs.
+    pub fn machine_of(&self, member: &Member) -> u32 {
+        member.data_dir.split_once(":/").and_then(|(node, _)| self.setup.nodes.index(node)).unwrap_or(0)
     }
 
     pub fn members(&self) -> &[Member] {
@@ -565,25 +577,4 @@ pub(crate) fn listens(host: &str, node: NodeId, port: u16) -> Vec<(String, u16)>
         hosts.push("127.0.0.1".to_owned());
     }
     hosts.into_iter().map(|host| (host, port)).collect()
-}
-
-/// Applies a flag of `etcd` to a configuration. Flags that are irrelevant to the simulation are ignored.
-pub(crate) fn set_flag(config: &mut Config, flag: &str, value: &str) {
-    match flag {
-        "quota-backend-bytes" => config.quota_backend_bytes = value.parse().unwrap_or(0),
-        "enable-v2" => config.enable_v2 = value != "false",
-        "snapshot-count" => config.snapshot_count = value.parse().unwrap_or(config.snapshot_count),
-        "max-request-bytes" => config.max_request_bytes = value.parse().unwrap_or(config.max_request_bytes),
-        "max-txn-ops" => config.max_txn_ops = value.parse().unwrap_or(config.max_txn_ops),
-        "pre-vote" => config.pre_vote = value != "false",
-        "strict-reconfig-check" => config.strict_reconfig_check = value != "false",
-        "force-new-cluster" => config.force_new_cluster = value != "false",
-        "initial-cluster" => {
-            let members = value.split(',').filter_map(|member| member.split_once('='));
-            config.initial_cluster = members.map(|(name, url)| (name.to_owned(), url.to_owned())).collect();
-        }
-        "initial-cluster-state" => config.join_existing = value == "existing",
-        "advertise-client-urls" => config.advertise_client_urls = value.split(',').map(str::to_owned).collect(),
-        _ => {}
-    }
 }

@@ -10,15 +10,23 @@ use sorted::SortedMap;
 
 /// The most members with different names that a learner can start.
 const HAND_STARTED_MAX: usize = 16;
+/// The most units of your own that the world remembers.
+const UNITS_MAX: usize = 100;
 
 /// What a program has received from its member. The key is the program's number.
 #[derive(Clone, Debug)]
 pub(crate) struct Link {
     pub node: NodeId,
     /// The position in the member's log up to which it was shown.
-    cursor: u64,
+    pub cursor: u64,
     started: bool,
     ready: bool,
+}
+
+impl Link {
+    pub fn new(node: NodeId, cursor: u64) -> Self {
+        Self { node, cursor, started: false, ready: false }
+    }
 }
 
 /// The programs that have a running member.
@@ -59,7 +67,10 @@ impl World {
                     let node = self.linked(program).filter(|node| self.cluster.is_running(*node));
                     self.links.remove(&program);
                     if let Some(name) = node.map(|node| self.cluster.name_of(node).to_owned()) {
-                        self.operate(&crate::Operation::Stop(name));
+                        match self.cluster.find(&name) {
+                            Some(_) => self.operate(&crate::Operation::Stop(name)),
+                            None => self.kill(&name),
+                        }
                     }
                 }
                 MachineRequest::Ask { program, request: Request::Why(question), .. } => {
@@ -68,6 +79,12 @@ impl World {
                 }
                 MachineRequest::Ask { program, request: Request::DataDir(dir), .. } => {
                     self.show_disk(&dir);
+                    self.machine.notify(program, Event::Answer(Some(Response::Done)));
+                }
+                MachineRequest::Ask { program, node, request: Request::Report(unit) } => {
+                    self.units.retain(|(of, known)| *of != node || known.name != unit.name);
+                    self.units.push((node, unit));
+                    self.units.drain(..self.units.len().saturating_sub(UNITS_MAX));
                     self.machine.notify(program, Event::Answer(Some(Response::Done)));
                 }
                 request => match (self.supervision, request) {
@@ -128,7 +145,7 @@ impl World {
         self.cluster.set_config(&name, config);
         self.cluster.share_addresses();
         let cursor = self.cluster.server(node).map_or(0, |server| server.log_since(u64::MAX).1);
-        self.links.insert(program, Link { node, cursor, started: false, ready: false });
+        self.links.insert(program, Link::new(node, cursor));
         self.operate(&crate::Operation::Start(name));
     }
 
@@ -152,7 +169,9 @@ impl World {
         let mut links = std::mem::take(&mut self.links);
         links.retain(|program, link| {
             let node = link.node;
-            let Some(server) = self.cluster.server(node) else { return true };
+            let Some(server) = self.cluster.server(node) else {
+                return self.supervision.is_some_and(|supervision| (supervision.forward_output)(self, *program, link));
+            };
             let (lines, cursor) = server.log_since(link.cursor);
             let (member, published) = (server.member_id(), server.is_published());
             let ended = !self.cluster.is_running(node);

@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+mod by_hand;
 mod check;
 mod checkpoint;
 mod clock_step;
@@ -13,6 +14,7 @@ mod condition;
 mod data_dirs;
 mod deferred;
 mod driver;
+mod etcd_flags;
 mod files;
 mod generated_words;
 mod gist;

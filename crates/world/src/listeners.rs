@@ -35,18 +35,11 @@ impl Cluster {
         self.sim.actor(process)?.component()?.listener()
     }
 
-    fn api_servers(&self) -> Vec<NodeId> {
-        let nodes = self.setup().nodes;
-        (0..nodes.control_planes.into())
-            .filter_map(|index| self.node(&nodes.process("kube-apiserver", &nodes.name(index))))
-            .collect()
-    }
-
     /// Only API servers connect to etcd and to kubelets.
     fn share(&mut self, process: NodeId, listener: Listener) {
         let clients = match listener.service {
             Service::Api => self.components().iter().map(|component| component.node).collect(),
-            Service::Etcd | Service::Kubelet(_) => self.api_servers(),
+            Service::Etcd | Service::Kubelet(_) => self.api_servers.clone(),
             Service::Status => Vec::new(),
         };
         let listener = Arc::new(listener);
@@ -57,7 +50,7 @@ impl Cluster {
 
     /// The load balancer passes TLS through. Its clients try again until they reach a server that they can trust.
     fn share_balancer(&mut self) -> Option<()> {
-        let (balancer, servers) = (self.node(kube_cluster::BALANCER)?, self.api_servers());
+        let (balancer, servers) = (self.node(kube_cluster::BALANCER)?, self.api_servers.clone());
         let shown = servers.into_iter().filter_map(|server| self.listener(server)?.ports.pop()?.tls);
         let tls = shown.min_by_key(|tls| tls.certificate.check_host(Nodes::BALANCER).is_err());
         let ports = vec![Port { address: Nodes::BALANCER.into(), number: 6_443, tls }];

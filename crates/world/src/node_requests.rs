@@ -1,7 +1,7 @@
 //! Routes the request of a tool to the component of its node that responds. Processes and sockets belong to several
 //! components, so the world lists them itself.
 
-use crate::{World, hosted, supervised::HERE};
+use crate::{World, hosted};
 use kube_runtime::Msg;
 use kube_runtime::process::number;
 use machine_api::node::{Cri, Process, Request, Response, RuntimeVerb, Service, Socket, UnitVerb};
@@ -55,7 +55,7 @@ impl World {
     }
 
     /// The process with this name, if it runs.
-    fn running(&self, name: &str) -> Option<NodeId> {
+    pub(crate) fn running(&self, name: &str) -> Option<NodeId> {
         self.cluster.node(name).filter(|process| self.cluster.is_running(*process))
     }
 
@@ -91,7 +91,10 @@ impl World {
     fn processes(&self, node: &str) -> Vec<Process> {
         let mut processes = vec![Process { pid: 1, command_line: "/sbin/init".into() }];
         for (service, line) in [(Service::Containerd, "/usr/bin/containerd"), (Service::Kubelet, KUBELET_LINE)] {
-            let process = self.running(&process_name(service, node));
+            // The shell lists a process that you have started there.
+            let process = self
+                .running(&process_name(service, node))
+                .filter(|process| self.links.values().all(|link| link.node != *process));
             processes.extend(process.map(|process| Process { pid: number(process), command_line: line.into() }));
         }
         let kubelet = process_name(Service::Kubelet, node);
@@ -109,14 +112,16 @@ impl World {
             "kubelet" | "kube-proxy" => format!("{program} {node}"),
             _ => self.cluster.setup().nodes.process(program, node),
         };
-        self.running(&name).filter(|_| node == HERE || name.ends_with(node)).map(number)
+        self.running(&name).map(number)
     }
 
     /// The sockets of a node, the listening ones first.
     fn sockets(&self, node: &str) -> Vec<Socket> {
-        let member = self.cluster.find(node);
-        let running = member.filter(|member| self.cluster.is_running(member.node));
-        let mut sockets: Vec<Socket> = running.into_iter().flat_map(hosted::sockets).collect();
+        let nodes = self.cluster.setup().nodes;
+        let member = self.cluster.find(node).filter(|_| !nodes.is_plain());
+        let here = self.cluster.members().iter().filter(|member| nodes.name(self.cluster.machine_of(member)) == node);
+        let mut sockets: Vec<Socket> =
+            here.filter(|member| self.cluster.is_running(member.node)).flat_map(hosted::sockets).collect();
         let mut add = |address: &str, port, program: &str, pid, peer: Option<u16>| {
             let peer = peer.map(|port| (address.to_owned(), port));
             sockets.push(Socket { address: address.to_owned(), port, program: program.to_owned(), pid, peer });

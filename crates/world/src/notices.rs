@@ -42,11 +42,24 @@ impl World {
         }
     }
 
+    /// Gives a notice if a plain machine has a static pod of etcd.
+    pub(crate) fn review_plain_manifests(&mut self, files: &[(String, Vec<u8>)]) {
+        if self.cluster.setup().nodes.is_plain()
+            && files.iter().any(|(_, text)| String::from_utf8_lossy(text).contains("/etcd:"))
+        {
+            let text =
+                "Kubarium's plain machines do not run etcd as a static pod: no member starts; use a systemd unit.";
+            self.machine.notice(text.to_owned());
+        }
+    }
+
     /// Gives the notices for the settings of a node.
     pub(crate) fn review_files(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
         let setup = self.cluster.setup();
-        let original = kube_runtime::files::of(setup.nodes, setup.nodes.index(node).unwrap_or_default(), true);
-        self.give_notices(ledger::of_node(files, &original));
+        if !setup.nodes.is_plain() {
+            let original = kube_runtime::files::of(setup.nodes, setup.nodes.index(node).unwrap_or_default(), true);
+            self.give_notices(ledger::of_node(files, &original));
+        }
         self.give_notices(kube_node::containerd_config(files).iter().flat_map(ledger::of_containerd).collect());
         let texts = files.iter().filter_map(|(_, content)| str::from_utf8(content).ok());
         self.give_notices(texts.filter_map(ledger::of_encryption).collect());

@@ -1,6 +1,6 @@
 //! Operations on servers from outside the cluster: start, stop, move, replace the disk.
 
-use crate::{World, cluster::set_flag};
+use crate::{World, etcd_flags::set_flag};
 use machine_api::{HOME, wal_dir};
 use protocol::Fault as Press;
 use sim::{Fault, NodeId};
@@ -94,6 +94,9 @@ impl World {
         }
         let name = component.to_string();
         self.journal.press(self.now(), component, fault);
+        if self.supervision.is_some_and(|supervision| (supervision.press_by_hand)(self, component, fault)) {
+            return;
+        }
         match fault {
             Press::Kill => {
                 self.cluster.run_until(self.now());

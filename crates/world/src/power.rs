@@ -19,7 +19,8 @@ impl Cluster {
         let part = Part::from(component);
         let node = part.node()?;
         let nodes = self.setup().nodes;
-        let is_worker = self.setup().kubernetes && nodes.index(node)? >= u32::from(nodes.control_planes);
+        let is_worker =
+            self.setup().kubernetes && !nodes.is_plain() && nodes.index(node)? >= u32::from(nodes.control_planes);
         let switches = if self.has_power(node) {
             matches!((&part, fault), (Part::Node(_), Fault::Stop))
         } else {

@@ -79,7 +79,9 @@ impl Preparation {
     /// Describes what is not supported here.
     pub fn of(lab: &LabSetup, kubernetes: Option<Kubernetes>) -> Result<Self, String> {
         let mut remaining = VecDeque::from([Task::Settle]);
-        if lab.kubernetes.is_some() {
+        if lab.kubernetes.is_some_and(protocol::Nodes::is_plain) {
+            remaining = Self::of_bare_nodes(kubernetes)?.remaining;
+        } else if lab.kubernetes.is_some() {
             remaining.push_back(Task::Place(kubernetes.ok_or(NO_KUBERNETES)?.components));
         }
         for step in &lab.steps {

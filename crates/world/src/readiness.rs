@@ -81,7 +81,7 @@ mod tests {
 
     #[test]
     fn a_cluster_is_ready_when_its_nodes_are_and_its_pods_run() {
-        let mut readiness = Readiness::of(Setup::Kubernetes(Nodes { control_planes: 1, workers: 1 }));
+        let mut readiness = Readiness::of(Setup::Kubernetes(Nodes::new(1, 1)));
         let lacks = |readiness: &Readiness, expected: Option<&str>| assert_eq!(readiness.lacks().as_deref(), expected);
         lacks(&readiness, Some("etcd elects a leader"));
         readiness.has_leader = true;

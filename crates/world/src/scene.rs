@@ -135,6 +135,7 @@ impl Scene for World {
             view: view::server_view(&self.cluster, member),
             client_url: self.cluster.url(&member.host, member.client_port),
             data_dir: member.data_dir.clone(),
+            node: self.cluster.setup().nodes.name(self.cluster.machine_of(member)),
             quota: self.cluster.server(member.node).map_or(0, |server| server.config().quota()),
         };
         members.map(member).collect()
@@ -155,6 +156,19 @@ impl Scene for World {
     fn ask(&self, node: &str, request: &Request) -> Option<Response> {
         let components = ["systemd", "kubelet", "machine", "container runtime"];
         components.iter().find_map(|name| self.cluster.answer(&format!("{name} {node}"), request))
+    }
+
+    fn units(&self) -> Vec<(String, machine_api::by_hand::OwnUnit)> {
+        self.units
+            .iter()
+            .filter(|(node, unit)| self.machine.read(&self.on_node(node, &unit.path)).is_some())
+            .cloned()
+            .collect()
+    }
+
+    fn own_log(&self, process: &str) -> Option<Vec<String>> {
+        let process = self.cluster.node(process).filter(|process| self.cluster.by_hand.contains(process))?;
+        Some(self.cluster.component_summary(process)?.log)
     }
 
     fn connection_error(&self) -> Option<String> {

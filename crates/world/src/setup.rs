@@ -79,7 +79,7 @@ impl WorldSetup {
     pub fn of_lab(lab: &LabSetup) -> Self {
         let LabSetup { members, tls, mirror, kubernetes, flags, .. } = lab;
         if let Some(nodes) = *kubernetes {
-            return Self::of_nodes(nodes);
+            return Self { bare: nodes.is_plain(), ..Self::of_nodes(nodes) };
         }
         Self { tls: *tls, extra: *mirror, flags: flags.clone(), ..Self::of_members(*members) }
     }

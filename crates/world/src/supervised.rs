@@ -8,21 +8,15 @@ use kube_runtime::Msg;
 use machine_api::node::UnitVerb;
 use machine_api::why::{Question, Why};
 use machine_api::{Event, MANIFESTS, MachineRequest, firewall};
+use protocol::Nodes;
 use sim::NodeId;
 
 /// The directory for manifests that are disabled.
 const PARKED: &str = "/etc/kubernetes";
-/// The node that is the learner's machine, and runs its services.
-pub(crate) const HERE: &str = "controlplane";
 const KUBELET: &str = "kubelet controlplane";
 
 /// Files of a machine: path and content.
 type Files = [(String, Vec<u8>)];
-
-/// The path of a node's file on the learner's machine.
-fn on_node(node: &str, path: &str) -> String {
-    if node == HERE { path.to_owned() } else { format!("{node}:{path}") }
-}
 
 /// Supervises the nodes of a Kubernetes cluster. Worlds without one do not refer to this module, so the wasm module for
 /// etcd alone is linked without it.
@@ -40,6 +34,10 @@ pub(crate) struct Supervision {
     pub publish_ports: fn(&mut World, NodeId),
     /// Why `admin.conf` gets no connection.
     pub connection_error: fn(&World) -> Option<String>,
+    /// Passes on the output of a component that you have started.
+    pub forward_output: fn(&mut World, u64, &mut crate::hosted::Link) -> bool,
+    /// Handles a button of such a component.
+    pub press_by_hand: fn(&mut World, &str, protocol::Fault) -> bool,
     /// Switches a worker on or off.
     pub switch: fn(&mut World, &str, protocol::Fault),
     /// Answers "Why?".
@@ -58,6 +56,8 @@ impl Supervision {
         execute_order: World::execute_on_node,
         execute_request: World::execute_request,
         switch: World::switch,
+        forward_output: World::forward_output,
+        press_by_hand: World::press_by_hand,
         review: World::review_write,
         encode: crate::deferred::encode,
         connection_error: World::admin_error,
@@ -68,6 +68,11 @@ impl Supervision {
 }
 
 impl World {
+    /// The path of a node's file on the learner's machine.
+    pub(crate) fn on_node(&self, node: &str, path: &str) -> String {
+        if node == self.cluster.setup().nodes.name(0) { path.to_owned() } else { format!("{node}:{path}") }
+    }
+
     fn execute_on_node(&mut self, request: MachineRequest) {
         match request {
             MachineRequest::Ask { program, node, request } => {
@@ -78,6 +83,7 @@ impl World {
                 files
                     .iter()
                     .for_each(|(_, text)| self.give_notices(ledger::of_manifest(&String::from_utf8_lossy(text))));
+                self.review_plain_manifests(&files);
                 self.note_manifests(Some(self.now()), &node, &files);
                 self.manifests_changed(&node, files);
             }
@@ -85,6 +91,7 @@ impl World {
                 self.note_disk(&node, &files);
                 self.disk_changed(&node, &files);
             }
+            MachineRequest::Start { program, node, start } => self.start_by_hand(program, &node, start),
             MachineRequest::Kubelet { node, runs } => self.control_kubelet(&node, runs),
             MachineRequest::Launch { .. } | MachineRequest::Terminate { .. } | MachineRequest::Abandon { .. } => {}
         }
@@ -118,11 +125,11 @@ impl World {
     /// The node and file name of the manifest from which a process runs, if it has one. An etcd member has the name of
     /// its node. With several control plane nodes, the names of the other processes contain the node, too.
     fn manifest_of(&self, name: &str) -> Option<(String, String)> {
-        self.cluster.node(KUBELET)?;
+        self.cluster.node(KUBELET).filter(|_| !self.cluster.setup().nodes.is_plain())?;
         if self.cluster.find(name).is_some() {
             return Some((name.to_owned(), "etcd.yaml".to_owned()));
         }
-        let (program, node) = name.split_once(' ').unwrap_or((name, HERE));
+        let (program, node) = name.split_once(' ').unwrap_or((name, Nodes::FIRST));
         let is_program = program.starts_with("kube-") && program != "kube-proxy";
         is_program.then(|| (node.to_owned(), format!("{program}.yaml")))
     }
@@ -130,12 +137,12 @@ impl World {
     /// Moves the manifest of a process, unless it was already moved.
     fn move_manifest(&mut self, name: &str, from: &str, to: &str) {
         let Some((node, file)) = self.manifest_of(name) else { return };
-        let (from, to) = (on_node(&node, &format!("{from}/{file}")), on_node(&node, &format!("{to}/{file}")));
+        let (from, to) = (self.on_node(&node, &format!("{from}/{file}")), self.on_node(&node, &format!("{to}/{file}")));
         if let Some(content) = self.machine.read(&from)
             && self.machine.write(&to, &content)
         {
             self.machine.remove(&from);
-            let folder = on_node(&node, &format!("{MANIFESTS}/"));
+            let folder = self.on_node(&node, &format!("{MANIFESTS}/"));
             let paths = self.machine.paths();
             let names = paths.iter().filter_map(|path| path.strip_prefix(&folder));
             let read = |name: &str| Some((name.to_owned(), self.machine.read(&format!("{folder}{name}"))?));
@@ -173,26 +180,26 @@ impl World {
         }
     }
 
-    /// Passes the files of a node to its API server, and its firewall to all that enforce it.
+    /// Passes the files of a node to its API server, its routes to its kernel, and its firewall to all that enforce it.
     fn reload_files(&mut self, node: &str, files: &[(String, Vec<u8>)]) {
         let nodes = self.cluster.setup().nodes;
         let Some(index) = nodes.index(node) else { return };
-        let rules = files.iter().find(|(path, _)| path == firewall::PATH).map(|(_, rules)| rules.clone());
-        let rules = [(protocol::Nodes::address(index), rules.unwrap_or_default())];
-        let mut pass = |name: String, folder: &str, files: &[(String, Vec<u8>)]| {
-            if let Some(component) = self.cluster.node(&name).and_then(|process| self.cluster.component_mut(process)) {
-                component.on_disk(folder, files);
+        let (kernel, server) =
+            (self.cluster.node(&format!("machine {node}")), self.cluster.node(&nodes.process("kube-apiserver", node)));
+        let enforcers = [kernel.as_slice(), &self.cluster.api_servers].concat();
+        let mut pass = |processes: &[NodeId], folder: &str, files: &Files| {
+            for process in processes {
+                self.cluster.component_mut(*process).into_iter().for_each(|component| component.on_disk(folder, files));
             }
         };
-        pass(format!("machine {node}"), firewall::PATH, &rules);
-        for other in 0..u32::from(nodes.control_planes) {
-            pass(nodes.process("kube-apiserver", &nodes.name(other)), firewall::PATH, &rules);
+        for (processes, path) in
+            [(&enforcers[..], firewall::PATH), (kernel.as_slice(), machine_api::by_hand::ADDED_NETWORK)]
+        {
+            let content = files.iter().find(|(known, _)| known == path).map(|(_, content)| content.clone());
+            pass(processes, path, &[(Nodes::address(index), content.unwrap_or_default())]);
         }
-        if index < nodes.control_planes.into() {
-            let server = nodes.process("kube-apiserver", node);
-            pass(server.clone(), "/", files);
-            self.cluster.node(&server).into_iter().for_each(|server| self.publish_ports(server));
-        }
+        pass(server.as_slice(), "/", files);
+        server.into_iter().for_each(|server| self.publish_ports(server));
     }
 
     /// Restarts a node's kubelet, whose configuration a program has written, or stops it with everything it runs.
@@ -237,8 +244,8 @@ impl World {
     fn end_control_plane(&mut self, node: &str) {
         let nodes = self.cluster.setup().nodes;
         let programs = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+        programs.iter().for_each(|program| self.kill(&nodes.process(program, node)));
         if self.cluster.find(node).is_some() {
-            programs.iter().for_each(|program| self.kill(&nodes.process(program, node)));
             self.kill(node);
             self.cluster.close_ports(node);
         }
@@ -248,8 +255,9 @@ impl World {
     fn execute_request(&mut self, kubelet: NodeId, ordered: &Msg) {
         if let Msg::Append { path, text } = ordered {
             let name = self.cluster.name_of(kubelet);
-            let node = name.split_once(' ').map_or(HERE, |(_, node)| node).to_owned();
-            return self.machine.append(&on_node(&node, path), text.as_bytes());
+            let node = name.split_once(' ').map_or(Nodes::FIRST, |(_, node)| node).to_owned();
+            let path = self.on_node(&node, path);
+            return self.machine.append(&path, text.as_bytes());
         }
         let node = self.cluster.name_of(kubelet).strip_prefix("kubelet ").unwrap_or_default().to_owned();
         self.cluster.run_until(self.now());

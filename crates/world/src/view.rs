@@ -48,6 +48,7 @@ fn summarize(cluster: &Cluster, member: &Member) -> MemberView {
         cut_incoming: member.condition.cut_incoming,
         slow_disk: member.condition.slow_disk,
         clock_stopped: member.condition.stopped_clock,
+        machine: cluster.machine_of(member),
         role: match view.role.as_str() {
             "leader" => Role::Leader,
             "candidate" => Role::Candidate,

@@ -27,6 +27,8 @@ pub struct World {
     pub(crate) machine: Box<dyn Machine>,
     /// Programs on the machine that have a member in the cluster.
     pub(crate) links: Links,
+    /// The units that run in the shells, each with its node. The one that has changed last is at the end.
+    pub(crate) units: Vec<(String, machine_api::by_hand::OwnUnit)>,
     pub(crate) open_files: crate::data_dirs::OpenFiles,
     /// When the machine's next timer expires.
     next_timer: Option<u64>,
@@ -71,6 +73,7 @@ impl World {
             supervision: None,
             writes: Vec::new(),
             open_files: Vec::new(),
+            units: Vec::new(),
             journal: why::Journal::default(),
             etcd_pods: Default::default(),
             outbound: None,
@@ -415,6 +418,7 @@ impl World {
             supervision: self.supervision,
             writes: Vec::new(),
             open_files: self.open_files.clone(),
+            units: self.units.clone(),
             journal: self.journal.clone(),
             etcd_pods: self.etcd_pods.clone(),
             outbound: None,

@@ -93,7 +93,9 @@ impl Keeper {
     pub fn setup(&self) -> Setup {
         let session = self.record.session();
         match &session.lab {
-            Some(lab) => lab.kubernetes.map_or(session.setup, Setup::Kubernetes),
+            Some(lab) => lab.kubernetes.map_or(session.setup, |nodes| {
+                if nodes.is_plain() { Setup::BareNodes(nodes) } else { Setup::Kubernetes(nodes) }
+            }),
             None => session.setup,
         }
     }

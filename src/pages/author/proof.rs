@@ -148,7 +148,7 @@ fn unsolved(verdict: &Verdict, if_reached: &str) -> Result<(), String> {
 fn watch(setup: &LabSetup) -> (LabSetup, String) {
     let (mut watched, mut inquiry) = (setup.clone(), String::new());
     // With Kubernetes, the first step is not the author's: it waits for the cluster.
-    let own = watched.steps.iter_mut().skip(usize::from(setup.kubernetes.is_some()));
+    let own = watched.steps.iter_mut().skip(usize::from(setup.kubernetes.is_some_and(|nodes| !nodes.is_plain())));
     let scripts = own.filter_map(|step| if let Preparation::Script(script) = step { Some(script) } else { None });
     for (number, script) in (1..).zip(scripts) {
         let file = format!("/tmp/.setup-{number}");

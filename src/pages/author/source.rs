@@ -37,6 +37,10 @@ pub fn from_fragment(fragment: &str) -> Result<String, String> {
 pub fn read(text: &str) -> Result<Lab, ParseError> {
     // Some editors begin a file with a byte order mark.
     let lab = lesson::parse_lab(FOREIGN, text.strip_prefix('\u{feff}').unwrap_or(text))?;
+    if lab.after.is_some() {
+        let what = "`after` names a lab of the Kubarium project: put its commands in `## Setup` instead".to_owned();
+        return Err(ParseError { line: line_of(text, "after:"), what });
+    }
     if lab.data.is_some() {
         let what = "`data` names a file of the Kubarium project: store the keys in `## Setup` instead".to_owned();
         return Err(ParseError { line: line_of(text, "data:"), what });

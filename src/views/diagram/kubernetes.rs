@@ -18,22 +18,22 @@ pub struct Wants {
     pub open: Vec<String>,
 }
 
-const GAP: f32 = 8.0;
+pub const GAP: f32 = 8.0;
 /// The height of the line with the Services.
-const STRIP: f32 = 24.0;
+pub const STRIP: f32 = 24.0;
 /// The height of the line that represents the collapsed system pods.
 pub const FOLD: f32 = 20.0;
 /// The height of the room for the pods of a control plane node.
 const OPEN: f32 = 72.0;
 /// The height of the components that a control plane node has like every node.
-const OWN: f32 = 22.0;
+pub const OWN: f32 = 22.0;
 /// The width of the column with the learner, and of the room for pods without a node.
 const COLUMN: f32 = 120.0;
 
-const ASKS: &[&str] = &["sends\nrequests", "requests"];
-const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "creates\npods", "creates"];
-const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds\npods", "binds"];
-const STORES: &[&str] = &["stores objects", "stores\nobjects", "stores"];
+pub const ASKS: &[&str] = &["sends\nrequests", "requests"];
+pub const CONTROLS: &[&str] = &["watches objects,\ncreates pods", "creates\npods", "creates"];
+pub const SCHEDULES: &[&str] = &["watches new pods,\nbinds them", "binds\npods", "binds"];
+pub const STORES: &[&str] = &["stores objects", "stores\nobjects", "stores"];
 /// The label of a line between etcd members, while one of them leads.
 pub const REPLICATES: &[&str] = &["replicates\nits log", "replicates"];
 
@@ -62,6 +62,18 @@ pub fn picture(members: &[String], nodes: Nodes, wants: &Wants) -> Picture {
     let bottom = workers::place(&mut picture, nodes, within, (&name, hub));
     picture.strip = Some(Rect::new(EDGE, bottom + ABOVE, within.w, STRIP));
     picture.finish(bottom + strip + EDGE)
+}
+
+/// Places a component of the control plane, with the longest name that fits.
+pub fn put_process(picture: &mut Picture, part: &Part, rect: Rect) {
+    let Some(program) = part.program() else { return };
+    let (labels, job): (&[&str], _) = match program {
+        Program::ApiServer => (&[program.name(), "apiserver"], "checks every request; the only client of etcd"),
+        Program::Scheduler => (&[program.name(), "scheduler"], "picks a node for a pod"),
+        _ => (&[program.name(), "controller-manager", "controllers"], "keeps the desired state"),
+    };
+    let label = first_fitting(labels, 12.0 * BOLD, rect.w - 6.0);
+    picture.put(part, label, job, if program == Program::ApiServer { Look::Hub } else { Look::Chip }, rect);
 }
 
 impl Town<'_> {
@@ -136,16 +148,10 @@ impl Town<'_> {
         }
     }
 
-    /// Places a component of the control plane, with the longest name that fits.
+    /// Places the process of a program on a node, and returns it.
     fn process(&mut self, node: &str, program: Program, rect: Rect) -> Part {
-        let (labels, job): (&[&str], _) = match program {
-            Program::ApiServer => (&[program.name(), "apiserver"], "checks every request; the only client of etcd"),
-            Program::Scheduler => (&[program.name(), "scheduler"], "picks a node for a pod"),
-            _ => (&[program.name(), "controller-manager", "controllers"], "keeps the desired state"),
-        };
         let name = self.nodes.part(program, node);
-        let label = first_fitting(labels, 12.0 * BOLD, rect.w - 6.0);
-        self.picture.put(&name, label, job, if program == Program::ApiServer { Look::Hub } else { Look::Chip }, rect);
+        put_process(&mut self.picture, &name, rect);
         name
     }
 
@@ -288,7 +294,7 @@ mod tests {
     };
 
     fn cluster(control_planes: u8, workers: u16, size: Point, open: &[String]) -> Picture {
-        let nodes = Nodes { control_planes, workers };
+        let nodes = Nodes::new(control_planes, workers);
         let members: Vec<String> = (0..u32::from(control_planes)).map(|node| nodes.name(node)).collect();
         picture(&members, nodes, &Wants { size, open: open.to_vec() })
     }

@@ -12,6 +12,7 @@ mod kubernetes;
 mod labels;
 mod layers;
 mod layout;
+mod machines;
 mod packets;
 mod pods;
 mod pointing;

@@ -98,6 +98,7 @@ pub mod tests {
             cut_incoming: false,
             slow_disk: false,
             clock_stopped: false,
+            machine: 0,
         }
     }
 

@@ -5,7 +5,7 @@ use super::{
     etcd, image, keys,
     kubernetes::{self, Wants},
     layout::Point,
-    pods,
+    machines, pods,
     pointing::part_of,
     presenter,
     scene::Stage,
@@ -19,7 +19,7 @@ use crate::base::{
 };
 use crate::link::world_link::{Known, WorldLink};
 use leptos::prelude::*;
-use protocol::{Flow, Frame, MemberView, Nodes, PodView};
+use protocol::{Flow, Frame, MemberView, Nodes, Part, PodView};
 use std::sync::Arc;
 use wasm_bindgen::{JsCast, prelude::Closure};
 use web_sys::{Element, Event, KeyboardEvent, MouseEvent, PointerEvent, ResizeObserver};
@@ -141,14 +141,15 @@ fn lay_out(world: WorldLink, (root, motion): (Root, Root), size: RwSignal<Option
     let parts = Memo::new(move |_| {
         // A new world begins with a new phase.
         world.phase.track();
-        (member_names(world), world.nodes())
+        (member_names(world), world.nodes(), started(world))
     });
     let unfolded = stage.unfolded;
     let open = Memo::new(move |_| world.kubernetes.with(|known| open_nodes(known, unfolded.get())));
     Effect::new(move |_| {
         let (Some(root), Some(motion), Some(size)) = (root.get(), motion.get(), size.get()) else { return };
-        let (members, nodes) = parts.get();
+        let (members, nodes, started) = parts.get();
         let picture = match nodes {
+            Some(nodes) if nodes.is_plain() => machines::picture(nodes, &started, size),
             Some(nodes) => {
                 let wants = Wants { size, open: open.get() };
                 kubernetes::picture(&members, nodes, &wants)
@@ -161,6 +162,17 @@ fn lay_out(world: WorldLink, (root, motion): (Root, Root), size: RwSignal<Option
         }
         stage.rebuild(&root, &motion, picture);
     });
+}
+
+/// The components that have run on plain machines, each with the index of its machine.
+fn started(world: WorldLink) -> Vec<(u32, Part)> {
+    let Some(nodes) = world.nodes().filter(|nodes| nodes.is_plain()) else { return Vec::new() };
+    let mut all: Vec<_> =
+        world.members.with(|members| members.iter().map(|member| (member.machine, member.part())).collect());
+    world.kubernetes.with(|known| {
+        all.extend(known.components.iter().filter_map(|of| Some((nodes.index(of.part.node()?)?, of.part.clone()))))
+    });
+    all
 }
 
 /// The names of the members. Before the world has reported any, they follow from the expected number.

@@ -40,7 +40,7 @@ fn of_member(member: &MemberView, is_supervised: bool) -> Vec<Switch> {
 /// Whether a part is a worker node, whose power can be switched.
 pub fn is_worker(world: WorldLink, part: &Part) -> bool {
     let (Part::Node(name), Some(nodes)) = (part, world.nodes()) else { return false };
-    nodes.index(name) >= Some(nodes.control_planes.into())
+    !nodes.is_plain() && nodes.index(name) >= Some(nodes.control_planes.into())
 }
 
 /// The label of a button, and its explanation.

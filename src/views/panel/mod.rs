@@ -162,8 +162,11 @@ fn away(name: &Part, world: WorldLink) -> &'static str {
         Family::Learner => "Its console is beside the diagram.",
         _ if matches!(name, Part::Pod { .. }) => "This pod is gone.",
         _ if matches!(name, Part::Service { .. }) => "This Service does not exist.",
+        Family::Node if matches!(setup, Setup::BareNodes(_)) => {
+            "This machine becomes a node when its kubelet registers with an API server."
+        }
         Family::Node if is_set_up => "The API server does not know this node yet.",
-        _ if is_set_up => "It is not running here yet. The notes describe it.",
+        _ if setup.nodes().is_some() => "It is not running here yet. The notes describe it.",
         _ => "It does not run here, because this cluster has only etcd. Start a Kubernetes cluster to see it at work.",
     }
 }

@@ -72,7 +72,19 @@ pub fn Partners(name: Part) -> impl IntoView {
         Part::Process(program @ (Program::Kubelet | Program::KubeProxy), None) => program.on("worker1"),
         _ => name,
     };
-    let called = called(&name, world.nodes(), &members);
+    let mut called = called(&name, world.nodes(), &members);
+    if world.nodes().is_some_and(Nodes::is_plain) {
+        // A partner runs where you have started it, if at all.
+        let all = world.kubernetes.with_untracked(|known| known.components.clone());
+        called.retain_mut(|(partner, _)| {
+            let elsewhere = all
+                .iter()
+                .find(|of| of.part.program() == partner.program() && partner.program() != Some(Program::Runtime));
+            let found = all.iter().find(|of| of.part == *partner).or(elsewhere);
+            found.iter().for_each(|of| partner.clone_from(&of.part));
+            found.is_some() || partner.member().is_some()
+        });
+    }
     let callers = callers(&name, world.has_kubernetes());
     let line = move |(partner, why): (Part, &'static str)| {
         let (class, shown) = (format!("partner of {}", Family::of(&partner).class()), title(&partner));

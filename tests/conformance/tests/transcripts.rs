@@ -6,7 +6,7 @@
 //!
 //! The sections of a file in `kubernetes/` run in one cluster, one after the other. Each section in `etcd/` gets a new
 //! cluster, and its title starts with `RELEASE, MEMBERS:`. `tls` instead of the number of members stands for a single
-//! member secured by kubeadm.
+//! member secured by kubeadm. The sections of a file in `machines/` share the plain machines `desk`, `brain` and `hand`.
 //!
 //! If `KUBARIUM_REWRITE` is set, the tests write the actual output into their files, for you to review.
 
@@ -32,7 +32,11 @@ type Replay = for<'a> fn(&'a Sections) -> Box<dyn Iterator<Item = String> + 'a>;
 
 fn main() {
     let mut trials = Vec::new();
-    for (folder, replay) in [("etcd", replay_with_etcd as Replay), ("kubernetes", replay_with_kubernetes)] {
+    for (folder, replay) in [
+        ("etcd", replay_with_etcd as Replay),
+        ("kubernetes", replay_with_kubernetes),
+        ("machines", replay_with_machines),
+    ] {
         let files = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("transcripts").join(folder));
         for file in files.expect("the transcripts are part of the project") {
             let path = file.expect("the folder is readable").path();
@@ -108,6 +112,13 @@ fn replay_with_kubernetes<'a>(sections: &'a Sections) -> Box<dyn Iterator<Item =
         invariants::check(&mut world.fork()).unwrap_or_else(|what| panic!("{title}: {what}"));
         shown
     }))
+}
+
+fn replay_with_machines<'a>(sections: &'a Sections) -> Box<dyn Iterator<Item = String> + 'a> {
+    let lab = protocol::LabSetup { kubernetes: protocol::Nodes::plain("desk,brain,hand").ok(), ..Default::default() };
+    let mut world =
+        World::of_lab(1, &lab, &machine::maker(), Some(world::Kubernetes::kubeadm())).expect("it has no steps");
+    Box::new(sections.iter().map(move |(title, transcript)| play(&mut world, title, transcript)))
 }
 
 /// Runs the lines of a section, and returns them with their output.

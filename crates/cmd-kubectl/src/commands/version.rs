@@ -26,7 +26,7 @@ async fn version(cli: &Cli) -> Result<(), Failure> {
     if !cli.args().is_empty() {
         return Err(Failure::plain(format!("extra arguments: [{}]", cli.args().join(" "))));
     }
-    let release = program::installed::version(&cli.process.fs(), "kubectl").unwrap_or_else(|| VERSION.to_owned());
+    let release = program::installed::own(&cli.process).unwrap_or_else(|| VERSION.to_owned());
     let mut failed = None;
     let mut all = json!({"clientVersion": BUILD.info(&release, false), "kustomizeVersion": KUSTOMIZE});
     if !cli.flags.bool("client") {

@@ -58,7 +58,7 @@ state = '/run/containerd'
 ";
 
 /// `containerd`
-pub async fn daemon(process: Process) -> i32 {
+pub async fn daemon(process: Process, environment: std::rc::Rc<program::Environment>) -> i32 {
     let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
     let text = match words[..] {
         ["config", "default"] => CONFIG.to_owned(),
@@ -66,10 +66,15 @@ pub async fn daemon(process: Process) -> i32 {
             let file = process.fs().read("/etc/containerd/config.toml").unwrap_or_default();
             String::from_utf8_lossy(&file).into_owned()
         }
-        ["-v" | "--version"] => format!("containerd github.com/containerd/containerd/v2 v{CONTAINERD}\n"),
+        ["-v" | "--version"] => format!(
+            "containerd github.com/containerd/containerd/v2 v{}\n",
+            program::installed::own(&process).as_deref().unwrap_or(CONTAINERD)
+        ),
         _ => {
-            process.eprint("containerd: it runs as a service here: systemctl status containerd\n");
-            return 1;
+            if !matches!(words[..], [] | ["-h" | "--help"] | ["-c" | "--config", "/etc/containerd/config.toml"]) {
+                process.notice("Kubarium's containerd ignores its arguments, and reads /etc/containerd/config.toml.");
+            }
+            return super::component::run(process, environment, machine_api::by_hand::Program::Runtime).await;
         }
     };
     process.print(text).await;

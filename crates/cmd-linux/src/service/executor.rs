@@ -4,14 +4,22 @@ use calendar::Moment;
 use shell::{Either, Process, Reader, pipe, race};
 
 use machine_api::Unit;
+use machine_api::by_hand::{OwnUnit, Phase};
+use program::Services;
 
-use super::unit::{State, hostname, journal, load};
+use super::unit::{State, hostname, journal, load, loaded};
 
 pub const PATH: &str = "/lib/systemd/systemd-executor";
 
-/// systemd's delay before it restarts a service, in microseconds, and its maximum number of attempts.
+/// The defaults of `RestartSec` and `StartLimitIntervalSec` in microseconds, and of `StartLimitBurst`.
 const RESTART_PAUSE: u64 = 100_000;
-const RESTARTS_MAX: u32 = 5;
+const START_INTERVAL: u64 = 10_000_000;
+const START_BURST: usize = 5;
+/// The number of lines of a unit that "Why?" gets.
+const REPORTED: usize = 12;
+/// Settings that would change how a service runs.
+const IGNORED: [&str; 6] =
+    ["ExecStartPost", "ExecStop", "ExecStopPost", "ExecReload", "RemainAfterExit", "WatchdogSec"];
 /// The size in bytes at which the first half of a journal is removed.
 const JOURNAL_MAX: usize = 1 << 20;
 const LINE_MAX: usize = 64 << 10;
@@ -39,99 +47,179 @@ pub fn write(process: &Process, unit: &str, who: &str, line: &str) {
     let _ = files.append(&path, line.as_bytes());
 }
 
-/// Runs a unit until it is not restarted any more.
-pub async fn run(process: Process) -> i32 {
-    let name = process.args.get(1).cloned().unwrap_or_default();
-    let mut tries = 0;
-    loop {
-        let Some(unit) = load(&process, &name) else { return 1 };
-        let code = once(&process, &unit).await;
-        let state = State::read(&process, &name);
-        let failed = code != 0 && !state.stopping;
-        let again = match unit.restart.as_str() {
-            "always" => !state.stopping,
-            "on-failure" | "on-abnormal" => failed,
-            _ => false,
-        };
-        let active = if failed { "failed" } else { "inactive" };
-        State { active: active.into(), code, since: process.now(), ..State::default() }.write(&process, &name);
-        let words = if failed {
-            format!("{name}: Failed with result 'exit-code'.")
-        } else {
-            format!("{name}: Deactivated successfully.")
-        };
-        write(&process, &name, "systemd[1]", &words);
-        tries += 1;
-        if !again || tries >= RESTARTS_MAX {
-            return code;
-        }
-        process.sleep(RESTART_PAUSE).await;
-        write(&process, &name, "systemd[1]", &format!("{name}: Scheduled restart job, restart counter is at {tries}."));
+/// A time span of a unit in microseconds.
+fn span(unit: &Unit, setting: &str) -> Option<u64> {
+    let text = unit.setting(setting)?;
+    match text.strip_suffix("ms") {
+        Some(millis) => Some(u64::from(millis.parse::<u32>().ok()?) * 1_000),
+        None => Some(u64::from(u32::try_from(super::journalctl::span_of(text)?).ok()?) * 1_000_000),
     }
 }
 
-async fn once(process: &Process, unit: &Unit) -> i32 {
-    let mut env = process.env.clone();
-    env.extend(unit.environment.iter().cloned());
-    let (reader, writer) = pipe();
-    write(process, &unit.name, "systemd[1]", &format!("Starting {}...", unit.description));
-    if let Some((code, why)) = unit.obstacle(&|path| process.fs().exists(path)) {
-        write(process, &unit.name, "systemd[1]", &why);
-        return code;
-    }
-    let user = if unit.user.is_empty() { None } else { shell::login(process, &unit.user) };
-    if user.is_none() && !unit.user.is_empty() {
-        let words = format!("{}: Failed to determine user credentials: No such process", unit.name);
-        write(process, &unit.name, "systemd[1]", &words);
-        return 217;
-    }
-    let child = match process.spawn_daemon(unit.command.clone(), env, writer.clone(), writer) {
-        Ok(child) => child,
-        Err(error) => {
-            let program = unit.command.first().map_or("", String::as_str);
-            write(
-                process,
-                &unit.name,
-                "systemd[1]",
-                &format!("{}: Failed to locate executable {program}: {error}", unit.name),
-            );
-            return 203;
+/// Runs a unit until it is not restarted any more.
+pub async fn run(mut process: Process, node: Services) -> i32 {
+    let name = process.args.get(1).cloned().unwrap_or_default();
+    let (mut starts, mut restarts) = (Vec::new(), 0_u64);
+    loop {
+        let Some(unit) = load(&process, &name) else {
+            State::default().write(&process, &name);
+            return 1;
+        };
+        process.cwd = unit.directory.clone().filter(|path| path.starts_with('/')).unwrap_or_else(|| "/".into());
+        starts.push(process.now());
+        let mut run = Run { process: &process, unit: &unit, log: Vec::new(), has_forked: false };
+        let code = run.once(&node).await;
+        let stopping = State::read(&process, &name).stopping;
+        let failed = code != 0 && !stopping;
+        let is_wanted = match unit.restart.as_str() {
+            "always" => !stopping,
+            "on-failure" | "on-abnormal" => failed,
+            _ => false,
+        };
+        // A shorter pause would keep the world from advancing.
+        let pause = span(&unit, "Service.RestartSec").unwrap_or(0).max(RESTART_PAUSE);
+        let interval = span(&unit, "Unit.StartLimitIntervalSec").or(span(&unit, "Service.StartLimitInterval"));
+        starts.retain(|at| at + interval.unwrap_or(START_INTERVAL) > process.now() + pause);
+        let burst = unit.setting("Unit.StartLimitBurst").and_then(|burst| burst.parse().ok()).unwrap_or(START_BURST);
+        let waits = is_wanted && starts.len() < burst;
+        if is_wanted && !waits {
+            run.say("Start request repeated too quickly.");
         }
-    };
-    user.into_iter().for_each(|user| child.run_as(user));
-    let program = unit.command.first().map_or("", |path| shell::path::file_name(path)).to_owned();
-    let who = format!("{program}[{}]", child.pid());
-    let active = if unit.notify { "activating" } else { "active" };
-    let mut state = State { active: active.into(), pid: child.pid(), since: process.now(), ..State::default() };
-    state.write(process, &unit.name);
-    if !unit.notify {
+        run.say(if failed { "Failed with result 'exit-code'." } else { "Deactivated successfully." });
+        let active = if waits {
+            "activating"
+        } else if failed {
+            "failed"
+        } else {
+            "inactive"
+        };
+        State { code, waits, has_forked: run.has_forked, ..run.state(active) }.write(&process, &name);
+        // `systemctl` cancels a restart with a signal, as soon as it sees this state.
+        let cancelled = process.catch(&[shell::Signal::Term]);
+        run.report(&node, if failed { Phase::Failed { code, restarts: waits } } else { Phase::Stopped }).await;
+        if !waits {
+            return code;
+        }
+        if let Either::Second(_) = race(process.sleep(pause), cancelled).await {
+            run.report(&node, Phase::Stopped).await;
+            run.state("inactive").write(&process, &name);
+            return code;
+        }
+        restarts += 1;
+        run.say(&format!("Scheduled restart job, restart counter is at {restarts}."));
+    }
+}
+
+/// Marks the unit of a program as started, if it waits for that (`sd_notify`).
+pub fn notify_ready(process: &Process) {
+    let name = loaded(process).into_iter().find(|name| State::read(process, name).pid == process.pid());
+    name.and_then(|name| load(process, &name)).iter().for_each(|unit| activate(process, unit));
+}
+
+fn activate(process: &Process, unit: &Unit) {
+    let state = State::read(process, &unit.name);
+    if state.active == "activating" {
+        State { active: "active".into(), ..state }.write(process, &unit.name);
         write(process, &unit.name, "systemd[1]", &format!("Started {}.", unit.description));
     }
-    let status = loop {
-        match race(next_line(&reader), child.wait()).await {
-            Either::First(Some(line)) => {
-                write(process, &unit.name, &who, &line);
-                if state.active == "activating" && line.contains("successfully notified init daemon") {
-                    state.active = "active".into();
-                    state.write(process, &unit.name);
-                    write(process, &unit.name, "systemd[1]", &format!("Started {}.", unit.description));
-                }
-            }
-            Either::First(None) => break child.wait().await,
-            Either::Second(status) => break status,
-        }
-    };
-    while let Some(line) = next_line(&reader).await {
-        write(process, &unit.name, &who, &line);
+}
+
+/// One start of a unit.
+struct Run<'a> {
+    process: &'a Process,
+    unit: &'a Unit,
+    /// The first and the last lines of its programs, or why they could not start.
+    log: Vec<String>,
+    has_forked: bool,
+}
+
+impl Run<'_> {
+    fn say(&self, words: &str) {
+        write(self.process, &self.unit.name, "systemd[1]", &format!("{}: {words}", self.unit.name));
     }
-    write(
-        process,
-        &unit.name,
-        "systemd[1]",
-        &format!("{}: Main process exited, code=exited, status={}", unit.name, status.code),
-    );
-    // A service that ends after SIGTERM was successful.
-    if status.code == 143 { 0 } else { status.code }
+
+    fn print(&mut self, who: &str, line: String) {
+        write(self.process, &self.unit.name, who, &line);
+        self.log.push(line);
+        // The first line stays, because a long usage text can follow an error.
+        if self.log.len() > REPORTED {
+            self.log.remove(1);
+        }
+    }
+
+    fn state(&self, active: &str) -> State {
+        State { active: active.into(), since: self.process.now(), executor: self.process.pid(), ..State::default() }
+    }
+
+    async fn report(&self, node: &Services, phase: Phase) {
+        let Unit { name, path, command, .. } = self.unit;
+        let program = command.first().map_or("", |path| shell::path::file_name(path)).to_owned();
+        node.report(OwnUnit { name: name.clone(), path: path.clone(), program, phase, log: self.log.clone() }).await;
+    }
+
+    /// Runs the commands of the unit, and returns the exit code.
+    async fn once(&mut self, node: &Services) -> i32 {
+        let Self { process, unit, .. } = *self;
+        self.state("activating").write(process, &unit.name);
+        write(process, &unit.name, "systemd[1]", &format!("Starting {}...", unit.description));
+        for name in IGNORED.iter().filter(|name| unit.setting(&format!("Service.{name}")).is_some()) {
+            process.notice(format!(
+                "Kubarium does not simulate the setting {name} of a unit: the service runs as without it."
+            ));
+        }
+        if let Some((code, why)) = unit.obstacle(&|path| process.fs().exists(path)) {
+            self.print("systemd[1]", why);
+            return code;
+        }
+        self.report(node, Phase::Started).await;
+        for line in unit.values("Service.ExecStartPre") {
+            let code = self.execute(unit.command_of(line), false).await;
+            if code != 0 && !line.starts_with('-') || State::read(process, &unit.name).stopping {
+                self.say(&format!("Control process exited, code=exited, status={code}"));
+                return code;
+            }
+        }
+        self.has_forked = true;
+        let code =
+            self.execute(unit.command.clone(), !unit.notify && unit.setting("Service.Type") != Some("oneshot")).await;
+        self.say(&format!("Main process exited, code=exited, status={code}"));
+        // A service that ends after SIGTERM was successful.
+        if code == 143 { 0 } else { code }
+    }
+
+    /// Runs a command with its output in the journal. If it `activates`, the unit is started as soon as the command is.
+    async fn execute(&mut self, command: Vec<String>, activates: bool) -> i32 {
+        let Self { process, unit, .. } = *self;
+        let user = if unit.user.is_empty() { None } else { shell::login(process, &unit.user) };
+        if user.is_none() && !unit.user.is_empty() {
+            self.print("systemd[1]", format!("{}: Failed to determine user credentials: No such process", unit.name));
+            return 217;
+        }
+        let mut env = process.env.clone();
+        env.extend(unit.environment.iter().cloned());
+        let ((reader, writer), program) = (pipe(), command.first().cloned().unwrap_or_default());
+        let child = match process.spawn_daemon(command, env, writer.clone(), writer) {
+            Ok(child) => child,
+            Err(error) => {
+                self.print("systemd[1]", format!("{}: Failed to locate executable {program}: {error}", unit.name));
+                return 203;
+            }
+        };
+        user.into_iter().for_each(|user| child.run_as(user));
+        State { pid: child.pid(), ..State::read(process, &unit.name) }.write(process, &unit.name);
+        if activates {
+            activate(process, unit);
+        }
+        let who = format!("{}[{}]", shell::path::file_name(&program), child.pid());
+        while let Some(line) = next_line(&reader).await {
+            let is_ready = line.contains("successfully notified init daemon");
+            self.print(&who, line);
+            if is_ready {
+                activate(process, unit);
+            }
+        }
+        child.wait().await.code
+    }
 }
 
 async fn next_line(reader: &Reader) -> Option<String> {

@@ -177,7 +177,7 @@ fn moment(text: &str, now: i64) -> Option<i64> {
 }
 
 /// Parses a time span such as `1h 30min` or `5 minutes` to seconds.
-fn span_of(text: &str) -> Option<i64> {
+pub(super) fn span_of(text: &str) -> Option<i64> {
     let text: String = text.split_whitespace().collect();
     let (mut rest, mut sum) = (text.as_str(), 0);
     while !rest.is_empty() {
@@ -191,7 +191,7 @@ fn span_of(text: &str) -> Option<i64> {
             "w" | "week" | "weeks" => 7 * DAY,
             _ => return None,
         };
-        sum += rest[..digits].parse::<i64>().ok()? * unit;
+        sum = rest[..digits].parse::<i64>().ok()?.checked_mul(unit)?.checked_add(sum)?;
         rest = &rest[letters..];
     }
     Some(sum)

@@ -43,11 +43,6 @@ fn command(manifest: &str) -> Vec<String> {
 }
 
 pub async fn run(process: Process) -> i32 {
-    if process.args.iter().any(|word| word == "--version") {
-        let version = program::installed::version(&process.fs(), "kubelet");
-        process.print(format!("Kubernetes {}\n", version.as_deref().unwrap_or(kube_api::RELEASE))).await;
-        return 0;
-    }
     let mut pods: SortedMap<String, Pod> = SortedMap::new();
     loop {
         look(&process, &mut pods);

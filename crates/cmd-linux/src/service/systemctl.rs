@@ -7,7 +7,7 @@ use shell::{Process, Signal};
 
 use super::executor::{self, PATH};
 use super::journalctl;
-use super::unit::{DIRECTORIES, State, full_name, load};
+use super::unit::{DIRECTORIES, State, full_name, load, loaded, on_disk, reload, unload, wanted};
 use program::Services;
 use shell::options::{Options, Spec};
 
@@ -78,7 +78,12 @@ pub async fn run(process: Process, node: Services) -> i32 {
     let (command, names) =
         line.words.split_first().map_or(("list-units", &[][..]), |(first, rest)| (first.as_str(), rest));
     match command {
-        "daemon-reload" | "daemon-reexec" | "reset-failed" => return 0,
+        "daemon-reload" | "daemon-reexec" => {
+            daemon_reload(&process);
+            return 0;
+        }
+        "reset-failed" => return 0,
+        "enable" | "disable" if !names.is_empty() => daemon_reload(&process),
         "list-units" => return list(&process, &node, &line, false).await,
         "list-unit-files" => return list(&process, &node, &line, true).await,
         "reboot" | "poweroff" | "halt" => return reboot(&process, &node, command).await,
@@ -92,6 +97,14 @@ pub async fn run(process: Process, node: Services) -> i32 {
     let mut code = 0;
     for name in names {
         let name = full_name(name);
+        let is_unused = |unit: Unit| {
+            node.service(&name).is_none()
+                && State::read(&process, &name).active == "inactive"
+                && !process.fs().exists(&wanted(&unit))
+        };
+        if load(&process, &name).is_some_and(is_unused) {
+            unload(&process, &name);
+        }
         let Some(unit) = load(&process, &name) else {
             let done = matches!(command, "start" | "restart").then(|| crate::system::kernel::run_unit(&process, &name));
             code = match done.flatten() {
@@ -100,6 +113,7 @@ pub async fn run(process: Process, node: Services) -> i32 {
             };
             continue;
         };
+        warn_if_changed(&process, command, &unit);
         let Some(result) = carry_out(&process, &node, &line, command, &unit).await else {
             process.eprint(format!("Unknown command verb '{command}'.\n"));
             return 1;
@@ -125,6 +139,7 @@ async fn carry_out(process: &Process, node: &Services, line: &Line, command: &st
         "status" => status(process, unit, node, line).await,
         "enable" => {
             enable(process, unit);
+            reload(process, &unit.name);
             if line.now { change(process, node, UnitVerb::Start, unit).await } else { 0 }
         }
         "disable" => {
@@ -179,16 +194,55 @@ async fn change(process: &Process, node: &Services, verb: UnitVerb, unit: &Unit)
             return 1;
         }
     }
+
     if let Some(service) = node.service(&unit.name) {
         node.control(service, verb).await;
         // Returns after the change has taken effect.
         process.sleep(POLL).await;
         return 0;
     }
+    let mut dependents = Vec::new();
     if verb != UnitVerb::Start {
-        stop(process, unit).await;
+        dependents = own_units(process, node);
+        dependents.retain(|other| {
+            dependencies(other, "Unit.Requires").any(|name| name == unit.name)
+                && State::read(process, &other.name).is_up()
+        });
+        for unit in dependents.iter().chain([unit]) {
+            stop(process, unit).await;
+        }
     }
-    if verb == UnitVerb::Stop { 0 } else { start(process, unit).await }
+    if verb == UnitVerb::Stop {
+        return 0;
+    }
+    for (setting, is_required) in [("Unit.Requires", true), ("Unit.Wants", false)] {
+        for name in dependencies(unit, setting).filter(|name| node.service(name).is_none()) {
+            let failure = match load(process, name) {
+                Some(other) if start(process, &other).await == 0 => continue,
+                Some(_) => format!("A dependency job for {} failed. See 'journalctl -xe' for details.\n", unit.name),
+                None => format!("Failed to start {}: Unit {name} not found.\n", unit.name),
+            };
+            if is_required {
+                process.eprint(failure);
+                return 1;
+            }
+        }
+    }
+    let code = start(process, unit).await;
+    for dependent in &dependents {
+        start(process, dependent).await;
+    }
+    code
+}
+
+/// The services that a setting such as `Requires` names.
+fn dependencies<'a>(unit: &'a Unit, setting: &str) -> impl Iterator<Item = &'a str> {
+    unit.values(setting).into_iter().flat_map(str::split_whitespace).filter(|name| name.ends_with(".service"))
+}
+
+/// The loaded units that run in the shell.
+fn own_units(process: &Process, node: &Services) -> Vec<Unit> {
+    loaded(process).iter().filter(|name| node.service(name).is_none()).filter_map(|name| load(process, name)).collect()
 }
 
 async fn missing(process: &Process, command: &str, name: &str, is_quiet: bool) -> i32 {
@@ -218,8 +272,20 @@ async fn missing(process: &Process, command: &str, name: &str, is_quiet: bool) -
     NOT_LOADED
 }
 
-fn wanted(unit: &Unit) -> String {
-    format!("/etc/systemd/system/multi-user.target.wants/{}", unit.name)
+/// Reads the files of all loaded units again.
+fn daemon_reload(process: &Process) {
+    loaded(process).iter().for_each(|name| reload(process, name));
+}
+
+/// Warns if systemd has another version of a unit than the disk (systemctl-util.c, `warn_unit_file_changed`).
+fn warn_if_changed(process: &Process, command: &str, unit: &Unit) {
+    let name = &unit.name;
+    process.eprint(match command {
+_ if on_disk(process, name).as_ref() == Some(unit) => return,
+"show" | "is-active" | "is-failed" | "is-enabled" => return,
+"cat" => format!("# Warning: {name} changed on disk, the version systemd has loaded is outdated.\n# Run 'systemctl daemon-reload' to reload units.\n"),
+_ => format!("Warning: The unit file, source configuration file or drop-ins of {name} changed on disk. Run 'systemctl daemon-reload' to reload units.\n"),
+});
 }
 
 fn enable(process: &Process, unit: &Unit) {
@@ -234,22 +300,32 @@ fn enable(process: &Process, unit: &Unit) {
 }
 
 async fn start(process: &Process, unit: &Unit) -> i32 {
+    if State::read(process, &unit.name).waits {
+        stop(process, unit).await;
+    }
     if State::read(process, &unit.name).is_up() {
         return 0;
+    }
+    if !loaded(process).contains(&unit.name) {
+        reload(process, &unit.name);
     }
 
     State { active: "activating".into(), since: process.now(), ..State::default() }.write(process, &unit.name);
     let argv = vec![PATH.to_owned(), unit.name.clone()];
     // A service does not inherit the environment of the shell that starts it.
-    let env = [("PATH".to_owned(), "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin".to_owned())].into();
+    let env = [("PATH".to_owned(), machine_api::by_hand::SERVICE_PATH.to_owned())].into();
     if process.spawn_daemon(argv, env, shell::Writer::null(), shell::Writer::null()).is_err() {
         return 1;
     }
     let began = process.now();
-    while State::read(process, &unit.name).active == "activating" && process.now() - began < PATIENCE {
+    let is_starting = |state: State| state.active == "activating" && !state.waits;
+    while is_starting(State::read(process, &unit.name)) && process.now() - began < PATIENCE {
         process.sleep(POLL).await;
     }
-    if State::read(process, &unit.name).active == "active" {
+    // A simple service has started once its process exists, even if that ends at once.
+    let state = State::read(process, &unit.name);
+    let is_simple = matches!(unit.setting("Service.Type"), None | Some("simple" | "idle"));
+    if matches!(state.active.as_str(), "active" | "inactive") || is_simple && state.has_forked {
         return 0;
     }
     let name = &unit.name;
@@ -264,11 +340,15 @@ async fn stop(process: &Process, unit: &Unit) -> i32 {
     }
     State { stopping: true, ..state.clone() }.write(process, &unit.name);
     executor::write(process, &unit.name, "systemd[1]", &format!("Stopping {}...", unit.description));
-    process.kill(state.pid, Signal::Term);
+    process.kill(if state.waits { state.executor } else { state.pid }, Signal::Term);
     let began = process.now();
     while State::read(process, &unit.name).is_up() {
         if process.now() - began > PATIENCE {
-            process.kill(state.pid, Signal::Kill);
+            let pid = State::read(process, &unit.name).pid;
+            // In a fork of the world, no program runs that could report its end.
+            if !process.kill(pid, Signal::Kill) {
+                State::default().write(process, &unit.name);
+            }
         }
         process.sleep(POLL).await;
     }
@@ -280,14 +360,23 @@ async fn stop(process: &Process, unit: &Unit) -> i32 {
 async fn reboot(process: &Process, node: &Services, command: &str) -> i32 {
     if command == "reboot" {
         crate::system::swap::boot(process);
-        // The kernel forgets the rules that you have added.
+        // The kernel forgets the rules and routes that you have added.
         let _ = process.fs().remove_file(machine_api::firewall::PATH);
+        let _ = process.fs().remove_file(machine_api::by_hand::ADDED_NETWORK);
+        daemon_reload(process);
     }
     if command != "reboot" || node.reboot().await.is_none() {
         process.eprint(format!(
             "Failed to {command}: the machines of this world can only be rebooted, as nodes of a cluster\n"
         ));
         return 1;
+    }
+    let units = own_units(process, node);
+    for unit in &units {
+        stop(process, unit).await;
+    }
+    for unit in units.iter().filter(|unit| process.fs().exists(&wanted(unit))) {
+        change(process, node, UnitVerb::Start, unit).await;
     }
     0
 }
@@ -352,6 +441,7 @@ async fn show(process: &Process, unit: &Unit, node: &Services, line: &Line) {
         ("SubState", sub.into()),
         ("FragmentPath", unit.path.clone()),
         ("DropInPaths", unit.drop_ins.join(" ")),
+        ("NeedDaemonReload", if on_disk(process, &unit.name).as_ref() == Some(unit) { "no" } else { "yes" }.into()),
         ("MainPID", state.pid.to_string()),
         ("ExecMainStatus", state.code.to_string()),
         ("Restart", unit.restart.clone()),
@@ -389,7 +479,7 @@ async fn status(process: &Process, unit: &Unit, node: &Services, line: &Line) ->
     let active = match state.active.as_str() {
         "active" => format!("active (running) since {since}; {ago}s ago"),
         // systemd waits before it restarts a service.
-        "activating" if node.service(&unit.name).is_some() => {
+        "activating" if state.waits => {
             format!("activating (auto-restart) (Result: {result}) since {since}; {ago}s ago")
         }
         "activating" => format!("activating (start) since {since}; {ago}s ago"),
@@ -417,7 +507,7 @@ async fn status(process: &Process, unit: &Unit, node: &Services, line: &Line) ->
     match state.active.as_str() {
         _ if state.pid > 0 => text.push_str(&format!("   Main PID: {} ({program})\n", state.pid)),
         "failed" => text.push_str(&format!("    Process: ExecStart={} ({how})\n", unit.command.join(" "))),
-        "activating" if node.service(&unit.name).is_some() => {
+        "activating" if state.waits => {
             text.push_str(&format!("    Process: ExecStart={} ({how})\n", unit.command.join(" ")));
         }
         _ => {}

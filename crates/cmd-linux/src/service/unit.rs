@@ -1,13 +1,15 @@
 //! The units of this machine and their states.
 
 use machine_api::node::{ActiveState, Service, Status};
-use machine_api::{Disk, Unit};
+use machine_api::{Disk, LOADED_UNITS, Unit};
 use program::Services;
 use shell::{Files, Process};
 
 /// The full name of a unit: `etcd.service` for `etcd`.
 pub fn full_name(name: &str) -> String {
-    if name.contains('.') { name.to_owned() } else { format!("{name}.service") }
+    // systemctl escapes slashes (`unit_name_mangle`).
+    let name = name.replace('/', "-");
+    if name.contains('.') { name } else { format!("{name}.service") }
 }
 
 struct OfMachine(Files);
@@ -22,9 +24,40 @@ impl Disk for OfMachine {
     }
 }
 
-/// Loads a unit; `None` if its file does not exist.
+/// A unit as systemd has loaded it, or else as it is on the disk; `None` if there is none.
 pub fn load(process: &Process, name: &str) -> Option<Unit> {
-    Unit::load(&OfMachine(process.fs()), &full_name(name))
+    Unit::in_effect(&OfMachine(process.fs()), &full_name(name))
+}
+
+/// A unit as it is on the disk.
+pub fn on_disk(process: &Process, name: &str) -> Option<Unit> {
+    Unit::load(&OfMachine(process.fs()), name)
+}
+
+/// The names of the units that systemd keeps in memory.
+pub fn loaded(process: &Process) -> Vec<String> {
+    OfMachine(process.fs()).list(LOADED_UNITS)
+}
+
+/// Reads the files of a unit into systemd's memory. Later changes in them do not count until this happens again.
+pub fn reload(process: &Process, name: &str) {
+    unload(process, name);
+    let (Some(unit), disk) = (on_disk(process, name), OfMachine(process.fs().as_root())) else { return };
+    for path in unit.drop_ins.iter().chain([&unit.path]) {
+        let text = disk.read(path).unwrap_or_default();
+        // If the disk is full, the files themselves count.
+        let _ = disk.0.with(|files| files.refresh(&format!("{LOADED_UNITS}/{name}{path}"), text));
+    }
+}
+
+/// Forgets a unit, as systemd does with one that is neither enabled, running nor failed (`unit_may_gc`).
+pub fn unload(process: &Process, name: &str) {
+    let _ = process.fs().as_root().remove_all(&format!("{LOADED_UNITS}/{name}"));
+}
+
+/// The link that enables a unit.
+pub fn wanted(unit: &Unit) -> String {
+    format!("/etc/systemd/system/multi-user.target.wants/{}", unit.name)
 }
 
 /// The directories of unit files. Those of the administrator take precedence.
@@ -47,6 +80,12 @@ pub struct State {
     pub code: i32,
     /// Whether the unit is being stopped by a command, so that it is not restarted.
     pub stopping: bool,
+    /// Whether systemd waits before it restarts the program.
+    pub waits: bool,
+    /// The process that supervises the program.
+    pub executor: u32,
+    /// Whether the last start got as far as `ExecStart`.
+    pub has_forked: bool,
 }
 
 fn state_path(name: &str) -> String {
@@ -63,7 +102,14 @@ impl State {
             ActiveState::Activating => ("activating", 0),
             ActiveState::Inactive => ("inactive", 0),
         };
-        State { active: active.to_owned(), pid, since, code, stopping: false }
+        State {
+            active: active.to_owned(),
+            pid,
+            since,
+            code,
+            waits: state == ActiveState::Activating,
+            ..State::default()
+        }
     }
 
     pub fn read(process: &Process, name: &str) -> State {
@@ -81,13 +127,16 @@ impl State {
             since: next().parse().unwrap_or(0),
             code: next().parse().unwrap_or(0),
             stopping: next() == "stopping",
+            waits: next() == "true",
+            executor: next().parse().unwrap_or(0),
+            has_forked: next() == "true",
         }
     }
 
     pub fn write(&self, process: &Process, name: &str) {
-        let State { active, pid, since, code, .. } = self;
+        let State { active, pid, since, code, waits, executor, has_forked, .. } = self;
         let stopping = if self.stopping { "stopping" } else { "-" };
-        let text = format!("{active} {pid} {since} {code} {stopping}");
+        let text = format!("{active} {pid} {since} {code} {stopping} {waits} {executor} {has_forked}");
         // If the disk is full, the state is lost.
         let _ = process.fs().mkdir_all("/run/systemd/units");
         let _ = process.fs().write(&state_path(name), text);

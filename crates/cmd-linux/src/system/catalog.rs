@@ -26,6 +26,7 @@ const PACKAGES: &[(&str, &str, &str)] = &[
     ("gpg", "2.4.7", "-21"),
     ("gzip", "1.13", "-1"),
     ("iproute2", "6.15.0", "-1"),
+    ("ipset", "7.22", "-1"),
     ("iptables", IPTABLES, "-2"),
     ("iputils-ping", "3:20240905", "-3"),
     ("jq", "1.6", "-2.1"),

@@ -109,7 +109,7 @@ fn files_in(process: &Process, directory: &str) -> Vec<String> {
     found.values().filter(|path| path.ends_with(".conf")).cloned().collect()
 }
 
-/// Does the work of a unit that prepares the kernel at boot; `None` for other units.
+/// Does the work of one of Debian's own units, which have no file here; `None` for other units.
 pub(crate) fn run_unit(process: &Process, name: &str) -> Option<i32> {
     match name {
         "systemd-sysctl.service" => {
@@ -121,6 +121,12 @@ pub(crate) fn run_unit(process: &Process, name: &str) -> Option<i32> {
             let mut modprobe = process.clone();
             modprobe.args = ["modprobe", "-a", "-b"].map(str::to_owned).into_iter().chain(names).collect();
             Some(modules(&modprobe))
+        }
+        // It reads /etc/hostname for each request.
+        "systemd-hostnamed.service" => Some(0),
+        "ssh.service" | "sshd.service" => {
+            process.notice("Kubarium's SSH server does not read sshd_config: every machine accepts root without a key or a password.");
+            Some(0)
         }
         _ => None,
     }

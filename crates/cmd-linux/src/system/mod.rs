@@ -20,6 +20,7 @@ pub(crate) mod ping;
 pub(crate) mod processes;
 pub(crate) mod resources;
 pub(crate) mod sockets;
+pub(crate) mod ssh_copy_id;
 pub(crate) mod swap;
 pub(crate) mod trust;
 pub(crate) mod users;
@@ -31,23 +32,13 @@ use shell::Process;
 /// `cri-dockerd`. The kubelets use containerd, so it never receives a request.
 pub(crate) async fn cri_dockerd(process: Process) -> i32 {
     if process.args.iter().any(|word| word == "--version") {
-        return component(&process);
+        process.print(format!("cri-dockerd {}\n", program::installed::own(&process).unwrap_or_default())).await;
+        return 0;
     }
     process.notice("Kubarium's cri-dockerd only starts: it has no socket and no unit cri-docker.socket, and a kubelet that you point at it fails; keep containerd.");
     process.eprint("cri-dockerd: successfully notified init daemon\n");
     process.sleep(u64::MAX / 2).await;
     0
-}
-
-/// Prints the version of a downloaded control plane component, which otherwise only runs as a pod.
-pub(crate) fn component(process: &Process) -> i32 {
-    if process.args.iter().any(|word| word == "--version") {
-        process.stdout.put(format!("Kubernetes {}\n", kube_api::RELEASE));
-        return 0;
-    }
-    let name = shell::path::file_name(&process.args[0]);
-    process.eprint(format!("{name}: run it as a static pod: put its manifest into /etc/kubernetes/manifests\n"));
-    1
 }
 
 /// The content of a file; empty if it does not exist.

@@ -44,11 +44,16 @@ const KUBERNETES: [(&str, &str); 3] = [
     ("kubectl", "Command-line utility for interacting with a Kubernetes cluster"),
     ("kubelet", "Node agent for Kubernetes clusters"),
 ];
+/// The other packages that a plain machine does not have.
+const OF_NODES: [&str; 5] = ["containerd", "containerd.io", "cri-tools", "kubernetes-cni", "podman"];
 /// Packages whose programs have other names, on Debian and Alpine.
 const PROGRAMS: &[(&str, &str)] = &[
     ("bind-tools", "dig host nslookup"),
     ("bind9-dnsutils", "dig host nslookup"),
     ("binutils", "strings"),
+    ("containerd", "containerd containerd-shim-runc-v2 ctr runc"),
+    ("containerd.io", "containerd containerd-shim-runc-v2 ctr runc"),
+    ("cri-tools", "crictl"),
     ("dnsutils", "dig host nslookup"),
     ("gettext", "envsubst"),
     ("gettext-base", "envsubst"),
@@ -79,6 +84,11 @@ fn releases(minor: u32) -> Vec<String> {
     patches.map(|patch| format!("1.{minor}.{patch}-1.1")).collect()
 }
 
+/// Whether this is a plain machine, the only kind of node on which kubeadm does not run.
+fn is_plain(process: &Process) -> bool {
+    process.knows("containerd") && !process.knows("kubeadm")
+}
+
 pub fn packages(process: &Process) -> Vec<Package> {
     let content = text(process, STATUS);
     if content.is_empty() {
@@ -91,7 +101,10 @@ pub fn packages(process: &Process) -> Vec<Package> {
             version: version.into(),
             held: KUBERNETES.iter().any(|(one, _)| *one == name),
         };
-        return all.map(package).collect();
+        let is_plain = is_plain(process);
+        let is_installed =
+            |package: &Package| !(is_plain && (package.held || OF_NODES.contains(&package.name.as_str())));
+        return all.map(package).filter(is_installed).collect();
     }
     let stanza = |stanza: &str| {
         let field =
@@ -146,7 +159,7 @@ fn available(process: &Process, name: &str) -> Vec<String> {
     }
     let lists = text(process, LISTS);
     // Initially, a machine has the lists of the sources from which it was installed.
-    let mut minors: Vec<u32> = if lists.is_empty() {
+    let mut minors: Vec<u32> = if lists.is_empty() && !is_plain(process) {
         vec![36]
     } else {
         lists.split_whitespace().filter_map(|minor| minor.parse().ok()).collect()
@@ -319,6 +332,11 @@ fn install(process: &Process, wanted: &[&str], options: &Options) -> i32 {
         all.retain(|package| package.name != *name);
         all.push(Package { name: name.clone(), version: version.clone(), held });
         deliver(process, name);
+        if is_plain(process)
+            && (name.starts_with("containerd") || ["kubelet", "kubernetes-cni"].contains(&name.as_str()))
+        {
+            process.notice(format!("Kubarium's package {name} brings no units, settings or plugins to a plain machine; write or download them yourself."));
+        }
         if KUBERNETES.iter().any(|(known, _)| known == name) {
             let release = format!("v{}", version.split('-').next().unwrap_or(version));
             let written =

@@ -4,21 +4,21 @@ use calendar::rfc3339;
 use shell::Process;
 
 use crate::busybox::reason;
-use shell::options::Spec;
+use shell::options::{Options, Spec};
 use shell::read_options;
 
 const OPTIONS: Spec = Spec::new(
     "-q --quiet, -O --output-document FILE, -P --directory-prefix PATH, -T --timeout SECONDS, \
      -U --user-agent TEXT, --method METHOD, --post-data --body-data DATA, --ca-certificate FILE, \
      --certificate FILE, --private-key FILE, --header LINE, --spider, --no-check-certificate, \
-     -S --server-response",
+     -S --server-response, -i --input-file FILE",
 )
 .inert(
     "--show-progress, --progress TYPE, --https-only, -N --timestamping, -c --continue, -4 --inet4-only, \
      --no-cache, --no-proxy, -v --verbose, -L --relative",
 )
 .unsupported(
-    "-t --tries N, -o --output-file FILE, -w --wait SECONDS, -i --input-file FILE, -n TYPE, \
+    "-t --tries N, -o --output-file FILE, -w --wait SECONDS, -n TYPE, \
      --no-verbose, --no-clobber, -r --recursive, --user USER, --password TEXT, \
      --connect-timeout SECONDS, --read-timeout SECONDS, --max-redirect N, --post-file FILE, \
      --content-on-error",
@@ -37,13 +37,34 @@ fn code_of(code: i32) -> i32 {
 
 pub async fn run(process: &Process) -> i32 {
     let options = read_options!(process, OPTIONS, 2);
-    let Some(url) = options.operands.first() else {
+    let mut urls = options.operands.clone();
+    if let Some(file) = options.value("--input-file") {
+        match process.fs().read(&process.path(file)) {
+            Ok(list) => urls.extend(String::from_utf8_lossy(&list).split_whitespace().map(str::to_owned)),
+            Err(why) => {
+                process.eprint(format!("{file}: {why}\nNo URLs found in {file}.\n"));
+                return 1;
+            }
+        }
+    } else if urls.is_empty() {
         process.eprint("wget: missing URL\nUsage: wget [OPTION]... [URL]...\n\nTry `wget --help' for more options.\n");
         return 1;
-    };
+    }
+    if let Some(folder) = options.value("--directory-prefix") {
+        // If this fails, so does the download.
+        let _ = process.fs().mkdir_all(&process.path(folder));
+    }
+    let mut codes = Vec::new();
+    for url in &urls {
+        codes.push(download(process, &options, url).await);
+    }
+    codes.into_iter().filter(|code| *code != 0).min().unwrap_or(0)
+}
+
+async fn download(process: &Process, options: &Options, url: &str) -> i32 {
     // `-q` can be combined with `-O-`.
     let is_quiet = options.has("-q --quiet");
-    let name = url.split_once("://").map_or(url.as_str(), |(_, rest)| rest);
+    let name = url.split_once("://").map_or(url, |(_, rest)| rest);
     let name = name
         .split('?')
         .next()
@@ -77,7 +98,7 @@ pub async fn run(process: &Process) -> i32 {
     if options.has("-S --server-response") {
         words.push("-v".into());
     }
-    words.push(url.clone());
+    words.push(url.to_owned());
     let say = |text: String| {
         if !is_quiet {
             process.eprint(text);
@@ -100,7 +121,7 @@ pub async fn run(process: &Process) -> i32 {
         say(headers.map(|line| format!("  {line}\n")).collect());
     }
     if code != 0 {
-        let place = url.split_once("://").map_or(url.as_str(), |(_, rest)| rest).split('/').next().unwrap_or_default();
+        let place = url.split_once("://").map_or(url, |(_, rest)| rest).split('/').next().unwrap_or_default();
         let host = place.split(':').next().unwrap_or_default();
         let why = complaint.lines().find_map(|line| line.strip_prefix("curl: (")?.split_once(") "));
         let why = why.map_or(complaint.trim(), |(_, why)| why);

@@ -101,6 +101,9 @@ fn greeting(setup: Setup) -> String {
         Setup::Kubernetes(nodes) | Setup::AtWork(nodes) | Setup::Serving(nodes) => {
             (format!("A Kubernetes cluster of {} nodes is running.", nodes.count()), "kubectl get nodes")
         }
+        Setup::BareNodes(nodes) if nodes.is_plain() => {
+            ("Nothing of Kubernetes is installed on these machines.".to_owned(), "cat /etc/hosts")
+        }
         Setup::BareNodes(nodes) => (format!("There are {} nodes, and no cluster.", nodes.count()), "kubeadm init"),
     };
     format!(

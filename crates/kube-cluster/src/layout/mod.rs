@@ -41,6 +41,8 @@ const PROXY: u32 = 60_000;
 const SYSTEM: u32 = 80_000;
 /// The process on the first node for a second scheduler that runs in a pod.
 const ANOTHER_SCHEDULER: u32 = 100_000;
+/// The processes of a control plane that you start on a worker. Each node has three ids.
+const ON_WORKERS: u32 = 120_000;
 
 /// The name prefix of a node's operating system, which is not a process that you can stop.
 pub const MACHINE: &str = "machine ";
@@ -81,13 +83,15 @@ pub struct Layout {
     /// Whether the cluster is set up. Otherwise the kubelets exit because they have no configuration, and no control
     /// plane component runs.
     pub set_up: bool,
+    /// The names of plain machines, any of which can run any component.
+    pub names: protocol::MachineNames,
 }
 
 impl Layout {
     /// The cluster that kubeadm sets up on these nodes.
     pub fn of(nodes: Nodes) -> Self {
         let (control_planes, workers) = (u32::from(nodes.control_planes), u32::from(nodes.workers));
-        Self { control_planes, workers, rates: Rates::Usual, set_up: true }
+        Self { control_planes, workers, rates: Rates::Usual, set_up: true, names: nodes.names }
     }
 
     fn nodes(self) -> u32 {
@@ -97,7 +101,12 @@ impl Layout {
     /// The names of the nodes. There can be more workers than a session allows.
     fn named(self) -> Nodes {
         let control_planes = u8::try_from(self.control_planes).unwrap_or(u8::MAX);
-        Nodes { control_planes, workers: u16::try_from(self.workers).unwrap_or(u16::MAX) }
+        Nodes { control_planes, workers: u16::try_from(self.workers).unwrap_or(u16::MAX), names: self.names }
+    }
+
+    /// The number of nodes, from the first one on, that have the processes of a control plane from the start.
+    fn servers(self) -> u32 {
+        if self.named().is_plain() { self.nodes() } else { self.control_planes }
     }
 
     fn is_control_plane(self, node: u32) -> bool {
@@ -118,17 +127,8 @@ impl Layout {
 /// The components of a cluster. `etcd` contains one member for each control plane node, and `epoch` is the Unix time in
 /// seconds at which the world starts.
 pub fn placed(etcd: &[NodeId], epoch: u64, layout: Layout) -> Vec<Placed> {
-    // Each node has a network with 256 addresses for its pods.
-    let route = |node: u32| {
-        let network = 244 * 256 + node;
-        let network = format!("10.{}.{}.", network / 256 % 256, network % 256);
-        host::Route { ip: Nodes::address(node), network, host: NodeId(SYSTEM + node) }
-    };
-    let routes: Arc<[host::Route]> = (0..layout.nodes()).map(route).collect();
-    let kubelets = (0..layout.nodes()).map(|node| (Nodes::address(node), NodeId(KUBELET + node))).collect();
-    let disks = files::Disks::new(layout.named(), layout.set_up);
-    let context = ClusterContext { etcd, disks, epoch, layout, routes, kubelets };
-    let mut all: Vec<Placed> = (0..layout.control_planes).flat_map(|node| context.control_plane(node)).collect();
+    let context = ClusterContext::new(etcd, epoch, layout);
+    let mut all: Vec<Placed> = (0..layout.servers()).flat_map(|node| context.control_plane(node)).collect();
     all.extend(context.balancer());
     // In a world of bare nodes, the learner runs kubeadm.
     if layout.set_up {
@@ -137,6 +137,12 @@ pub fn placed(etcd: &[NodeId], epoch: u64, layout: Layout) -> Vec<Placed> {
     }
     all.extend((0..layout.nodes()).flat_map(|node| context.node(node)));
     all
+}
+
+/// The processes of a control plane for a worker, which only gets them once you start one there.
+pub fn control_plane_on(worker: u32, epoch: u64, nodes: Nodes) -> Vec<Placed> {
+    let placed = ClusterContext::new(&[], epoch, Layout::of(nodes)).control_plane(worker);
+    (ON_WORKERS + 3 * worker..).zip(placed).map(|(id, placed)| Placed { node: NodeId(id), ..placed }).collect()
 }
 
 /// The program that creates the Deployment `web` in a ready cluster, and a Service for it if `is_exposed`.
@@ -159,7 +165,20 @@ struct ClusterContext<'a> {
     kubelets: Arc<[(String, NodeId)]>,
 }
 
-impl ClusterContext<'_> {
+impl<'a> ClusterContext<'a> {
+    fn new(etcd: &'a [NodeId], epoch: u64, layout: Layout) -> Self {
+        // Each node has a network with 256 addresses for its pods.
+        let route = |node: u32| {
+            let network = 244 * 256 + node;
+            let network = format!("10.{}.{}.", network / 256 % 256, network % 256);
+            host::Route { ip: Nodes::address(node), network, host: NodeId(SYSTEM + node) }
+        };
+        let routes: Arc<[host::Route]> = (0..layout.nodes()).map(route).collect();
+        let kubelets = (0..layout.nodes()).map(|node| (Nodes::address(node), NodeId(KUBELET + node))).collect();
+        let disks = files::Disks::new(layout.named(), layout.set_up);
+        Self { etcd, disks, epoch, layout, routes, kubelets }
+    }
+
     /// The control plane components of a node, which the kubelet starts from their manifests.
     fn control_plane(&self, node: u32) -> Vec<Placed> {
         let Self { epoch, layout, .. } = *self;
@@ -191,6 +210,7 @@ impl ClusterContext<'_> {
         let place = |(program, id, port, component): (&str, u32, u16, Box<dyn Component>)| {
             let component = Box::new(Process::of(program, component)?);
             let hosts = match (node, port) {
+                _ if !layout.is_control_plane(node) => Vec::new(),
                 (0, SECURE_PORT) => vec![address.clone(), "127.0.0.1".to_owned()],
                 (0, _) => vec!["127.0.0.1".to_owned()],
                 // Programs on other nodes reach their own components by the node's address.
@@ -238,7 +258,7 @@ impl ClusterContext<'_> {
             ip: address.clone(),
             network: network.clone(),
             server,
-            servers: (0..layout.control_planes).map(|node| (Nodes::address(node), layout.local(node).0)).collect(),
+            servers: (0..layout.servers()).map(|node| (Nodes::address(node), layout.local(node).0)).collect(),
             kubelet: NodeId(KUBELET + node),
             proxy: NodeId(PROXY + node),
             routes: Arc::clone(&self.routes),
@@ -254,7 +274,9 @@ impl ClusterContext<'_> {
             Placed { starts: false, ..placed_at(&name, NodeId(ANOTHER_SCHEDULER + node), Box::new(process)) }
         });
         let mut config = kubelet::Config::new(self.disks.of(node), epoch, &name, &address, &network);
-        if is_control_plane {
+        let is_plain = layout.named().is_plain();
+        config.is_plain = is_plain;
+        if node < layout.servers() {
             config.processes = self.processes(node);
         }
         let (of_daemon, process) = ("kube-proxy".to_owned(), NodeId(PROXY + node));
@@ -286,8 +308,11 @@ impl ClusterContext<'_> {
         let service = placed_at(&format!("kubelet {name}"), kubelet, Box::new(kubelet::Kubelet::new(config)));
         let containerd = placed_at(&format!("{RUNTIME}{name}"), runtime, Box::new(Containerd::new(epoch)));
         let kernel = placed_at(&format!("{MACHINE}{name}"), system, Box::new(host::Host::new(kernel)));
-        let gateway = (node == 0).then(|| (GATEWAY.0.to_owned(), GATEWAY.1)).into_iter().collect();
-        let systemd = Box::new(Systemd::new(kubelet, runtime, disk));
+        let gateway = (node == 0).then(|| (GATEWAY.0.to_owned(), GATEWAY.1));
+        // Plain machines differ in their routes and rules, so each sends its own packets.
+        let gateway = gateway.into_iter().chain(is_plain.then(|| (Nodes::address(node), GATEWAY.1))).collect();
+        let systemd =
+            || placed_at(&format!("systemd {name}"), NodeId(SYSTEMD + node), Box::new(Systemd::new(kubelet, runtime)));
         // The kubelet starts it with its pod.
         let proxy = Process::of("kube-proxy", Box::new(proxy::Proxy::new(proxied)));
         let proxy = proxy.map(|process| {
@@ -295,7 +320,11 @@ impl ClusterContext<'_> {
             let ports = own.iter().flat_map(|host| [(host.clone(), 10_249), (host.clone(), 10_256)]);
             // The metrics are only available on the node itself. Other nodes do not register their ports, because there
             // can be thousands of them.
-            let listens = ports.filter(|(host, port)| node == 0 && (*port == 10_256 || host == "127.0.0.1")).collect();
+            let is_open = |(host, port): &(String, u16)| match node {
+                0 => *port == 10_256 || host == "127.0.0.1",
+                _ => is_plain && host != "127.0.0.1",
+            };
+            let listens = ports.filter(is_open).collect();
             let placed = placed_at(&format!("kube-proxy {name}"), NodeId(PROXY + node), Box::new(process));
             Placed { starts: false, listens, ..placed }
         });
@@ -311,9 +340,8 @@ impl ClusterContext<'_> {
             Placed { listens: gateway, ..kernel },
             Placed { starts: false, files, listens, ..service },
             Placed { starts: false, ..containerd },
-            placed_at(&format!("systemd {name}"), NodeId(SYSTEMD + node), systemd),
         ];
-        placed.into_iter().chain(proxy).chain(scheduler).collect()
+        placed.into_iter().chain((!is_plain).then(systemd)).chain(proxy).chain(scheduler).collect()
     }
 
     /// The components in the static pods of a control plane node.

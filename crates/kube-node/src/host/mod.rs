@@ -84,8 +84,8 @@ pub struct Config {
     pub has_plugin: bool,
     /// The Unix time at which the simulation starts, in seconds.
     pub epoch: u64,
-    /// The source of the files on its disk, if it has one.
-    pub disk: Option<crate::systemd::Disk>,
+    /// What determines the files on its disk, if it has one: all nodes, the index of this one, and whether it is set up.
+    pub disk: Option<(protocol::Nodes, u32, bool)>,
 }
 
 impl Config {
@@ -151,6 +151,8 @@ pub struct Host {
     rules: Arc<Ruleset>,
     /// The ranges of pod addresses that differ from those in the routes, by the address of their node.
     ranges: SortedMap<String, String>,
+    /// The routes that you have added: each range with its gateway.
+    added_routes: Vec<(String, String)>,
     /// The kubelet's `readOnlyPort`.
     read_only_port: Option<u16>,
     plugin: Option<Plugin>,
@@ -180,6 +182,7 @@ impl Host {
             containers: SortedMap::new(),
             rules: Arc::default(),
             ranges: SortedMap::new(),
+            added_routes: Vec::new(),
             read_only_port: None,
             plugin: None,
             repeated: SortedMap::new(),
@@ -516,12 +519,19 @@ impl Daemon for Host {
     fn on_disk(&mut self, folder: &str, files: &[(String, Vec<u8>)]) {
         if let (machine_api::firewall::PATH, [(_, rules)]) = (folder, files) {
             self.firewall = machine_api::firewall::Firewall::parse(&String::from_utf8_lossy(rules));
+        } else if let (machine_api::by_hand::ADDED_NETWORK, [(_, added)]) = (folder, files) {
+            self.added_routes = machine_api::by_hand::added_routes(&String::from_utf8_lossy(added));
         }
+    }
+
+    fn on_listener(&mut self, process: NodeId, listener: &Arc<kube_runtime::connection::Listener>) {
+        self.learn_server(process, &listener.machine);
     }
 
     fn answer(&self, request: &machine_api::node::Request, now: Time) -> Option<machine_api::node::Response> {
         use machine_api::node::{Request, Response};
         match request {
+            Request::Disk => Some(Response::Disk(self.config.disk_files())),
             Request::Rules => Some(Response::Rules(self.rules.tables())),
             Request::Connections => Some(Response::Connections(self.connections.list(now, &self.config.ip))),
             Request::KernelLog => Some(Response::KernelLog(self.kernel_log.lines())),

@@ -1,6 +1,7 @@
-//! Which node has the address of a pod. The network plugin shares this between the nodes.
+//! Which node has the address of a pod. The network plugin shares this between the nodes. On plain machines, you add the
+//! routes yourself.
 
-use super::Host;
+use super::{ENFORCERS, Host};
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
 use kube_runtime::host::HostMsg;
@@ -33,6 +34,32 @@ impl Host {
     pub(super) fn host_of(&self, address: &str) -> Option<NodeId> {
         let node = self.node_of_range(address).unwrap_or(address);
         let route = self.config.routes.iter().find(|route| route.ip == node || node.starts_with(&route.network));
-        route.map(|route| route.host)
+        route.filter(|route| route.ip == address || self.leads_to(address, &route.ip)).map(|route| route.host)
+    }
+
+    fn is_plain(&self) -> bool {
+        self.config.disk.is_some_and(|(nodes, ..)| nodes.is_plain())
+    }
+
+    /// Whether the packets for a pod are sent to the node with this address.
+    fn leads_to(&self, pod: &str, node: &str) -> bool {
+        let is_plugin = |image: &str| ENFORCERS.iter().chain(&["flannel"]).any(|name| image.contains(name));
+        if !self.is_plain() || self.containers.values().any(|container| is_plugin(&container.spec.spec.image)) {
+            return true;
+        }
+        let length = |range: &str| range.split_once('/').map_or(Some(32), |(_, bits)| bits.parse::<u8>().ok());
+        let matching = self.added_routes.iter().filter(|(range, _)| range == pod || is_in(pod, range));
+        matching.max_by_key(|(range, _)| length(range)).is_some_and(|(_, gateway)| gateway == node)
+    }
+
+    /// Takes note of an API server that you have started on a node.
+    pub(super) fn learn_server(&mut self, process: NodeId, address: &str) {
+        if self.is_plain() {
+            self.config.server = process;
+        }
+        let servers = &mut self.config.servers;
+        if process != self.config.server && servers.iter().all(|(_, known)| *known != process) {
+            *servers = servers.iter().cloned().chain([(address.to_owned(), process)]).collect();
+        }
     }
 }

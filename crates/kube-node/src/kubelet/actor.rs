@@ -116,7 +116,7 @@ impl Kubelet {
     }
 
     /// Starts as far as the files on the node allow it.
-    fn come_up(&mut self, now: Time, out: &mut Out) {
+    pub(super) fn come_up(&mut self, now: Time, out: &mut Out) {
         let identity = match self.read_files(now) {
             Ok(identity) => identity,
             Err(failure) => {
@@ -420,7 +420,7 @@ impl Actor for Kubelet {
             return;
         }
         match &input {
-            Input::Start => self.come_up(now, out),
+            Input::Start => self.start_process(now, out),
             Input::Stop => out.exit(0),
             Input::Message { from, msg: Msg::Call { id, request } } => self.start_log(now, *from, *id, request, out),
             Input::Message { from, msg: Msg::Cancel { id } } => {

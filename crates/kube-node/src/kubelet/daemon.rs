@@ -58,6 +58,11 @@ impl Daemon for Kubelet {
         }
     }
 
+    fn configure(&mut self, invocation: &kube_runtime::Invocation) -> Result<(), String> {
+        self.setup.by_hand = Some(Box::new(invocation.clone()));
+        Ok(())
+    }
+
     fn listener(&self) -> Option<Listener> {
         let certificate = Certificate { subject: self.config.name.clone(), ..Certificate::default() };
         let port = Port {

@@ -42,6 +42,8 @@ pub struct Config {
 
     /// Whether the node has belonged to the cluster from the beginning, so that other nodes have routes to its pods.
     pub is_set_up: bool,
+    /// Whether it is a plain machine, on which you install the container runtime yourself.
+    pub is_plain: bool,
     /// Whether there is a network for pods.
     pub has_network: bool,
     /// The number of reboots of its machine.
@@ -73,6 +75,7 @@ impl Config {
             host: None,
 
             is_set_up: true,
+            is_plain: false,
             has_network: true,
             boots: 0,
             pressure: [false; 3],

@@ -6,6 +6,7 @@ pub const BOOT_ID: &str = "/proc/sys/kernel/random/boot_id";
 mod actor;
 mod admission;
 mod backoff;
+mod by_hand;
 mod cni;
 mod config;
 mod cri;
@@ -48,6 +49,7 @@ mod volumes;
 mod worker;
 
 pub use actor::Kubelet;
+pub use by_hand::RUNTIME_SOCKET;
 pub use local_probes::is_local_probe;
 pub use machine::Config;
 pub use statics::Program;

@@ -90,7 +90,7 @@ impl Kubelet {
         if let Some(why) = self.device_error(uid) {
             return Err(failed("FailedPrepareDynamicResources", format!("Failed to prepare dynamic resources: {why}")));
         }
-        if let Some(why) = self.setup.disk.resolver_error(&self.setup.settings) {
+        if let Some(why) = self.setup.disk.resolver_error(&self.setup.settings).or_else(|| self.missing_helper()) {
             return Err(no_sandbox(why));
         }
         let worker = self.workers.get(uid);

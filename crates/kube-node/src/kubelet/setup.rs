@@ -28,6 +28,8 @@ pub(super) struct Setup {
     /// The certificate that it has received, which a real one stores in `/var/lib/kubelet/pki`.
     pub(super) certificate: Option<Certificate>,
     asking: Option<Asking>,
+    /// The command line and the files for the next start, if you start it yourself.
+    pub(super) by_hand: Option<Box<kube_runtime::Invocation>>,
 }
 
 /// A certificate request in progress.

@@ -23,7 +23,9 @@ pub(super) struct Disk {
     /// The files with the command line from the unit.
     pub(super) process: Invocation,
     /// Why systemd cannot start the unit.
-    obstacle: Option<Failure>,
+    pub(super) obstacle: Option<Failure>,
+    /// Whether containerd is known not to run.
+    pub(super) lacks_runtime: bool,
     /// The configuration of the pod network, if there is a valid one.
     pub(super) network: Option<Value>,
 }
@@ -88,7 +90,7 @@ impl Disk {
         let machine =
             Machine { address: address.to_owned(), hosts: files.get("/etc/hosts").cloned().unwrap_or_default() };
         let mut disk = Self { process: Invocation { files, machine, ..Invocation::default() }, ..Self::default() };
-        let unit = Unit::load(&disk, Service::Kubelet.unit()).unwrap_or_default();
+        let unit = Unit::in_effect(&disk, Service::Kubelet.unit()).unwrap_or_default();
         let refusal = unit.bad_setting().map(|why| (1, format!("kubelet.service: {why}")));
         let missing = unit.command.first().filter(|program| !disk.has(program)).map(|program| {
             let why = "No such file or directory";
@@ -155,7 +157,7 @@ impl Disk {
         });
         self.check_options(&config)?;
         let access = self.access(&config)?;
-        Self::check_runtime(&config)?;
+        self.check_runtime(&config)?;
         Ok(self.settings(config, access))
     }
 
@@ -205,10 +207,10 @@ impl Disk {
         })
     }
 
-    fn check_runtime(config: &Value) -> Result<(), Failure> {
-        let socket = config["containerRuntimeEndpoint"].as_str().unwrap_or_default();
-
-        if !socket.is_empty() && !socket.ends_with("/run/containerd/containerd.sock") {
+    fn check_runtime(&self, config: &Value) -> Result<(), Failure> {
+        let socket = config["containerRuntimeEndpoint"].as_str().filter(|socket| !socket.is_empty());
+        let socket = socket.unwrap_or("unix:///run/containerd/containerd.sock");
+        if self.lacks_runtime || !socket.ends_with(super::RUNTIME_SOCKET) {
             let path = socket.trim_start_matches("unix://");
             let why = format!("dial unix {path}: connect: no such file or directory");
             return Err(failed(&format!(
@@ -235,7 +237,11 @@ impl Disk {
             dns: servers,
             domain: config["clusterDomain"].as_str().unwrap_or_default().to_owned(),
             max_pods: config["maxPods"].as_u64().filter(|most| *most > 0).unwrap_or(110),
-            authority: self.file(AUTHORITY).unwrap_or_default().to_vec(),
+            authority: self
+                .file(AUTHORITY)
+                .or_else(|| self.file(config["authentication"]["x509"]["clientCAFile"].as_str()?))
+                .unwrap_or_default()
+                .to_vec(),
             reads_manifests: config["staticPodPath"].as_str().is_some_and(|path| !path.is_empty()),
             thresholds: Thresholds::of(&config),
             signs_serving: config["serverTLSBootstrap"] == true,

@@ -44,6 +44,8 @@ pub struct Proxy {
     client: Client,
     /// Whether its container is running.
     runs: bool,
+    /// Whether you have started it from a shell or a unit, so that it has no container.
+    is_by_hand: bool,
     /// The time and cause of the first change since the last update of the rules.
     changed: Option<(Time, Cause)>,
     synced: Option<Time>,
@@ -78,6 +80,7 @@ impl Proxy {
             config,
             client,
             runs: false,
+            is_by_hand: false,
             changed,
             synced,
             rules,
@@ -165,12 +168,15 @@ impl Actor for Proxy {
         match &input {
             Input::Start => {
                 self.log_start(now);
-                out.send(self.config.host, Msg::from(HostMsg::Begun));
+                match self.is_by_hand {
+                    true => self.set_running(now, true, out),
+                    false => out.send(self.config.host, Msg::from(HostMsg::Begun)),
+                }
             }
             Input::Stop => out.exit(0),
             Input::Message { msg: Msg::Host(msg), .. } => {
                 if let HostMsg::Process { runs } = msg.message() {
-                    self.set_running(now, *runs, out);
+                    self.set_running(now, *runs || self.is_by_hand, out);
                 }
             }
             _ => {}
@@ -202,6 +208,7 @@ impl Actor for Proxy {
 impl Daemon for Proxy {
     fn configure(&mut self, invocation: &Invocation) -> Result<(), String> {
         self.version = invocation.release_or(&self.version);
+        self.is_by_hand = invocation.account.is_none();
         let content = invocation.flag("config").map_or(Ok(&[][..]), |path| invocation.read(path));
         let content = String::from_utf8_lossy(content.map_err(|why| format!("failed complete: {why}"))?).into_owned();
         let config = yaml::documents(&content).map_err(|why| format!("failed complete: {why}"))?;

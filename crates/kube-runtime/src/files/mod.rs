@@ -47,6 +47,7 @@ pub fn of(nodes: Nodes, node: u32, is_set_up: bool) -> Vec<(String, String)> {
     let (name, address) = (nodes.name(node), Nodes::address(node));
     let every = |line: &dyn Fn(u32) -> String| (0..nodes.count()).map(line).collect::<String>();
     let hosts = every(&|index| format!("{}\t{}\n", Nodes::address(index), nodes.name(index)));
+    let hosts = if nodes.is_plain() { format!("127.0.1.1\t{name}\n{hosts}") } else { hosts };
     let interface = mac_address(&address);
     let own = [
         ("/etc/hosts", format!("127.0.0.1\tlocalhost\n::1\tlocalhost ip6-localhost ip6-loopback\n{hosts}")),
@@ -56,8 +57,19 @@ pub fn of(nodes: Nodes, node: u32, is_set_up: bool) -> Vec<(String, String)> {
 
     let own = own.into_iter().map(|(path, text)| (path.to_owned(), text));
     let of_kubeadm = if is_set_up { of_kubeadm(node) } else { Vec::new() };
-    let of_packages = include_str!("of-packages.txt").replace("MINOR_RELEASE", minor_release());
-    own.chain(listed(&of_packages)).chain(of_kubeadm).collect()
+    let of_packages = if nodes.is_plain() { Vec::new() } else { of_packages() };
+    own.chain(listed(include_str!("of-debian.txt"))).chain(of_packages).chain(of_kubeadm).collect()
+}
+
+/// The files from the packages of Kubernetes and containerd, whose units systemd has loaded.
+fn of_packages() -> Vec<(String, String)> {
+    let files = listed(&include_str!("of-packages.txt").replace("MINOR_RELEASE", minor_release()));
+    let loaded = |(path, text): &(String, String)| {
+        let (name, _) = path.strip_prefix("/lib/systemd/system/")?.split_once('.')?;
+        Some((format!("{}/{name}.service{path}", machine_api::LOADED_UNITS), text.clone()))
+    };
+    let loaded: Vec<_> = files.iter().filter_map(loaded).collect();
+    files.into_iter().chain(loaded).collect()
 }
 
 /// Parses a list of files, each preceded by a line with its path.

@@ -25,7 +25,9 @@ pub fn hostname(process: Process) -> Running {
     let hosts = process.fs().read("/etc/hosts").map(|text| String::from_utf8_lossy(&text).into_owned());
     let hosts = hosts.unwrap_or_default();
     let mut rows = hosts.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());
-    let row = rows.find(|row| row.iter().skip(1).any(|known| *known == name)).unwrap_or_default();
+    // `-I` leaves out the loopback interface.
+    let counts = |row: &[&str]| process.args.get(1).is_none_or(|flag| flag != "-I") || !row[0].starts_with("127.");
+    let row = rows.find(|row| row.iter().skip(1).any(|known| *known == name) && counts(row)).unwrap_or_default();
     let shown = match process.args.get(1).map(String::as_str) {
         Some("-f" | "--fqdn") => row.get(1),
         Some("-i" | "-I") => row.first(),

@@ -145,7 +145,9 @@ impl Reporter for Observer {
                 cut_off: component.condition.cut_outgoing || component.condition.cut_incoming,
             };
             // A component that has never run does not exist yet.
-            if self.components.get(&view.part).map_or(view.power != Power::Stopped, |known| *known != view) {
+            let has_run =
+                view.power != Power::Stopped || cluster.past.is_none() && cluster.by_hand.contains(&component.node);
+            if self.components.get(&view.part).map_or(has_run, |known| *known != view) {
                 self.components.insert(view.part.clone(), view.clone());
                 changes.components.push(view);
             }
@@ -178,7 +180,13 @@ fn component(cluster: &Cluster, part: &Part) -> Option<Details> {
     let mut facts = vec![fact(("Process".into(), view::process(cluster, component.node, component.condition)))];
     // A dead process has no status, but its log is still on the disk.
     if view::power(cluster, component.node) == Power::Stopped {
-        facts.extend(cluster.restart_plan(component.node).map(|after| fact(("Comes back".into(), after))));
+        let is_own = cluster.setup().nodes.is_plain() && cluster.by_hand.contains(&component.node);
+        let plan = if is_own {
+            Some("when you or its unit start it again".into())
+        } else {
+            cluster.restart_plan(component.node)
+        };
+        facts.extend(plan.map(|after| fact(("Comes back".into(), after))));
     } else {
         facts.extend(summary.facts.into_iter().map(fact));
     }

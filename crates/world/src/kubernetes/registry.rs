@@ -149,7 +149,7 @@ impl Registry {
             return None;
         }
         self.revision = store.revision();
-        if cluster.setup().nodes.is_highly_available() {
+        if cluster.setup().nodes.control_planes != 1 {
             self.leaders = ELECTED.into_iter().filter_map(|program| leader(store, program)).collect();
         }
         self.update(stored_objects(store, 0))
@@ -184,7 +184,10 @@ impl Registry {
     /// Whether one of several schedulers or controller managers is the active one.
     pub fn election(&self, part: &Part) -> Option<Election> {
         let is_candidate = matches!(part, Part::Process(program, Some(_)) if ELECTED.contains(program));
-        is_candidate.then(|| if self.leaders.contains(part) { Election::Active } else { Election::Waits })
+        // Without a Lease, there is no election, or it has not begun.
+        let has_lease = self.leaders.iter().any(|leader| leader.program() == part.program());
+        (is_candidate && has_lease)
+            .then(|| if self.leaders.contains(part) { Election::Active } else { Election::Waits })
     }
 
     /// The name of the pod with an address.

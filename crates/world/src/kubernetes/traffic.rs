@@ -31,9 +31,16 @@ pub(super) fn address_of(cluster: &Cluster, namespace: &str, service: &str) -> O
     found.and_then(|kv| address(&object(&kv.value)?))
 }
 
-/// Passes a load to the console's node.
+/// Passes a load to the console's node, or to the first plain machine on which you have started kube-proxy.
 pub(super) fn send_load(world: &mut World, load: Load) {
-    let name = format!("{}{}", kube_cluster::MACHINE, world.cluster.setup().nodes.name(0));
+    let (cluster, nodes) = (&world.cluster, world.cluster.setup().nodes);
+    let has_proxy = |index: &u32| {
+        cluster
+            .node(&format!("kube-proxy {}", nodes.name(*index)))
+            .is_some_and(|proxy| cluster.by_hand.contains(&proxy))
+    };
+    let index = if nodes.is_plain() { (0..nodes.count()).find(has_proxy).unwrap_or(0) } else { 0 };
+    let name = format!("{}{}", kube_cluster::MACHINE, nodes.name(index));
     let Some(host) = world.cluster.node(&name) else { return };
     world.cluster.run_until(world.now());
     world.cluster.send_to(host, Msg::from(HostMsg::Load(load)));

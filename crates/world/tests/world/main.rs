@@ -18,6 +18,7 @@ mod nodes;
 mod notices;
 mod objects;
 mod outside;
+mod plain_machines;
 mod programs;
 mod remote_machine;
 mod rewind;

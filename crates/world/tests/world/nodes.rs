@@ -33,12 +33,12 @@ fn each_node_has_its_own_files_and_services() {
 
 /// Damages a file, so that the kubelet fails, and repairs it.
 fn check_repair(page: &mut Page, damage: &str, repair: &str, log: &str) {
-    page.lines_of(0, &format!("ssh worker1 \"{damage}; systemctl restart kubelet\""));
+    page.lines_of(0, &format!("ssh worker1 \"{damage}; systemctl daemon-reload; systemctl restart kubelet\""));
     page.wait(70 * SECOND);
     assert_eq!(page.lines_of(0, READY), ["Unknown"], "{damage}");
     let found = page.lines_of(0, &format!("ssh worker1 \"journalctl -u kubelet | grep -cF '{log}'\""));
     assert_ne!(found, ["0"], "{log}");
-    page.lines_of(0, &format!("ssh worker1 \"{repair}; systemctl restart kubelet\""));
+    page.lines_of(0, &format!("ssh worker1 \"{repair}; systemctl daemon-reload; systemctl restart kubelet\""));
     page.wait(20 * SECOND);
     assert_eq!(page.lines_of(0, READY), ["True"], "{repair}");
 }

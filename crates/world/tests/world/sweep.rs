@@ -104,7 +104,7 @@ fn edits(path: &str, text: &str) -> Vec<(String, String)> {
 
 /// Runs the edits that a test selects, and compares their results with `results.txt`.
 fn sweep(is_selected: &dyn Fn(usize) -> bool) {
-    let nodes = Nodes { control_planes: 1, workers: 1 };
+    let nodes = Nodes::new(1, 1);
     let mut world = World::at_work(1, nodes, &machine::maker(), world::Kubernetes::kubeadm()).expect("a cluster");
     world.stop_hashing();
     let scripts = ["prepare.sh", "checks.sh"].map(|name| write(name, &data(name))).join("; ");

@@ -132,6 +132,7 @@ mod tests {
             cut_incoming: false,
             slow_disk: false,
             clock_stopped: false,
+            machine: 0,
             role: Role::Follower,
             term: 3,
             leader: None,

@@ -51,7 +51,7 @@ struct Cluster {
 impl Cluster {
     fn new(workers: u32, rates: kube_cluster::Rates) -> Cluster {
         let setup = WorldSetup::of_nodes(Default::default());
-        let layout = kube_cluster::Layout { control_planes: 1, workers, rates, set_up: true };
+        let layout = kube_cluster::Layout { workers, rates, ..kube_cluster::Layout::of(setup.nodes) };
         let mut world = World::new(1, &setup, &MachineClient::maker(Box::new(Nobody)));
         // As in the worker.
         world.stop_hashing();

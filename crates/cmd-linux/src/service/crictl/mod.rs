@@ -97,7 +97,9 @@ async fn carry_out(process: &Process, node: &Services, line: &Options) -> Result
             "Version:  0.1.0\nRuntimeName:  containerd\nRuntimeVersion:  v{CONTAINERD}\nRuntimeApiVersion:  v1\n"
         )),
         "info" => inspect::info(process, node, line).await,
-        "" if line.has("-v --version") => Ok(format!("crictl version v{CRICTL}\n")),
+        "" if line.has("-v --version") => {
+            Ok(format!("crictl version v{}\n", program::installed::own(process).as_deref().unwrap_or(CRICTL)))
+        }
         "" => Err(
             "crictl: name a command: ps, pods, images, logs, stats, inspect, exec, pull, stop, rm, rmi, config, info\n"
                 .into(),

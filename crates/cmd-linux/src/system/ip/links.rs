@@ -3,6 +3,7 @@
 
 use std::rc::Rc;
 
+use machine_api::by_hand::ADDED_NETWORK;
 use machine_api::node::Sandbox;
 use shell::Process;
 
@@ -10,8 +11,6 @@ use super::super::hosts::{address_of, listed};
 use super::super::text;
 use program::{Environment, Services};
 
-/// Interfaces, addresses and routes added by the user, one per line.
-const ADDED: &str = "/run/network/added";
 /// The folder with a file for each network namespace.
 pub const SPACES: &str = "/run/netns";
 /// The default gateway of the machines' network.
@@ -129,7 +128,7 @@ impl Network {
             let gateway = format!("{network}.1");
             let machines = vec![(mac(&gateway), gateway)];
             let mut network = Self { own, links, given: routes.len(), routes, machines };
-            network.add(&text(process, ADDED));
+            network.add(&text(process, ADDED_NETWORK));
             return network;
         }
         let mut routes = vec![format!("default via {GATEWAY} dev eth0")];
@@ -139,21 +138,22 @@ impl Network {
         others.dedup();
         // The bridge exists once a pod with its own address has run on the node.
         let pods = Services::of(found).sandboxes().await.unwrap_or_default();
-        let is_plugin_there = process.fs().list("/etc/cni/net.d").is_ok_and(|files| !files.is_empty());
+        let is_plain = Services::of(found).is_plain();
+        let is_plugin_there = !is_plain && process.fs().list("/etc/cni/net.d").is_ok_and(|files| !files.is_empty());
         let address = pods.iter().map(|sandbox| &sandbox.ip).find(|address| !address.is_empty());
         let network = address.and_then(|address| address.rsplit_once('.')).map(|(network, _)| network.to_owned());
         if let Some(network) = network.or_else(|| pods_of(&own).filter(|_| is_plugin_there)) {
             let bridge = format!("{network}.1");
             links.push(link(3, "cni0", mac(&bridge), format!("{bridge}/24 brd {network}.255")));
             routes.push(format!("{network}.0/24 dev cni0 proto kernel scope link src {bridge}"));
-            let there = others.iter().filter_map(|address| Some((pods_of(address)?, address)));
+            let there = others.iter().filter(|_| !is_plain).filter_map(|address| Some((pods_of(address)?, address)));
             routes.extend(there.map(|(network, address)| format!("{network}.0/24 via {address} dev eth0")));
         }
         routes.push(format!("172.18.0.0/16 dev eth0 proto kernel scope link src {own}"));
         let routes: Vec<(String, String)> = routes.into_iter().map(|route| (String::new(), route)).collect();
         let machines = std::iter::once(GATEWAY.to_owned()).chain(others).map(|one| (mac(&one), one)).collect();
         let mut network = Self { own, links, given: routes.len(), routes, machines };
-        network.add(&text(process, ADDED));
+        network.add(&text(process, ADDED_NETWORK));
         for sandbox in pods.iter().filter(|sandbox| sandbox.is_ready && !sandbox.ip.is_empty()) {
             network.add_pod(sandbox);
         }
@@ -235,7 +235,7 @@ impl Network {
             lines.push_str(&format!("route {space} {route}\n"));
         }
         // The kernel stores the configuration, so file permissions do not apply.
-        process.fs().as_root().with(|files| files.refresh(ADDED, lines)).is_ok()
+        process.fs().as_root().with(|files| files.refresh(ADDED_NETWORK, lines)).is_ok()
     }
 
     /// The interfaces in a namespace.

@@ -1,0 +1,175 @@
+//! The layout of plain machines, which only has the components that you have started. Empty machines are at the top,
+//! followed by those with parts of a control plane, and by the workers.
+
+use super::{
+    kubernetes::{ASKS, CONTROLS, FOLD, GAP, OWN, SCHEDULES, STORES, STRIP, put_process},
+    layout::{EDGE, Look, Picture, Point, Rect, Room, TITLE},
+    services::ABOVE,
+    workers,
+};
+use protocol::{Nodes, Part, Program};
+
+/// The left edge of the upper machines. The learner's arrow runs beside them.
+const LEFT: f32 = 16.0;
+/// The height of a component, and the length of an arrow with a label.
+const HIGH: f32 = 34.0;
+const REACH: f32 = 28.0;
+
+/// What a machine has become. The highest role of its components counts.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Role {
+    Empty,
+    Worker,
+    /// It has etcd, the scheduler or the controller manager.
+    Backing,
+    Serving,
+}
+
+fn role(part: &Part) -> Role {
+    match part.program() {
+        Some(Program::ApiServer) => Role::Serving,
+        Some(program) if Program::ON_EVERY_NODE.contains(&program) => Role::Worker,
+        _ => Role::Backing,
+    }
+}
+
+/// Lays out the machines. `started` has each component that has run, with the index of its machine.
+pub fn picture(nodes: Nodes, started: &[(u32, Part)], size: Point) -> Picture {
+    let mut picture = Picture::for_room(size);
+    let parts = |machine: u32| started.iter().filter(move |(of, _)| *of == machine).map(|(_, part)| part);
+    let with = |wanted: Role| -> Vec<u32> {
+        (0..nodes.count()).filter(|machine| parts(*machine).map(role).max().unwrap_or(Role::Empty) == wanted).collect()
+    };
+    let (you, width) = (Rect::new(EDGE, EDGE, 104.0, 24.0), picture.width - EDGE - LEFT);
+    picture.put(&Part::Learner, "You", "", Look::Chip, you);
+    let pods = Rect { x: you.right() + LEFT, w: width - you.right(), ..you };
+    picture.rooms.push(Room { node: String::new(), pods, fold: None, trunk: None });
+    let mut y = you.bottom();
+    for (role, least) in [(Role::Empty, 140.0), (Role::Backing, 230.0), (Role::Serving, 230.0)] {
+        for row in with(role).chunks(((width / least) as usize).max(1)) {
+            // At most eight.
+            let (step, top) = ((width + GAP) / row.len() as f32, y + GAP);
+            for (column, index) in (0_u8..).zip(row) {
+                let frame = Rect::new(LEFT + step * f32::from(column), top, step - GAP, 0.0);
+                y = y.max(machine(&mut picture, &nodes.name(*index), &parts(*index).collect::<Vec<_>>(), frame));
+            }
+        }
+    }
+    // With several API servers, only a kubeconfig says which one a client uses, so clients get no arrows.
+    let server = if let [only] = with(Role::Serving)[..] {
+        Program::ApiServer.on(&nodes.name(only))
+    } else {
+        Program::ApiServer.all()
+    };
+    let hub = picture.find(&server).map_or(Rect::new(LEFT, y, width, 0.0), |placed| placed.rect);
+    let lane = LEFT / 2.0;
+    picture.arrow(
+        &Part::Learner,
+        &server,
+        ASKS,
+        vec![(lane, you.bottom()), (lane, hub.center().1), (hub.x, hub.center().1)],
+    );
+    let within =
+        Rect::new(EDGE, y + REACH, picture.width - 2.0 * EDGE, picture.height - EDGE - ABOVE - STRIP - y - REACH);
+    if let Ok(all) =
+        Nodes::plain(&with(Role::Worker).iter().map(|index| nodes.name(*index)).collect::<Vec<_>>().join(","))
+    {
+        y = workers::place(&mut picture, all, within, (&server, hub));
+    }
+    let exists = |part: &Part| match part {
+        Part::Process(Program::ApiServer, None) => false,
+        Part::Process(..) => started.iter().any(|(_, known)| crate::base::component::is_meant(part, known)),
+        _ => true,
+    };
+    picture.placed.retain(|placed| exists(&placed.part));
+    picture.edges.retain(|edge| exists(&edge.a) && exists(&edge.b));
+    picture.strip = Some(Rect { y: y + ABOVE, h: STRIP, ..within });
+    picture.finish(y + ABOVE + STRIP + EDGE)
+}
+
+/// Places a machine that is not only a worker. Returns where it ends.
+fn machine(picture: &mut Picture, name: &str, parts: &[&Part], frame: Rect) -> f32 {
+    let has = |wanted: Role| parts.iter().any(|part| role(part) == wanted);
+    let (own, inner) = (picture.placed.len(), frame.inset(GAP));
+    let fold = Rect::new(inner.right() - 40.0, frame.y + 2.0, 40.0, FOLD);
+    let title = Rect { x: frame.x + 3.0, w: frame.w - if has(Role::Worker) { 52.0 } else { 6.0 }, ..fold };
+    picture.put(
+        &Part::Node(name.into()),
+        name,
+        if parts.is_empty() { "nothing started" } else { "" },
+        Look::Node(title),
+        frame,
+    );
+    let mut y = frame.y + TITLE + 2.0;
+    if has(Role::Worker) {
+        let pods = Rect { y: workers::own(picture, name, Rect { y, h: OWN, ..inner }) + 4.0, h: 48.0, ..inner };
+        picture.rooms.push(Room { node: name.into(), pods, fold: Some(fold), trunk: None });
+        y = pods.bottom() + GAP;
+    }
+    let (api, backing): (_, Vec<_>) =
+        (Program::ApiServer.on(name), parts.iter().filter(|part| role(part) == Role::Backing).collect());
+    let rows = backing.len().div_ceil(3);
+    for (number, row) in (1..).zip(backing.chunks(3)) {
+        let step = ((inner.w + GAP) / row.len() as f32).min(240.0);
+        for (column, part) in (0_u8..).zip(row) {
+            let rect = Rect::new(inner.x + step * f32::from(column), y, step - GAP, HIGH);
+            let [top, bottom] = [0.0, REACH].map(|down| (rect.center().0, rect.bottom() + down));
+            match part.member() {
+                Some(member) => picture.put(
+                    part,
+                    if parts.iter().filter_map(|part| part.member()).count() > 1 { member } else { "etcd" },
+                    "holds the state",
+                    Look::Store,
+                    rect,
+                ),
+                None => put_process(picture, part, rect),
+            }
+            match part.program() {
+                _ if number < rows => {}
+                None => picture.arrow(&api, part, STORES, vec![bottom, top]),
+                Some(program) => picture.arrow(
+                    part,
+                    &api,
+                    if program == Program::Scheduler { SCHEDULES } else { CONTROLS },
+                    vec![top, bottom],
+                ),
+            }
+        }
+        y += HIGH + if number == rows && has(Role::Serving) { REACH } else { GAP };
+    }
+    if has(Role::Serving) {
+        put_process(picture, &api, Rect { y, h: HIGH, ..inner });
+        y += HIGH + GAP;
+    }
+    picture.placed[own].rect.h = y - frame.y;
+    y
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{
+        super::layout::tests::{ROOMS, check},
+        *,
+    };
+
+    #[test]
+    fn each_started_component_appears_inside_its_machine() {
+        let nodes = Nodes::plain("jumpbox,server,node-0,node-1").expect("the names are valid");
+        let on = |index: u32, programs: [Program; 3]| programs.map(|program| (index, program.on(&nodes.name(index))));
+        let (plane, agents) = (Program::CONTROL_PLANE, Program::ON_EVERY_NODE);
+        let mut all = vec![(1, Part::Member("store".into()))];
+        all.extend([on(1, plane), on(2, agents), on(3, agents), on(1, agents), on(0, plane), on(2, plane)].concat());
+        for (count, size) in (0..=all.len()).flat_map(|count| ROOMS.map(|size| (count, size))) {
+            let (picture, about) = (picture(nodes, &all[..count], size), format!("{count} in {size:?}"));
+            check(&picture, &about);
+            for (at, (index, part)) in all.iter().enumerate() {
+                let home = picture.find(&Part::Node(nodes.name(*index))).expect("every machine is drawn").rect;
+                assert_eq!(
+                    picture.find(part).map(|placed| home.contains(placed.rect)),
+                    (at < count).then_some(true),
+                    "{part}: {about}"
+                );
+            }
+        }
+    }
+}
