@@ -84,9 +84,9 @@ fn releases(minor: u32) -> Vec<String> {
     patches.map(|patch| format!("1.{minor}.{patch}-1.1")).collect()
 }
 
-/// Whether this is a plain machine, the only kind of node on which kubeadm does not run.
+/// Whether this is a plain machine: only nodes have `ssh`, and all other nodes can run kubeadm.
 fn is_plain(process: &Process) -> bool {
-    process.knows("containerd") && !process.knows("kubeadm")
+    process.knows("ssh") && !process.knows("kubeadm")
 }
 
 pub fn packages(process: &Process) -> Vec<Package> {
