@@ -127,8 +127,9 @@ const allLoaded = async () => {
 
 /** @param {Cluster} cluster */
 const run = (cluster) => {
-  /** @type {Promise<void> | undefined} While a checkpoint is being restored, the world and later messages wait. */
+  /** @type {Promise<void> | undefined} While a checkpoint or the code for a replay loads, the world and later messages wait. */
   let restoring;
+  let hasBegun = false;
   /** @type {Promise<unknown> | undefined} */
   let preparing;
   /** @type {typeof import('./checkpoints.js') | undefined} Set once a checkpoint can be stored. */
@@ -183,6 +184,9 @@ const run = (cluster) => {
       timer = setTimeout(pump);
     }
     heardAt = performance.now();
+    // The page has asked for the rest before the first world, which would otherwise stop the worker to fetch it.
+    if (!hasBegun) restoring = comingRest?.then(() => (restoring = undefined));
+    hasBegun = true;
     handle(data);
   });
   pump();
