@@ -2,6 +2,7 @@
 
 #![forbid(unsafe_code)]
 
+mod issuer;
 pub mod primes;
 pub mod tls;
 mod validity;
@@ -9,6 +10,7 @@ mod x509;
 
 use serde::{Deserialize, Serialize};
 
+pub use issuer::{Extensions, Usage};
 pub use validity::Validity;
 pub use x509::{key_of, public_keys, short_key};
 
@@ -32,6 +34,8 @@ pub struct Certificate {
     /// `None` for the initial certificates of a world, which have no dates: see [`Certificate::dated`].
     #[serde(default)]
     pub validity: Option<Validity>,
+    #[serde(default)]
+    pub extensions: Extensions,
 }
 
 impl Certificate {
@@ -71,7 +75,7 @@ pub struct ServerTls {
     /// The certificate that the server presents.
     pub certificate: Certificate,
     /// The authorities of which one must have signed the certificates of clients (`--trusted-ca-file`).
-    pub client_authority: Option<Vec<String>>,
+    pub client_authority: Option<Vec<Certificate>>,
 }
 
 /// A certificate as issued by kubeadm's authority for etcd, for the control plane node with this name and address.

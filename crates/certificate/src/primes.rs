@@ -40,3 +40,24 @@ pub fn fingerprint(key: &str) -> String {
     let modulus = p.wrapping_mul(q);
     format!("rsa-{:08x}{:016x}", (modulus >> 64) as u32, modulus as u64)
 }
+
+/// The public key for a key in the short form, in DER (RFC 8017, A.1.1).
+pub(crate) fn public_key(name: &str) -> Vec<u8> {
+    // The digits are bytes, the lowest first, and can be larger until the end.
+    let [p, q] = of_key(2_048, seed(name)).map(|(first, more)| {
+        let mut digits: Vec<u64> = first.iter().rev().map(|byte| u64::from(*byte)).collect();
+        digits[0] += more;
+        digits
+    });
+    let mut product = [0; 2 * SMALL.0];
+    for (at, one) in p.iter().enumerate() {
+        product[at..].iter_mut().zip(&q).for_each(|(digit, other)| *digit += one * other);
+    }
+    let mut carry = 0;
+    let mut modulus = product.map(|digit| {
+        carry = (carry >> 8) + digit;
+        carry as u8
+    });
+    modulus.reverse();
+    [&[0x30, 0x82, 1, 10, 2, 0x82, 1, 1, 0][..], &modulus, &[2, 3, 1, 0, 1]].concat()
+}

@@ -1,10 +1,15 @@
 //! What the two ends of a TLS connection check, with the errors of Go's library. Tools and components use the same rules.
 
 use crate::primes::fingerprint;
-use crate::{Certificate, ServerTls, key_of};
+use crate::{Certificate, ServerTls, Usage, key_of};
 
 /// The error for a certificate whose issuer is not trusted.
 pub const UNKNOWN_AUTHORITY: &str = "x509: certificate signed by unknown authority";
+/// The error for the certificate of a client that a server shows, or the reverse.
+pub const WRONG_USAGE: &str = "x509: certificate specifies an incompatible key usage";
+/// The errors of a client whose certificate a server refuses because of its dates, and because of its usage.
+pub const EXPIRED: &str = "remote error: tls: expired certificate";
+pub const BAD_CERTIFICATE: &str = "remote error: tls: bad certificate";
 
 /// The TLS settings of a client.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -46,11 +51,6 @@ pub fn key_pair(certificate: &[u8], key: &[u8]) -> Result<Certificate, String> {
     }
 }
 
-/// The names of the CAs in a file.
-pub fn authorities(pem: &[u8]) -> Vec<String> {
-    Certificate::read_all(pem).into_iter().map(|one| one.subject).collect()
-}
-
 /// Checks whether client and server can establish a connection. `None` is an end without TLS.
 ///
 /// # Errors
@@ -63,14 +63,41 @@ pub fn handshake(client: Option<&ClientTls>, server: Option<&ServerTls>, host: &
         (Some(client), Some(server)) => (client, server),
     };
     if !client.skip_verify {
-        verify(client, &server.certificate, host).map_err(|why| format!("tls: failed to verify certificate: {why}"))?;
+        verify(client, &server.certificate, host).map_err(unverified)?;
     }
     let Some(authorities) = &server.client_authority else { return Ok(()) };
     match &client.identity {
         None => Err("remote error: tls: certificate required".into()),
         Some(Err(why)) => Err(why.clone()),
-        Some(Ok(certificate)) if authorities.contains(&certificate.issuer) => Ok(()),
+        Some(Ok(own)) if authorities.iter().any(|root| root.vouches_for(own)) => {
+            own.check_usage(Usage::Client).map_err(|_| BAD_CERTIFICATE.into())
+        }
         Some(Ok(_)) => Err("remote error: tls: unknown certificate authority".into()),
+    }
+}
+
+fn unverified(why: String) -> String {
+    format!("tls: failed to verify certificate: {why}")
+}
+
+/// The handshake between two components, in which a certificate can only be too old: see [`Certificate::check_expiry`].
+///
+/// # Errors
+/// What the client reports.
+pub fn handshake_at(
+    now: i64,
+    client: Option<&ClientTls>,
+    server: Option<&ServerTls>,
+    host: &str,
+) -> Result<(), String> {
+    handshake(client, server, host)?;
+    let Some((client, server)) = client.zip(server) else { return Ok(()) };
+    if !client.skip_verify {
+        server.certificate.check_expiry(&client.roots, now).map_err(unverified)?;
+    }
+    match (&client.identity, &server.client_authority) {
+        (Some(Ok(own)), Some(roots)) => own.check_expiry(roots, now).map_err(|_| EXPIRED.into()),
+        _ => Ok(()),
     }
 }
 
@@ -78,14 +105,8 @@ pub fn handshake(client: Option<&ClientTls>, server: Option<&ServerTls>, host: &
 fn verify(client: &ClientTls, shown: &Certificate, host: &str) -> Result<(), String> {
     let check_time = |certificate: &Certificate| client.now.map_or(Ok(()), |now| certificate.check_time(now));
     check_time(shown)?;
-    // A trusted certificate requires no authority.
-    let vouches =
-        |one: &&Certificate| one.subject == shown.issuer || (&one.subject, &one.key) == (&shown.subject, &shown.key);
-    let mut trusted = client.roots.iter().filter(vouches);
-    let first = trusted.next().ok_or(UNKNOWN_AUTHORITY)?;
-    if trusted.all(|one| check_time(one).is_err()) {
-        check_time(first)?;
-    }
+    shown.check_issuer(&client.roots, Usage::Server)?;
+    client.roots.iter().filter(|root| root.vouches_for(shown)).map(check_time).reduce(Result::or).transpose()?;
     let name = client.server_name.as_deref().unwrap_or(host);
     if client.trusts_common_name && shown.hosts.is_empty() {
         return Certificate { hosts: vec![shown.subject.clone()], ..Certificate::default() }.check_host(name);

@@ -2,7 +2,8 @@
 //! initial files of a world have a short form, because the code for signing loads later: JSON between the same PEM
 //! markers, which every release has used.
 
-use crate::{Certificate, Validity, validity};
+use crate::issuer::{hex, identifier};
+use crate::{Certificate, Extensions, Usage, Validity, validity};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use serde::{Deserialize, Serialize};
 
@@ -25,6 +26,12 @@ const ADDRESS: u8 = 0x87;
 const COMMON_NAME: &[u8] = &[0x55, 4, 3];
 const ORGANIZATION: &[u8] = &[0x55, 4, 10];
 const ALTERNATIVES: &[u8] = &[0x55, 29, 17];
+/// The extensions with the identifiers of its own key and its CA's, and with its extended key usage.
+const SUBJECT_KEY: &[u8] = &[0x55, 29, 14];
+const AUTHORITY_KEY: &[u8] = &[0x55, 29, 35];
+const USAGES: &[u8] = &[0x55, 29, 37];
+/// The type of the identifier in [`AUTHORITY_KEY`].
+const KEY_ID: u8 = 0x80;
 
 /// Iterates over consecutive DER values, with their type and content.
 struct Values<'a>(&'a [u8]);
@@ -68,7 +75,7 @@ fn attributes(name: &[u8], wanted: &[u8]) -> Vec<String> {
 /// The id of a key pair: the end of its modulus. Only supports RSA keys.
 fn named(modulus: Option<&[u8]>) -> String {
     let end = modulus.map(|modulus| &modulus[modulus.len().saturating_sub(12)..]);
-    end.map_or(String::new(), |end| end.iter().fold("rsa-".to_owned(), |text, byte| text + &format!("{byte:02x}")))
+    end.map_or(String::new(), |end| format!("rsa-{}", hex(end)))
 }
 
 fn certificate(der: &[u8]) -> Option<Certificate> {
@@ -94,13 +101,24 @@ fn request(der: &[u8]) -> Option<Certificate> {
     Some(of_subject(subject, key, extensions))
 }
 
+/// What `serverAuth`, `clientAuth` and `anyExtendedKeyUsage` allow.
+fn usages(id: &[u8]) -> &'static [Usage] {
+    match id {
+        [0x2b, 6, 1, 5, 5, 7, 3, 1] => &[Usage::Server],
+        [0x2b, 6, 1, 5, 5, 7, 3, 2] => &[Usage::Client],
+        [0x55, 29, 37, 0] => &[Usage::Server, Usage::Client],
+        _ => &[],
+    }
+}
+
 fn of_subject(subject: &[u8], key: &[u8], extensions: Option<&[u8]>) -> Certificate {
-    let bits = Values(key).nth(1).and_then(|(_, bits)| inside(bits.get(1..)?, SEQUENCE));
-    let alternatives = Values(extensions.unwrap_or_default()).find_map(|(_, extension)| {
-        let is_it = inside(extension, IDENTIFIER)? == ALTERNATIVES;
-        let (_, content) = Values(extension).find(|(kind, _)| *kind == OCTETS)?;
-        inside(content, SEQUENCE).filter(|_| is_it)
-    });
+    let public = Values(key).nth(1).and_then(|(_, bits)| bits.get(1..));
+    let bits = public.and_then(|public| inside(public, SEQUENCE));
+    let extension = |id: &[u8], kind: u8| {
+        let (_, found) = Values(extensions?).find(|(_, extension)| inside(extension, IDENTIFIER) == Some(id))?;
+        inside(Values(found).find(|(kind, _)| *kind == OCTETS)?.1, kind)
+    };
+    let alternatives = extension(ALTERNATIVES, SEQUENCE);
     let host = |(kind, content): (u8, &[u8])| match (kind, content) {
         (HOST, name) => Some(String::from_utf8_lossy(name).into_owned()),
         (ADDRESS, &[a, b, c, d]) => Some(format!("{a}.{b}.{c}.{d}")),
@@ -113,6 +131,12 @@ fn of_subject(subject: &[u8], key: &[u8], extensions: Option<&[u8]>) -> Certific
         key: named(bits.and_then(|bits| inside(bits, INTEGER))),
         groups: attributes(subject, ORGANIZATION),
         validity: None,
+        extensions: Extensions {
+            signer: extension(AUTHORITY_KEY, SEQUENCE).and_then(|fields| inside(fields, KEY_ID)).map(hex),
+            identifiers: public.map(identifier).into_iter().chain(extension(SUBJECT_KEY, OCTETS).map(hex)).collect(),
+            usages: extension(USAGES, SEQUENCE)
+                .map(|all| Values(all).flat_map(|(_, id)| usages(id)).copied().collect()),
+        },
     }
 }
 
@@ -147,7 +171,7 @@ impl Certificate {
     /// Parses a certificate file; `None` if it is invalid.
     pub fn read(pem: &[u8]) -> Option<Self> {
         let body = body("CERTIFICATE", pem)?;
-        serde_json::from_slice(&body).ok().or_else(|| certificate(&body))
+        serde_json::from_slice(&body).ok().map(Self::with_initial_signer).or_else(|| certificate(&body))
     }
 
     /// Parses all certificates in a file, such as a bundle of CAs.
@@ -164,13 +188,14 @@ impl Certificate {
 
     /// Parses a certificate in the short form.
     pub fn read_short(pem: &[u8]) -> Option<Self> {
-        serde_json::from_slice(&body("CERTIFICATE", pem)?).ok()
+        serde_json::from_slice(&body("CERTIFICATE", pem)?).ok().map(Self::with_initial_signer)
     }
 
     /// Formats the certificate and its key in the short form.
     pub fn short(&self) -> (String, String) {
-        // A certificate without dates has the text that it has in stored sessions.
+        // A certificate without dates and extensions has the text that it has in stored sessions.
         let certificate = serde_json::to_string(self).unwrap_or_default().replace(",\"validity\":null", "");
+        let certificate = certificate.replace(r#","extensions":{"signer":null,"identifiers":[],"usages":null}"#, "");
         let key = serde_json::to_vec(&PrivateKey { of: self.key.clone() }).unwrap_or_default();
         (block("CERTIFICATE", certificate.as_bytes()), block("RSA PRIVATE KEY", &key))
     }
@@ -210,7 +235,7 @@ mod tests {
     fn the_short_form_is_read() {
         let certificate = crate::of_kubeadm("server", "controlplane", "controlplane", "172.18.0.10");
         let (pem, key) = certificate.short();
-        assert_eq!(Certificate::read(pem.as_bytes()), Some(certificate));
+        assert_eq!(Certificate::read(pem.as_bytes()), Some(certificate.with_initial_signer()));
         assert_eq!((key_of(key.as_bytes()).as_deref(), key_of(pem.as_bytes())), (Some("server"), None));
     }
 

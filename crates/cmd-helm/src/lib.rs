@@ -97,6 +97,9 @@ fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static
     })
 }
 
+/// The annotation of an index that lacks most of what the real repository has.
+pub const PARTIAL: &str = "kubarium/partial";
+
 /// The tools of this crate.
 pub static TOOLS: &[Tool] = &[
     Tool::new(&["helm"], run).completing(|words, _| complete(words)).on_nodes(),

@@ -249,6 +249,21 @@ fn versions(index: &Value, name: &str) -> Vec<Value> {
     all
 }
 
+/// Gives a notice if a chart may only be missing because the index is a built-in one.
+fn explain_missing(cli: &Cli, index: &Value) {
+    if index["annotations"].get(crate::PARTIAL).is_none() {
+        return;
+    }
+    let latest = |name: &str| Some(format!("{name} {}", text(versions(index, name).first()?, "version")));
+    let all: Vec<String> =
+        index["entries"].as_object().into_iter().flatten().filter_map(|(name, _)| latest(name)).collect();
+    cli.process.notice(format!(
+        "Kubarium has only a few charts and versions of this repository, such as {}; for another one, copy its folder or \
+         archive to this machine.",
+        all.join(" and ")
+    ));
+}
+
 fn search(cli: &Cli) -> Result<(), Failure> {
     let repositories = known(cli);
     if repositories.is_empty() {
@@ -277,6 +292,8 @@ fn search(cli: &Cli) -> Result<(), Failure> {
         }
     }
     if found.is_empty() && cli.flags.text("output") == "table" {
+        let indexes = repositories.iter().filter_map(|one| read(cli, &index_file(cli, text(one, "name"))));
+        indexes.for_each(|index| explain_missing(cli, &index));
         cli.println("No results found");
         return Ok(());
     }
@@ -343,6 +360,7 @@ pub async fn of(cli: &Cli, given: &str, name: &str, range: &str) -> Result<Vec<u
         range.is_empty() || own == range || version::fits(own, range) == Some(true)
     };
     let Some(found) = versions(&index, &wanted).into_iter().find(fits) else {
+        explain_missing(cli, &index);
         let about = if given.is_empty() {
             format!("chart {}", go_compat::quote(&wanted))
         } else {

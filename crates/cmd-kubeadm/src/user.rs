@@ -58,7 +58,7 @@ async fn user(cli: &Cli) -> Result<(), Failure> {
         hosts: Vec::new(),
         key: format!("{name}-{:x}", cli.process.random()),
         groups: cli.flags.list("org"),
-        validity: None,
+        ..Default::default()
     };
     let seconds = cli.flags.duration("validity-period") / 1_000_000_000;
     let identity = signer::issue_for(&cli.process, &certificate, &|path| path.to_owned(), seconds);

@@ -5,7 +5,7 @@ use kube_api::patch;
 use kube_api::schema::{Place, Rules, merged};
 
 /// The type of an object, which determines how its lists are merged.
-fn place(object: &Value) -> Place {
+fn place(object: &Value) -> Place<'static> {
     Place::of_object(merged(), Rules::Patch, object)
 }
 

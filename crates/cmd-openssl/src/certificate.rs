@@ -267,7 +267,8 @@ pub fn read(pem: &[u8], began: i64) -> Option<Certificate> {
     };
     let key = SubjectPublicKeyInfoOwned::from_key(&keys::of_name(&short.key)?.to_public_key()).ok()?;
     let issuer = machine_api::Certificate { subject: short.issuer.clone(), groups: Vec::new(), ..short.clone() };
-    let signer = Signer { name: named(&issuer)?, key: keys::of_name(&format!("authority {}", short.issuer))? };
+    let signing = short.extensions.signer.clone().unwrap_or_else(|| format!("authority {}", short.issuer));
+    let signer = Signer { name: named(&issuer)?, key: keys::of_name(&signing)? };
     let serial = pem.iter().fold(7, |hash: u64, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3));
     let machine_api::Validity { from, until } = short.clone().dated(began).validity?;
     issue(wanted(&short, key)?, &signer, serial, (from, until))

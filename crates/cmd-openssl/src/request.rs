@@ -238,10 +238,9 @@ fn sign(tool: &Tool, options: &Options, pem: &[u8]) -> Result<certificate::Certi
 
 /// `openssl verify`
 pub(super) fn verify(tool: &Tool, options: &Options) -> Result<(), String> {
-    let authority = match options.value("--CAfile") {
-        Some(name) => Some(tool.file(name)?),
-        None => None,
-    };
+    // The machine's own CAs count even with `-CAfile`, because `-CApath` keeps its default.
+    let given = options.value("--CAfile").map(|name| tool.file(name)).transpose()?;
+    let authorities: Vec<u8> = given.into_iter().chain(tool.file(program::tls::BUNDLE).ok()).flatten().collect();
     let mut is_good = true;
     for name in &options.operands {
         let pem = tool.file(name)?;
@@ -249,13 +248,15 @@ pub(super) fn verify(tool: &Tool, options: &Options) -> Result<(), String> {
             certificate::read(&pem, tool.began()).ok_or_else(|| format!("Could not find certificate from {name}"))?;
         let tbs = found.tbs_certificate();
         // The file can contain several CAs.
-        let bundle = String::from_utf8_lossy(authority.as_deref().unwrap_or_default());
+        let bundle = String::from_utf8_lossy(&authorities);
         let is_trusted = bundle.split_inclusive("-----END CERTIFICATE-----").any(|authority| {
             let Some(signer) = certificate::read(authority.as_bytes(), tool.began()) else { return false };
             // The initial certificates of a machine are in the short form without signatures.
-            let is_short = |pem: &[u8]| machine_api::Certificate::read_short(pem).is_some();
+            let short =
+                machine_api::Certificate::read_short(&pem).zip(machine_api::Certificate::read(authority.as_bytes()));
             let key = certificate::key_of(signer.tbs_certificate().subject_public_key_info());
-            let signed = is_short(&pem) || key.is_some_and(|key| certificate::is_signed_by(&found, &key));
+            let signed = short.is_some_and(|(short, authority)| authority.vouches_for(&short))
+                || key.is_some_and(|key| certificate::is_signed_by(&found, &key));
             signer.tbs_certificate().subject() == tbs.issuer() && signed
         });
         let end = i64::try_from(tbs.validity().not_after.to_unix_duration().as_secs()).unwrap_or(i64::MAX);

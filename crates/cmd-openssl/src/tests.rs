@@ -15,7 +15,7 @@ fn check(script: &str, expected: &str) {
         hosts: Vec::new(),
         key: "kubernetes-ca".into(),
         groups: Vec::new(),
-        validity: None,
+        ..Default::default()
     };
     let server = machine_api::of_kubeadm("server", "controlplane", "controlplane", "172.18.0.10");
     for (name, certificate) in [("old-ca", authority), ("old-server", server)] {

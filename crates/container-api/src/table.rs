@@ -29,7 +29,7 @@ table! {
         .built_in(Health),
     gateway_proxy: image("envoyproxy/envoy", Bare).entry("envoy").rests(&[8443]),
     ingress_nginx: image("ingress-nginx/controller", Debian).args(&["nginx-ingress-controller"])
-        .serves(&[80, 443, 10246, 10254]).tools("curl"),
+        .serves(&[80, 443, 8443, 10246, 10254]).tools("curl"),
     certgen: image("kube-webhook-certgen", Bare).entry("kube-webhook-certgen").user(65_532, 65_532),
     metallb: image("metallb/controller", Bare).entry("/controller").ports(&[7472]),
     local_path: image("local-path-provisioner", Busybox).args(&["local-path-provisioner"]),
@@ -116,7 +116,7 @@ table! {
     plain: image("rabbitmq", Debian).args(&["rabbitmq-server"]).rests(&[5672]).script(BeforeFlags).idle(4, 110_000),
 
     // Systems, languages and tools.
-    plain: image("busybox", Busybox).args(&["sh"]),
+    busybox: image("busybox", Busybox).args(&["sh"]).tools("httpd"),
     plain: image("busyboxplus", Busybox).args(&["/bin/sh"]).tools("curl"),
     plain: image("alpine", Busybox).args(&["/bin/sh"]),
     plain: image("bash", Busybox).args(&["bash"]),

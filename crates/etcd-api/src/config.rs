@@ -90,6 +90,8 @@ pub struct Config {
     pub data_dir: String,
     /// The machine that answers at each peer URL.
     pub addresses: SortedMap<String, NodeId>,
+    /// The machines with which the TLS handshake fails, each with the error.
+    pub refused_peers: Vec<(NodeId, String)>,
     /// The addresses of host names on this member's machine.
     pub hosts: Vec<(String, String)>,
     /// The bug planted in this member.
@@ -129,6 +131,7 @@ impl Default for Config {
             force_new_cluster: false,
             data_dir: "default.etcd".into(),
             addresses: SortedMap::new(),
+            refused_peers: Vec::new(),
             hosts: Vec::new(),
             #[cfg(feature = "planted-bugs")]
             planted: None,
@@ -169,6 +172,11 @@ impl Config {
         let (host, port) = place.rsplit_once(':')?;
         let address = self.hosts.iter().find(|(name, _)| name == host).map_or(host, |(_, address)| address);
         self.addresses.get(&format!("{scheme}://{address}:{port}")).copied()
+    }
+
+    /// Why there can be no new connection with a peer.
+    pub fn refusal(&self, peer: NodeId) -> Option<&str> {
+        self.refused_peers.iter().find(|(node, _)| *node == peer).map(|(_, why)| why.as_str())
     }
 
     /// Changes the intervals, in milliseconds.

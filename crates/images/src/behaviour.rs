@@ -30,7 +30,7 @@ pub struct Behaviour {
     pub login: Option<Login>,
     /// The default working directory.
     pub directory: &'static str,
-    /// The command lines that other containers see for a first process with this one.
+    /// The command lines that `ps` shows for a first process with this one, and for its workers.
     pub titles: fn(&[String]) -> Vec<Vec<String>>,
     /// Creates the server of a new container, which answers the requests that no program takes.
     pub server: fn() -> Box<dyn Server>,
@@ -135,6 +135,11 @@ pub(crate) struct Running {
 impl Running {
     pub(crate) fn new(net: &PodNet) -> Self {
         Self { net: net.clone(), ports: None }
+    }
+
+    /// One of several servers in a container.
+    pub(crate) fn on(net: &PodNet, port: u16) -> Self {
+        Self { net: net.clone(), ports: Some(vec![port]) }
     }
 }
 

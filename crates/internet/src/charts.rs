@@ -217,7 +217,12 @@ static CHARTS: [Published; 12] = [
         description: "Ingress controller for Kubernetes using NGINX as a reverse proxy and load balancer",
         versions: &[("4.14.0", "1.14.0"), ("4.13.0", "1.13.0"), ("4.12.1", "1.12.1")],
         made: Made::Manifest(
-            &[manifests::INGRESS_NGINX],
+            &[
+                manifests::INGRESS_NGINX,
+                "{{- if .Values.controller.admissionWebhooks.enabled }}\n",
+                manifests::INGRESS_ADMISSION,
+                KINDS_END,
+            ],
             &[
                 (
                     "apiVersion: v1\nkind: Namespace\nmetadata:\n  name: ingress-nginx\n  labels: {app.kubernetes.io/name: ingress-nginx, app.kubernetes.io/instance: ingress-nginx}\n---\n",
@@ -225,6 +230,9 @@ static CHARTS: [Published; 12] = [
                 ),
                 ("app.kubernetes.io/instance: ingress-nginx", "app.kubernetes.io/instance: {{ .Release.Name }}"),
                 ("namespace: ingress-nginx", NAMESPACE),
+                ("ingress-nginx-controller-admission", "FULLNAME-controller-admission"),
+                ("ingress-nginx-admission", "FULLNAME-admission"),
+                ("optional: false", "optional: {{ not .Values.controller.admissionWebhooks.enabled }}"),
                 ("name: ingress-nginx-controller", "name: {{ include \"CHART.fullname\" . }}-controller"),
                 ("name: ingress-nginx\n", "name: {{ include \"CHART.fullname\" . }}\n"),
                 ("name: ingress-nginx}", "name: {{ include \"CHART.fullname\" . }}}"),
@@ -237,7 +245,7 @@ static CHARTS: [Published; 12] = [
                 ("  minReadySeconds: 0\n", "  replicas: {{ .Values.controller.replicaCount }}\n  minReadySeconds: 0\n"),
                 ("controller:VERSION", "controller:v{{ .Chart.AppVersion }}"),
             ],
-            "controller:\n  config: {}\n  replicaCount: 1\n  service:\n    type: LoadBalancer\n",
+            "controller:\n  admissionWebhooks:\n    enabled: true\n  config: {}\n  replicaCount: 1\n  service:\n    type: LoadBalancer\n",
         ),
     },
     Published {
@@ -263,6 +271,20 @@ static CHARTS: [Published; 12] = [
 ];
 
 impl Published {
+    /// The versions in a repository or a registry. You cannot search a registry, so tutorials name any patch release.
+    fn versions_in(&self, folder: &str) -> Vec<(String, String)> {
+        let mut all: Vec<_> =
+            self.versions.iter().map(|(chart, app)| ((*chart).to_owned(), (*app).to_owned())).collect();
+        for (version, _) in self.versions.iter().filter(|(chart, app)| folder == self.registry && chart == app) {
+            let Some((minor, Ok(patch))) = version.rsplit_once('.').map(|(minor, patch)| (minor, patch.parse::<u8>()))
+            else {
+                continue;
+            };
+            all.extend((0..patch).map(|patch| format!("{minor}.{patch}")).map(|version| (version.clone(), version)));
+        }
+        all
+    }
+
     fn about(&self, (version, app): (&str, &str)) -> Value {
         json!({
             "apiVersion": "v2", "name": self.name, "version": version, "appVersion": app,
@@ -314,20 +336,24 @@ pub(super) fn answer(host: &str, path: &str) -> Option<(&'static str, Vec<u8>)> 
     if file == "index.yaml" {
         let mut entries = json!({});
         for chart in here {
-            let all = chart.versions.iter().map(|version| {
-                let mut about = chart.about(*version);
+            let all = chart.versions_in(folder).into_iter().map(|version| {
+                let mut about = chart.about((&version.0, &version.1));
                 about["urls"] = json!([format!("{}-{}.tgz", chart.name, version.0)]);
                 about["created"] = "2026-01-01T00:00:00Z".into();
                 about
             });
             entries[chart.name] = all.collect();
         }
-        let index = json!({ "apiVersion": "v1", "entries": entries, "generated": "2026-01-01T00:00:00Z" });
+        let mut index = json!({ "apiVersion": "v1", "entries": entries, "generated": "2026-01-01T00:00:00Z" });
+        index["annotations"][cmd_helm::PARTIAL] = "true".into();
         return (index["entries"] != json!({})).then(|| ("text/yaml", yaml::write(&index).into_bytes()));
     }
     here.find_map(|chart| {
-        let version = chart.versions.iter().find(|(version, _)| file == format!("{}-{version}.tgz", chart.name))?;
-        Some(("application/gzip", packed(chart.name, &chart.files(*version))))
+        let version = chart
+            .versions_in(folder)
+            .into_iter()
+            .find(|(version, _)| file == format!("{}-{version}.tgz", chart.name))?;
+        Some(("application/gzip", packed(chart.name, &chart.files((&version.0, &version.1)))))
     })
 }
 

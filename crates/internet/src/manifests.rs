@@ -35,8 +35,8 @@ static MANIFESTS: [Manifest; 21] = [
     manifest("", "components.yaml", &[METRICS_SERVER], "v0.8.0"),
     manifest("", "high-availability.yaml", &[METRICS_SERVER], "v0.8.0"),
     manifest("nginx-gateway-fabric", "deploy.yaml", &[NGINX_GATEWAY], GATEWAY_RELEASE),
-    manifest("", "deploy.yaml", &[INGRESS_NGINX], "v1.14.0"),
-    manifest("", "deploy-ingress-nginx.yaml", &[INGRESS_NGINX], "v1.14.0"),
+    manifest("", "deploy.yaml", &[INGRESS_NGINX, INGRESS_ADMISSION], "v1.14.0"),
+    manifest("", "deploy-ingress-nginx.yaml", &[INGRESS_NGINX, INGRESS_ADMISSION], "v1.14.0"),
     manifest("", "crds.yaml", &[NGINX_GATEWAY_KINDS], GATEWAY_RELEASE),
     manifest("envoyproxy", "install.yaml", &[GATEWAY_API, "---\n", ENVOY_GATEWAY], "v1.6.0"),
     manifest("", "kube-flannel.yml", &[FLANNEL], "v0.28.1"),
@@ -68,6 +68,7 @@ pub(super) const NGINX_GATEWAY: &str = include_str!("manifests/nginx-gateway.yam
 pub(super) const NGINX_GATEWAY_KINDS: &str = include_str!("manifests/nginx-gateway-kinds.yaml");
 pub(super) const METALLB: &str = include_str!("manifests/metallb.yaml");
 pub(super) const METRICS_SERVER: &str = include_str!("manifests/metrics-server.yaml");
+pub(super) const INGRESS_ADMISSION: &str = include_str!("manifests/ingress-nginx-admission.yaml");
 pub(super) const INGRESS_NGINX: &str = include_str!("manifests/ingress-nginx.yaml");
 
 /// The manifest for a path, with the release from the path.

@@ -31,6 +31,6 @@ pub mod validate;
 pub use build::Build;
 pub use facts::{BUILD, RELEASE, minor_release};
 pub use object::{EventKind, Object};
-pub use request::{Credentials, Deletion, Dry, Options, Patch, Request, User, Verb, Words};
+pub use request::{Credentials, Deletion, Dry, Options, Patch, Request, User, Verb, Words, discovery_failure};
 pub use resource::{Resource, Scope, built_in, find, served};
 pub use status::{Reason, Status};

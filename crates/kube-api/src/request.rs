@@ -45,10 +45,8 @@ impl User {
 /// What a component shows to the API server, according to its kubeconfig.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Credentials {
-    /// A client certificate for the request's user, from the CA with this name.
-    Certificate {
-        issuer: String,
-    },
+    /// A client certificate for the request's user.
+    Certificate(Box<certificate::Certificate>),
     Token(String),
     Anonymous,
 }
@@ -231,4 +229,10 @@ impl fmt::Display for Request {
     fn fmt(&self, f: &mut fmt::Formatter) -> fmt::Result {
         write!(f, "{} {}", self.verb.name(), self.path())
     }
+}
+
+/// The error of a client's discovery if the servers of these API versions are not available.
+pub fn discovery_failure(stale: &[String]) -> Option<String> {
+    let all: Vec<String> = stale.iter().map(|name| format!("{name}: stale GroupVersion discovery: {name}")).collect();
+    (!all.is_empty()).then(|| format!("unable to retrieve the complete list of server APIs: {}", all.join(", ")))
 }

@@ -1,6 +1,5 @@
 //! Authentication (`pkg/kubeapiserver/authenticator`): a client certificate, a bearer token, or an anonymous request.
 
-use certificate::tls::UNKNOWN_AUTHORITY;
 use kube_runtime::connection::{anonymous, certified};
 use std::sync::Arc;
 
@@ -49,13 +48,15 @@ impl Server {
     pub(super) fn authenticate_component(&mut self, request: Arc<Request>) -> Result<Arc<Request>, Status> {
         let config = &self.config;
         let why = match request.options.credentials.as_deref() {
-            Some(Credentials::Certificate { issuer }) if config.serving.authorities.contains(issuer) => {
-                return Ok(request);
+            Some(Credentials::Certificate(shown)) => {
+                match shown.check_client(&config.serving.authorities, self.clock.seconds(self.now)) {
+                    Ok(()) => return Ok(request),
+                    Err(why) => why,
+                }
             }
-            Some(Credentials::Certificate { .. }) => UNKNOWN_AUTHORITY,
             Some(Credentials::Token(token)) => match self.bearer(token) {
                 Some((user, _)) => return Ok(Arc::new(Request { user: user.into(), ..(*request).clone() })),
-                None => "invalid bearer token",
+                None => "invalid bearer token".into(),
             },
             Some(Credentials::Anonymous) if config.anonymous && config.serving.is_open(&request.path()) => {
                 return Ok(request);
@@ -64,9 +65,9 @@ impl Server {
             None if config.keys.accepts_own() || !request.user.name.starts_with("system:serviceaccount:") => {
                 return Ok(request);
             }
-            None => "invalid bearer token",
+            None => "invalid bearer token".into(),
         };
-        self.log_refusal(why);
+        self.log_refusal(&why);
         Err(unauthorized())
     }
 
@@ -76,7 +77,7 @@ impl Server {
     }
 
     /// Why the client's certificate does not count, if it has one.
-    pub(super) fn certificate_error<'a>(&self, request: &'a HttpRequest) -> Option<&'a str> {
+    pub(super) fn certificate_error(&self, request: &HttpRequest) -> Option<String> {
         let serving = &self.config.serving;
         certified(request, &serving.authorities).or_else(|| certified(request, &serving.proxies))?.err()
     }

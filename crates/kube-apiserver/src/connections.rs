@@ -37,9 +37,11 @@ impl KubeletClient {
     }
 
     /// Who the server is for a kubelet; `None` if the kubelet does not accept it.
-    fn user(&self, access: &Access) -> Option<User> {
+    fn user(&self, access: &Access, now: i64) -> Option<User> {
         match self.tls.identity.iter().flatten().next().filter(|_| !access.authorities.is_empty()) {
-            Some(own) => access.authorities.contains(&own.issuer).then(|| User::new(&own.subject, own.groups.clone())),
+            Some(own) => {
+                own.check_client(&access.authorities, now).ok().map(|()| User::new(&own.subject, own.groups.clone()))
+            }
             None => access.allows_anonymous.then(anonymous),
         }
     }
@@ -81,8 +83,9 @@ impl ApiServer {
 
 impl Server {
     /// Finds the members to which it can connect. Returns the error for the first URL, if there is one.
-    pub(super) fn dial_etcd(&mut self) -> Option<ConnectError> {
-        let connect = |target| match self.network.connect(&self.config.machine, target)? {
+    pub(super) fn dial_etcd(&mut self, now: Time) -> Option<ConnectError> {
+        let now = self.clock.seconds(now);
+        let connect = |target| match self.network.connect(now, &self.config.machine, target)? {
             (member, Service::Etcd) => Ok(member),
             _ => Err(ConnectError::Handshake("EOF".into())),
         };
@@ -122,7 +125,8 @@ impl Server {
         };
         let (is_log, is_exec) = (Self::is_log(request), Self::is_exec(request));
         let target = Target { url: Url::parse(&format!("{host}:10250"), "https")?, tls: client.tls.clone() };
-        let access = match self.network.connect(&self.config.machine, &target) {
+        let now = self.clock.seconds(self.now);
+        let access = match self.network.connect(now, &self.config.machine, &target) {
             Ok((_, Service::Kubelet(access))) => access,
             Ok(_) => return None,
             Err(why) => {
@@ -136,7 +140,7 @@ impl Server {
                 return Some(Status::new(Reason::Unknown, format!("{step}: {why}")));
             }
         };
-        let (reason, why) = match client.user(access) {
+        let (reason, why) = match client.user(access, now) {
             None if is_log => {
                 (Reason::Unauthorized, "the server has asked for the client to provide credentials".into())
             }

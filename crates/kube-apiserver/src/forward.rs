@@ -71,6 +71,13 @@ pub(super) fn resources(cache: &Cache) -> Vec<Resource> {
     vec![resource("nodes", "NodeMetrics", Scope::Cluster), resource("pods", "PodMetrics", Scope::Namespaced)]
 }
 
+/// The groups and versions whose servers are not available.
+pub(super) fn unavailable(cache: &Cache) -> impl Iterator<Item = (&str, &str)> {
+    let is_down = |service: &&Object| condition(cache, service).is_some_and(|(is_available, ..)| !is_available);
+    let down = cache.range(API_SERVICES, "").map(|(_, service)| service).filter(is_down);
+    down.map(|service| (service.text("/spec/group"), service.text("/spec/version")))
+}
+
 /// Whether the server of a group is available, with reason and message (`pkg/controllers/status/remote`); `None` for a
 /// group that is served here.
 fn condition(cache: &Cache, service: &Object) -> Option<(bool, &'static str, String)> {

@@ -96,6 +96,8 @@ pub struct Config {
     pub node_ports: (i64, i64),
     /// `--authorization-mode`
     pub modes: Modes,
+    /// `--allow-privileged`
+    pub allows_privileged: bool,
     /// `--anonymous-auth`
     pub anonymous: bool,
     /// `--token-auth-file`: tokens with their users.
@@ -135,6 +137,7 @@ impl Default for Config {
             version: kube_api::RELEASE.into(),
             node_ports: (30_000, 32_767),
             modes: Modes::default(),
+            allows_privileged: true,
             anonymous: true,
             tokens: Vec::new(),
             extends_tokens: true,
@@ -240,7 +243,7 @@ impl Actor for ApiServer {
                 self.log.info(now, "server.go:150", &text);
                 let mut server = Box::new(Server::new(Arc::clone(&self.config)));
                 server.network = self.network.clone();
-                self.etcd_error = server.dial_etcd();
+                self.etcd_error = server.dial_etcd(now);
                 server.start(now, out);
                 self.server = Some(server);
             }
@@ -250,7 +253,7 @@ impl Actor for ApiServer {
                 let Some(server) = &mut self.server else { return };
                 let (before, lacked_etcd) = ((server.is_ready(), server.has_watch()), server.lacks_etcd);
                 if !server.has_watch() && matches!(input, Input::Wakeup) {
-                    self.etcd_error = server.dial_etcd();
+                    self.etcd_error = server.dial_etcd(now);
                 }
                 server.handle_input(now, input, out);
                 let after = (server.is_ready(), server.has_watch());

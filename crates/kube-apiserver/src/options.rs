@@ -27,6 +27,7 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
         service_cidr: "10.0.0.0/24".into(),
         machine: invocation.machine.clone(),
         node_ports: usual.node_ports,
+        allows_privileged: invocation.switch("allow-privileged") == Some(true),
         anonymous: invocation.switch("anonymous-auth") != Some(false),
         extends_tokens: invocation.switch("service-account-extend-token-expiration") != Some(false),
         ..before.clone()

@@ -1,6 +1,7 @@
 //! Whom the server accepts, before it looks at a token: versions of TLS, the CAs of client certificates, and anonymous
 //! requests (`pkg/kubeapiserver/options/authentication.go`, `staging/src/k8s.io/apiserver/pkg/server/options/serving.go`).
 
+use certificate::Certificate;
 use container_api::TLS_VERSIONS;
 use json::Value;
 use kube_api::User;
@@ -18,10 +19,10 @@ const PROXY_FLAGS: [&str; 4] = ["allowed-names", "username-headers", "group-head
 pub struct Serving {
     /// `--tls-min-version`, where 3 means TLS 1.3.
     oldest_tls: Option<u8>,
-    /// The common names in `--client-ca-file`.
-    pub(super) authorities: Vec<String>,
+    /// The CAs in `--client-ca-file`.
+    pub(super) authorities: Vec<Certificate>,
     /// Those in `--requestheader-client-ca-file`.
-    pub(super) proxies: Vec<String>,
+    pub(super) proxies: Vec<Certificate>,
     /// The values of [`PROXY_FLAGS`].
     proxy: [Vec<String>; 4],
     /// The only paths for anonymous requests; empty for all paths.
@@ -31,7 +32,7 @@ pub struct Serving {
 impl Default for Serving {
     fn default() -> Self {
         let (oldest_tls, proxies, proxy, anonymous_paths) = Default::default();
-        Self { oldest_tls, authorities: vec![AUTHORITY.into()], proxies, proxy, anonymous_paths }
+        Self { oldest_tls, authorities: vec![Certificate::authority(AUTHORITY)], proxies, proxy, anonymous_paths }
     }
 }
 

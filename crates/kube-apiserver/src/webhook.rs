@@ -3,7 +3,7 @@
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use certificate::Certificate;
+use certificate::{Certificate, Usage};
 use container_api::{CERTIFICATE, SECURED};
 use json::Value;
 use machine_api::{LEARNER, Outside};
@@ -51,10 +51,7 @@ impl WebhookClient<'_> {
         let shown = Certificate::read(line.as_bytes()).ok_or("remote error: tls: internal error")?;
         let wrong = |why: String| format!("tls: failed to verify certificate: {why}");
         let bundle = STANDARD.decode(self.config["caBundle"].as_str().unwrap_or_default());
-        let trusted = Certificate::read(&bundle.unwrap_or_default());
-        if trusted.is_none_or(|trusted| trusted.subject != shown.issuer && trusted != shown) {
-            return Err(wrong("x509: certificate signed by unknown authority".into()));
-        }
+        shown.check_issuer(&Certificate::read_all(&bundle.unwrap_or_default()), Usage::Server).map_err(wrong)?;
         let name = self.service().map(|(namespace, name, ..)| format!("{name}.{namespace}.svc")).unwrap_or_default();
         shown.check_host(&name).map_err(wrong)
     }

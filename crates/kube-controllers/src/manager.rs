@@ -140,6 +140,8 @@ pub struct ControllerManager {
     calls: BTreeMap<u64, (usize, Key, Call)>,
     /// The service account of each controller, with its own rate limit.
     accounts: Vec<Arc<User>>,
+    /// Whether the controllers use them instead of the user in the kubeconfig (`--use-service-account-credentials`).
+    uses_accounts: bool,
     trust: options::Trust,
     /// The version of its image.
     version: String,
@@ -171,7 +173,11 @@ impl ControllerManager {
             states: vec![ControllerState::default(); CONTROLLERS.len()],
             calls: BTreeMap::new(),
             accounts,
-            trust: options::Trust { root_ca: config.root_ca, signer: Some(AUTHORITY.into()) },
+            uses_accounts: true,
+            trust: options::Trust {
+                root_ca: config.root_ca,
+                signer: Some(certificate::Certificate::authority(AUTHORITY)),
+            },
             version: RELEASE.into(),
             serving: Invocation::default().serving(PORT),
             is_on: vec![true; CONTROLLERS.len()],
@@ -204,7 +210,7 @@ impl ControllerManager {
 
     fn start_controllers(&mut self, now: Time, out: &mut Out) {
         // Existing accounts do not change, so the results of these requests do not matter.
-        for name in ACCOUNTS.split_whitespace() {
+        for name in ACCOUNTS.split_whitespace().filter(|_| self.uses_accounts) {
             let account = json!({ "kind": "ServiceAccount", "apiVersion": "v1",
                 "metadata": { "name": name, "namespace": "kube-system" } });
             self.client.call(now, kinds::SERVICE_ACCOUNTS.create(account), out);
@@ -237,7 +243,7 @@ impl ControllerManager {
                 if *self.client.kind(change.kind) == kinds::CRDS {
                     self.watch_custom_resource(now, &change, out);
                 }
-                for kind in watches::needed_for(self.client.kind(change.kind), change.new.as_ref()) {
+                for kind in watches::needed_for(&self.client, &change, &self.version) {
                     if !self.client.watches(&kind) {
                         self.client.watch(now, kind, "", out);
                     }
@@ -335,7 +341,8 @@ impl ControllerManager {
             }
             work.open = step.calls.len();
             for call in step.calls {
-                let user = Arc::clone(&self.accounts[index]);
+                let user =
+                    Arc::clone(if self.uses_accounts { &self.accounts[index] } else { &self.client.settings().user });
                 let id = self.client.call_as(now, user, call.request.clone(), out);
                 self.calls.insert(id, (index, key.clone(), call));
             }
@@ -471,6 +478,11 @@ impl Daemon for ControllerManager {
         self.serving = invocation.serving(PORT);
         self.elector.configure(LEASE, invocation.switch("leader-elect") != Some(false));
         self.is_on = options::controllers(invocation)?;
+        self.uses_accounts = invocation.switch("use-service-account-credentials") == Some(true);
+        for (is_on, controller) in self.is_on.iter_mut().zip(CONTROLLERS) {
+            let needs_key = std::ptr::eq(*controller, &tokens::CONTROLLER);
+            *is_on &= !needs_key || invocation.given("service-account-private-key-file").is_some();
+        }
         self.ranges = options::Ranges::new(invocation)?;
         self.monitoring = options::Monitoring::new(invocation);
         self.client.configure(invocation, invocation.flag("kubeconfig"))?;

@@ -75,13 +75,10 @@ fn sync(view: &mut View, name: &str) -> Plan {
 fn discovery_failure(view: &View) -> Option<String> {
     let is_down =
         |service: &&Object| crate::pods::condition(service, "Available").is_some_and(|one| one["status"] == "False");
-    let stale = |service: &Object| {
-        let name = format!("{}/{}", service.text("/spec/group"), service.text("/spec/version"));
-        format!("{name}: stale GroupVersion discovery: {name}")
-    };
+    let stale = |service: &Object| format!("{}/{}", service.text("/spec/group"), service.text("/spec/version"));
     let failing: Vec<String> = view.client.cache(&kinds::API_SERVICES).all().filter(is_down).map(stale).collect();
-    let why = format!("unable to retrieve the complete list of server APIs: {}", failing.join(", "));
-    (!failing.is_empty()).then(|| format!("Discovery failed for some groups, {} failing: {why}", failing.len()))
+    kube_api::discovery_failure(&failing)
+        .map(|why| format!("Discovery failed for some groups, {} failing: {why}", failing.len()))
 }
 
 /// Reports the remaining objects in the namespace's status, as `RESOURCE.GROUP`.

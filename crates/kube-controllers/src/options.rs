@@ -95,8 +95,8 @@ pub(super) fn controllers(invocation: &Invocation) -> Result<Vec<bool>, String> 
 pub(super) struct Trust {
     /// The certificates that every namespace gets (`--root-ca-file`).
     pub(super) root_ca: String,
-    /// The name of the CA that signs approved requests (`--cluster-signing-cert-file`).
-    pub(super) signer: Option<String>,
+    /// The CA that signs approved requests (`--cluster-signing-cert-file`).
+    pub(super) signer: Option<Certificate>,
 }
 
 impl Trust {
@@ -123,7 +123,7 @@ impl Trust {
         };
         let step = "failed to start kubernetes.io/kubelet-serving certificate controller: error reading CA cert file";
         let signer = invocation.key_pair(certificate, key).map_err(|why| format!("{step} {path:?}: {why}"))?;
-        Ok(Self { root_ca, signer: signer.map(|signer| signer.subject) })
+        Ok(Self { root_ca, signer })
     }
 }
 

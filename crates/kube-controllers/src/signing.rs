@@ -72,13 +72,15 @@ fn sync(view: &mut View, name: &str) -> Plan {
         plan.then(kinds::SIGNING_REQUESTS.update_status(request.edit(fail)));
         return plan;
     }
-    if let Some(issuer) = view.trust.signer.as_deref().filter(|_| request.text("/status/certificate").is_empty()) {
+    if let Some(issuer) = view.trust.signer.as_ref().filter(|_| request.text("/status/certificate").is_empty()) {
         let key = wanted["key"].as_str().unwrap_or(request.uid());
         // The signer allows for clocks that are five minutes behind, and signs for at most a year.
         let (now, year) = (view.clock().seconds(view.now), 365 * 86_400);
         let lifetime = request.number("/spec/expirationSeconds").map_or(year, |seconds| seconds.min(year));
         let validity = json!({ "from": now - 300, "until": now + lifetime });
-        let text = json!({ "validity": validity, "subject": wanted["subject"], "issuer": issuer, "hosts": wanted["hosts"].as_array().cloned().unwrap_or_default(), "key": key, "groups": wanted["groups"] });
+        let usage = if signer == SERVERS { "Server" } else { "Client" };
+        let extensions = json!({ "signer": issuer.key, "usages": [usage] });
+        let text = json!({ "validity": validity, "extensions": extensions, "subject": wanted["subject"], "issuer": issuer.subject, "hosts": wanted["hosts"].as_array().cloned().unwrap_or_default(), "key": key, "groups": wanted["groups"] });
         let pem =
             format!("-----BEGIN CERTIFICATE-----\n{}\n-----END CERTIFICATE-----\n", STANDARD.encode(text.to_string()));
         plan.then(

@@ -1,7 +1,8 @@
 //! The kinds that the controller manager watches.
 
-use kube_api::{Object, served};
-use kube_runtime::client::{Kind, kinds};
+use json::Value;
+use kube_api::served;
+use kube_runtime::client::{Change, Client, Kind, kinds};
 
 /// The kinds that the controllers use.
 const WATCHED: &[Kind] = &[
@@ -58,22 +59,24 @@ pub(super) fn watched(release: &str) -> Vec<Kind> {
     kinds
 }
 
-/// The kinds that are only watched once there is such an object, because most clusters never need them.
-pub(super) fn needed_for(kind: &Kind, object: Option<&Object>) -> Vec<Kind> {
-    let Some(object) = object else {
-        // A deleted node leaves its CSINode to the garbage collector.
-        return if *kind == kinds::NODES { vec![kinds::CSI_NODES] } else { Vec::new() };
-    };
-    if *kind == kinds::NAMESPACES && object.is_terminating() {
-        vec![kinds::API_SERVICES]
+/// The kinds that are only watched after such a change, because most clusters never need them.
+pub(super) fn needed_for(client: &Client, change: &Change, release: &str) -> Vec<Kind> {
+    let (kind, Some(object)) = (client.kind(change.kind), change.object()) else { return Vec::new() };
+    // Only a cluster-scoped object can own another one.
+    let leaves = !kind.namespaced && (change.new.is_none() || object.is_terminating());
+    // It may also have been deleted while there was no leader.
+    let is_successor = *kind == kinds::LEASES
+        && object.name() == "kube-controller-manager"
+        && object.number("/spec/leaseTransitions") > Some(0);
+    let is_unwatched = |owner: &Value| client.kinds().all(|(kind, _)| owner["kind"] != kind.kind.as_ref());
+    if leaves || is_successor || object.list("/metadata/ownerReferences").iter().any(is_unwatched) {
+        served(release)
+            .iter()
+            .filter(|resource| !resource.is_namespaced() && resource.can("watch"))
+            .map(Kind::of)
+            .collect()
     } else if *kind == kinds::VOLUMES && object["spec"]["csi"].is_object() {
         vec![kinds::ATTACHMENTS, kinds::CSI_DRIVERS]
-    } else if *kind == kinds::LEASES
-        && object.name() == "kube-controller-manager"
-        && object.number("/spec/leaseTransitions") > Some(0)
-    {
-        // A node may have been deleted while there was no leader.
-        vec![kinds::CSI_NODES]
     } else {
         Vec::new()
     }

@@ -112,7 +112,7 @@ impl Unit {
             (false, Some(_)) => ActiveState::Activating,
             (false, None) => ActiveState::Inactive,
         };
-        Status { state, since: self.since.0, code: self.code.unwrap_or(KILLED) }
+        Status { state, since: self.since.0, code: self.code.unwrap_or(KILLED), last_pid: self.pid }
     }
 
     fn state(&self, now: Time) -> String {

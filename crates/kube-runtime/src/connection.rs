@@ -1,8 +1,8 @@
 //! How one component reaches another. A server opens ports according to its flags, the world passes them on to the
 //! possible clients, and [`Network::connect`] decides whether a client's address, CA, certificate and key fit.
 
-use certificate::ServerTls;
-use certificate::tls::{ClientTls, handshake};
+use certificate::tls::{ClientTls, handshake_at};
+use certificate::{Certificate, Extensions, ServerTls, Usage};
 use kube_api::User;
 use net::{Bytes, HttpRequest, Url};
 use sim::NodeId;
@@ -43,8 +43,8 @@ pub enum Service {
 /// Who may use the secure port of a kubelet.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Access {
-    /// The names of the CAs in `clientCAFile`.
-    pub authorities: Vec<String>,
+    /// The CAs in `clientCAFile`.
+    pub authorities: Vec<Certificate>,
     pub allows_anonymous: bool,
     pub ignores_tokens: bool,
     pub allows_everything: bool,
@@ -138,11 +138,17 @@ impl Network {
         self.0.push((process, Arc::clone(listener)));
     }
 
-    /// Opens a connection: resolves the name, finds the port, and lets both ends check the certificates.
+    /// Opens a connection: resolves the name, finds the port, and lets both ends check the certificates. `now` is in
+    /// seconds since 1970.
     ///
     /// # Errors
     /// The first step that fails.
-    pub fn connect(&self, from: &Machine, Target { url, tls }: &Target) -> Result<(NodeId, &Service), ConnectError> {
+    pub fn connect(
+        &self,
+        now: i64,
+        from: &Machine,
+        Target { url, tls }: &Target,
+    ) -> Result<(NodeId, &Service), ConnectError> {
         let unknown = || ConnectError::Dial(format!("dial tcp: lookup {} on 172.18.0.1:53: no such host", url.host));
         let address = from.resolve(&url.host).ok_or_else(unknown)?;
         let machine = if address.starts_with("127.") { &from.address } else { address };
@@ -150,7 +156,7 @@ impl Network {
         for (process, listener) in there.clone() {
             if let Some(port) = listener.ports.iter().find(|port| port.number == url.port && port.accepts(address)) {
                 let tls = Some(tls).filter(|_| url.scheme == "https");
-                handshake(tls, port.tls.as_ref(), &url.host).map_err(ConnectError::Handshake)?;
+                handshake_at(now, tls, port.tls.as_ref(), &url.host).map_err(ConnectError::Handshake)?;
                 // Every server here asks for a certificate, even if it does not require one.
                 if let Some(ClientTls { identity: Some(Err(why)), .. }) = tls {
                     return Err(ConnectError::Handshake(why.clone()));
@@ -171,16 +177,19 @@ pub fn anonymous() -> User {
 }
 
 /// The user in the client certificate of an HTTP request if one of these CAs has issued it, or else why it does not
-/// count. The network passes the certificate in a header: `CN=jane,O=dev,O=ops,issuer=kubernetes`.
-pub fn certified<'a>(request: &'a HttpRequest, authorities: &[String]) -> Option<Result<User, &'a str>> {
+/// count. The network passes the certificate in a header: `CN=jane,O=dev,O=ops,issuer=kubernetes,signer=KEY`.
+pub fn certified(request: &HttpRequest, authorities: &[Certificate]) -> Option<Result<User, String>> {
     // A server without CAs does not look at certificates.
     let header = request.header("x-client-certificate").filter(|_| !authorities.is_empty())?;
     let (subject, issuer) = header.rsplit_once(",issuer=")?;
     if let Some((_, why)) = issuer.split_once(",invalid=") {
-        return Some(Err(why));
+        return Some(Err(why.to_owned()));
     }
-    if !authorities.iter().any(|known| known == issuer) {
-        return Some(Err(certificate::tls::UNKNOWN_AUTHORITY));
+    let (issuer, signer) = issuer.split_once(",signer=").map_or((issuer, None), |(name, key)| (name, Some(key.into())));
+    let extensions = Extensions { signer, ..Extensions::default() };
+    let shown = Certificate { issuer: issuer.into(), extensions, ..Certificate::default() };
+    if let Err(why) = shown.check_issuer(authorities, Usage::Client) {
+        return Some(Err(why));
     }
     let all = |name: &'static str| subject.split(',').filter_map(move |field| field.trim().strip_prefix(name));
     let groups = all("O=").chain(["system:authenticated"]).map(str::to_owned).collect();

@@ -3,7 +3,7 @@
 
 use crate::Invocation;
 use crate::connection::Port;
-use certificate::{Certificate, ServerTls, tls};
+use certificate::{Certificate, ServerTls};
 use net::Url;
 use std::net::IpAddr;
 
@@ -33,12 +33,16 @@ pub fn key_pair(invocation: &Invocation, certificate: &str, key: &str) -> Result
     invocation.key_pair(certificate, key)
 }
 
-fn server_tls(invocation: &Invocation, prefix: &str) -> Result<Option<ServerTls>, String> {
+/// The settings of the ports for clients, or with the prefix `peer-` of those for other members.
+///
+/// # Errors
+/// A file is missing or invalid.
+pub fn server_tls(invocation: &Invocation, prefix: &str) -> Result<Option<ServerTls>, String> {
     let flag = |name: &str| format!("{prefix}{name}");
     let certificate = key_pair(invocation, &flag("cert-file"), &flag("key-file"))?;
     // Either flag makes it require a certificate.
     let client_authority = match invocation.given(&flag("trusted-ca-file")) {
-        Some(path) => Some(tls::authorities(invocation.read(path)?)),
+        Some(path) => Some(Certificate::read_all(invocation.read(path)?)),
         None => (invocation.switch(&flag("client-cert-auth")) == Some(true)).then(Vec::new),
     };
     Ok(certificate.map(|certificate| ServerTls { certificate, client_authority }))

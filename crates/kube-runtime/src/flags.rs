@@ -232,9 +232,11 @@ fn check_value(name: &str, takes_value: bool, value: &str) -> Result<(), String>
         "node-eviction-rate" | "secondary-node-eviction-rate" | "unhealthy-zone-threshold" => {
             parsed(value.parse::<f32>().is_ok(), "Float")
         }
-        "node-monitor-grace-period" | "node-monitor-period" | "watch-progress-notify-interval" => {
-            calendar::duration::parse(value).map(|_| ())
-        }
+        "corrupt-check-time"
+        | "eviction-pressure-transition-period"
+        | "node-monitor-grace-period"
+        | "node-monitor-period"
+        | "watch-progress-notify-interval" => calendar::duration::parse(value).map(|_| ()),
         "bind-address" | "advertise-address" if !value.is_empty() && value.parse::<std::net::IpAddr>().is_err() => {
             Err(format!("failed to parse IP: {value:?}"))
         }

@@ -91,13 +91,13 @@ impl Invocation {
         }
     }
 
-    /// The names of the CAs in the file of a flag (`dynamiccertificates`). `purpose` is for the error.
+    /// The CAs in the file of a flag (`dynamiccertificates`). `purpose` is for the error.
     ///
     /// # Errors
     /// The file is missing or has no certificate.
-    pub fn authorities(&self, flag: &str, purpose: &str) -> Result<Vec<String>, String> {
+    pub fn authorities(&self, flag: &str, purpose: &str) -> Result<Vec<Certificate>, String> {
         let Some(path) = self.given(flag) else { return Ok(Vec::new()) };
-        let found = Some(tls::authorities(self.read(path)?)).filter(|all| !all.is_empty());
+        let found = Some(Certificate::read_all(self.read(path)?)).filter(|all| !all.is_empty());
         found.ok_or_else(|| format!("error loading CA bundle for \"{purpose}::{path}\": {NO_CERTIFICATES}"))
     }
 

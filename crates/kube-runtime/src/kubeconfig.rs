@@ -138,7 +138,7 @@ impl Kubeconfig {
     /// Uses a client certificate.
     pub fn identify(&mut self, certificate: Certificate) {
         self.user = User::new(&certificate.subject, certificate.groups.clone());
-        self.credentials = Some(Credentials::Certificate { issuer: certificate.issuer.clone() });
+        self.credentials = Some(Credentials::Certificate(certificate.clone().into()));
         self.target.tls.identity = Some(Ok(certificate));
     }
 }

@@ -40,7 +40,7 @@ pub(crate) struct Guard {
     pub(crate) client: Client,
     /// The kubeconfigs for TokenReviews and for SubjectAccessReviews.
     reviewers: [Option<Kubeconfig>; 2],
-    authorities: Vec<String>,
+    authorities: Vec<Certificate>,
     release: String,
     reviews: SortedMap<u64, Visit>,
 }
@@ -73,7 +73,7 @@ impl Guard {
         self.authorities = own.map_err(|why| format!("unable to load client CA provider: {why}"))?;
         if let (true, Some(kubeconfig)) = (self.authorities.is_empty(), &self.reviewers[0]) {
             // The real program reads the cluster's CAs from the ConfigMap extension-apiserver-authentication.
-            self.authorities = kubeconfig.target.tls.roots.iter().map(|root| root.subject.clone()).collect();
+            self.authorities.clone_from(&kubeconfig.target.tls.roots);
         }
         let proxies = invocation.authorities("requestheader-client-ca-file", "request-header");
         proxies.map_err(|why| format!("unable to create request header authentication config: {why}"))?;

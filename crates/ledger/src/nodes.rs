@@ -4,7 +4,7 @@
 use crate::marks::{Mark, Marks};
 use crate::settings::{SETTINGS, of_command_line, of_settings};
 use crate::spelling::{is_alike, misspelt};
-use certificate::Certificate;
+use certificate::{Certificate, Usage};
 use json::Value;
 use machine_api::{Disk, Unit};
 
@@ -67,26 +67,14 @@ pub(crate) fn of_kubeconfig(text: &str) -> Vec<String> {
     yaml::documents(text).iter().flatten().flat_map(|file| compare("kubeconfig", &[], &flat(file))).collect()
 }
 
-/// The notices for certificates that a real cluster would refuse, and this one does not.
+/// The notice for a certificate of the front proxy that a real extension server would refuse.
 fn of_certificates(disk: &Texts) -> Option<String> {
-    let read = |name: &str| Certificate::read(disk.read(&format!("/etc/kubernetes/pki/{name}.crt"))?.as_bytes());
-    for (authority, name) in [("ca", "apiserver"), ("etcd/ca", "etcd/peer"), ("front-proxy-ca", "front-proxy-client")] {
-        let (Some(signer), Some(signed)) = (read(authority), read(name)) else { continue };
-        let began = |one: &Certificate| one.validity.map(|validity| validity.from);
-        if signer.subject == signed.issuer && began(&signer) > began(&signed) {
-            return Some(format!(
-                "Kubarium's components know a CA by its name and check no signature: they accept {name}.crt, although it is \
-                 older than {authority}.crt; give a new CA another name."
-            ));
-        }
-        if signer.subject != signed.issuer && authority != "ca" {
-            return Some(format!(
-                "Kubarium does not simulate the connections that use {name}.crt: they work, although {authority}.crt has not \
-                 issued it."
-            ));
-        }
-    }
-    None
+    let read =
+        |name: &str| Some(Certificate::read_all(disk.read(&format!("/etc/kubernetes/pki/{name}.crt"))?.as_bytes()));
+    let roots = read("front-proxy-ca").filter(|all| !all.is_empty())?;
+    let text = "Kubarium does not simulate the connections that use front-proxy-client.crt: they work, although \
+        front-proxy-ca.crt has not issued it for a client.";
+    read("front-proxy-client")?.first()?.check_issuer(&roots, Usage::Client).err().map(|_| text.to_owned())
 }
 
 /// All keys of a document at any depth. Only those without keys inside have a value.

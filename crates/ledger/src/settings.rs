@@ -10,10 +10,14 @@ use crate::marks::{Gap, Mark, Marks, When, fixed, gap, marks};
 /// Flags that tune buffers, caches and concurrency, in any component.
 const TUNING: &str = "log-flush-frequency contention-profiling kube-api-burst kube-api-qps kube-api-content-type \
     http2-max-streams-per-connection permit-address-sharing permit-port-sharing default-watch-cache-size watch-cache-sizes \
-    delete-collection-workers audit-log-maxage audit-log-maxbackup audit-log-maxsize audit-log-compress min-resync-period \
-    cluster-name pod-infra-container-image rotate-certificates";
+    delete-collection-workers audit-log-maxage audit-log-maxbackup audit-log-compress min-resync-period \
+    cluster-name pod-infra-container-image";
 /// What happens with the files for a connection that has no handshake here.
 const FILES: &str = "the file is parsed, but nothing is signed or verified with it";
+
+/// Flags with a gap for some values that have the real default when you remove them.
+const HAVE_DEFAULTS: [&str; 4] =
+    ["advertise-address", "feature-gates", "requestheader-client-ca-file", "service-account-private-key-file"];
 
 const USUAL: &str = "containerd works as with its default";
 /// The most notices for containerd's configuration, of which people paste long ones.
@@ -22,6 +26,7 @@ const MOST: usize = 3;
 /// The settings inside `authentication` and `authorization` of a kubelet.
 const ACCESS: &str =
     "anonymous cacheAuthorizedTTL cacheTTL cacheUnauthorizedTTL clientCAFile enabled mode webhook x509";
+const ROTATION: &str = "no kubelet renews its certificate, which is valid for a year";
 const GATES: &str = "the names are checked, but no feature changes";
 
 /// The flags, by program.
@@ -36,14 +41,14 @@ pub static FLAGS: &[Marks] = &[
          service-account-key-file service-account-max-token-expiration service-account-signing-key-file \
          service-cluster-ip-range service-node-port-range tls-cert-file tls-private-key-file token-auth-file \
          authentication-config encryption-provider-config-automatic-reload event-ttl kubernetes-service-node-port \
-         runtime-config tls-min-version",
+         runtime-config tls-min-version allow-privileged",
     )
     .inert(TUNING)
     .gaps(&[
-        fixed("allow-privileged", "true"),
+        gap("audit-log-maxsize", "the log is never rotated").only("1 2 3 4 5 6 7 8 9"),
         fixed("advertise-address", "172.18.0.10 172.18.0.11 172.18.0.12 172.18.0.13 172.18.0.14"),
         gap("proxy-client-cert-file proxy-client-key-file", FILES).unless("/etc/kubernetes/pki/front-proxy-client.*"),
-gap("authorization-config", "the authorizers are Node and RBAC"),
+        gap("authorization-config", "the authorizers are Node and RBAC"),
         fixed("service-account-issuer", "https://kubernetes.default.svc.cluster.local"),
         gap("feature-gates", "the names are checked and appear in /metrics, but no feature changes"),
         gap("oidc-issuer-url oidc-client-id", "no identity provider can be reached; use certificates or ServiceAccounts"),
@@ -54,13 +59,13 @@ gap("authorization-config", "the authorizers are Node and RBAC"),
         "allocate-node-cidrs authentication-kubeconfig authorization-kubeconfig bind-address client-ca-file cluster-cidr \
          controllers kubeconfig large-cluster-size-threshold leader-elect node-cidr-mask-size node-cidr-mask-size-ipv4 node-eviction-rate \
          node-monitor-grace-period node-monitor-period root-ca-file secondary-node-eviction-rate \
-         cluster-signing-cert-file cluster-signing-key-file secure-port tls-cert-file tls-private-key-file unhealthy-zone-threshold",
+         cluster-signing-cert-file cluster-signing-key-file secure-port tls-cert-file tls-private-key-file unhealthy-zone-threshold \
+         use-service-account-credentials",
     )
     .inert(TUNING)
     .gaps(&[
-        fixed("use-service-account-credentials", "true"),
         gap("requestheader-client-ca-file", FILES).unless("/etc/kubernetes/pki/front-proxy-ca.crt"),
-gap("service-cluster-ip-range", "nodes can get pod ranges that overlap with it").only("10.244.* 10.0.0.0/8"),
+        gap("service-cluster-ip-range", "nodes can get pod ranges that overlap with it").only("10.244.* 10.0.0.0/8"),
         gap("service-account-private-key-file", FILES).unless("/etc/kubernetes/pki/sa.key"),
         gap("profiling", "there is no /debug/pprof").unless("false"),
     ]),
@@ -81,21 +86,21 @@ gap("service-cluster-ip-range", "nodes can get pod ranges that overlap with it")
     .inert(TUNING)
     .gaps(&[
         gap("feature-gates", GATES),
+        gap("rotate-certificates", ROTATION).only("false"),
         gap("node-labels register-with-taints", "the node registers without them; use kubectl label or kubectl taint"),
     ]),
     marks(
         "etcd",
-        "advertise-client-urls cert-file client-cert-auth data-dir enable-v2 force-new-cluster initial-cluster \
+        "advertise-client-urls cert-file client-cert-auth data-dir force-new-cluster initial-cluster \
          initial-cluster-state key-file listen-client-urls listen-metrics-urls max-request-bytes max-txn-ops pre-vote \
-         quota-backend-bytes snapshot-count strict-reconfig-check trusted-ca-file",
+         quota-backend-bytes snapshot-count strict-reconfig-check trusted-ca-file peer-cert-file peer-client-cert-auth \
+         peer-key-file peer-trusted-ca-file initial-corrupt-check",
     )
     .inert("initial-cluster-token watch-progress-notify-interval")
     .gaps(&[
-        fixed("peer-client-cert-auth", "true"),
-        fixed("feature-gates", "InitialCorruptCheck=true"),
+        gap("feature-gates", "only InitialCorruptCheck has an effect").unless("InitialCorruptCheck=true InitialCorruptCheck=false"),
         fixed("initial-advertise-peer-urls listen-peer-urls", "https://172.18.0.1*:2380"),
-        gap("peer-cert-file peer-key-file", FILES).unless("/etc/kubernetes/pki/etcd/peer.*"),
-gap("peer-trusted-ca-file", FILES).unless("/etc/kubernetes/pki/etcd/ca.crt"),
+        gap("corrupt-check-time", "the leader compares the data this often, but no test proves it for a static pod"),
         fixed("name", "controlplane controlplane2 controlplane3 controlplane4 controlplane5"),
     ]),
 ];
@@ -108,7 +113,7 @@ pub static SETTINGS: &[Marks] = &[
          evictionPressureTransitionPeriod failSwapOn kubeReserved maxPods readOnlyPort resolvConf seccompDefault \
          serverTLSBootstrap staticPodPath staticPodURL systemReserved",
     )
-    .inert("logging").gaps(&[gap("rotateCertificates", "no kubelet renews its certificate, or needs to").only("false"),
+    .inert("logging").gaps(&[gap("rotateCertificates", ROTATION).only("false"),
         fixed("cgroupDriver", "systemd"),
         gap("featureGates", GATES),
         gap("memorySwap", "no container uses swap"),
@@ -131,7 +136,8 @@ pub static SETTINGS: &[Marks] = &[
         fixed("imageRepository", "registry.k8s.io"),
         fixed("encryptionAlgorithm", "RSA-2048"),
     ]),
-    marks("containerd", "disabled_plugins runtime_type version").inert("SystemdCgroup").gaps(&[
+    marks("containerd", "disabled_plugins runtime_type").inert("SystemdCgroup").gaps(&[
+        gap("version", "the tables are read as in versions 2 and 3").only("1"),
         gap("root", USUAL).unless("/var/lib/containerd"),
         gap("state", USUAL).unless("/run/containerd"),
         gap("address", USUAL).unless("/run/containerd/containerd.sock"),
@@ -143,10 +149,10 @@ pub static SETTINGS: &[Marks] = &[
         gap("config_path endpoint", "images come from their own registries, and never from a mirror"),
     ]),
     marks("Corefile", "fallthrough forward health hosts kubernetes log loop namespaces pods ready reload rewrite").inert("cache errors loadbalance max_concurrent"),
-marks("kubelet.service", "Service.Environment Service.EnvironmentFile Service.ExecStart Service.WorkingDirectory Unit.Description").inert("Unit.After Unit.Documentation Unit.Wants"),
-marks("containerd.service", "Unit.Description").inert("Unit.After Unit.Documentation"),
-marks("CNI", "cniVersion ipam name plugins ranges subnet type"),
-marks("kubeconfig", "apiVersion certificate-authority certificate-authority-data client-certificate client-certificate-data client-key \
+    marks("kubelet.service", "Service.Environment Service.EnvironmentFile Service.ExecStart Service.WorkingDirectory Unit.Description").inert("Unit.After Unit.Documentation Unit.Wants"),
+    marks("containerd.service", "Unit.Description").inert("Unit.After Unit.Documentation"),
+    marks("CNI", "cniVersion ipam name plugins ranges subnet type"),
+    marks("kubeconfig", "apiVersion certificate-authority certificate-authority-data client-certificate client-certificate-data client-key \
          client-key-data cluster clusters context contexts current-context insecure-skip-tls-verify kind name server \
          tls-server-name token tokenFile user users").inert("namespace preferences"),
 ];
@@ -165,7 +171,11 @@ pub fn of_command_line(words: &[&str]) -> Vec<String> {
         let flag = word.strip_prefix("--")?;
         let next = words.get(at + 1).copied().filter(|next| !next.starts_with('-'));
         let (name, value) = flag.split_once('=').unwrap_or((flag, next.unwrap_or("true")));
-        marks.notice(name, &value.into(), &|| format!("the flag --{name} of {program}")).filter(|_| exists(name))
+        marks
+            .notice(name.trim_start_matches("experimental-"), &value.into(), &|| {
+                format!("the flag --{name} of {program}")
+            })
+            .filter(|_| exists(name))
     };
     // The simulation has kubeadm's value built in for a flag that it does not read.
     let manifests = kube_api::kubeadm::MANIFESTS.iter().filter(|(file, _)| file.strip_suffix(".yaml") == Some(program));
@@ -173,8 +183,9 @@ pub fn of_command_line(words: &[&str]) -> Vec<String> {
         .flat_map(|(_, text)| text.lines())
         .filter_map(|line| line.trim().strip_prefix("- --")?.split('=').next());
     let is_built_in = |name: &str| {
-        !is_covered(marks, name) && !matches!(marks.of(name), Mark::Gap(Gap { when: When::Only(_), .. }))
-            || name == "data-dir"
+        !is_covered(marks, name)
+            && !matches!(marks.of(name), Mark::Gap(Gap { when: When::Only(_), .. }))
+            && !HAVE_DEFAULTS.contains(&name)
     };
     let is_given = |name: &str| words.iter().any(|word| word.trim_start_matches('-').split('=').next() == Some(name));
     let starts = words.iter().filter_map(|word| word.strip_prefix("--")?.split('=').next()).all(exists);
@@ -196,6 +207,11 @@ pub fn of_settings(text: &str) -> Vec<String> {
                 true => Some(misspelt(marks.subject, name, marks.simulated)),
                 false => marks.notice(name, value, &|| format!("the setting {name} of {}", marks.subject)),
             });
+        }
+        if ["kubeReserved", "systemReserved"].iter().any(|list| !file[*list]["memory"].is_null()) {
+            let text = "Kubarium's kubelet only keeps back its eviction threshold once you reserve memory, while a real one \
+                always does: the new allocatable memory is right, but the old one was 100Mi too high.";
+            found.push(text.to_owned());
         }
         if marks.subject == "KubeProxyConfiguration" && file["clientConnection"]["kubeconfig"].is_null() {
             found.push(removal("the setting clientConnection.kubeconfig of KubeProxyConfiguration"));

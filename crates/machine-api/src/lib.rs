@@ -23,7 +23,7 @@ mod unit;
 pub mod why;
 
 pub use candidate::Named;
-pub use certificate::{Certificate, ServerTls, Validity, key_of, of_kubeadm, short_key};
+pub use certificate::{Certificate, Extensions, ServerTls, Validity, key_of, of_kubeadm, short_key};
 pub use client::{Channel, MachineClient};
 pub use disk::{FOREIGN_DATABASE, IN_USE, WAL_FILE, database, snap_dir, wal_dir};
 pub use machine::{Job, Machine, Maker, SessionId, Setup, Turn};

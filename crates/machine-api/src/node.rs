@@ -152,6 +152,8 @@ pub struct Status {
     pub since: u64,
     /// The last exit code; 128 plus the number of a signal, as in a shell.
     pub code: i32,
+    /// The id of its latest process, even if that has ended.
+    pub last_pid: u32,
 }
 
 /// Whether a service runs.

@@ -88,7 +88,7 @@ pub(crate) fn list(files: &Files, folder: &str) -> Vec<FileEntry> {
         let about = if is_link { files.metadata(&path::join(folder, &name)).ok()? } else { own };
         let (is_folder, is_executable) = (about.kind == Kind::Dir, about.mode & 0o100 != 0);
         let entry = FileEntry { name, is_folder, is_link, is_executable, size: about.size, modified: about.modified };
-        (about.kind != Kind::Device).then_some(entry)
+        (!matches!(about.kind, Kind::Device | Kind::Socket)).then_some(entry)
     };
     files.list(folder).unwrap_or_default().into_iter().filter_map(entry).collect()
 }

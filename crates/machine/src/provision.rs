@@ -139,7 +139,7 @@ pub(crate) fn add_runtime(files: &Files) {
             .write_executable(&format!("{}/{plugin}", container_api::PLUGIN_FOLDER), &Os::executable_image(plugin));
     }
     let _ = files.mkdir_all("/usr/share/keyrings");
-    let _ = files.mkdir_all(shell::path::parent(SOCKET)).and_then(|()| files.write(SOCKET, ""));
+    let _ = files.mkdir_all(shell::path::parent(SOCKET)).map(|()| files.with(|vfs| vfs.add_socket(SOCKET)));
     let _ = files.with(|files| files.symlink("/run", "/var/run"));
 }
 

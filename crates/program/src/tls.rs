@@ -3,13 +3,17 @@
 
 use crate::host::ServerFiles;
 use crate::transport::Tls;
-use certificate::tls::{ClientTls, authorities};
+use certificate::Usage;
+use certificate::tls::{BAD_CERTIFICATE, ClientTls};
 use machine_api::{Certificate, ServerTls};
 use net::HttpResponse;
 
 use container_api::{CERTIFICATE, SECURED, TLS_ALERT, TLS_VERSIONS};
 
-pub use certificate::tls::key_pair;
+pub use certificate::tls::{EXPIRED, WRONG_USAGE, key_pair};
+
+/// The CAs that a machine trusts. The file does not contain the public ones, which only the simulated web servers need.
+pub const BUNDLE: &str = "/etc/ssl/certs/ca-certificates.crt";
 
 /// Checks whether client and server can establish a connection.
 ///
@@ -33,8 +37,6 @@ pub fn identity(client: &Tls) -> Option<Certificate> {
     key_pair(certificate, key).ok()
 }
 
-/// The error of a client whose certificate a server refuses because of its dates.
-pub const EXPIRED: &str = "remote error: tls: expired certificate";
 /// The error of a client that has no version of TLS in common with a server.
 pub const NO_VERSION: &str = "remote error: tls: protocol version not supported";
 
@@ -49,7 +51,10 @@ pub fn rejection(client: Option<&Tls>, server: Option<&ServerTls>, error: &str) 
             "tls: failed to verify certificate: x509: certificate signed by unknown authority"
         }
         (_, EXPIRED) => "tls: failed to verify certificate: x509: certificate has expired or is not yet valid",
-        _ => "remote error: tls: bad certificate",
+        (_, BAD_CERTIFICATE) => {
+            "tls: failed to verify certificate: x509: certificate specifies an incompatible key usage"
+        }
+        _ => BAD_CERTIFICATE,
     })
 }
 
@@ -84,8 +89,11 @@ pub const CLIENT: &str = "x-client-certificate";
 /// Creates that header. `expiry` is the reason why the certificate is not valid at the server's time.
 pub fn client(certificate: &Certificate, expiry: Option<String>) -> (String, String) {
     let groups: String = certificate.groups.iter().map(|group| format!(",O={group}")).collect();
-    let expiry = expiry.map_or(String::new(), |why| format!(",invalid={why}"));
-    (CLIENT.into(), format!("CN={}{groups},issuer={}{expiry}", certificate.subject, certificate.issuer))
+    let signer = certificate.signer().map_or(String::new(), |id| format!(",signer={id}"));
+    let invalid = expiry
+        .or_else(|| certificate.check_usage(Usage::Client).err())
+        .map_or(String::new(), |why| format!(",invalid={why}"));
+    (CLIENT.into(), format!("CN={}{groups},issuer={}{signer}{invalid}", certificate.subject, certificate.issuer))
 }
 
 /// Creates the TLS configuration of a member's port from these files.
@@ -96,7 +104,9 @@ pub fn of_server(files: &ServerFiles) -> Result<ServerTls, String> {
     let wrong = || "tls: failed to find any PEM data in certificate input".to_owned();
     let certificate = key_pair(&files.identity.0, &files.identity.1)?;
     let client_authority = match &files.client_authority {
-        Some(authority) => Some(Some(authorities(authority)).filter(|all| !all.is_empty()).ok_or_else(wrong)?),
+        Some(authority) => {
+            Some(Some(Certificate::read_all(authority)).filter(|all| !all.is_empty()).ok_or_else(wrong)?)
+        }
         None => None,
     };
     Ok(ServerTls { certificate, client_authority })

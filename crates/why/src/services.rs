@@ -141,7 +141,9 @@ pub fn reach(case: &mut Case, service: &Object, port: &Value, client: Option<&Ob
     }
     let (is_udp, asked) = (port["protocol"] == "UDP", port["port"].as_u64().unwrap_or(0) as u16);
     let servers: Vec<(&Object, u16)> = ready.iter().filter_map(|one| Some((one.pod.as_ref()?, one.port))).collect();
-    let nodes = case.select("Node", "", &|node| client.is_none_or(|pod| pod.text("/spec/nodeName") == node.name()));
+    let mut nodes = case.select("Node", "", &|node| client.is_none_or(|pod| pod.text("/spec/nodeName") == node.name()));
+    // A Node without a machine has no rules, and no client that needs them.
+    nodes.retain(|node| case.scene.process(&format!("kubelet {}", node.name())).is_some());
     let addresses: Vec<&str> = ready.iter().map(|endpoint| endpoint.address.as_str()).collect();
     let has_rules = service.text("/spec/clusterIP") != "None" && port["protocol"] != "SCTP";
     case.suspect(&mut |case| {

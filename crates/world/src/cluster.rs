@@ -1,5 +1,6 @@
 //! The cluster: the simulated processes by name, and their addresses.
 
+use crate::etcd_flags::{DEFAULTS, set_flag};
 use crate::{condition::Condition, messages, node::Node, operations::socket, pipe::Pipe, setup::WorldSetup};
 use etcd::server::{Config, Server};
 use kube_runtime::{Msg, Placed};
@@ -14,16 +15,6 @@ pub(crate) const LEARNER_NAME: &str = "learner";
 /// The only member of the second cluster.
 pub(crate) const MIRROR: &str = "mirror";
 
-/// The defaults of the flags in [`set_flag`] that matter after a member's first start.
-const DEFAULTS: [(&str, &str); 7] = [
-    ("force-new-cluster", "false"),
-    ("max-request-bytes", "1572864"),
-    ("max-txn-ops", "128"),
-    ("pre-vote", "true"),
-    ("quota-backend-bytes", "0"),
-    ("snapshot-count", "10000"),
-    ("strict-reconfig-check", "true"),
-];
 /// kubeadm's data directory for etcd.
 const DATA_DIR: &str = "/var/lib/etcd";
 
@@ -340,8 +331,9 @@ impl Cluster {
         let addresses: SortedMap<String, NodeId> =
             known.flat_map(|member| member.peer_urls().into_iter().map(|url| (url, member.node))).collect();
         for node in self.nodes() {
+            let refused_peers = self.refused_peers(node);
             if let Some(server) = self.server_mut(node) {
-                let config = Config { addresses: addresses.clone(), ..server.config().clone() };
+                let config = Config { addresses: addresses.clone(), refused_peers, ..server.config().clone() };
                 server.set_config(config);
             }
         }
@@ -550,7 +542,10 @@ impl Cluster {
 fn server_tls(setup: &WorldSetup, name: &str, host: &str) -> Option<ServerTls> {
     let (node, address) = if setup.kubernetes { (name, host) } else { ("controlplane", OWN_ADDRESSES[1]) };
     let certificate = || machine_api::of_kubeadm("server", node, node, address);
-    setup.tls.then(|| ServerTls { certificate: certificate(), client_authority: Some(vec!["etcd-ca".into()]) })
+    setup.tls.then(|| ServerTls {
+        certificate: certificate(),
+        client_authority: Some(vec![Certificate::authority("etcd-ca")]),
+    })
 }
 
 /// The address at which a member set up by kubeadm serves metrics.
@@ -565,25 +560,4 @@ pub(crate) fn listens(host: &str, node: NodeId, port: u16) -> Vec<(String, u16)>
         hosts.push("127.0.0.1".to_owned());
     }
     hosts.into_iter().map(|host| (host, port)).collect()
-}
-
-/// Applies a flag of `etcd` to a configuration. Flags that are irrelevant to the simulation are ignored.
-pub(crate) fn set_flag(config: &mut Config, flag: &str, value: &str) {
-    match flag {
-        "quota-backend-bytes" => config.quota_backend_bytes = value.parse().unwrap_or(0),
-        "enable-v2" => config.enable_v2 = value != "false",
-        "snapshot-count" => config.snapshot_count = value.parse().unwrap_or(config.snapshot_count),
-        "max-request-bytes" => config.max_request_bytes = value.parse().unwrap_or(config.max_request_bytes),
-        "max-txn-ops" => config.max_txn_ops = value.parse().unwrap_or(config.max_txn_ops),
-        "pre-vote" => config.pre_vote = value != "false",
-        "strict-reconfig-check" => config.strict_reconfig_check = value != "false",
-        "force-new-cluster" => config.force_new_cluster = value != "false",
-        "initial-cluster" => {
-            let members = value.split(',').filter_map(|member| member.split_once('='));
-            config.initial_cluster = members.map(|(name, url)| (name.to_owned(), url.to_owned())).collect();
-        }
-        "initial-cluster-state" => config.join_existing = value == "existing",
-        "advertise-client-urls" => config.advertise_client_urls = value.split(',').map(str::to_owned).collect(),
-        _ => {}
-    }
 }

@@ -96,16 +96,22 @@ impl World {
         member.clients = ports.iter().rev().flat_map(|port| addresses(&machine, port)).collect();
         member.clients.dedup();
         member.tls = ports.iter().find_map(|port| port.tls.clone());
+        if let Ok(Some(tls)) = etcd_ports::server_tls(invocation, "peer-")
+            && member.peer_tls.as_ref() != Some(&tls)
+        {
+            member.peer_tls = Some(tls);
+            self.cluster.share_addresses();
+        }
         self.cluster.share(process, Listener { machine, service: Service::Etcd, ports });
         self.refresh_network();
     }
 
-    /// etcd reads its certificate and its key for every handshake, but its CAs only once.
+    /// etcd reads its certificates and their keys for every handshake, but its CAs only once.
     pub(crate) fn reload_etcd(&mut self, node: &str, files: &[(String, Vec<u8>)]) -> Option<()> {
         let process = self.cluster.find(node)?.node;
         let invocation = Arc::make_mut(self.etcd_pods.get_mut(&process)?);
-        for flag in ["cert-file", "key-file"] {
-            let path = invocation.given(flag)?.to_owned();
+        for flag in ["cert-file", "key-file", "peer-cert-file", "peer-key-file"] {
+            let Some(path) = invocation.given(flag).map(str::to_owned) else { continue };
             let outside = invocation.on_node(&path)?;
             let (_, content) = files.iter().find(|(known, _)| *known == outside)?;
             invocation.files.insert(path, content.as_slice().into());

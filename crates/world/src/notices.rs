@@ -9,6 +9,8 @@ use net::{Request, Response};
 
 /// The most writes that wait for their response. A client that has gone leaves its call behind.
 const WRITES_MAX: usize = 64;
+/// About how long the real `kubectl` takes to start, in microseconds.
+const KUBECTL_START: u64 = 50_000;
 
 /// The id of a call that stores an object.
 fn write_of(message: &Message) -> Option<u64> {
@@ -19,9 +21,15 @@ fn write_of(message: &Message) -> Option<u64> {
 }
 
 impl World {
-    /// Remembers a call if it stores an object.
+    /// Remembers a call if it stores an object, or lists pods sooner after that than a real program could.
     pub(crate) fn note_write(&mut self, message: &Message) {
         self.writes.extend(write_of(message));
+        if let Message::Call { id, request: Request::Http(request), .. } = message
+            && request.target.contains("/pods?")
+            && self.workload_created.is_some_and(|at| self.now() < at + KUBECTL_START)
+        {
+            self.writes.push(*id);
+        }
         if self.writes.len() > WRITES_MAX {
             self.writes.remove(0);
         }
@@ -37,8 +45,17 @@ impl World {
         };
         let Some(at) = self.writes.iter().position(|write| write == id) else { return };
         self.writes.remove(at);
-        if let Ok(object) = json::from_slice(&response.body) {
-            self.give_notices(ledger::of_object(&object));
+        let Ok(object) = json::from_slice(&response.body) else { return };
+        if response.status == 201 && object["spec"]["template"].is_object() {
+            self.workload_created = Some(self.now());
+        }
+        match object["rows"].as_array().filter(|_| object["kind"] == "Table") {
+            Some(rows) if rows.is_empty() => {
+                let text = "Kubarium's kubectl takes no time to start, so it can ask for pods before a controller has \
+                    created them; run the command again.";
+                self.machine.notice(text.to_owned());
+            }
+            _ => self.give_notices(ledger::of_object(&object)),
         }
     }
 

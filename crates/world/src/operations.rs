@@ -1,6 +1,6 @@
 //! Operations on servers from outside the cluster: start, stop, move, replace the disk.
 
-use crate::{World, cluster::set_flag};
+use crate::{World, etcd_flags::set_flag};
 use machine_api::{HOME, wal_dir};
 use protocol::Fault as Press;
 use sim::{Fault, NodeId};

@@ -50,7 +50,16 @@ impl World {
         client.files.insert(ADMIN.into(), self.machine.read(ADMIN)?.into());
         network.add(server, &listener.into());
         let target = Kubeconfig::load(&client, ADMIN).ok()?.target;
-        Some(network.connect(&client.machine, &target).err()?.to_string())
+        Some(
+            network
+                .connect(
+                    kube_runtime::Clock { epoch: self.cluster.epoch() }.seconds(self.cluster.sim.now()),
+                    &client.machine,
+                    &target,
+                )
+                .err()?
+                .to_string(),
+        )
     }
 
     /// Notes a request that may change an object.

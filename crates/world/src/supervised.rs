@@ -260,7 +260,11 @@ impl World {
                     let path = argument.strip_prefix("--data-dir=").and_then(|path| invocation.on_node(path));
                     path.map_or_else(|| argument.clone(), |path| format!("--data-dir={path}"))
                 };
-                let arguments: Vec<String> = invocation.arguments.iter().map(on_node).collect();
+                let mut arguments: Vec<String> = invocation.arguments.iter().map(on_node).collect();
+                if invocation.given("data-dir").is_none() {
+                    // The default is in the container, so each one starts without data.
+                    arguments.push(format!("--data-dir=/run/containerd/etcd-{}/{node}.etcd", self.now()));
+                }
                 self.cluster.set_flags(&node, &arguments);
                 if let Some(process) = self.cluster.node(&node) {
                     self.etcd_pods.insert(process, invocation.clone());

@@ -39,6 +39,8 @@ pub struct World {
     pub(crate) supervision: Option<Supervision>,
     /// The calls of programs that store an object and wait for the response.
     pub(crate) writes: Vec<u64>,
+    /// When a program has last created an object whose controller creates pods.
+    pub(crate) workload_created: Option<u64>,
     /// What was done to the world, for "Why?".
     pub(crate) journal: why::Journal,
     /// What the etcd members in static pods were started with.
@@ -70,6 +72,7 @@ impl World {
             cause: Cause::default(),
             supervision: None,
             writes: Vec::new(),
+            workload_created: None,
             open_files: Vec::new(),
             journal: why::Journal::default(),
             etcd_pods: Default::default(),
@@ -414,6 +417,7 @@ impl World {
             cause: Cause::default(),
             supervision: self.supervision,
             writes: Vec::new(),
+            workload_created: None,
             open_files: self.open_files.clone(),
             journal: self.journal.clone(),
             etcd_pods: self.etcd_pods.clone(),

@@ -274,7 +274,7 @@ impl Settings {
             hosts,
             key: name,
             groups: vec!["etcd".into()],
-            validity: None,
+            ..Default::default()
         };
         let (pem, private) = certificate.short();
         let folder = process.path(shell::path::parent(&cert));

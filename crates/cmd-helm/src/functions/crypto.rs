@@ -106,7 +106,7 @@ fn issue(call: &Call, hosts: Vec<String>, days: usize, authority: Option<usize>,
     let id = key.map_or(Some(own), |at| key_of(call.bytes(at))).ok_or("parsing private key: no PEM data in input")?;
     let from = call.engine.host.now / 1_000_000;
     let validity = Some(Validity { from, until: from + call.int(days).clamp(-100_000, 100_000) * calendar::DAY });
-    let (certificate, made) = Certificate { subject, issuer, hosts, key: id, groups: Vec::new(), validity }.short();
+    let (certificate, made) = Certificate { subject, issuer, hosts, key: id, validity, ..Default::default() }.short();
     call.engine.budget.spend(certificate.len())?;
     Ok(pair(certificate.into(), key.map_or(made.into(), |at| call.any(at))))
 }

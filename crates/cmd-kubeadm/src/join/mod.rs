@@ -170,11 +170,12 @@ async fn join(cli: &Rc<Cli>) -> Result<(), Failure> {
     let of_kubelet_start = |failure: Failure| failure.because("error execution phase kubelet-wait-bootstrap: ");
     wait_for_node(cli, &settings, &server, &authority, &*node).await.map_err(of_kubelet_start)?;
     // The kubelet now has a certificate, which replaces the token.
+    let signer = machine_api::Certificate::read(authority.as_bytes());
+    let signer = signer.ok_or_else(|| Failure::plain("the CA certificate is invalid"))?;
     let certificate = machine_api::Certificate {
         subject: format!("system:node:{}", node.name()),
-        issuer: machine_api::Certificate::read(authority.as_bytes())
-            .ok_or_else(|| Failure::plain("the CA certificate is invalid"))?
-            .subject,
+        extensions: machine_api::Extensions::signed_by(&signer),
+        issuer: signer.subject,
         hosts: Vec::new(),
         key: format!("kubelet-{}", node.name()),
         groups: vec!["system:nodes".into()],

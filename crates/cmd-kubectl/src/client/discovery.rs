@@ -89,6 +89,8 @@ pub struct Discovery {
     client: Rc<Client>,
     resources: RefCell<Vec<Rc<Resource>>>,
     fresh: Cell<bool>,
+    /// The API versions whose servers did not answer at the last request.
+    stale: RefCell<Vec<String>>,
 }
 
 impl Discovery {
@@ -98,7 +100,8 @@ impl Discovery {
     /// The server cannot be reached.
     pub async fn load(client: Rc<Client>) -> Result<Self, Failure> {
         let kept = remembered(&client);
-        let found = Self { client, resources: RefCell::default(), fresh: Cell::new(kept.is_none()) };
+        let found =
+            Self { client, resources: RefCell::default(), stale: RefCell::default(), fresh: Cell::new(kept.is_none()) };
         match kept {
             Some(groups) => *found.resources.borrow_mut() = read(&groups),
             None => found.refresh().await?,
@@ -113,6 +116,12 @@ impl Discovery {
     pub async fn refresh(&self) -> Result<(), Failure> {
         let groups = self.fetch().await?;
         *self.resources.borrow_mut() = read(&groups);
+        let stale = groups.as_array().into_iter().flatten().flat_map(|group| {
+            let versions = group["versions"].as_array().into_iter().flatten().filter(|one| one["freshness"] == "Stale");
+            versions
+                .filter_map(|one| Some(format!("{}/{}", group["metadata"]["name"].as_str()?, one["version"].as_str()?)))
+        });
+        *self.stale.borrow_mut() = stale.collect();
         self.fresh.set(true);
         remember(&self.client, &groups);
         Ok(())
@@ -189,6 +198,12 @@ impl Discovery {
             all.push(json!({"version": version["version"], "resources": resources}));
         }
         Ok(json!({"metadata": {"name": group}, "versions": all}))
+    }
+
+    /// # Errors
+    /// The resources of an aggregated API are missing (client-go: `ErrGroupDiscoveryFailed`).
+    pub fn check_complete(&self) -> Result<(), Failure> {
+        kube_api::discovery_failure(&self.stale.borrow()).map_or(Ok(()), |why| Err(Failure::plain(why)))
     }
 
     pub fn all(&self) -> Vec<Rc<Resource>> {

@@ -70,13 +70,13 @@ pub async fn resources(cli: &Cli) -> Result<(), Failure> {
     });
     if output == "name" {
         all.iter().for_each(|resource| cli.println(resource.qualified()));
-        return Ok(());
+        return discovery.check_complete();
     }
     if !matches!(output, "" | "wide") {
         let all: Vec<Value> = all.iter().map(|resource| described(resource)).collect();
         let list = json!({"kind": "APIResourceList", "apiVersion": "v1", "groupVersion": "", "resources": all});
         cli.print(Format::of(cli)?.object(cli, &list, Order::Kept)?);
-        return Ok(());
+        return discovery.check_complete();
     }
     let mut rows = Vec::new();
     if !cli.flags.bool("no-headers") {
@@ -102,7 +102,7 @@ pub async fn resources(cli: &Cli) -> Result<(), Failure> {
         rows.push(row);
     }
     cli.print(table(&rows));
-    Ok(())
+    discovery.check_complete()
 }
 
 /// A resource in the format of the discovery API.

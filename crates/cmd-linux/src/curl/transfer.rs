@@ -321,7 +321,7 @@ impl Transfer<'_> {
             content.map_err(|_| Failed(code, words))
         };
         let mut tls = Tls {
-            ca: self.process.fs().read(crate::system::trust::BUNDLE).ok().map(|bundle| bundle.to_vec()),
+            ca: self.process.fs().read(program::tls::BUNDLE).ok().map(|bundle| bundle.to_vec()),
             skip_verify: options.insecure,
             now: Some(self.process.wall_clock().div_euclid(1_000_000)),
             trusts_common_name: true,
@@ -435,6 +435,9 @@ fn failed(error: &HttpError, url: &Url) -> Failed {
         HttpError::Tls(words) if words.contains("has expired or") => {
             let why = if words.contains(" is before ") { "is not yet valid" } else { "has expired" };
             Failed(code::UNTRUSTED, format!("SSL certificate problem: certificate {why}"))
+        }
+        HttpError::Tls(words) if words.ends_with(program::tls::WRONG_USAGE) => {
+            Failed(code::UNTRUSTED, "SSL certificate problem: unsuitable certificate purpose".into())
         }
         HttpError::Tls(words) if words == program::tls::EXPIRED => {
             Failed(56, "OpenSSL SSL_read: error:0A000415:SSL routines::ssl/tls alert certificate expired, errno 0".into())

@@ -5,7 +5,7 @@ use machine_api::node::{KernelLine, Service};
 use shell::Process;
 
 use super::dmesg;
-use super::unit::{State, full_name, hostname, journal};
+use super::unit::{full_name, hostname, journal};
 use program::Services;
 use shell::options::{Options, Spec};
 
@@ -32,7 +32,7 @@ const KERNEL: &str = "kernel";
 
 /// The journal of a service of the node. Its lines have klog headers with the time.
 async fn of_node(process: &Process, node: &Services, service: Service) -> String {
-    let (unit, pid) = (service.unit(), State::of_service(node, service).await.pid);
+    let (unit, pid) = (service.unit(), node.status(service).await.map_or(0, |status| status.last_pid));
     let (program, host) = (unit.trim_end_matches(".service"), hostname(process));
     let lines = node.journal(service).await.unwrap_or_default();
     let mut time = "Jan 01 00:00:00".to_owned();

@@ -180,6 +180,15 @@ async fn change(process: &Process, node: &Services, verb: UnitVerb, unit: &Unit)
         }
     }
     if let Some(service) = node.service(&unit.name) {
+        let was_up = State::of_service(node, service).await.is_up();
+        let log = |text: String| executor::write(process, &unit.name, "systemd[1]", &text);
+        if was_up && verb != UnitVerb::Start {
+            log(format!("Stopping {}...", unit.description));
+            log(format!("Stopped {}.", unit.description));
+        }
+        if verb == UnitVerb::Restart || verb == UnitVerb::Start && !was_up {
+            log(format!("Started {}.", unit.description));
+        }
         node.control(service, verb).await;
         // Returns after the change has taken effect.
         process.sleep(POLL).await;

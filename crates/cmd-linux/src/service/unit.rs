@@ -56,8 +56,8 @@ fn state_path(name: &str) -> String {
 impl State {
     /// The state of a service that runs in the simulation.
     pub async fn of_service(node: &Services, service: Service) -> State {
-        let never_started = Status { state: ActiveState::Inactive, since: 0, code: 0 };
-        let Status { state, since, code } = node.status(service).await.unwrap_or(never_started);
+        let never_started = Status { state: ActiveState::Inactive, since: 0, code: 0, last_pid: 0 };
+        let Status { state, since, code, .. } = node.status(service).await.unwrap_or(never_started);
         let (active, pid) = match state {
             ActiveState::Active { pid } => ("active", pid),
             ActiveState::Activating => ("activating", 0),

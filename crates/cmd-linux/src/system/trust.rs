@@ -1,12 +1,11 @@
-//! `update-ca-certificates`: adds your own CAs to those that `curl` trusts.
+//! `update-ca-certificates`: adds your own CAs to those that `curl` and `openssl` trust.
 
+use program::tls::BUNDLE;
 use shell::options::Spec;
 use shell::{Process, read_options};
 
 use super::{text, write};
 
-/// The bundle of trusted CAs. It does not contain the public ones, which only the simulated web servers need.
-pub const BUNDLE: &str = "/etc/ssl/certs/ca-certificates.crt";
 const OWN: &str = "/usr/local/share/ca-certificates";
 
 pub fn run(process: &Process) -> i32 {

@@ -45,7 +45,10 @@ impl Server {
     fn ask_members(&mut self, now: Time, is_new: bool, out: &mut Effects) {
         let own = own_urls(&self.config);
         let others = self.config.initial_cluster.iter().filter(|(_, url)| !own.contains(url));
-        let asked: SortedSet<NodeId> = others.filter_map(|(_, url)| self.config.node_at(url)).collect();
+        let asked: SortedSet<NodeId> = others
+            .filter_map(|(_, url)| self.config.node_at(url))
+            .filter(|node| self.config.refusal(*node).is_none())
+            .collect();
         asked.iter().for_each(|node| out.send(*node, Msg::AskMembers));
         let patience = if is_new { SHORT_PATIENCE } else { PATIENCE };
         self.joining = Some(Joining { asked, until: now + patience, is_new });

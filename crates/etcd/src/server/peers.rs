@@ -15,6 +15,8 @@ const READ_TIMEOUT: Micros = Micros::secs(5);
 const LINK_HEARTBEAT: Micros = Micros(5_000_000 / 3);
 /// The interval between connection attempts to a peer that does not respond (etcd: rafthttp's dial back-off).
 const DIAL_INTERVAL: Micros = Micros::millis(100);
+/// The ticks between two probes of a peer: five seconds with the default heartbeat.
+const PROBE_TICKS: u64 = 50;
 
 #[derive(Clone, Copy, Debug, Default)]
 struct Peer {
@@ -113,6 +115,24 @@ impl Process {
         let text =
             "leader failed to send out heartbeat on time; took too long, leader is overloaded likely from slow disk";
         self.say("warn", "etcdserver/raft.go:416", text, fields);
+    }
+
+    /// Why no message of a machine arrives. An open connection outlasts a change of a certificate.
+    pub(crate) fn refusal(&self, node: NodeId) -> Option<&str> {
+        self.config.refusal(node).filter(|_| self.member_at(node).and_then(|id| self.peers.active_since(id)).is_none())
+    }
+
+    /// Logs the handshakes that fail (etcd: rafthttp/probing_status.go).
+    pub(crate) fn probe_peers(&mut self) {
+        if !self.ticks.is_multiple_of(PROBE_TICKS) {
+            return;
+        }
+        for (node, why) in self.config.refused_peers.clone() {
+            let Some(peer) = self.refusal(node).and(self.member_at(node)) else { continue };
+            let fields = Fields::default().text("round-tripper-name", "ROUND_TRIPPER_RAFT_MESSAGE");
+            let fields = fields.id("remote-peer-id", peer).text("rtt", "0s").text("error", &why);
+            self.say("warn", "rafthttp/probing_status.go:68", "prober detected unhealthy status", fields);
+        }
     }
 
     /// Looks up the members' machines in advance instead of for every message. Call this when the members or the

@@ -247,6 +247,7 @@ impl Process {
 
     fn message(&mut self, from: NodeId, msg: Msg, out: &mut Effects) {
         match msg {
+            _ if self.refusal(from).is_some() => {}
             Msg::Peer(peer) => self.peer_message(from, Arc::unwrap_or_clone(peer), out),
             Msg::LinkHeartbeat { member, cluster } => {
                 if cluster != self.identity.cluster {
@@ -341,6 +342,7 @@ impl Process {
         self.check(result);
         self.advance_election();
         self.check_peers(out);
+        self.probe_peers();
         self.check_leases(out);
         self.check_compaction(out);
         self.check_versions(out);

@@ -37,10 +37,6 @@ async fn run(process: Process, net: PodNet) -> i32 {
         }
         Some("patch") => {
             let Some(secret) = api.get(&format!("{secrets}/{name}")).await else { return 1 };
-            process.notice(
-                "Kubarium cannot run the admission webhooks of charts, so its kube-webhook-certgen sets their failurePolicy \
-                 to Ignore: objects are accepted without their checks.",
-            );
             for kind in ["validating", "mutating"] {
                 if process.args.contains(&format!("--patch-{kind}=false")) {
                     continue;
@@ -50,7 +46,13 @@ async fn run(process: Process, net: PodNet) -> i32 {
                 let Some(mut configuration) = api.get(&path).await else { return 1 };
                 for webhook in configuration["webhooks"].as_array_mut().into_iter().flatten() {
                     webhook["clientConfig"]["caBundle"] = secret["data"][setting("ca-name", "ca")].clone();
-                    webhook["failurePolicy"] = "Ignore".into();
+                    if webhook["name"] != super::ingress_nginx::WEBHOOK {
+                        process.notice(
+                "Kubarium cannot run the admission webhook of this chart, so its kube-webhook-certgen sets the failurePolicy \
+                             to Ignore: objects are accepted without its checks.",
+            );
+                        webhook["failurePolicy"] = "Ignore".into();
+                    }
                 }
                 api.send("PUT", &path, &configuration).await;
             }

@@ -1,7 +1,6 @@
 //! The Apache HTTP Server. Of its configuration, `Listen`, `DocumentRoot`, `DirectoryIndex`, `PidFile` and `Include`
 //! apply.
 
-use super::plain::BEHAVIOUR as PLAIN;
 use crate::behaviour::{Behaviour, Login, Running, TERMINATION, errno, log_start, put, read_text};
 use crate::net::PodNet;
 use crate::pages::{NOT_FOUND, kind_of};
@@ -20,8 +19,12 @@ pub(super) const BEHAVIOUR: Behaviour = Behaviour {
     files: add_files,
     login: Some(Login { name: "www-data", uid: 33, gid: 33, home: "/var/www" }),
     directory: ROOT,
+    titles: |args| match args {
+        // The script replaces itself with the server, which starts three workers.
+        [script] if script == "httpd-foreground" => vec![vec!["httpd".to_owned(), "-DFOREGROUND".to_owned()]; 4],
+        _ => vec![args.to_vec()],
+    },
     server: || stateless(answer),
-    ..PLAIN
 };
 
 const ROOT: &str = "/usr/local/apache2";

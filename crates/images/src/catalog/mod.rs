@@ -2,6 +2,7 @@
 
 mod agnhost;
 mod bootcamp;
+mod busybox;
 mod certgen;
 mod control_plane;
 mod curl;

@@ -1,6 +1,7 @@
 //! The clients of PostgreSQL: `psql`, `pg_isready`, `pg_dump` and `createdb`.
 
 use super::mysql::client::{split, statements};
+use super::mysql::copy::CopyIn;
 use super::postgres::{PORT, release};
 use crate::behaviour::read_text;
 use crate::net::PodNet;
@@ -18,9 +19,10 @@ const PSQL: Spec = Spec::new(
 .unsupported("-x --expanded, --csv, -o --output FILE, -1 --single-transaction");
 const IS_READY: Spec = Spec::new("-h --host HOST, -p --port PORT, -t --timeout SECONDS, -q --quiet")
     .inert("-U --username USER, -d --dbname NAME");
-const DUMP: Spec = Spec::new("-h --host HOST, -p --port PORT, -U --username USER, -d --dbname NAME, -f --file FILE")
-    .inert("--inserts, -O --no-owner, -w --no-password")
-    .unsupported("-F --format FORMAT, -t --table NAME, -s --schema-only, -a --data-only, -c --clean");
+const DUMP: Spec =
+    Spec::new("-h --host HOST, -p --port PORT, -U --username USER, -d --dbname NAME, -f --file FILE, --inserts")
+        .inert("-O --no-owner, -w --no-password")
+        .unsupported("-F --format FORMAT, -t --table NAME, -s --schema-only, -a --data-only, -c --clean");
 const CREATE: Spec = Spec::new("-h --host HOST, -p --port PORT, -U --username USER").unsupported("-O --owner USER");
 
 struct Connection<'a> {
@@ -235,6 +237,7 @@ async fn read_statements(connection: &mut Connection<'_>, options: &Options, scr
         process.print(format!("psql ({})\nType \"help\" for help.\n\n", release(connection.net.image()))).await;
     }
     let (mut lines, mut waiting) = (script.as_deref().map(|text| text.split_inclusive('\n')), String::new());
+    let mut rows = CopyIn::default();
     loop {
         if is_shell {
             process.print(format!("{}{}# ", connection.database, if waiting.is_empty() { '=' } else { '-' })).await;
@@ -246,6 +249,7 @@ async fn read_statements(connection: &mut Connection<'_>, options: &Options, scr
                 String::from_utf8_lossy(&line).into_owned()
             }),
         };
+        let line = line.map(|line| rows.read(&line));
         let (all, rest) = match line.as_deref().map(str::trim) {
             None => (statements(&waiting), String::new()),
             Some("\\q" | "exit" | "quit") => return 0,
@@ -285,12 +289,12 @@ pub(super) async fn is_ready(process: Process, net: PodNet) -> i32 {
     if is_up { 0 } else { 2 }
 }
 
-/// `pg_dump [DATABASE]`, which writes rows as with `--inserts`.
+/// `pg_dump [DATABASE]`
 pub(super) async fn dump(process: Process, net: PodNet) -> i32 {
     let options = read_options!(process, DUMP, 1);
     let name = options.value("-d --dbname").or(options.operands.first().map(String::as_str));
     let connection = Connection::new(&process, net, &options, (options.value("-U --username"), name));
-    let text = match connection.send("\\dump").await {
+    let text = match connection.send(if options.has("--inserts") { "\\dump inserts" } else { "\\dump copy" }).await {
         Ok(Reply::Text(Some(text))) => {
             format!("--\n-- PostgreSQL database dump\n--\n\n{text}--\n-- PostgreSQL database dump complete\n--\n\n")
         }

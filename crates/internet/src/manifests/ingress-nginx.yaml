@@ -94,6 +94,9 @@ spec:
         - --controller-class=k8s.io/ingress-nginx
         - --ingress-class=nginx
         - --configmap=$(POD_NAMESPACE)/ingress-nginx-controller
+        - --validating-webhook=:8443
+        - --validating-webhook-certificate=/usr/local/certificates/cert
+        - --validating-webhook-key=/usr/local/certificates/key
         env:
         - name: POD_NAME
           valueFrom:
@@ -104,6 +107,7 @@ spec:
         ports:
         - {name: http, containerPort: 80, protocol: TCP}
         - {name: https, containerPort: 443, protocol: TCP}
+        - {name: webhook, containerPort: 8443, protocol: TCP}
         readinessProbe:
           httpGet: {path: /healthz, port: 10254, scheme: HTTP}
           initialDelaySeconds: 10
@@ -116,6 +120,13 @@ spec:
           failureThreshold: 5
         resources:
           requests: {cpu: 100m, memory: 90Mi}
+        volumeMounts:
+        - {name: webhook-cert, mountPath: /usr/local/certificates, readOnly: true}
+      volumes:
+      - name: webhook-cert
+        secret:
+          secretName: ingress-nginx-admission
+          optional: false
 ---
 apiVersion: networking.k8s.io/v1
 kind: IngressClass

@@ -162,7 +162,7 @@ impl Paper {
             ("", _) => node.to_owned(),
             (subject, _) => subject.to_owned(),
         };
-        let serves = matches!(self.name, "apiserver" | "etcd-server" | "etcd-peer");
+        let is_etcd = matches!(self.name, "etcd-server" | "etcd-peer");
         let own = [node, "localhost", "127.0.0.1", address].map(str::to_owned).to_vec();
         let services = [
             "kubernetes",
@@ -171,8 +171,9 @@ impl Paper {
             "kubernetes.default.svc.cluster.local",
             "10.96.0.1",
         ];
-        let mut hosts = if serves { own } else { Vec::new() };
+        let mut hosts = if is_etcd { own } else { Vec::new() };
         if self.name == "apiserver" {
+            hosts.extend([node, address].map(str::to_owned));
             hosts.extend(services.map(str::to_owned));
             let outer = endpoint.rsplit_once(':').map_or(endpoint, |(host, _)| host);
             hosts.extend((outer != address).then(|| outer.to_owned()));
@@ -187,7 +188,7 @@ impl Paper {
                 None => format!("kubernetes-{}", self.name),
             },
             groups: [self.group].iter().filter(|group| !group.is_empty()).map(|group| (*group).to_owned()).collect(),
-            validity: None,
+            ..Default::default()
         }
     }
 

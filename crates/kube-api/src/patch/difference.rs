@@ -141,7 +141,7 @@ mod tests {
     use crate::patch::strategic;
     use crate::schema::{Rules, merged};
 
-    fn place(kind: &str) -> Place {
+    fn place(kind: &str) -> Place<'static> {
         Place::of_object(merged(), Rules::Patch, &json!({ "apiVersion": "apps/v1", "kind": kind }))
     }
 

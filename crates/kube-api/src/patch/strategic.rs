@@ -83,7 +83,7 @@ fn field(place: Place, fields: &mut Map, name: &str, change: &Value) -> Result<(
                         }
                     }
                 }
-                (how @ List::By(_), Some(known)) => merge_items(place.field(name), how, known, items)?,
+                (how @ (List::By(_) | List::Map(_)), Some(known)) => merge_items(place.field(name), how, known, items)?,
                 _ => *known = change.clone(),
             }
         }

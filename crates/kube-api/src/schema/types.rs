@@ -159,31 +159,34 @@ impl Field {
 }
 
 /// How a list is merged with another one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum List {
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub enum List<'a> {
     /// The new list replaces it.
     Atomic,
     /// It is a set of scalar values.
     Set,
     /// Items with equal values in these fields are merged. The field names are separated by commas.
     By(&'static str),
+    /// The same in a custom resource (`x-kubernetes-list-map-keys`).
+    Map(&'a [Value]),
 }
 
-impl List {
+impl<'a> List<'a> {
     fn of(keys: &'static str) -> Self {
         if keys.is_empty() { Self::Set } else { Self::By(keys) }
     }
 
     /// The fields that identify an item.
-    pub fn keys(self) -> impl Iterator<Item = &'static str> {
+    pub fn keys(self) -> impl Iterator<Item = &'a str> {
         let keys = if let Self::By(keys) = self { keys } else { "" };
-        keys.split(',').filter(|key| !key.is_empty())
+        let custom = if let Self::Map(keys) = self { keys } else { &[] };
+        keys.split(',').filter(|key| !key.is_empty()).chain(custom.iter().filter_map(Value::as_str))
     }
 
     /// Whether two items have the same key.
     pub fn is_same(self, a: &Value, b: &Value) -> bool {
         match self {
-            Self::By(_) => {
+            Self::By(_) | Self::Map(_) => {
                 self.keys().all(|key| a[key] == b[key] || key == "protocol" && key_of(a, key) == key_of(b, key))
             }
             _ => a == b,
@@ -210,19 +213,21 @@ pub enum Rules {
 
 /// A place in an object, which determines its types and how its lists are merged.
 #[derive(Clone, Copy, Debug)]
-pub struct Place {
+pub struct Place<'a> {
     types: &'static Types,
     rules: Rules,
     /// The type in the notation of the table; empty if it is unknown, as in custom resources.
     kind: &'static str,
+    /// The schema of this place in a custom resource.
+    schema: Option<&'a Value>,
     /// Whether the value here is set as a whole.
     pub is_atomic: bool,
 }
 
-impl Place {
+impl<'a> Place<'a> {
     /// A value of this type. If the type is empty, nothing is known about its fields.
     pub fn new(types: &'static Types, rules: Rules, kind: &'static str) -> Self {
-        Self { types, rules, kind, is_atomic: false }
+        Self { types, rules, kind, schema: None, is_atomic: false }
     }
 
     /// An object, by its own `apiVersion` and `kind`. Its type is unknown unless the kind is built in.
@@ -234,6 +239,17 @@ impl Place {
         Self::new(types, rules, kind.unwrap_or_default())
     }
 
+    /// The same object with the schema of its definition, if it is a custom resource.
+    #[must_use]
+    pub fn with_schema(self, schema: Option<&'a Value>) -> Self {
+        Self { schema, kind: if schema.is_some() { "" } else { self.kind }, ..self }
+    }
+
+    fn property(&self, name: &str) -> Option<&'a Value> {
+        let schema = self.schema.filter(|_| name != "metadata")?;
+        schema["properties"].get(name).or_else(|| schema.get("additionalProperties"))
+    }
+
     fn look(&self, name: &str) -> Option<&'static Field> {
         self.types.get(self.kind)?.field(name)
     }
@@ -241,6 +257,10 @@ impl Place {
     /// The field of this name, or the items if it is a list.
     #[must_use]
     pub fn field(&self, name: &str) -> Self {
+        if let Some(schema) = self.property(name) {
+            let is_atomic = schema["x-kubernetes-map-type"] == "atomic";
+            return Self { schema: schema.get("items").or(Some(schema)), is_atomic, ..*self };
+        }
         let field = self.look(name);
         let kind = match (self.kind.strip_prefix('{'), field) {
             (Some(inner), _) => inner,
@@ -254,7 +274,7 @@ impl Place {
         let is_atomic = self.rules == Rules::Apply
             && !is_list
             && (marks.contains('*') || !marks.contains('+') && self.types.get(kind).is_some_and(|kind| kind.is_atomic));
-        Self { kind, is_atomic, ..*self }
+        Self { kind, schema: None, is_atomic, ..*self }
     }
 
     /// Whether an object always has the field of this name, even if it is empty.
@@ -263,7 +283,14 @@ impl Place {
     }
 
     /// How the list of this name is merged.
-    pub fn list(&self, name: &str) -> List {
+    pub fn list(&self, name: &str) -> List<'a> {
+        if let Some(schema) = self.property(name) {
+            return match (schema["x-kubernetes-list-type"].as_str(), schema["x-kubernetes-list-map-keys"].as_array()) {
+                (Some("set"), _) => List::Set,
+                (Some("map"), Some(keys)) => List::Map(keys),
+                _ => List::Atomic,
+            };
+        }
         let Some(field) = self.look(name) else {
             // Nearly all custom resources merge conditions by type.
             return if self.kind.is_empty() && name == "conditions" { List::By("type") } else { List::Atomic };

@@ -7,7 +7,7 @@ use net::HttpResponse;
 use sha2::{Digest, Sha256};
 
 use crate::server::Server;
-use crate::{custom, schema};
+use crate::{custom, forward, schema};
 use kube_api::Resource;
 
 /// The groups in the aggregator's order.
@@ -62,6 +62,9 @@ pub(super) fn answer(server: &Server, path: &str, is_aggregated: bool) -> Option
                 fields.extend(more);
             }
             found
+        }
+        ["apis", group, version] if forward::unavailable(&server.cache).any(|down| down == (*group, *version)) => {
+            return Some(HttpResponse::new(503, "text/plain; charset=utf-8", "service unavailable\n"));
         }
         ["apis", group, version] => resource_list(server, group, version)?,
         ["openapi", "v2"] => {
@@ -238,7 +241,10 @@ fn add_names(resource: &Resource, entry: &mut Map) {
 /// Aggregated discovery: everything in one response (`apidiscovery.k8s.io/v2`).
 fn all(server: &Server, core: bool) -> Value {
     let names = if core { vec![String::new()] } else { groups(server) };
-    let items: Vec<Value> = names.iter().map(|group| group_discovery(server, group)).collect();
+    let stale = forward::unavailable(&server.cache).filter(|_| !core).map(|(group, version)| {
+        json!({ "metadata": { "name": group }, "versions": [{ "version": version, "freshness": "Stale" }] })
+    });
+    let items: Vec<Value> = names.iter().map(|group| group_discovery(server, group)).chain(stale).collect();
     json!({ "kind": "APIGroupDiscoveryList", "apiVersion": "apidiscovery.k8s.io/v2", "metadata": {}, "items": items })
 }
 

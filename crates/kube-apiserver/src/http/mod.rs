@@ -40,7 +40,7 @@ impl Server {
             Ok(known) => known,
             Err(status) => {
                 if let Some(why) = self.certificate_error(request) {
-                    self.log_refusal(why);
+                    self.log_refusal(&why);
                 }
                 return reply(node, id, indented(status_response(&status), agent), out);
             }

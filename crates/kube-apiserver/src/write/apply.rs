@@ -34,8 +34,9 @@ fn manager(request: &Request) -> &str {
 }
 
 /// The types and merge rules of an object for server-side apply.
-fn schema_of(object: &Value) -> Place {
-    Place::of_object(types(), Rules::Apply, object)
+fn schema_of<'a>(context: &Context<'a>, resource: &Resource, object: &Value) -> Place<'a> {
+    let schema = resource.custom.then(|| custom::schema(context.cache, resource)).flatten();
+    Place::of_object(types(), Rules::Apply, object).with_schema(schema)
 }
 
 /// Applies a configuration to an object and records the managers.
@@ -61,7 +62,7 @@ pub(super) fn applied(
         return Err(Status::new(Reason::BadRequest, "metadata.managedFields must be nil"));
     }
     let force = request.verb == Verb::Patch(Patch::Apply { force: true });
-    let place = schema_of(config);
+    let place = schema_of(context, resource, config);
     let own = fields(place, config);
     let mut value: Value = old.map_or_else(|| config.clone(), |old| (**old).clone());
     let mut entries = old.map_or_else(Vec::new, entries);
@@ -133,11 +134,17 @@ pub(super) fn is_component(request: &Request) -> bool {
 }
 
 /// Records the manager of a new object.
-pub(super) fn track_creation(context: &Context, request: &Request, with_status: bool, value: &mut Value) {
+pub(super) fn track_creation(
+    context: &Context,
+    request: &Request,
+    resource: &Resource,
+    with_status: bool,
+    value: &mut Value,
+) {
     if is_component(request) {
         return;
     }
-    let mut own = changed(schema_of(value), &Value::Null, value, "", false);
+    let mut own = changed(schema_of(context, resource, value), &Value::Null, value, "", false);
     if let Some(fields) = own.as_object_mut().filter(|_| with_status) {
         fields.remove("f:status");
     }
@@ -159,7 +166,14 @@ pub(super) fn is_reset(value: &Value) -> bool {
 }
 
 /// Records the manager of changed fields.
-pub(super) fn track_update(context: &Context, request: &Request, subresource: &str, old: &Object, new: &mut Value) {
+pub(super) fn track_update(
+    context: &Context,
+    request: &Request,
+    resource: &Resource,
+    subresource: &str,
+    old: &Object,
+    new: &mut Value,
+) {
     if matches!(request.verb, Verb::Patch(Patch::Apply { .. })) {
         return;
     }
@@ -172,7 +186,7 @@ pub(super) fn track_update(context: &Context, request: &Request, subresource: &s
     if entries.is_empty() && is_component(request) {
         return;
     }
-    let taken = changed(schema_of(old), old, new, "", false);
+    let taken = changed(schema_of(context, resource, old), old, new, "", false);
     let name = manager(request).to_owned();
     let is_own = |entry: &Value| {
         entry["manager"] == name.as_str()
@@ -301,7 +315,9 @@ fn item_key(list: List, item: &Value) -> Option<String> {
     keys.sort_unstable();
     let keys = keys.into_iter().map(|key| (key.to_owned(), key_of(item, key)));
     match list {
-        List::By(_) => Some(format!("k:{}", Value::Object(keys.filter(|(_, value)| !value.is_null()).collect()))),
+        List::By(_) | List::Map(_) => {
+            Some(format!("k:{}", Value::Object(keys.filter(|(_, value)| !value.is_null()).collect())))
+        }
         List::Set => Some(format!("v:{item}")),
         List::Atomic => None,
     }

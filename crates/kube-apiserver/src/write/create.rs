@@ -42,7 +42,7 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
     defaults::apply(resource, &mut value);
     let with_status = strategy::has_status(resource) || custom::has_subresource(context.cache, resource, "status");
     if value["metadata"].get("managedFields").is_none() {
-        apply::track_creation(context, request, with_status, &mut value);
+        apply::track_creation(context, request, resource, with_status, &mut value);
     }
     strategy::prepare_create(resource, &mut value);
     if let Some(fields) = value.as_object_mut().filter(|_| with_status && resource.custom) {
@@ -57,6 +57,7 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
     }
     if faults.is_empty() {
         validate::create(resource, &value, &mut faults);
+        context.check_privileged(resource, &value, &mut faults);
     }
     if resource.custom {
         custom::check(context, resource, &value, None, &mut faults);

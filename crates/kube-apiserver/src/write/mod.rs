@@ -153,3 +153,24 @@ fn body(request: &Request) -> Result<&Object, Status> {
     let missing = || Status::new(Reason::BadRequest, "the body of the request was empty");
     request.body.as_ref().filter(|body| body.is_object()).ok_or_else(missing)
 }
+
+impl Context<'_> {
+    /// Refuses privileged containers without `--allow-privileged` (`ValidateSecurityContext`).
+    fn check_privileged(&self, resource: &Resource, object: &json::Value, faults: &mut crate::validate::Faults) {
+        if self.config.allows_privileged || resource.custom {
+            return;
+        }
+        for path in ["spec", "template.spec", "spec.template.spec", "spec.jobTemplate.spec.template.spec"] {
+            let spec = path.split('.').fold(object, |parent, name| &parent[name]);
+            for list in ["containers", "initContainers", "ephemeralContainers"] {
+                let all = spec[list].as_array().into_iter().flatten().enumerate();
+                for (at, _) in all.filter(|(_, container)| container["securityContext"]["privileged"] == true) {
+                    faults.forbidden(
+                        &format!("{path}.{list}[{at}].securityContext.privileged"),
+                        "disallowed by cluster policy",
+                    );
+                }
+            }
+        }
+    }
+}

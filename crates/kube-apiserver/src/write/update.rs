@@ -210,6 +210,9 @@ pub(super) fn replace(
     }
     if faults.is_empty() {
         validate::update(resource, &request.subresource, &new, old, &mut faults);
+        if request.subresource != "status" {
+            context.check_privileged(resource, &new, &mut faults);
+        }
     }
     if resource.custom {
         custom::check(context, resource, &new, Some(old), &mut faults);
@@ -221,7 +224,7 @@ pub(super) fn replace(
     let attributes = admission::AdmissionAttributes { request, resource, old: Some(old), new: Some(&new) };
     admission::check(context, &attributes, Some(old))?;
     let part = if matches!(response, ChangeResponse::Scale(_)) { "scale" } else { request.subresource.as_ref() };
-    apply::track_update(context, request, part, old, &mut new);
+    apply::track_update(context, request, resource, part, old, &mut new);
     new.share(old);
     Ok(Plan::store(key, revision, new, response).with(allocated.other_ops, allocated.other_revisions))
 }

@@ -4,7 +4,7 @@
 
 use super::eviction::Thresholds;
 use crate::containerd;
-use certificate::tls;
+use certificate::Certificate;
 use json::{Value, json};
 use kube_runtime::connection::{Access, Machine};
 use kube_runtime::invocation::NO_CERTIFICATES;
@@ -192,7 +192,7 @@ impl Disk {
                     "failed to construct kubelet dependencies: unable to load client CA file {path}: {why}"
                 ))
             };
-            authorities = tls::authorities(self.process.read(path).map_err(|why| wrong(&why))?);
+            authorities = Certificate::read_all(self.process.read(path).map_err(|why| wrong(&why))?);
             if authorities.is_empty() {
                 return Err(wrong(&format!("error creating pool from {path}: {NO_CERTIFICATES}")));
             }

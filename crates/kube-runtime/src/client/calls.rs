@@ -240,6 +240,7 @@ impl Client {
     /// Handles an input. Returns what it means for the component.
     pub fn handle(&mut self, now: Time, input: &Input<Msg>, out: &mut Out) -> Vec<Notification> {
         let mut notifications = Vec::new();
+        self.link.now = now;
         self.link.is_open |= matches!(input, Input::Message { from, .. } if *from == self.server);
         match input {
             Input::Message { msg: Msg::Answer { id, result }, .. } => {

@@ -6,7 +6,7 @@ use crate::addresses::NOBODY;
 use crate::connection::{ConnectError, Listener, Network};
 use crate::kubeconfig::{EMPTY, Kubeconfig};
 use kube_api::Credentials;
-use sim::NodeId;
+use sim::{NodeId, Time};
 use std::sync::Arc;
 
 /// The state of the connection.
@@ -18,6 +18,8 @@ pub(super) struct Link {
     pub(super) credentials: Option<Arc<Credentials>>,
     /// Whether the server has answered. An open connection outlasts a change of its certificate.
     pub(super) is_open: bool,
+    /// The time of the latest input, at which a new connection checks the dates of certificates.
+    pub(super) now: Time,
     pub(super) error: Option<ConnectError>,
 }
 
@@ -58,7 +60,8 @@ impl Client {
     pub(super) fn dial(&mut self) {
         self.link.is_open = false;
         let Some(config) = &self.link.kubeconfig else { return };
-        (self.server, self.link.error) = match self.link.network.connect(&config.machine, &config.target) {
+        let now = self.settings().clock.seconds(self.link.now);
+        (self.server, self.link.error) = match self.link.network.connect(now, &config.machine, &config.target) {
             Ok((server, _)) => (server, None),
             Err(error) => (NOBODY, Some(error)),
         };

@@ -22,7 +22,7 @@ pub fn add_rules(name: &'static str, schema: &mut Value) {
             match apply.list(name) {
                 List::Atomic => add(property, "x-kubernetes-list-type", "atomic".into()),
                 List::Set => add(property, "x-kubernetes-list-type", "set".into()),
-                by @ List::By(_) => {
+                by @ (List::By(_) | List::Map(_)) => {
                     add(property, "x-kubernetes-list-type", "map".into());
                     add(property, "x-kubernetes-list-map-keys", by.keys().collect());
                 }

@@ -382,9 +382,11 @@ impl Container {
             let is_server = !matches!(args.first().map_or("", |word| container_api::base_name(word)), "sleep" | "tail");
             let ends_with: &[Signal] = if is_server { &[Signal::Term, Signal::Quit, Signal::Int] } else { &[] };
             let (pty, _) = Pty::streams(false);
-            if let Ok(child) = self.os.start_resting(args, ends_with) {
+            let mut titles = (images::behaviour(&self.spec.image).titles)(&args).into_iter();
+            if let Ok(child) = self.os.start_resting(titles.next().unwrap_or(args), ends_with) {
                 self.programs.insert(FIRST, Running { pty, child });
             }
+            titles.for_each(|worker| drop(self.os.start_resting(worker, ends_with)));
             return Vec::new();
         }
         self.start(FIRST, args, self.spec.terminal, self.spec.stdin)

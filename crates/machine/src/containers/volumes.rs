@@ -144,8 +144,7 @@ fn type_error(files: &Files, path: &str, kind: &str) -> Option<String> {
         }
         "Directory" | "DirectoryOrCreate" => (found == Some(Kind::Dir), "directory"),
         "File" | "FileOrCreate" => (found == Some(Kind::File), "file"),
-        // Sockets are stored as files.
-        "Socket" => (found == Some(Kind::File) && path.ends_with(".sock"), "socket file"),
+        "Socket" => (found == Some(Kind::Socket), "socket file"),
         "CharDevice" => (found == Some(Kind::Device), "character device"),
         "BlockDevice" => (path.starts_with("/dev/") && found == Some(Kind::File), "block device"),
         _ => return None,

@@ -463,6 +463,10 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
             }
             if sets {
                 process.kernel.epoch.set(process.kernel.epoch.get() + moment - now);
+                process.notice(
+                    "Kubarium sets the clock only for your commands: the components of a cluster keep their own time, also \
+                     for the dates of each other's certificates.",
+                );
             }
             (at, nanos) = (moment, fraction(text));
         }

@@ -255,6 +255,7 @@ pub fn permissions(meta: &Metadata) -> String {
         Kind::Dir => 'd',
         Kind::Link => 'l',
         Kind::Device => 'c',
+        Kind::Socket => 's',
         Kind::File => '-',
     };
     format!("{kind}{}", crate::vfs::mode::letters(meta.mode))

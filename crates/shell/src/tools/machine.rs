@@ -98,7 +98,8 @@ pub fn ps(process: Process) -> Running {
 
 /// The name of the program in a command line, without its directory.
 pub(super) fn program_of(line: &str) -> &str {
-    path::file_name(line.split(' ').next().unwrap_or_default())
+    // A server such as nginx writes a colon and its state after its name.
+    path::file_name(line.split(' ').next().unwrap_or_default()).trim_end_matches(':')
 }
 
 pub fn which(process: Process) -> Running {

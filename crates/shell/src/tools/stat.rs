@@ -66,6 +66,7 @@ pub fn kind_of(meta: &Metadata) -> &'static str {
         Kind::Dir => "directory",
         Kind::Link => "symbolic link",
         Kind::Device => "character special file",
+        Kind::Socket => "socket",
     }
 }
 
@@ -124,6 +125,7 @@ impl File<'_> {
                     Kind::Dir => 0o040_000,
                     Kind::Link => 0o120_000,
                     Kind::Device => 0o020_000,
+                    Kind::Socket => 0o140_000,
                 };
                 format!("{:x}", kind | meta.mode)
             }

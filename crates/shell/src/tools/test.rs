@@ -158,8 +158,7 @@ pub fn unary(process: &Process, operator: &str, operand: &str) -> Result<bool, S
             "2" => process.stderr.is_terminal(),
             _ => false,
         },
-        // Sockets are empty files with a name that ends in `.sock`.
-        "-S" => meta.is_some_and(|meta| meta.kind == Kind::File && meta.size == 0) && operand.ends_with(".sock"),
+        "-S" => meta.is_some_and(|meta| meta.kind == Kind::Socket),
         // Only the builtin has a shell with variables and options.
         "-v" | "-R" | "-o" => process.record.script.borrow().as_ref().is_some_and(|script| {
             let mut session = script.session.borrow_mut();

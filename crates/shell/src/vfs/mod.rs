@@ -77,6 +77,7 @@ pub(crate) enum Device {
     Stdout,
     Stderr,
     Tty,
+    Socket,
 }
 
 /// The type of a file.
@@ -86,6 +87,7 @@ pub enum Kind {
     Dir,
     Link,
     Device,
+    Socket,
 }
 
 /// A file's properties.

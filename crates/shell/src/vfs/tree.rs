@@ -10,6 +10,11 @@ const NODE_COST: u64 = 256;
 pub(super) const MAX_NAME: usize = 255;
 
 impl Vfs {
+    /// Creates the file of a Unix socket in an existing directory. Nothing can connect to it.
+    pub fn add_socket(&mut self, name: &str) {
+        self.put(name, 0o660, Body::Device(Device::Socket));
+    }
+
     /// Creates an empty file system with this maximum size in bytes.
     pub fn empty(limit: u64) -> Self {
         let nodes = Rc::default();
@@ -387,7 +392,7 @@ impl Vfs {
         self.check_writable()?;
         let name = self.locate(name, false)?;
         let node = self.node(&name).ok_or(FsError::NotFound)?;
-        if name == "/" || name == "/dev" || matches!(node.body, Body::Device(_)) {
+        if name == "/" || name == "/dev" || describe(node).kind == Kind::Device {
             return Err(FsError::Denied);
         }
         self.check_removable(&name)?;
@@ -548,6 +553,7 @@ fn describe(node: &Node) -> Metadata {
         Body::Dir => (Kind::Dir, 4096),
         Body::File(data) => (Kind::File, node.reserved.max(data.len() as u64)),
         Body::Link(target) => (Kind::Link, target.len() as u64),
+        Body::Device(Device::Socket) => (Kind::Socket, 0),
         Body::Device(_) => (Kind::Device, 0),
     };
     Metadata { kind, size, mode: node.mode, owner: node.owner, modified: node.modified, id: node.id }

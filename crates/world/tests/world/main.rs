@@ -19,6 +19,7 @@ mod notices;
 mod objects;
 mod outside;
 mod programs;
+mod proofs;
 mod remote_machine;
 mod rewind;
 mod sessions;

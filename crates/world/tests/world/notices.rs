@@ -25,6 +25,11 @@ fn typed(world: &mut World, line: &str) -> (String, Vec<String>) {
 fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
     let mut world = cluster();
     for (line, subject) in [
+        ("kubectl create deploy early --image=nginx; kubectl get pods -l app=early", "takes no time to start"),
+        ("(exec syft)", "no program syft"),
+        ("date -s now", "keep their own time"),
+        ("helm template wordpress --repo https://charts.bitnami.com/bitnami", "only a few charts"),
+        ("echo 'kubeReserved: {memory: 1Gi}' >> /var/lib/kubelet/config.yaml", "100Mi too high"),
         ("trivy version", "no program trivy"),
         ("ssh worker1 falco", "no program falco"),
         ("du --apparent-size /tmp", "the option --apparent-size of du"),

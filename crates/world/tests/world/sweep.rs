@@ -28,12 +28,39 @@ const WRONG: [(&str, &str); 13] = [
     (":53", ":54"),
 ];
 
-fn data(name: &str) -> String {
+pub(crate) fn data(name: &str) -> String {
     std::fs::read_to_string(format!("{FOLDER}/{name}")).expect("it is part of the project")
 }
 
+/// Selects one in `step` numbers. The commit decides which, so the sample rotates, and a failure can be repeated.
+pub(crate) fn sample(step: usize) -> impl Fn(usize) -> bool {
+    let commit = std::process::Command::new("git").args(["rev-parse", "HEAD"]).current_dir(FOLDER).output();
+    let first: usize = commit.iter().flat_map(|output| &output.stdout).map(|byte| usize::from(*byte)).sum();
+    move |number| number % step == first % step
+}
+
+/// Runs the selected cases and the new ones, and compares their results with those in a file.
+pub(crate) fn compare<T>(
+    file: &str,
+    cases: &[(String, T)],
+    is_selected: &dyn Fn(usize) -> bool,
+    result: &dyn Fn(&T) -> String,
+) {
+    let (recorded, mut actual, only) = (data(file), String::new(), std::env::var("KUBARIUM_ONLY").unwrap_or_default());
+    for (number, (name, case)) in cases.iter().enumerate() {
+        let known = recorded.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(": "));
+        let runs = is_selected(number) && only.split(',').any(|part| name.contains(part));
+        actual += &format!("{name}: {}\n", known.filter(|_| !runs).map_or_else(|| result(case), str::to_owned));
+    }
+    if std::env::var_os("KUBARIUM_REWRITE").is_some() {
+        return std::fs::write(format!("{FOLDER}/{file}"), actual).expect("it can be written");
+    }
+    actual.lines().zip(recorded.lines()).for_each(|(actual, recorded)| assert_eq!(actual, recorded));
+    assert_eq!(actual.len(), recorded.len());
+}
+
 /// Types a line. Returns its output, and whether it gave a notice.
-fn run(world: &mut World, line: &str) -> (String, bool) {
+pub(crate) fn run(world: &mut World, line: &str) -> (String, bool) {
     world.apply(&Input::Submit { terminal: TerminalId(0), text: format!("{line}; echo END") });
     let (mut output, mut has_notice) = (String::new(), false);
     for _ in 0..200 {
@@ -49,7 +76,7 @@ fn run(world: &mut World, line: &str) -> (String, bool) {
     panic!("{line} does not end: {output}");
 }
 
-fn write(path: &str, text: &str) -> String {
+pub(crate) fn write(path: &str, text: &str) -> String {
     format!("echo '{}' | base64 -d > {path}", STANDARD.encode(text))
 }
 
@@ -117,17 +144,7 @@ fn sweep(is_selected: &dyn Fn(usize) -> bool) {
     let text = |path: &str| String::from_utf8(world.machine().read(path).expect(path)).expect("text");
     let all =
         paths.split_whitespace().filter(|path| !path.contains("other.")).flat_map(|path| edits(path, &text(path)));
-    let (recorded, mut actual) = (data("results.txt"), String::new());
-    for (number, (name, command)) in all.enumerate() {
-        let known = recorded.lines().find_map(|line| line.strip_prefix(&name)?.strip_prefix(": "));
-        let found = known.filter(|_| !is_selected(number)).map_or_else(|| result(&command), str::to_owned);
-        actual += &format!("{name}: {found}\n");
-    }
-    if std::env::var_os("KUBARIUM_REWRITE").is_some() {
-        return std::fs::write(format!("{FOLDER}/results.txt"), actual).expect("it can be written");
-    }
-    actual.lines().zip(recorded.lines()).for_each(|(actual, recorded)| assert_eq!(actual, recorded));
-    assert_eq!(actual.len(), recorded.len());
+    compare("results.txt", &all.collect::<Vec<_>>(), is_selected, &|command| result(command));
 }
 
 #[test]
@@ -138,7 +155,7 @@ fn every_edit_has_its_recorded_result() {
 
 #[test]
 fn a_sample_of_the_edits_has_its_recorded_results() {
-    sweep(&|number| number % 61 == 0);
+    sweep(&sample(61));
 }
 
 #[test]

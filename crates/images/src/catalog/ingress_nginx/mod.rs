@@ -1,6 +1,7 @@
 //! The controller of ingress-nginx, which watches Ingresses and configures the nginx in its container
 //! (`internal/ingress/controller`).
 
+mod admission;
 mod annotations;
 mod proxy;
 
@@ -23,6 +24,8 @@ pub(super) const BEHAVIOUR: Behaviour = Behaviour {
     ..PLAIN
 };
 
+/// The name of its admission webhook.
+pub(super) const WEBHOOK: &str = "validate.nginx.ingress.kubernetes.io";
 const CONTROLLER: &str = "k8s.io/ingress-nginx";
 const VOICE: &str = "nginx-ingress-controller";
 const INGRESSES: Kind = Kind::new("networking.k8s.io/v1", "ingresses", "Ingress");

@@ -1,6 +1,7 @@
 //! The nginx of ingress-nginx, which routes requests by the configuration from its controller
 //! (`rootfs/etc/nginx/template/nginx.tmpl`).
 
+use super::admission;
 use super::annotations::Notes;
 use crate::net::PodNet;
 use crate::relay::{Finish, Pass, exceeds, set_header};
@@ -43,6 +44,7 @@ impl Server for Proxy {
                 *self = Self { passed: self.passed, ..Self::of(&json::from_slice(&request.body).unwrap_or_default()) };
                 return text(200, "").into();
             }
+            (admission::PORT, _) => return admission::answer(context, request, &self.ingresses).into(),
             HEALTH if self.is_configured => return text(200, "ok").into(),
             HEALTH => return text(500, "healthz check failed\n").into(),
             _ => {}

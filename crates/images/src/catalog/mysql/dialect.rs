@@ -3,7 +3,7 @@
 use super::data::{self, Data, Disk, Table, User};
 use super::expression::{Token, tokens};
 use super::statement::{self, result};
-use super::{Error, Session};
+use super::{Error, Session, copy};
 use container_api::{Reply, Spec};
 use shell::{Files, FsError};
 
@@ -21,7 +21,7 @@ pub(crate) struct Login<'a> {
     pub(crate) password: Option<&'a str>,
 }
 
-fn quoted(text: &str, quote: char) -> String {
+pub(super) fn quoted(text: &str, quote: char) -> String {
     format!("{quote}{}{quote}", text.replace(quote, &format!("{quote}{quote}")))
 }
 
@@ -94,6 +94,7 @@ impl Cluster {
         };
         match (done, &words[..]) {
             (Err(error), _) => Reply::Error(format!("ERROR:  {}", message(error))),
+            (Ok(Reply::Integer(count)), _) if text.starts_with(copy::COPIED) => Reply::Status(format!("COPY {count}")),
             (Ok(Reply::Integer(count)), ["insert", ..]) => Reply::Status(format!("INSERT 0 {count}")),
             (Ok(Reply::Integer(count)), [verb @ ("update" | "delete"), ..]) => {
                 Reply::Status(format!("{} {count}", verb.to_uppercase()))
@@ -190,8 +191,10 @@ impl Cluster {
                 }
                 None => Reply::Error(format!("Did not find any relation named \"{name}\".")),
             },
-            ["\\dump"] => {
-                let dump = |name: &String| Some(dump(name, &Table::load(&self.disk, login.database, name)?));
+            ["\\dump", form] => {
+                let dump = |name: &String| {
+                    Some(dump(name, &Table::load(&self.disk, login.database, name)?, form == "inserts"))
+                };
                 Reply::Text(Some(tables.iter().filter_map(dump).collect()))
             }
             _ => Reply::Error(format!("the command {command} is not simulated: use \\l, \\c, \\dt, \\d, \\du or \\q")),
@@ -200,7 +203,7 @@ impl Cluster {
 }
 
 /// The statements that create a table again.
-fn dump(name: &str, table: &Table) -> String {
+fn dump(name: &str, table: &Table, as_inserts: bool) -> String {
     let column = |column: &data::Column| {
         let default =
             column.default.as_ref().map_or(String::new(), |value| format!(" DEFAULT {}", quoted(value, '\'')));
@@ -222,7 +225,7 @@ fn dump(name: &str, table: &Table) -> String {
     format!(
         "CREATE TABLE public.{name} (\n{}\n);\n\n{}\n",
         columns.join(",\n"),
-        table.rows.iter().map(insert).collect::<String>()
+        if as_inserts { table.rows.iter().map(insert).collect() } else { copy::write(name, table) }
     )
 }
 

@@ -1,6 +1,7 @@
 //! MySQL and MariaDB: a server with users, databases and tables in its data directory, and the clients.
 
 pub(super) mod client;
+pub(super) mod copy;
 mod data;
 pub(super) mod dialect;
 mod expression;
@@ -134,7 +135,9 @@ pub(super) fn first_scripts(files: &Files) -> Vec<(String, Vec<String>)> {
     let names = files.list(FOLDER).unwrap_or_default().into_iter().filter(|(name, _)| name.ends_with(".sql"));
     let read = |(name, _)| {
         let file = format!("{FOLDER}/{name}");
-        let statements = client::statements(&crate::behaviour::read_text(files, &file).unwrap_or_default());
+        let (text, mut rows) = (crate::behaviour::read_text(files, &file).unwrap_or_default(), copy::CopyIn::default());
+        let statements =
+            client::statements(&text.split_inclusive('\n').map(|line| rows.read(line)).collect::<String>());
         (file, statements)
     };
     names.map(read).collect()

@@ -120,6 +120,7 @@ pub fn exec<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
         // `exec &` and `command exec` have nothing to run.
         let Some(name) = argv.first() else { return Ok(0) };
         if !name.contains('/') && shell.program_path(name).is_none() {
+            crate::os::loader::explain(shell.kernel(), shell.process.command_id(), name, &crate::SpawnError::NotFound);
             shell.complain(io, &format!("exec: {name}: not found"));
             // A terminal stays open.
             return if shell.interactive() && !shell.is_subshell { Ok(127) } else { Err(Flow::Exit(127)) };

@@ -40,6 +40,7 @@ impl Search<'_> {
                     Kind::Dir => 'd',
                     Kind::Link => 'l',
                     Kind::Device => 'c',
+                    Kind::Socket => 's',
                 }),
                 ('%', Some('i')) => out.push_str(&meta.id.to_string()),
                 ('%', Some('k')) => out.push_str(&(meta.size.div_ceil(4096) * 4).to_string()),

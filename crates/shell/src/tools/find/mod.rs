@@ -259,6 +259,7 @@ impl Parser<'_> {
                     "d" => Ok(Kind::Dir),
                     "l" => Ok(Kind::Link),
                     "c" => Ok(Kind::Device),
+                    "s" => Ok(Kind::Socket),
                     other => Err(format!("Unknown argument to -type: {other}")),
                 };
                 Expr::Kinds(value.split(',').map(kind).collect::<Result<_, _>>()?)

@@ -1,0 +1,120 @@
+//! A flag or setting is only marked as simulated if the sweep or a case in `proofs/` runs it absent, right and wrong.
+//! docs/internals/notices.md describes the format of a case.
+
+use crate::sweep::{compare, data, run, sample, write};
+use protocol::Nodes;
+use std::cell::OnceCell;
+use std::process::Command;
+use world::World;
+
+/// The files with cases, and the number of control plane nodes for each. The real programs can run the first one.
+const CASES: [(&str, u8); 3] = [("loopback", 1), ("nodes", 1), ("members", 3)];
+const VARIANTS: [&str; 3] = ["absent", "right", "wrong"];
+/// The files of the sweep that do not have the name of their subject in the ledger.
+const SUBJECTS: [(&str, &str); 7] = [
+    ("10-containerd-net.conflist", "CNI"),
+    ("10-kubeadm.conf", "kubelet.service"),
+    ("config.conf", "KubeProxyConfiguration"),
+    ("config.yaml", "KubeletConfiguration"),
+    ("kubeconfig.conf", "kubeconfig"),
+    ("kubelet.conf", "kubeconfig"),
+    ("scheduler.conf", "kubeconfig"),
+];
+/// The end of the result of a run that has given a notice.
+const NOTICE: &str = " (notice)";
+
+/// The runs in a file, each as its name and its script.
+fn runs(file: &str) -> Vec<(String, String)> {
+    let mut all = Vec::new();
+    for case in data(&format!("proofs/{file}.txt")).split("\n\n") {
+        let (heads, body): (Vec<&str>, Vec<&str>) = case.lines().partition(|line| line.starts_with("== "));
+        for head in heads {
+            let [title, right, wrong] = head[3..].split(" | ").collect::<Vec<_>>()[..] else { panic!("{head}") };
+            let (subject, name) = title.split_once(' ').expect(head);
+            for (variant, value) in VARIANTS.into_iter().zip(["", right, wrong]) {
+                let script = format!("SUBJECT={subject} NAME={name} VALUE=\"{value}\"\n{}\n", body.join("\n"));
+                all.push((format!("{title} {variant}"), script));
+            }
+        }
+    }
+    all
+}
+
+fn in_one_line(output: &str) -> String {
+    if output.trim().is_empty() { "-".to_owned() } else { output.split_whitespace().collect::<Vec<_>>().join(" ") }
+}
+
+fn simulate(is_selected: &dyn Fn(usize) -> bool) {
+    let worlds: [OnceCell<World>; 2] = Default::default();
+    let of = |(file, planes)| runs(file).into_iter().map(move |(name, script)| (name, (planes, script)));
+    let all: Vec<_> = CASES.into_iter().flat_map(of).collect();
+    compare("proofs/results.txt", &all, is_selected, &|(control_planes, script)| {
+        let world = worlds[usize::from(*control_planes > 1)].get_or_init(|| {
+            let nodes = Nodes { control_planes: *control_planes, workers: 1 };
+            let mut world =
+                World::at_work(1, nodes, &machine::maker(), world::Kubernetes::kubeadm()).expect("a cluster");
+            world.stop_hashing();
+            run(&mut world, &format!("{}; bash prepare.sh", write("prepare.sh", &data("prepare.sh"))));
+            world
+        });
+        let script = write("case.sh", &(data("proofs/simulated.sh") + script));
+        let (output, has_notice) = run(&mut world.fork(), &format!("{script}; bash case.sh 2> /dev/null"));
+        in_one_line(&output) + if has_notice { NOTICE } else { "" }
+    });
+}
+
+/// Whether the right value has an effect that neither its absence nor a wrong value has, and gives no notice.
+fn has_case(results: &str, subject: &str, name: &str) -> bool {
+    let result = |variant| results.lines().find_map(|line| line.strip_prefix(&format!("{subject} {name} {variant}: ")));
+    let [Some(absent), Some(right), Some(wrong)] = VARIANTS.map(result) else { return false };
+    !right.ends_with(NOTICE) && [absent, wrong].iter().all(|other| other.trim_end_matches(NOTICE) != right)
+}
+
+/// Whether the removal or a wrong value breaks a check of the sweep, and the other one does too or is harmless.
+fn is_swept(results: &str, subject: &str, name: &str) -> bool {
+    let result = |line: &'_ str| {
+        let [place, own, edit, result, ..] = line.split(' ').collect::<Vec<_>>()[..] else { return None };
+        let (file, _) = place.split_once(':')?;
+        let of = SUBJECTS.iter().find(|(known, _)| *known == file).map_or(file.trim_end_matches(".yaml"), |(_, of)| of);
+        (of == subject && name.rsplit('.').next() == Some(own) && edit != "misspelt:").then(|| result.to_owned())
+    };
+    let found: Vec<String> = results.lines().filter_map(result).collect();
+    found.iter().any(|result| result == "breaks") && found.iter().all(|result| result != "notice")
+}
+
+#[test]
+fn every_simulated_flag_and_setting_has_a_proof() {
+    let (swept, cases) = (data("results.txt"), data("proofs/results.txt"));
+    let marks = ledger::FLAGS.iter().chain(ledger::SETTINGS);
+    let names = marks.flat_map(|marks| marks.simulated.split_whitespace().map(|name| (marks.subject, name)));
+    let unproven: Vec<_> =
+        names.filter(|(of, name)| !is_swept(&swept, of, name) && !has_case(&cases, of, name)).collect();
+    assert!(unproven.is_empty(), "add a case to testdata/sweep/proofs, or mark these as gaps: {unproven:?}");
+}
+
+#[test]
+fn a_sample_of_the_cases_has_its_recorded_results() {
+    simulate(&sample(31));
+}
+
+#[test]
+#[ignore = "takes a minute"]
+fn every_case_has_its_recorded_result() {
+    simulate(&|_| true);
+}
+
+#[test]
+fn the_recorded_results_are_those_of_the_real_programs() {
+    let (results, real) = (data("proofs/results.txt"), data("proofs/real.txt"));
+    results.lines().zip(real.lines()).for_each(|(simulated, real)| assert_eq!(simulated, real));
+    assert_eq!(real.lines().count(), runs(CASES[0].0).len());
+}
+
+#[test]
+#[ignore = "needs etcd and the servers of Kubernetes on the PATH"]
+fn real_programs_have_their_recorded_results() {
+    compare("proofs/real.txt", &runs(CASES[0].0), &|_| true, &|script| {
+        let ran = Command::new("bash").arg("-c").arg(data("proofs/real.sh") + script).output().expect("bash runs");
+        in_one_line(&String::from_utf8_lossy(&ran.stdout))
+    });
+}
