@@ -51,3 +51,7 @@ check 'port 10250' 'curl -k https://127.0.0.1:10250/pods | grep Unauthorized && 
 for name in kube-controller-manager kube-scheduler; do check 'an election' "crictl logs $(crictl ps -q --name $name) 2>&1 | grep 'acquired lease'"; done
 check etcdctl 'etcdctl --cacert pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/healthcheck-client.crt \
   --key /etc/kubernetes/pki/etcd/healthcheck-client.key endpoint health --cluster'
+check 'privileged pods' 'kubectl run root --image=nginx --privileged --dry-run=server'
+check 'tokens in Secrets' 'echo "{apiVersion: v1, kind: Secret, type: kubernetes.io/service-account-token,
+  metadata: {name: old, annotations: {kubernetes.io/service-account.name: default}}}" | kubectl create -f - && sleep 1 &&
+  kubectl get secret old -o jsonpath={.data.token} | grep .'

@@ -63,11 +63,12 @@ fn simulate(is_selected: &dyn Fn(usize) -> bool) {
     });
 }
 
-/// Whether the right value has an effect that neither its absence nor a wrong value has, and gives no notice.
+/// Whether the right value has an effect that neither its absence nor a wrong value has, and gives no notice. The
+/// absence can give a notice instead.
 fn has_case(results: &str, subject: &str, name: &str) -> bool {
     let result = |variant| results.lines().find_map(|line| line.strip_prefix(&format!("{subject} {name} {variant}: ")));
     let [Some(absent), Some(right), Some(wrong)] = VARIANTS.map(result) else { return false };
-    !right.ends_with(NOTICE) && [absent, wrong].iter().all(|other| other.trim_end_matches(NOTICE) != right)
+    !right.ends_with(NOTICE) && absent != right && wrong.trim_end_matches(NOTICE) != right
 }
 
 /// Whether the removal or a wrong value breaks a check of the sweep, and the other one does too or is harmless.
