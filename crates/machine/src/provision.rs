@@ -155,7 +155,7 @@ pub(crate) fn add_packages(files: &Files, setup: &Setup) {
             .write_executable(&format!("{}/{plugin}", container_api::PLUGIN_FOLDER), &Os::executable_image(plugin));
     }
 
-    let _ = files.mkdir_all(shell::path::parent(SOCKET)).and_then(|()| files.write(SOCKET, ""));
+    let _ = files.mkdir_all(shell::path::parent(SOCKET)).map(|()| files.with(|vfs| vfs.add_socket(SOCKET)));
 }
 
 /// The session of a new terminal.

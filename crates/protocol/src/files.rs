@@ -30,7 +30,7 @@ impl<'de> Deserialize<'de> for Bytes {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Parcel {
     pub files: Vec<ParcelFile>,
-    /// Their contents in the same order, as one gzip file: the page writes the whole session after each input.
+    /// Their contents in the same order, as one gzip file.
     pub gzip: Bytes,
 }
 

@@ -347,8 +347,9 @@ impl Cluster {
         let addresses: SortedMap<String, NodeId> =
             known.flat_map(|member| member.peer_urls().into_iter().map(|url| (url, member.node))).collect();
         for node in self.nodes() {
+            let refused_peers = self.refused_peers(node);
             if let Some(server) = self.server_mut(node) {
-                let config = Config { addresses: addresses.clone(), ..server.config().clone() };
+                let config = Config { addresses: addresses.clone(), refused_peers, ..server.config().clone() };
                 server.set_config(config);
             }
         }
@@ -562,7 +563,10 @@ impl Cluster {
 fn server_tls(setup: &WorldSetup, name: &str, host: &str) -> Option<ServerTls> {
     let (node, address) = if setup.kubernetes { (name, host) } else { ("controlplane", OWN_ADDRESSES[1]) };
     let certificate = || machine_api::of_kubeadm("server", node, node, address);
-    setup.tls.then(|| ServerTls { certificate: certificate(), client_authority: Some(vec!["etcd-ca".into()]) })
+    setup.tls.then(|| ServerTls {
+        certificate: certificate(),
+        client_authority: Some(vec![Certificate::authority("etcd-ca")]),
+    })
 }
 
 /// The address at which a member set up by kubeadm serves metrics.

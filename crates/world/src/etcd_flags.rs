@@ -1,9 +1,12 @@
-//! The flags of the etcd members that a lab or a kubelet starts.
+//! The flags of an etcd member that runs in a static pod, or that a lab has prepared.
 
 use etcd::server::Config;
+use kube_runtime::clock::parse_duration;
 
 /// The defaults of the flags in [`set_flag`] that matter after a member's first start.
-pub(crate) const DEFAULTS: [(&str, &str); 7] = [
+pub(crate) const DEFAULTS: [(&str, &str); 9] = [
+    ("corrupt-check-time", "0s"),
+    ("initial-corrupt-check", "false"),
     ("force-new-cluster", "false"),
     ("max-request-bytes", "1572864"),
     ("max-txn-ops", "128"),
@@ -15,7 +18,12 @@ pub(crate) const DEFAULTS: [(&str, &str); 7] = [
 
 /// Applies a flag of `etcd` to a configuration. Flags that are irrelevant to the simulation are ignored.
 pub(crate) fn set_flag(config: &mut Config, flag: &str, value: &str) {
-    match flag {
+    match flag.trim_start_matches("experimental-") {
+        "corrupt-check-time" => config.corrupt_check_time = parse_duration(value).map_or(0, |interval| interval.0),
+        "initial-corrupt-check" => config.initial_corrupt_check = value != "false",
+        "feature-gates" => {
+            config.initial_corrupt_check |= value.split(',').any(|gate| gate == "InitialCorruptCheck=true")
+        }
         "quota-backend-bytes" => config.quota_backend_bytes = value.parse().unwrap_or(0),
         "enable-v2" => config.enable_v2 = value != "false",
         "snapshot-count" => config.snapshot_count = value.parse().unwrap_or(config.snapshot_count),

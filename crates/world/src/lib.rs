@@ -30,6 +30,7 @@ mod node_requests;
 mod notices;
 mod operations;
 mod outside;
+mod peers;
 mod pipe;
 mod power;
 mod preparation;

@@ -80,6 +80,7 @@ pub(crate) enum Device {
     Stdout,
     Stderr,
     Tty,
+    Socket,
 }
 
 /// The type of a file.
@@ -89,6 +90,7 @@ pub enum Kind {
     Dir,
     Link,
     Device,
+    Socket,
 }
 
 /// A file's properties.

@@ -21,6 +21,7 @@ mod objects;
 mod outside;
 mod plain_machines;
 mod programs;
+mod proofs;
 mod remote_machine;
 mod rewind;
 mod sessions;
