@@ -17,7 +17,7 @@ use crate::{clients, install, mutants, package, postbuild, real_etcd, scripts, s
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
-static STEPS: [Step; 24] = [
+static STEPS: [Step; 25] = [
     step(Lane::First, "set-up", &[], set_up, "the tools for building and checking"),
     step(Lane::Code, "chromium", &["set-up"], browser_tools, "the tools for browser tests"),
     step(Lane::Code, "format", &[], format, "rustfmt"),

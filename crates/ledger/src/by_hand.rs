@@ -1,6 +1,5 @@
 //! The notices for a component that you start yourself. It has no files of kubeadm to be compared with.
 
-use crate::nodes::is_covered;
 use crate::settings::{of_encryption, of_flags, of_settings};
 use machine_api::by_hand::{Program, Start};
 
