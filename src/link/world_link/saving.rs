@@ -12,6 +12,8 @@ use wasm_split_helpers::{SplitLoaderError, wasm_split};
 
 /// The pause between two rounds in milliseconds, so that quick inputs are written together.
 const PAUSE: u32 = 300;
+/// How many pauses the first command gets once its code has arrived.
+const ANSWERING: u32 = 2;
 
 /// The state of the task.
 #[derive(Default)]
@@ -98,7 +100,22 @@ impl WorldLink {
         });
     }
 
+    /// Leaves the network to the first command of a new session. If the page closes meanwhile, `store::guard` keeps
+    /// its inputs.
+    async fn yield_to_first_answer(self) {
+        let is_new = |Inner { keeper, saving, .. }: &Inner| {
+            saving.lock.is_none() && keeper.role == Role::Unclaimed && keeper.standing == Standing::Current
+        };
+        let is_loading = || !self.can_answer.get_untracked() && self.phase.get_untracked() == super::Phase::Ready;
+        let mut rest = 0;
+        while self.inner.with_value(is_new) && (is_loading() || rest > 0) {
+            rest = if is_loading() { ANSWERING } else { rest - 1 };
+            TimeoutFuture::new(PAUSE).await;
+        }
+    }
+
     async fn round(self) {
+        self.yield_to_first_answer().await;
         self.inner.update_value(|inner| {
             inner.saving.is_due = false;
             inner.saving.rounds += 1;
