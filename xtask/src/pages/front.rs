@@ -44,9 +44,8 @@ pub fn page(content: &Content, base: &str) -> String {
         "<div class=\"front-head\"><h1>{}</h1><p>{}</p></div><div class=\"front-buttons\" role=\"group\" aria-label=\"Break the \
          cluster\">{}</div><p class=\"front-hint\"><span>Press a button, and watch what Kubernetes does about it. Or type \
          <code>kubectl get pods</code> below.</span><span>The cluster is starting. Your choice runs as soon as it is \
-         ready.</span></p>{CONTROLS}<div class=\"front-more\"><h2><a href=\"#more\">There is more to do <span \
-         aria-hidden=\"true\">↓</span></a></h2><div class=\"resume-place\"></div><ul class=\"tiles\" id=\"more\" \
-         tabindex=\"-1\">{}</ul>{}</div>",
+         ready.</span></p>{CONTROLS}<div class=\"front-more\"><h2>There is more to do below</h2><div \
+         class=\"resume-place\"></div><ul class=\"tiles\">{}</ul>{}</div>",
         FRONT.title,
         FRONT.summary,
         buttons.concat(),
