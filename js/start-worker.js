@@ -31,7 +31,7 @@ const BUDGET = 768 << 20;
 // The parts of the machine that the first commands need, and those that are fetched later, one after another
 // (crates/wasm-machine/src/parts.rs). A part that is needed earlier is fetched at once.
 const [FIRST, LATER] = self.name === 'kubernetes'
-  ? [['interpreter', 'kubectl'], ['utilities', 'editors', 'etcd', 'linux']]
+  ? [['interpreter', 'kubectl'], ['extras', 'utilities', 'editors', 'etcd', 'linux']]
   : [['interpreter', 'etcd'], ['utilities', 'editors', 'linux']];
 
 /**

@@ -39,9 +39,13 @@ const MODULES: [Module; 4] = [
         package: "kubarium-wasm-machine",
         profile: "wasm",
         parts: Some(&[
-            ("kubectl", &["kubeadm", "web"]),
+            ("extras", &["kubeadm", "web"]),
+            ("kubectl", &["extras", "kubeadm", "web"]),
             ("utilities", &["editors", "linux", "containers", "kubeadm", "web"]),
-            ("interpreter", &["utilities", "editors", "etcd", "linux", "containers", "kubectl", "kubeadm", "web"]),
+            (
+                "interpreter",
+                &["utilities", "editors", "etcd", "linux", "containers", "kubectl", "extras", "kubeadm", "web"],
+            ),
         ]),
         has_rest: false,
     },

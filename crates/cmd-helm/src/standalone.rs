@@ -3,7 +3,7 @@
 use json::{Value, json};
 use shell::Process;
 
-use cmd_kubectl::kustomize::{Leave, build_with};
+use cmd_kubectl::kustomize::{self, Leave};
 use shell::options::{self, Spec, Style};
 
 const BUILD: Spec = Spec::new("-o --output PATH, --load-restrictor RULE, --enable-helm")
@@ -73,7 +73,7 @@ fn build(process: &Process, words: &[String]) -> Result<(), String> {
     let directory = options.operands.first().map_or(".", String::as_str);
     let anywhere = options.value("--load-restrictor") == Some("LoadRestrictionsNone");
     let leave = Leave { anywhere, helm: options.has("--enable-helm") };
-    let objects = build_with(process, directory, leave).map_err(|failure| failure.text())?;
+    let objects = kustomize::build(process, directory, leave).map_err(|failure| failure.text())?;
     let texts: Vec<String> = objects.iter().map(yaml::write).collect();
     match options.value("-o --output") {
         None => process.stdout.put(texts.join("---\n")),

@@ -4,11 +4,12 @@ use calendar::Moment;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
-use shell::Process;
+use shell::{Lazy, Process};
 
 use crate::GLOBAL_FLAGS;
 use crate::client::{Client, Discovery};
 use crate::cmdline::{Command, Flags};
+use crate::extras::Extras;
 use crate::failure::Failure;
 use crate::generate::DryRun;
 use crate::kubeconfig::{KubeConfig, Session};
@@ -50,6 +51,7 @@ pub struct Cli {
     pub dry: OnceCell<DryRun>,
     /// Whether an object was printed as YAML.
     pub has_printed: Cell<bool>,
+    extras: Option<Lazy<&'static Extras>>,
     client: RefCell<Option<Rc<Client>>>,
     discovery: OnceCell<Rc<Discovery>>,
 }
@@ -72,11 +74,22 @@ impl Cli {
             command,
             path,
             node: None,
+            extras: None,
             dry,
             has_printed: Cell::new(false),
             client,
             discovery,
         }
+    }
+
+    pub(crate) fn with_extras(self, extras: Lazy<&'static Extras>) -> Self {
+        Self { extras: Some(extras), ..self }
+    }
+
+    /// Waits for the code that is loaded separately. Fails in other programs than kubectl.
+    pub(crate) async fn extras(&self) -> Result<&'static Extras, Failure> {
+        let extras = self.extras.ok_or_else(|| Failure::plain("only kubectl can do this"))?;
+        Ok(self.process.load(extras).await)
     }
 
     pub fn print(&self, text: impl AsRef<[u8]>) {

@@ -5,10 +5,11 @@ use std::rc::Rc;
 use json::{Value, json};
 use kube_api::defaults::{self, items, set};
 use program::transport::Transport;
-use shell::Process;
+use shell::{Lazy, Process};
 
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag, find};
+use crate::extras::Extras;
 use crate::failure::Failure;
 use crate::generate::{FILES, PRINT};
 use crate::print::{Format, list_of};
@@ -28,7 +29,7 @@ static CONVERT: Command = Command::leaf(
 );
 
 /// Runs the plugin.
-pub async fn run(process: Process, transport: Rc<dyn Transport>) -> i32 {
+pub async fn run(process: Process, transport: Rc<dyn Transport>, extras: Lazy<&'static Extras>) -> i32 {
     let process = Rc::new(process);
     let code = match find(&CONVERT, &process.args[1..]).flags() {
         Err(why) => crate::conclude(&process, Err(Failure::plain(why))),
@@ -37,7 +38,8 @@ pub async fn run(process: Process, transport: Rc<dyn Transport>) -> i32 {
             0
         }
         Ok(flags) => {
-            let cli = Cli::new(process.clone(), transport, flags, &CONVERT, "kubectl convert".into());
+            let cli =
+                Cli::new(process.clone(), transport, flags, &CONVERT, "kubectl convert".into()).with_extras(extras);
             crate::conclude(&process, convert(&cli).await)
         }
     };

@@ -13,6 +13,7 @@ mod commands;
 mod convert;
 mod credentials;
 pub mod encoding;
+pub mod extras;
 pub mod failure;
 mod generate;
 pub mod kubeconfig;
@@ -28,10 +29,11 @@ mod tests;
 use std::rc::Rc;
 
 use kube_api::quantity;
-use shell::{Candidate, LocalBoxFuture, Process};
+use shell::{Candidate, Lazy, LocalBoxFuture, Process};
 
 use cli::Cli;
 use cmdline::{Command, Flag, Kind, find};
+use extras::{Extras, Linked, Loader};
 use failure::Failure;
 use program::Tool;
 use program::transport::Transport;
@@ -81,23 +83,28 @@ pub static GLOBAL_FLAGS: [Flag; 29] = [
 ];
 
 /// The tools of this crate.
-pub static TOOLS: &[Tool] = &[
-    Tool::new(&["kubectl"], |process, environment| run(process, environment.transport.clone()))
-        .completing(|words, _| complete(words))
+pub static TOOLS: &[Tool] = &tools::<Linked>();
+
+/// Like [`TOOLS`], for a build that loads some of their code later.
+pub const fn tools<L: Loader>() -> [Tool; 2] {
+    [
+        Tool::new(&["kubectl"], |process, environment| run(process, environment.transport.clone(), L::EXTRAS))
+            .completing(|words, _| complete(words))
+            .on_nodes()
+            .also_in_containers(),
+        Tool::new(&["kubectl-convert"], |process, environment| {
+            Box::pin(convert::run(process, environment.transport.clone(), L::EXTRAS))
+        })
         .on_nodes()
-        .also_in_containers(),
-    Tool::new(&["kubectl-convert"], |process, environment| {
-        Box::pin(convert::run(process, environment.transport.clone()))
-    })
-    .on_nodes()
-    .not_installed(),
-];
+        .not_installed(),
+    ]
+}
 
 /// Runs the program, which connects to the cluster through `transport`.
-fn run(process: Process, transport: Rc<dyn Transport>) -> LocalBoxFuture<'static, i32> {
+fn run(process: Process, transport: Rc<dyn Transport>, extras: Lazy<&'static Extras>) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         let stdout = process.stdout.clone();
-        let code = run_command(Rc::new(process), transport).await;
+        let code = run_command(Rc::new(process), transport, extras).await;
         stdout.flush().await;
         code
     })
@@ -120,7 +127,7 @@ pub fn complete_of(root: &'static Command, words: &[String]) -> Vec<Candidate> {
     names.into_iter().map(|it| Candidate { text: it.text, help: it.help.to_owned(), complete: it.complete }).collect()
 }
 
-async fn run_command(process: Rc<Process>, transport: Rc<dyn Transport>) -> i32 {
+async fn run_command(process: Rc<Process>, transport: Rc<dyn Transport>, extras: Lazy<&'static Extras>) -> i32 {
     let words = match kuberc::applied(&process) {
         Ok(words) => words,
         Err(failure) => return conclude(&process, Err(failure)),
@@ -152,7 +159,7 @@ async fn run_command(process: Rc<Process>, transport: Rc<dyn Transport>) -> i32 
     }
     process.eprint(flags.warnings());
     let Some(run) = command.run else { return unrunnable(&process, &found) };
-    let cli = Rc::new(Cli::new(process.clone(), transport, flags, command, path));
+    let cli = Rc::new(Cli::new(process.clone(), transport, flags, command, path).with_extras(extras));
     let result = run(cli.clone()).await;
     let code = conclude(&process, result);
     match cli.warnings() {

@@ -3,6 +3,7 @@
 //! `#[wasm_split]` marks where a part begins; `cargo xtask` cuts the module there after it has been linked
 //! (xtask/src/split.rs). A part shares memory and function table with the module, so no code is duplicated.
 
+use cmd_kubectl::extras::{Extras, Loader};
 use machine::{Code, ContainerCode, Receive};
 use program::web::Serve;
 use program::{Tool, package};
@@ -61,11 +62,18 @@ part!(interpreter: &'static Interpreter = &shell::INTERPRETER);
 part!(utilities: (&'static Utilities, Receive) = (&shell::UTILITIES, machine::receive));
 part!(editors: Toolbox = shell::EDITORS);
 part!(etcd: Tools = cmd_etcd::TOOLS);
-part!(kubectl: Tools = cmd_kubectl::TOOLS);
+part!(kubectl: Tools = &const { cmd_kubectl::tools::<Kubectl>() });
+part!(extras: &'static Extras = &cmd_kubectl::extras::EXTRAS);
 part!(kubeadm: (Tools, Tools) = (cmd_kubeadm::TOOLS, cmd_openssl::TOOLS));
 part!(linux: Tools = cmd_linux::TOOLS);
 part!(web: (Tools, Serve, Tools) = (cmd_helm::TOOLS, internet::answer, cmd_minikube::TOOLS));
 part!(containers: &'static ContainerCode = &machine::CONTAINERS);
+
+struct Kubectl;
+
+impl Loader for Kubectl {
+    const EXTRAS: Lazy<&'static Extras> = Lazy::new(extras::get);
+}
 
 enum Part<T> {
     Loading(LocalBoxFuture<'static, T>),

@@ -3,7 +3,7 @@
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag};
 use crate::failure::Failure;
-use crate::kustomize::{Leave, build_with};
+use crate::kustomize::Leave;
 
 static FLAGS: [Flag; 3] = [
     Flag::switch("enable-helm", "allow a kustomization to use charts of helm"),
@@ -41,7 +41,7 @@ pub async fn kustomize(cli: &Cli) -> Result<(), Failure> {
         }
     };
     let leave = Leave { anywhere, helm: cli.flags.bool("enable-helm") };
-    let objects = build_with(&cli.process, directory, leave)?;
+    let objects = (cli.extras().await?.kustomize)(&cli.process, directory, leave)?;
     let text = objects.iter().map(yaml::write).collect::<Vec<_>>().join("---\n");
     match cli.flags.text("output") {
         "" => cli.print(text),

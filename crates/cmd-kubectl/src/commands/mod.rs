@@ -47,6 +47,7 @@ use crate::cmdline::Command;
 pub(super) use apply::built_in as merges_by_key;
 pub use apply::built_in as is_built_in;
 pub(super) use create::amounts;
+pub(super) use describe::describe;
 pub(super) use misc::help_text;
 
 /// The root command. The order of its subcommands is that of suggestions.

@@ -96,14 +96,6 @@ fn list(value: &Value) -> &[Value] {
     value.as_array().map_or(&[][..], Vec::as_slice)
 }
 
-/// The objects of a directory in output order.
-///
-/// # Errors
-/// The error message of kustomize.
-pub fn build(process: &Process, directory: &str) -> Result<Vec<Value>, Failure> {
-    build_with(process, directory, Leave::default())
-}
-
 /// Additional permissions of a kustomization.
 #[derive(Clone, Copy, Default)]
 pub struct Leave {
@@ -113,11 +105,11 @@ pub struct Leave {
     pub helm: bool,
 }
 
-/// Like [`build`], with additional permissions.
+/// The objects of a directory in output order.
 ///
 /// # Errors
-/// See [`build`].
-pub fn build_with(process: &Process, directory: &str, leave: Leave) -> Result<Vec<Value>, Failure> {
+/// The error message of kustomize.
+pub fn build(process: &Process, directory: &str, leave: Leave) -> Result<Vec<Value>, Failure> {
     let at = process.path(directory);
     if !process.fs().is_dir(&at) {
         let words = format!(

@@ -41,7 +41,7 @@ pub static DESCRIBE: Command = Command::leaf(
     "(-f FILENAME | TYPE [NAME_PREFIX | -l label] | TYPE/NAME)",
     "Show details of objects, with their events",
     &[&FLAGS, &FILES],
-    |cli| Box::pin(async move { describe(&cli).await }),
+    |cli| Box::pin(async move { (cli.extras().await?.describe)(cli.clone()).await }),
 ).suggest_for(&["inspect"])
 .long(
     "Show details of objects, with their events.\n\n If no object has the given name, the command shows all objects whose \
@@ -56,7 +56,7 @@ pub struct Context<'a> {
     pub events: bool,
 }
 
-async fn describe(cli: &Cli) -> Result<(), Failure> {
+pub async fn describe(cli: &Cli) -> Result<(), Failure> {
     let files = !cli.flags.list("filename").is_empty() || cli.flags.changed("kustomize");
     if cli.args().is_empty() && !files {
         let words = "You must specify the type of resource to describe. Use \"kubectl api-resources\" for a complete \
