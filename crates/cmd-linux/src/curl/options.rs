@@ -36,6 +36,15 @@ pub enum Data {
     Encoded(String),
 }
 
+/// Where a response goes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Output {
+    /// `-` is standard output.
+    File(String),
+    /// A file that is named after the URL.
+    RemoteName,
+}
+
 /// The parsed command line.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Options {
@@ -56,8 +65,8 @@ pub struct Options {
     pub cacert: Option<String>,
     pub cert: Option<String>,
     pub key: Option<String>,
-    pub output: Option<String>,
-    pub remote_name: bool,
+    /// One for each of the first URLs. The others go to standard output.
+    pub outputs: Vec<Output>,
     pub write_out: Option<String>,
     pub headers: Vec<String>,
     pub user: Option<String>,
@@ -210,8 +219,8 @@ impl Options {
             '5' => self.cacert = Some(value),
             'E' => self.cert = Some(value),
             '6' => self.key = Some(value),
-            'o' => self.output = Some(value),
-            'O' => self.remote_name = true,
+            'o' => self.outputs.push(Output::File(value)),
+            'O' => self.outputs.push(Output::RemoteName),
             'w' => self.write_out = Some(value),
             'H' => self.headers.push(value),
             'u' => self.user = Some(value),
@@ -278,6 +287,12 @@ mod tests {
         assert_eq!(options.urls, ["http://a"]);
         assert_eq!(options.data, [Data::Plain("value=1".into()), Data::Encoded("q=a%26b".into())]);
         assert_eq!(options.max_time, Some(1_500_000));
+    }
+
+    #[test]
+    fn each_url_has_its_own_output() {
+        let options = parse("http://a http://b -o first -O").expect("is valid");
+        assert_eq!(options.outputs, [Output::File("first".into()), Output::RemoteName]);
     }
 
     #[test]

@@ -14,7 +14,7 @@ use shell::{Either, Process, race};
 use program::http::{Exchange, HttpError, Url, visit};
 use program::transport::{Endpoint, Tls, Transport};
 
-use super::options::{Data, Options, VERSION, code};
+use super::options::{Data, Options, Output, VERSION, code};
 use super::output::{Facts, handshake, head, write_out};
 
 /// The maximum number of redirects (curl's `--max-redirs`).
@@ -51,8 +51,8 @@ pub async fn run(process: Process, transport: Rc<dyn Transport>) -> i32 {
         return code::FAILED_INIT;
     }
     let mut last = 0;
-    for url in &options.urls {
-        last = one(&process, &transport, &options, url).await;
+    for (at, url) in options.urls.iter().enumerate() {
+        last = one(&process, &transport, &options, url, options.outputs.get(at)).await;
     }
     last
 }
@@ -77,8 +77,14 @@ const HELP: &str = "Usage: curl [options...] <url>
      --cacert, --cert, --key <file>  certificates and key
 ";
 
-async fn one(process: &Rc<Process>, transport: &Rc<dyn Transport>, options: &Options, url: &str) -> i32 {
-    let transfer = Transfer { process, transport, options, awaited: Cell::default() };
+async fn one(
+    process: &Rc<Process>,
+    transport: &Rc<dyn Transport>,
+    options: &Options,
+    url: &str,
+    output: Option<&Output>,
+) -> i32 {
+    let transfer = Transfer { process, transport, options, output, awaited: Cell::default() };
     let began = process.now();
     let ended = match options.max_time {
         None => transfer.run(url).await,
@@ -113,6 +119,7 @@ struct Transfer<'a> {
     process: &'a Rc<Process>,
     transport: &'a Rc<dyn Transport>,
     options: &'a Options,
+    output: Option<&'a Output>,
     /// The server from which nothing has arrived yet.
     awaited: Cell<Option<Endpoint>>,
 }
@@ -256,11 +263,9 @@ impl Transfer<'_> {
     }
 
     fn file_name(&self, url: &Url) -> Option<String> {
-        match &self.options.output {
-            Some(name) if name == "-" => None,
-            Some(name) => Some(name.clone()),
-            None if self.options.remote_name => url.path.rsplit('/').next().map(str::to_owned),
-            None => None,
+        match self.output? {
+            Output::File(name) => (name != "-").then(|| name.clone()),
+            Output::RemoteName => url.path.rsplit('/').next().map(str::to_owned),
         }
     }
 

@@ -103,20 +103,14 @@ async fn tls(cli: &Cli) -> Result<(), Failure> {
     if cli.flags.text("key").is_empty() || cli.flags.text("cert").is_empty() {
         return Err(Failure::plain("key and cert must be specified"));
     }
-    for (flag, key) in [("cert", "tls.crt"), ("key", "tls.key")] {
+    let read = |flag: &str| {
         let file = cli.flags.text(flag);
-        let bytes =
-            cli.read(file).map_err(|why| Failure::plain(format!("Cannot read file {file}, open {file}: {why}")))?;
-        if !bytes.starts_with(b"-----BEGIN ") {
-            let words = "tls: failed to find any PEM data in certificate input";
-            return Err(Failure::plain(if flag == "cert" {
-                words
-            } else {
-                "tls: failed to find any PEM data in key input"
-            }));
-        }
-        data.insert(key, STANDARD.encode(bytes).into());
-    }
+        cli.read(file).map_err(|why| Failure::plain(format!("Cannot read file {file}, open {file}: {why}")))
+    };
+    let (certificate, key) = (read("cert")?, read("key")?);
+    program::tls::key_pair(&certificate, &key).map_err(Failure::plain)?;
+    data.insert("tls.crt", STANDARD.encode(certificate).into());
+    data.insert("tls.key", STANDARD.encode(key).into());
     make(cli, &name, data, "kubernetes.io/tls").await
 }
 
