@@ -18,7 +18,7 @@ static FLAGS: [Flag; 3] = [
 
 pub static CP: Command =
     Command::leaf("cp", "<file-spec-src> <file-spec-dest>", "Copy files from and to containers", &[&FLAGS], |cli| {
-        Box::pin(async move { copy(&cli).await })
+        crate::extras::run(cli, |extras| extras.copy)
     })
     .examples(&[
         ("Copy a file to a pod", "kubectl cp index.html web:/usr/share/nginx/html/index.html"),

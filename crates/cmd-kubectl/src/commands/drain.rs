@@ -37,7 +37,7 @@ pub static DRAIN: Command = Command::leaf(
     "NODE",
     "Evict all pods from a node, for maintenance",
     &[&SELECTOR, &FLAGS, &DRY_RUN],
-    |cli| Box::pin(async move { drain(&cli).await }),
+    |cli| crate::extras::run(cli, |extras| extras.drain),
 )
 .examples(&[("Prepare a node for maintenance", "kubectl drain worker1 --ignore-daemonsets")]);
 

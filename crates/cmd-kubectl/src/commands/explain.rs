@@ -18,7 +18,7 @@ pub static EXPLAIN: Command = Command::leaf(
     "TYPE [--recursive=FALSE|TRUE] [--api-version=api-version-group] [-o|--output=plaintext|plaintext-openapiv2]",
     "Show the documentation of a resource and its fields",
     &[&FLAGS],
-    |cli| Box::pin(async move { explain(&cli).await }),
+    |cli| crate::extras::run(cli, |extras| extras.explain),
 )
 .examples(&[("Pods", "kubectl explain pods"), ("A single field", "kubectl explain pods.spec.containers")]);
 

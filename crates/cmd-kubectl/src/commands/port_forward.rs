@@ -25,7 +25,7 @@ pub static PORT_FORWARD: Command = Command::leaf(
     "TYPE/NAME [options] [LOCAL_PORT:]REMOTE_PORT [...[LOCAL_PORT_N:]REMOTE_PORT_N]",
     "Forward local ports to a pod",
     &[&FLAGS],
-    |cli| Box::pin(async move { forward(&cli).await }),
+    |cli| crate::extras::run(cli, |extras| extras.forward),
 )
 .examples(&[("Forward local port 8080 to port 80 of a pod", "kubectl port-forward web 8080:80")]);
 

@@ -29,7 +29,7 @@ pub static PROXY: Command = Command::leaf(
     "[--port=PORT] [--www=static-dir] [--www-prefix=prefix] [--api-prefix=prefix]",
     "Run a proxy to the API server",
     &[&FLAGS],
-    |cli| Box::pin(async move { proxy(&cli).await }),
+    |cli| crate::extras::run(cli, |extras| extras.proxy),
 )
 .examples(&[
     ("Serve the API on port 8001", "kubectl proxy &"),

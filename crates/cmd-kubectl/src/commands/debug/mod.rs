@@ -51,7 +51,7 @@ pub static DEBUG: Command = Command::leaf(
     "(POD | TYPE[[.VERSION].GROUP]/NAME) [ -- COMMAND [args...] ]",
     "Debug pods and nodes with a temporary container",
     &[&FLAGS],
-    |cli| Box::pin(async move { debug(&cli).await }),
+    |cli| crate::extras::run(cli, |extras| extras.debug),
 )
 .long(
     "Debug pods and nodes with a temporary container.\n\n For a pod, kubectl adds an ephemeral container or creates a copy of the \

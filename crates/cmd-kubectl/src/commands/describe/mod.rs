@@ -41,7 +41,7 @@ pub static DESCRIBE: Command = Command::leaf(
     "(-f FILENAME | TYPE [NAME_PREFIX | -l label] | TYPE/NAME)",
     "Show details of objects, with their events",
     &[&FLAGS, &FILES],
-    |cli| Box::pin(async move { (cli.extras().await?.describe)(cli.clone()).await }),
+    |cli| crate::extras::run(cli, |extras| extras.describe),
 ).suggest_for(&["inspect"])
 .long(
     "Show details of objects, with their events.\n\n If no object has the given name, the command shows all objects whose \

@@ -22,7 +22,7 @@ pub static HISTORY: Command = Command::leaf(
     "(TYPE NAME | TYPE/NAME) [flags]",
     "Show earlier revisions",
     &[&FLAGS, &SELECTOR, &FILES, &PRINT],
-    |cli| Box::pin(async move { history(&cli).await }),
+    |cli| crate::extras::run(cli, |extras| extras.history),
 )
 .examples(&[("Of a Deployment", "kubectl rollout history deployment/web")]);
 
@@ -36,7 +36,7 @@ pub struct Revision {
     pub template: Value,
 }
 
-async fn history(cli: &Cli) -> Result<(), Failure> {
+pub async fn history(cli: &Cli) -> Result<(), Failure> {
     named(cli)?;
     let wanted = cli.flags.int("revision");
     if wanted < 0 {

@@ -1,9 +1,9 @@
 //! `kubectl rollout` (`k8s.io/kubectl/pkg/cmd/rollout`).
 
-mod history;
+pub mod history;
 mod pause;
 mod status;
-mod undo;
+pub mod undo;
 
 use crate::builder::{Info, Wanted, find};
 use crate::cli::Cli;

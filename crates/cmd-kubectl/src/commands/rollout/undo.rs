@@ -20,7 +20,7 @@ pub static UNDO: Command = Command::leaf(
     "(TYPE NAME | TYPE/NAME) [flags]",
     "Go back to an earlier revision",
     &[&FLAGS, &SELECTOR, &FILES, &DRY_RUN, &PRINT],
-    |cli| Box::pin(async move { undo(&cli).await }),
+    |cli| crate::extras::run(cli, |extras| extras.undo),
 )
 .examples(&[("Go back to revision 3", "kubectl rollout undo deployment/web --to-revision=3")]);
 
@@ -34,7 +34,7 @@ const KEPT: [&str; 6] = [
     "deprecated.deployment.rollback.to",
 ];
 
-async fn undo(cli: &Cli) -> Result<(), Failure> {
+pub async fn undo(cli: &Cli) -> Result<(), Failure> {
     named(cli)?;
     let dry = DryRun::of(cli)?;
     let (infos, mut failures) = chosen(cli, cli.args()).await?;
