@@ -1,7 +1,7 @@
 //! Version and usage texts.
 
 /// `--version`.
-pub const VERSION: &str = concat!("kubarium ", env!("CARGO_PKG_VERSION"), "\n");
+pub const VERSION: &str = concat!("kubarium ", env!("CARGO_PKG_VERSION"), " (", env!("KUBARIUM_COMMIT"), ")\n");
 
 /// `--help`.
 pub const USAGE: &str = "\
