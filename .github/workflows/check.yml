@@ -1,10 +1,11 @@
-# The quick check for pull requests, and the whole check for main. rust-toolchain.toml pins the version of Rust.
+# The steps of `cargo xtask test`, in parallel jobs.
 name: Check
 
 on:
   pull_request:
   push:
     branches: [main]
+  workflow_call:
   workflow_dispatch:
 
 permissions:
@@ -15,43 +16,39 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  quick:
-    if: github.event_name == 'pull_request'
+  check:
+    name: ${{ matrix.name }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    env:
-      # Nothing is built twice or debugged here.
-      CARGO_INCREMENTAL: 0
-      CARGO_PROFILE_DEV_DEBUG: 0
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: lints
+            steps: format scripts clippy tidy deny
+          - name: tests
+            steps: tests storms
+          - name: program
+            steps: real-etcd clients labs drills
+            packages: etcd-server etcd-client
+          - name: site
+            steps: set-up chromium build size browser package first-answer stutter lighthouse
+          - name: native-and-wasm
+            steps: set-up chromium build parity install
     steps:
       - uses: actions/checkout@v6.0.2
         with:
           persist-credentials: false
-      - run: rustup toolchain install
-      - run: cargo xtask check
-
-  whole:
-    if: github.event_name != 'pull_request'
-    runs-on: ubuntu-24.04
-    timeout-minutes: 90
-    env:
-      # The runner's own browser, so that the check installs no system package.
-      CHROMIUM: /usr/bin/google-chrome
-    steps:
-      - uses: actions/checkout@v6.0.2
+      - uses: ./.github/actions/prepare
         with:
-          persist-credentials: false
-      - uses: actions/setup-node@v6.4.0
-        with:
-          node-version: 20.20.2
-      - run: rustup toolchain install
-      - run: .ci/run
-      - run: cargo xtask test cargo-install
+          cache: ${{ matrix.name }}
+          packages: ${{ matrix.packages }}
+      - run: cargo xtask test --strict ${{ matrix.steps }}
       - name: Keep the logs of the steps and the screenshots of failed tests
         if: failure()
         uses: actions/upload-artifact@v7.0.1
         with:
-          name: check
+          name: ${{ matrix.name }}
           path: |
             target/steps
             test-results

@@ -1,10 +1,11 @@
-# Publishes the site to GitHub Pages. docs/hosting.md says how to enable it.
+# Publishes the site to GitHub Pages after a green check of main. docs/hosting.md says how to enable it.
 name: Pages
 
 on:
-  push:
+  workflow_run:
+    workflows: [Check]
+    types: [completed]
     branches: [main]
-  workflow_dispatch:
 
 permissions:
   contents: read
@@ -15,6 +16,8 @@ concurrency:
 
 jobs:
   build:
+    # The branch of a pull request from a fork can be called main too.
+    if: github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event != 'pull_request'
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     permissions:
@@ -24,12 +27,10 @@ jobs:
       - uses: actions/checkout@v6.0.2
         with:
           persist-credentials: false
+          ref: ${{ github.event.workflow_run.head_sha }}
       - id: pages
         uses: actions/configure-pages@v6.0.0
-      - uses: actions/setup-node@v6.4.0
-        with:
-          node-version: 20.20.2
-      - run: rustup toolchain install
+      - uses: ./.github/actions/prepare
       - name: Build the site
         env:
           # /REPOSITORY for the site of a project; empty for the site of an account, and with a custom domain.

@@ -57,18 +57,39 @@ pub fn program(profile: &str, target: &str) -> Result<PathBuf, String> {
 /// Writes the archive: the program in `bin`, the site in `share`, where `kubarium serve` expects it, and the licence
 /// with its notices. The same files give the same bytes.
 pub fn write(out: &Path, name: &str, program: &Path, site: &Path) -> Result<(), String> {
-    let read = |path: &Path| std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()));
-    let mut files = Vec::new();
-    for file in site::files(site)?.into_iter().filter(|file| file != Path::new(static_server::LIST)) {
-        let parts: Vec<_> = file.iter().map(|part| part.to_string_lossy()).collect();
-        files.push((parts.join("/"), read(&site.join(&file))?));
-    }
+    let mut files = files_of(site)?;
     let list = static_server::list(files.iter().map(|(file, content)| (file.as_str(), content.len())));
     files.push((static_server::LIST.to_string(), list.into_bytes()));
     let binary = program.file_name().unwrap_or_default().to_string_lossy();
     let mut entries = vec![Entry::new(format!("{name}/bin/{binary}"), EXECUTABLE, read(program)?)];
     let entry = |(file, content)| Entry::new(format!("{name}/share/kubarium/site/{file}"), PLAIN, content);
     entries.extend(files.into_iter().map(entry));
+    pack(out, name, entries)
+}
+
+/// Writes an archive with only the site, for a static host.
+pub fn write_site(out: &Path, name: &str, site: &Path) -> Result<(), String> {
+    let entry = |(file, content)| Entry::new(format!("{name}/{file}"), PLAIN, content);
+    pack(out, name, files_of(site)?.into_iter().map(entry).collect())
+}
+
+/// Reads a file. The error names it.
+pub fn read(path: &Path) -> Result<Vec<u8>, String> {
+    std::fs::read(path).map_err(|error| format!("{}: {error}", path.display()))
+}
+
+/// The paths and contents of a site's files.
+fn files_of(site: &Path) -> Result<Vec<(String, Vec<u8>)>, String> {
+    let mut files = Vec::new();
+    for file in site::files(site)?.into_iter().filter(|file| file != Path::new(static_server::LIST)) {
+        let parts: Vec<_> = file.iter().map(|part| part.to_string_lossy()).collect();
+        files.push((parts.join("/"), read(&site.join(&file))?));
+    }
+    Ok(files)
+}
+
+/// Compresses the entries, and adds the licence to the top folder `name`.
+fn pack(out: &Path, name: &str, mut entries: Vec<Entry>) -> Result<(), String> {
     for file in ["LICENSE", "NOTICE"] {
         entries.push(Entry::new(format!("{name}/{file}"), PLAIN, read(&sh::root().join(file))?));
     }

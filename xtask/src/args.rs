@@ -30,6 +30,11 @@ impl Args {
         self.words.len() != before
     }
 
+    /// The arguments that are left.
+    pub fn rest(self) -> Vec<String> {
+        self.words
+    }
+
     /// Returns an error if there are unknown arguments.
     pub fn finish(self) -> Result<(), String> {
         match self.words.first() {

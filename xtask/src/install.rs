@@ -21,7 +21,7 @@ const QUICK_BUILD: [(&str, &str); 5] = [
 ];
 
 /// Tests a way to install, in a folder of its own.
-pub fn check(way: fn(&Path) -> Result<(), String>) -> Result<(), String> {
+pub fn check(way: impl FnOnce(&Path) -> Result<(), String>) -> Result<(), String> {
     // Users may have a space in their paths.
     let folder = std::env::temp_dir().join(format!("kubarium install {}", std::process::id()));
     let say = |error: std::io::Error| format!("{}: {error}", folder.display());
@@ -39,7 +39,18 @@ pub fn from_archive(folder: &Path) -> Result<(), String> {
     let file = folder.join("kubarium.tar.gz");
     let program = test::program("kubarium")?;
     archive::write(&file, &name, &program, &site::dist_dir())?;
-    sh::run(Command::new("tar").arg("-xzf").arg(&file).arg("-C").arg(folder))?;
+    try_archive(&file, &name, folder)
+}
+
+/// Unpacks an archive into a folder, which need not exist.
+pub fn unpack(file: &Path, folder: &Path) -> Result<(), String> {
+    std::fs::create_dir_all(folder).map_err(words)?;
+    sh::run(Command::new("tar").arg("-xzf").arg(file).arg("-C").arg(folder))
+}
+
+/// Unpacks the archive with the top folder `name`, runs scripts with its program, and lets it serve the site.
+pub fn try_archive(file: &Path, name: &str, folder: &Path) -> Result<(), String> {
+    unpack(file, folder)?;
     let program = folder.join(name).join("bin/kubarium");
     works(&program)?;
     let page = served(&program)?;

@@ -4,6 +4,6 @@
 use crate::sh;
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
-    let twin = ["run", "--quiet", "--locked", "--release", "-p", "kubarium-cli", "--", "labs"];
-    sh::run(sh::cargo().args(twin).arg(sh::root().join("content")).args(words))
+    let program = ["run", "--quiet", "--locked", "--release", "-p", "kubarium-cli", "--", "labs"];
+    sh::run(sh::cargo().args(program).arg(sh::root().join("content")).args(words))
 }

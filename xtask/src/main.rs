@@ -12,6 +12,7 @@ mod bench;
 mod chaos;
 mod clients;
 mod codegen;
+mod conda;
 mod conformance;
 mod content;
 mod dist;
@@ -32,8 +33,10 @@ mod prerender;
 mod processor;
 mod raft_scenarios;
 mod real_etcd;
+mod release;
 mod rest;
 mod schedule;
+mod scope;
 mod screenshot;
 mod scripts;
 mod serve;
@@ -58,20 +61,21 @@ usage: cargo xtask COMMAND
                                          set up, build the site, serve it on http://127.0.0.1:8080; with --release
                                          as it is shipped: smaller and faster, and much longer to build
   check                                  the quick check: format, Clippy, tidy and the native tests; needs only Rust
-  test [STEP...]                         the whole check, with the site in a browser; `test help` lists its steps
+  test [--all] [STEP...]                 the whole check, with the site in a browser; `test help` lists its steps
   dist [--base /x/] [--out DIR]          build the folder to put on any static host; under any path with --base ./
   archive [--out FILE] [--target TRIPLE] build an archive with the program and the site: unpack, start bin/kubarium
   package [--dev] [--out DIR]            build the npm package; with --dev quickly, for trying it
-  screenshot                             take docs/screenshot.png from dist/, which is built if it is missing
+  release [--dev] [--only-program]       build and try what a tag publishes, in target/publish
+  screenshot                             record the pictures in docs/ from dist/, which is built if it is missing
   size                                   compare the built folder with the size budgets
-  tidy                                   the rules of the house: floors, file sizes, banned words, licences
+  tidy                                   the rules of the project: floors, file sizes, banned words, licences
   codegen --release 1.36 --openapi PATH [--only PLURAL]
                                          write the tables of the Kubernetes API from the OpenAPI document of a release;
                                          with --only, add one resource of a later release
   codegen --go DIR                       then write the table of pointers and type names from the Go types in DIR
   setup                                  only the set-up: wasm target, node packages, Chromium
   trunk                                  the build behind `trunk serve`, which calls it (Trunk.toml)
-  bench [NAME]                           run the benchmarks of the native twin
+  bench [NAME]                           run the benchmarks of the program
   bench etcd [--keys N] [--puts N]       the cluster natively and in Chromium, beside a real etcd where there is one
   bench page [idle|etcd|front|pods]      the share of a core that the site in dist/ uses in Chromium
   bench kubernetes [--nodes N] [--pods N] [--only TEXT] [--profile NAME]
@@ -97,6 +101,7 @@ fn main() -> ExitCode {
         "dist" => dist::main(rest),
         "archive" => archive::main(rest),
         "package" => package::main(rest),
+        "release" => release::main(rest),
         "screenshot" => screenshot::main(rest),
         "size" => size::main(rest),
         "tidy" => tidy::main(rest),

@@ -52,6 +52,8 @@ pub fn pack(folder: &Path, out: &Path) -> Result<PathBuf, String> {
 /// An empty project outside this one, with the package installed. It is removed when this value is dropped.
 pub struct Project {
     pub folder: PathBuf,
+    /// The file of the package.
+    pub file: PathBuf,
     parent: PathBuf,
 }
 
@@ -59,15 +61,15 @@ impl Project {
     /// Packs a site that was built for any path, and installs the package from its file. The path contains spaces.
     pub fn with(built: &Path) -> Result<Project, String> {
         let parent = std::env::temp_dir().join(format!("kubarium package {}", std::process::id()));
-        let project = Project { folder: parent.join("an empty project"), parent };
+        let mut project = Project { folder: parent.join("an empty project"), file: PathBuf::new(), parent };
         let package = project.parent.join("kubarium");
         for file in site::files(built)? {
             copy(&built.join(&file), &package.join("site").join(&file))?;
         }
-        let file = pack(&package, &project.parent)?;
+        project.file = pack(&package, &project.parent)?;
         write_manifest(&project.folder)?;
         let mut npm = sh::command("npm");
-        npm.args(["install", "--offline", "--no-audit", "--no-fund"]).arg(&file).current_dir(&project.folder);
+        npm.args(["install", "--offline", "--no-audit", "--no-fund"]).arg(&project.file).current_dir(&project.folder);
         sh::run(&mut npm)?;
         Ok(project)
     }
@@ -87,7 +89,7 @@ fn write_manifest(folder: &Path) -> Result<(), String> {
 }
 
 /// Copies a file, and creates its parent folders.
-fn copy(from: &Path, to: &Path) -> Result<(), String> {
+pub fn copy(from: &Path, to: &Path) -> Result<(), String> {
     let parent = to.parent().unwrap_or(to);
     let done = std::fs::create_dir_all(parent).and_then(|()| std::fs::copy(from, to));
     done.map(|_| ()).map_err(|error| format!("{}: {error}", from.display()))

@@ -11,6 +11,7 @@ use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
+use crate::scope::Scope;
 use crate::{processor, sh};
 
 /// The checks of a step: the number of those that passed, and a line about each other one.
@@ -41,6 +42,8 @@ pub struct Step {
     pub name: &'static str,
     /// What it checks, for `cargo xtask test help`.
     pub about: &'static str,
+    /// What it checks only in part, unless you ask for everything.
+    pub sample: Option<&'static str>,
     pub lane: Lane,
     /// Steps that must succeed before this one starts.
     pub needs: &'static [&'static str],
@@ -55,7 +58,14 @@ pub const fn step(
     run: fn() -> Result<Outcome, String>,
     about: &'static str,
 ) -> Step {
-    Step { name, about, lane, needs, run }
+    Step { name, about, sample: None, lane, needs, run }
+}
+
+impl Step {
+    /// Says in the summary that the step takes a sample of these things.
+    pub const fn sampling(self, things: &'static str) -> Step {
+        Step { sample: Some(things), ..self }
+    }
 }
 
 /// The steps of a lane run one after another.
@@ -122,7 +132,7 @@ pub fn main(steps: &'static [Step], words: &[String]) -> Result<(), String> {
     let program = std::env::current_exe().map_err(|error| format!("the path of this program: {error}"))?;
     let start = Instant::now();
     let rows = run(&chosen, &|step| beside(step, &program));
-    print!("{}", table(&rows, start.elapsed()));
+    print!("{}", table(&rows, start.elapsed(), Scope::get()));
     if rows.iter().all(|row| row.report.is_success()) { Ok(()) } else { Err("not everything passed".to_string()) }
 }
 
@@ -151,6 +161,7 @@ fn run(chosen: &[&Step], beside: Runner) -> Vec<Row> {
 /// A row of the table.
 struct Row {
     name: &'static str,
+    sample: Option<&'static str>,
     report: Report,
     time: Duration,
 }
@@ -173,7 +184,7 @@ impl Ended {
         if let Err(error) = &report.outcome {
             eprintln!("error: {}: {error}", step.name);
         }
-        self.rows().push(Row { name: step.name, report, time: start.elapsed() });
+        self.rows().push(Row { name: step.name, sample: step.sample, report, time: start.elapsed() });
         self.more.notify_all();
     }
 
@@ -201,7 +212,10 @@ fn here(step: &Step) -> Report {
 
 fn measured(step: &Step) -> Report {
     let before = processor::time();
-    let outcome = (step.run)();
+    let outcome = match (step.run)() {
+        Ok(Outcome::Skipped(reason)) if Scope::get().is_strict => Err(format!("it cannot run: {reason}")),
+        outcome => outcome,
+    };
     let worked = processor::time().zip(before).map(|(after, before)| after.saturating_sub(before));
     Report { outcome, worked }
 }
@@ -311,9 +325,9 @@ fn read(text: &str) -> Option<Report> {
 const NAMED: usize = 10;
 
 /// The table of the steps with their wall-clock and processor time, what failed, and the total number of checks.
-fn table(rows: &[Row], together: Duration) -> String {
+fn table(rows: &[Row], together: Duration, scope: Scope) -> String {
     let mut text = format!("\n=== summary\n       {:<13} {:>12} {:>12}\n", "step", "time", "processors");
-    for Row { name, report, time } in rows {
+    for Row { name, report, time, .. } in rows {
         let mark = if report.is_success() { "ok" } else { "FAILED" };
         let worked = report.worked.map(sh::human).unwrap_or_default();
         let result = match &report.outcome {
@@ -330,6 +344,9 @@ fn table(rows: &[Row], together: Duration) -> String {
         let tally = row.report.tally();
         passed += tally.passed;
         failed += tally.failures.len();
+        if let Some(things) = row.sample.filter(|_| !scope.is_all) {
+            text.push_str(&format!("sampled {}: {things}\n", row.name));
+        }
         for repeated in &tally.repeated {
             text.push_str(&format!("repeated {}: {repeated}\n", row.name));
         }
@@ -339,6 +356,10 @@ fn table(rows: &[Row], together: Duration) -> String {
         if let Some(more) = tally.failures.len().checked_sub(NAMED).filter(|more| *more > 0) {
             text.push_str(&format!("FAILED {}: and {more} more\n", row.name));
         }
+    }
+    let broken: Vec<&str> = rows.iter().filter(|row| !row.report.is_success()).map(|row| row.name).collect();
+    if !broken.is_empty() {
+        text.push_str(&format!("to repeat: {}\n", scope.command(&broken)));
     }
     text.push_str(&format!("{passed} passed, {failed} failed\n"));
     text
@@ -356,7 +377,7 @@ mod tests {
         step(Lane::Site, "broken", &["first"], || Err("it broke".to_string()), ""),
         step(Lane::Code, "after", &["broken"], || panic!("it must not run"), ""),
         step(Lane::Site, "skipped", &["code"], || Ok(Outcome::Skipped("no reason".to_string())), ""),
-        step(Lane::Code, "code", &[], DONE, ""),
+        step(Lane::Code, "code", &[], DONE, "").sampling("labs"),
         step(Lane::Last, "last", &["skipped"], DONE, ""),
     ];
 
@@ -379,7 +400,11 @@ mod tests {
         ];
         assert_eq!(found, expected);
         assert_eq!(beside.into_inner().unwrap(), ["broken", "code", "skipped"]);
-        let table = table(&rows, Duration::from_secs(75));
+        let scope = Scope { seed: 7, ..Scope::default() };
+        assert!(!table(&rows, Duration::ZERO, Scope { is_all: true, ..scope }).contains("sampled"));
+        let table = table(&rows, Duration::from_secs(75), scope);
+        assert!(table.contains("\nsampled code: labs\n"), "{table}");
+        assert!(table.contains("\nto repeat: cargo xtask test --seed 7 broken after\n"), "{table}");
         assert!(table.contains("\nFAILED broken "), "{table}");
         assert!(table.contains(" 1 min 15 s "), "{table}");
         assert!(table.contains("\nFAILED broken: it broke\n"), "{table}");

@@ -1,4 +1,4 @@
-//! `cargo xtask screenshot`: takes the README's screenshot from the built site.
+//! `cargo xtask screenshot`: records the README's animation, and the picture for previews of links, from the built site.
 
 use crate::args::Args;
 use crate::site::{self, Build};
@@ -14,8 +14,8 @@ pub fn main(words: Vec<String>) -> Result<(), String> {
         setup::for_release()?;
         Build { out, base: "/".to_string(), dev: false }.run()?;
     }
-    let file = sh::root().join("docs/screenshot.png");
-    sh::run(test::browser_script("screenshot.mjs")?.arg(&file))?;
-    println!("{} is ready", file.display());
+    let files = ["docs/screenshot.png", "docs/front-page.png"];
+    sh::run(test::browser_script("screenshot.mjs")?.args(files.map(|file| sh::root().join(file))))?;
+    println!("{} are ready", files.join(" and "));
     Ok(())
 }

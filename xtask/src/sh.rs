@@ -6,6 +6,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus, Stdio};
 use std::time::Duration;
 
+use crate::scope::Scope;
+
 /// The root folder of the project, which contains this crate's folder.
 pub fn root() -> PathBuf {
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));
@@ -15,7 +17,7 @@ pub fn root() -> PathBuf {
 /// A command that runs in the project's root, with the project's own tools first in PATH.
 pub fn command(program: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(program);
-    command.current_dir(root()).env("PATH", search_path());
+    command.current_dir(root()).env("PATH", search_path()).envs(Scope::variables());
     command
 }
 

@@ -2,6 +2,7 @@
 //!
 //! `--planted BUG` plants a bug in every member, to check that the storms find it.
 
+use crate::scope::Scope;
 use crate::sh;
 
 pub fn main(words: Vec<String>) -> Result<(), String> {
@@ -19,5 +20,6 @@ pub fn test() -> Result<(), String> {
     // Prints which seed found a bug, and how many searches gave up before.
     sh::run(sh::cargo().arg("test").args(build).args(["--test", "planted", "--", "--nocapture"]))?;
     // Uses the same build, without a bug: a separate one would take longer than the storms.
-    sh::run(sh::cargo().args(["run", "--quiet"]).args(build).args(["--", "--seeds", "200"]))
+    let seeds = ["--", "--seeds", "200", "--from", &Scope::get().seed.to_string()];
+    sh::run(sh::cargo().args(["run", "--quiet"]).args(build).args(seeds))
 }

@@ -12,8 +12,11 @@ use serde_json::Value;
 
 use crate::args::Args;
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
+use crate::scope::Scope;
 use crate::site::{self, Build};
-use crate::{clients, install, mutants, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker};
+use crate::{
+    clients, conda, install, mutants, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker,
+};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
@@ -23,20 +26,22 @@ static STEPS: [Step; 25] = [
     step(Lane::Code, "format", &[], format, "rustfmt"),
     step(Lane::Code, "scripts", &[], scripts::step, "types and lints of JavaScript and TypeScript"),
     step(Lane::Code, "clippy", &[], clippy, "no warning from the compiler or Clippy"),
-    step(Lane::Code, "tests", &[], tests, "the tests of all crates"),
+    step(Lane::Code, "tests", &[], tests, "the tests of all crates").sampling("edits of a node's files, and flags"),
     step(Lane::Code, "real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
     step(Lane::Code, "clients", &[], clients::step, "the real kubectl, Helm and etcdctl on `kubarium up`"),
-    step(Lane::Code, "labs", &[], labs, "each lab is solved by its solution, and only by it"),
-    step(Lane::Code, "drills", &[], drills, "a sample of the drills accepts right answers, and no wrong ones"),
+    step(Lane::Code, "labs", &[], labs, "each lab is solved by its solution, and only by it")
+        .sampling("exam tasks, incidents, and the other solutions of labs"),
+    step(Lane::Code, "drills", &[], drills, "drills accept right answers, and no wrong ones").sampling("drills"),
     step(Lane::Code, "storms", &[], storms, "random faults against etcd find planted bugs, and no others"),
-    step(Lane::Code, "tidy", &[], house_rules, "the rules of this repository"),
-    step(Lane::Code, "deny", &[], deny, "cargo-deny, if it is installed"),
+    step(Lane::Code, "tidy", &[], project_rules, "the rules of this repository"),
+    step(Lane::Code, "deny", &[], deny, "the licences and sources of dependencies, by cargo-deny"),
     step(Lane::Site, "build", &["set-up"], build, "the site as it is shipped, for the tests below"),
     step(Lane::Site, "size", &["build"], sizes, "the site's downloads are within their budgets"),
     step(Lane::Code, "parity", &["build", "chromium"], parity, "the simulation does the same natively and in wasm"),
     step(Lane::Code, "install", &["build"], installs, "the program from an archive"),
     step(Lane::Code, "cargo-install", &[], cargo_installs, "the program by `cargo install`; runs only if you name it"),
-    step(Lane::Site, "browser", &["build", "chromium"], browser, "the site in Chromium"),
+    step(Lane::Site, "browser", &["build", "chromium"], browser, "the site in Chromium")
+        .sampling("labs, and notes for axe; the same ones for every seed"),
     step(
         Lane::Site,
         "browsers",
@@ -67,20 +72,33 @@ const QUICK: [&str; 4] = ["format", "clippy", "tests", "tidy"];
 /// that it uses would be compiled again.
 pub const WORKSPACE: [&str; 4] = ["--workspace", "--exclude", "xtask", "--locked"];
 
+const USAGE: &str = "\
+usage: cargo xtask test [--all] [--seed N] [--strict] [STEP...]
+
+  --all          prove everything, instead of samples
+  --seed N       select the samples; by default, the commit does
+  --strict       fail instead of skipping a step whose program is not installed
+";
+
 /// Runs all steps, or only the given ones; `help` lists them.
 pub fn main(words: Vec<String>) -> Result<(), String> {
     if words.iter().any(|word| matches!(word.as_str(), "help" | "--help" | "-h")) {
-        println!("usage: cargo xtask test [STEP...]\n");
+        println!("{USAGE}");
         STEPS.iter().for_each(|step| println!("  {:<14} {}", step.name, step.about));
         return Ok(());
     }
+    let mut args = Args::new(words);
+    Scope::choose(&mut args)?;
+    let words = args.rest();
     let usual = || STEPS.iter().filter(|step| !BY_NAME.contains(&step.name)).map(|step| step.name.to_owned()).collect();
     schedule::main(&STEPS, &if words.is_empty() { usual() } else { words })
 }
 
 /// `cargo xtask check`
 pub fn quick(words: Vec<String>) -> Result<(), String> {
-    Args::new(words).finish()?;
+    let mut args = Args::new(words);
+    Scope::choose(&mut args)?;
+    args.finish()?;
     setup::for_code()?;
     schedule::main(&STEPS, &QUICK.map(str::to_owned))
 }
@@ -133,21 +151,22 @@ fn add_test(tally: &mut Tally, line: &str) {
 
 /// Proves the labs, and prints one line for each.
 fn labs() -> Result<Outcome, String> {
-    prove(&["labs", "--sample", "3"])
+    prove("labs", 3)
 }
 
-/// The sample and its values change with each commit. A failure names the seed.
 fn drills() -> Result<Outcome, String> {
-    let commits = sh::output(sh::command("git").args(["rev-list", "--count", "HEAD"]));
-    // An archive of the sources has no history.
-    prove(&["drills", "--sample", "24", "--from", commits.as_deref().map_or("1", str::trim)])
+    prove("drills", 24)
 }
 
-/// Runs a command of the program that proves the content.
-fn prove(words: &[&str]) -> Result<Outcome, String> {
+/// Runs a command of the program that proves the content, or a sample of this size.
+fn prove(command: &str, sample: u32) -> Result<Outcome, String> {
     let mut tally = Tally::default();
     let mut proofs = Command::new(program("kubarium-cli")?);
-    proofs.args(words).arg(sh::root().join("content"));
+    let scope = Scope::get();
+    proofs.arg(command).arg(sh::root().join("content")).args(["--from", &scope.seed.to_string()]);
+    if !scope.is_all {
+        proofs.args(["--sample", &sample.to_string()]);
+    }
     let result = sh::run_lines(&mut proofs, |line| tally.add_line(line));
     match result {
         // It failed without a failed lab, so there was a compile error, or the content is invalid.
@@ -156,10 +175,15 @@ fn prove(words: &[&str]) -> Result<Outcome, String> {
     }
 }
 
-/// The path of a program of kubarium-cli, as compiled for the tests. Built separately, its libraries would have other
-/// features and be compiled again.
+/// Compiles the tests, with all programs and examples. For fewer packages or targets, Cargo would give some libraries
+/// other features or profiles, and compile everything again.
+fn compile_tests() -> Result<(), String> {
+    sh::run(sh::cargo().arg("test").args(WORKSPACE).args(["--no-run", "--quiet"]))
+}
+
+/// The path of a program of kubarium-cli, as compiled for the tests.
 pub fn program(name: &str) -> Result<PathBuf, String> {
-    sh::run(sh::cargo().arg("test").args(WORKSPACE).args(["--no-run", "--test", "program"]))?;
+    compile_tests()?;
     Ok(built("").join(format!("{name}{EXE_SUFFIX}")))
 }
 
@@ -175,8 +199,7 @@ fn storms() -> Result<Outcome, String> {
 /// Replays sessions natively and with the shipped worker in Chromium. Both must send the same bytes to the page.
 fn parity() -> Result<Outcome, String> {
     const EXAMPLE: &str = "parity";
-    // Uses the example from the test build.
-    sh::run(sh::cargo().arg("build").args(WORKSPACE).args(["--example", EXAMPLE]))?;
+    compile_tests()?;
     let native = sh::output(&mut Command::new(built("examples").join(format!("{EXAMPLE}{EXE_SUFFIX}"))))?;
     let messages = sh::target_dir().join("parity.txt");
     postbuild::write(&messages, &native)?;
@@ -185,21 +208,23 @@ fn parity() -> Result<Outcome, String> {
     one(sh::run(browser_script("parity.mjs")?.arg(messages).arg(start)))
 }
 
-fn house_rules() -> Result<Outcome, String> {
+fn project_rules() -> Result<Outcome, String> {
     Ok(Outcome::Done(tidy::check_all()))
 }
 
 fn deny() -> Result<Outcome, String> {
-    if sh::output(sh::command("cargo-deny").arg("--version")).is_err() {
-        let reason = "cargo-deny is not installed (`cargo install cargo-deny --locked`); tidy has checked licences and \
-                      sources";
-        println!("{reason}");
-        return Ok(Outcome::Skipped(reason.to_string()));
-    }
-    one(sh::run(sh::cargo().args(["deny", "check", "bans", "licenses", "sources"])))
+    let Some(programs) = conda::install("deny", &["cargo-deny=0.19.0"])? else { return Ok(conda::missing()) };
+    one(sh::run(sh::command(programs.join("cargo-deny")).args([
+        "--log-level=error",
+        "check",
+        "bans",
+        "licenses",
+        "sources",
+    ])))
 }
 
-fn build() -> Result<Outcome, String> {
+/// Builds the site twice: for the root of a host, and for any path.
+pub fn build() -> Result<Outcome, String> {
     let builds = [(site::dist_dir(), "/"), (elsewhere_dir(), site::ANYWHERE)];
     let done = builds.into_iter().try_for_each(|(out, base)| Build { out, base: base.to_string(), dev: false }.run());
     one(done)
@@ -208,7 +233,8 @@ fn build() -> Result<Outcome, String> {
 /// The path at which the site for any path is served. Building it again requires no compilation.
 const ELSEWHERE: &str = "/some/where/";
 
-fn elsewhere_dir() -> PathBuf {
+/// The folder of the site for any path.
+pub fn elsewhere_dir() -> PathBuf {
     sh::target_dir().join("dist-elsewhere")
 }
 
@@ -229,7 +255,7 @@ fn cargo_installs() -> Result<Outcome, String> {
 }
 
 /// Serves a built site while this process is running, and returns its address.
-fn served(dir: &Path, base: &str) -> Result<String, String> {
+pub fn served(dir: &Path, base: &str) -> Result<String, String> {
     let server = Server::new(static_server::listen(0)?, dir, base)?;
     let url = server.url()?;
     std::thread::spawn(move || server.run());
@@ -272,7 +298,11 @@ fn other_browsers() -> Result<Outcome, String> {
 
 /// Tests the package like its users: installed from its file, in an otherwise empty project.
 fn npm_package() -> Result<Outcome, String> {
-    let project = package::Project::with(&elsewhere_dir())?;
+    try_package(&package::Project::with(&elsewhere_dir())?)
+}
+
+/// Runs the browser tests of the package that this project has installed.
+pub fn try_package(project: &package::Project) -> Result<Outcome, String> {
     playwright(&["--project=site", "package.spec.ts"], |command| command.env("KUBARIUM_PROJECT", &project.folder))
 }
 
@@ -342,7 +372,7 @@ pub fn browser_script(name: &str) -> Result<Command, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::{Lane, QUICK, STEPS, Tally, add_test, playwright_tally};
+    use super::{BY_NAME, Lane, QUICK, STEPS, Tally, add_test, playwright_tally};
 
     #[test]
     fn steps_only_need_earlier_steps() {
@@ -353,6 +383,18 @@ mod tests {
                 let is_later = step.lane == Lane::First || needed.lane == Lane::Last;
                 assert!(step.lane == needed.lane || !is_later, "{} runs before {name}", step.name);
             }
+        }
+    }
+
+    #[test]
+    fn the_jobs_of_the_workflow_cover_the_check() {
+        let lines = include_str!("../../.github/workflows/check.yml").lines();
+        let jobs: Vec<Vec<&str>> =
+            lines.filter_map(|line| Some(line.trim().strip_prefix("steps: ")?.split(' ').collect())).collect();
+        // Other browsers are installed at night.
+        for step in STEPS.iter().filter(|step| !BY_NAME.contains(&step.name) && step.name != "browsers") {
+            let runs = |job: &Vec<&str>| step.needs.iter().chain([&step.name]).all(|name| job.contains(name));
+            assert!(jobs.iter().any(runs), "no job runs {} with the steps that it needs", step.name);
         }
     }
 

@@ -30,7 +30,7 @@ test('an editor in a container has the keys and the screen as one here', async (
   // The position of the screen's last row on the page.
   const box = await site.screen.boundingBox();
   await page.keyboard.type(':set number');
-  const line = await site.screen.getByText(':set number').boundingBox();
+  const line = await site.screen.locator('.screen').getByText(':set number').boundingBox();
   expect((box?.height ?? 0) - ((line?.y ?? 0) - (box?.y ?? 0))).toBeLessThan(80);
   await page.keyboard.press('Escape');
   await page.keyboard.type(':wq\n');

@@ -94,8 +94,11 @@ async function solveEach(site: Site, page: Page, kubernetes: boolean, { first, o
 const EVERY = 8;
 
 /** The labs are divided into several tests, which can run in parallel. */
-const shares = (count: number) =>
-  Array.from({ length: count }, (_, at) => ({ first: at * EVERY, of: count * EVERY, name: `part ${at + 1} of ${count}` }));
+function shares(usual: number) {
+  const of = usual * EVERY;
+  const count = process.env.KUBARIUM_ALL ? of : usual;
+  return Array.from({ length: count }, (_, at) => ({ first: (at * of) / count, of, name: `part ${at + 1} of ${count}` }));
+}
 
 for (const share of shares(1)) {
   test(`labs of etcd are solved through the console by their own solutions, ${share.name}`, async ({ site, page }) => {

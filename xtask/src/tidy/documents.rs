@@ -16,6 +16,24 @@ pub fn dependencies_explained() -> Result<Vec<String>, String> {
     Ok(missing.map(|name| format!("ARCHITECTURE.md does not say what `{name}` is for")).collect())
 }
 
+/// The numbers with which the README describes the content must be those of `content/`.
+pub fn counts_are_true() -> Result<Vec<String>, String> {
+    let content = match lesson::folder::read(&sh::root().join("content")) {
+        Ok(content) => content,
+        Err(problems) => return Ok(problems.iter().map(ToString::to_string).collect()),
+    };
+    let counts = [
+        (content.notes.len(), "notes"),
+        (content.drills.all().count(), "drills"),
+        (content.labs.len(), "labs"),
+        (content.incidents.faults.len(), "faults"),
+        (content.pool.tasks.len(), "exam tasks"),
+    ];
+    let text = read(&sh::root().join("README.md"))?;
+    let claims = counts.into_iter().map(|(count, things)| format!("**{count} {things}**"));
+    Ok(claims.filter(|claim| !text.contains(claim)).map(|claim| format!("README.md should say {claim}")).collect())
+}
+
 /// Folders whose files must be named with their full paths in documents.
 const NAMED: [&str; 7] = ["crates/", "js/", "lib/", "npm/", "src/", "tests/", "xtask/"];
 

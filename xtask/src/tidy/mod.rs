@@ -24,7 +24,7 @@ struct Rule {
     check: fn() -> Result<Vec<String>, String>,
 }
 
-const RULES: [Rule; 17] = [
+const RULES: [Rule; 18] = [
     Rule { claim: "a crate uses only crates on lower floors", check: floors::lower_floors_only },
     Rule { claim: "a module of the site uses only modules below it", check: site_floors::lower_modules_only },
     Rule { claim: "only the modules for the browser use its interfaces", check: floors::browser_only_on_top },
@@ -36,6 +36,7 @@ const RULES: [Rule; 17] = [
     Rule { claim: "lib/sim does not mention what it simulates", check: words::generic_kernel },
     Rule { claim: "every declared flag is read or marked", check: flags::read },
     Rule { claim: "every dependency has its reason in ARCHITECTURE.md", check: documents::dependencies_explained },
+    Rule { claim: "the README counts the content correctly", check: documents::counts_are_true },
     Rule { claim: "files that documents name exist", check: documents::files_exist },
     Rule {
         claim: "every dependency comes from the registry with a licence listed in deny.toml",

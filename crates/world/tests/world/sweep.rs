@@ -32,11 +32,11 @@ pub(crate) fn data(name: &str) -> String {
     std::fs::read_to_string(format!("{FOLDER}/{name}")).expect("it is part of the project")
 }
 
-/// Selects one in `step` numbers. The commit decides which, so the sample rotates, and a failure can be repeated.
+/// Selects one in `step` numbers by the seed of `cargo xtask test`, or all of them with its option `--all`.
 pub(crate) fn sample(step: usize) -> impl Fn(usize) -> bool {
-    let commit = std::process::Command::new("git").args(["rev-parse", "HEAD"]).current_dir(FOLDER).output();
-    let first: usize = commit.iter().flat_map(|output| &output.stdout).map(|byte| usize::from(*byte)).sum();
-    move |number| number % step == first % step
+    let seed: usize = std::env::var("KUBARIUM_SEED").map_or(0, |seed| seed.parse().expect("a seed is a number"));
+    let is_all = std::env::var_os("KUBARIUM_ALL").is_some();
+    move |number| is_all || number % step == seed % step
 }
 
 /// Runs the selected cases and the new ones, and compares their results with those in a file.
@@ -148,13 +148,7 @@ fn sweep(is_selected: &dyn Fn(usize) -> bool) {
 }
 
 #[test]
-#[ignore = "takes minutes"]
-fn every_edit_has_its_recorded_result() {
-    sweep(&|_| true);
-}
-
-#[test]
-fn a_sample_of_the_edits_has_its_recorded_results() {
+fn edits_have_their_recorded_results() {
     sweep(&sample(61));
 }
 

@@ -1,0 +1,30 @@
+name: Prepare
+description: Installs what `cargo xtask` needs, and restores the compiled dependencies. rust-toolchain.toml pins Rust.
+
+inputs:
+  cache:
+    description: The name of the cache. Without one, everything is compiled from its source.
+    required: false
+  packages:
+    description: Packages to install with apt-get.
+    required: false
+
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-node@v6.4.0
+      with:
+        node-version: 20.20.2
+    - uses: mamba-org/setup-micromamba@v2.0.4
+    - shell: bash
+      # Nothing is built twice or debugged here, and the runner has a browser.
+      run: |
+        rustup toolchain install
+        printf '%s\n' CARGO_INCREMENTAL=0 CARGO_PROFILE_DEV_DEBUG=0 CHROMIUM=/usr/bin/google-chrome >> "$GITHUB_ENV"
+    - if: inputs.packages
+      shell: bash
+      run: sudo apt-get update && sudo apt-get install --yes ${{ inputs.packages }}
+    - if: inputs.cache
+      uses: Swatinem/rust-cache@v2.8.2
+      with:
+        shared-key: ${{ inputs.cache }}

@@ -1,0 +1,87 @@
+//! `cargo xtask release`: builds what a tag publishes. Each file is installed outside of the checkout and tried.
+
+use std::path::{Path, PathBuf};
+
+use sha2::{Digest, Sha256};
+
+use crate::args::Args;
+use crate::schedule::Outcome;
+use crate::{archive, install, package, postbuild, setup, sh, site, size, test};
+
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+pub fn main(words: Vec<String>) -> Result<(), String> {
+    let mut args = Args::new(words);
+    let (is_quick, is_only_program) = (args.switch("--dev"), args.switch("--only-program"));
+    if let Some(tag) = args.value("--tag")?.filter(|tag| tag.strip_prefix('v') != Some(VERSION)) {
+        return Err(format!("the tag is {tag}, but Cargo.toml has the version {VERSION}"));
+    }
+    args.finish()?;
+    let out = sh::target_dir().join("publish");
+    if out.exists() {
+        std::fs::remove_dir_all(&out).map_err(|error| format!("{}: {error}", out.display()))?;
+    }
+    setup::for_release()?;
+    test::build()?;
+    let mut files = vec![program(&out, is_quick)?];
+    if !is_only_program {
+        setup::for_browsers()?;
+        files.extend([static_site(&out)?, npm_package(&out)?]);
+    }
+    for file in files {
+        postbuild::write(&file.with_added_extension("sha256"), &checksum(&file, &archive::read(&file)?))?;
+        println!("{} is ready", file.display());
+    }
+    Ok(())
+}
+
+/// The archive for this system. A quick one has the program of the tests.
+fn program(out: &Path, is_quick: bool) -> Result<PathBuf, String> {
+    let host = archive::host()?;
+    let name = archive::name(&host);
+    let file = out.join(format!("{name}.tar.gz"));
+    let program = if is_quick { test::program("kubarium") } else { archive::program("release", &host) }?;
+    archive::write(&file, &name, &program, &site::dist_dir())?;
+    install::check(|folder| install::try_archive(&file, &name, folder))?;
+    Ok(file)
+}
+
+/// The site for the root of a host. Its console has to answer in Chromium.
+fn static_site(out: &Path) -> Result<PathBuf, String> {
+    let name = archive::name("site");
+    let file = out.join(format!("{name}.tar.gz"));
+    archive::write_site(&file, &name, &site::dist_dir())?;
+    install::check(|folder| {
+        install::unpack(&file, folder)?;
+        let mut visit = test::browser_script("first-answer.mjs")?;
+        sh::run(visit.arg(size::FIRST_ANSWER.to_string()).env("KUBARIUM_URL", test::served(&folder.join(&name), "/")?))
+    })?;
+    Ok(file)
+}
+
+fn npm_package(out: &Path) -> Result<PathBuf, String> {
+    let project = package::Project::with(&test::elsewhere_dir())?;
+    match test::try_package(&project)? {
+        Outcome::Done(tally) if tally.failures.is_empty() => {}
+        Outcome::Done(tally) => return Err(tally.failures.join("\n")),
+        Outcome::Skipped(reason) => return Err(reason),
+    }
+    let file = out.join(format!("kubarium-{VERSION}.tgz"));
+    package::copy(&project.file, &file)?;
+    Ok(file)
+}
+
+/// A line for `sha256sum --check`, in the folder of the file.
+fn checksum(file: &Path, content: &[u8]) -> String {
+    let digest: String = Sha256::digest(content).iter().map(|byte| format!("{byte:02x}")).collect();
+    format!("{digest}  {}\n", file.file_name().unwrap_or(file.as_os_str()).display())
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn a_checksum_is_what_sha256sum_prints() {
+        let expected = "ba7816bf8f01cfea414140de5dae2223b00361a396177a9cb410ff61f20015ad  a.tgz\n";
+        assert_eq!(super::checksum("out/a.tgz".as_ref(), b"abc"), expected);
+    }
+}
