@@ -1,11 +1,16 @@
-// Takes the README's screenshot: the front page after one of its stories. Usage: node screenshot.mjs FILE
+// Records a story of the front page as an animated PNG, and its end as a picture. Usage: node screenshot.mjs PICTURE ANIMATION
 import { chromium, expect as base } from '@playwright/test';
+import { writeFileSync } from 'node:fs';
+import UPNG from 'upng-js';
 import { CHROMIUM } from './support/chromium.mjs';
 
 const VIEWPORT = { width: 1440, height: 780 };
+/** The shortest time between two frames, in milliseconds. */
+const INTERVAL = 125;
+const COLORS = 256;
 
-const file = process.argv[2];
-if (!file) throw new Error('usage: node screenshot.mjs FILE');
+const [picture, animation] = process.argv.slice(2);
+if (!picture || !animation) throw new Error('usage: node screenshot.mjs PICTURE ANIMATION');
 // The limit only delays a failure, so it is long enough for a busy machine.
 const expect = base.configure({ timeout: 120_000 });
 
@@ -14,13 +19,34 @@ try {
   const page = await browser.newPage({ viewport: VIEWPORT, colorScheme: 'light', serviceWorkers: 'block' });
   await page.goto(process.env.KUBARIUM_URL ?? 'http://127.0.0.1:8080/');
   await expect(page.getByRole('group', { name: 'Timeline' })).toContainText('answered requests');
+  const input = page.getByRole('textbox', { name: 'Console input' });
+  await input.fill('kubectl get nodes');
+  await input.press('Enter');
+  await page.evaluate(() => document.fonts.ready);
+
+  /** @type {{ at: number, png: string }[]} */
+  const frames = [];
+  const screen = await page.context().newCDPSession(page);
+  screen.on('Page.screencastFrame', ({ data, sessionId }) => {
+    frames.push({ at: Date.now(), png: data });
+    // The browser waits for the answer, which fails once the recording has stopped.
+    setTimeout(() => screen.send('Page.screencastFrameAck', { sessionId }).catch(() => {}), INTERVAL);
+  });
+  await screen.send('Page.startScreencast', { format: 'png' });
+  await page.waitForTimeout(2_000);
   await page.locator('button[data-break="plug"]').click();
   await expect(page.getByRole('button', { name: 'Plug it back in' })).toBeVisible();
+  await input.fill('kubectl get nodes');
+  await input.press('Enter');
   // The diagram shows the last messages one after the other.
   await page.waitForTimeout(4_000);
+  await screen.send('Page.stopScreencast');
+  await page.screenshot({ path: picture, animations: 'disabled' });
 
-  await page.evaluate(() => document.fonts.ready);
-  await page.screenshot({ path: file, animations: 'disabled' });
+  const kept = [...new Map(frames.map((frame) => [Math.floor(frame.at / INTERVAL), frame])).values()];
+  const pixels = kept.flatMap(({ png }) => UPNG.toRGBA8(UPNG.decode(Uint8Array.from(Buffer.from(png, 'base64')).buffer)));
+  const delays = kept.map(({ at }, index) => (kept[index + 1]?.at ?? at + 2_000) - at);
+  writeFileSync(animation, Buffer.from(UPNG.encode(pixels, VIEWPORT.width, VIEWPORT.height, COLORS, delays)));
 } finally {
   await browser.close();
 }
