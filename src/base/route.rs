@@ -50,8 +50,9 @@ pub const INCIDENT: &str = "incidents#";
 const SLUG_LIMIT: usize = 80;
 
 impl Route {
-    /// Parses a path relative to the base, with or without slashes at its ends and a file extension.
+    /// Parses a path relative to the base, with or without slashes at its ends, a file extension and a query.
     pub fn parse(path: &str) -> Self {
+        let path = path.split_once('?').map_or(path, |(path, _)| path);
         let path = path.strip_suffix(".html").unwrap_or(path);
         let mut parts = path.split('/').filter(|part| !part.is_empty() && *part != "index");
         match (parts.next(), parts.next(), parts.next()) {

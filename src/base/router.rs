@@ -85,6 +85,12 @@ impl Router {
         self.start.with_value(|start| format!("{start}{}", route.path()))
     }
 
+    /// The address of a route with the query of a link, if it chooses an area. Any other query only applies once.
+    pub fn href_like(self, route: &Route, link: &str) -> String {
+        let query = link.find("?area=").filter(|_| !self.embedded).map_or("", |start| &link[start..]);
+        self.href(route) + query
+    }
+
     /// Whether a route is that of a lab from elsewhere.
     pub fn is_foreign(self, route: &Route) -> bool {
         self.embedded && matches!(route, Route::Lab(slug) if slug == FOREIGN)
@@ -206,7 +212,7 @@ impl Router {
         let stays = !matches!(route, Route::NotFound | Route::Write) && self.route.get_untracked() != Route::Write;
         if link.origin() == origin && stays {
             event.prevent_default();
-            self.push(&format!("{}{}", self.href(&route), link.hash()));
+            self.push(&format!("{}{}", self.href_like(&route, &link.search()), link.hash()));
         }
     }
 }

@@ -1,6 +1,6 @@
 //! The learner's progress as the views follow it.
 
-use crate::base::{reactive::RwSignal, route::Route};
+use crate::base::reactive::RwSignal;
 use crate::link::store::kinds::{
     labs::{self, Entry},
     learning::Record,
@@ -12,8 +12,8 @@ use crate::link::store::{self, Kind};
 pub struct Trail {
     pub slug: String,
     pub title: String,
-    /// The page and the title of each step, and whether it is finished.
-    pub steps: Vec<(Route, String, bool)>,
+    /// The path and the title of each step, and whether it is finished.
+    pub steps: Vec<(String, String, bool)>,
 }
 
 /// The learner's progress; a handle that can be copied.

@@ -14,5 +14,7 @@ pub use stock::{Application, Distraction, Fault, Stock, System};
 /// most one fault for each part, and applies them in this order, so that none hides the cause of a later one.
 pub const PARTS: [&str; 8] = ["web", "worker", "api", "db", "namespace", "network", "node", "control-plane"];
 
-/// The subjects of faults.
-pub const AREAS: [&str; 7] = ["workloads", "network", "storage", "permissions", "nodes", "control-plane", "etcd"];
+/// The subjects of faults. `basics` has those that need no more than the track "From zero" teaches. The address
+/// `incidents?area=basics` only offers the faults of that area.
+pub const AREAS: [&str; 8] =
+    ["basics", "workloads", "network", "storage", "permissions", "nodes", "control-plane", "etcd"];

@@ -151,7 +151,8 @@ pub fn parse_track(path: &str, text: &str) -> Result<Track, ParseError> {
 
 fn page(item: &str) -> Result<Page, &'static str> {
     let link = |rest: &str| {
-        let (path, title) = rest.split_once(' ').filter(|(path, _)| !path.is_empty() && slugify(path) == *path)?;
+        let is_name = |name: &str| !name.is_empty() && slugify(name) == name;
+        let (path, title) = rest.split_once(' ').filter(|(path, _)| path.splitn(2, "?area=").all(is_name))?;
         Some(Page::Link { path: path.to_owned(), title: title.trim().to_owned() })
     };
     let page = match item.split_once(':') {

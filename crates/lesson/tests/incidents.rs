@@ -12,7 +12,7 @@ fn stock() -> Stock {
 fn every_area_has_faults_and_the_site_gets_all_of_them() {
     let stock = stock();
     assert!(stock.faults.len() >= 50, "{}", stock.faults.len());
-    assert!(AREAS.iter().all(|area| stock.faults.iter().any(|fault| fault.area == *area)));
+    assert!(AREAS.iter().all(|area| stock.faults.iter().any(|fault| fault.areas.iter().any(|own| own == area))));
     assert_eq!(Stock::from_text(&stock.to_text()), Some(stock));
     assert_eq!(Stock::from_text("<!doctype html>"), None);
 }

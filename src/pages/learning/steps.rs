@@ -1,7 +1,7 @@
 //! Where the learner is in a track, and the link to the next step below a note or a lab.
 
 use super::{Page, add};
-use crate::base::{dom, fetch, paint::el, route::Route};
+use crate::base::{dom, fetch, paint::el};
 use crate::link::{progress::Trail, store::kinds::learning::Record};
 use lesson::track::{Outline, Step, read_outlines};
 use web_sys::{Element, Event};
@@ -34,7 +34,7 @@ impl<'a> Way<'a> {
     }
 
     fn trail(&self) -> Trail {
-        let step = |(step, is_done): (&Step, &bool)| (Route::parse(&step.path), step.title.clone(), *is_done);
+        let step = |(step, is_done): (&Step, &bool)| (step.path.clone(), step.title.clone(), *is_done);
         let steps = self.track.steps.iter().zip(&self.done).map(step).collect();
         Trail { slug: self.track.slug.clone(), title: self.track.title.clone(), steps }
     }

@@ -40,7 +40,7 @@ pub fn NotesNav() -> impl IntoView {
     let is_collapsed = dom::follow_media(COLLAPSED);
     let listed = Memo::new(move |_| {
         let route = router.route.get();
-        let trail = progress.trail.get().filter(|trail| trail.steps.iter().any(|(step, ..)| *step == route));
+        let trail = progress.trail.get().filter(|trail| trail.steps.iter().any(|(step, ..)| *step == route.path()));
         match (route, trail) {
             (Route::Note(_) | Route::Lab(_), Some(trail)) => Listed::Track(trail),
             (Route::Lab(slug), _) => Listed::Labs(catalog.look(|index| Some(index.lab(&slug)?.subject().to_owned()))),
@@ -103,11 +103,11 @@ fn show_current(nav: &web_sys::Element) -> Option<()> {
     Some(())
 }
 
-/// A heading, if any, and its pages, each with its title and whether it has been read.
-type Group = (Option<String>, Vec<(Route, String, bool)>);
+/// A heading, if any, and its pages, each with its path, its title and whether it has been read.
+type Group = (Option<String>, Vec<(String, String, bool)>);
 
 fn groups(index: &Index, listed: Listed) -> Vec<Group> {
-    let page = |route, title: &str| (route, title.to_owned(), false);
+    let page = |route: Route, title: &str| (route.path(), title.to_owned(), false);
     let (top, sections, route): (_, _, fn(String) -> Route) = match listed {
         Listed::Nothing => return Vec::new(),
         Listed::Track(Trail { slug, title, steps }) => {
@@ -133,13 +133,14 @@ fn groups(index: &Index, listed: Listed) -> Vec<Group> {
 fn draw((heading, pages): Group) -> AnyView {
     let (router, progress): (Router, Progress) = (expect_context(), expect_context());
     progress.labs.track();
-    let link = move |(route, title, is_read): (Route, String, bool)| {
+    let link = move |(path, title, is_read): (String, String, bool)| {
+        let route = Route::parse(&path);
         let state = match &route {
             Route::Lab(slug) => (progress.of(slug) == Some(true)).then_some("solved"),
             _ => is_read.then_some("done"),
         };
         let mark = state.map(|state| view! { <span class="solved-mark" role="img" aria-label=state>"✓"</span> });
-        let href = router.href(&route);
+        let href = router.href_like(&route, &path);
         let current = move || (router.route.get() == route).then_some("page");
         view! { <li><a href=href aria-current=live_option(current)>{title}</a>{mark}</li> }
     };

@@ -54,6 +54,14 @@ impl File {
         Values::draw(&values, 0).map(|_| values).map_err(|what| ParseError::new(self.front.line("values"), what))
     }
 
+    fn areas(&self) -> Result<Vec<String>, ParseError> {
+        let areas = self.front.list("area");
+        if areas.is_empty() || areas.iter().any(|area| !AREAS.contains(&area.as_str())) {
+            return Err(ParseError::new(self.front.line("area"), format!("`area` has some of {}", AREAS.join(", "))));
+        }
+        Ok(areas)
+    }
+
     fn one_of(&self, key: &str, known: &[&str]) -> Result<String, ParseError> {
         let refuse = || ParseError::new(self.front.line(key), format!("`{key}` is one of {}", known.join(", ")));
         self.front.get(key).filter(|value| known.contains(value)).map(str::to_owned).ok_or_else(refuse)
@@ -96,7 +104,7 @@ pub(crate) fn fault(path: &str, text: &str) -> Result<Fault, ParseError> {
     };
     Ok(Fault {
         title: file.front.require("title")?,
-        area: file.one_of("area", &AREAS)?,
+        areas: file.areas()?,
         part: file.one_of("part", &PARTS)?,
         breaks: file.front.number("breaks", 1)?,
         wait: file.front.number("wait", WAIT)?,

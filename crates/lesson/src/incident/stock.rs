@@ -42,8 +42,8 @@ pub struct Fault {
     pub slug: String,
     /// The cause, as plain text.
     pub title: String,
-    /// One of [`super::AREAS`].
-    pub area: String,
+    /// Some of [`super::AREAS`].
+    pub areas: Vec<String>,
     /// One of [`super::PARTS`].
     pub part: String,
     /// The number of an item of the goal that it breaks.
@@ -88,8 +88,9 @@ impl Stock {
             records.push(record("distraction", &[slug, setup, explanation]));
         }
         for fault in &self.faults {
-            let Fault { slug, title, area, part, ask, answer, note, symptom, hints, setup, solution, .. } = fault;
+            let Fault { slug, title, part, ask, answer, note, symptom, hints, setup, solution, .. } = fault;
             let (breaks, wait, why) = (&fault.breaks.to_string(), &fault.wait.to_string(), &fault.explanation);
+            let area = &fault.areas.join(",");
             let fields =
                 [slug, title, area, part, breaks, wait, ask, answer, note, symptom, hints, setup, solution, why];
             records.push(record("fault", &fields));
@@ -129,7 +130,7 @@ impl Stock {
                 "fault" => stock.faults.push(Fault {
                     slug: next()?,
                     title: next()?,
-                    area: next()?,
+                    areas: next()?.split(',').map(str::to_owned).collect(),
                     part: next()?,
                     breaks: next()?.parse().ok()?,
                     wait: next()?.parse().ok()?,
