@@ -235,6 +235,7 @@ fn cost(logged: &Logged) -> usize {
         }
         Input::Files(parcel) => parcel.files.iter().fold(parcel.gzip.0.len(), |sum, file| sum + file.path.len() + 10),
         Input::Fetched { address, gzip } => address.len() + gzip.0.len(),
+        Input::Link { one, other, .. } => one.len() + other.len(),
         Input::Outside(message) => message.len(),
         Input::Interrupt { .. }
         | Input::EndOfInput { .. }

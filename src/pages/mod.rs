@@ -3,6 +3,7 @@
 pub mod app;
 mod author;
 mod drills;
+mod experiments;
 mod header;
 mod learning;
 mod linker;

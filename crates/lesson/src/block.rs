@@ -3,6 +3,7 @@
 use protocol::{Nodes, Subject};
 use serde::{Deserialize, Serialize};
 
+use crate::experiment::Experiment;
 use crate::figure::Figure;
 
 /// One block of a page.
@@ -41,6 +42,10 @@ pub enum Block {
     Rule,
     Figure(Figure),
     Live(Live),
+    Experiment {
+        subject: Experiment,
+        caption: Vec<Inline>,
+    },
 }
 
 /// A span inside a paragraph, heading or table cell.

@@ -126,6 +126,11 @@ fn write_block(context: &Context<'_>, out: &mut String, block: &Block) {
             let captions: Vec<String> = drawing.captions.iter().map(|caption| inlines(context, caption)).collect();
             figure::write(out, drawing, &captions);
         }
+        Block::Experiment { subject, caption } => out.push_str(&format!(
+            "<figure class=\"experiment\"><div data-experiment=\"{}\"></div><figcaption>{}</figcaption></figure>\n",
+            subject.name(),
+            inlines(context, caption)
+        )),
         Block::Live(live) => {
             let objects: Vec<String> = live.objects.iter().map(|one| format!("{}/{}", one.kind, one.name)).collect();
             out.push_str(&format!(

@@ -17,6 +17,7 @@ mod component;
 pub mod drill;
 mod error;
 pub mod exam;
+mod experiment;
 mod fence;
 mod figure;
 #[cfg(not(target_family = "wasm"))]
@@ -41,6 +42,7 @@ pub use attempt::Attempt;
 pub use block::{Align, Block, Callout, Choice, Inline, Live, Prediction, Quiz, Reference, Run, Target};
 pub use component::{Component, Components, parse_components};
 pub use error::ParseError;
+pub use experiment::Experiment;
 pub use figure::Figure;
 pub use glossary::{Glossary, Term, parse_glossary};
 pub use index::{Index, IndexEntry, IndexSection};

@@ -188,6 +188,7 @@ impl<'a, 'i> Reader<'a, 'i> {
                 Ok(Block::Quiz(quiz))
             }
             "live" => Ok(Block::Live(fence::live(&code, line, |words, line| self.fragment(words, line))?)),
+            "experiment" => fence::experiment(&code, line, |words, line| self.fragment(words, line)),
             "figure" => {
                 let figure = figure::parse(&code, line, |words, line| self.fragment(words, line))?;
                 self.warnings.extend(figure::problems(&figure));

@@ -82,6 +82,7 @@ fn push_block(out: &mut String, block: &Block) {
             }
         }
         Block::Live(live) => push_inlines(out, &live.caption),
+        Block::Experiment { caption, .. } => push_inlines(out, caption),
         Block::Rule => {}
     }
 }

@@ -57,6 +57,9 @@ fn every_note_can_be_tried_asks_a_question_and_says_what_breaks() {
     check_notes("a heading about what breaks", |note| {
         note.headings().iter().any(|(id, _)| id.starts_with("what-breaks"))
     });
+    check_notes("at most one experiment", |note| {
+        note.body.iter().filter(|block| matches!(block, Block::Experiment { .. })).count() <= 1
+    });
     check_notes("a focus", |note| !note.focus.is_empty());
     check_notes("the version it was checked against", |note| !note.since.is_empty());
     check_notes("a summary that is one sentence", |note| note.summary.ends_with('.') && note.summary.len() < 160);
@@ -86,6 +89,7 @@ fn words_of_blocks(blocks: &[Block], out: &mut String) {
             Block::Quiz(quiz) => [&quiz.question, &quiz.explanation].into_iter().for_each(|spans| words(spans, out)),
             Block::Figure(figure) => figure.captions.iter().for_each(|spans| words(spans, out)),
             Block::Live(live) => words(&live.caption, out),
+            Block::Experiment { caption, .. } => words(caption, out),
             Block::Code { .. } | Block::Run(_) | Block::Rule => {}
         }
         out.push('\n');

@@ -256,6 +256,7 @@ impl Machine for Local {
             Input::Files(_) | Input::Fetched { .. } => self.inbox.add(input),
             Input::Outside(_) => {}
             Input::Fault { .. }
+            | Input::Link { .. }
             | Input::Drop { .. }
             | Input::Delay { .. }
             | Input::Traffic { .. }

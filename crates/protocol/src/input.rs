@@ -46,6 +46,8 @@ pub enum Input {
     /// Like [`Self::Traffic`], with a number of requests a second, up to the highest of
     /// [`crate::objects::TRAFFIC_RATES`].
     TrafficRate { namespace: String, service: String, rate: u64 },
+    /// Cuts the network between two components in both directions, or repairs it.
+    Link { one: String, other: String, is_cut: bool },
 }
 
 /// A fault that can be injected into a component, or the end of one.

@@ -146,6 +146,8 @@ pub struct Card {
     pub bar: Vec<(Health, u32)>,
     /// A target on that bar.
     pub mark: Option<u32>,
+    /// The value that is compared with the target. It can lie beyond the end of the bar.
+    pub reading: Option<u32>,
     pub meter: Option<Meter>,
 }
 

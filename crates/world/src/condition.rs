@@ -19,6 +19,15 @@ pub(crate) struct Condition {
 }
 
 impl Cluster {
+    /// Cuts or repairs the network between two processes.
+    #[inline(never)] // It stays out of the first download.
+    pub fn set_link(&mut self, one: &str, other: &str, is_cut: bool) {
+        let Some((one, other)) = self.node(one).zip(self.node(other)) else { return };
+        for (from, to) in [(one, other), (other, one)] {
+            self.fault(&if is_cut { Fault::Cut { from, to } } else { Fault::Heal { from, to } });
+        }
+    }
+
     /// Changes the network, disk or clock of a process.
     pub fn set_condition(&mut self, name: &str, press: Press) {
         let Some(node) = self.node(name) else { return };

@@ -2,7 +2,6 @@
 //!
 //! All but this file is the part `drills`. A round has a worker of its own, so it never touches the learner's cluster.
 
-mod inbox;
 mod map;
 mod prompt;
 mod round;

@@ -1,6 +1,7 @@
 //! The element in which the map or a round is drawn, and what the learner does there.
 
-use super::{inbox::Inbox, map, prompt, round};
+use super::{map, prompt, round};
+use crate::base::inbox::Inbox;
 use crate::base::paint::{self, Node, Painter, button, el};
 use crate::base::{dom, fetch, route::Route, router::Router};
 use crate::link::embed::{self, Event};

@@ -1,7 +1,7 @@
 //! The world of a round. Its clock stands still: all drills run in forks of it.
 
-use super::{inbox::Inbox, screen::Screen};
-use crate::base::dom;
+use super::screen::Screen;
+use crate::base::{dom, inbox::Inbox};
 use crate::link::world_link::{Report, WorldWorker};
 use protocol::trial::{Outcome, Trial};
 use protocol::{ClockControl, FromWorld, LabSetup, Session, TerminalId, ToWorld, objects::Packed};

@@ -45,6 +45,7 @@ pub fn Body(html: String, class: &'static str) -> impl IntoView {
         }
         crate::pages::learning::add_to(&body);
         crate::pages::drills::add_to(&body);
+        crate::pages::experiments::add_to(&body);
     });
     Effect::new(move |_| {
         // Measuring at once would cause an additional layout.

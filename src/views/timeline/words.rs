@@ -111,6 +111,7 @@ pub fn input(input: &Input) -> Option<String> {
         Input::Delay { .. } => sentence(&Event::Message { is_dropped: false }),
         Input::OpenTerminal { .. } => "opening a terminal".to_owned(),
         Input::CloseTerminal { .. } => "closing a terminal".to_owned(),
+        Input::Link { one, other, .. } => format!("changing the link between {one} and {other}"),
         Input::Outside(_) => "a request of a real client".to_owned(),
         Input::Traffic { service, is_on: true, .. } => format!("sending traffic to {service}"),
         Input::TrafficRate { service, rate, .. } => format!("sending {rate} requests a second to {service}"),

@@ -5,10 +5,10 @@ use super::{read, short_path, sources};
 /// The folders of `src/` and their modules, from the bottom to the top. A module uses only those before it, so there
 /// is no cycle on a floor either.
 const FLOORS: [(&str, &str); 4] = [
-    ("base", "reactive dom paint fetch route router component layout screen_output parts"),
+    ("base", "reactive dom inbox paint fetch route router component layout screen_output parts"),
     ("link", "session store theme progress catalog world_link opening embed"),
     ("views", "console diagram objects etcd_view files story panel timeline breakage new_cluster share"),
-    ("pages", "learning drills notes header practice shelf author workbench linker app"),
+    ("pages", "learning drills experiments notes header practice shelf author workbench linker app"),
 ];
 
 pub fn lower_modules_only() -> Result<Vec<String>, String> {

@@ -37,7 +37,7 @@ pub(super) fn count(number: usize, noun: &str) -> String {
 pub(super) fn blank(subject: Subject, health: Health) -> Card {
     let (id, title, role) = (id(&subject), subject.name.clone(), CardRole::Object);
     let (lines, trouble, bar) = Default::default();
-    Card { id, subject, role, health, title, lines, trouble, bar, mark: None, meter: None }
+    Card { id, subject, role, health, title, lines, trouble, bar, mark: None, reading: None, meter: None }
 }
 
 /// The card of an object that does not exist.
@@ -304,6 +304,7 @@ fn autoscaler(card: &mut Card, scaler: &Object) {
     if let Some(target) = scaler.pointer("/spec/metrics/0/resource/target/averageUtilization").and_then(Value::as_u64) {
         let shown = used.map_or_else(|| "unknown".into(), |used| format!("{used}%"));
         card.lines.push(format!("{name} {shown}, target {target}%"));
+        card.reading = used.map(percent);
         // The target is in the middle of the bar.
         let (target, used) = (percent(target), percent(used.unwrap_or(0)));
         let whole = target.saturating_mul(2);
