@@ -1,5 +1,8 @@
 //! A track: notes, labs and other pages in the order in which to work through them.
 
+#[cfg(not(target_family = "wasm"))]
+pub mod pace;
+
 use crate::block::{Reference, Target};
 use crate::error::ParseError;
 use crate::index::{Index, IndexEntry};
@@ -12,6 +15,8 @@ pub struct Track {
     pub slug: String,
     pub title: String,
     pub summary: String,
+    /// The tracks and notes that teach what this one takes for granted.
+    pub after: Vec<String>,
     pub stages: Vec<Stage>,
 }
 
@@ -30,7 +35,7 @@ pub struct Stage {
 pub enum Page {
     Note(String),
     Lab(String),
-    /// Another page of the site, such as `exam`.
+    /// Another page of the site, such as `exam` or `incidents?area=basics`.
     Link {
         path: String,
         title: String,
@@ -121,13 +126,13 @@ pub fn read_outlines(text: &str) -> Vec<Outline> {
 /// The first mistake, with its line.
 pub fn parse_track(path: &str, text: &str) -> Result<Track, ParseError> {
     let text = normalize(text)?;
-    let (front, body, first_line) = front::split(&text, &["title", "summary"])?;
+    let (front, body, first_line) = front::split(&text, &["title", "summary", "after"])?;
     let (_, slug) = number_and_name(path);
     if slug.is_empty() || slugify(slug) != slug {
         return Err(ParseError::new(1, format!("`{path}`: name the file NN-words-with-hyphens.md")));
     }
     let (title, summary) = (front.require("title")?, front.require("summary")?);
-    let mut track = Track { slug: slug.to_owned(), title, summary, stages: Vec::new() };
+    let mut track = Track { slug: slug.to_owned(), title, summary, after: front.list("after"), stages: Vec::new() };
     for (number, line) in (first_line..).zip(body.lines().map(str::trim)).filter(|(_, line)| !line.is_empty()) {
         if let Some(title) = line.strip_prefix("## ") {
             track.stages.push(Stage { title: title.to_owned(), about: String::new(), steps: Vec::new() });

@@ -30,8 +30,8 @@ test('a track continues where you were, and a wrong answer comes back', async ({
   await block.getByRole('button', { name: 'Run in console' }).click();
   await expect(block).toContainText('The answer: letter/a and letter/b');
   await expect(site.log).toContainText(/letter\/a\s*letter\/b/);
-  // The lab between the two notes is already solved.
-  await expect(page.getByRole('link', { name: /^Next step/ })).toContainText('quick start');
+  // The lab after this note is already solved.
+  await expect(page.getByRole('link', { name: /^Next step/ })).toContainText('Search etcd for a value');
 
   await page.clock.setSystemTime(Date.now() + 1.1 * DAY);
   await page.setViewportSize({ width: 390, height: 844 });

@@ -4,15 +4,13 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
+use lesson::Index;
 use lesson::folder::Content;
 use lesson::html::escape;
 use lesson::site::{REVIEW, TRACKS};
-use lesson::track::{Page, Track};
-use lesson::{Index, Note};
+use lesson::track::{Page, Track, pace};
 
 use super::{card, footer, head, index_head, signpost};
-
-const WORDS_PER_MINUTE: usize = 200;
 
 /// Writes `tracks/SLUG.html`, `lists/tracks.html`, `lists/review.html` and the outlines in `tracks.txt` to `folder`.
 pub fn write(content: &Content, index: &Index, base: &str, folder: &Path) -> Result<(), String> {
@@ -57,7 +55,7 @@ fn page(content: &Content, index: &Index, base: &str, track: &Track) -> String {
         out,
         "<p class=\"lab-facts\">{}</p><div class=\"learning stages\"><div class=\"track-state neighbours\"><a \
          href=\"{}\">Start the track</a></div>",
-        extent(content, track),
+        extent(content, track) + &prerequisites(content, base, track),
         escape(&format!("{base}{first}"))
     );
     for stage in &track.stages {
@@ -66,11 +64,12 @@ fn page(content: &Content, index: &Index, base: &str, track: &Track) -> String {
         for (_, page) in &stage.steps {
             let step = track.step(page, index);
             let (id, address) = (escape(&step.id), escape(&format!("{base}{}", step.path)));
-            let facts = match page {
-                Page::Note(_) => format!("Note · {} minutes", minutes(content, page)),
-                Page::Lab(_) => format!("Lab · {} minutes", minutes(content, page)),
-                Page::Link { .. } => "Practice".to_owned(),
+            let kind = match page {
+                Page::Note(_) => "Note",
+                Page::Lab(_) => "Lab",
+                Page::Link { .. } => "Practice",
             };
+            let facts = pace::of_step(content, page).map_or(kind.to_owned(), |time| format!("{kind} · {time} minutes"));
             let _ = write!(
                 out,
                 "<li data-step=\"{id}\"><a href=\"{address}\">{}</a><p class=\"lab-facts\">{facts}</p></li>",
@@ -82,24 +81,22 @@ fn page(content: &Content, index: &Index, base: &str, track: &Track) -> String {
     out + "</div>"
 }
 
-/// The number of steps, and the time for the notes and labs among them.
+/// Links to the tracks and notes that a track builds on.
+fn prerequisites(content: &Content, base: &str, track: &Track) -> String {
+    let tracks = content.tracks.iter().map(|(_, other)| ("tracks", &other.slug, &other.title));
+    let notes = content.notes.iter().map(|(_, note)| ("notes", &note.slug, &note.title));
+    let earlier = tracks.chain(notes).filter(|(_, slug, _)| track.after.contains(slug));
+    let links: Vec<String> = earlier
+        .map(|(folder, slug, title)| format!("<a href=\"{base}{folder}/{slug}\">{}</a>", escape(title)))
+        .collect();
+    if links.is_empty() { String::new() } else { format!(" · builds on {}", links.join(", ")) }
+}
+
+/// The number of steps, and their time.
 fn extent(content: &Content, track: &Track) -> String {
-    let time = match track.pages().map(|page| minutes(content, page)).sum::<usize>() {
+    let time = match pace::of_track(content, track) {
         minutes @ ..90 => format!("{} minutes", (minutes + 2) / 5 * 5),
         minutes => format!("{} hours", (minutes + 30) / 60),
     };
     format!("{} steps · about {time}", track.pages().count())
-}
-
-fn minutes(content: &Content, page: &Page) -> usize {
-    // Running a block and reading its output takes about half a minute.
-    let reading = |note: &Note| {
-        lesson::plain_text(&note.body).split_whitespace().count().div_ceil(WORDS_PER_MINUTE) + note.runs().len() / 2
-    };
-    let minutes = match page {
-        Page::Note(slug) => content.notes.iter().find(|(_, note)| note.slug == *slug).map(|(_, note)| reading(note)),
-        Page::Lab(slug) => content.labs.iter().find(|(_, lab)| lab.slug == *slug).map(|(_, lab)| lab.minutes as usize),
-        Page::Link { .. } => None,
-    };
-    minutes.unwrap_or(0)
 }

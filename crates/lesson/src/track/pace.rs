@@ -1,0 +1,38 @@
+//! How long the steps of a track take. The pace is an assumption, which `content/README.md` states.
+
+use crate::folder::Content;
+use crate::track::{Page, Track};
+use crate::{Block, block_text};
+
+/// For technical text and commands that are new to the reader.
+const WORDS_PER_MINUTE: usize = 150;
+const INCIDENT_MINUTES: usize = 10;
+
+/// The minutes for all steps of a track.
+pub fn of_track(content: &Content, track: &Track) -> usize {
+    track.pages().filter_map(|page| of_step(content, page)).sum()
+}
+
+/// The minutes for a step; `None` if the learner chooses its length, as in the exam.
+pub fn of_step(content: &Content, page: &Page) -> Option<usize> {
+    match page {
+        Page::Note(slug) => {
+            let (_, note) = content.notes.iter().find(|(_, note)| note.slug == *slug)?;
+            Some(note.body.iter().map(seconds).sum::<usize>().div_ceil(60))
+        }
+        Page::Lab(slug) => content.labs.iter().find(|(_, lab)| lab.slug == *slug).map(|(_, lab)| lab.minutes as usize),
+        Page::Link { path, .. } => path.starts_with("incidents").then_some(INCIDENT_MINUTES),
+    }
+}
+
+/// The time to read a block, and to do what it asks for.
+fn seconds(block: &Block) -> usize {
+    let doing = match block {
+        Block::Run(run) if run.prediction.is_some() => 60,
+        Block::Run(_) | Block::Quiz(_) | Block::Live(_) => 30,
+        Block::Figure(figure) => 10 * figure.captions.len(),
+        Block::Experiment { .. } => 180,
+        _ => 0,
+    };
+    doing + block_text(block).split_whitespace().count() * 60 / WORDS_PER_MINUTE
+}

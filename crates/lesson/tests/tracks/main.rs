@@ -1,0 +1,167 @@
+//! A track uses no term, command or kind of fault before a step has taught it. `content/README.md` has the rules.
+
+mod vocabulary;
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::LazyLock;
+
+use lesson::folder::{self, Content};
+use lesson::track::{Page, Track, pace, parse_track};
+use lesson::{Block, Move, Note, inline_text};
+use vocabulary::{Terms, Wording, commands};
+
+/// How many terms a step for beginners may leave to links.
+const PREVIEWS_MAX: usize = 3;
+const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../content");
+
+static CONTENT: LazyLock<Content> = LazyLock::new(|| folder::read(ROOT.as_ref()).unwrap());
+static TERMS: LazyLock<Terms> =
+    LazyLock::new(|| Terms::read(&std::fs::read_to_string(Path::new(ROOT).join("terms.txt")).unwrap()));
+
+fn note(slug: &str) -> &'static Note {
+    &CONTENT.notes.iter().find(|(_, note)| note.slug == slug).unwrap_or_else(|| panic!("there is no note {slug}")).1
+}
+
+fn track(slug: &str) -> Option<&'static Track> {
+    CONTENT.tracks.iter().map(|(_, track)| track).find(|track| track.slug == slug)
+}
+
+/// Someone who knows only what the steps so far have taught.
+#[derive(Default)]
+struct Learner {
+    notes: BTreeSet<String>,
+    commands: BTreeSet<String>,
+    /// The terms that a link has offered to explain.
+    previews: BTreeSet<&'static str>,
+    is_beginner: bool,
+}
+
+impl Learner {
+    /// Returns what the learner lacks, with a line for each step that is affected.
+    fn follow(&mut self, followed: &Track) -> Vec<String> {
+        for name in &followed.after {
+            match track(name) {
+                Some(earlier) => self.follow(earlier),
+                None => self.read(name),
+            };
+        }
+        self.is_beginner = followed.after.iter().all(|name| track(name).is_none());
+        let take = |page: &Page| {
+            let (name, lacks) = match page {
+                Page::Note(slug) => (slug, self.read(slug)),
+                Page::Lab(slug) => (slug, self.solve(slug)),
+                Page::Link { path, .. } => (path, self.repair(path)),
+            };
+            (!lacks.is_empty()).then(|| format!("{}, {name}: {}", followed.slug, lacks.join(", ")))
+        };
+        followed.pages().filter_map(take).collect()
+    }
+
+    fn unknown_terms(&self, text: &str) -> BTreeSet<&'static str> {
+        let is_unknown = |term: &&str| !TERMS.teachers[*term].iter().any(|note| self.notes.contains(note));
+        TERMS.within(text).into_iter().filter(is_unknown).collect()
+    }
+
+    fn understand(&mut self, page: Wording) -> Vec<String> {
+        let (unknown, linked) = (self.unknown_terms(&page.prose), self.unknown_terms(&page.linked));
+        if self.is_beginner {
+            self.previews.clear();
+        }
+        self.previews.extend(&linked);
+        let mut lacks: Vec<String> = unknown.difference(&self.previews).map(|term| format!("term {term}")).collect();
+        if self.is_beginner && linked.len() > PREVIEWS_MAX {
+            lacks.push(format!("too many new terms {linked:?}"));
+        }
+        // Beside a block with `etcdctl put`, the text may just say `put`.
+        let is_short = |command: &&String| command.split_once(' ').is_some_and(|(_, verb)| page.named.contains(verb));
+        self.commands.extend(page.run.iter().filter(is_short).chain(&page.named).cloned());
+        lacks.extend(page.run.difference(&self.commands).map(|command| format!("command {command}")));
+        // A command is only reported once.
+        self.commands.extend(page.run);
+        lacks
+    }
+
+    fn read(&mut self, slug: &str) -> Vec<String> {
+        self.notes.insert(slug.to_owned());
+        self.understand(Wording::of(&note(slug).body))
+    }
+
+    fn solve(&mut self, slug: &str) -> Vec<String> {
+        let (_, lab) = CONTENT.labs.iter().find(|(_, lab)| lab.slug == slug).unwrap();
+        let mut page = Wording::of(&[&lab.goal[..], &lab.hints.concat(), &lab.situation].concat());
+        for step in &lab.solution {
+            if let Move::Commands(script) = step {
+                page.run.extend(commands(script));
+            }
+        }
+        let needed = self.unknown_terms(&Wording::of(&[&lab.goal[..], &lab.hints.concat()].concat()).prose);
+        let mut lacks: Vec<String> = needed.iter().map(|term| format!("lesson on {term}")).collect();
+        lacks.extend(self.understand(page));
+        lacks
+    }
+
+    /// An incident needs the note of each fault that its address can lead to.
+    fn repair(&self, path: &str) -> Vec<String> {
+        let Some(choice) = path.strip_prefix("incidents") else { return Vec::new() };
+        let area = choice.strip_prefix("?area=");
+        let faults = CONTENT.incidents.faults.iter();
+        let offered = faults.filter(|fault| area.is_none_or(|area| fault.areas.iter().any(|own| own == area)));
+        let notes: BTreeSet<String> = offered.map(|fault| fault.note.clone()).collect();
+        assert!(!notes.is_empty(), "{path} has no faults");
+        notes.difference(&self.notes).map(|note| format!("faults of the note {note}")).collect()
+    }
+}
+
+#[test]
+fn no_track_uses_what_it_has_not_taught() {
+    let lacks: Vec<String> = CONTENT.tracks.iter().flat_map(|(_, track)| Learner::default().follow(track)).collect();
+    assert!(lacks.is_empty(), "these steps use something that no step has taught:\n{}", lacks.join("\n"));
+}
+
+#[test]
+fn a_step_that_comes_too_early_is_found() {
+    for (after, step, expected) in [
+        ("the-shell", "note:labels-and-selectors", "term pod"),
+        ("the-shell", "note:labels-and-selectors", "command kubectl run"),
+        ("the-shell", "note:kube-apiserver", "too many new terms"),
+        ("from-zero", "lab:nobody-moves-in", "lesson on taint"),
+        ("from-zero", "page:incidents Any incident", "faults of the note storage"),
+    ] {
+        let text = format!("---\ntitle: T\nsummary: S.\nafter: {after}\n---\n## One\n- {step}\n");
+        let lacks = Learner::default().follow(&parse_track("tracks/1-t.md", &text).unwrap()).concat();
+        assert!(lacks.contains(expected), "{step}: {lacks}");
+    }
+}
+
+#[test]
+fn every_term_of_the_glossary_has_a_note_that_teaches_it() {
+    let letters = |term: &String| term.to_lowercase().replace([' ', '-'], "");
+    let listed: BTreeSet<String> = TERMS.teachers.keys().chain(&TERMS.everyday).map(letters).collect();
+    let unlisted = CONTENT.glossary.terms.keys().filter(|id| !listed.contains(&letters(id)));
+    let mut wrong: Vec<String> = unlisted.map(|id| format!("{id} is missing")).collect();
+    for (term, notes) in &TERMS.teachers {
+        let is_silent = |slug: &&String| !TERMS.within(&lesson::plain_text(&note(slug).body)).contains(term.as_str());
+        wrong.extend(notes.iter().filter(is_silent).map(|slug| format!("{slug} does not mention {term}")));
+    }
+    assert!(wrong.is_empty(), "terms.txt: {wrong:#?}");
+}
+
+#[test]
+fn the_architecture_takes_an_hour() {
+    let track = track("architecture").unwrap();
+    let steps: Vec<usize> = track.pages().map(|page| pace::of_step(&CONTENT, page).unwrap()).collect();
+    assert!((55..=62).contains(&pace::of_track(&CONTENT, track)), "its steps take {steps:?} minutes");
+}
+
+#[test]
+fn choosing_the_longest_answer_is_no_better_than_guessing() {
+    let (mut longest, mut guessed) = (0.0, 0.0);
+    for block in CONTENT.notes.iter().flat_map(|(_, note)| &note.body) {
+        let Block::Quiz(quiz) = block else { continue };
+        let choice = quiz.choices.iter().max_by_key(|choice| inline_text(&choice.text).len()).unwrap();
+        longest += f64::from(choice.right);
+        guessed += quiz.choices.iter().filter(|choice| choice.right).count() as f64 / quiz.choices.len() as f64;
+    }
+    assert!(longest <= guessed, "the longest choice is right {longest} times, and a guess {guessed:.0} times");
+}
