@@ -177,7 +177,8 @@ async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
     let has_terminal = |pid: u32| {
         let by_number = |pid: u32| everyone.iter().find(|(own, ..)| *own == pid);
         let mut top = by_number(pid);
-        while let Some(parent) = top.and_then(|(_, parent, ..)| by_number(*parent)) {
+        // A container's first process is its own parent.
+        while let Some(parent) = top.filter(|(own, ..)| *own != 1).and_then(|(_, parent, ..)| by_number(*parent)) {
             top = Some(parent);
         }
         top.is_some_and(|(.., args)| args.starts_with("bash"))
