@@ -250,7 +250,7 @@ fn versions(index: &Value, name: &str) -> Vec<Value> {
 }
 
 /// Gives a notice if a chart may only be missing because the index is a built-in one.
-fn explain_missing(cli: &Cli, index: &Value) {
+fn explain_missing(cli: &Cli, index: &Value, wanted: &str) {
     if index["annotations"].get(crate::PARTIAL).is_none() {
         return;
     }
@@ -258,7 +258,7 @@ fn explain_missing(cli: &Cli, index: &Value) {
     let all: Vec<String> =
         index["entries"].as_object().into_iter().flatten().filter_map(|(name, _)| latest(name)).collect();
     cli.process.notice(format!(
-        "Kubarium has only a few charts and versions of this repository, such as {}; for another one, copy its folder or \
+        "Kubarium has only a few charts and versions of this repository, such as {}; for {wanted}, copy its folder or \
          archive to this machine.",
         all.join(" and ")
     ));
@@ -291,9 +291,12 @@ fn search(cli: &Cli) -> Result<(), Failure> {
             }
         }
     }
+    // The list of a whole repository is incomplete, too.
+    let names = repositories.iter().map(|one| text(one, "name"));
+    for name in names.filter(|name| found.is_empty() || word.is_empty() || *name == word.trim_end_matches('/')) {
+        read(cli, &index_file(cli, name)).inspect(|index| explain_missing(cli, index, "another one"));
+    }
     if found.is_empty() && cli.flags.text("output") == "table" {
-        let indexes = repositories.iter().filter_map(|one| read(cli, &index_file(cli, text(one, "name"))));
-        indexes.for_each(|index| explain_missing(cli, &index));
         cli.println("No results found");
         return Ok(());
     }
@@ -360,7 +363,7 @@ pub async fn of(cli: &Cli, given: &str, name: &str, range: &str) -> Result<Vec<u
         range.is_empty() || own == range || version::fits(own, range) == Some(true)
     };
     let Some(found) = versions(&index, &wanted).into_iter().find(fits) else {
-        explain_missing(cli, &index);
+        explain_missing(cli, &index, format!("the chart {wanted} {range}").trim_end());
         let about = if given.is_empty() {
             format!("chart {}", go_compat::quote(&wanted))
         } else {

@@ -122,7 +122,11 @@ impl Marks {
             Mark::Unmarked if is_set(value) => (When::Set, WITHOUT),
             _ => return None,
         };
-        let which = if when == When::Set { "" } else { "this value of " };
+        let which = match value.as_str().filter(|text| (1..=80).contains(&text.len())) {
+            _ if when == When::Set => String::new(),
+            Some(text) => format!("the value {text} of "),
+            None => "this value of ".to_owned(),
+        };
         Some(format!("Kubarium does not simulate {which}{}: {instead}.", what()))
     }
 }

@@ -256,7 +256,7 @@ fn own_units(process: &Process, node: &Services) -> Vec<Unit> {
 
 async fn missing(process: &Process, command: &str, name: &str, is_quiet: bool) -> i32 {
     let usual = ["apparmor.service", "cron.service", "rsyslog.service", "ssh.service", "sshd.service"];
-    if name.starts_with("systemd-") || usual.contains(&name) {
+    if name.starts_with("systemd-") || name.ends_with(".socket") || usual.contains(&name) {
         process.notice(format!(
             "Kubarium has no unit {name}, even if a real node has one; systemctl list-unit-files lists the units."
         ));

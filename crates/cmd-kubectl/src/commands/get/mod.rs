@@ -78,6 +78,10 @@ async fn get(cli: &Cli) -> Result<(), Failure> {
         return raw(cli, &client).await;
     }
     let format = Format::of(cli)?;
+    // Scripts strip the unit and compute with the rest.
+    if cli.flags.text("output").contains(".capacity.memory") {
+        cli.process.notice("Kubarium's nodes report their memory as 8Gi, and real ones in Ki; compute with 8388608Ki.");
+    }
     if cli.args().is_empty() && cli.flags.list("filename").is_empty() && !cli.flags.changed("kustomize") {
         let all = "Use \"kubectl api-resources\" for a complete list of supported resources.";
         cli.eprint(format!("You must specify the type of resource to get. {all}\n\n"));
