@@ -149,7 +149,17 @@ pub(crate) fn add_packages(files: &Files, setup: &Setup) {
     if setup.nodes.is_plain() {
         return;
     }
-    let _ = files.mkdir_all(MANIFESTS).and_then(|()| files.mkdir_all("/var/lib/kubelet"));
+    let _ = files.mkdir_all(MANIFESTS);
+    // Node agents mount these.
+    for folder in [
+        "kubelet/device-plugins",
+        "kubelet/plugins",
+        "kubelet/plugins_registry",
+        "kubelet/pods",
+        "containerd/io.containerd.content.v1.content",
+    ] {
+        let _ = files.mkdir_all(&format!("/var/lib/{folder}"));
+    }
     for plugin in container_api::NETWORK_PLUGINS {
         let _ = files
             .write_executable(&format!("{}/{plugin}", container_api::PLUGIN_FOLDER), &Os::executable_image(plugin));
