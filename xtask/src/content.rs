@@ -21,7 +21,7 @@ pub fn write(out: &Path, base: &str) -> Result<Content, String> {
     // The site only needs the tasks as one file, without their other solutions.
     for file in site::files(&source)?
         .into_iter()
-        .filter(|file| !["exam", "incidents", "drills"].iter().any(|folder| file.starts_with(folder)))
+        .filter(|file| !["exam", "incidents", "drills", "images"].iter().any(|folder| file.starts_with(folder)))
     {
         let to = out.join(&file);
         if let Some(folder) = to.parent() {

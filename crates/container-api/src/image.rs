@@ -210,13 +210,15 @@ pub fn images() -> impl Iterator<Item = Image> {
     IMAGES.iter().enumerate().map(|(row, image)| Image { row: Some(row), ..*image })
 }
 
-/// Whether an image only shares its name with a known one. Bitnami's have other scripts, paths, variables and users.
+/// Whether an image only shares its name with a known one. Bitnami's have other scripts, paths, variables and users,
+/// and the known Envoy is only the one that Envoy Gateway configures.
 pub(crate) fn is_repackaged(reference: &str) -> bool {
-    is_in("etcd mariadb mysql nginx rabbitmq wordpress", short(reference))
-        && reference.rsplit('/').nth(1).is_some_and(|folder| folder.starts_with("bitnami"))
+    reference.contains("envoyproxy/envoy:v")
+        || is_in("etcd mariadb mysql nginx rabbitmq wordpress", short(reference))
+            && reference.rsplit('/').nth(1).is_some_and(|folder| folder.starts_with("bitnami"))
 }
 
-/// Finds an image. An unknown one is Debian with a program that listens on no port.
+/// Finds an image. An unknown one is Debian with the tools of a stand-in.
 pub fn find(reference: &str) -> Image {
     let name = short(reference);
     // Some images have the same last part of the name and are identified by the last two.
@@ -231,6 +233,7 @@ pub fn find(reference: &str) -> Image {
     if reference.contains("/distroless/") {
         return Image { base: Base::Bare, ..known };
     }
+    let known = if row.is_none() { known.tools(crate::STAND_IN_TOOLS) } else { known };
     // Many images also have a variant based on Alpine.
     let is_small = known.base == Base::Debian && reference.rsplit(':').next().is_some_and(|tag| tag.contains("alpine"));
     if is_small { Image { base: Base::Busybox, ..known } } else { known }

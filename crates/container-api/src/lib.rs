@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+pub mod addresses;
 mod health;
 mod image;
 mod log;
@@ -20,13 +21,13 @@ pub mod wire;
 
 pub use health::Health;
 pub use image::{Base, BuiltIn, Command, Image, Rest, base_name, find, flag, images, rest, short};
-pub use log::{error_line, first_lines, watch_failure};
+pub use log::{HTTPD_RELEASE, error_line, first_lines, watch_failure};
 pub use net::dns::{Answer, Query, QueryKind, Record, ServiceRecord};
 pub use packet::{
     CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Reply, SECURED, TLS_ALERT, TLS_VERSIONS,
 };
-pub use registry::{Missing, look_up, name_error, reference};
-pub use stand_in::{STAND_IN, StandIn};
+pub use registry::{Missing, look_up, name_error, reference, release, repository, tag, version};
+pub use stand_in::{PEERS_MAX, STAND_IN, STAND_IN_TOOLS, StandIn, Traits, Wiring, named_peers};
 pub use start::{file_server, has_settings, hides_server, is_loopback, is_settings};
 pub use task::{Channel, Event, File, Mount, Neighbour, Profiles, Spec, Task, User, Volume};
 

@@ -2,11 +2,14 @@
 
 use crate::image::{Command, base_name, find};
 
+/// The release of `httpd:latest`.
+pub const HTTPD_RELEASE: &str = "2.4.66";
+
 /// The lines that a container's server logs when it starts, for a server that is not simulated as a process. `host` is
 /// the container's host name, `date` the time in RFC 3339.
 ///
 /// The lines in the table of images can contain `{host}`, `{day}` (`2026-01-01`), `{slashed}` (`2026/01/01`), `{time}`,
-/// `{klog}` for the start of a line of klog, `{nginx}` for the release of nginx, and `{port}`. A line with `{port}` is left
+/// `{klog}` for the start of a line of klog, `{nginx}` and `{httpd}` for releases, and `{port}`. A line with `{port}` is left
 /// out if the server has no port.
 pub fn first_lines(image: &str, words: &[String], host: &str, date: &str) -> Vec<String> {
     let known = find(image);
@@ -22,6 +25,7 @@ pub fn first_lines(image: &str, words: &[String], host: &str, date: &str) -> Vec
         ("{time}", time),
         ("{klog}", &klog),
         ("{nginx}", &crate::nginx::version(image)),
+        ("{httpd}", &crate::release(image, HTTPD_RELEASE)),
         ("{host}", host),
         ("{port}", port.as_deref().unwrap_or_default()),
     ];

@@ -53,8 +53,7 @@ fn reason(status: u16) -> &'static str {
 
 /// The release for an image's tag.
 pub fn version(image: &str) -> String {
-    let tag = image.rsplit('/').next().and_then(|name| name.split_once(':')).map_or("", |(_, tag)| tag);
-    let tag = tag.split(['-', '@']).next().unwrap_or_default();
+    let tag = crate::version(image).unwrap_or_default();
     let of_tag = |release: &&&str| release.strip_prefix(tag).is_some_and(|rest| rest.starts_with('.'));
     match tag.matches('.').count() {
         1 => RELEASES.iter().find(of_tag).map_or_else(|| format!("{tag}.0"), |release| (*release).to_owned()),

@@ -1,6 +1,7 @@
 //! The images that exist in registries.
 
-use crate::image::{is_repackaged, short};
+use crate::image::{base_name, is_repackaged, short};
+use serde::{Deserialize, Serialize};
 
 /// Official images of Docker Hub. For those with tags that are often mistyped, with the latest version.
 const OFFICIAL: &str = "adminer aerospike almalinux alpine:3.23 alt amazoncorretto amazonlinux arangodb archlinux \
@@ -12,7 +13,8 @@ const OFFICIAL: &str = "adminer aerospike almalinux alpine:3.23 alt amazoncorret
     orientdb percona perl:5.42 photon php:8.5 phpmyadmin plone postgres:18 pypy python:3.14 r-base rabbitmq:4.3 rakudo-star \
     redis:8.8 redmine registry:3 rethinkdb rocket.chat rockylinux ros ruby:4.0 rust sapmachine scratch solr sonarqube \
     spark spiped storm swift swipl telegraf tomcat:11.0 tomee traefik:3.7 ubuntu:26.10 unit varnish vault websphere-liberty \
-    wordpress:7.0 xwiki yourls zookeeper";
+    wordpress:7.0 xwiki yourls zookeeper \
+    adoptopenjdk celery centos:8 django glassfish ibmjava iojs mono nats-streaming owncloud rails sentry";
 /// Images of the Kubernetes components, which every node has.
 const OWN: &str = "coredns etcd kube-apiserver kube-controller-manager kube-proxy kube-scheduler pause";
 /// The latest release of those components that can be pulled.
@@ -20,7 +22,9 @@ const NEWEST_KUBERNETES: &str = "1.37";
 /// Valid words in tags besides versions. Trailing digits are ignored: `alpine3.22`.
 const WORDS: &str = "alpine apache bookworm buster bullseye cli community current debian edge fpm full glibc jammy jdk jre lts \
     latest ls mainline management musl noble noopt openjdk oracle oraclelinux otel perl resolute rc rootless slim stable \
-    temurin trixie ubuntu uclibc unprivileged v";
+    temurin trixie ubuntu uclibc unprivileged v \
+    bionic boron carbon centos dubnium erbium fermium focal gallium hydrogen iron jessie jod onbuild oldstable php \
+    precise rolling sid standalone stretch testing threaded trusty ubi unstable wheezy xenial";
 /// Images with few tags.
 const OTHERS: [(&str, &[&str]); 4] = [
     // The documentation uses it for a pull that fails.
@@ -31,7 +35,7 @@ const OTHERS: [(&str, &[&str]); 4] = [
 ];
 
 /// Why an image cannot be pulled.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Missing {
     /// The registry does not exist.
     Registry(String),
@@ -90,6 +94,32 @@ pub fn reference(image: &str) -> String {
     format!("{host}/{path}{}{tag}", if tag.starts_with("sha256:") { '@' } else { ':' })
 }
 
+/// The shortest spelling of an image's name, without its tag.
+pub fn repository(image: &str) -> String {
+    let (host, path, _) = parts(image);
+    if host == "docker.io" { path.trim_start_matches("library/").to_owned() } else { format!("{host}/{path}") }
+}
+
+/// The tag of an image.
+pub fn tag(image: &str) -> &str {
+    let name = base_name(image).split('@').next().unwrap_or_default();
+    name.split_once(':').map_or("latest", |(_, tag)| tag)
+}
+
+/// The version with which an image's tag begins, such as `4.0` in `redis:4.0-stretch`.
+pub fn version(image: &str) -> Option<&str> {
+    tag(image).split('-').next().filter(|tag| tag.starts_with(|c: char| c.is_ascii_digit()))
+}
+
+/// The release of an image's program in three numbers: the `usual` one if the tag allows it, or else the first that
+/// the tag allows.
+pub fn release(image: &str, usual: &str) -> String {
+    match version(image).filter(|version| !usual.starts_with(&format!("{version}."))) {
+        Some(version) => version.to_owned() + &".0".repeat(2_usize.saturating_sub(version.matches('.').count())),
+        None => usual.to_owned(),
+    }
+}
+
 /// Whether a version is released, that is, not newer than the latest one.
 fn is_out(version: &str, newest: &str) -> bool {
     let numbers = |text: &str| text.split('.').map(|part| part.parse().unwrap_or(0)).collect::<Vec<u64>>();
@@ -103,6 +133,8 @@ fn has_tag(tag: &str, newest: &str) -> bool {
             let word = part.trim_end_matches(|c: char| c.is_ascii_digit() || c == '.');
             match word {
                 "" => at > 0 || newest.is_empty() || is_out(part, newest),
+                // An update of Java, such as `8u212`.
+                "6u" | "7u" | "8u" => true,
                 // Pre-releases such as `rc1` and `beta2` were removed when the version was released.
                 word => WORDS.split_ascii_whitespace().any(|known| known == word),
             }
@@ -158,6 +190,8 @@ mod tests {
             "docker.io/library/busybox:1.36",
             "redis:7-alpine",
             "mysql:5.7",
+            "mongo:3.6.5-jessie",
+            "openjdk:8u212-jre",
             "mysql:8.4",
             "ubuntu:24.04",
             "perl:5.40",

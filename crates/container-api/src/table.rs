@@ -86,22 +86,11 @@ table! {
     hello_app: image("hello-app", Busybox).args(&["/hello-app"]).rests(&[8080]).port(Variable("PORT"))
         .log(&["{slashed} {time} Server listening on port 8080"]),
     hello_go: image("hello-go-gke", Bare).args(&["hello"]).rests(&[80]),
-    guestbook: image("gb-frontend", Debian).args(&["apache2-foreground"]).rests(&[80]).tools("curl"),
     hpa_example: image("hpa-example", Debian).args(&["apache2-foreground"]).rests(&[80]).tools("curl").idle(1, 9_000)
         .cost(100_000),
-    bootcamp: NODE_APP.named("kubernetes-bootcamp").args(&["node", "server.js"])
-        .log(&["Kubernetes Bootcamp App Started At: {day}T{time}Z | Running On:  {host} "]),
-
-    // Applications that courses use.
+    bootcamp: image("kubernetes-bootcamp", Debian).args(&["node", "server.js"]).rests(&[8080]).tools("curl")
+        .idle(1, 31_000).log(&["Kubernetes Bootcamp App Started At: {day}T{time}Z | Running On:  {host} "]),
     greeting: image("hello-world", Bare).args(&["/hello"]),
-    simpleapp: NODE_APP.named("dgkanatsios/simpleapp").log(&["Listening on port 8080"]),
-    hello_world: NODE_APP.named("nodejs-hello-world").args(&["node", "index.js"]).rests(&[3000])
-        .log(&["Listening on port 3000"]),
-    hello_world: image("flask-demo-app", Debian).args(&["python", "app.py"]).rests(&[5000]).tools("curl"),
-    ecommerce: image("ecommerce", Busybox).args(&["python", "app.py"]).rests(&[8080]),
-    event_simulator: image("event-simulator", Busybox).args(&["event-simulator"]),
-    webapp_color: image("webapp-color", Busybox).entry("python").args(&["app.py"]).rests(&[8080]),
-    web_app: image("bmuschko/web-app", Debian).args(&["web-app"]).ports(&[3000]).tools("curl"),
 
     // Databases and queues.
     redis: REDIS.script(BeforeFlags),
@@ -110,7 +99,7 @@ table! {
     mysql: MYSQL,
     mysql: MYSQL.named("mariadb").args(&["mariadbd"]).tools("mariadb mariadb-admin mysql mysqladmin"),
     postgres: image("postgres", Debian).args(&["postgres"]).serves(&[5432]).port(Variable("PGPORT"))
-        .tools("createdb pg_dump pg_isready psql").script(BeforeFlags).idle(1, 26_000),
+        .tools("bash createdb pg_dump pg_isready psql").script(BeforeFlags).idle(1, 26_000),
     plain: image("memcached", Debian).args(&["memcached"]).rests(&[11211]).script(BeforeFlags),
     plain: image("mongo", Debian).args(&["mongod"]).rests(&[27017]).script(BeforeFlags).idle(5, 120_000),
     plain: image("rabbitmq", Debian).args(&["rabbitmq-server"]).rests(&[5672]).script(BeforeFlags).idle(4, 110_000),
@@ -155,10 +144,9 @@ const NGINX: Image = image("nginx", Debian)
         "{slashed} {time} [notice] 1#1: start worker process 29",
     ]);
 const HTTPD: Image = image("httpd", Debian).args(&["httpd-foreground"]).rests(&[80]).tools("apachectl httpd").log(&[
-    "[{day} {time}] [mpm_event:notice] [pid 1:tid 1] AH00489: Apache/2.4.66 (Unix) configured -- resuming normal operations",
+    "[{day} {time}] [mpm_event:notice] [pid 1:tid 1] AH00489: Apache/{httpd} (Unix) configured -- resuming normal operations",
     "[{day} {time}] [core:notice] [pid 1:tid 1] AH00094: Command line: 'httpd -D FOREGROUND'",
 ]);
-const NODE_APP: Image = image("", Debian).args(&["node", "app.js"]).rests(&[8080]).tools("curl").idle(1, 31_000);
 const REDIS: Image =
     image("redis", Debian).args(&["redis-server"]).rests(&[6379]).tools("redis-cli").idle(2, 4_300).log(&[
         "1:M {day} {time}.000 * Running mode=standalone, port=6379.",

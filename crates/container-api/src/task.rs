@@ -185,6 +185,10 @@ pub enum Task {
     CheckPaths { node: String, disk: Vec<(String, String)>, paths: Vec<(String, String)> },
     /// Reads files in named volumes: the name of each volume, and the path in it.
     Read(Vec<(String, String)>),
+    /// Asks whether the descriptions of images have this one.
+    Resolve(String),
+    /// Changes the ports and the peers of its stand-in.
+    Rewire(crate::Wiring),
 }
 
 /// An event of a program for others.
@@ -244,4 +248,8 @@ pub enum Event {
         answer: PacketAnswer,
         delay: u64,
     },
+    /// The result of [`Task::Resolve`].
+    Resolved(String, Result<(), crate::Missing>),
+    /// The servers that its stand-in or its described program depends on.
+    Calls(Vec<net::Peer>),
 }

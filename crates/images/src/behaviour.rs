@@ -64,11 +64,10 @@ impl Behaviour {
 }
 
 fn register_stand_in(os: &Os, net: &PodNet) {
-    let run: Run = |process, net| {
-        let what = format!("the program of the image {}", net.image());
-        Box::pin(crate::stand_in::run(process, net, what))
-    };
-    os.register(crate::STAND_IN, Rc::new(Connected { run, net: net.clone() }));
+    let stand_in: (&str, Run) = (crate::STAND_IN, |process, net| Box::pin(crate::stand_in::run(process, net)));
+    for (name, run) in crate::catalog::CLIENTS.into_iter().chain([stand_in]) {
+        os.register(name, Rc::new(Connected { run, net: net.clone() }));
+    }
 }
 
 /// A program with the network of its container.
@@ -91,9 +90,19 @@ pub(crate) async fn listen(process: Process, net: PodNet) -> i32 {
     let ports = container_api::Command { image: &image, command: &words, args: &[], env: &env }.ports();
     let name = shell::options::name(&process).to_owned();
     if ports.is_empty() && container_api::find(&image).has_stand_in() {
+        if let [_, flag] = &words[..]
+            && matches!(
+                (name.as_str(), flag.as_str()),
+                (_, "--version") | ("node", "-v") | ("python" | "python3", "-V")
+            )
+        {
+            let (title, latest) = if name == "node" { ("v", "26.0.0") } else { ("Python ", "3.14.0") };
+            process.stdout.put(format!("{title}{}\n", container_api::release(&image, latest)));
+            return 0;
+        }
         // Only the first process is the application that its pod describes.
-        if process.pid() == 1 {
-            return crate::stand_in::run(process, net, format!("programs in {name}")).await;
+        if process.pid() == 1 && net.stand_in().is_some() {
+            return crate::stand_in::run(process, net).await;
         }
         process.notice(format!("Kubarium cannot run programs in {name}: the command fails; use a shell script."));
         return 1;

@@ -1,12 +1,15 @@
 //! What runs in a pod: the files, programs and servers of images.
 //!
-//! Each image with behaviour has a file in `catalog`, which its row in `container-api/src/table.rs` names.
+//! Each image with behaviour has a file in `catalog`, which its row in `container-api/src/table.rs` names. Other images
+//! are described as data, or get a stand-in.
 
 #![forbid(unsafe_code)]
 
 mod addon;
 mod behaviour;
 mod catalog;
+pub mod description;
+pub mod dockerfile;
 pub mod net;
 mod pages;
 mod relay;

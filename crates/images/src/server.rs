@@ -3,6 +3,7 @@
 use crate::behaviour::Launch;
 use crate::net::{PodNet, format_request};
 use crate::relay::{Pass, relay};
+use crate::stand_in::Visit;
 use calendar::Moment;
 use container_api::{Event, PacketAnswer, PacketRequest, Reply, Spec, wire};
 use net::{HttpRequest, HttpResponse};
@@ -25,11 +26,6 @@ impl Context<'_> {
     pub(crate) fn arguments(&self) -> Vec<String> {
         let launch = self.net.loaded::<Launch>();
         launch.as_ref().map_or(&self.spec.args, |launch| &launch.args).get(1..).unwrap_or_default().to_vec()
-    }
-
-    /// The tag of the image.
-    pub(crate) fn tag(&self) -> &str {
-        self.spec.image.rsplit_once(':').map_or("latest", |(_, tag)| tag)
     }
 
     /// The content of a file in the container.
@@ -134,10 +130,12 @@ pub(crate) fn stateless(answer: fn(&Context, &HttpRequest) -> Outcome) -> Box<dy
 /// `None` if the response comes later.
 pub fn serve(server: &mut dyn Server, context: &Context, request: PacketRequest) -> Option<Event> {
     let Context { net, flow, port, .. } = *context;
+    let visit = |request, is_typed| Visit { flow, from: context.from.to_owned(), port, request, is_typed };
     let (answer, line) = match request {
         PacketRequest::Http(request) => {
             if net.deliver_request(flow, port, &request)
                 || net.deliver_text(flow, port, &format_request(&request), true)
+                || net.deliver_visit(port, || visit(request.clone(), false))
             {
                 return None;
             }
@@ -158,6 +156,11 @@ pub fn serve(server: &mut dyn Server, context: &Context, request: PacketRequest)
             }
         }
         PacketRequest::Text(text) if net.deliver_text(flow, port, &text, false) => return None,
+        PacketRequest::Text(text)
+            if !text.is_empty() && net.deliver_visit(port, || visit(wire::request(&text).into(), true)) =>
+        {
+            return None;
+        }
         PacketRequest::Text(text) => (PacketAnswer::Text(server.text(context, &text)), None),
         PacketRequest::Command(words) => {
             (server.command(context, &words).map_or(PacketAnswer::Connected, PacketAnswer::Reply), None)

@@ -124,6 +124,12 @@ pub enum HostMsg {
     ReadFiles { uid: String, files: Vec<(String, String)> },
     /// Host to kubelet: their contents; `None` for a file that does not exist.
     Files { uid: String, contents: Vec<Option<String>> },
+    /// Kubelet to host: ask the registry for an image that may be described.
+    Resolve { image: String },
+    /// Host to kubelet: whether it exists.
+    Resolved { image: String, found: Result<(), container_api::Missing> },
+    /// Kubelet to host: the new wiring of a container's stand-in.
+    Rewire { id: String, wiring: container_api::Wiring },
     /// The learner to a host: start or end requests to a Service.
     Load(crate::journal::Load),
 }
@@ -158,7 +164,8 @@ impl HostMessage for HostMsg {
             Self::ReadFiles { .. } | Self::Files { .. } => "file",
             Self::Range { .. } => "route",
             Self::Load(_) => "traffic",
-            Self::Listen { .. } => "listen",
+            Self::Listen { .. } | Self::Rewire { .. } => "listen",
+            Self::Resolve { .. } | Self::Resolved { .. } => "image",
             Self::Scrape { .. } | Self::Scraped { .. } | Self::Report { .. } | Self::Measure | Self::Stats(_) => {
                 "metrics"
             }
@@ -192,6 +199,7 @@ impl HostMessage for HostMsg {
                 | Self::Ended { .. }
                 | Self::CheckedPaths { .. }
                 | Self::Files { .. }
+                | Self::Resolved { .. }
                 | Self::Stats(_)
                 | Self::Answer { .. }
         )
@@ -206,6 +214,9 @@ impl HostMessage for HostMsg {
             Self::Put { id, path, .. } => format!("{id} {path}"),
             Self::ReadFiles { uid, .. } | Self::Files { uid, .. } => uid.clone(),
             Self::Range { node, range } => format!("{range} via {node}"),
+            Self::Resolve { image: name } | Self::Resolved { image: name, .. } | Self::Rewire { id: name, .. } => {
+                name.clone()
+            }
             Self::Listen { port } => port.to_string(),
             Self::Load(load) => format!("{} {}", if load.to.is_some() { "to" } else { "no longer to" }, load.service),
             Self::Visit(Packet { source, port, .. }) => format!("{source} to port {port}"),

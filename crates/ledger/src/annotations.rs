@@ -11,6 +11,7 @@ pub static ANNOTATIONS: &[Marks] = &[
         "affinity allowlist-source-range app-root canary canary-by-cookie canary-by-header canary-by-header-pattern \
          canary-by-header-value canary-weight canary-weight-total cors-allow-credentials cors-allow-headers \
          cors-allow-methods cors-allow-origin cors-max-age denylist-source-range enable-cors force-ssl-redirect \
+         limit-burst-multiplier limit-rpm limit-rps \
          permanent-redirect permanent-redirect-code proxy-body-size proxy-connect-timeout proxy-read-timeout \
          rewrite-target session-cookie-max-age session-cookie-name session-cookie-path ssl-redirect temporal-redirect \
          temporal-redirect-code upstream-hash-by upstream-vhost use-regex whitelist-source-range x-forwarded-prefix",
@@ -46,6 +47,15 @@ pub(crate) fn of_metadata(metadata: &Value) -> impl Iterator<Item = String> {
         let marks = ANNOTATIONS.iter().find(|marks| marks.subject == prefix)?;
         marks.notice(name, value, &|| format!("the annotation {key}"))
     })
+}
+
+/// The notice for an annotation of a stand-in that is on a workload, and not on its pods.
+pub(crate) fn of_workload(object: &Value) -> Option<String> {
+    let mut keys = object["metadata"]["annotations"].as_object()?.keys();
+    let key = keys.find(|key| key.starts_with(container_api::STAND_IN) && object["spec"]["template"].is_object())?;
+    Some(format!(
+        "A stand-in only reads the annotation {key} on its pod; move it to spec.template.metadata.annotations."
+    ))
 }
 
 pub(crate) fn of_custom_kind(group: &str, kind: &str) -> Option<String> {

@@ -20,6 +20,7 @@ pub fn of_object(object: &Value) -> Vec<String> {
     for metadata in [&object["metadata"], &object["spec"]["template"]["metadata"]] {
         found.extend(annotations::of_metadata(metadata));
     }
+    found.extend(annotations::of_workload(object));
     if kind == "ConfigMap" && object["metadata"]["namespace"] == "kube-system" {
         found.extend(settings::of_config_map(object));
     }

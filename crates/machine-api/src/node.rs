@@ -37,6 +37,8 @@ pub enum Request {
     Report(crate::by_hand::OwnUnit),
     /// What the kernel would do with a connection.
     Route(why::Connection),
+    /// The servers that the stand-ins and described images on the node depend on.
+    Peers,
     /// What the name server in the pod with this address would answer.
     Lookup {
         server: String,
@@ -90,6 +92,8 @@ pub enum Response {
     Tasks(Vec<Task>),
     Why(Result<Vec<why::Why>, String>),
     Route(why::Route),
+    /// Each with the uid of its pod.
+    Peers(Vec<(String, net::Peer)>),
     Lookup(why::Lookup),
 }
 

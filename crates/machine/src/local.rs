@@ -114,7 +114,9 @@ impl Local {
         });
         let machines = |name: &str| guests.os(name).unwrap_or_else(|| os.clone());
         let pending_tasks = std::mem::take(pending_tasks);
-        pending_tasks.iter().for_each(|(node, request)| containers.perform(now, *node, request, &machines));
+        pending_tasks
+            .iter()
+            .for_each(|(node, request)| containers.perform(now, *node, request, &machines, &os.files()));
         true
     }
 

@@ -29,7 +29,7 @@ pub trait Podman {
     fn published(&self, image: &str) -> Option<Published>;
 }
 
-/// A pushed image, which nodes can pull.
+/// A pushed or described image, which nodes can pull.
 pub struct Published {
     /// A machine with the image's files.
     pub(crate) os: Os,
@@ -40,6 +40,8 @@ pub struct Published {
     pub(crate) args: Vec<String>,
     pub(crate) env: Vec<(String, String)>,
     pub(crate) cwd: String,
+    /// The ports that it exposes.
+    pub(crate) ports: Vec<u16>,
 }
 
 impl Published {
@@ -51,13 +53,25 @@ impl Published {
         }
         let is_new = |(name, _): &(String, String)| !spec.env.iter().any(|(known, _)| known == name);
         let env: Vec<(String, String)> = self.env.into_iter().filter(is_new).collect();
+        if let Some(stand_in) = &mut spec.stand_in {
+            stand_in.settings.extend(env.iter().map(|(name, _)| name.clone()).filter(|name| name != "PATH"));
+            let named = container_api::named_peers(&env, &[]).into_iter();
+            let services =
+                named.filter(|(peer, is_sure)| *is_sure && (!peer.host.contains('.') || peer.host.contains(".svc")));
+            stand_in.image_peers = services.map(|(peer, _)| peer).take(container_api::PEERS_MAX).collect();
+            if !self.ports.is_empty() {
+                stand_in.traits.ports.get_or_insert(self.ports);
+            }
+        }
         spec.env = [&env[..], &spec.env].concat().into();
         if spec.cwd.is_empty() {
             spec.cwd = self.cwd;
         }
         // The image may have changed the settings of its server.
-        spec.rests = !container_api::has_settings(&self.base)
-            && container_api::rest(&self.base, &spec.args, false) == Some(container_api::Rest::Forever);
+        // A `sleep` that the kubelet keeps track of does not start again.
+        spec.rests = spec.rests && spec.stand_in.is_some()
+            || !container_api::has_settings(&self.base)
+                && container_api::rest(&self.base, &spec.args, false) == Some(container_api::Rest::Forever);
         spec.image = self.base;
         self.os.fork_idle()
     }

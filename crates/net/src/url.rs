@@ -99,6 +99,26 @@ pub fn escape_query(text: &str) -> String {
     escape(text, |_| false, "+")
 }
 
+/// Decodes percent-encoding. Invalid sequences are kept unchanged.
+pub fn unescape(text: &str) -> String {
+    let mut bytes = Vec::with_capacity(text.len());
+    let mut rest = text.as_bytes();
+    while let Some((first, tail)) = rest.split_first() {
+        let digit = |at: usize| tail.get(at).and_then(|byte| char::from(*byte).to_digit(16));
+        match (first, digit(0), digit(1)) {
+            (b'%', Some(high), Some(low)) => {
+                bytes.push(u8::try_from(high * 16 + low).unwrap_or(b'?'));
+                rest = &tail[2..];
+            }
+            _ => {
+                bytes.push(*first);
+                rest = tail;
+            }
+        }
+    }
+    String::from_utf8_lossy(&bytes).into_owned()
+}
+
 fn escape(text: &str, keep: impl Fn(u8) -> bool, space: &str) -> String {
     let mut out = String::with_capacity(text.len());
     for byte in text.bytes() {

@@ -84,7 +84,9 @@ fn one(case: &mut Case, container: &Container) -> Fault {
             unready(case, container);
             question("is POD not ready")
         }
-        _ if is_running => case.suspect(&mut |case| complains(case, container)),
+        _ if is_running => {
+            crate::peers::unreachable(case, pod).or_else(|| case.suspect(&mut |case| complains(case, container)))
+        }
         reason => {
             match reason {
                 "ErrImagePull" | "ImagePullBackOff" | "InvalidImageName" | "ErrImageNeverPull" => {
@@ -100,7 +102,13 @@ fn one(case: &mut Case, container: &Container) -> Fault {
 
 fn image(case: &mut Case, container: &Container) {
     let image = text(container.spec, "/image");
-    let cause = match (text(container.status, "/state/waiting/reason"), container_api::look_up(image)) {
+    // Only the node knows what the descriptions of images say.
+    let found = match text(container.status, "/state/waiting/message") {
+        message if message.ends_with(": not found") => Err(Missing::Tag),
+        message if message.contains("pull access denied") => Err(Missing::Repository),
+        _ => container_api::look_up(image),
+    };
+    let cause = match (text(container.status, "/state/waiting/reason"), found) {
         ("InvalidImageName", _) => "this is not a valid name".to_owned(),
         ("ErrImageNeverPull", _) => "the node does not have it, and imagePullPolicy is Never".to_owned(),
         (_, Err(Missing::Registry(host))) => format!("the registry {host} cannot be reached"),
@@ -328,6 +336,7 @@ fn follow(case: &mut Case, container: &Container, line: &str) -> Fault {
             [texts(spec, "/command"), texts(spec, "/args"), texts(spec, "/readinessProbe/exec/command")].concat();
         words.extend(items(spec, "/env").iter().map(|variable| text(variable, "/value")));
         requests::dependency(case, container.pod, line, &words)
+            .or_else(|| crate::peers::unreachable(case, container.pod))
     })
 }
 

@@ -21,6 +21,7 @@ mod nodes;
 mod objects;
 mod others;
 mod overview;
+mod peers;
 mod pods;
 mod policies;
 mod processes;

@@ -51,7 +51,7 @@ fn client(case: &Case, from: &Subject) -> Result<Object, String> {
 }
 
 /// The namespace and name of the Service that a host name stands for in a namespace.
-fn service_name<'a>(host: &'a str, namespace: &'a str) -> Option<(&'a str, &'a str)> {
+pub fn service_name<'a>(host: &'a str, namespace: &'a str) -> Option<(&'a str, &'a str)> {
     let host = host.trim_end_matches('.');
     let host = host.strip_suffix(DOMAIN).map_or(host, |host| host.trim_end_matches('.'));
     match host.split('.').collect::<Vec<_>>()[..] {
@@ -62,7 +62,7 @@ fn service_name<'a>(host: &'a str, namespace: &'a str) -> Option<(&'a str, &'a s
 }
 
 /// The Service with this name or address.
-fn find_service(case: &Case, host: &str, namespace: &str) -> Option<Object> {
+pub fn find_service(case: &Case, host: &str, namespace: &str) -> Option<Object> {
     if kube_runtime::netfilter::number(host).is_none() {
         return service_name(host, namespace).and_then(|(namespace, name)| case.get("Service", namespace, name));
     }
@@ -190,7 +190,7 @@ fn node_port(case: &mut Case, node: &Object, number: u16, client: Option<&Object
 }
 
 /// A name that belongs to no Service.
-fn unknown(case: &mut Case, host: &str, namespace: &str) -> Fault {
+pub fn unknown(case: &mut Case, host: &str, namespace: &str) -> Fault {
     if let Some(Lookup::Addresses(_) | Lookup::Forwarded(_)) = names::look_up(case, host) {
         let shown = "kubectl get configmap coredns -n kube-system -o yaml";
         case.show(&format!("CoreDNS has its own rule for {host}. Kubarium does not follow such names."), shown);

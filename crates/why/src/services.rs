@@ -61,6 +61,14 @@ pub fn service(case: &mut Case, service: &Object) -> Fault {
     if case.suspect(&mut |case| names::resolve(case, service, None)).is_some() {
         return Some(format!("Why do requests to the name of {title} fail?"));
     }
+    let broken = case.suspect(&mut |case| {
+        case.show(&format!("{title} leads to its pods, but they depend on another Service."), &slices_command(service));
+        let server = selected(case, service).into_iter().find(|pod| is(pod, "Ready"))?;
+        crate::peers::unreachable(case, &server)
+    });
+    if broken.is_some() {
+        return broken;
+    }
     if service.text("/spec/type") == "LoadBalancer" && service.list("/status/loadBalancer/ingress").is_empty() {
         let sentence = format!(
             "{title} works inside the cluster, but no controller for load balancers, such as MetalLB, has given it an address."

@@ -34,6 +34,11 @@ pub fn pages() -> Vec<Vec<u8>> {
     files("content")
 }
 
+/// The descriptions of images.
+pub fn images() -> Vec<Vec<u8>> {
+    files("content/images")
+}
+
 fn cases(tool: &str) -> Vec<Value> {
     let folder = format!("tests/conformance/recordings/{tool}");
     files(&folder).iter().filter_map(|text| json::from_slice(text).ok()).collect()

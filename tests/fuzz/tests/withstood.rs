@@ -12,7 +12,7 @@ fn check(name: &str) {
 
 #[test]
 fn foreign_bytes_are_read_or_refused() {
-    ["session", "message", "snapshot", "data-dir", "yaml", "shell", "pages"].into_iter().for_each(check);
+    ["session", "message", "snapshot", "data-dir", "yaml", "images", "shell", "pages"].into_iter().for_each(check);
 }
 
 #[test]

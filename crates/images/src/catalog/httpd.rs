@@ -97,7 +97,8 @@ fn read(files: &Files, file: &str) -> Result<Settings, String> {
 async fn run(process: Process, net: PodNet) -> i32 {
     let has = |words: &[&str]| process.args.iter().any(|word| words.contains(&word.as_str()));
     if has(&["-v", "-V"]) {
-        process.print("Server version: Apache/2.4.66 (Unix)\n").await;
+        let release = container_api::release(net.image(), container_api::HTTPD_RELEASE);
+        process.print(format!("Server version: Apache/{release} (Unix)\n")).await;
         return 0;
     }
     if has(&["stop", "graceful-stop"]) {

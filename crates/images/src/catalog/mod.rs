@@ -7,16 +7,12 @@ mod certgen;
 mod control_plane;
 mod curl;
 mod echoserver;
-mod ecommerce;
-mod event_simulator;
 mod file_server;
 mod gateway;
 mod gateway_proxy;
 mod greeting;
-mod guestbook;
 mod hello_app;
 mod hello_go;
-mod hello_world;
 mod hpa_example;
 mod http_echo;
 mod httpd;
@@ -38,16 +34,20 @@ mod redis_cli;
 mod redis_server;
 mod registry;
 mod serve_hostname;
-mod simpleapp;
 mod stress;
 mod tigera_operator;
 mod ubuntu;
-mod web_app;
-mod webapp_color;
 mod whoami;
 mod wordpress;
 
-use crate::behaviour::Behaviour;
+use crate::behaviour::{Behaviour, Run};
+
+/// The programs that described images can borrow. Under these names, other images still give a notice that they lack them.
+pub(crate) const CLIENTS: [(&str, Run); 3] = [
+    ("lent/mysql", |process, net| Box::pin(mysql::client::client(process, net))),
+    ("lent/psql", |process, net| Box::pin(psql::run(process, net))),
+    ("lent/redis-cli", |process, net| Box::pin(redis_cli::cli(process, net))),
+];
 
 /// The behaviour for each row of the table.
 static BEHAVIOURS: &[&Behaviour] = &container_api::behaviours!();

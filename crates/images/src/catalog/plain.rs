@@ -23,6 +23,6 @@ fn answer(context: &Context, request: &HttpRequest) -> Outcome {
         _ if context.arguments().iter().any(|word| word == "http.server") => {
             super::file_server::answer(context, request)
         }
-        _ => crate::stand_in::answer(context, request).into(),
+        _ => Outcome::Close,
     }
 }

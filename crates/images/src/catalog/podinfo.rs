@@ -41,7 +41,7 @@ fn answer(context: &Context, request: &HttpRequest) -> Outcome {
         "{\n  \"status\": \"OK\"\n}".to_owned()
     } else {
         let host = &context.spec.hostname;
-        let version = context.tag();
+        let version = container_api::tag(&context.spec.image);
         let setting = |name: &str, usual: String| {
             let given = context.spec.env.iter().find(|(known, value)| known == name && !value.is_empty());
             json::Value::from(given.map_or(usual, |(_, value)| value.clone()))

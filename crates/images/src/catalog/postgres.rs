@@ -35,8 +35,7 @@ const OLD_DATA: &str = "/var/lib/postgresql/data";
 
 /// The release for an image's tag.
 pub(super) fn release(image: &str) -> String {
-    let tag = image.rsplit('/').next().and_then(|name| name.split_once(':')).map_or("", |(_, tag)| tag);
-    match tag.split(['-', '@']).next().filter(|tag| tag.starts_with(|c: char| c.is_ascii_digit())) {
+    match container_api::version(image) {
         Some(tag) if tag.contains('.') => tag.to_owned(),
         major => format!("{}.1", major.unwrap_or("18")),
     }
@@ -44,6 +43,15 @@ pub(super) fn release(image: &str) -> String {
 
 fn major(image: &str) -> u32 {
     release(image).split('.').next().and_then(|major| major.parse().ok()).unwrap_or_default()
+}
+
+/// Whether the image is from before February 2020, when a missing password became an error (docker-library/postgres 658).
+fn is_lenient(image: &str) -> bool {
+    let numbers: Vec<u32> = container_api::version(image).unwrap_or("").split('.').flat_map(str::parse).collect();
+    matches!(
+        numbers[..],
+        [12, 0..=1] | [11, 0..=6] | [10, 0..=11] | [9, 6, 0..=16] | [9, 5, 0..=20] | [9, 4, 0..=25] | [9, 0..=3, ..]
+    )
 }
 
 /// Whether the image keeps its data in a folder with the number of its release.
@@ -105,7 +113,8 @@ async fn run(process: Process, net: PodNet) -> i32 {
     let usual =
         if is_versioned(net.image()) { format!("{HOME}/{}/docker", major(net.image())) } else { OLD_DATA.to_owned() };
     let directory = process.var("PGDATA").map_or(usual, |path| shell::path::resolve("/", path));
-    let trusts = setting(&process, "HOST_AUTH_METHOD").as_deref() == Some("trust");
+    let trusts = setting(&process, "HOST_AUTH_METHOD").as_deref() == Some("trust")
+        || is_lenient(net.image()) && setting(&process, "PASSWORD").is_none();
     let cluster = Cluster::new(process.fs(), &directory, release.clone());
     if cluster.exists() {
         process

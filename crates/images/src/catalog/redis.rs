@@ -124,7 +124,7 @@ impl Store {
                 Some((_, Some(until))) => until.saturating_sub(now).div_ceil(1_000_000) as i64,
             }),
             ("LPUSH" | "RPUSH" | "LPOP" | "RPOP" | "LLEN" | "LRANGE", [key, rest @ ..]) => self.list(&name, key, rest),
-            ("HSET" | "HGET" | "HGETALL" | "HDEL", [key, rest @ ..]) => self.hash(&name, key, rest),
+            ("HSET" | "HGET" | "HGETALL" | "HDEL" | "HLEN", [key, rest @ ..]) => self.hash(&name, key, rest),
             ("SADD" | "SMEMBERS" | "SISMEMBER" | "SCARD", [key, rest @ ..]) => self.set(&name, key, rest),
             ("GET" | "SET" | "KEYS" | "EXPIRE" | "TTL" | "CONFIG" | "ECHO", _) => {
                 Reply::Error(format!("ERR wrong number of arguments for '{}' command", command.to_lowercase()))
@@ -208,7 +208,11 @@ impl Store {
 
     fn hash(&mut self, name: &str, key: &str, rest: &[&str]) -> Reply {
         if name != "HSET" && !self.values.contains_key(key) {
-            return if name == "HGETALL" { Reply::List(Vec::new()) } else { Reply::Text(None) };
+            return match name {
+                "HGETALL" => Reply::List(Vec::new()),
+                "HGET" => Reply::Text(None),
+                _ => Reply::Integer(0),
+            };
         }
         let (value, _) = self.values.entry(key.to_owned()).or_insert_with(|| (Value::Hash(SortedMap::new()), None));
         let Value::Hash(hash) = value else { return wrong_type() };
@@ -218,6 +222,7 @@ impl Store {
                 Reply::Integer(pairs.filter(|pair| hash.insert(pair[0].into(), pair[1].into()).is_none()).count() as i64)
             }
             "HGET" => Reply::Text(rest.first().and_then(|field| hash.get(*field).cloned())),
+            "HLEN" => Reply::Integer(hash.len() as i64),
             "HDEL" => Reply::Integer(rest.iter().filter(|field| hash.remove(**field).is_some()).count() as i64),
             _ => Reply::List(hash.iter().flat_map(|(field, value)| [text(field), text(value)]).collect()),
         }

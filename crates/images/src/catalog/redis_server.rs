@@ -36,6 +36,7 @@ const PERIOD: u64 = 1_000_000;
 /// A running server.
 #[derive(Clone, Default)]
 struct Instance {
+    release: String,
     store: Store,
     settings: Vec<(String, String)>,
     started: u64,
@@ -69,9 +70,13 @@ fn decode(lines: &str) -> Store {
     store
 }
 
+fn release(image: &str) -> String {
+    container_api::release(image, "7.4.2")
+}
+
 impl Instance {
     /// Reads the configuration file and the arguments, and then the data.
-    fn start(files: &Files, directory: &str, arguments: &[String], now: u64) -> Result<Self, String> {
+    fn start(files: &Files, directory: &str, arguments: &[String], now: u64, image: &str) -> Result<Self, String> {
         let mut lines: Vec<Vec<String>> = Vec::new();
         let mut arguments = arguments.iter().peekable();
         if let Some(file) = arguments.next_if(|word| !word.starts_with("--")) {
@@ -88,7 +93,7 @@ impl Instance {
                 (None, None) => {}
             }
         }
-        let mut own = Self { started: now, ..Self::default() };
+        let mut own = Self { release: release(image), started: now, ..Self::default() };
         own.settings.extend(
             DEFAULTS.iter().chain(&[("dir", directory)]).map(|(name, value)| ((*name).to_owned(), (*value).to_owned())),
         );
@@ -228,7 +233,10 @@ impl Instance {
         let sections = [
             (
                 "Server",
-                format!("redis_version:7.4.2\nredis_mode:standalone\ntcp_port:{port}\nuptime_in_seconds:{uptime}"),
+                format!(
+                    "redis_version:{}\nredis_mode:standalone\ntcp_port:{port}\nuptime_in_seconds:{uptime}",
+                    self.release
+                ),
             ),
             ("Persistence", format!("aof_enabled:{}", u8::from(self.get("appendonly") == "yes"))),
             ("Replication", format!("{role}\nconnected_slaves:{replicas}")),
@@ -246,7 +254,8 @@ pub(super) struct Redis;
 impl Server for Redis {
     fn begin(&mut self, spec: &Spec, files: &Files, net: &PodNet) {
         let arguments = spec.args.split_first().filter(|(name, _)| name.ends_with("-server")).map(|(_, rest)| rest);
-        if let Some(Ok(instance)) = arguments.map(|arguments| Instance::start(files, "/data", arguments, spec.started))
+        if let Some(Ok(instance)) =
+            arguments.map(|arguments| Instance::start(files, "/data", arguments, spec.started, net.image()))
         {
             net.load(Shared::new(instance));
         }
@@ -292,7 +301,7 @@ fn log(process: &Process, text: &str) {
 /// `redis-server [FILE] [--SETTING VALUE …]`
 pub(super) async fn run(process: Process, net: PodNet) -> i32 {
     if matches!(process.args.get(1).map(String::as_str), Some("-v" | "--version")) {
-        process.print("Redis server v=7.4.2 bits=64\n").await;
+        process.print(format!("Redis server v={} bits=64\n", release(net.image()))).await;
         return 0;
     }
     let stop = process.catch(TERMINATION);
@@ -323,7 +332,7 @@ pub(super) async fn run(process: Process, net: PodNet) -> i32 {
 }
 
 async fn start(process: &Process, net: &PodNet) -> Result<Rc<Shared>, String> {
-    let instance = Instance::start(&process.fs(), &process.cwd, &process.args[1..], process.now())?;
+    let instance = Instance::start(&process.fs(), &process.cwd, &process.args[1..], process.now(), net.image())?;
     instance.notice().into_iter().for_each(|text| process.notice(text));
     let port = instance.get("port").parse().unwrap_or(PORT);
     if instance.get("appendonly") == "yes" {

@@ -52,6 +52,18 @@ impl Host {
         }
     }
 
+    /// The servers that the containers depend on, each with the uid of its pod. Of several attempts, the last counts.
+    pub(super) fn peers(&self) -> Vec<(String, net::Peer)> {
+        let is_last = |Running { spec: own, .. }: &&Running| {
+            let mut all = self.containers.values().map(|other| &other.spec);
+            !all.any(|other| {
+                other.spec.started > own.spec.started && (&other.uid, &other.name) == (&own.uid, &own.name)
+            })
+        };
+        let callers = self.containers.values().filter(|one| !one.peers.is_empty()).filter(is_last);
+        callers.flat_map(|one| one.peers.iter().map(|peer| (one.spec.uid.clone(), peer.clone()))).collect()
+    }
+
     /// The answer of the name server in the pod with this address; `None` if there is none.
     pub(super) fn inspect_name(&self, server: &str, name: &str) -> Option<Lookup> {
         let dns = self.containers.values().filter(|one| one.spec.spec.ip == server).find_map(|one| one.dns.as_ref())?;

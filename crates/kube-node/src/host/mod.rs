@@ -121,6 +121,8 @@ struct Running {
     listens: Vec<u16>,
     /// The ports that are only open on the loopback address.
     local: Vec<u16>,
+    /// The servers that its program depends on, as far as it has said so.
+    peers: Vec<net::Peer>,
     /// Whether the kubelet knows that it has ended.
     is_reported: bool,
     /// Whether its end was handled.
@@ -264,6 +266,8 @@ impl Host {
             HostMsg::Range { node, range } => self.learn_range(node, range, out),
             HostMsg::Listen { port } => self.read_only_port = Some(port),
             HostMsg::ReadFiles { uid, files } => Self::read_files(&uid, files, out),
+            HostMsg::Resolve { image } => Self::resolve_image(image, out),
+            HostMsg::Rewire { id, wiring } => self.task(&id, container_api::Task::Rewire(wiring), out),
             HostMsg::Begun if from == self.config.proxy => self.notify_proxy(out),
             HostMsg::Begun => {}
             HostMsg::Exec { id, exec } => self.exec(from, id, &exec, out),
@@ -282,6 +286,7 @@ impl Host {
             | HostMsg::Visit(_)
             | HostMsg::Files { .. }
             | HostMsg::Stats(_)
+            | HostMsg::Resolved { .. }
             | HostMsg::CheckedPaths { .. }
             | HostMsg::Ended { .. } => {}
         }
@@ -346,6 +351,7 @@ impl Host {
                 attached: Vec::new(),
                 partial: String::new(),
                 listens: Vec::new(),
+                peers: Vec::new(),
                 local: local.into_iter().collect(),
                 is_reported,
                 has_ended: false,
@@ -537,6 +543,7 @@ impl Daemon for Host {
             Request::KernelLog => Some(Response::KernelLog(self.kernel_log.lines())),
             Request::Stats => Some(Response::Stats(self.usage(now))),
             Request::Route(connection) => Some(Response::Route(self.inspect_route(connection, now))),
+            Request::Peers => Some(Response::Peers(self.peers())),
             Request::Lookup { server, name } => self.inspect_name(server, name).map(Response::Lookup),
             _ => None,
         }

@@ -64,6 +64,11 @@ impl Host {
         send(uid, Task::Read(files.collect()), out);
     }
 
+    /// Asks whether an image exists.
+    pub(super) fn resolve_image(image: String, out: &mut Out) {
+        send("", Task::Resolve(image), out);
+    }
+
     /// Creates the machine of a container whose first process runs a program.
     pub(super) fn create_container(&mut self, id: &str, out: &mut Out) {
         let Some(container) = self.containers.get_mut(id) else { return };
@@ -148,6 +153,9 @@ impl Host {
         if let Event::Read(contents) = event {
             return self.notify_kubelet(HostMsg::Files { uid: id, contents }, out);
         }
+        if let Event::Resolved(image, found) = event {
+            return self.notify_kubelet(HostMsg::Resolved { image, found }, out);
+        }
         if let Event::Checked(errors) = event {
             return self.notify_kubelet(HostMsg::CheckedPaths { uid: id, errors }, out);
         }
@@ -217,7 +225,8 @@ impl Host {
             Event::Listens(ports) => container.listens = ports,
             Event::Binds { flow, port, is_local } => self.bind(&id, flow, (port, is_local), out),
             Event::Delayed { flow, answer, delay } => self.send_answer_after(Micros(delay), flow, answer),
-            Event::Checked(_) | Event::Read(_) => {}
+            Event::Calls(peers) => container.peers = peers,
+            Event::Checked(_) | Event::Read(_) | Event::Resolved(..) => {}
         }
     }
 

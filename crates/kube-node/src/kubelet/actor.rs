@@ -198,6 +198,9 @@ impl Kubelet {
                 }
                 self.reconcile_status(now, pod.uid(), change);
                 self.update_pod(now, pod, out);
+                if change.old.as_ref().is_some_and(|old| old["metadata"]["labels"] != pod["metadata"]["labels"]) {
+                    self.rewire(Some(pod.uid()), out);
+                }
             }
             (Some(old), None) => self.pod_removed(old.uid(), out),
             (None, None) => {}
@@ -447,7 +450,9 @@ impl Actor for Kubelet {
         }
         for notification in notifications {
             match notification {
-                Notification::Changed(change) if *self.client.kind(change.kind) != kinds::PODS => {}
+                Notification::Changed(change) if *self.client.kind(change.kind) != kinds::PODS => {
+                    self.rewire(None, out)
+                }
                 Notification::Changed(change) => self.pod_changed(now, &change, out),
                 Notification::Answer { id, result } if self.token_answered(now, id, &result, out) => {}
                 Notification::Answer { id, result } if self.serving_answered(now, id, &result) => {}

@@ -59,7 +59,7 @@ impl Kubelet {
             }
             Cri::LogFiles => Response::LogFiles(self.log_files(now)),
             Cri::Resolve(name) => {
-                Response::Resolve(container_api::look_up(name).map(drop).map_err(|_| pull_error(name)))
+                Response::Resolve(self.runtime.look_up(name).map_err(|why| pull_error(name, Some(why))))
             }
             Cri::Tasks => Response::Tasks(self.list_tasks(now)),
             Cri::Change(..) => return None,

@@ -203,7 +203,7 @@ impl Kubelet {
         let command = Command { image: &made.image, command: &command, args: &args, env: &env };
         let usual = command.ports();
         let (memory, cpu) = limits(pod, spec);
-        let inner = container_api::Spec {
+        let mut inner = container_api::Spec {
             image: made.image.clone(),
             args: command.words(),
             is_command: !command.command.is_empty() || !container_api::find(&made.image).is_unknown(),
@@ -226,9 +226,12 @@ impl Kubelet {
             terminal: spec["tty"] == true,
             stdin: spec["stdin"] == true,
             started: made.started.0,
-            stand_in: super::stand_in::may_need(spec).then(|| super::stand_in::of(pod, spec).into()),
+            stand_in: None,
             env: env.into(),
         };
+        if super::stand_in::may_need(spec) {
+            inner.stand_in = Some(self.stand_in(&context, spec, &inner).into());
+        }
         let has_settings = inner.mounts.iter().any(|mount| container_api::is_settings(&made.image, &mount.path));
         let ports = match inner.rests {
             false if container_api::find(&made.image).binds() => Vec::new(),
@@ -475,6 +478,7 @@ impl Kubelet {
                 }
             }
             HostMsg::CheckedPaths { uid, errors } => self.paths_checked(now, uid, errors, out),
+            HostMsg::Resolved { image, found } => drop(self.runtime.resolved.insert(image.clone(), found.clone())),
             HostMsg::Stats(stats) => self.usage_measured(now, stats, out),
             HostMsg::Files { uid, contents } => self.env_files_read(now, uid, contents, out),
             HostMsg::Visit(packet) => self.visit_through_host(now, from, packet, out),

@@ -46,6 +46,7 @@ mod sync;
 mod url_pods;
 mod visitors;
 mod volumes;
+mod wiring;
 mod worker;
 
 pub use actor::Kubelet;

@@ -171,8 +171,8 @@ impl Kubelet {
         let is_named = |line: &str| line.ends_with(": command not found") || line.ends_with(": not found");
         let is_missing = ending.as_ref().map_or_else(|why| why.contains(": exec: "), |code| *code == 127)
             || probing.printed.lines().any(is_named);
-        if is_missing
-            && spec[which]["exec"].is_object()
+        if spec[which]["exec"].is_object()
+            && (is_missing || super::stand_in::uses_lent_tool(&spec[which]))
             && container_api::find(spec["image"].as_str().unwrap_or_default()).is_unknown()
         {
             return self.record_result(now, uid, name, which, Ok(()), out);

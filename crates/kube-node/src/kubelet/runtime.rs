@@ -2,7 +2,7 @@
 //! programs in the containers.
 
 use super::resize::Pending;
-use container_api::{Command, Rest};
+use container_api::{Command, Missing, Rest};
 use json::Text;
 use kube_api::Object;
 use sim::{Micros, NodeId, Time};
@@ -166,7 +166,6 @@ pub(super) struct Pull {
     pub(super) asked: Time,
     pub(super) began: Time,
     pub(super) until: Time,
-    pub(super) is_good: bool,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -175,6 +174,8 @@ pub(super) struct Runtime {
     pub(super) sandboxes: SortedMap<String, Sandbox>,
     /// The pulled images, with their digests.
     images: SortedMap<String, Text>,
+    /// The latest answers of the registry about images that are not in the table.
+    pub(super) resolved: SortedMap<String, Result<(), Missing>>,
     /// When the next pull can start, because images are pulled one at a time.
     puller_free: Time,
     /// The position of the last assigned address in its range.
@@ -264,12 +265,17 @@ impl Runtime {
         self.images.keys()
     }
 
+    /// Whether the registry has an image.
+    pub(super) fn look_up(&self, image: &str) -> Result<(), Missing> {
+        self.resolved.get(image).cloned().unwrap_or_else(|| container_api::look_up(image))
+    }
+
     pub(super) fn pull(&mut self, now: Time, image: &str) -> Pull {
-        let is_good = container_api::look_up(image).is_ok();
+        let is_good = self.look_up(image).is_ok();
         let began = self.puller_free.max(now);
         let until = began + if is_good { PULL } else { FAILED_PULL };
         self.puller_free = until;
-        Pull { image: image.to_owned(), asked: now, began, until, is_good }
+        Pull { image: image.to_owned(), asked: now, began, until }
     }
 
     /// Creates a container and starts it.

@@ -39,7 +39,7 @@ impl Kubelet {
 }
 
 /// The ports of a container's server, judging by its command line.
-fn ports(spec: &Value) -> Vec<u16> {
+pub(super) fn ports(spec: &Value) -> Vec<u16> {
     let (command, args) = (string_list(spec, "command"), string_list(spec, "args"));
     Command { image: spec["image"].as_str().unwrap_or_default(), command: &command, args: &args, env: &[] }.ports()
 }

@@ -11,6 +11,7 @@ use super::worker::{Lifecycle, PodWorker, Stage};
 use container_api::{Command, Missing};
 use kube_runtime::client::{EventSpec, Out};
 use kube_runtime::clock::format_duration;
+use kube_runtime::host::HostMsg;
 use sim::{Micros, Time};
 
 /// The minimum delay after a failed sync. It is extended randomly by up to a half.
@@ -331,12 +332,16 @@ impl Kubelet {
                 EventSpec::warning(&pod, "", "Failed", "Error: ImagePullBackOff").at(at),
                 out,
             );
-            let why = format!("{message}: ErrImagePull: {}", pull_error(image));
+            let why = format!("{message}: ErrImagePull: {}", pull_error(image, self.runtime.look_up(image).err()));
             worker.reasons.insert(name.into(), ("ImagePullBackOff".into(), why));
             return Started::Waits(None);
         }
         let message = format!("Pulling image \"{image}\"");
         self.client.record_event(now, EventSpec::normal(&pod, "", "Pulling", message).at(at), out);
+        // The answer arrives long before the end of the pull.
+        if let Some(host) = self.config.host.filter(|_| container_api::find(image).is_unknown()) {
+            out.send(host, HostMsg::Resolve { image: image.to_owned() }.into());
+        }
         let pull = self.runtime.pull(now, image);
         worker.stage = Stage::Pulling(name.to_owned(), pull);
         Started::Pulls
@@ -347,7 +352,8 @@ impl Kubelet {
         let (pod, at) = (worker.pod.clone(), field_path(&worker.pod, name));
         let image = &pull.image;
         let is_own = worker.container(name).is_some_and(|spec| spec["image"] == image.as_str());
-        if pull.is_good {
+        let missing = self.runtime.look_up(image).err();
+        if missing.is_none() {
             self.runtime.add_image(image);
             let [took, waited] = [pull.began, pull.asked].map(|since| format_duration(pull.until - since));
             let message = format!(
@@ -359,7 +365,7 @@ impl Kubelet {
             }
             return self.start_containers(now, uid, out);
         }
-        let why = pull_error(image);
+        let why = pull_error(image, missing);
         self.backoff.lengthen(&format!("{uid}_{image}"), now);
         let message = format!("Failed to pull image \"{image}\": {why}");
         self.log.error(
@@ -501,16 +507,16 @@ enum Started {
 }
 
 /// The runtime's message for an image that cannot be pulled.
-pub(super) fn pull_error(image: &str) -> String {
+pub(super) fn pull_error(image: &str, missing: Option<Missing>) -> String {
     let name = container_api::reference(image);
-    let (code, why) = match container_api::look_up(image) {
-        Err(Missing::Registry(host)) => {
+    let (code, why) = match missing {
+        Some(Missing::Registry(host)) => {
             let (path, tag) = name.split_once('/').and_then(|(_, rest)| rest.rsplit_once(':')).unwrap_or_default();
             let server = host.split(':').next().unwrap_or_default();
             let head = format!("failed to do request: Head \"https://{host}/v2/{path}/manifests/{tag}\"");
             ("Unknown", format!("{head}: dial tcp: lookup {server} on 172.18.0.1:53: no such host"))
         }
-        Err(Missing::Repository) if name.starts_with("docker.io/") => {
+        Some(Missing::Repository) if name.starts_with("docker.io/") => {
             let denied = "pull access denied, repository does not exist or may require authorization";
             let server = "server message: insufficient_scope: authorization failed";
             ("Unknown", format!("{denied}: {server}"))

@@ -36,10 +36,10 @@ pub(super) fn of_image(image: &str, setup: &Setup, code: Code) -> Os {
         Base::Busybox => {
             os.set_busybox();
             let _ = files.write_executable("/usr/bin/ash", &Os::executable_image("sh"));
-            put("/etc/os-release", ALPINE);
+            put("/etc/os-release", &alpine(image));
         }
         Base::Debian => {
-            put("/etc/os-release", DEBIAN);
+            put("/etc/os-release", &debian(image));
             // Images contain few packages and no package lists.
             put("/var/lib/dpkg/status", PACKAGES);
             put("/var/lib/apt/lists/pkgs.k8s.io", "never\n");
@@ -207,8 +207,49 @@ pub(super) fn install(os: &Os, spec: &Spec, net: &PodNet, setup: &Setup, code: C
     names
 }
 
-const ALPINE: &str = "NAME=\"Alpine Linux\"\nID=alpine\nVERSION_ID=3.22.1\nPRETTY_NAME=\"Alpine Linux v3.22\"\n";
-const DEBIAN: &str =
-    "PRETTY_NAME=\"Debian GNU/Linux 13 (trixie)\"\nNAME=\"Debian GNU/Linux\"\nVERSION_ID=\"13\"\nID=debian\n";
+/// `/etc/os-release` of an image such as `alpine:3.9` or `node:12-alpine3.9`.
+fn alpine(image: &str) -> String {
+    let variant = container_api::tag(image).split_once("alpine").map_or("", |(_, version)| version);
+    let own = if find(image).name == "alpine" { image } else { &format!("alpine:{variant}") };
+    let release = container_api::release(own, "3.22.1");
+    let series = release.rsplit_once('.').map_or("", |(series, _)| series);
+    format!("NAME=\"Alpine Linux\"\nID=alpine\nVERSION_ID={release}\nPRETTY_NAME=\"Alpine Linux v{series}\"\n")
+}
+
+/// `/etc/os-release` of an image such as `debian:9`, `redis:4-stretch` or `ubuntu:18.04`.
+fn debian(image: &str) -> String {
+    const DEBIAN: [(&str, &str); 7] = [
+        ("13", "trixie"),
+        ("12", "bookworm"),
+        ("11", "bullseye"),
+        ("10", "buster"),
+        ("9", "stretch"),
+        ("8", "jessie"),
+        ("7", "wheezy"),
+    ];
+    const UBUNTU: [(&str, &str); 7] = [
+        ("26.04", "resolute"),
+        ("24.04", "noble"),
+        ("22.04", "jammy"),
+        ("20.04", "focal"),
+        ("18.04", "bionic"),
+        ("16.04", "xenial"),
+        ("14.04", "trusty"),
+    ];
+    let (name, version) = (find(image).name, container_api::version(image));
+    let major = version.filter(|_| name == "debian").and_then(|version| version.split('.').next());
+    let is_it = |(number, code): &(&str, &str)| container_api::tag(image).contains(code) || major == Some(number);
+    if name == "ubuntu" {
+        let number = version.unwrap_or(UBUNTU.into_iter().find(is_it).unwrap_or(UBUNTU[0]).0);
+        return format!(
+            "PRETTY_NAME=\"Ubuntu {number}\"\nNAME=\"Ubuntu\"\nVERSION_ID=\"{number}\"\nID=ubuntu\nID_LIKE=debian\n"
+        );
+    }
+    let (number, code) = DEBIAN.into_iter().find(is_it).unwrap_or(DEBIAN[0]);
+    format!(
+        "PRETTY_NAME=\"Debian GNU/Linux {number} ({code})\"\nNAME=\"Debian GNU/Linux\"\nVERSION_ID=\"{number}\"\nID=debian\n"
+    )
+}
+
 const PACKAGES: &str =
     "Package: base-files\nStatus: install ok installed\nArchitecture: amd64\nVersion: 13.8+deb13u1\n\n";

@@ -6,10 +6,12 @@
 
 mod accounts;
 mod chroot;
+mod described;
 mod files;
 mod guard;
 mod podman;
 mod scripts;
+mod stand_in;
 mod volumes;
 
 use crate::Code;
@@ -69,8 +71,8 @@ pub struct ContainerEnvironment(pub(crate) Setup, pub(crate) Code, pub(crate) cr
 
 /// The programs in the containers of a cluster's nodes.
 pub trait Runtime {
-    /// Performs a task from a node's runtime: see [`container_api::Task`].
-    fn perform(&mut self, now: u64, node: NodeId, request: &[u8], machines: Machines);
+    /// Performs a task from a node's runtime: see [`container_api::Task`]. `console` has your descriptions of images.
+    fn perform(&mut self, now: u64, node: NodeId, request: &[u8], machines: Machines, console: &Files);
 
     /// Runs the programs at this time. Returns the progress, and the time of the next event.
     fn run(&mut self, now: u64, polls: u32) -> (Progress, Option<u64>);
@@ -134,11 +136,11 @@ impl Containers {
         Self { setup, code, net, podman, all, images, volumes, pool: Pool::new(FILES_MAX), events: Vec::new() }
     }
 
-    fn create(&mut self, key: (NodeId, String), mut spec: Spec, machines: Machines) {
+    fn create(&mut self, key: (NodeId, String), mut spec: Spec, machines: Machines, console: &Files) {
         if self.all.contains_key(&key) {
             return;
         }
-        let (os, is_published) = self.machine_of(&spec.image.clone(), &mut spec);
+        let (os, is_published) = self.machine_of(&spec.image.clone(), &mut spec, console);
         let number = key.1.get(..15).and_then(|digits| u64::from_str_radix(digits, 16).ok()).unwrap_or_default();
         os.reseed(self.setup.seed ^ number);
         let mut volumes = Vec::new();
@@ -149,7 +151,7 @@ impl Containers {
                 Volume::Memory(name, size) => volumes::named(&mut self.volumes, name, *size, spec.fs_group, &self.pool),
                 Volume::Host(_) => volumes::of_node(machines(&spec.node).files(), &spec.disk),
                 Volume::Local(path) => volumes::local(machines(&spec.node).files(), path, &spec),
-                Volume::Image(image) => self.machine_of(image, &mut spec.clone()).0.files(),
+                Volume::Image(image) => self.machine_of(image, &mut spec.clone(), console).0.files(),
             });
         }
         let neighbours: Vec<Files> = spec.neighbours.iter().map(|neighbour| self.files_of(&spec, neighbour)).collect();
@@ -160,6 +162,7 @@ impl Containers {
         chroot::install(&container.os, &container.spec, |name| Some(machines(name)));
         volumes::follow_node(&container.os, &container.spec, |name| Some(machines(name)));
         let mut events = container.start_first();
+        events.extend(container.described_calls());
         if is_published && container.spec.rests {
             // The node does not know the ports of a pushed image.
             let Spec { image, args, env, .. } = &container.spec;
@@ -170,10 +173,14 @@ impl Containers {
         self.all.insert(key, container);
     }
 
-    /// A machine with the files of an image, and whether somebody has pushed the image to a public registry. Such an
+    /// A machine with the files of an image, and whether the image is described or in a public registry. Such an
     /// image also completes the specification of its container.
-    fn machine_of(&mut self, image: &str, spec: &mut Spec) -> (Os, bool) {
-        let published = self.podman.get().and_then(|podman| podman.published(image));
+    fn machine_of(&mut self, image: &str, spec: &mut Spec, console: &Files) -> (Os, bool) {
+        let published = self.podman.get().and_then(|podman| podman.published(image)).or_else(|| {
+            let notices = self.net.notices();
+            let description = described::find(image, console, &notices)?.ok()?;
+            Some(described::build(description, image, &notices, |base| self.copy_of_image(base)))
+        });
         match published {
             Some(published) => (published.unpack(spec), true),
             None => (self.copy_of_image(image), false),
@@ -197,11 +204,17 @@ impl Containers {
 }
 
 impl Runtime for Containers {
-    fn perform(&mut self, now: u64, node: NodeId, request: &[u8], machines: Machines) {
+    fn perform(&mut self, now: u64, node: NodeId, request: &[u8], machines: Machines, console: &Files) {
         let Some((id, task)) = container_api::decode::<(String, Task)>(request) else { return };
         let key = (node, id);
         match task {
-            Task::Create(spec) => self.create(key, *spec, machines),
+            Task::Create(spec) => self.create(key, *spec, machines, console),
+            Task::Resolve(image) => {
+                let is_pushed = self.podman.get().is_some_and(|podman| podman.published(&image).is_some());
+                let found = described::find(&image, console, &self.net.notices()).filter(|_| !is_pushed);
+                let found = found.map_or_else(|| container_api::look_up(&image), |found| found.map(drop));
+                self.events.push((node, container_api::encode(&(key.1, Event::Resolved(image, found)))));
+            }
             Task::Delete => {
                 self.all.remove(&key);
             }
@@ -369,14 +382,8 @@ impl Container {
 
     /// Starts the first process.
     fn start_first(&mut self) -> Vec<Event> {
+        self.choose_program();
         let args = self.spec.args.clone();
-        if !self.spec.rests && container_api::find(&self.spec.image).is_unknown() && !self.can_run(&args) {
-            // Only the containers of pods have a description of their stand-in.
-            self.spec.rests = self.spec.stand_in.is_none() || !self.install_stand_in();
-            if !self.spec.rests {
-                return self.start(FIRST, self.spec.args.clone(), self.spec.terminal, self.spec.stdin);
-            }
-        }
         if self.spec.rests {
             // A server ends normally after SIGTERM.
             let is_server = !matches!(args.first().map_or("", |word| container_api::base_name(word)), "sleep" | "tail");
@@ -390,38 +397,6 @@ impl Container {
             return Vec::new();
         }
         self.start(FIRST, args, self.spec.terminal, self.spec.stdin)
-    }
-
-    /// Makes the stand-in the program of the first process; `false` if there is no room for its file.
-    fn install_stand_in(&mut self) -> bool {
-        // This folder is writable even if the root file system is not.
-        let path = format!("/dev/shm/{}", images::STAND_IN);
-        self.spec.args.insert(0, path.clone());
-        self.os.files().write_executable(&path, &Os::executable_image(images::STAND_IN)).is_ok()
-    }
-
-    /// Whether an unknown image has what a command line needs.
-    fn can_run(&self, args: &[String]) -> bool {
-        let is_mounted = |path: &str| self.spec.mounts.iter().any(|mount| path.starts_with(&mount.path));
-        let is_missing = |name: &str| match name.starts_with('/') {
-            true => !self.os.files().exists(name) && !is_mounted(name),
-            false => !self.has_program(Some(&name.to_owned())),
-        };
-        // Charts often keep their script in a ConfigMap.
-        let mounted = args.iter().filter(|word| word.ends_with(".sh") && is_mounted(word));
-        let mut texts = mounted.filter_map(|path| self.os.files().read(path).ok());
-        let mut needs_image = || {
-            scripts::needs_image(args, is_missing)
-                || texts.any(|text| scripts::uses_missing(&String::from_utf8_lossy(&text), is_missing))
-        };
-        self.has_program(args.first()) && !(self.spec.stand_in.is_some() && needs_image())
-    }
-
-    fn has_program(&self, name: Option<&String>) -> bool {
-        let Some(name) = name else { return false };
-        let files = self.os.files();
-        let is_in = |directory: &str| files.exists(&shell::path::join(directory, name));
-        if name.contains('/') { files.exists(name) } else { files::PATH.split(':').any(is_in) }
     }
 
     /// Continues the first process in a copy.
@@ -528,8 +503,17 @@ impl Container {
                 };
             }
             Task::Limit { memory, cpu } => self.os.set_limits(Limits { cpu, memory }),
+            Task::Rewire(wiring) => {
+                self.net.rewire(wiring);
+                return self.net.take_sent();
+            }
             Task::Measure => return vec![self.measure()],
-            Task::Create(_) | Task::Delete | Task::Forget { .. } | Task::CheckPaths { .. } | Task::Read(_) => {}
+            Task::Create(_)
+            | Task::Delete
+            | Task::Forget { .. }
+            | Task::CheckPaths { .. }
+            | Task::Read(_)
+            | Task::Resolve(_) => {}
         }
         Vec::new()
     }

@@ -166,7 +166,8 @@ pub(super) fn details(cluster: &Cluster, part: &Part) -> Option<Details> {
             facts.insert(1, fact("Why it is not ready", why));
         }
     }
-    let stand_in = |image| format!("Kubarium does not have the program of {image}, unless you have built it here.");
+    let stand_in =
+        |image| format!("Kubarium does not have the program of {image}, unless it is described or built here.");
     let notices = stand_ins(&object).map(stand_in).chain(ledger::of_object(&object));
     facts.extend(notices.map(|notice| fact("Not simulated", notice)));
     Some(Details { component: part.clone(), facts, ..Details::default() })

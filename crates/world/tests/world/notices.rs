@@ -60,6 +60,10 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
         (r#"kubectl patch deploy web -p '{"spec":{"template":{"spec":{"hostIPC":true}}}}'"#, "the field hostIPC"),
         ("kubectl annotate deploy web cert-manager.io/issuer=own", "the annotation cert-manager.io/issuer"),
         ("kubectl run shop --image=example.org/shop:1", "the image example.org/shop:1"),
+        ("kubectl annotate deploy web stand-in.kubarium/ports=80", "on its pod"),
+        ("kubectl get node worker1 -o jsonpath={.status.capacity.memory}", "real ones in Ki"),
+        (r"mkdir app; printf 'FROM alpine\nRUN pip install a' > app/Dockerfile; docker build app", "RUN pip install a"),
+        (r"printf 'image: a/b\nprots: 1' > app/a.images; docker pull a/b", "/root/app/a.images:2: prots is not a key"),
         ("echo 'cpuManagerPolicy: static' >> /var/lib/kubelet/config.yaml", "the setting cpuManagerPolicy"),
         (
             "sed -i 's/- --leader-elect=true/- --leader-elect-retry-period=1s/' /etc/kubernetes/manifests/kube-scheduler.yaml",
@@ -74,6 +78,26 @@ fn each_kind_of_gap_gives_one_notice_that_is_no_output() {
         );
         assert_eq!(typed(&mut world, &line).1, [""; 0], "{line}");
     }
+}
+
+#[test]
+fn the_command_in_the_notice_of_a_stand_in_works() {
+    let mut world = cluster();
+    let (_, notices) = typed(&mut world, "kubectl run one --image=example.org/shop:1");
+    typed(&mut world, notices[0].split_once("begin with: ").expect("it ends in a command").1);
+    typed(&mut world, "kubectl run two --image=example.org/shop:2");
+    let (output, _) = typed(&mut world, "kubectl exec two -- curl -s localhost:8080");
+    assert!(output.contains("default/two"), "{output}");
+}
+
+#[test]
+fn a_described_image_gives_no_notice_and_still_answers_in_a_fork() {
+    let mut world = cluster();
+    for (name, image) in [("script", "jpetazzo/color"), ("plain", "dockercoins/hasher")] {
+        assert_eq!(typed(&mut world, &format!("kubectl run {name} --image={image} --port=80 --expose")).1, [""; 0]);
+    }
+    let (output, _) = typed(&mut world.fork(), "kubectl exec plain -- curl -s script localhost");
+    assert!(output.contains("pod default/script") && output.contains("running on plain"), "{output}");
 }
 
 #[test]

@@ -311,3 +311,27 @@ fn heavy_traffic_is_limited_and_counted_for_the_time_that_the_nodes_remember() {
     let meter = meter(&mut page);
     assert!(meter.span == 8 && (690..=800).contains(&meter.answered), "{meter:?}");
 }
+
+#[test]
+fn an_image_has_a_line_to_the_service_that_it_needs() {
+    let mut page = open();
+    page.run("kubectl create deployment vote --image=dockersamples/examplevotingapp_vote");
+    page.wait(5 * SECOND);
+    let view = look(&mut page);
+    assert_eq!(lines(&view, card(&view, "Deployment", "vote")), [(LinkState::Broken, "Service")]);
+    assert_eq!(card(&view, "Service", "redis").lines, ["named in the image"]);
+}
+
+#[test]
+fn a_policy_blocks_the_line_of_a_stand_in() {
+    let mut page = open();
+    page.run("kubectl run shop --image=example.org/shop:1 --env=WEB_HOST=website");
+    page.wait(5 * SECOND);
+    let is_blocked = |page: &mut Page| look(page).links.iter().any(|link| link.state == LinkState::Blocked);
+    assert!(!is_blocked(&mut page));
+    let policy =
+        "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: shut}, spec: {podSelector: {}}}";
+    page.run(&format!("printf -- '---\\n%s' '{policy}' | kubectl create -f -"));
+    page.wait(15 * SECOND);
+    assert!(is_blocked(&mut page));
+}

@@ -31,12 +31,13 @@ impl Target {
 }
 
 /// All targets. Those that read bytes from the network or a file come before those that read a learner's lines.
-pub const TARGETS: [Target; 15] = [
+pub const TARGETS: [Target; 16] = [
     sessions::SESSION,
     sessions::MESSAGE,
     stored::SNAPSHOT,
     stored::DATA_DIR,
     text::YAML,
+    text::IMAGES,
     text::SHELL,
     text::SCRIPT,
     sessions::REPLAY,

@@ -1,4 +1,4 @@
-//! Languages: YAML and shell, including the options of the shell's tools.
+//! Languages: YAML, descriptions of images, and shell, including the options of the shell's tools.
 
 use shell::{JobHandle, Os, Progress, Reader, Session, Signal, Vfs};
 
@@ -8,6 +8,9 @@ use crate::samples;
 /// YAML: refused with a line number, or parsed. The parsed value must survive being written and parsed again.
 pub const YAML: Target =
     Target { name: "yaml", samples: samples::manifests, prepare: || Box::new(reads_yaml), quick: 2_000 };
+/// Descriptions of images: refused with one of their lines, or installed so that a container can read them again.
+pub const IMAGES: Target =
+    Target { name: "images", samples: samples::images, prepare: || Box::new(reads_images), quick: 200 };
 /// Whether a line of shell is complete, which is checked at every Enter.
 pub const SHELL: Target = Target {
     name: "shell",
@@ -35,6 +38,21 @@ fn reads_yaml(input: &[u8]) -> Result<(), String> {
         }
     }
     Ok(())
+}
+
+fn reads_images(input: &[u8]) -> Result<(), String> {
+    let text = String::from_utf8_lossy(input);
+    match images::description::parse(&text) {
+        Err(mistake) if mistake.line > text.lines().count() => Err(format!("{mistake:?} is beyond the end")),
+        Err(_) => Ok(()),
+        Ok(all) => all.iter().try_for_each(|one| {
+            let files = shell::Files::of(Vfs::new(4 << 20));
+            one.install("example.org/app", &files);
+            images::description::Description::of(&files)
+                .map(drop)
+                .ok_or_else(|| format!("{one:?} cannot be read again"))
+        }),
+    }
 }
 
 fn reads_shell(input: &[u8]) -> Result<(), String> {

@@ -3,6 +3,7 @@
 
 mod admission;
 mod annotations;
+mod limits;
 mod proxy;
 
 use super::plain::BEHAVIOUR as PLAIN;

@@ -3,6 +3,7 @@
 
 use super::admission;
 use super::annotations::Notes;
+use super::limits::Limits;
 use crate::net::PodNet;
 use crate::relay::{Finish, Pass, exceeds, set_header};
 use crate::server::{Context, Outcome, Server, agent, text};
@@ -35,13 +36,18 @@ pub(super) struct Proxy {
     settings: Value,
     /// The number of requests that it has passed on.
     passed: usize,
+    limits: Limits,
 }
 
 impl Server for Proxy {
     fn http(&mut self, context: &Context, request: &HttpRequest) -> Outcome {
         match (context.port, request.target.as_str()) {
             CONFIGURE if context.from == context.spec.ip => {
-                *self = Self { passed: self.passed, ..Self::of(&json::from_slice(&request.body).unwrap_or_default()) };
+                *self = Self {
+                    passed: self.passed,
+                    limits: self.limits.clone(),
+                    ..Self::of(&json::from_slice(&request.body).unwrap_or_default())
+                };
                 return text(200, "").into();
             }
             (admission::PORT, _) => return admission::answer(context, request, &self.ingresses).into(),
@@ -149,6 +155,7 @@ impl Proxy {
             default,
             settings: config["settings"].clone(),
             passed: 0,
+            limits: Limits::default(),
         }
     }
 
@@ -252,6 +259,9 @@ impl Proxy {
         }
         let forwarded = request.header("x-forwarded-for").filter(|_| self.settings["use-forwarded-headers"] == "true");
         let client = forwarded.and_then(|all| all.split(',').next()).map_or(context.from, str::trim);
+        if let Some(why) = self.limits.refusal(&notes, client, context.os.now()) {
+            return refuse(503, &why);
+        }
         if !notes.admits(client) {
             return refuse(403, "access forbidden by rule");
         }

@@ -145,13 +145,15 @@ pub(super) fn first_scripts(files: &Files) -> Vec<(String, Vec<String>)> {
 
 /// The server's version for an image's tag.
 fn version(image: &str) -> String {
-    let tag = image.rsplit('/').next().and_then(|name| name.split_once(':')).map_or("", |(_, tag)| tag);
-    let tag = tag.split('-').next().unwrap_or_default();
+    let tag = container_api::version(image).unwrap_or_default();
     let is_maria = image.contains("mariadb");
     match (tag.matches('.').count(), tag.starts_with(|c: char| c.is_ascii_digit())) {
         (2, true) => tag.to_owned(),
         (1, true) => format!("{tag}.7"),
+        _ if is_maria && matches!(tag, "5" | "10" | "11") => format!("{tag}.5.7-MariaDB"),
         _ if is_maria => "12.3.1-MariaDB".to_owned(),
+        _ if tag == "5" => "5.7.44".to_owned(),
+        _ if tag == "8" => "8.4.7".to_owned(),
         _ => "9.7.0".to_owned(),
     }
 }

@@ -1,7 +1,8 @@
 //! Image archives in the format of `docker save`. `oci.rs` converts them to and from the OCI layout.
 
+use super::config::Config;
 use super::engine::Engine;
-use super::image::{Config, Image, Layer, changes, digest, own_name};
+use super::image::{Image, Layer, changes, digest, own_name};
 use super::{Failure, fail, operand};
 use crate::containers::files;
 use calendar::rfc3339;

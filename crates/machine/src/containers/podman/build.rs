@@ -1,14 +1,19 @@
 //! `podman build`: runs the steps of a Dockerfile. Their results are cached, and reused if nothing has changed.
 
-use super::dockerfile::{self, Step, command, expand, pairs, words};
+use super::config::SHELL;
 use super::engine::{ContainerOptions, Engine, Piece};
-use super::image::{self, Config, Image, Layer, digest};
+use super::image::{self, Image, Layer, digest};
 use super::{Failure, fail};
 use crate::containers::FIRST;
+use crate::containers::stand_in::INCOMPLETE;
 use container_api::Channel;
+use images::dockerfile::{self, Step, command, expand, words};
 use shell::options::Options;
 use shell::{Files, Process, path};
 use sorted::SortedMap;
+
+/// The most pieces of error output that wait until it is known whether their step is skipped.
+const HELD_MAX: usize = 100;
 
 /// A build stage, which starts with `FROM`.
 struct Stage {
@@ -62,7 +67,7 @@ pub(super) async fn build(engine: &Engine, process: &Process, options: Options) 
         ignored: lines.map(|line| line.trim_matches('/').to_owned()).collect(),
         args: SortedMap::new(),
         given: options.values("--build-arg").filter_map(pair).collect(),
-        shell: ["/bin/sh", "-c"].map(str::to_owned).to_vec(),
+        shell: SHELL.map(str::to_owned).to_vec(),
         is_cached: !options.has("--no-cache"),
         done: Vec::new(),
     };
@@ -199,10 +204,11 @@ impl Builder<'_> {
         let before = old.os.files().with(|files| files.used());
         let mut new =
             Image { id: id.clone(), names: Vec::new(), os: old.os.fork_idle(), created: self.engine.now(), ..old };
-        self.configure(&mut new.config, step, &rest);
+        new.config.apply(step, &rest, &self.shell);
         match (step.name.as_str(), copied) {
             ("RUN", _) => new.os = self.run(&new, &rest).await?,
             (_, Some(copied)) => copied.put(&new.os.files(), &new.config.cwd)?,
+            ("SHELL", _) => self.shell = dockerfile::exec_form(&rest).unwrap_or_default(),
             ("WORKDIR", _) => {
                 let _ = new.os.files().mkdir_all(&new.config.cwd);
             }
@@ -222,36 +228,15 @@ impl Builder<'_> {
         Ok(new)
     }
 
-    fn configure(&mut self, config: &mut Config, step: &Step, rest: &str) {
-        match step.name.as_str() {
-            "CMD" => config.command = command(rest, &self.shell),
-            "ENTRYPOINT" => {
-                config.entry = command(rest, &self.shell);
-                // The base image's default arguments belong to its own entry point.
-                config.command.clear();
-            }
-            "ENV" => {
-                for (name, value) in pairs(rest) {
-                    config.env.retain(|(known, _)| *known != name);
-                    config.env.push((name, value));
-                }
-            }
-            "EXPOSE" => {
-                let port = |word: &str| word.split('/').next()?.parse::<u16>().ok();
-                config.ports.extend(rest.split_whitespace().filter_map(port));
-            }
-            "LABEL" => config.labels.extend(pairs(rest)),
-            "SHELL" => self.shell = dockerfile::exec_form(rest).unwrap_or_default(),
-            "USER" => config.user = rest.to_owned(),
-            "WORKDIR" => config.cwd = path::resolve(if config.cwd.is_empty() { "/" } else { &config.cwd }, rest),
-            _ => {}
-        }
-    }
-
     /// Runs a command in a container of an image. Returns the machine with the changed files.
     async fn run(&self, image: &Image, text: &str) -> Result<shell::Os, Failure> {
         let mut env = image.config.env.clone();
         env.extend(self.args.iter().map(|(name, value)| (name.clone(), value.clone())));
+        // Options such as `--mount=type=cache` have no effect.
+        let mut text = text;
+        while let Some((_, rest)) = text.split_once(' ').filter(|(word, _)| word.starts_with("--")) {
+            text = rest.trim_start();
+        }
         let args = command(text, &self.shell);
         let user = super::run::user_of(&image.os.files(), &image.config.user);
         let spec =
@@ -260,21 +245,44 @@ impl Builder<'_> {
             ContainerOptions { name: "build".to_owned(), ports: Vec::new(), network: String::new(), is_passing: false };
         let id = self.engine.create(image, plan, spec, Vec::new());
         let held = ContainerGuard { engine: self.engine, id: &id };
+        // A notice shows that a failure is due to Kubarium, and not to the step.
+        let (notices, mut gaps, mut errors) = (shell::Notices::default(), Vec::new(), Vec::new());
+        self.engine.with(&id, |record| record.inner.os.set_notices(notices.clone()));
         self.engine.start(&id, true).map_err(|why| Failure(125, why))?;
-        let code = loop {
-            match self.engine.next(&id, FIRST).await {
+        let is_incomplete = is_incomplete(image);
+        let ending = loop {
+            let piece = self.engine.next(&id, FIRST).await;
+            gaps.extend(notices.take());
+            match piece {
                 Piece::Wrote(Channel::Out, text) => self.process.print(text).await,
-                Piece::Wrote(Channel::Err, text) => self.process.eprint(text),
-                Piece::Ended(Ok(code)) => break code,
-                Piece::Ended(Err(why)) => return fail(1, format!("while running runtime: {why}")),
+                Piece::Wrote(Channel::Err, text) if (is_incomplete || !gaps.is_empty()) && errors.len() < HELD_MAX => {
+                    errors.push(text)
+                }
+                Piece::Wrote(_, text) => self.process.eprint(text),
+                Piece::Ended(ending) => break ending,
             }
         };
-        if code != 0 {
-            return fail(i32::try_from(code).unwrap_or(1), format!("while running runtime: exit status {code}"));
-        }
         let os = self.engine.with(&id, |record| record.inner.as_image());
         drop(held);
-        os.ok_or_else(|| Failure(125, "the working container is gone".to_owned()))
+        let os = os.ok_or_else(|| Failure(125, "the working container is gone".to_owned()))?;
+        // It may need what an earlier step would have made.
+        let lacks =
+            |error: &String| ["No such file", "not found", "invalid user"].iter().any(|words| error.contains(words));
+        if ending != Ok(0) && (!gaps.is_empty() || is_incomplete && (ending.is_err() || errors.iter().any(lacks))) {
+            self.process.notice(format!(
+                "Kubarium cannot run the step \"RUN {text:.80}\": it passes unchecked, and if the image then lacks its \
+                 program, a stand-in answers on the ports of EXPOSE."
+            ));
+            mark_incomplete(&os.files());
+            return Ok(os);
+        }
+        gaps.into_iter().for_each(|(_, text)| self.process.notice(text));
+        errors.into_iter().for_each(|text| self.process.eprint(text));
+        match ending {
+            Ok(0) => Ok(os),
+            Ok(code) => fail(i32::try_from(code).unwrap_or(1), format!("while running runtime: exit status {code}")),
+            Err(why) => fail(1, format!("while running runtime: {why}")),
+        }
     }
 
     /// Finds the files for `COPY` and `ADD`: `[--from=STAGE] [--chown=USER] SOURCE… TARGET`.
@@ -301,7 +309,7 @@ impl Builder<'_> {
         let mut files = Vec::new();
         for place in places {
             let found = matching(&from, &root, place.trim_start_matches('/'));
-            if found.is_empty() && !place.contains('*') {
+            if found.is_empty() && !place.contains('*') && !from.exists(INCOMPLETE) {
                 let words = "checking on sources under";
                 return fail(
                     125,
@@ -331,6 +339,16 @@ impl Builder<'_> {
     }
 }
 
+/// Whether the real image would have files that this one lacks.
+fn is_incomplete(image: &Image) -> bool {
+    container_api::find(&image.base).is_unknown() || image.os.files().exists(INCOMPLETE)
+}
+
+fn mark_incomplete(files: &Files) {
+    // On a full disk, the container later reports its missing program.
+    let _ = files.mkdir_all(path::parent(INCOMPLETE)).and_then(|()| files.write(INCOMPLETE, ""));
+}
+
 /// Removes a container at the end of a step, even if the step is canceled.
 struct ContainerGuard<'a> {
     engine: &'a Engine,
@@ -358,6 +376,9 @@ impl CopyInstruction {
         let target = path::resolve(if cwd.is_empty() { "/" } else { cwd }, &self.target);
         let is_directory =
             self.target.ends_with('/') || matches!(self.target.as_str(), "." | "./") || self.files.len() > 1;
+        if self.from.exists(INCOMPLETE) {
+            mark_incomplete(to);
+        }
         for file in &self.files {
             // Only the contents of a directory are copied, not the directory itself.
             let place = match self.from.is_dir(file) {

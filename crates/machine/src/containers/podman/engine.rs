@@ -44,8 +44,6 @@ pub(super) struct Record {
     pub(super) phase: Phase,
     /// The published ports: the machine's port, and the container's port.
     pub(super) ports: Vec<(u16, u16)>,
-    /// The exposed ports, which respond even if the program is unknown.
-    pub(super) exposed: Vec<u16>,
     pub(super) network: String,
     /// Whether it is removed when it exits (`--rm`).
     pub(super) is_passing: bool,
@@ -79,8 +77,7 @@ impl Record {
     fn listens_on(&self, port: u16) -> bool {
         let spec = &self.inner.spec;
         let command = container_api::Command { image: &spec.image, command: &spec.args, args: &[], env: &spec.env };
-        let is_own = !container_api::find(&spec.image).is_server() && self.exposed.contains(&port);
-        self.is_running() && (is_own || self.listens.contains(&port) || spec.rests && command.ports().contains(&port))
+        self.is_running() && (self.listens.contains(&port) || spec.rests && command.ports().contains(&port))
     }
 }
 
@@ -196,7 +193,7 @@ impl Engine {
     fn share_ports(&self, record: &mut Record) {
         let spec = &record.inner.spec;
         let command = container_api::Command { image: &spec.image, command: &spec.args, args: &[], env: &spec.env };
-        for port in [command.ports(), record.exposed.clone(), record.listens.clone()].concat() {
+        for port in [command.ports(), record.listens.clone()].concat() {
             if record.network == HOST && record.listens_on(port) {
                 self.open_on_machine(record, port);
             }
@@ -422,7 +419,7 @@ impl Engine {
                 Event::Delayed { flow, answer, .. } => {
                     self.handle_events(state, at, vec![Event::Served { flow, answer, line: None }]);
                 }
-                Event::Used { .. } | Event::Checked(_) | Event::Read(_) => {}
+                Event::Used { .. } | Event::Checked(_) | Event::Read(_) | Event::Resolved(..) | Event::Calls(_) => {}
             }
         }
         state.wakers.drain(..).for_each(Waker::wake);
@@ -474,7 +471,6 @@ impl Engine {
                 name: record.name.clone(),
                 image: record.image.clone(),
                 ports: record.ports.clone(),
-                exposed: record.exposed.clone(),
                 network: record.network.clone(),
                 inner: record.inner.copy(copies, &fork.setup, code, &fork.net),
                 log: record.log.clone(),
@@ -539,6 +535,10 @@ impl Engine {
     ) -> String {
         let id = self.new_id();
         spec.hostname = if spec.hostname.is_empty() { id[..12].to_owned() } else { spec.hostname };
+        // Without `EXPOSE`, the published ports say where the program listens.
+        if let Some(stand_in) = spec.stand_in.as_mut().filter(|stand_in| stand_in.wiring.ports.is_empty()) {
+            stand_in.wiring.ports = plan.ports.iter().map(|(_, inside)| *inside).collect();
+        }
         spec.ip = format!("10.88.0.{}", 2 + self.state.borrow().last % 250);
         spec.image.clone_from(&image.base);
         spec.rests = !container_api::has_settings(&image.base)
@@ -560,7 +560,6 @@ impl Engine {
             created: self.now(),
             phase: Phase::Created,
             ports,
-            exposed: image.config.ports.clone(),
             network,
             is_passing,
             inner,

@@ -1,23 +1,13 @@
 //! The images on this machine.
 
+use super::config::Config;
+use crate::podman::Published;
 use shell::{Files, FsError, Kind, Os, path};
 
 /// The size of every base image in bytes.
 const SIZE: u64 = 62_706_233;
 /// Files that the runtime creates in a container, and that are not part of an image.
 const FOREIGN: [&str; 6] = ["/dev", "/proc", "/sys", "/etc/hostname", "/etc/hosts", "/etc/resolv.conf"];
-
-/// The default settings of a container.
-#[derive(Clone, Default)]
-pub(super) struct Config {
-    pub(super) entry: Vec<String>,
-    pub(super) command: Vec<String>,
-    pub(super) env: Vec<(String, String)>,
-    pub(super) cwd: String,
-    pub(super) user: String,
-    pub(super) ports: Vec<u16>,
-    pub(super) labels: Vec<(String, String)>,
-}
 
 /// A layer, or a step without one.
 #[derive(Clone)]
@@ -60,6 +50,17 @@ impl Image {
         let by = "/bin/sh -c #(nop) ADD file in /".to_owned();
         let layers = vec![Layer { id: digest(&[id.as_bytes()]), size: SIZE, by, created }];
         Self { id, names: vec![name.to_owned()], base: name.to_owned(), config, layers, created, os }
+    }
+
+    /// A described image, by its full name.
+    pub(super) fn described(
+        name: &str,
+        Published { os, base, entry, args, env, cwd, ports }: Published,
+        now: i64,
+    ) -> Self {
+        let plain = Self::pulled(name, os, now);
+        let env = [plain.config.env, env].concat();
+        Self { base, config: Config { entry, command: args, env, cwd, ports, ..Config::default() }, ..plain }
     }
 
     pub(super) fn size(&self) -> u64 {

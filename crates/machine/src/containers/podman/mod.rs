@@ -2,7 +2,7 @@
 
 mod archive;
 mod build;
-mod dockerfile;
+mod config;
 mod engine;
 mod image;
 mod images;
@@ -11,6 +11,8 @@ mod nodes;
 mod oci;
 mod registries;
 mod run;
+
+pub(super) use config::config_of;
 
 use super::ContainerEnvironment;
 use crate::podman::{Podman, Published};
@@ -62,8 +64,8 @@ impl Podman for Engine {
         let state = self.state.borrow();
         let name = container_api::reference(image);
         let image = state.public.get(&format!("{}{name}", cmd_minikube::TO_NODES)).or(state.public.get(&name))?;
-        let image::Config { entry, command, env, cwd, .. } = image.config.clone();
-        Some(Published { os: image.os.clone(), base: image.base.clone(), entry, args: command, env, cwd })
+        let config::Config { entry, command, env, cwd, ports, .. } = image.config.clone();
+        Some(Published { os: image.os.clone(), base: image.base.clone(), entry, args: command, env, cwd, ports })
     }
 }
 

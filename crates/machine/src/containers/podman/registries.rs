@@ -1,5 +1,6 @@
 //! Pulls and pushes images, from public registries and from registries in this world.
 
+use super::super::described;
 use super::engine::Engine;
 use super::image::{Image, own_name};
 use super::{Failure, fail, operand};
@@ -32,6 +33,12 @@ impl Engine {
         process.eprint(format!("Trying to pull {whole}...\n"));
         let public = self.state.borrow().public.get(&whole).cloned();
         let public = public.map(|image| Image { names: vec![whole.clone()], ..image });
+        let notices = self.net.notices();
+        let description = described::find(&whole, &self.files, &notices);
+        let public = public.or_else(|| {
+            let made = described::build(description.clone()?.ok()?, &whole, &notices, |base| self.base(base));
+            Some(Image::described(&whole, made, self.now()))
+        });
         let image = match (public, private(&whole)) {
             (Some(image), _) => image,
             (None, Some((to, target))) => {
@@ -46,7 +53,7 @@ impl Engine {
                 Image { names: vec![whole.clone()], ..image }
             }
             (None, None) => {
-                if let Err(why) = container_api::look_up(&whole) {
+                if let Err(why) = description.transpose().and(container_api::look_up(&whole)) {
                     let (place, tag) = whole.rsplit_once([':', '@']).unwrap_or((&whole, "latest"));
                     let why = match why {
                         container_api::Missing::Tag => "manifest unknown",

@@ -73,6 +73,8 @@ pub(super) async fn run(engine: &Engine, process: &Process, options: Options, st
     }
     engine.start(&id, !is_detached).map_err(|why| Failure(126, why))?;
     if is_detached {
+        // The real command takes longer than a short script needs to open its ports.
+        process.sleep(200_000).await;
         process.print(format!("{id}\n")).await;
         return Ok(0);
     }
@@ -146,8 +148,15 @@ fn parse_options(
     let user = if user.is_empty() { None } else { Some(user_of(&image.os.files(), user)) };
     let base = container_api::find(&image.base).user;
     let own = User { uid: base.0, gid: base.1, capabilities: CAPABILITIES, ..User::default() };
+    let stand_in = container_api::StandIn {
+        image: image.title().to_owned(),
+        settings: env.iter().map(|(name, _)| name.clone()).filter(|name| name != "PATH").collect(),
+        wiring: container_api::Wiring { ports: config.ports.clone(), peers: Vec::new() },
+        ..Default::default()
+    };
     let spec = container_api::Spec {
         args,
+        stand_in: Some(stand_in.into()),
         env: env.into(),
         cwd: options.value("-w --workdir").unwrap_or(&config.cwd).to_owned(),
         hostname: options.value("-h --hostname").unwrap_or_default().to_owned(),

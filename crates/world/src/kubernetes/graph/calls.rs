@@ -1,19 +1,29 @@
-//! The Services that a workload names in its variables, arguments and mounted ConfigMaps.
+//! The Services that a workload names in its variables, arguments and mounted ConfigMaps, or that its image needs.
 
 use super::super::objects::text;
-use super::addresses::{self, Address};
 use super::apps::Members;
 use super::cards::{self, copy_id, flag};
 use super::space::{Builder, is_standard};
 use super::uses::items;
 use super::workloads::Made;
+use crate::cluster::Cluster;
+use container_api::addresses::{self, Address};
 use json::Value;
+use machine_api::node::{Request, Response};
 use protocol::objects::{App, Health, LinkState};
 
 /// The most Services that a workload is shown to call.
 const CALLS_MAX: usize = 8;
 /// Longer texts are data, not settings.
 const TEXT_MAX: usize = 16 << 10;
+
+/// The peers of the pods on all nodes. The past has none.
+pub(super) fn peers(cluster: &Cluster) -> Vec<(String, net::Peer)> {
+    let hosts =
+        cluster.components().iter().filter(|one| cluster.past.is_none() && one.name.starts_with(kube_cluster::MACHINE));
+    let answers = hosts.filter_map(|host| cluster.answer(&host.name, &Request::Peers));
+    answers.flat_map(|answer| if let Response::Peers(peers) = answer { peers } else { Vec::new() }).collect()
+}
 
 impl<'a> Builder<'a> {
     /// Links a workload to the Services that it names. One that is not among the members becomes one.
@@ -29,6 +39,12 @@ impl<'a> Builder<'a> {
         let containers = || items(spec, "containers").iter().chain(items(spec, "initContainers"));
         let lines: Vec<String> = containers().map(command_line).filter(|line| line.len() <= TEXT_MAX).collect();
         let mut found = Vec::new();
+        let (stock, newest) = (self.stock, made.pods.iter().max_by_key(|pod| pod.created).map(|pod| pod.object.uid()));
+        for (_, peer) in
+            stock.peers.iter().filter(|(uid, peer)| Some(uid.as_str()) == newest && peer.host != "localhost")
+        {
+            found.push((peer.source.as_str(), Address { host: &peer.host, port: peer.port, is_sure: true }));
+        }
         for (name, value) in containers().flat_map(|container| self.variables(container)) {
             found.extend(addresses::in_variable(name, value).into_iter().map(|address| (name, address)));
         }

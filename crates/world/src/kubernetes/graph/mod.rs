@@ -1,6 +1,5 @@
 //! The view of the objects, read from the data in etcd and the journals of the nodes while the page shows it.
 
-mod addresses;
 mod apps;
 mod calls;
 mod cards;
@@ -84,6 +83,10 @@ impl Viewer {
         let store = store(&world.cluster);
         if store.is_some_and(|store| self.stock.refresh(store)) {
             self.graph = None;
+        }
+        let peers = calls::peers(&world.cluster);
+        if peers != self.stock.peers {
+            (self.stock.peers, self.graph) = (peers, None);
         }
         let graph = self.graph.get_or_insert_with(|| space::graph(&self.stock, query));
         let mut view =

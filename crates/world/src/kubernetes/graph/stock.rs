@@ -44,6 +44,8 @@ pub(super) struct Folder {
 pub(super) struct Stock {
     revision: i64,
     folders: Vec<Folder>,
+    /// The servers that programs say they depend on, by the uids of their pods.
+    pub peers: Vec<(String, net::Peer)>,
 }
 
 impl Stock {

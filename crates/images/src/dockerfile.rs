@@ -2,6 +2,8 @@
 
 use sorted::SortedMap;
 
+/// The length at which the expansion of variables stops, because each one can double another.
+const EXPANDED_MAX: usize = 128 << 10;
 const INSTRUCTIONS: [&str; 18] = [
     "ADD",
     "ARG",
@@ -25,17 +27,17 @@ const INSTRUCTIONS: [&str; 18] = [
 
 /// One instruction.
 #[derive(Debug, PartialEq)]
-pub(super) struct Step {
+pub struct Step {
     /// The name in upper case.
-    pub(super) name: String,
-    pub(super) rest: String,
+    pub name: String,
+    pub rest: String,
 }
 
 /// Parses the instructions of a file. A backslash continues a line, and a heredoc belongs to the line that opens it.
 ///
 /// # Errors
 /// The invalid line.
-pub(super) fn steps(text: &str) -> Result<Vec<Step>, String> {
+pub fn steps(text: &str) -> Result<Vec<Step>, String> {
     let mut steps = Vec::new();
     let mut lines = text.lines().enumerate();
     while let Some((number, line)) = lines.next() {
@@ -67,17 +69,17 @@ pub(super) fn steps(text: &str) -> Result<Vec<Step>, String> {
 }
 
 /// The words of an instruction in exec form, a JSON array.
-pub(super) fn exec_form(text: &str) -> Option<Vec<String>> {
+pub fn exec_form(text: &str) -> Option<Vec<String>> {
     json::from_str(text).ok()?.as_array()?.iter().map(|word| word.as_str().map(str::to_owned)).collect()
 }
 
 /// The command of `RUN`, `CMD` and `ENTRYPOINT`, in exec form or for the shell.
-pub(super) fn command(text: &str, shell: &[String]) -> Vec<String> {
+pub fn command(text: &str, shell: &[String]) -> Vec<String> {
     exec_form(text).unwrap_or_else(|| shell.iter().cloned().chain([text.to_owned()]).collect())
 }
 
 /// Splits text at blanks that are neither quoted nor escaped.
-pub(super) fn words(text: &str) -> Vec<String> {
+pub fn words(text: &str) -> Vec<String> {
     let (mut words, mut word, mut quote, mut is_open) = (Vec::new(), String::new(), None, false);
     let mut letters = text.chars();
     while let Some(letter) = letters.next() {
@@ -101,7 +103,7 @@ pub(super) fn words(text: &str) -> Vec<String> {
 }
 
 /// The pairs of `ENV` and `LABEL`: `NAME=VALUE …`, or `NAME VALUE`.
-pub(super) fn pairs(text: &str) -> Vec<(String, String)> {
+pub fn pairs(text: &str) -> Vec<(String, String)> {
     let first = text.split_whitespace().next().unwrap_or_default();
     if !first.contains('=') {
         let value = text.strip_prefix(first).unwrap_or_default().trim();
@@ -112,9 +114,9 @@ pub(super) fn pairs(text: &str) -> Vec<(String, String)> {
 }
 
 /// Expands `$NAME`, `${NAME}`, `${NAME:-DEFAULT}` and `${NAME:+ALTERNATIVE}`.
-pub(super) fn expand(text: &str, known: &SortedMap<String, String>) -> String {
+pub fn expand(text: &str, known: &SortedMap<String, String>) -> String {
     let (mut done, mut rest) = (String::new(), text);
-    while let Some(at) = rest.find(['$', '\\']) {
+    while let Some(at) = rest.find(['$', '\\']).filter(|_| done.len() < EXPANDED_MAX) {
         done.push_str(&rest[..at]);
         let after = &rest[at + 1..];
         if rest[at..].starts_with('\\') {

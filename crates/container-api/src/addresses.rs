@@ -26,7 +26,7 @@ const NO_HOSTS: [&str; 9] = ["localhost", "true", "false", "yes", "no", "on", "o
 
 /// A word that may be the address of a Service.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Address<'a> {
+pub struct Address<'a> {
     pub host: &'a str,
     pub port: Option<u16>,
     /// Whether it cannot be anything but an address.
@@ -34,7 +34,7 @@ pub(super) struct Address<'a> {
 }
 
 /// The addresses in the value of a variable.
-pub(super) fn in_variable<'a>(name: &str, value: &'a str) -> Vec<Address<'a>> {
+pub fn in_variable<'a>(name: &str, value: &'a str) -> Vec<Address<'a>> {
     let ends_with = |words: &[&str]| {
         name.rsplit(['_', '-', '.']).next().is_some_and(|last| words.iter().any(|word| last.eq_ignore_ascii_case(word)))
     };
@@ -46,7 +46,7 @@ pub(super) fn in_variable<'a>(name: &str, value: &'a str) -> Vec<Address<'a>> {
 }
 
 /// The addresses in a command line, a script or a configuration file.
-pub(super) fn in_text(text: &str) -> Vec<Address<'_>> {
+pub fn in_text(text: &str) -> Vec<Address<'_>> {
     let (mut all, mut upstreams) = (Vec::new(), Vec::new());
     let lines = text.lines().filter(|line| !line.trim_start().starts_with('#'));
     for statement in lines.flat_map(|line| line.split([';', '|', '&'])) {

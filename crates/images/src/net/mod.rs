@@ -1,8 +1,10 @@
 //! The network for programs in containers: names are resolved as by the C library, and packets pass through the rules
 //! of the node.
 
+mod visits;
+
 use container_api::{
-    Answer, CERTIFICATE, Channel, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec, StandIn,
+    Answer, CERTIFICATE, Channel, Event, PacketAnswer, PacketRequest, Query, QueryKind, Spec, StandIn, Wiring,
 };
 use net::{HttpRequest, HttpResponse};
 use program::resolver::{Found, resolve};
@@ -52,11 +54,14 @@ struct State {
     /// What the image's server has loaded at its start, and whether that was in the original of this copy.
     loaded: Option<Rc<dyn Any>>,
     is_inherited: bool,
+    wiring: Wiring,
+    /// Set while a stand-in listens.
+    visits: Option<visits::Visits>,
 }
 
 impl State {
     fn report_ports(&mut self) {
-        self.sent.push(Event::Listens([&self.listens[..], &self.bound].concat()));
+        self.sent.push(Event::Listens([&self.listens[..], &self.bound, self.ports_of_stand_in()].concat()));
     }
 }
 
@@ -72,7 +77,7 @@ pub struct PodNet {
     state: Rc<RefCell<State>>,
     files: Files,
     image: Rc<str>,
-    stand_in: Rc<StandIn>,
+    stand_in: Option<Rc<StandIn>>,
     /// The node's own network, if the container uses it.
     node: Option<Rc<dyn NodeNetwork>>,
     /// The web servers outside of the cluster.
@@ -83,16 +88,19 @@ impl PodNet {
     pub fn new(spec: &Spec, files: &Files, node: &(impl NodeNetwork + Clone + 'static)) -> Self {
         let (web, node) = (node.web(), spec.on_host_network.then(|| Rc::new(node.clone()) as Rc<dyn NodeNetwork>));
         let image = spec.image.as_str().into();
-        let stand_in = Rc::new(spec.stand_in.as_deref().cloned().unwrap_or_default());
-        Self { state: Rc::default(), files: files.clone(), image, stand_in, node, web }
+        let stand_in = spec.stand_in.clone().map(Rc::<StandIn>::from);
+        let wiring = stand_in.as_ref().map(|one| one.wiring.clone()).unwrap_or_default();
+        let state = Rc::new(RefCell::new(State { wiring, ..State::default() }));
+        Self { state, files: files.clone(), image, stand_in, node, web }
     }
 
     /// The network for a copy of the container. It ignores responses to requests of the original.
     pub fn copy(&self, spec: &Spec, files: &Files, node: &(impl NodeNetwork + Clone + 'static)) -> Self {
         let copy = Self::new(spec, files, node);
-        let State { last, bound, loaded, .. } = &*self.state.borrow();
+        let State { last, bound, loaded, wiring, visits, .. } = &*self.state.borrow();
+        let (wiring, visits) = (wiring.clone(), visits.as_ref().map(|open| visits::Visits::on(open.ports.clone())));
         let (bound, loaded, is_inherited) = (bound.clone(), loaded.clone(), loaded.is_some());
-        copy.state.replace(State { last: *last, bound, loaded, is_inherited, ..State::default() });
+        copy.state.replace(State { last: *last, bound, loaded, is_inherited, wiring, visits, ..State::default() });
         copy
     }
 
@@ -102,8 +110,8 @@ impl PodNet {
     }
 
     /// What runs in place of a program that Kubarium does not have.
-    pub(crate) fn stand_in(&self) -> &StandIn {
-        &self.stand_in
+    pub(crate) fn stand_in(&self) -> Option<&StandIn> {
+        self.stand_in.as_deref()
     }
 
     /// Listens on ports of the container, until the returned value is dropped.
