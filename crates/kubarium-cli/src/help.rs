@@ -43,9 +43,10 @@ FILES are any of:
 To install Kubarium from an archive, unpack it anywhere and put its folder `bin` on your PATH. Keep the folder `share`
 beside it: `serve` finds the site there.
 
-Commands for authors:
+Commands for authors; `labs`, `incidents` and `drills` also take a single file in place of DIR:
   labs DIR [NAME...]               prove the labs and exam tasks of a content folder; `exam/` names all tasks
-       [--sample N] [--seed N]     prove only N tasks and N other solutions of labs, which the seed chooses
+       [--sample N] [--from SEED]  prove the labs with only N tasks, N other solutions and N incidents, which the seed
+                                   chooses, as it does the values; --seed is the same as --from
   incidents DIR [NAME...]          prove incidents with these faults; `faults/` names all, `hard-7` one incident
        [--seeds N] [--from SEED]   prove the incidents of N seeds, with the levels in turn
        [--verbose]                 also print their chains of causes

@@ -8,9 +8,10 @@ mod values;
 pub use draw::{Drawn, draw};
 pub use pool::{Pool, SETTLE};
 pub(crate) use pool::{RECORD, UNIT};
+pub(crate) use task::misses;
 pub use task::{Task, parse_task};
-pub(crate) use values::placeholders;
 pub use values::{Values, mix};
+pub(crate) use values::{is_plain, placeholders};
 
 /// A domain of an exam.
 pub struct Domain {

@@ -10,9 +10,9 @@ use crate::note::{normalize, number_and_name};
 use crate::text::plain_text;
 use crate::{exam, front, goals, markdown, sections};
 
-const KEYS: [&str; 18] = [
+const KEYS: [&str; 19] = [
     "title", "summary", "order", "section", "focus", "since", "world", "machines", "after", "members", "tls", "mirror",
-    "flags", "data", "exam", "minutes", "level", "note",
+    "flags", "data", "exam", "minutes", "level", "note", "values",
 ];
 
 /// The first step of a lab with Kubernetes: waits until the control plane responds, its nodes are ready, its own pods
@@ -58,6 +58,8 @@ pub struct Lab {
     pub level: String,
     /// The note about its subject.
     pub note: Option<String>,
+    /// The declarations of the placeholders in its texts and scripts: see [`Lab::drawn`].
+    pub placeholders: String,
     pub situation: Vec<Block>,
     pub goal: Vec<Block>,
     /// The hints, which are shown one at a time.
@@ -120,6 +122,9 @@ impl Lab {
         if world(self) != world(earlier) {
             return Err("`after` names a lab with another world".into());
         }
+        if !earlier.placeholders.is_empty() {
+            self.placeholders = format!("{},{}", self.placeholders, earlier.placeholders);
+        }
         let mut steps = earlier.lab_setup.steps.clone();
         for step in &earlier.solution {
             let Move::Commands(text) = step else {
@@ -161,6 +166,7 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
         minutes: front.number("minutes", 0)?,
         level: front.get("level").unwrap_or_default().to_string(),
         note: front.get("note").map(str::to_string),
+        placeholders: front.get("values").unwrap_or_default().to_string(),
         situation: Vec::new(),
         goal: Vec::new(),
         hints: Vec::new(),
@@ -180,6 +186,9 @@ pub fn parse_lab(path: &str, text: &str) -> Result<Lab, ParseError> {
     }
     if !lab.level.is_empty() && !exam::LEVELS.contains(&lab.level.as_str()) {
         return Err(unknown("level", &lab.level));
+    }
+    if !lab.placeholders.is_empty() {
+        exam::Values::check(&lab.placeholders, body).map_err(|what| ParseError::new(front.line("values"), what))?;
     }
     let (before, parts) = sections::split(parsed.blocks);
     if !before.is_empty() {

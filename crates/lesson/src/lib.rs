@@ -30,12 +30,14 @@ mod index;
 mod lab;
 mod markdown;
 mod note;
+pub mod proof;
 pub mod search;
 mod sections;
 pub mod site;
 mod text;
 mod tour;
 pub mod track;
+mod variant;
 
 pub use attempt::Attempt;
 pub use block::{Align, Block, Callout, Choice, Inline, Live, Prediction, Quiz, Reference, Run, Target};

@@ -36,6 +36,8 @@ pub enum Preparation {
     Script(String),
     /// An operation on the servers from outside, in the syntax of the recorded cases: `stop etcd-2`, `sleep 3`.
     Servers(String),
+    /// The names and values of the lab's placeholders, for its text and its check. The world skips this step.
+    Values(Vec<(String, String)>),
 }
 
 impl LabSetup {
@@ -56,6 +58,7 @@ impl LabSetup {
         }
         let text = |step: &Preparation| match step {
             Preparation::Script(text) | Preparation::Servers(text) => text.len(),
+            Preparation::Values(values) => values.iter().map(|(name, value)| name.len() + value.len() + 1).sum(),
         };
         let scripts: usize = self.steps.iter().map(text).sum();
         if self.steps.len() + self.flags.len() > PARTS_MAX || scripts > SCRIPTS_MAX {

@@ -15,6 +15,7 @@ mod machines;
 mod nodes;
 pub mod objects;
 mod part;
+pub mod proof;
 mod session;
 mod story;
 pub mod timeline;
@@ -86,6 +87,8 @@ pub enum ToWorld {
     Timeline(timeline::TimelineRequest),
     /// Runs something in a fork of a world that is ready; answered by [`FromWorld::Trial`].
     Trial(objects::Packed<trial::Trial>),
+    /// Carries out a step of a proof, beside a world that is ready; answered by [`FromWorld::Proof`].
+    Proof(objects::Packed<proof::Action>),
 }
 
 impl ToWorld {
@@ -165,6 +168,8 @@ pub enum FromWorld {
     Timeline(objects::Packed<timeline::Timeline>),
     /// The answer to [`ToWorld::Trial`].
     Trial(objects::Packed<trial::Outcome>),
+    /// The answer to [`ToWorld::Proof`].
+    Proof(objects::Packed<proof::Report>),
 }
 
 /// A completion candidate.

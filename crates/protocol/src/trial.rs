@@ -1,6 +1,6 @@
 //! Command lines that are tried in forks of the world, as the answers to a drill are. None of this is an input.
 
-use crate::{ConsoleChunk, Verdict};
+use crate::{ConsoleChunk, Stream, Verdict};
 use serde::{Deserialize, Serialize};
 
 /// The file in which the scripts of a trial find the standard output of its line.
@@ -49,4 +49,12 @@ pub struct Outcome {
     pub console: Vec<ConsoleChunk>,
     /// The result of each script.
     pub verdicts: Vec<Verdict>,
+}
+
+impl Outcome {
+    /// What the console shows.
+    pub fn transcript(&self) -> String {
+        let end = |chunk: &ConsoleChunk| if chunk.stream == Stream::Notice { "\n" } else { "" };
+        self.console.iter().flat_map(|chunk| [chunk.text.as_str(), end(chunk)]).collect()
+    }
 }

@@ -1,11 +1,12 @@
 //! The driver: a world with clock controls, driven by the page. It converts wall time to world time, records the inputs,
 //! and reports what changed. The events in the world never depend on how it is pumped.
 
+mod proof;
 mod serving;
 mod timeline;
 
 use crate::{
-    Trials, World, WorldSetup,
+    Bench, Trials, World, WorldSetup,
     check::Check,
     checkpoint::{Checkpoint, Progress},
     clock_step::ClockStep,
@@ -77,6 +78,7 @@ pub struct Driver {
     pending_completion: Option<PendingCompletion>,
     queries: Queries,
     trials: Trials,
+    bench: Option<Box<Bench>>,
     behind: bool,
     /// How long code has been loading, in microseconds of wall time, and whether the page was informed.
     fetching: u64,
@@ -200,6 +202,7 @@ impl Driver {
             pending_completion: None,
             queries: Queries::default(),
             trials: Trials::default(),
+            bench: None,
             behind: false,
             fetching: 0,
             fetching_reported: false,
@@ -256,6 +259,7 @@ impl Driver {
                 self.queries.ask(self.replay.is_none().then_some(&self.world), id, query.open(), out);
             }
             ToWorld::Trial(trial) => self.start_trial(&trial),
+            ToWorld::Proof(action) => self.start_action(&action),
             ToWorld::Complete { id, terminal, line, cursor } => {
                 self.pending_completion = Some(PendingCompletion { id, terminal, line, cursor });
                 self.complete(out);
@@ -350,6 +354,9 @@ impl Driver {
         if self.replay.is_some() {
             self.pump_replay(in_time, out);
             return;
+        }
+        if self.bench.is_some() {
+            return self.continue_action(in_time, out);
         }
         self.complete(out);
         self.continue_check(out);

@@ -5,6 +5,7 @@
 
 #![forbid(unsafe_code)]
 
+mod bench;
 mod by_hand;
 mod check;
 mod checkpoint;
@@ -48,6 +49,7 @@ mod waterfall;
 mod wire;
 mod world;
 
+pub use bench::Bench;
 pub use checkpoint::Checkpoint;
 pub use driver::{CONSOLE_MAX, Driver};
 pub use kubernetes::{Components, Kubernetes};

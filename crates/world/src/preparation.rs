@@ -35,6 +35,9 @@ pub(crate) struct Preparation {
     /// When the current step times out.
     limit: u64,
     failure: Option<String>,
+    /// The number of scripts that have ended, and the position of the one that has failed.
+    scripts: usize,
+    pub failed_script: Option<usize>,
     /// Whether it needs the learner's machine.
     needs_machine: bool,
     is_incident: bool,
@@ -88,6 +91,7 @@ impl Preparation {
             match step {
                 Step::Script(text) => remaining.push_back(Task::Script(text.clone())),
                 Step::Servers(line) => remaining.push_back(task(line)?),
+                Step::Values(_) => {}
             }
         }
         Ok(Self { is_incident: lab.is_incident(), ..Self::with_tasks(remaining, true) })
@@ -130,6 +134,8 @@ impl Preparation {
             at: 0,
             limit: 0,
             failure: None,
+            scripts: 0,
+            failed_script: None,
             needs_machine,
             is_incident: false,
         }
@@ -240,7 +246,9 @@ impl Preparation {
         if job.code() != Some(0) && self.failure.is_none() {
             let code = job.code().map_or("no end".into(), |code| format!("exit code {code}"));
             self.failure = Some(format!("{code}: {}", String::from_utf8_lossy(&job.stderr()).trim()));
+            self.failed_script = Some(self.scripts);
         }
+        self.scripts += 1;
     }
 }
 

@@ -81,7 +81,7 @@ impl WorldLink {
             FromWorld::Why(why) => self.inside.why.set(Some(why)),
             FromWorld::Files(news) => self.file_news.update(|all| all.push(news)),
             // Drills have worlds of their own.
-            FromWorld::Trial(_) => {}
+            FromWorld::Trial(_) | FromWorld::Proof(_) => {}
             FromWorld::Debrief(debrief) => self.inside.debrief.set(Some(debrief)),
             FromWorld::Timeline(report) => self.history.report.set(report),
             FromWorld::Story(story) => self.show_story(story),

@@ -17,7 +17,7 @@ use crate::pages::notes::{CONTROLS, PageWithControls};
 use base64::{Engine, engine::general_purpose::STANDARD};
 use leptos::prelude::*;
 use lesson::html::{Context, blocks, escape, hints, solution};
-use lesson::{Glossary, Lab};
+use lesson::{Glossary, Lab, exam::Values};
 
 #[component]
 pub fn ForeignLab() -> impl IntoView {
@@ -89,9 +89,10 @@ fn start(router: Router, world: WorldLink, lab: &Lab, fragment: String) {
     if is_first && let Some((_, session)) = source::split(&router.fragment.get_untracked()) {
         world.open_link(session);
     }
-    if world.session().lab.as_ref() != Some(&lab.lab_setup) {
+    let with = |values: Values| values.fill_setup(lab.lab_setup.clone());
+    if world.session().lab.is_none_or(|open| open != with(Values::of_session(&lab.placeholders, &open))) {
         let entry = Entry::new(Some(format!("lab/{FOREIGN}")), lab.title.clone(), Origin::Lab);
-        world.start_lab(lab.lab_setup.clone(), entry);
+        world.start_lab(with(Values::of_lab(&lab.placeholders, Some(dom::random_seed()))), entry);
     }
     if is_first {
         world.load();
@@ -133,7 +134,7 @@ fn page(context: &Context<'_>, lab: &Lab) -> Result<String, String> {
         blocks(context, &lab.explanation),
     );
     // Another site would replace the cluster, which is not stored. Escaped text cannot contain this pattern.
-    Ok(html.replace("<a href=\"https://", "<a target=\"_blank\" href=\"https://"))
+    Ok(lab.with_marked_values(&html).replace("<a href=\"https://", "<a target=\"_blank\" href=\"https://"))
 }
 
 #[cfg(test)]

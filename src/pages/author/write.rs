@@ -4,7 +4,7 @@
 
 use super::draft::{Draft, EXAMPLE, Standing};
 use super::editor::{Editor, go_to};
-use super::proof::{self, CLAIMS, Proof};
+use super::proof::{self, Proof};
 use super::{property, source};
 use crate::base::{
     dom, paint,
@@ -22,7 +22,7 @@ use crate::link::{
 use crate::pages::header::Doors;
 use crate::views::share::{CopyField, snippet};
 use leptos::prelude::*;
-use lesson::{Glossary, Lab, ParseError};
+use lesson::{Glossary, Lab, ParseError, proof::Claim};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Event, Window};
@@ -59,7 +59,7 @@ pub fn Write() -> impl IntoView {
     let marked = Memo::new(move |_| mistakes.with(|all| all.iter().map(|mistake| mistake.line).collect::<Vec<_>>()));
     let proof = RwSignal::new(None::<Proof>);
     // A proof only holds for what it has run.
-    let proved = Memo::new(move |_| lab.get().ok().map(|lab| (lab.lab_setup, lab.check, lab.solution)));
+    let proved = Memo::new(move |_| lab.with(|lab| lab.as_ref().ok().map(proof::claims_of)));
     Effect::new(move |_| {
         proved.with(|_| ());
         proof.set(None);
@@ -237,26 +237,37 @@ fn list(draft: Draft, mistakes: &[ParseError]) -> AnyView {
 }
 
 fn claims(draft: Draft, proof: &Proof) -> AnyView {
-    let item = |(at, (words, section)): (usize, (&'static str, &'static str))| match &proof.failure {
-        _ if at < proof.held => view! { <li class="holds">{words}</li> }.into_any(),
-        _ if at > proof.held => view! { <li class="open" aria-hidden="true">{words}</li> }.into_any(),
-        None => view! { <li><span class="spinner" aria-hidden="true"></span>{words}"…"</li> }.into_any(),
-        Some(failure) => view! {
-            <li class="fails">
-                <strong>{format!("Not proved: {}.", words.to_lowercase())}</strong>
-                " "{failure.reason.clone()}" "
-                {line_button(move || draft.text.with_untracked(|text| source::line_of(text, section)))}
-                {(!failure.output.is_empty()).then(|| view! { <pre>{failure.output.clone()}</pre> })}
-            </li>
-        }
-        .into_any(),
+    let held = |(claim, reason): (&Claim, &Option<String>)| {
+        let reason = reason.clone().filter(|_| claim.section == "Wrong");
+        let reason = reason.map(|reason| view! { ". " <span class="quiet">"The check says: "{reason}</span> });
+        view! { <li class="holds">{claim.words.clone()}{reason}</li> }
     };
-    let end = (proof.held == CLAIMS.len()).then(|| view! { <p class="proved">"The lab is proved."</p> });
-    view! { <ol>{each(CLAIMS.into_iter().enumerate().map(item))}</ol>{end} }.into_any()
+    let (done, all) = (proof.held.len(), proof.claims.len());
+    // The result comes first, because the list is longer than its box.
+    let state = match (proof.claims.get(done), &proof.failure) {
+        (None, _) => view! { <p class="proved">"The lab is proved."</p> }.into_any(),
+        (Some(claim), None) => {
+            let words = format!("{} of {all}: {}…", done + 1, claim.words);
+            view! { <p class="running"><span class="spinner" aria-hidden="true"></span>{words}</p> }.into_any()
+        }
+        (Some(claim), Some(failure)) => {
+            let section = format!("## {}", claim.section);
+            view! {
+                <p class="fails">
+                    <strong>{claim.denial()}</strong>
+                    " "{failure.reason.clone()}" "
+                    {line_button(move || draft.text.with_untracked(|text| source::line_of(text, &section)))}
+                </p>
+                {(!failure.output.is_empty()).then(|| view! { <pre>{failure.output.clone()}</pre> })}
+            }
+            .into_any()
+        }
+    };
+    view! { {state}<ol>{each(proof.claims.iter().zip(&proof.held).map(held))}</ol> }.into_any()
 }
 
 /// The parts of a lab, each with what it has to contain.
-const FORMAT: [(&str, &str); 8] = [
+const FORMAT: [(&str, &str); 10] = [
     (
         "Header",
         "`title` and `summary`. `world: kubernetes` or `world: ha` selects the cluster; without it, you get three etcd members.",
@@ -274,6 +285,8 @@ const FORMAT: [(&str, &str); 8] = [
     ),
     ("Solution", "`sh` blocks for the console, and `press` blocks with lines such as `Restart etcd-1`."),
     ("Explanation", "Optional. Why the solution works; shown when the lab is solved."),
+    ("Also right, Wrong", "Optional. One `sh` block for each solution that the check has to accept or reject."),
+    ("Values", "With `values: port=80..89` in the header, each session draws another number for `{{port}}`."),
 ];
 
 #[component]

@@ -1,6 +1,6 @@
 //! The debrief of a lab: the requests that failed, and what the learner's commands have changed.
 
-use super::{attribute, reached};
+use super::{reached, values};
 use crate::base::{
     dom,
     reactive::{Effect, Memo, each, live_view},
@@ -10,10 +10,10 @@ use leptos::prelude::*;
 use protocol::{Finding, ToWorld};
 
 /// What the lab is about: the situation, the goal with its check, and the solution.
-fn text_of_lab() -> String {
+fn text_of_lab(world: WorldLink) -> String {
     let page = super::list::page();
     let parts = page.iter().flat_map(|page| dom::all(page, ".lab-part > .prose, .goal, .solution code"));
-    parts.filter_map(|part| part.text_content()).chain([attribute("data-check")]).collect::<Vec<_>>().join("\n")
+    parts.filter_map(|part| part.text_content()).chain([values::check(world)]).collect::<Vec<_>>().join("\n")
 }
 
 fn list(findings: &[Finding]) -> AnyView {
@@ -35,7 +35,7 @@ pub fn Debrief(active: Memo<bool>) -> impl IntoView {
     Effect::new(move |_| {
         if active.get() && world.verdict.with(|verdict| matches!(verdict, CheckState::Found(_))) {
             // On a page that has just been opened, the solution is added after the controls.
-            dom::after(0, move || world.send(&ToWorld::Debrief(text_of_lab())));
+            dom::after(0, move || world.send(&ToWorld::Debrief(text_of_lab(world))));
         }
     });
     let shown = Memo::new(move |_| {

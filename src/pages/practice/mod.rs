@@ -6,6 +6,7 @@ pub mod exam;
 pub mod incidents;
 mod list;
 mod ticks;
+mod values;
 
 pub use list::List;
 
@@ -24,10 +25,7 @@ use crate::link::{
     store::{Entry, Origin},
     world_link::{CheckState, Phase, WorldLink},
 };
-use crate::pages::notes::{
-    Body,
-    lab::{self, attribute},
-};
+use crate::pages::notes::Body;
 use crate::views::console::type_on_after_click;
 use exam::of_labs::{Bar, Sitting};
 use leptos::prelude::*;
@@ -107,11 +105,12 @@ pub fn LabControls() -> impl IntoView {
         }
     });
 
+    values::follow(world);
     let sitting = Sitting::of(&slug.get_value());
     ticks::keep(world, slug.get_value(), move |marks| sitting.iter().for_each(|sitting| sitting.record(marks)));
 
     let begin = move || {
-        if let Some(lab) = lab::setup() {
+        if let Some(lab) = values::new_setup() {
             progress.note(&lab.name, false);
             let title = catalog.lab_title(&lab.name).unwrap_or_else(|| lab.name.clone());
             let entry = match sitting {
@@ -190,7 +189,7 @@ pub fn LabControls() -> impl IntoView {
             <p class="lab-controls-state">{live_text(state)}</p>
             <div role="alert">{live_view(question)}</div>
             <div class="actions">
-                {with_active("Check", |world| world.check(attribute("data-check"), true))}
+                {with_active("Check", |world| world.check(values::check(world), true))}
                 <button
                     type="button"
                     class="button"

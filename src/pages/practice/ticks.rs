@@ -1,6 +1,6 @@
 //! Marks the items of a goal automatically as they are reached.
 
-use super::{attribute, reached};
+use super::{reached, values};
 use crate::base::{
     dom,
     paint::el,
@@ -95,7 +95,7 @@ impl Checks {
         let checks = self.clone();
         dom::after((self.took.get() * SHARE).clamp(PAUSE, PAUSE_MAX) as i32, move || {
             checks.waits.set(false);
-            let script = attribute("data-check");
+            let script = values::check(checks.world);
             if checks.are_useful() && !script.is_empty() {
                 checks.asked.set(Some(dom::now()));
                 checks.world.check(script, false);

@@ -61,8 +61,9 @@ test('a lab is written, proved, embedded in another site and solved there', asyn
 
   const proof = page.getByRole('status', { name: 'Proof' });
   for (const [text, result] of [
-    [LAB.replace('put door shut', 'putt door shut'), /Not proved: the setup succeeds\. Block 1 ends with the exit code 1\.[^]*unknown command/],
+    [LAB.replace('put door shut', 'putt door shut'), /Not proved: the setup succeeds\. Block 1 fails[^]*exit code 1[^]*unknown command/],
     [LAB.replace('put door open', 'put door ajar'), /Not proved: the solution reaches it\. The check still says: The door is not open/],
+    [`${LAB}## Wrong\n${sh('etcdctl put door open')}`, /Not proved: wrong solution 1 is rejected\. The check succeeds/],
     [LAB, /The lab is proved/],
   ] as const) {
     await editor.fill(text);

@@ -26,7 +26,8 @@ fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) ->
     let mut page = head(&lab.section, &lab.title, &lab.summary, &lab.focus, "");
     let facts = lists::facts(lab);
     if !facts.is_empty() {
-        let _ = write!(page, "<p class=\"lab-facts\">{facts}</p>");
+        let drawn = if lab.placeholders.is_empty() { "" } else { " · new values at each start" };
+        let _ = write!(page, "<p class=\"lab-facts\">{facts}{drawn}</p>");
     }
     let _ = write!(page, "<div class=\"prose\">{}</div>", blocks(context, &lab.situation));
     let world = STANDARD.encode(lab.encoded_setup()?);
@@ -45,7 +46,7 @@ fn page(context: &Context<'_>, lab: &Lab, note: Option<&Note>, index: &Index) ->
     let address = |entry: &IndexEntry| Target::Lab(entry.slug.clone());
     page.push_str(&neighbours(context.base, index.lab_neighbours(&lab.slug), address));
     page.push_str("</footer>");
-    Ok(page)
+    Ok(lab.with_marked_values(&page))
 }
 
 /// The explanation of the solution, and what to read next. The page shows it again once the lab is solved.

@@ -54,14 +54,19 @@ impl Task {
 
     /// For each goal, the reason why it is missed according to the output of the check.
     pub fn misses(&self, says: &str) -> Vec<Option<String>> {
-        let reason = |number: usize| {
-            if !says.ends_with(CHECKED) {
-                return Some(says.to_owned());
-            }
-            says.lines().find_map(|line| line.strip_prefix(&format!("{number} "))).map(str::to_owned)
-        };
-        (1..=self.goals.len()).map(reason).collect()
+        misses(says, self.goals.len())
     }
+}
+
+/// See [`Task::misses`].
+pub(crate) fn misses(says: &str, goals: usize) -> Vec<Option<String>> {
+    let reason = |number: usize| {
+        if !says.ends_with(CHECKED) {
+            return Some(says.to_owned());
+        }
+        says.lines().find_map(|line| line.strip_prefix(&format!("{number} "))).map(str::to_owned)
+    };
+    (1..=goals).map(reason).collect()
 }
 
 /// Parses a task; `path` is its path under `content/`.
@@ -88,10 +93,7 @@ pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
     if !(1..=10).contains(&task.weight) {
         return Err(of_key("weight", "`weight` is a number from 1 to 10"));
     }
-    let values = Values::draw(&task.placeholders, 0).map_err(|what| of_key("values", &what))?;
-    if let Some(name) = placeholders(&values.fill(body)).next() {
-        return Err(of_key("values", &format!("`values` does not declare the placeholder `{name}`")));
-    }
+    Values::check(&task.placeholders, body).map_err(|what| of_key("values", &what))?;
     let of_body = |what: String| ParseError::new(first_line, what);
     let glossary = Glossary::default();
     let render = |blocks: &[Block]| html::blocks(&html::Context { base: "", glossary: &glossary }, blocks);

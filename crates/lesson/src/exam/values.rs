@@ -8,44 +8,77 @@ const BUILT_IN: &str = "ns=amber|basalt|cobalt|dune|ember|fjord|garnet|heron|ind
     ledger|mailer|orders|planner|portal|ratings|reports|search|shipping|tickets|tracker, word=acorn|breeze|comet|\
     drift|falcon|glacier|harbor|lantern|meadow|orbit|prism|summit, node=worker1|worker2";
 
-/// The placeholders of a task with their values.
+/// The names of placeholders with their values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Values(Vec<(String, String)>);
+pub struct Values(pub(crate) Vec<(String, String)>);
 
 impl Values {
-    /// Draws values for the built-in placeholders and for the declared ones: `replicas=2..5, tag=1.28|1.29`.
+    /// Draws values for the built-in placeholders and for the declared ones: `replicas=2..5, tag=1.28|1.29`. Names that
+    /// are declared together get values that belong together: `from to=a b|b c`.
     ///
     /// # Errors
     /// If a declaration is invalid.
     pub fn draw(declared: &str, seed: u64) -> Result<Self, String> {
-        let declarations = declared.split(',').chain(BUILT_IN.split(',')).map(str::trim).filter(|one| !one.is_empty());
-        let draw = |declaration: &str| {
-            let (name, choices) = declaration.split_once('=')?;
-            let random = mix(seed, name);
-            let value = match choices.split_once("..") {
-                Some((low, high)) => {
-                    let (low, high) = (low.parse::<u32>().ok()?, high.parse::<u32>().ok()?);
-                    (u64::from(low) + random % (u64::from(high.checked_sub(low)?) + 1)).to_string()
-                }
-                None => choices.split('|').nth((random % choices.split('|').count() as u64) as usize)?.to_owned(),
-            };
-            // Values are put into HTML and into scripts as they are.
-            let is_plain = choices.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"|.:/-_".contains(&byte));
-            is_plain.then(|| (format!("{{{{{name}}}}}"), value))
-        };
-        let refuse = |one: &str| format!("write a value as `name=2..5` or `name=one|other`, not `{one}`");
-        declarations.map(|one| draw(one).ok_or_else(|| refuse(one))).collect::<Result<_, _>>().map(Self)
+        Self::choose(declared, Some(seed))
+    }
+
+    /// Like [`Values::draw`]. Without a seed, each placeholder gets its first value.
+    pub(crate) fn choose(declared: &str, seed: Option<u64>) -> Result<Self, String> {
+        let mut values = Self::default();
+        for one in declared.split(',').chain(BUILT_IN.split(',')).map(str::trim).filter(|one| !one.is_empty()) {
+            let (names, choices) = one.split_once('=').unwrap_or_default();
+            let fits = |choice: &str| choice.split(' ').count() == names.split(' ').count();
+            let chosen = pick(choices, seed.map_or(0, |seed| mix(seed, names)))
+                .filter(|_| {
+                    !names.is_empty() && choices.split('|').all(fits) && choices.split(['|', ' ']).all(is_plain)
+                })
+                .ok_or_else(|| format!("write a value as `name=2..5` or `name=one|other`, not `{one}`"))?;
+            names.split(' ').zip(chosen.split(' ')).for_each(|(name, value)| values.add(name, value));
+        }
+        Ok(values)
+    }
+
+    /// Checks the declarations, and that they cover the placeholders in a text.
+    pub(crate) fn check(declared: &str, text: &str) -> Result<(), String> {
+        match placeholders(&Self::draw(declared, 0)?.fill(text)).next() {
+            Some(name) => Err(format!("`values` does not declare the placeholder `{name}`")),
+            None => Ok(()),
+        }
     }
 
     /// Adds a value that no seed chooses.
     pub(crate) fn add(&mut self, name: &str, value: &str) {
-        self.0.push((format!("{{{{{name}}}}}"), value.to_owned()));
+        self.0.push((name.to_owned(), value.to_owned()));
     }
 
     /// Replaces each `{{name}}` in a text with its value.
     pub fn fill(&self, text: &str) -> String {
-        self.0.iter().fold(text.to_owned(), |text, (placeholder, value)| text.replace(placeholder, value))
+        self.0.iter().fold(text.to_owned(), |text, (name, value)| text.replace(&["{{", name, "}}"].concat(), value))
     }
+}
+
+/// Whether a value is short, and can be put into HTML and into scripts as it is.
+pub(crate) fn is_plain(value: &str) -> bool {
+    value.len() <= 100 && value.bytes().all(|byte| byte.is_ascii_alphanumeric() || b".:/-_".contains(&byte))
+}
+
+/// One of the words and ranges of numbers between bars; `None` if a range is invalid.
+fn pick(choices: &str, random: u64) -> Option<String> {
+    // The lowest number of a range, and how many values a choice stands for.
+    let span = |choice: &str| {
+        let Some((low, high)) = choice.split_once("..") else { return Some((None, 1)) };
+        let (low, high) = (low.parse::<u32>().ok()?, high.parse::<u32>().ok()?);
+        Some((Some(u64::from(low)), u64::from(high.checked_sub(low)?) + 1))
+    };
+    let mut left = random % choices.split('|').try_fold(0, |sum, choice| Some(sum + span(choice)?.1))?;
+    for choice in choices.split('|') {
+        let (low, count) = span(choice)?;
+        if left < count {
+            return Some(low.map_or_else(|| choice.to_owned(), |low| (low + left).to_string()));
+        }
+        left -= count;
+    }
+    None
 }
 
 /// The names of the placeholders in a text. Go's templates have dots or spaces in their braces.

@@ -30,6 +30,7 @@ pub(crate) fn of_note(note: &Note) -> Vec<Passage> {
 
 pub(crate) fn of_lab(lab: &Lab) -> Passage {
     let text = [&lab.summary, "\n", &plain_text(&lab.situation), "\n", &plain_text(&lab.goal)].concat();
+    let text = crate::exam::Values::of_lab(&lab.placeholders, None).fill(&text);
     passage(&format!("labs/{}", lab.slug), &lab.title, "", "", text)
 }
 

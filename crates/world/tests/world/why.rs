@@ -89,7 +89,7 @@ fn every_troubleshooting_lab_has_its_cause_named() {
             failures.push(format!("the troubleshooting lab {} has no row in the table", lab.slug));
             continue;
         };
-        let world = World::of_lab(1, &lab.lab_setup, &machine::maker(), Some(Kubernetes::kubeadm()));
+        let world = World::of_lab(1, &lab.drawn(None).lab_setup, &machine::maker(), Some(Kubernetes::kubeadm()));
         let mut world = world.expect("its setup works");
         // A learner needs a moment to type, in which the cluster finishes what the setup has started.
         world.run_until(world.now() + 5 * SECOND);

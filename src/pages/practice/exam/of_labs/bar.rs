@@ -9,8 +9,8 @@ use crate::base::{
 };
 use crate::link::{catalog::Catalog, world_link::WorldLink};
 use crate::pages::practice::{
-    attribute,
     exam::{clock, now},
+    values,
 };
 use leptos::prelude::*;
 use web_sys::Element;
@@ -103,7 +103,7 @@ pub fn Bar(sitting: Sitting) -> impl IntoView {
             return sitting.end(router);
         }
         // What was done in the last second counts, too.
-        world.check(attribute("data-check"), false);
+        world.check(values::check(world), false);
         asking.set(true);
     };
     crate::base::layout::mark_page("in-lab-exam");

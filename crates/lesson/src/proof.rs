@@ -1,0 +1,171 @@
+//! The prover of labs, exam tasks, incidents and drills, for the program and for `/write`.
+//!
+//! An exercise states its [`Claim`]s as data. A [`Prover`] tests them by sending actions to a bench (`world::Bench`),
+//! which is in the same process or in a worker.
+
+mod drill;
+mod incident;
+mod lab;
+mod task;
+
+pub use lab::SEEDS;
+pub use protocol::proof::{Action, Failure, Report};
+
+use crate::{Attempt, Move, exam, goals};
+use protocol::{LabSetup, Verdict};
+
+/// A second of a world's time.
+pub const SECOND: u64 = 1_000_000;
+/// How long a goal must stay unreached if you do nothing.
+pub const WAIT: u64 = 600 * SECOND;
+
+/// A statement about an exercise. Unless its first action opens a world, it continues in that of the previous claim.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Claim {
+    /// The statement, without a period.
+    pub words: String,
+    /// The title of the section that it is about.
+    pub section: &'static str,
+    pub actions: Vec<Action>,
+    /// What has to hold after the actions; without it, they only have to succeed.
+    pub test: Option<(Check, Expected)>,
+}
+
+/// A script that judges a world.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Check {
+    /// Of a lab or an incident: see [`goals`].
+    Goal(String),
+    /// Of an exam task with this many goals.
+    Scored(String, usize),
+}
+
+/// The verdict that a claim predicts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Expected {
+    /// The goal is reached after one of these pauses, which follow each other.
+    Reached(Vec<u64>),
+    /// The goal is not reached.
+    Rejected,
+    /// The check also says why, and misses at least the items with these numbers.
+    Missed(Vec<usize>),
+}
+
+impl Claim {
+    /// That these actions lead to this verdict.
+    pub fn new(words: &str, section: &'static str, actions: Vec<Action>, check: &Check, expected: Expected) -> Self {
+        Self { words: words.to_owned(), section, actions, test: Some((check.clone(), expected)) }
+    }
+
+    /// That the setup succeeds, and that these items are missed at first and after ten minutes.
+    pub fn unsolved(seed: u64, setup: LabSetup, check: &Check, items: &[usize]) -> Vec<Self> {
+        let actions = vec![Action::Open { seed, setup }];
+        let missed = |words, actions| Self::new(words, "Check", actions, check, Expected::Missed(items.to_vec()));
+        vec![
+            Self { words: "The setup succeeds".to_owned(), section: "Setup", actions, test: None },
+            missed("The goal is not reached at first", Vec::new()),
+            missed("Ten minutes of waiting do not reach it", vec![Action::Pass(WAIT)]),
+        ]
+    }
+
+    /// That the actions of a solution reach the goal, after one of these pauses.
+    pub fn solved(actions: Vec<Action>, check: &Check, pauses: &[u64]) -> Self {
+        Self::new("The solution reaches it", "Solution", actions, check, Expected::Reached(pauses.to_vec()))
+    }
+
+    /// That the actions of the attempt at this position are judged as its section says.
+    pub fn judged(attempts: &[Attempt], at: usize, actions: Vec<Action>, check: &Check) -> Self {
+        let Attempt { is_right, about, .. } = &attempts[at];
+        let number = attempts[..=at].iter().filter(|other| other.is_right == *is_right).count();
+        let (section, words, expected) = match is_right {
+            true => ("Also right", format!("Right solution {number} is accepted"), Expected::Reached(vec![0])),
+            false => ("Wrong", format!("Wrong solution {number} is rejected"), Expected::Rejected),
+        };
+        let about = if about.is_empty() { String::new() } else { format!(" ({})", about.trim_end_matches('.')) };
+        Self::new(&(words + &about), section, actions, check, expected)
+    }
+
+    /// The sentence for a claim that does not hold.
+    pub fn denial(&self) -> String {
+        let mut letters = self.words.chars();
+        let first: String = letters.next().iter().map(char::to_ascii_lowercase).collect();
+        format!("Not proved: {first}{}.", letters.as_str())
+    }
+}
+
+impl From<&Move> for Action {
+    fn from(step: &Move) -> Self {
+        match step.clone() {
+            Move::Commands(text) => Self::Type(text),
+            Move::Press { component, fault } => Self::Press { component, fault },
+        }
+    }
+}
+
+/// Why a goal is not reached.
+struct Miss {
+    reason: String,
+    /// The numbers of the items that are missed.
+    items: Vec<usize>,
+}
+
+impl Check {
+    /// `None` if the goal is reached.
+    fn read(&self, verdict: &Verdict) -> Option<Miss> {
+        let Self::Scored(_, goals) = self else {
+            let (reason, items) = goals::read(&verdict.says);
+            return (!verdict.reached).then(|| Miss { reason: reason.to_owned(), items });
+        };
+        let misses = exam::misses(&verdict.says, *goals);
+        let explained = (1..).zip(&misses).filter(|(_, miss)| miss.as_ref().is_some_and(|why| !why.is_empty()));
+        let items = explained.map(|(number, _)| number).collect();
+        misses.into_iter().flatten().next().map(|reason| Miss { reason, items })
+    }
+}
+
+/// Tests claims with a function that carries out an action.
+pub struct Prover<B>(pub B);
+
+impl<B: AsyncFnMut(Action) -> Report> Prover<B> {
+    /// Tests a claim. Returns the check's reason if the goal is rightly not reached.
+    ///
+    /// # Errors
+    /// If the claim does not hold.
+    pub async fn prove(&mut self, claim: &Claim) -> Result<Option<String>, Failure> {
+        let mut output = String::new();
+        for action in &claim.actions {
+            output += &self.0(action.clone()).await?.transcript();
+        }
+        let Some((check, expected)) = &claim.test else { return Ok(None) };
+        let mut miss = None;
+        for pause in if let Expected::Reached(pauses) = expected { &pauses[..] } else { &[0] } {
+            miss = self.judge(check, *pause).await?;
+            if miss.is_none() {
+                break;
+            }
+        }
+        let reason = match (expected, miss) {
+            (Expected::Reached(_), None) => return Ok(None),
+            (Expected::Reached(_), Some(miss)) => format!("The check still says: {}", miss.reason),
+            (_, None) => "The check succeeds.".to_owned(),
+            (Expected::Rejected, Some(miss)) => return Ok(Some(miss.reason)),
+            (Expected::Missed(_), Some(miss)) if miss.reason.is_empty() => {
+                "The check fails, but does not say what is missing. Print a sentence before it exits.".to_owned()
+            }
+            (Expected::Missed(items), Some(miss)) => match items.iter().find(|item| !miss.items.contains(item)) {
+                Some(item) => format!("Item {item} is reached, or gets no reason. The check says: {}", miss.reason),
+                None => return Ok(Some(miss.reason)),
+            },
+        };
+        Err(Failure { reason, output })
+    }
+
+    async fn judge(&mut self, check: &Check, pause: u64) -> Result<Option<Miss>, Failure> {
+        if pause > 0 {
+            self.0(Action::Pass(pause)).await?;
+        }
+        let (Check::Goal(script) | Check::Scored(script, _)) = check;
+        let outcome = self.0(Action::Check(script.clone())).await?;
+        Ok(check.read(outcome.verdicts.first().ok_or_else(|| "The check has not run.".to_owned())?))
+    }
+}
