@@ -27,7 +27,7 @@ fn number(address: &str) -> Option<u32> {
 }
 
 /// The first and last address of a range such as `10.0.0.0/28` or `10.0.0.1-10.0.0.9`.
-fn range(text: &str) -> Option<(u32, u32)> {
+pub(super) fn range(text: &str) -> Option<(u32, u32)> {
     if let Some((first, last)) = text.split_once('-') {
         return Some((number(first.trim())?, number(last.trim())?));
     }

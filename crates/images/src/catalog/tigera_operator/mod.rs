@@ -1,6 +1,7 @@
 //! The operator of Calico: installs it according to the Installation, and reports the progress in TigeraStatus objects
 //! (`github.com/tigera/operator`, pkg/controller).
 
+use super::metallb::range;
 use super::plain::BEHAVIOUR as PLAIN;
 use crate::addon::{Api, Kind};
 use crate::behaviour::Behaviour;
@@ -14,8 +15,8 @@ pub(super) const BEHAVIOUR: Behaviour =
 
 const GROUP: &str = "operator.tigera.io/v1";
 const STATUSES: Kind = Kind::new(GROUP, "tigerastatuses", "TigeraStatus");
-/// The watched kinds: the requested configuration, the running workloads, and the reported statuses.
-const WATCHED: [Kind; 7] = [
+/// The watched kinds: the requested configuration, the running workloads, the reported statuses, and kubeadm's settings.
+const WATCHED: [Kind; 8] = [
     Kind::new(GROUP, "installations", "Installation"),
     Kind::new(GROUP, "apiservers", "APIServer"),
     Kind::new(GROUP, "goldmanes", "Goldmane"),
@@ -23,6 +24,7 @@ const WATCHED: [Kind; 7] = [
     Kind::new("apps/v1", "daemonsets", "DaemonSet").within("calico-system"),
     Kind::new("apps/v1", "deployments", "Deployment").within("calico-system"),
     STATUSES,
+    Kind::new("v1", "configmaps", "ConfigMap").within("kube-system"),
 ];
 /// The objects for an Installation, with the placeholders `VERSION` and `CIDR`.
 const OBJECTS: &str = include_str!("calico.json");
@@ -44,11 +46,19 @@ fn place(object: &Value) -> String {
 async fn run(process: Process, net: PodNet) -> i32 {
     let api = Api::new(&process, net);
     let mut is_incomplete = false;
-    api.run(WATCHED, async |[installations, apiservers, goldmanes, whiskers, daemons, deployments, statuses]| {
+    api.run(WATCHED, async |[installations, apiservers, goldmanes, whiskers, daemons, deployments, statuses, maps]| {
         let Some(installation) = named(installations, "default") else { return };
+        let pool = match pool_of(installation, named(maps, "kubeadm-config")) {
+            Ok(pool) => pool,
+            Err(why) => {
+                let why = format!("Could not resolve CalicoNetwork IPPool and kubeadm configuration: {why}");
+                api.fail(&why);
+                return report(&api, statuses, "ippools", ("Degraded", "ResourceReadError", &why)).await;
+            }
+        };
         let node = named(daemons, "calico-node");
         if node.is_none() || is_incomplete {
-            install(&api, installation).await;
+            install(&api, &pool).await;
             is_incomplete = api.has_failed();
         }
         let count = |object: Option<&Value>, field: &str| object.and_then(|object| object["status"][field].as_u64());
@@ -86,9 +96,24 @@ fn deployment_of(name: &str, image: &str) -> Value {
             "spec": { "containers": [{ "name": name, "image": image }] } } } })
 }
 
-async fn install(api: &Api<'_>, installation: &Value) {
-    let pool =
-        installation.pointer("/spec/calicoNetwork/ipPools/0").cloned().unwrap_or_else(|| json!({ "cidr": POOL }));
+/// The first pool of an Installation. With kubeadm, its pools must be in the range of the pods, which is also the default
+/// (`mergePlatformPodCIDRs`).
+fn pool_of(installation: &Value, kubeadm: Option<&Value>) -> Result<Value, String> {
+    let pools = installation["spec"]["calicoNetwork"]["ipPools"].clone().into_items();
+    let settings = kubeadm.and_then(|map| map["data"]["ClusterConfiguration"].as_str());
+    let subnet = settings.and_then(|text| text.lines().find_map(|line| line.trim().strip_prefix("podSubnet: ")));
+    if let Some((subnet, (first, last))) = subnet.and_then(|subnet| Some((subnet, range(subnet)?))) {
+        let is_outside = |cidr: &&str| range(cidr).is_none_or(|(from, to)| from < first || to > last);
+        if let Some(cidr) = pools.iter().filter_map(|pool| pool["cidr"].as_str()).find(is_outside) {
+            return Err(format!(
+                "IPPool {cidr} is not within the platform's configured pod network CIDR(s) [{subnet}]"
+            ));
+        }
+    }
+    Ok(pools.first().cloned().unwrap_or_else(|| json!({ "cidr": subnet.unwrap_or(POOL) })))
+}
+
+async fn install(api: &Api<'_>, pool: &Value) {
     let cidr = pool["cidr"].as_str().unwrap_or(POOL);
     let objects = OBJECTS.replace("VERSION", release(api)).replace("CIDR", cidr);
     let objects = json::from_str(&objects).unwrap_or_default().into_items();
@@ -105,21 +130,26 @@ async fn install(api: &Api<'_>, installation: &Value) {
 
 /// Reports whether a part of Calico is available.
 async fn report_availability(api: &Api<'_>, statuses: &[Object], name: &str, is_available: bool) {
+    let state = match is_available {
+        true => ("Available", "AllObjectsAvailable", "All objects available"),
+        false => ("Progressing", "ResourceNotReady", "Waiting for pods to become ready"),
+    };
+    report(api, statuses, name, state).await;
+}
+
+/// Reports the one condition of a part that is true, with its reason and its message.
+async fn report(api: &Api<'_>, statuses: &[Object], name: &str, (state, reason, message): (&str, &str, &str)) {
     let known = named(statuses, name);
     let value = |is_true: bool| if is_true { "True" } else { "False" };
     let has = |status: &Value, kind: &str, wanted: &str| {
         let all = status["status"]["conditions"].as_array();
         all.is_some_and(|all| all.iter().any(|condition| condition["type"] == kind && condition["status"] == wanted))
     };
-    if known.is_some_and(|known| has(known, "Available", value(is_available))) {
+    if known.is_some_and(|known| has(known, state, "True")) {
         return;
     }
     let now = api.now();
-    let condition = |kind: &str, is_true: bool| {
-        let reason = if is_available { "AllObjectsAvailable" } else { "ResourceNotReady" };
-        let message = if is_available { "All objects available" } else { "Waiting for pods to become ready" };
-        json!({ "type": kind, "status": value(is_true), "lastTransitionTime": now, "reason": reason, "message": message })
-    };
+    let condition = |kind: &str| json!({ "type": kind, "status": value(kind == state), "lastTransitionTime": now, "reason": reason, "message": message });
     let metadata = json!({ "name": name });
     let mut status =
         json!({ "apiVersion": "operator.tigera.io/v1", "kind": "TigeraStatus", "metadata": metadata, "spec": {} });
@@ -127,8 +157,7 @@ async fn report_availability(api: &Api<'_>, statuses: &[Object], name: &str, is_
     if known.is_none() {
         api.send("POST", &all, &status).await;
     }
-    let conditions =
-        [condition("Available", is_available), condition("Progressing", !is_available), condition("Degraded", false)];
+    let conditions = ["Available", "Progressing", "Degraded"].map(condition);
     status["status"] = json!({ "conditions": conditions });
     api.send("PATCH", &format!("{all}/{name}/status"), &status).await;
 }
