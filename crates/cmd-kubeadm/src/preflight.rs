@@ -24,14 +24,27 @@ pub struct Check {
     pub error: Option<String>,
 }
 
+fn privileges(cli: &Cli) -> Option<Check> {
+    let error = Some("user is not running as root".into());
+    (cli.process.user().uid != 0).then(|| Check { name: "IsPrivilegedUser".into(), error })
+}
+
+/// The check of `reset` and `upgrade` (kubeadm: `RunRootCheckOnly`).
+///
+/// # Errors
+/// The user is not root.
+pub async fn root_only(cli: &Cli) -> Result<(), Failure> {
+    let Some(check) = privileges(cli) else { return Ok(()) };
+    conclude(cli, vec![check]).await
+}
+
 /// The checks of the machine that `init` and `join` share. Swap only causes a warning.
 ///
 /// # Errors
 /// The user is not root, which ends the checks at once.
 pub async fn machine(cli: &Cli, node: &Registration<'_>) -> Result<Vec<Check>, Failure> {
     const FORWARD: &str = "/proc/sys/net/ipv4/ip_forward";
-    if cli.process.user().uid != 0 {
-        let check = Check { name: "IsPrivilegedUser".into(), error: Some("user is not running as root".into()) };
+    if let Some(check) = privileges(cli) {
         conclude_for(cli, node, vec![check]).await?;
     }
     let read = |path: &str| cli.read(path).ok().map(|content| String::from_utf8_lossy(&content).into_owned());

@@ -64,6 +64,7 @@ async fn reset(cli: &Cli) -> Result<(), Failure> {
         }
     }
     cli.println("[preflight] Running pre-flight checks");
+    crate::preflight::root_only(cli).await?;
     if cli.flags.bool("dry-run") {
         cli.println("[reset] Would stop the kubelet service");
         cli.println(format_args!("[reset] Would delete contents of directories: [{MANIFESTS} /var/lib/kubelet {PKI}]"));

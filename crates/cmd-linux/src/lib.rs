@@ -5,6 +5,7 @@
 
 mod busybox;
 mod curl;
+mod privileges;
 mod service;
 mod system;
 mod why;

@@ -128,6 +128,7 @@ fn a_machine() -> machine_api::Setup {
         etcd: false,
         kubernetes: false,
         bare: false,
+        has_base: false,
         nodes: protocol::Nodes::FEW,
         epoch: 1_767_225_600,
     }

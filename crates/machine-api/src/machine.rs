@@ -24,6 +24,8 @@ pub struct Setup {
     pub kubernetes: bool,
     /// Whether that cluster is not set up yet: its nodes only have a kubelet and a container runtime.
     pub bare: bool,
+    /// Whether the terminals are on another machine: see [`protocol::Preparation::Base`].
+    pub has_base: bool,
     /// The nodes of that cluster.
     pub nodes: Nodes,
     /// The calendar time when the world begins, in seconds since 1970.

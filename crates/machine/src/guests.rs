@@ -77,7 +77,7 @@ impl Guests {
         fork
     }
 
-    fn reach(&self) -> MachinesHandle {
+    pub fn reach(&self) -> MachinesHandle {
         MachinesHandle(Rc::downgrade(&self.0))
     }
 

@@ -4,6 +4,7 @@
 
 #![forbid(unsafe_code)]
 
+mod base;
 mod code;
 mod containers;
 mod data_dirs;

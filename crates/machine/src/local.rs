@@ -1,7 +1,7 @@
 //! The machine in this program: handles the world's requests with the shell's [`Os`].
 
 use crate::{
-    Code,
+    Code, base,
     containers::{ContainerEnvironment, Runtime},
     files::{self, Inbox},
     guests::Guests,
@@ -35,6 +35,8 @@ struct Local {
     setup: Setup,
     code: Code,
     os: Os,
+    /// The machine of the terminals, if that is not `os`. A fork has none.
+    base: Option<Os>,
     net: Net,
     hosting: Hosting,
     terminals: SortedMap<TerminalId, ConsoleTerminal>,
@@ -58,6 +60,7 @@ impl Local {
         let os = provision::build(setup, code, &net, &hosting);
         let guests = Guests::of(setup, code, &net, &hosting, &os);
         let mut machine = Self::on(setup.clone(), code, os, net, hosting, guests);
+        machine.base = setup.has_base.then(|| base::build(setup, code, &machine.net, &machine.guests));
         if setup.kubelet {
             let session = machine.log_in();
             // It runs as long as the machine, so nothing waits for its end.
@@ -83,6 +86,7 @@ impl Local {
             setup,
             code,
             os,
+            base: None,
             net,
             hosting,
             terminals,
@@ -97,9 +101,9 @@ impl Local {
         }
     }
 
-    /// The machines of all nodes that have been used.
+    /// The machines of the terminals and of all nodes that have been used.
     fn machines(&self) -> impl Iterator<Item = &Os> {
-        std::iter::once(&self.os).chain(self.guests.nodes().map(|(_, os)| os))
+        std::iter::once(&self.os).chain(self.guests.nodes().map(|(_, os)| os)).chain(&self.base)
     }
 
     /// Handles the tasks from the nodes' runtimes; `false` while the required code is loading.
@@ -127,8 +131,10 @@ impl Local {
         if id.0 >= TERMINALS_MAX {
             return;
         }
-        let os = &self.os;
-        act(self.terminals.entry(id).or_insert_with(|| ConsoleTerminal::open(os, id)));
+        act(self.terminals.entry(id).or_insert_with(|| match &self.base {
+            Some(base) => ConsoleTerminal::open(base, id, base::login_session),
+            None => ConsoleTerminal::open(&self.os, id, provision::login_session),
+        }));
     }
 
     /// The files for a path with a machine's name (`controlplane2:/var/lib/etcd`), and the path on that machine.

@@ -1,10 +1,12 @@
 //! `ssh` and `scp` between the machines of a cluster (OpenSSH). A program on the other machine uses the streams of its
-//! caller, including a terminal. Every machine accepts root logins from the others.
+//! caller, including a terminal. Every account accepts logins from the other machines, without a key.
 
 use crate::{containers::ContainerCode, guests::MachinesHandle};
 use machine_api::HOME;
 use program::transport::LocalBoxFuture;
-use shell::{Child, Either, Files, Os, Process, Program, Reader, Session, Signal, SpawnError, Stdio, path, race};
+use shell::{
+    Account, Child, Either, Files, Os, Process, Program, Reader, Session, Signal, SpawnError, Stdio, User, path, race,
+};
 use std::rc::Rc;
 
 /// The options with a value, which differ between `ssh` and `scp`.
@@ -47,9 +49,9 @@ pub(crate) fn run(RemoteCall { process, reach, copies }: RemoteCall) -> LocalBox
     Box::pin(async move { ssh(process, &reach).await })
 }
 
-/// Returns the letters of the leading options, and the remaining words.
-fn options<'a>(words: &'a [String], with_value: &str) -> (String, &'a [String]) {
-    let (mut letters, mut at) = (String::new(), 0);
+/// Returns the letters of the leading options, the value of `-l`, and the remaining words.
+fn options<'a>(words: &'a [String], with_value: &str) -> (String, Option<&'a str>, &'a [String]) {
+    let (mut letters, mut user, mut at) = (String::new(), None, 0);
     while let Some(given) = words.get(at).and_then(|word| word.strip_prefix('-')).filter(|given| !given.is_empty()) {
         at += 1;
         if given == "-" {
@@ -59,12 +61,16 @@ fn options<'a>(words: &'a [String], with_value: &str) -> (String, &'a [String]) 
             letters.push(letter);
             if with_value.contains(letter) {
                 // The value is the rest of the word, or the next word.
-                at += usize::from(index + 1 == given.len());
+                let rest = &given[index + 1..];
+                if letter == 'l' {
+                    user = if rest.is_empty() { words.get(at).map(String::as_str) } else { Some(rest) };
+                }
+                at += usize::from(rest.is_empty());
                 break;
             }
         }
     }
-    (letters, words.get(at..).unwrap_or_default())
+    (letters, user, words.get(at..).unwrap_or_default())
 }
 
 /// The host of a destination without the user.
@@ -90,6 +96,33 @@ async fn reached(process: &Process, reach: &MachinesHandle, destination: &str) -
     found
 }
 
+/// The account for a destination: the user of `-l`, the one before `@`, or your own. Prints an error if there is none.
+fn account(process: &Process, os: &Os, destination: &str, user: Option<&str>) -> Option<Account> {
+    let named = user.or(destination.trim_start_matches("ssh://").rsplit_once('@').map(|(user, _)| user));
+    let (uid, host) = (process.user().uid, host_of(destination));
+    let own = Account::find(&process.fs(), &uid.to_string()).map(|own| own.name);
+    let name = named.or(own.as_deref()).unwrap_or_default();
+    let found = Account::find(&os.files(), name);
+    if found.is_none() && uid == 0 {
+        // Tutorials name the users of their own machines, such as `ubuntu`.
+        process.notice(format!(
+            "{host} has no user {name}, so Kubarium's ssh logs in as root; a real one would be refused."
+        ));
+        return Some(Account { name: "root".into(), home: HOME.into(), user: User::default() });
+    }
+    if found.is_none() {
+        process.eprint(format!("{name}@{host}: Permission denied (publickey).\n"));
+    }
+    found
+}
+
+/// The session of a user who has just logged in.
+pub(crate) fn session_of(user: &str, home: &str) -> Session {
+    let mut session = Session::new(home);
+    session.set_env("USER", user);
+    session
+}
+
 /// A program on another machine, which is killed when its caller ends.
 struct Remote(Child);
 
@@ -102,18 +135,19 @@ impl Drop for Remote {
 }
 
 async fn ssh(process: Process, reach: &MachinesHandle) -> i32 {
-    let (mut letters, rest) = options(process.args.get(1..).unwrap_or_default(), SSH_VALUES);
+    let (mut letters, user, rest) = options(process.args.get(1..).unwrap_or_default(), SSH_VALUES);
     let Some((destination, rest)) = rest.split_first() else {
         process.eprint("usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-l login_name] [-o option] [-p port]\n           destination [command [argument ...]]\n");
         return 255;
     };
     // Options can also follow the destination.
-    let (more, command) = options(rest, SSH_VALUES);
+    let (more, later_user, command) = options(rest, SSH_VALUES);
     letters.push_str(&more);
     if letters.contains(['D', 'L', 'R', 'W']) {
         process.notice("Kubarium's ssh forwards no ports: it ignores -D, -L, -R and -W; connect to the node's address, or use kubectl port-forward.");
     }
     let Some(os) = reached(&process, reach, destination).await else { return 255 };
+    let Some(account) = account(&process, &os, destination, user.or(later_user)) else { return 255 };
     let mut args = vec!["bash".to_owned()];
     let at_terminal = process.stdin_is_terminal();
     if !command.is_empty() {
@@ -122,7 +156,7 @@ async fn ssh(process: Process, reach: &MachinesHandle) -> i32 {
         process.eprint("Pseudo-terminal will not be allocated because stdin is not a terminal.\n");
     }
     let stdin = if letters.contains('n') { Reader::null() } else { process.stdin.clone() };
-    match run_on(&process, &os, args, &Session::new(HOME), stdin).await {
+    match run_on(&process, &os, args, &session_of(&account.name, &account.home), account.user, stdin).await {
         Ok(code) => {
             if command.is_empty() && at_terminal {
                 process.eprint(format!("Connection to {} closed.\n", host_of(destination)));
@@ -145,10 +179,14 @@ pub(crate) async fn run_on(
     os: &Os,
     args: Vec<String>,
     session: &Session,
+    user: User,
     stdin: Reader,
 ) -> Result<i32, SpawnError> {
     let stdio = Stdio { stdin, stdout: process.stdout.clone(), stderr: process.stderr.clone() };
     let child = Remote(os.start(args, session, stdio, process.command_id())?);
+    if user.uid != 0 {
+        child.0.run_as(user);
+    }
     loop {
         match race(child.0.wait(), process.catch_interrupt()).await {
             Either::First(status) => return Ok(status.code),
@@ -170,11 +208,13 @@ async fn place(process: &Process, reach: &MachinesHandle, word: &str) -> Option<
     let Some((host, name)) = destination else { return Some(Place { files: process.fs(), path: process.path(word) }) };
     let os = reached(process, reach, host).await?;
     let name = name.strip_prefix("~/").or(name.strip_prefix('~')).unwrap_or(name);
-    Some(Place { files: os.files(), path: path::resolve(HOME, if name.is_empty() { "." } else { name }) })
+    let Account { user, home, .. } = account(process, &os, host, None)?;
+    let files = if user.uid == 0 { os.files() } else { os.files().as_user(user) };
+    Some(Place { files, path: path::resolve(&home, if name.is_empty() { "." } else { name }) })
 }
 
 async fn scp(process: Process, reach: &MachinesHandle) -> i32 {
-    let (letters, words) = options(process.args.get(1..).unwrap_or_default(), SCP_VALUES);
+    let (letters, _, words) = options(process.args.get(1..).unwrap_or_default(), SCP_VALUES);
     let Some((target, sources)) = words.split_last().filter(|(_, sources)| !sources.is_empty()) else {
         process.eprint("usage: scp [-346ABCOpqRrsTv] [-i identity_file] [-o ssh_option] [-P port] source ... target\n");
         return 1;

@@ -1,7 +1,7 @@
 //! A terminal of the console: the shell's terminal with the commands that the page shows.
 
 use protocol::{Candidate, CommandState, CommandView, ConsoleChunk, PromptState, PromptView, Stream, TerminalId};
-use shell::{Os, Signal, State, Terminal};
+use shell::{Os, Session, Signal, State, Terminal};
 use std::collections::VecDeque;
 
 /// The maximum number of commands in the list.
@@ -15,20 +15,21 @@ const CANDIDATES_MAX: usize = 200;
 pub(crate) struct ConsoleTerminal {
     id: TerminalId,
     terminal: Terminal,
+    login: fn() -> Session,
     output: VecDeque<ConsoleChunk>,
     commands: VecDeque<CommandView>,
 }
 
 impl ConsoleTerminal {
-    pub fn open(os: &Os, id: TerminalId) -> Self {
-        let terminal = Terminal::new(os, crate::provision::login_session());
-        Self { id, terminal, output: VecDeque::new(), commands: VecDeque::new() }
+    pub fn open(os: &Os, id: TerminalId, login: fn() -> Session) -> Self {
+        let terminal = Terminal::new(os, login());
+        Self { id, terminal, login, output: VecDeque::new(), commands: VecDeque::new() }
     }
 
     /// Types a line. If the shell has ended, this starts a new one.
     pub fn submit(&mut self, text: &str) {
         if self.terminal.state() == State::Closed {
-            self.terminal.start_again(crate::provision::login_session());
+            self.terminal.start_again((self.login)());
         }
         if !self.terminal.submit(text) {
             self.terminal.announce("kubarium: too much typed ahead; this input was not taken\n");
@@ -148,7 +149,7 @@ mod tests {
     #[test]
     fn enter_starts_a_new_shell_after_exit() {
         let os = Os::new(Vfs::new(1 << 20), 1);
-        let mut terminal = ConsoleTerminal::open(&os, TerminalId(0));
+        let mut terminal = ConsoleTerminal::open(&os, TerminalId(0), crate::provision::login_session);
         let run = || {
             let until = os.now() + 3_000_000;
             while let Some(next) = os.next_timer().or(Some(os.now())).filter(|next| *next <= until) {

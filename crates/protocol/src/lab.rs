@@ -38,6 +38,9 @@ pub enum Preparation {
     Servers(String),
     /// The names and values of the lab's placeholders, for its text and its check. The world skips this step.
     Values(Vec<(String, String)>),
+    /// From the beginning, the terminals are on a machine `base` outside the cluster, as in the exams. Scripts and
+    /// checks still run on the first node.
+    Base,
 }
 
 impl LabSetup {
@@ -59,6 +62,7 @@ impl LabSetup {
         let text = |step: &Preparation| match step {
             Preparation::Script(text) | Preparation::Servers(text) => text.len(),
             Preparation::Values(values) => values.iter().map(|(name, value)| name.len() + value.len() + 1).sum(),
+            Preparation::Base => 0,
         };
         let scripts: usize = self.steps.iter().map(text).sum();
         if self.steps.len() + self.flags.len() > PARTS_MAX || scripts > SCRIPTS_MAX {

@@ -34,7 +34,7 @@ pub use os::usage::{Busy, Limits, Memory, Used};
 pub use os::{Candidate, Costs, Os, Outside, Program, Progress};
 pub use terminal::{Finished, Running, State, Terminal};
 pub use tools::gzip_format::{gunzip, gzip};
-pub use tools::owners::login;
+pub use tools::owners::Account;
 pub use tools::regex::Regex;
 pub use tools::tar::archive;
 pub use tools::{EDITORS, Toolbox};

@@ -1,6 +1,6 @@
 //! The configuration of a world.
 
-use protocol::{LabSetup, Nodes, Session, Setup};
+use protocol::{LabSetup, Nodes, Preparation, Session, Setup};
 use sim::Drift;
 
 /// The default calendar time when a world begins: 2026-01-01, in seconds since 1970.
@@ -32,6 +32,8 @@ pub struct WorldSetup {
     pub nodes: Nodes,
     /// Whether that cluster is not set up yet.
     pub bare: bool,
+    /// See [`Preparation::Base`].
+    pub has_base: bool,
     /// Additional flags of every server: names without dashes, and values.
     pub flags: Vec<(String, String)>,
     /// The calendar time when the world begins, in seconds since 1970.
@@ -54,6 +56,7 @@ impl WorldSetup {
             kubernetes: false,
             nodes: Nodes::FEW,
             bare: false,
+            has_base: false,
             flags: Vec::new(),
             epoch: EPOCH,
             serves_outside: false,
@@ -79,7 +82,8 @@ impl WorldSetup {
     pub fn of_lab(lab: &LabSetup) -> Self {
         let LabSetup { members, tls, mirror, kubernetes, flags, .. } = lab;
         if let Some(nodes) = *kubernetes {
-            return Self { bare: nodes.is_plain(), ..Self::of_nodes(nodes) };
+            let has_base = lab.steps.iter().any(|step| matches!(step, Preparation::Base));
+            return Self { bare: nodes.is_plain(), has_base, ..Self::of_nodes(nodes) };
         }
         Self { tls: *tls, extra: *mirror, flags: flags.clone(), ..Self::of_members(*members) }
     }
@@ -112,6 +116,7 @@ impl WorldSetup {
             etcd,
             kubernetes,
             bare,
+            has_base: self.has_base,
             nodes,
             epoch,
         }

@@ -39,6 +39,7 @@ pub(super) async fn apply(cli: &Rc<Cli>) -> Result<(), Failure> {
         None => return Err(Failure::plain("missing one or more required arguments. Required arguments: [version]")),
     };
     cli.println("[upgrade/preflight] Running preflight checks");
+    preflight::root_only(cli).await?;
     let members = check_health(cli, &client).await?;
     cli.println(format_args!("[upgrade/preflight] You have chosen to upgrade the cluster version to {wanted:?}"));
     let cluster = cluster_version(&client).await?;

@@ -36,6 +36,7 @@ pub(super) async fn upgrade(cli: &Rc<Cli>) -> Result<(), Failure> {
     let text = config["data"]["ClusterConfiguration"].as_str().unwrap_or_default();
     if runs("preflight") {
         cli.println("[upgrade/preflight] Running pre-flight checks");
+        crate::preflight::root_only(cli).await?;
         if !controls {
             cli.println("[upgrade/preflight] Skipping prepull. Not a control plane node.");
         }

@@ -12,6 +12,7 @@ const LINE: &str = "____________________________________________________________
 
 pub(super) async fn plan(cli: &Cli) -> Result<(), Failure> {
     cli.println("[preflight] Running pre-flight checks.");
+    crate::preflight::root_only(cli).await?;
     let client = client(cli)?;
     read_configuration(cli, &client, "upgrade/config").await?;
     let members = check_health(cli, &client).await?;

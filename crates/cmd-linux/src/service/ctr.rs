@@ -93,6 +93,11 @@ pub async fn run(process: Process, node: Services) -> i32 {
             return 1;
         }
     };
+    if let Some(path) = super::crictl::denied_socket(&process) {
+        let why = format!("transport: error while dialing: dial unix {path}: connect: permission denied");
+        process.eprint(format!("ctr: failed to dial {path:?}: connection error: desc = {why:?}\n"));
+        return 1;
+    }
     match carry_out(&process, &node, &options).await {
         Ok(text) => {
             process.print(text).await;

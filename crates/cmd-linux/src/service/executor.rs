@@ -190,7 +190,11 @@ impl Run<'_> {
     /// Runs a command with its output in the journal. If it `activates`, the unit is started as soon as the command is.
     async fn execute(&mut self, command: Vec<String>, activates: bool) -> i32 {
         let Self { process, unit, .. } = *self;
-        let user = if unit.user.is_empty() { None } else { shell::login(process, &unit.user) };
+        let user = if unit.user.is_empty() {
+            None
+        } else {
+            shell::Account::find(&process.fs(), &unit.user).map(|account| account.user)
+        };
         if user.is_none() && !unit.user.is_empty() {
             self.print("systemd[1]", format!("{}: Failed to determine user credentials: No such process", unit.name));
             return 217;

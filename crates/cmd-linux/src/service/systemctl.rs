@@ -77,6 +77,9 @@ pub async fn run(process: Process, node: Services) -> i32 {
     };
     let (command, names) =
         line.words.split_first().map_or(("list-units", &[][..]), |(first, rest)| (first.as_str(), rest));
+    if let Some(code) = crate::privileges::systemctl(&process, command, names.first().map(|name| full_name(name))) {
+        return code;
+    }
     match command {
         "daemon-reload" | "daemon-reexec" => {
             daemon_reload(&process);

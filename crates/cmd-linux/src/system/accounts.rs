@@ -1,6 +1,6 @@
 //! Programs that use the accounts in `/etc/passwd` and `/etc/group`: `install`, `su` and `sudo`.
 
-use shell::Process;
+use shell::{Account, Either, Process, race};
 use sorted::SortedMap;
 
 use super::text;
@@ -11,16 +11,15 @@ const INSTALL: Spec =
     Spec::new("-m --mode MODE, -o --owner USER, -g --group GROUP, -t --target-directory PATH, -d --directory, -D")
         .inert("-c, -C --compare, -s --strip, -T --no-target-directory")
         .unsupported("-v --verbose, -p --preserve-timestamps, -b --backup");
-const SUDO: Spec = Spec::new("-u --user USER, -i --login, -s --shell")
-    .inert(
-        "-H --set-home, -n --non-interactive, -S --stdin, -k --reset-timestamp, -p --prompt TEXT, \
-         -E --preserve-env",
-    )
+const SUDO: Spec = Spec::new("-u --user USER, -i --login, -s --shell, -E --preserve-env")
+    .inert("-H --set-home, -n --non-interactive, -S --stdin, -k --reset-timestamp, -p --prompt TEXT")
     .unsupported(
         "-g --group GROUP, -h --host HOST, -C --close-from N, -T --command-timeout N, -b --background, \
          -v --validate, --list",
     )
     .until_operand();
+/// The variables that Debian's sudo passes on (sudo: `plugins/sudoers/env.c`), or sets again.
+const KEPT: [&str; 9] = ["COLORTERM", "LANG", "LC_ALL", "PATH", "PS1", "PS2", "SHELL", "TERM", "TZ"];
 const SU: Spec = Spec::new("-c --command SCRIPT, -l --login, -s --shell PATH")
     .inert("-P --pty")
     .unsupported("-g --group GROUP, -m -p --preserve-environment");
@@ -151,6 +150,7 @@ pub async fn run_as(mut process: Process) -> i32 {
         process.eprint(format!("{tool}: {why}\n"));
         return 1;
     };
+    let mut env: SortedMap<String, String> = process.env.clone();
     let asking = process.user();
     if asking.uid != 0 {
         let own = users.iter().find(|row| row.get(2) == Some(&asking.uid.to_string()));
@@ -164,6 +164,8 @@ pub async fn run_as(mut process: Process) -> i32 {
             process.eprint(format!("{own} is not in the sudoers file.\n"));
             return 1;
         }
+        env.retain(|name, _| options.has("-E --preserve-env") || KEPT.contains(&name.as_str()));
+        env.insert("SUDO_USER".into(), own);
     }
     let login_shell =
         options.value("--shell").filter(|_| !is_sudo).or(row.get(6).map(String::as_str)).unwrap_or_default();
@@ -173,9 +175,7 @@ pub async fn run_as(mut process: Process) -> i32 {
         }
         return 1;
     }
-    let Some(identity) = shell::login(&process, &user) else { return 1 };
-    let mut env: SortedMap<String, String> = process.env.clone();
-    let home = row.get(5).cloned().unwrap_or_else(|| "/".into());
+    let Some(Account { user: identity, home, .. }) = Account::find(&process.fs(), &user) else { return 1 };
     env.insert("USER".into(), user.clone());
     env.insert("LOGNAME".into(), user);
     env.insert("HOME".into(), home.clone());
@@ -194,9 +194,16 @@ pub async fn run_as(mut process: Process) -> i32 {
         }
         words.push("bash".into());
     }
+    let is_shell = ["bash", "sh", "su"].contains(&shell::path::file_name(&words[0]));
     let program = words[0].clone();
     process.set_user(identity);
     match process.spawn(words, env, process.stdin.clone(), process.stdout.clone(), process.stderr.clone()) {
+        // Ctrl-C is for the command in the shell, and must not end the login.
+        Ok(child) if is_shell => loop {
+            if let Either::First(status) = race(child.wait(), process.catch_interrupt()).await {
+                break status.code;
+            }
+        },
         Ok(child) => child.wait().await.code,
         Err(why) => {
             process.eprint(format!("{tool}: {program}: {why}\n"));

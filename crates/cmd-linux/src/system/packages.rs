@@ -195,6 +195,9 @@ pub fn run(process: &Process) -> i32 {
     };
     let words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     let (command, rest) = words.split_first().map_or(("", &[][..]), |(command, rest)| (*command, rest));
+    if let Some(code) = crate::privileges::apt(process, command) {
+        return code;
+    }
     match (tool.as_str(), command) {
         ("dpkg", _) => dpkg(process, &options, &words),
         ("apt-mark", "hold" | "unhold") => mark(process, command, rest),

@@ -69,6 +69,7 @@ impl Run {
             kubernetes: false,
             nodes: Nodes::FEW,
             bare: false,
+            has_base: false,
             members: setup.members,
             version: setup.version.clone(),
             tls: setup.tls,

@@ -65,8 +65,10 @@ async fn run(process: &Process, node: Option<Os>, roots: &[String]) -> Result<i3
     };
     let mut session = Session::new("/root");
     session.set_cwd("/");
-    ssh::run_on(process, &node, command, &session, process.stdin.clone()).await.map_err(|why| match why {
-        shell::SpawnError::NotFound => failed("No such file or directory".to_owned()),
-        why => failed(why.to_string()),
+    ssh::run_on(process, &node, command, &session, shell::User::default(), process.stdin.clone()).await.map_err(|why| {
+        match why {
+            shell::SpawnError::NotFound => failed("No such file or directory".to_owned()),
+            why => failed(why.to_string()),
+        }
     })
 }

@@ -26,6 +26,7 @@ impl Screen {
     pub fn take(stdin: &Reader, stdout: &Writer) -> Option<Self> {
         let tty = stdout.tty().or_else(|| stdin.tty())?;
         tty.set_raw(true);
+        tty.take_stale();
         tty.show(Stream::Stdout, ENTER);
         Some(Self(tty.clone()))
     }
@@ -39,6 +40,11 @@ impl Screen {
     /// The keys that were typed, as a terminal sends them. Empty if only the size has changed.
     pub async fn keys(&self) -> String {
         String::from_utf8_lossy(&self.0.keys().await).into_owned()
+    }
+
+    /// Whether the display may no longer show what was drawn before this call.
+    pub(crate) fn take_stale(&self) -> bool {
+        self.0.take_stale()
     }
 
     /// Draws on the screen. This is not part of the command's output, which is the same for every size of the terminal.

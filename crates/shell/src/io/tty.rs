@@ -2,15 +2,17 @@
 
 use super::pipe::take;
 use crate::os::process::register;
+use crate::terminal::Nested;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
-use std::rc::Rc;
+use std::rc::{Rc, Weak};
 use std::task::{Poll, Waker};
 
 /// The maximum size of the output buffer. The oldest output is dropped first.
 const OUTPUT_LIMIT: usize = 1 << 20;
 /// The maximum size of the input queue.
 const INPUT_LIMIT: usize = 4 << 20;
+const CONTROL_L: u8 = 0x0c;
 
 /// The source of terminal output.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -39,6 +41,10 @@ struct Shared {
     /// Rows and columns; 0 for the default size.
     size: Cell<(u16, u16)>,
     resized: Cell<bool>,
+    /// See [`Tty::take_stale`].
+    is_stale: Cell<bool>,
+    /// The shells that were started as programs here, the innermost last.
+    nested: RefCell<Vec<Weak<Nested>>>,
 }
 
 #[derive(Default)]
@@ -134,7 +140,26 @@ impl Tty {
 
     pub fn resize(&self, rows: u16, columns: u16) {
         self.0.size.set((rows.clamp(2, 500), columns.clamp(10, 1_000)));
+        self.0.is_stale.set(true);
         self.tell_size();
+    }
+
+    /// Whether the screen has to be drawn from scratch since the last call: after Ctrl-L, and after each report of the
+    /// size, because a page that was reloaded reports the same size for an empty display.
+    pub fn take_stale(&self) -> bool {
+        self.0.is_stale.take()
+    }
+
+    /// Notes that a shell reads from this terminal, until it is dropped.
+    pub fn nest(&self, shell: &Rc<Nested>) {
+        let mut all = self.0.nested.borrow_mut();
+        all.retain(|other| other.strong_count() > 0);
+        all.push(Rc::downgrade(shell));
+    }
+
+    /// The shell that gets the next line, if that is not the terminal's own.
+    pub fn innermost(&self) -> Option<Rc<Nested>> {
+        self.0.nested.borrow().iter().rev().find_map(Weak::upgrade)
     }
 
     /// Wakes the program that waits for keys, so that it checks the size again.
@@ -153,6 +178,7 @@ impl Tty {
                 register(&self.0.readers, cx.waker());
                 return Poll::Pending;
             }
+            self.0.is_stale.set(self.0.is_stale.get() || input.contains(&CONTROL_L));
             Poll::Ready(input.drain(..).collect())
         })
         .await

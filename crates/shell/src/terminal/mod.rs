@@ -8,6 +8,7 @@ pub(crate) mod session;
 use crate::code::{Task, Unfinished, interpret};
 use crate::interp::session::{Session, SessionHandle};
 use crate::io::{Reader, Sink, Source, Stream, Tty, Writer};
+use crate::os::kernel::Kernel;
 use crate::os::process::{Child, Signal, Spec, Stdio, start_with};
 use crate::os::{Candidate, Os};
 use std::cell::{Cell, RefCell};
@@ -72,6 +73,12 @@ pub(crate) struct View {
     pub finished: RefCell<VecDeque<Finished>>,
     /// The number of finished commands, and the time when the last one ended.
     pub ended: Cell<(u32, u64)>,
+}
+
+/// A shell that runs as a program at a terminal, perhaps on another machine.
+pub(crate) struct Nested {
+    kernel: Rc<Kernel>,
+    session: SessionHandle,
 }
 
 /// The maximum number of finished commands that are kept until the owner takes them.
@@ -221,9 +228,12 @@ impl Terminal {
     }
 
     /// The candidates for the word that ends at byte `cursor` of `line`, and where that word begins. Returns `None`
-    /// while the code for it is being fetched, which the first call starts.
+    /// while the code for it is being fetched, which the first call starts. After `ssh` or `sudo -i`, they are
+    /// those of the new shell.
     pub fn complete(&self, line: &str, cursor: usize) -> Option<(usize, Vec<Candidate>)> {
-        let (kernel, session) = (self.os.kernel(), &*self.view.session.borrow());
+        let (nested, own) = (self.tty.innermost(), (self.os.kernel(), &self.view.session));
+        let (kernel, session) = nested.as_ref().map_or(own, |shell| (&shell.kernel, &shell.session));
+        let session = &*session.borrow();
         (kernel.code.interpreter.get()?.complete)(Unfinished { kernel, session, line, cursor })
     }
 

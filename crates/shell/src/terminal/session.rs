@@ -1,7 +1,7 @@
 //! The read-eval-print loop of an interactive shell.
 
 use super::events::{self, Expanded};
-use super::{Finished, Running, State, View, prompt};
+use super::{Finished, Nested, Running, State, View, prompt};
 use crate::grammar::ast::List;
 use crate::grammar::{Awaits, ParseError, Parser};
 use crate::interp::Flow;
@@ -39,6 +39,8 @@ struct Console {
 pub(crate) async fn run_nested(process: Process, tty: Tty, session: Session) -> i32 {
     let view = View::of(session);
     prompt::sit_down(&process, &view);
+    let nested = Rc::new(Nested { kernel: process.kernel.clone(), session: view.session.clone() });
+    tty.nest(&nested);
     let stdin = process.stdin.clone();
     let shell = Shell::new(process, view.session.clone());
     Console { shell, stdin, tty, view, is_nested: true }.serve().await

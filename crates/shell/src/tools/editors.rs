@@ -38,22 +38,21 @@ impl editor::Files for Disk<'_> {
     }
 }
 
-/// A screen that is redrawn when the terminal's size changes.
+/// A screen that is redrawn when the terminal reports its size, and for Ctrl-L.
 pub(super) struct Canvas {
     pub screen: Screen,
     painter: Painter,
-    size: (usize, usize),
 }
 
 impl Canvas {
     pub fn of(process: &Process) -> Option<Self> {
         let screen = Screen::take(&process.stdin, &process.stdout)?;
-        Some(Self { painter: Painter::default(), size: screen.size(), screen })
+        Some(Self { painter: Painter::default(), screen })
     }
 
     pub fn show(&mut self, draw: impl FnOnce(usize, usize) -> Picture) {
         let size = self.screen.size();
-        if std::mem::replace(&mut self.size, size) != size {
+        if self.screen.take_stale() {
             self.painter.forget();
             self.screen.draw("\x1b[m\x1b[2J");
         }

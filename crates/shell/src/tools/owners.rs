@@ -4,25 +4,28 @@ use crate::options::{Options, Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
 use crate::read_options;
-use crate::vfs::{FsError, Kind, User, mode, path};
+use crate::vfs::{Files, FsError, Kind, User, mode, path};
 
 type Running = LocalBoxFuture<'static, i32>;
+
+const USERS: &str = "/etc/passwd";
+const GROUPS: &str = "/etc/group";
 
 /// The names in `/etc/passwd` or `/etc/group`.
 pub struct Names(Vec<Vec<String>>);
 
 impl Names {
     pub fn users(process: &Process) -> Self {
-        Self::read(process, "/etc/passwd")
+        Self::read(&process.fs(), USERS)
     }
 
     pub fn groups(process: &Process) -> Self {
-        Self::read(process, "/etc/group")
+        Self::read(&process.fs(), GROUPS)
     }
 
-    fn read(process: &Process, table: &str) -> Self {
+    fn read(files: &Files, table: &str) -> Self {
         // A program without permission to read the table shows ids instead of names.
-        let text = process.fs().read(table).unwrap_or_default();
+        let text = files.read(table).unwrap_or_default();
         let text = String::from_utf8_lossy(&text).into_owned();
         let mut rows: Vec<Vec<String>> =
             text.lines().map(|line| line.split(':').map(str::to_owned).collect()).collect();
@@ -118,10 +121,23 @@ fn numbers(users: &Names, groups: &Names, name: &str) -> Option<(u32, u32, Vec<u
     Some((row.get(2)?.parse().ok()?, row.get(3)?.parse().ok()?, more.collect()))
 }
 
-/// The identity of a user after login, by the machine's tables. Returns `None` if there is no such user.
-pub fn login(process: &Process, name: &str) -> Option<User> {
-    let (uid, gid, groups) = numbers(&Names::users(process), &Names::groups(process), name)?;
-    Some(User { uid, gid, groups, ..User::default() })
+/// A user in the tables of a machine.
+pub struct Account {
+    pub name: String,
+    pub home: String,
+    /// The identity after a login.
+    pub user: User,
+}
+
+impl Account {
+    /// The account with this name or number.
+    pub fn find(files: &Files, name: &str) -> Option<Self> {
+        let users = Names::read(files, USERS);
+        let (uid, gid, groups) = numbers(&users, &Names::read(files, GROUPS), name)?;
+        let row = users.row(name).or_else(|| users.row(users.of(uid)?))?;
+        let home = row.get(5).map_or("/", String::as_str).to_owned();
+        Some(Self { name: row[0].clone(), home, user: User { uid, gid, groups, ..User::default() } })
+    }
 }
 
 /// Changes files and, with `-R`, everything below them. Links inside a tree are not followed.

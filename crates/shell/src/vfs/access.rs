@@ -100,7 +100,7 @@ impl Vfs {
 
     /// Whether the current user can read (4), write (2) or execute (1) a file (`access(2)`). Even root cannot execute a
     /// file without an execute bit.
-    pub(crate) fn permits(&self, name: &str, wanted: u32) -> bool {
+    pub fn permits(&self, name: &str, wanted: u32) -> bool {
         if let Some(beyond) = self.beyond(name) {
             let can_be = wanted & WRITE == 0 || beyond.change(|_, _| Ok(())).is_ok();
             return can_be && beyond.look(|files, path| files.permits(path, wanted));

@@ -3,7 +3,7 @@
 use shell::FsError::{Denied, Exists, Invalid, IsADirectory, NoSpace, NotADirectory, NotPermitted, ReadOnly};
 use shell::{
     Capture, Child, Costs, Files, Guard, IoError, Limits, LocalBoxFuture, Os, Process, Program, Progress, Reader,
-    Session, Signal, Stdio, Used, User, Vfs, login, pipe,
+    Session, Signal, Stdio, Used, User, Vfs, pipe,
 };
 use std::rc::Rc;
 use std::sync::atomic::{AtomicBool, Ordering};
@@ -278,7 +278,10 @@ fn names_come_from_the_files_in_etc() {
     let setup = "cd /etc; echo web > hostname; printf '127.0.0.1 localhost\n10.0.0.5 web.shop web\n' > hosts
         echo ann:x:7:9 > passwd; printf 'dev:x:5:ann\nstaff:x:9:ann\n' > group; hostname -f; hostname -i; id -G ann";
     assert_eq!(run(&os, setup), "web.shop\n10.0.0.5\n9 5\n");
-    let said = probe(&os, async |p| p.print(format!("{:?}", login(&p, "ann").map(|u| (u.uid, u.gid, u.groups)))).await);
+    let said = probe(&os, async |p| {
+        p.print(format!("{:?}", shell::Account::find(&p.fs(), "ann").map(|a| a.user).map(|u| (u.uid, u.gid, u.groups))))
+            .await
+    });
     assert_eq!(said, "Some((7, 9, [5, 9]))");
     os.set_user(user(7, 9));
     assert_eq!(run(&os, "whoami; cd /root"), "ann\nbash: line 1: cd: /root: Permission denied\n");

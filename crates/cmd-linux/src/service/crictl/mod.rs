@@ -26,11 +26,21 @@ const PULL: u64 = 2_000_000;
 const SAMPLE: u64 = 1_000_000;
 
 pub(crate) fn refused() -> String {
+    unreachable("connection refused")
+}
+
+/// The path of the runtime's socket, if this user may not write to it.
+pub(crate) fn denied_socket(process: &Process) -> Option<&'static str> {
+    const WRITE: u32 = 2;
+    let (path, files) = (SOCKET.trim_start_matches("unix://"), process.fs());
+    (process.user().uid != 0 && !files.with(|vfs| vfs.permits(path, WRITE))).then_some(path)
+}
+
+fn unreachable(why: &str) -> String {
     let socket = SOCKET.trim_start_matches("unix://");
     format!(
         "FATA[0000] validate service connection: validate CRI v1 runtime API for endpoint \"{SOCKET}\": rpc error: code = \
-         Unavailable desc = connection error: desc = \"transport: Error while dialing: dial unix {socket}: connect: connection \
-         refused\"\n"
+         Unavailable desc = connection error: desc = \"transport: Error while dialing: dial unix {socket}: connect: {why}\"\n"
     )
 }
 
@@ -65,6 +75,9 @@ async fn carry_out(process: &Process, node: &Services, line: &Options) -> Result
     let id = rest.first().map_or("", String::as_str);
     let needs = |what: &str| if id.is_empty() { Err(format!("FATA[0000] {what} cannot be empty\n")) } else { Ok(()) };
     match command {
+        _ if !matches!(command, "" | "config") && denied_socket(process).is_some() => {
+            Err(unreachable("permission denied"))
+        }
         "ps" => list::<Container>(process, node, line).await,
         "pods" => list::<Sandbox>(process, node, line).await,
         "images" | "image" | "img" => list::<Image>(process, node, line).await,

@@ -169,6 +169,9 @@ async fn tables(process: &Process, found: &Environment) -> Vec<Table> {
 }
 
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
+    if let Some(code) = crate::privileges::iptables(process) {
+        return code;
+    }
     // A change has the options of a rule, and `change` reads them.
     let is_change = |word: &String| CHANGES.split(' ').any(|name| name == word);
     let end = process.args.iter().position(is_change).unwrap_or(process.args.len());
