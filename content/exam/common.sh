@@ -16,8 +16,38 @@ begin() {
   mkdir -p /opt/task
   until k get serviceaccount default; do sleep 1; done
 }
-# login NODE: gives the node kubectl with its alias, and the folder for files.
-login() { scp ~/.bashrc $1:; scp ~/.kube/config $1:.kube/config; ssh $1 mkdir -p /opt/task; }
+# login NODE: gives the node kubectl, and the folder for files.
+login() { scp ~/.kube/config $1:.kube/config; ssh $1 mkdir -p /opt/task; }
+# hand_over HOST: runs after the setup. Every node gets the user candidate, who has kubectl on the host and on
+# controlplane, and owns the files of the task.
+hand_over() {
+  for node in controlplane worker1 worker2; do
+    ssh $node 'useradd -m -s /bin/bash -G sudo,adm candidate
+      for file in .bashrc .config .cache; do ! test -e $file || cp -r $file /home/candidate; done
+      mkdir -p /opt/task /home/candidate/.kube
+      chown -R candidate:candidate /opt/task /home/candidate'
+  done
+  for node in controlplane $1; do scp /etc/kubernetes/admin.conf candidate@$node:.kube/config; done
+  chmod 600 /etc/kubernetes/manifests/*
+  install -d -m 700 /var/lib/task
+}
+# bystanders: objects of other teams with similar names and labels, in the namespace and in one beside it.
+bystanders() {
+  kubectl create namespace $ns-staging
+  for one in $ns/$app-legacy $ns-staging/$app; do (
+    ns=${one%/*} name=${one#*/}
+    backend $name
+    k create configmap $name-settings --from-literal=MODE=legacy
+    k label deploy/$name svc/$name cm/$name-settings owner=others
+  ) done
+  rolled $app-legacy
+  mkdir -p /var/lib/task
+  of_others > /var/lib/task/others
+}
+of_others() {
+  kubectl get deployments,services,configmaps -A -l owner=others -o json |
+    jq -r '.items[] | "\(.kind) \(.metadata.name) in \(.metadata.namespace)|\([.metadata.uid, .spec, .data] | tojson)"'
+}
 # deploy NAME REPLICAS CONTAINER [POD]: a Deployment. The last two are fields in YAML's flow style.
 deploy() {
   k apply -f - <<EOF
@@ -62,8 +92,8 @@ remember() { mkdir -p /var/lib/task; get $1 "$2" > /var/lib/task/${1/\//-}; }
 # For Check. A function that finds a mistake prints it and ends the goal.
 
 fail() { echo "$*"; exit 1; }
-# get OBJECT FILTER
-get() { k get $1 -o json | jq -cr "$2"; }
+# get OBJECT FILTER: the filter sees images by their short names.
+get() { k get $1 -o json | case $2 in *.image*) short_images ;; *) cat ;; esac | jq -cr "$2"; }
 need() {
   k get $1 >/dev/null && return
   case $1 in node/* | pv/* | sc/* | crd/* | csr/* | ns/* | priorityclass/*) fail "kubectl get $1 finds nothing." ;; esac
@@ -72,13 +102,23 @@ need() {
 # is OBJECT PATH VALUE
 is() {
   need $1
-  found=$(get $1 "$2")
+  found=$(get $1 "$2"; echo .)
+  found=${found%.}
+  found=${found%$'\n'}
+  test "$found" != "$3"$'\n' || fail "In $1, ${2%% |*} ends with a newline, as the output of echo does."
   test "$found" = "$3" || fail "In $1, ${2%% |*} is $(echo ${found:-empty} | sed 's/^null$/not set/'), not $3."
 }
 # has OBJECT CONDITION REASON
 has() { need $1; test "$(get $1 "$2")" = true || fail "$3"; }
 # kept OBJECT FILTER
 kept() { test "$(get $1 "$2")" = "$(cat /var/lib/task/${1/\//-})" || fail "$1 was changed or replaced."; }
+# undisturbed: the bystanders are unchanged, and still answer.
+undisturbed() {
+  found=$(of_others | diff /var/lib/task/others - | sed -n 's/^< \([^|]*\)|.*/\1/p' | head -n 1)
+  test -z "$found" || fail "The $found belongs to another team, and was changed or deleted."
+  client default neighbor
+  connects default neighbor $(get svc/$app-legacy .spec.clusterIP) 80 || fail "The Service $app-legacy of another team no longer answers."
+}
 # ready WORKLOAD COUNT: exactly this many pods exist, and they are up to date and ready.
 ready() {
   need $1

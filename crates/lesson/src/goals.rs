@@ -12,6 +12,7 @@ const MISSING: &str = "Goals not reached:";
 /// check without items is unchanged. Also returns the numbers of the checked items.
 pub(crate) fn script(check: &str) -> (String, Vec<usize>) {
     const ITEM: &str = "# goal ";
+    let check = &crate::functions::before(check);
     if !check.lines().any(|line| line.starts_with(ITEM)) {
         return (check.to_owned(), Vec::new());
     }

@@ -22,6 +22,7 @@ mod figure;
 #[cfg(not(target_family = "wasm"))]
 pub mod folder;
 mod front;
+mod functions;
 mod glossary;
 pub mod goals;
 pub mod html;

@@ -100,6 +100,7 @@ mod tests {
     fn only_a_lab_with_values_has_placeholders() {
         assert_eq!(lab("").map(|lab| lab.drawn(Some(1))), lab(""));
         assert_eq!(lab("port=1").unwrap_err(), "line 4: `values` does not declare the placeholder `from`");
+        assert!(lab(&"a=1,".repeat(100)).unwrap_err().contains("at most 100"));
         assert!(lab("port=1, from to=a b|c").unwrap_err().contains("not `from to=a b|c`"));
     }
 

@@ -13,7 +13,8 @@ fn exams_in_a_row_share_few_tasks_and_no_values() {
     let pool = pool();
     let mut seen: Vec<(&str, u64)> = Vec::new();
     for (seed, exam) in (0..200).zip(["CKA", "CKA", "CKAD", "CKAD", "CKAD"].into_iter().cycle()) {
-        let drawn = draw(&pool, exam, 16, seed, &seen);
+        let drawn = draw(&pool, exam, false, 16, seed, &seen);
+        assert!(drawn.iter().all(|one| !one.task.is_hard));
         assert_eq!(drawn.len(), 16);
         let previous = &seen[seen.len().saturating_sub(16)..];
         let shared = drawn.iter().filter(|one| previous.iter().any(|(slug, _)| *slug == one.task.slug)).count();
@@ -32,8 +33,23 @@ fn exams_in_a_row_share_few_tasks_and_no_values() {
 }
 
 #[test]
-fn every_task_has_another_right_solution_two_wrong_ones_and_an_explanation() {
+fn a_hard_exam_has_long_tasks_with_bystanders_in_every_domain() {
+    let pool = pool();
+    for (seed, domain) in (0..).zip(&DOMAINS) {
+        let drawn = draw(&pool, domain.exam, true, 12, seed, &[]);
+        assert_eq!(drawn.len(), 12);
+        let percent = drawn.iter().filter(|one| one.domain.id == domain.id).count() * 100 / 12;
+        assert!(percent.abs_diff(domain.weight as usize) <= 8, "{}: {percent} %", domain.id);
+        for Task { slug, goals, setup, check, .. } in drawn.iter().map(|one| one.task) {
+            assert!(goals.len() >= 4 && setup.contains("bystanders") && check.contains("undisturbed"), "{slug}");
+        }
+    }
+}
+
+#[test]
+fn every_task_has_a_host_another_right_solution_two_wrong_ones_and_an_explanation() {
     for task in pool().tasks {
+        assert!(task.host.is_some(), "{}", task.slug);
         let right = task.attempts.iter().filter(|attempt| attempt.is_right).count();
         assert!(right >= 1 && task.attempts.len() - right >= 2 && !task.explanation.is_empty(), "{}", task.slug);
     }
@@ -66,6 +82,8 @@ fn task(header: &str, text: &str) -> Result<Task, String> {
 fn mistakes_in_a_task_are_named() {
     for (header, text, expected) in [
         ("weight: 11", "{{ns}}", "from 1 to 10"),
+        ("weight: 1\nhost: <b>", "{{ns}}", "`host` is one of"),
+        ("weight: 1\nlevel: easy", "{{ns}}", "`level` is `hard`"),
         ("weight: 1", "Nothing varies.", "with a placeholder"),
         ("weight: 1", "{{port}}", "placeholder `port`"),
         ("weight: 1\nvalues: n=5..2", "{{n}}", "not `n=5..2`"),

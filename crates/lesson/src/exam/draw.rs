@@ -14,12 +14,20 @@ pub struct Drawn<'a> {
 /// Draws `count` tasks of an exam, such as `CKA`, from each domain in proportion to its weight. `seen` has the names and
 /// seeds of the tasks in earlier exams, oldest first. A task only comes again when its domain has no task that you have
 /// not seen for longer, and then has other values.
-pub fn draw<'a>(pool: &'a Pool, exam: &str, count: usize, seed: u64, seen: &[(&str, u64)]) -> Vec<Drawn<'a>> {
+pub fn draw<'a>(
+    pool: &'a Pool,
+    exam: &str,
+    is_hard: bool,
+    count: usize,
+    seed: u64,
+    seen: &[(&str, u64)],
+) -> Vec<Drawn<'a>> {
     let last_seen = |task: &Task| seen.iter().rposition(|(slug, _)| *slug == task.slug);
     let mut drawn: Vec<Drawn<'a>> = Vec::new();
     for _ in 0..count {
         let best = |domain: &'static Domain| {
-            let is_free = |task: &&Task| drawn.iter().all(|other| other.task.slug != task.slug);
+            let is_free =
+                |task: &&Task| task.is_hard == is_hard && drawn.iter().all(|other| other.task.slug != task.slug);
             let free = pool.tasks.iter().filter(|task| task.domains.iter().any(|id| id == domain.id)).filter(is_free);
             Some((domain, free.min_by_key(|task| (last_seen(task), mix(seed, &task.slug)))?))
         };
@@ -31,13 +39,10 @@ pub fn draw<'a>(pool: &'a Pool, exam: &str, count: usize, seed: u64, seen: &[(&s
         let Some((domain, task)) = candidates.max_by_key(|(domain, _)| (lack(domain), mix(seed, domain.id))) else {
             break;
         };
-        let text = |seed: u64| task.values(seed).fill(&task.text);
-        let before = last_seen(task).map(|at| text(seen[at].1));
-        let first = mix(!seed, &task.slug);
-        let fresh = (0..64).map(|more| first.wrapping_add(more)).find(|seed| before != Some(text(*seed)));
+        let fresh = task.fresh_seed(mix(!seed, &task.slug), last_seen(task).map(|at| seen[at].1));
         // The order of the tasks does not show their domains.
         let at = (mix(seed, &format!("place of {}", task.slug)) % (drawn.len() as u64 + 1)) as usize;
-        drawn.insert(at, Drawn { task, domain, seed: fresh.unwrap_or(first) });
+        drawn.insert(at, Drawn { task, domain, seed: fresh });
     }
     drawn
 }

@@ -3,14 +3,17 @@
 use protocol::{LabSetup, Nodes, Preparation};
 
 use super::Task;
+use crate::functions;
 use crate::lab::{AS_ADMINISTRATOR, kubernetes_ready};
 
 /// How long a cluster runs on by itself before it is scored, in microseconds. Rollouts finish in this time, and broken
 /// containers crash.
 pub const SETTLE: u64 = 60_000_000;
 
-/// The console as in the real exams, where `k` stands for `kubectl` and there is no `why`.
-const CONSOLE: &str = "echo 'alias k=kubectl' >> ~/.bashrc; rm -f /usr/bin/why /usr/local/bin/why";
+/// The nodes as in the real exams, where `k` stands for `kubectl` and there is no `why`.
+const CONSOLE: &str = "for node in controlplane worker1 worker2; do
+  ssh $node 'echo alias k=kubectl >> .bashrc; rm /usr/bin/why'
+done";
 
 /// The separators of ASCII for tasks and their fields. Text compresses better than postcard in base64.
 pub(crate) const RECORD: &str = "\u{1e}";
@@ -32,14 +35,17 @@ impl Pool {
 
     /// The initial world of a task, for a session with this name.
     pub fn world(&self, task: &Task, seed: u64, name: String) -> LabSetup {
-        let setup = task.values(seed).fill(&format!("(\n{}\nset -e\n{}\n)", self.common, task.setup));
-        let steps = vec![kubernetes_ready(Nodes::FEW), Preparation::Script(CONSOLE.into()), Preparation::Script(setup)];
+        let hand_over = task.host.as_ref().map(|host| format!("hand_over {host}")).unwrap_or_default();
+        let setup = functions::before(&format!("(\n{}\nset -e\n{}\n{hand_over}\n)", self.common, task.setup));
+        let scripts = [CONSOLE.into(), task.values(seed).fill(&setup)].map(Preparation::Script);
+        let base = task.host.as_ref().map(|_| Preparation::Base);
+        let steps = [kubernetes_ready(Nodes::FEW)].into_iter().chain(scripts).chain(base).collect();
         LabSetup { name, members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() }
     }
 
     /// The script that scores a task; [`Task::misses`] reads its output.
     pub fn check(&self, task: &Task, seed: u64) -> String {
-        task.values(seed).fill(&format!("{AS_ADMINISTRATOR}{}\n{}", self.common, task.check))
+        task.values(seed).fill(&functions::before(&format!("{AS_ADMINISTRATOR}{}\n{}", self.common, task.check)))
     }
 
     /// The file for the site.
@@ -47,9 +53,25 @@ impl Pool {
         let record = |task: &Task| {
             let Task { slug, title, note, placeholders, text, setup, check, solution, explanation, .. } = task;
             let (domains, weight, goals) = (&task.domains.join(" "), &task.weight.to_string(), &task.goals.join("\n"));
-            [slug, title, domains, weight, note, placeholders, text, goals, setup, check, solution, explanation]
-                .map(String::as_str)
-                .join(UNIT)
+            let (host, is_hard) = (&task.host.clone().unwrap_or_default(), &task.is_hard.to_string());
+            [
+                slug,
+                title,
+                domains,
+                weight,
+                note,
+                host,
+                is_hard,
+                placeholders,
+                text,
+                goals,
+                setup,
+                check,
+                solution,
+                explanation,
+            ]
+            .map(String::as_str)
+            .join(UNIT)
         };
         [self.common.clone()].into_iter().chain(self.tasks.iter().map(record)).collect::<Vec<_>>().join(RECORD)
     }
@@ -65,6 +87,8 @@ impl Pool {
                 domains: next()?.split(' ').map(str::to_owned).collect(),
                 weight: next()?.parse().ok()?,
                 note: next()?,
+                host: Some(next()?).filter(|host| !host.is_empty()),
+                is_hard: next()?.parse().ok()?,
                 placeholders: next()?,
                 text: next()?,
                 goals: next()?.lines().map(str::to_owned).collect(),

@@ -11,7 +11,8 @@ use crate::lab::script;
 use crate::note::normalize;
 use crate::{front, html, markdown, sections};
 
-const KEYS: [&str; 5] = ["title", "exam", "weight", "note", "values"];
+const KEYS: [&str; 7] = ["title", "exam", "weight", "note", "values", "host", "level"];
+const HOSTS: [&str; 4] = ["controlplane", "worker1", "worker2", "{{node}}"];
 /// The reasons of all goals have to fit into the output of one check.
 const GOALS_MAX: usize = 5;
 /// The last line of a check that has run to its end.
@@ -29,6 +30,10 @@ pub struct Task {
     pub weight: u32,
     /// The note about its subject.
     pub note: String,
+    /// The node to which the candidate connects. Without one, the console is root's on `controlplane`.
+    pub host: Option<String>,
+    /// Whether it belongs to the hard exams instead of the others.
+    pub is_hard: bool,
     /// The declarations of its own placeholders.
     pub placeholders: String,
     /// What the candidate reads, as HTML.
@@ -50,6 +55,25 @@ impl Task {
     pub fn values(&self, seed: u64) -> Values {
         // The parser has checked the declarations.
         Values::draw(&self.placeholders, seed).unwrap_or_default()
+    }
+
+    /// What the candidate reads, with its host, as HTML.
+    pub fn wording(&self, seed: u64) -> String {
+        let line = |host| format!("<p class=\"exam-host\">Solve this task on its host: <code>ssh {host}</code></p>");
+        self.values(seed).fill(&(self.host.as_ref().map(line).unwrap_or_default() + &self.text))
+    }
+
+    /// A solution as you type it into a new terminal.
+    pub fn typed(&self, commands: &str, seed: u64) -> String {
+        let on_host = self.host.as_ref().map(|host| format!("ssh {host}\n{commands}\nexit"));
+        self.values(seed).fill(on_host.as_deref().unwrap_or(commands))
+    }
+
+    /// The first seed from `first` on with which it reads otherwise than with the seed `before`.
+    pub fn fresh_seed(&self, first: u64, before: Option<u64>) -> u64 {
+        let text = |seed: u64| self.values(seed).fill(&self.text);
+        let before = before.map(text);
+        (0..64).map(|more| first.wrapping_add(more)).find(|seed| before != Some(text(*seed))).unwrap_or(first)
     }
 
     /// For each goal, the reason why it is missed according to the output of the check.
@@ -83,6 +107,8 @@ pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
         domains: front.list("exam"),
         weight: front.number("weight", 0)?,
         note: front.require("note")?,
+        host: front.get("host").map(str::to_owned),
+        is_hard: front.get("level").is_some(),
         placeholders: front.get("values").unwrap_or_default().to_owned(),
         ..Task::default()
     };
@@ -92,6 +118,12 @@ pub fn parse_task(path: &str, text: &str) -> Result<Task, ParseError> {
     }
     if !(1..=10).contains(&task.weight) {
         return Err(of_key("weight", "`weight` is a number from 1 to 10"));
+    }
+    if front.get("level").is_some_and(|level| level != "hard") {
+        return Err(of_key("level", "`level` is `hard` or left out"));
+    }
+    if front.get("host").is_some_and(|host| !HOSTS.contains(&host)) {
+        return Err(of_key("host", &format!("`host` is one of {}", HOSTS.join(", "))));
     }
     Values::check(&task.placeholders, body).map_err(|what| of_key("values", &what))?;
     let of_body = |what: String| ParseError::new(first_line, what);

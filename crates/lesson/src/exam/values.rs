@@ -8,6 +8,9 @@ const BUILT_IN: &str = "ns=amber|basalt|cobalt|dune|ember|fjord|garnet|heron|ind
     ledger|mailer|orders|planner|portal|ratings|reports|search|shipping|tickets|tracker, word=acorn|breeze|comet|\
     drift|falcon|glacier|harbor|lantern|meadow|orbit|prism|summit, node=worker1|worker2";
 
+/// Each one costs a pass over every text, which can come from a link.
+const VALUES_MAX: usize = 100;
+
 /// The names of placeholders with their values.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Values(pub(crate) Vec<(String, String)>);
@@ -30,10 +33,16 @@ impl Values {
             let fits = |choice: &str| choice.split(' ').count() == names.split(' ').count();
             let chosen = pick(choices, seed.map_or(0, |seed| mix(seed, names)))
                 .filter(|_| {
-                    !names.is_empty() && choices.split('|').all(fits) && choices.split(['|', ' ']).all(is_plain)
+                    !names.is_empty()
+                        && names.split(' ').all(is_plain)
+                        && choices.split('|').all(fits)
+                        && choices.split(['|', ' ']).all(is_plain)
                 })
                 .ok_or_else(|| format!("write a value as `name=2..5` or `name=one|other`, not `{one}`"))?;
             names.split(' ').zip(chosen.split(' ')).for_each(|(name, value)| values.add(name, value));
+        }
+        if values.0.len() > VALUES_MAX {
+            return Err(format!("there can be at most {VALUES_MAX} placeholders"));
         }
         Ok(values)
     }

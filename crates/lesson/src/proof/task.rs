@@ -9,7 +9,7 @@ impl Pool {
         let world = |seed| self.world(task, seed, task.slug.clone());
         let check = |seed| Check::Scored(self.check(task, seed), task.goals.len());
         let actions = |seed, commands: &str| {
-            let typed = Action::Type(task.values(seed).fill(commands));
+            let typed = Action::Type(task.typed(commands, seed));
             vec![Action::Open { seed, setup: world(seed) }, typed, Action::Pass(SETTLE)]
         };
         let mut claims = Claim::unsolved(seed, world(seed), &check(seed), &Vec::from_iter(1..=task.goals.len()));

@@ -10,6 +10,7 @@ mod decisions;
 mod deployment;
 mod drills;
 mod etcd_program;
+mod exam;
 mod files;
 mod high_availability;
 mod inside;

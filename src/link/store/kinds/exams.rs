@@ -15,7 +15,7 @@ const PRESENT: u64 = 70_000;
 /// An exam. Times are in milliseconds, and moments since 1970.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Exam {
-    /// CKA or CKAD.
+    /// CKA or CKAD, with its level if it is hard.
     pub name: String,
     /// Also identifies the exam.
     pub began_at: u64,

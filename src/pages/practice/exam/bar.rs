@@ -1,7 +1,7 @@
 //! The bar above every page while the cluster of a task is open. During the exam, it replaces the site's header.
 
 use super::desk::Desk;
-use super::{clock, now};
+use super::{clock, now, retry};
 use crate::base::{
     layout::{Layout, Pane, Purpose},
     parts::{Dialog, Parts},
@@ -29,14 +29,17 @@ pub fn Bar() -> impl IntoView {
             desk.router.go(&Route::Exam);
         }
     });
+    let is_retry = move || desk.world.lab.with(|lab| lab.as_deref().and_then(retry::of_session).is_some());
+    let either = move |retried: &'static str, scored| live_text(move || if is_retry() { retried } else { scored });
     live_view(move || match (is_running.get(), desk.is_scoring.get()) {
         (true, _) => view! { <Running /> }.into_any(),
         (false, true) => ().into_any(),
         (false, false) => view! {
             <section class="banner away" aria-label="The exam task you are at">
                 <p>
-                    "This is the cluster of a task in " <a href=desk.router.href(&Route::Exam)>"your mock exam"</a>
-                    ". Changes no longer affect its score."
+                    {either("You are retrying a task of ", "This is the cluster of a task in ")}
+                    <a href=desk.router.href(&Route::Exam)>"your mock exam"</a>
+                    {either(", without a clock or a score.", ". Changes no longer affect its score.")}
                 </p>
                 <div class="actions">
                     <button type="button" class="button small" on:click=on(move |_| desk.world.leave_lab())>

@@ -7,6 +7,7 @@ mod desk;
 pub mod of_labs;
 mod page;
 mod result;
+mod retry;
 mod scoring;
 mod start;
 

@@ -1,7 +1,7 @@
 //! `/exam`: the rules before the first exam, the open task during an exam, and the result after it.
 
 use super::desk::Desk;
-use super::{PASS, now, result::Results, scoring::Scoring, start::Start};
+use super::{PASS, now, result::Results, retry, scoring::Scoring, start::Start};
 use crate::base::{
     dom,
     layout::{Layout, Purpose},
@@ -11,11 +11,13 @@ use crate::link::catalog::Loaded;
 use crate::link::store::kinds::exams::Exam;
 use crate::views::console::type_on_after_click;
 use leptos::prelude::*;
-use lesson::exam::Pool;
+use lesson::exam::{Pool, Task};
 use std::sync::Arc;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Element, MouseEvent};
+
+pub const GONE: &str = "This version of the site no longer has this task.";
 
 /// What the page shows.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -25,6 +27,8 @@ enum Stage {
     Task(u64, usize),
     Scoring,
     Result,
+    /// The seed of the task.
+    Retry(u64),
 }
 
 fn stage(exam: &Exam) -> Stage {
@@ -38,11 +42,17 @@ fn stage(exam: &Exam) -> Stage {
 #[component]
 pub fn Page() -> impl IntoView {
     let desk = Desk::get();
-    let stage = Memo::new(move |_| desk.last(stage).unwrap_or(Stage::Rules));
+    let stage = Memo::new(move |_| {
+        let retried = desk.world.lab.with(|lab| Some(retry::of_session(lab.as_ref()?)?.1));
+        match (desk.last(stage).unwrap_or(Stage::Rules), retried) {
+            (Stage::Rules | Stage::Result, Some(seed)) => Stage::Retry(seed),
+            (stage, _) => stage,
+        }
+    });
     let layout: Layout = expect_context();
     Effect::new(move |_| {
         let has_task = desk.world.lab.with(|lab| lab.as_ref().is_some_and(|lab| lab.starts_with(super::SESSIONS)));
-        let is_running = matches!(stage.get(), Stage::Task(..));
+        let is_running = matches!(stage.get(), Stage::Task(..) | Stage::Retry(_));
         layout.set_working(is_running || stage.get() == Stage::Result && has_task && !desk.is_scoring.get());
         layout.notes_fill.set(false);
         layout.purpose.set(if is_running { Purpose::Practice } else { Purpose::Read });
@@ -65,6 +75,7 @@ pub fn Page() -> impl IntoView {
         }
         .into_any(),
         (Stage::Task(_, at), Loaded::Here(pool)) => untrack(|| task(desk, pool, at)),
+        (Stage::Retry(_), Loaded::Here(pool)) => untrack(|| retry::view(desk, &pool)),
         (Stage::Scoring, Loaded::Here(_)) => view! { <Scoring /> }.into_any(),
         (Stage::Result, Loaded::Here(pool)) => view! { <Results pool=pool /> }.into_any(),
     };
@@ -80,8 +91,10 @@ fn rules() -> AnyView {
         <ul class="exam-rules">
             <li><strong>"New tasks"</strong>"They are not among the labs, and their names and numbers change every time."</li>
             <li><strong>"A cluster for each task"</strong>"You can flag a task, leave it and come back."</li>
+            <li><strong>"The real routine"</strong>"You connect to the host of each task with ssh, as an ordinary user with sudo."</li>
             <li><strong>"No help"</strong>"You have the console and the notes, but no diagram, no hints and no undo."</li>
             <li><strong>{format!("You pass with {PASS} %")}</strong>"Only the final state counts."</li>
+            <li><strong>"Another try"</strong>"Afterward, you can retry each task with new values and without a clock."</li>
         </ul>
         <p class="prose">"Not ready yet? Follow the track for the "<a href="tracks/cka">"CKA"</a>" or the "<a href="tracks/ckad">"CKAD"</a>"."</p>
     }
@@ -102,23 +115,49 @@ fn copy(event: &MouseEvent, said: RwSignal<String>) {
     type_on_after_click();
 }
 
+/// The text of a task, in which a click copies a name.
+pub fn wording(task: &Task, seed: u64) -> AnyView {
+    let text = task.wording(seed).replace("<code>", "<button type=\"button\" class=\"copyable\" title=\"Copy\"><code>");
+    let text = text.replace("</code>", "</code></button>");
+    let said = RwSignal::new("Click a name to copy it.".to_owned());
+    view! {
+        <div class="prose exam-task" inner_html=text on:click=on(move |event: MouseEvent| copy(&event, said))></div>
+        <p class="quiet exam-said" role="status">{live_text(move || said.get())}</p>
+    }
+    .into_any()
+}
+
+/// What applies to every task.
+pub fn help() -> AnyView {
+    view! {
+        <p class="quiet exam-help">
+            "On the host, " <code>"k"</code> " stands for " <code>"kubectl"</code> ", Tab completes, and " <code>"sudo -i"</code>
+            " makes you root. Return with " <code>"exit"</code> "."
+        </p>
+    }
+    .into_any()
+}
+
+/// Moves the focus to the console after a click, and otherwise to the title of the task.
+pub fn take_focus() {
+    type_on_after_click();
+    if dom::nobody_has_focus() {
+        dom::focus("exam-title");
+    }
+}
+
 fn task(desk: Desk, pool: Arc<Pool>, at: usize) -> AnyView {
     let Some(exam) = desk.last(Exam::clone).filter(|exam| at < exam.sheets.len()) else { return ().into_any() };
     let (sheet, count, session) = (exam.sheets[at].clone(), exam.sheets.len(), exam.session(at));
     let share = exam.share(&sheet);
-    let text = pool.task(&sheet.task).map(|task| task.values(sheet.seed).fill(&task.text));
-    let text = text.unwrap_or_else(|| "<p>This version of the site no longer has this task.</p>".to_owned());
-    let text = text.replace("<code>", "<button type=\"button\" class=\"copyable\" title=\"Copy\"><code>");
-    let text = text.replace("</code>", "</code></button>");
+    let text =
+        pool.task(&sheet.task).map_or_else(|| view! { <p>{GONE}</p> }.into_any(), |task| wording(task, sheet.seed));
     let open = move || desk.open(&pool, &exam, at);
     let first = open.clone();
     // Signals that other views read must not change while a view is being drawn.
     dom::after(0, move || {
         first();
-        type_on_after_click();
-        if dom::nobody_has_focus() {
-            dom::focus("exam-title");
-        }
+        take_focus();
     });
     let is_flagged = move || desk.last(|exam| exam.sheets.get(at).is_some_and(|sheet| sheet.is_flagged)) == Some(true);
     let flag =
@@ -127,7 +166,6 @@ fn task(desk: Desk, pool: Arc<Pool>, at: usize) -> AnyView {
         let turn = move |to| on(move |_: MouseEvent| desk.change(|exam| exam.turn_to(to, now())));
         to.map(|to| view! { <button type="button" class="button" on:click=turn(to)>{words}</button> })
     };
-    let said = RwSignal::new("Click a name to copy it.".to_owned());
     view! {
         <header class="exam-task-head">
             <h1 id="exam-title" tabindex="-1">{format!("Task {} of {count}", at + 1)}</h1>
@@ -136,8 +174,7 @@ fn task(desk: Desk, pool: Arc<Pool>, at: usize) -> AnyView {
                 "Flag"
             </button>
         </header>
-        <div class="prose exam-task" inner_html=text on:click=on(move |event: MouseEvent| copy(&event, said))></div>
-        <p class="quiet exam-said" role="status">{live_text(move || said.get())}</p>
+        {text}
         <div class="actions">
             {turn("Previous task", at.checked_sub(1))}
             {turn("Next task", Some(at + 1).filter(|next| *next < count))}
@@ -145,10 +182,7 @@ fn task(desk: Desk, pool: Arc<Pool>, at: usize) -> AnyView {
                 "Open the task's cluster"
             </button>
         </div>
-        <p class="quiet exam-help">
-            "The console is on " <code>"controlplane"</code> ", where " <code>"k"</code> " stands for " <code>"kubectl"</code>
-            ". Tab completes there, but not after " <code>"ssh"</code> ". Return from a node with " <code>"exit"</code> "."
-        </p>
+        {help()}
     }
     .into_any()
 }

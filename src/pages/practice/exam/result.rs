@@ -1,7 +1,7 @@
 //! The result of an exam: the score by domain, each task with its goals and its solution, and earlier results.
 
 use super::desk::Desk;
-use super::{PASS, scoring::judge, start::Start};
+use super::{PASS, retry, scoring::judge, start::Start};
 use crate::base::{
     dom,
     layout::{Layout, Pane},
@@ -92,7 +92,7 @@ fn goals(task: &Task, seed: u64, misses: &[Option<String>]) -> Vec<AnyView> {
 }
 
 /// Checks the open cluster of a task again, for practice.
-fn check_again(desk: Desk, pool: &Arc<Pool>, task: &Task, seed: u64, session: String) -> AnyView {
+pub fn check_again(desk: Desk, pool: &Arc<Pool>, task: &Task, seed: u64, session: String) -> AnyView {
     let (is_checking, found) = (RwSignal::new(false), RwSignal::new(None::<Vec<Option<String>>>));
     let (pool, task) = (pool.clone(), Arc::new(task.clone()));
     let (own_task, own_session) = (task.clone(), session.clone());
@@ -122,6 +122,16 @@ fn check_again(desk: Desk, pool: &Arc<Pool>, task: &Task, seed: u64, session: St
     .into_any()
 }
 
+/// The folded solution of a task, with its explanation.
+pub fn solution(task: &Task, seed: u64) -> AnyView {
+    let html = format!(
+        "<figure class=\"typed\"><pre><code>{}</code></pre></figure><div class=\"prose\">{}</div>",
+        escape(&task.typed(&task.solution, seed)),
+        task.values(seed).fill(&task.explanation)
+    );
+    view! { <details class="solution"><summary>"Solution"</summary><Body html class="lab-part" /></details> }.into_any()
+}
+
 /// A time in seconds, with its units.
 fn duration(seconds: u64) -> String {
     if seconds < 60 { format!("{seconds} s") } else { format!("{} min {} s", seconds / 60, seconds % 60) }
@@ -131,7 +141,6 @@ fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView
     let layout: Layout = expect_context();
     let sheet = exam.sheets.get(at)?;
     let task = pool.task(&sheet.task)?;
-    let values = task.values(sheet.seed);
     let (reached, all) = sheet.goals();
     let points = match all {
         0 => "not attempted".to_owned(),
@@ -140,11 +149,6 @@ fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView
     };
     let flagged = if sheet.is_flagged { " · flagged" } else { "" };
     let facts = format!("{points} · weight {} % · {}{flagged}", exam.share(sheet), duration(sheet.spent / 1000));
-    let solution = values.fill(&format!(
-        "<figure class=\"typed\"><pre><code>{}</code></pre></figure><div class=\"prose\">{}</div>",
-        escape(&task.solution),
-        task.explanation
-    ));
     let (own_pool, own_exam) = (pool.clone(), exam.clone());
     let open = move |_| {
         desk.open(&own_pool, &own_exam, at);
@@ -159,11 +163,14 @@ fn sheet(desk: Desk, pool: &Arc<Pool>, exam: &Exam, at: usize) -> Option<AnyView
                     <strong>{task.title.clone()}</strong>
                     <span class="quiet">{facts}</span>
                 </summary>
-                <div class="prose" inner_html=values.fill(&task.text)></div>
+                <div class="prose" inner_html=task.wording(sheet.seed)></div>
                 <ul class="exam-goals">{goals(task, sheet.seed, sheet.misses.as_deref().unwrap_or_default())}</ul>
-                <div class="actions"><button type="button" class="button small" on:click=on(open)>{words}</button></div>
+                <div class="actions">
+                    <button type="button" class="button small" on:click=on(open)>{words}</button>
+                    {retry::button(desk, pool, task, sheet.seed)}
+                </div>
                 {check_again(desk, pool, task, sheet.seed, exam.session(at))}
-                <details class="solution"><summary>"Solution"</summary><Body html=solution class="lab-part" /></details>
+                {solution(task, sheet.seed)}
             </details>
         </li>
     };
