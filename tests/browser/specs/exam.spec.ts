@@ -26,10 +26,14 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   const [own, other] = (await text.innerText()).includes('Complete the update') ? [1, 2] : [2, 1];
   await bar.getByRole('link', { name: `Task ${own}` }).click();
   await expect(text).toContainText('Complete the update');
-  const [app, namespace] = await text.getByRole('button').allInnerTexts();
+  const [ssh, app, namespace] = await text.getByRole('button').allInnerTexts();
   const wording = await text.innerText();
   await expect(site.input).toBeEditable({ timeout: 90_000 });
+  await site.run(ssh);
   await site.answers();
+  await site.input.fill(`k get namespace ${namespace.slice(0, -1)}`);
+  await site.input.press('Tab');
+  await expect(site.input).toHaveValue(`k get namespace ${namespace} `, { timeout: 30_000 });
   // This tab keeps showing the task without its solution.
   const second = new Site(await context.newPage());
   await second.open('notes/pods');
@@ -63,6 +67,19 @@ test('an exam keeps the work on each task, and scores the final state, whatever 
   await site.outputOf(`k -n ${namespace} patch deployment ${app} -p 'spec: {revisionHistoryLimit: ${kept}}'`);
   await button(page, 'Check it as it is now').click();
   await expect(page.getByRole('status').getByRole('img', { name: 'Reached' })).toHaveCount(2, { timeout: 60_000 });
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Mock CKAD exam: 25 %');
+
+  await button(page, 'Retry with new values').click();
+  await expect(text).toContainText('Complete the update');
+  const again = await text.innerText();
+  expect(again).not.toBe(wording);
+  await page.reload();
+  await expect(text).toHaveText(again, { useInnerText: true, timeout: 30_000 });
+  await expect(page.getByRole('timer')).toBeHidden();
+  await button(page, 'Check it as it is now').click();
+  await expect(page.getByRole('status').getByRole('img', { name: 'Missed' })).toHaveCount(2, { timeout: 90_000 });
+  expect(await violations(page, '.exam-page')).toEqual([]);
+  await button(page, 'Leave the task').click();
   await expect(page.getByRole('heading', { level: 1 })).toHaveText('Mock CKAD exam: 25 %');
 });
 

@@ -281,6 +281,23 @@ test('two tabs keep the progress of each other', async ({ page, context }) => {
   expect(await progress()).toContain('started first-steps');
 });
 
+test('a lab draws its values, and its session keeps them', async ({ site, page }) => {
+  await site.open('labs/find-the-key');
+  const values = async () => (await page.locator('.lab-page [data-value]').allTextContents()).join(' ');
+  await expect(button(page, 'Start the lab')).toBeEnabled();
+  const first = await values();
+  expect(first).toContain('8443');
+  await start(page);
+  await site.answers();
+  const drawn = await values();
+  expect(drawn).not.toBe(first);
+  await page.reload();
+  await expect(button(page, 'Check')).toBeEnabled({ timeout: 60_000 });
+  await expect.poll(values).toBe(drawn);
+  await solve(site, page);
+  await check(page, /^Solved\./);
+});
+
 test('a lab is worked with the keyboard alone', async ({ site, page }) => {
   await site.ready('labs/first-steps');
   await button(page, 'Start the lab').focus();
