@@ -248,7 +248,7 @@ fn claims(draft: Draft, proof: &Proof) -> AnyView {
         (None, _) => view! { <p class="proved">"The lab is proved."</p> }.into_any(),
         (Some(claim), None) => {
             let words = format!("{} of {all}: {}…", done + 1, claim.words);
-            view! { <p class="running"><span class="spinner" aria-hidden="true"></span>{words}</p> }.into_any()
+            view! { <p class="proving"><span class="spinner" aria-hidden="true"></span>{words}</p> }.into_any()
         }
         (Some(claim), Some(failure)) => {
             let section = format!("## {}", claim.section);
