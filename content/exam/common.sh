@@ -91,7 +91,8 @@ remember() { mkdir -p /var/lib/task; get $1 "$2" > /var/lib/task/${1/\//-}; }
 
 # For Check. A function that finds a mistake prints it and ends the goal.
 
-fail() { echo "$*"; exit 1; }
+# The last output may have no newline at its end.
+fail() { printf '\n%s\n' "$*"; exit 1; }
 # get OBJECT FILTER: the filter sees images by their short names.
 get() { k get $1 -o json | case $2 in *.image*) short_images ;; *) cat ;; esac | jq -cr "$2"; }
 need() {
@@ -137,7 +138,7 @@ prints() {
 # holds FILE TEXT [NODE]: compares words, whatever is between them.
 holds() {
   found=$(ssh ${3:-controlplane} cat $1) || fail "There is no file $1 on ${3:-controlplane}."
-  test "$(echo $found)" = "$(echo $2)" || fail "$1 contains \"$(echo $found | cut -c 1-60)\", not \"$(echo $2)\"."
+  test "$(echo $found)" = "$(echo $2)" || fail "$1 contains \"$(echo $found | cut -c 1-64)\", not \"$(echo $2)\"."
 }
 # client NAMESPACE NAME: a new pod with the label app=NAME.
 client() {
