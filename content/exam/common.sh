@@ -154,8 +154,9 @@ answers() { text=$1; shift; curl -s -m 3 "$@" | grep -q "$text" || fail "A reque
 # serves SERVICE PORT TEXT
 serves() { need svc/$1; curl -s -m 3 $(get svc/$1 .spec.clusterIP):$2 | grep -q "$3" || fail "The Service $1 does not return the expected page on port $2."; }
 # may USER ARGUMENT..., and may_not: ask `kubectl auth can-i`.
-may() { who=$1; shift; k auth can-i --as=$who "$@" || fail "${who##*:} cannot $*."; }
-may_not() { who=$1; shift; ! k auth can-i --as=$who "$@" || fail "${who##*:} can also $*."; }
+may() { who=$1; shift; k auth can-i --as=$who "$@" || about_user "${who##*:} cannot $*"; }
+may_not() { who=$1; shift; ! k auth can-i --as=$who "$@" || about_user "${who##*:} can also $*"; }
+about_user() { fail "$(echo "$1" | sed -E 's/^[^ ]+ (.*) --as-group=(.*)/The group \2 \1/')."; }
 # release NAME FILTER VALUE: a field of a Helm release in `helm list`.
 release() {
   found=$(helm -n $ns list -o json | jq -r ".[] | select(.name == \"$1\") | $2")
