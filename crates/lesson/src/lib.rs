@@ -23,6 +23,7 @@ mod figure;
 #[cfg(not(target_family = "wasm"))]
 pub mod folder;
 mod front;
+mod functions;
 mod glossary;
 pub mod goals;
 pub mod html;
@@ -31,12 +32,14 @@ mod index;
 mod lab;
 mod markdown;
 mod note;
+pub mod proof;
 pub mod search;
 mod sections;
 pub mod site;
 mod text;
 mod tour;
 pub mod track;
+mod variant;
 
 pub use attempt::Attempt;
 pub use block::{Align, Block, Callout, Choice, Inline, Live, Prediction, Quiz, Reference, Run, Target};
