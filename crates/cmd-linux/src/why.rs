@@ -17,6 +17,7 @@ the simulation and changes nothing. Below each step is the real command that sho
 Usage:
   why                             whatever is wrong in the cluster, even if the API server is down
   why KIND/NAME [-n NAMESPACE]    an object; KIND NAME works too
+  why unit/NAME                   a unit of systemd that you have written
   why URL [--from KIND/NAME]      a request from a pod or a workload, or from any pod
 
 Examples:

@@ -24,6 +24,7 @@ pub mod kubeconfig;
 mod log;
 mod msg;
 pub mod netfilter;
+pub mod network_policy;
 pub mod process;
 mod secure_port;
 pub mod store;

@@ -55,6 +55,8 @@ pub struct OwnUnit {
     pub path: String,
     /// The name of its program, without the folder.
     pub program: String,
+    /// Its arguments, and its variables as `NAME=value`.
+    pub settings: Vec<String>,
     pub phase: Phase,
     /// The last lines of its journal.
     pub log: Vec<String>,

@@ -24,7 +24,7 @@ mod view;
 mod waterfall;
 mod why;
 
-pub use debrief::{Debrief, Finding};
+pub use debrief::{Cause, Debrief, Finding, Postmortem, SideEffect};
 pub use input::{Fault, Input, TERMINALS_MAX, TerminalId};
 pub use inside::{
     Child, Folder, Happening, History, Inside, KeysQuery, KeysView, LeaseView, RaftMember, RaftView, SLOW,

@@ -11,7 +11,7 @@ pub fn is_denial(line: &str) -> bool {
 }
 
 /// Explains the denial in a line of a log, if the permission is still missing.
-pub fn denial(case: &mut Case, line: &str) -> Fault {
+pub fn denial(case: &mut Case, pod: &Object, line: &str) -> Fault {
     // Structured logs escape the quotes.
     let line = line.replace("\\\"", "\"");
     let user = between(&line, "User \"", "\"")?;
@@ -57,6 +57,11 @@ pub fn denial(case: &mut Case, line: &str) -> Fault {
         None => {
             let shown = format!("kubectl get rolebindings,clusterrolebindings{} -o wide", within(namespace));
             case.show(&format!("No binding gives it a role in {scope}."), &shown);
+            let applied = |binding: &Object| ["", namespace].contains(&binding.namespace()) && names_it(binding);
+            if !["RoleBinding", "ClusterRoleBinding"].iter().any(|kind| case.blame_loss(kind, &["/subjects"], &applied))
+            {
+                case.blame_template(pod, "/spec/serviceAccountName");
+            }
         }
         Some((binding, None)) => {
             let (kind, name) = (binding.text("/roleRef/kind"), binding.text("/roleRef/name"));

@@ -1,13 +1,14 @@
 //! The last step of a chain: the command, button or setup that made a change, according to the journal.
 
 use crate::case::Case;
+use crate::debrief::has_word;
 use crate::journal::{By, Deed, What};
 use crate::objects::parse;
 use crate::words::{clock, kubectl, listed, noun, on_node, plain, short, title, within, yaml};
 use etcd::Bytes;
 use json::Value;
 use kube_api::Object;
-use protocol::{CommandState, CommandView, Fault};
+use protocol::Fault;
 
 /// The most characters of a command, and of a value or a line of a file.
 const COMMAND_MAX: usize = 120;
@@ -17,22 +18,21 @@ const FILES_MAX: usize = 3;
 
 impl Case<'_> {
     /// Says who did something: `predicate` is in the past tense, such as "stopped etcd-1".
-    fn attribute(&mut self, (index, deed): (usize, &Deed), predicate: &str, shown: Option<&str>) {
+    pub(crate) fn attribute(&mut self, (index, deed): (usize, &Deed), predicate: &str, shown: Option<&str>) {
         if !self.enter(format!("deed {index} {predicate}")) {
             return self.say("This has the same origin as above.");
         }
         let (time, commands) = (clock(deed.at), self.scene.commands());
-        let was_running = |command: &&CommandView| {
-            command.started_at <= deed.at && !matches!(command.state, CommandState::Ended { at, .. } if at < deed.at)
-        };
+        let incident = self.scene.journal().incident.as_ref();
+        let is_staging = incident.is_some_and(|staging| staging.ended.is_none());
         let command = match deed.by {
-            By::Setup if self.scene.journal().is_incident => {
-                return self.add(&format!("At {time}, someone {predicate}."), shown, None);
+            // The time shows whether a chain has reached the latest fault.
+            by if is_staging || by == By::Setup && incident.is_some() => {
+                return self.add(&format!("At {time}, someone {predicate}."), shown, is_staging.then_some(deed.at));
             }
             By::Setup => return self.add(&format!("The setup of this lab {predicate}."), shown, None),
             By::Button => return self.add(&format!("At {time}, you {predicate} with a button."), shown, Some(deed.at)),
-            By::Command(id) => commands.iter().find(|command| command.id == id),
-            By::Program => commands.iter().filter(was_running).max_by_key(|command| command.id),
+            By::Command(_) | By::Program => deed.command(&commands),
         };
         let Some(command) = command else {
             return self.add(&format!("At {time}, a script or an earlier command {predicate}."), shown, None);
@@ -50,6 +50,55 @@ impl Case<'_> {
     /// Names the write since which an object passes a test, with what it changed at a JSON pointer. Returns whether the
     /// journal has it.
     pub fn blame_since(&mut self, object: &Object, pointer: &str, test: &dyn Fn(&Object) -> bool) -> bool {
+        self.blame_write(object, pointer, test, true)
+    }
+
+    /// Like [`Case::blame_since`], but says nothing if the object has passed the test from its creation.
+    pub fn blame_edit(&mut self, object: &Object, pointer: &str, test: &dyn Fn(&Object) -> bool) -> bool {
+        self.blame_write(object, pointer, test, false)
+    }
+
+    /// Names the latest edit of a field in the template of a pod's workload. Returns whether there is one.
+    pub fn blame_template(&mut self, pod: &Object, pointer: &str) -> bool {
+        let (workload, pointer) = (self.workload(pod), format!("/spec/template{pointer}"));
+        self.blame_edit(&workload, &pointer, &|version| at(version, &pointer) == at(&workload, &pointer))
+    }
+
+    /// Names the edit that has put a word, such as an address, into the ConfigMaps or the template of a pod. Returns
+    /// whether there is one.
+    pub fn blame_mention(&mut self, pod: &Object, word: &str) -> bool {
+        let spec = pod["spec"].to_string();
+        let maps = self.select("ConfigMap", pod.namespace(), &|map| spec.contains(&format!("\"{}\"", map.name())));
+        let mut sources =
+            maps.into_iter().map(|map| (map, "/data")).chain([(self.workload(pod), "/spec/template/spec")]);
+        sources.any(|(source, pointer)| {
+            let has_it = |version: &Object| has_word(&at(version, pointer).to_string(), word);
+            has_it(&source) && self.blame_edit(&source, pointer, &has_it)
+        })
+    }
+
+    /// Names the edit or the deletion with which the last object of a kind has stopped passing a test. Returns whether
+    /// there is one.
+    pub fn blame_loss(&mut self, kind: &str, pointers: &[&str], test: &dyn Fn(&Object) -> bool) -> bool {
+        let lost = self.scene.journal().latest().find_map(|(_, deed)| {
+            let What::Object { before: Some(before), .. } = &deed.what else { return None };
+            parse(before).filter(|old| old.kind() == kind && test(old))
+        });
+        let Some(old) = lost else { return false };
+        let Some(new) = self.get(kind, old.namespace(), old.name()).filter(|new| new.uid() == old.uid()) else {
+            return self.blame_deletion(kind, old.namespace(), old.name());
+        };
+        let pointer = pointers.iter().find(|pointer| at(&old, pointer) != at(&new, pointer));
+        pointer.is_some_and(|pointer| self.blame_edit(&new, pointer, &|version| !test(version)))
+    }
+
+    fn blame_write(
+        &mut self,
+        object: &Object,
+        pointer: &str,
+        test: &dyn Fn(&Object) -> bool,
+        or_creation: bool,
+    ) -> bool {
         let key = self.key(object.kind(), object.namespace(), object.name());
         for (index, deed) in self.scene.journal().latest() {
             let What::Object { key: written, before, after: Some(after) } = &deed.what else { continue };
@@ -59,6 +108,7 @@ impl Case<'_> {
                 continue;
             }
             let predicate = match &before {
+                None if !or_creation => return false,
                 None => format!("created {}", title(object)),
                 Some(before) if !before.is_terminating() && after.is_terminating() => {
                     format!("deleted {}", title(object))
@@ -222,7 +272,10 @@ pub(crate) fn change(pointer: &str, before: &Value, after: &Value, title: &str) 
     };
     let field: String = pointer.split('/').skip(1).map(step).collect();
     let field = field.trim_start_matches('.');
-    let shown = |value: &Value| Some(plain(value)).filter(|text| text.len() <= VALUE_MAX && !text.contains('\n'));
+    let shown = |value: &Value| {
+        Some(if *value == "" { value.to_string() } else { plain(value) })
+            .filter(|text| text.len() <= VALUE_MAX && !text.contains('\n'))
+    };
     match (shown(before), shown(after)) {
         _ if after.is_null() => format!("removed {field} from {title}"),
         (Some(old), Some(new)) if !before.is_null() => format!("changed {field} of {title} from {old} to {new}"),

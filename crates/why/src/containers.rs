@@ -171,7 +171,11 @@ fn missing(case: &mut Case, pod: &Object, message: &str) -> bool {
                 source.map("/data").into_iter().flat_map(|data| data.keys()).map(|key| &**key).collect();
             let keys = if keys.is_empty() { "no keys".to_owned() } else { format!("only {}", listed(&keys)) };
             case.show(&format!("the {kind} {} has {keys}.", source.name()), &describe(&source));
-            case.blame_pod(pod, "/spec");
+            let key = between(message, "find key ", " ").unwrap_or_default();
+            // The description of an edit would show the values of a Secret.
+            if kind == "Secret" || !case.blame_edit(&source, "/data", &|version| version["data"][key].is_null()) {
+                case.blame_pod(pod, "/spec");
+            }
             return true;
         }
     }
@@ -199,6 +203,7 @@ fn end(case: &mut Case, container: &Container, end: &Value) {
             case.show(&format!("Its program needs more than its memory limit of {limit}."), &describe(pod));
         }
         container.blame(case, "/resources");
+        blame_program(case, container);
     } else if end["reason"] == "StartError" {
         tell(case, "cannot start its program");
         case.show(&format!("The runtime says: {}", quote(text(end, "/message"))), &describe(pod));
@@ -225,6 +230,19 @@ fn end(case: &mut Case, container: &Container, end: &Value) {
             container.blame(case, "");
         }
     }
+}
+
+/// Names the edits that may have changed what the program of a container does.
+fn blame_program(case: &mut Case, container: &Container) {
+    for field in ["/args", "/env"] {
+        case.blame_template(container.pod, &format!("{}{field}", container.pointer));
+    }
+}
+
+/// Names such edits for the containers that mount a volume.
+pub fn blame_writers(case: &mut Case, pod: &Object, volume: &str) {
+    let mounts = |container: &&Container| items(container.spec, "/volumeMounts").iter().any(|it| it["name"] == volume);
+    of(pod).iter().filter(mounts).for_each(|container| blame_program(case, container));
 }
 
 /// Names the edit of a ConfigMap whose file is in a line of a container's log. Returns whether there is one.
@@ -322,7 +340,7 @@ fn complains(case: &mut Case, container: &Container) -> Fault {
 
 /// Looks for the cause of a program's error outside of its pod: a missing permission, or a Service that it cannot reach.
 fn follow(case: &mut Case, container: &Container, line: &str) -> Fault {
-    case.suspect(&mut |case| access::denial(case, line)).or_else(|| {
+    case.suspect(&mut |case| access::denial(case, container.pod, line)).or_else(|| {
         let spec = container.spec;
         let mut words =
             [texts(spec, "/command"), texts(spec, "/args"), texts(spec, "/readinessProbe/exec/command")].concat();

@@ -8,7 +8,7 @@ use crate::words::{clock, count, listed, short, title};
 use etcd::Bytes;
 use json::Value;
 use kube_api::Object;
-use protocol::{CommandState, CommandView, Debrief, Fault, Finding};
+use protocol::{CommandView, Debrief, Fault, Finding};
 
 /// The most characters of a command.
 const COMMAND_MAX: usize = 120;
@@ -117,17 +117,9 @@ fn acts<'a>(scene: &'a dyn Scene, commands: &'a [CommandView]) -> Vec<Act<'a>> {
     deeds.reverse();
     let mut acts: Vec<Act> = Vec::new();
     for deed in deeds {
-        let was_running = |command: &&CommandView| {
-            command.started_at <= deed.at && !matches!(command.state, CommandState::Ended { at, .. } if at < deed.at)
-        };
-        let command = match deed.by {
-            By::Setup => continue,
-            By::Button => None,
-            By::Command(id) => commands.iter().find(|command| command.id == id),
-            By::Program => commands.iter().filter(was_running).max_by_key(|command| command.id),
-        };
+        let command = deed.command(commands);
         // A node's own programs also write files.
-        if deed.by == By::Program && command.is_none() {
+        if deed.by == By::Setup || deed.by == By::Program && command.is_none() {
             continue;
         }
         let effect = Effect::of(deed);
@@ -155,8 +147,12 @@ impl Act<'_> {
     }
 
     fn finding(&self, text: String) -> Finding {
-        Finding { text, command: self.command.map(|command| short(&command.text, COMMAND_MAX)) }
+        finding(text, self.command)
     }
+}
+
+pub(crate) fn finding(text: String, command: Option<&CommandView>) -> Finding {
+    Finding { text, command: command.map(|command| short(&command.text, COMMAND_MAX)) }
 }
 
 impl<'a> Effect<'a> {
@@ -187,7 +183,7 @@ impl<'a> Effect<'a> {
             What::Fault { process, fault: Fault::Restart } => vec![format!("started {process}")],
             What::Fault { process, fault: Fault::Stop | Fault::Kill } => vec![format!("stopped {process}")],
             What::Fault { process, .. } => vec![format!("pressed a button of {process}")],
-            What::Wipe { .. } => Vec::new(),
+            What::Wipe { .. } | What::Change { .. } => Vec::new(),
         };
         Self { deed, words, versions }
     }
@@ -259,7 +255,7 @@ fn verb(line: &str) -> Option<&str> {
     }
 }
 
-fn has_word(text: &str, word: &str) -> bool {
+pub(crate) fn has_word(text: &str, word: &str) -> bool {
     let is_inside = |c: char| c.is_alphanumeric() || c == '-';
     let is_whole = |(start, _): (usize, &str)| {
         !text[..start].ends_with(is_inside) && !text[start + word.len()..].starts_with(is_inside)

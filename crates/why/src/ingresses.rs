@@ -37,10 +37,34 @@ pub fn route(case: &mut Case, object: &Object, path: Option<&str>) -> Fault {
             .iter()
             .find_map(|(_, reference, port)| case.suspect(&mut |case| backend(case, object, reference, port)))
     });
+    let fault = fault.or_else(|| canary(case, object));
     if fault.is_none() {
         case.show(&format!("Kubarium finds no fault in {} and its Services.", title(object)), &describe(object));
     }
     fault.map(|_| format!("Why do requests through {} fail?", title(object)))
+}
+
+/// The faults of the canaries with which ingress-nginx shares the requests of an Ingress.
+fn canary(case: &mut Case, ingress: &Object) -> Fault {
+    const CANARY: &str = "nginx.ingress.kubernetes.io/canary";
+    let shares = |other: &Object| {
+        let is_own = |rule: &Value| ingress.list("/spec/rules").iter().any(|own| own["host"] == rule["host"]);
+        other.kind() == ingress.kind()
+            && other.annotation(CANARY) == Some("true")
+            && other.list("/spec/rules").iter().any(is_own)
+    };
+    case.select("Ingress", ingress.namespace(), &shares).iter().find_map(|other| {
+        let weight = other.annotation(&format!("{CANARY}-weight")).filter(|weight| *weight != "0")?;
+        case.suspect(&mut |case| {
+            case.show(
+                &format!("{} is a canary for the same host, with the weight {weight}.", title(other)),
+                &describe(other),
+            );
+            let fault = backends(other).iter().find_map(|(_, reference, port)| backend(case, other, reference, port));
+            case.blame(other, "/metadata/annotations");
+            fault
+        })
+    })
 }
 
 /// The path, the reference to the Service, and the port of each backend.
@@ -77,7 +101,13 @@ fn backend(case: &mut Case, object: &Object, reference: &Value, port: &Value) ->
     };
     let named = || service.list("/spec/ports").iter().find(|one| one["name"] == *port)?["port"].as_u64();
     match port.as_u64().or_else(named).and_then(|number| u16::try_from(number).ok()) {
-        Some(number) => requests::connect(case, &service, (number, false), None),
+        Some(number) => {
+            let fault = requests::connect(case, &service, (number, false), None);
+            if service.list("/spec/ports").iter().all(|one| one["port"] != number) {
+                case.blame_edit(object, "/spec", &|version| backends(version).iter().any(|(.., named)| *named == port));
+            }
+            fault
+        }
         None => {
             case.show("That Service has no port with this name.", &describe(&service));
             case.blame(object, "/spec");

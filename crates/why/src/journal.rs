@@ -1,10 +1,12 @@
 //! What you and the setup of a lab have done to the world. The trace forgets a command within minutes, and etcd compacts
 //! old versions, but a cause can be much older than its symptom. Nothing in the world depends on the journal.
 
+use crate::changes::{Changes, Topic};
+use crate::incident::Staging;
 use etcd::Bytes;
 use etcd::store::Store;
 use machine_api::{MANIFESTS, firewall};
-use protocol::{Fault, Nodes};
+use protocol::{CommandState, CommandView, Fault, Nodes};
 use sorted::SortedMap;
 use std::collections::VecDeque;
 
@@ -41,8 +43,10 @@ pub struct Journal {
     writes: Vec<Write>,
     /// The settings of the nodes that have reported any, by node and whether they are its manifests.
     files: SortedMap<(String, bool), SortedMap<String, Bytes>>,
-    /// Whether the setup has staged an incident, whose story knows no lab.
-    pub(crate) is_incident: bool,
+    /// Changes of etcd and of units. They have their own limit, because clients write all the time.
+    pub changes: Changes,
+    /// What the setup has staged, if this is an incident.
+    pub(crate) incident: Option<Staging>,
 }
 
 /// One change.
@@ -84,6 +88,11 @@ pub(crate) enum What {
     Wipe {
         member: String,
     },
+    /// One of the [`Changes`], with its words in the past tense.
+    Change {
+        topic: Topic,
+        words: String,
+    },
 }
 
 /// A request to the API server that waits for its response.
@@ -96,13 +105,29 @@ struct Write {
     revision: i64,
 }
 
+impl Deed {
+    /// The learner's command that did it, if that is known.
+    pub fn command<'a>(&self, commands: &'a [CommandView]) -> Option<&'a CommandView> {
+        match self.by {
+            By::Setup | By::Button => None,
+            By::Command(id) => commands.iter().find(|command| command.id == id),
+            By::Program => commands.iter().filter(|command| self.is_during(command)).max_by_key(|command| command.id),
+        }
+    }
+
+    /// Whether a command was running at the time.
+    pub fn is_during(&self, command: &CommandView) -> bool {
+        command.started_at <= self.at && !matches!(command.state, CommandState::Ended { at, .. } if at < self.at)
+    }
+}
+
 impl What {
     fn size(&self) -> usize {
         match self {
             Self::Object { before, after, .. } | Self::File { before, after, .. } => {
                 before.iter().chain(after).map(|version| version.len()).sum()
             }
-            Self::Fault { .. } | Self::Wipe { .. } => 0,
+            Self::Fault { .. } | Self::Wipe { .. } | Self::Change { .. } => 0,
         }
     }
 }
@@ -133,9 +158,9 @@ impl Journal {
     }
 
     /// Attributes everything so far to the preparation of the world.
-    pub fn end_setup(&mut self, is_incident: bool) {
-        self.is_incident = is_incident;
-        self.deeds.iter_mut().for_each(|deed| deed.by = By::Setup);
+    pub fn end_setup(&mut self, at: u64) {
+        self.incident.iter_mut().for_each(|staging| staging.ended = Some(at));
+        self.deeds.iter_mut().chain(&mut self.changes.deeds).for_each(|deed| deed.by = By::Setup);
     }
 
     /// Notes a fault that a button has imposed on a process, or has lifted.

@@ -7,11 +7,16 @@
 #![forbid(unsafe_code)]
 
 mod access;
+mod autoscalers;
 mod blame;
 mod case;
+mod changes;
+mod clients;
 mod containers;
 mod control_plane;
 mod debrief;
+mod grants;
+mod incident;
 mod ingresses;
 mod journal;
 mod logs;
@@ -29,14 +34,17 @@ mod routes;
 mod scene;
 mod scheduling;
 mod services;
+mod side_effects;
 mod storage;
 mod units;
 mod words;
 mod workloads;
 
 pub use debrief::{Tally, debrief};
+pub use incident::postmortem;
 pub use journal::Journal;
 pub use scene::{Member, Process, Scene};
+pub use side_effects::side_effects;
 
 use case::Case;
 use machine_api::why::Question;
@@ -50,6 +58,7 @@ pub fn of_kubernetes(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>,
     let case = &mut Case::new(scene);
     match question {
         Question::Cluster => Ok(overview::cluster(case)),
+        Question::Object(subject) if subject.kind == "unit" => Ok(vec![units::subject(case, subject)?]),
         Question::Object(subject) => Ok(vec![others::subject(case, subject)?]),
         Question::Request { url, namespace, from } => Ok(vec![requests::url(case, url, namespace, from.as_ref())?]),
     }
@@ -61,10 +70,15 @@ pub fn of_kubernetes(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>,
 /// # Errors
 /// If the question is about an object or a request.
 pub fn of_etcd(scene: &dyn Scene, question: &Question) -> Result<Vec<Why>, String> {
+    let case = &mut Case::new(scene);
+    if let Question::Object(subject) = question
+        && subject.kind == "unit"
+    {
+        return Ok(vec![units::subject(case, subject)?]);
+    }
     if *question != Question::Cluster {
         return Err("this cluster has no Kubernetes; without arguments, why examines etcd".into());
     }
-    let case = &mut Case::new(scene);
     let question = members::etcd(case);
     let question = question.or_else(|| scene.units().iter().find_map(|(node, unit)| units::failed(case, node, unit)));
     let question = question.unwrap_or_else(|| {

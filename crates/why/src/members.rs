@@ -1,10 +1,12 @@
 //! etcd: members that are down, the quorum, and alarms.
 
 use crate::case::{Case, Fault};
+use crate::changes::Topic;
 use crate::processes::imposed;
 use crate::scene::Member;
 use crate::words::{count, quote};
 use etcd::rpc::AlarmType;
+use machine_api::by_hand::Phase;
 use protocol::Power;
 
 /// Explains why the process of a member is gone.
@@ -28,6 +30,14 @@ fn current(case: &Case) -> (Vec<Member>, usize) {
     (members, known.iter().filter(|one| !one.is_learner).count())
 }
 
+/// The names of the servers that have a unit which keeps starting them, but are not among the current members.
+fn removed(case: &Case, current: &[Member]) -> Vec<String> {
+    let is_wanted =
+        |member: &Member| crate::units::of_member(case, member).is_some_and(|unit| unit.phase != Phase::Stopped);
+    let gone = case.scene.members().into_iter().filter(|member| current.iter().all(|one| one.name != member.name));
+    gone.filter(|member| is_wanted(member) && !works(case, member)).map(|member| member.name).collect()
+}
+
 fn works(case: &Case, member: &Member) -> bool {
     case.scene.process(&member.name).is_some_and(|process| process.works())
 }
@@ -46,6 +56,8 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &str) -> Fault {
     let broken: Vec<&Member> = members.iter().filter(|member| !works(case, member) || is_slow(member)).collect();
     let working = members.iter().filter(|member| works(case, member) && member.view.role != "learner").count();
     let (needed, health) = (voters / 2 + 1, format!("{etcdctl} endpoint health --cluster"));
+    let learners: Vec<&Member> = members.iter().filter(|member| member.view.role == "learner").collect();
+    let removed = removed(case, &members);
     let question = if members.is_empty() {
         return None;
     } else if working < needed {
@@ -58,7 +70,7 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &str) -> Fault {
     } else if let Some(member) = members.iter().find(|member| !member.view.alarms.is_empty()) {
         alarm(case, member, etcdctl);
         "Why does etcd not accept writes?"
-    } else if !broken.is_empty() || working < voters {
+    } else if !broken.is_empty() || working < voters || voters == 2 && !learners.is_empty() || !removed.is_empty() {
         let spare = working - needed;
         let margin = if spare == 0 { "no further one".to_owned() } else { format!("{spare} more") };
         case.show(
@@ -77,6 +89,17 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &str) -> Fault {
         let text = format!("No server was started for {} in its list.", count(absent, "member"));
         case.show(&text, &format!("{etcdctl} member list -w table"));
     }
+    for Member { name, .. } in &learners {
+        let text = format!("the member {name} is a learner, and has no vote until you promote it.");
+        case.show(&text, &format!("{etcdctl} member list -w table"));
+    }
+    for name in &removed {
+        let text = format!("systemd keeps starting {name}, but that server is no longer a member.");
+        case.show(&text, &format!("{etcdctl} member list -w table"));
+    }
+    if absent + learners.len() + removed.len() > 0 {
+        case.blame_change(&|topic| *topic == Topic::Members, None);
+    }
     for member in broken {
         let shown = format!("{etcdctl} --endpoints {} endpoint status", member.client_url);
         if !imposed(case, &member.name, &format!("the member {}", member.name), &shown) {
@@ -92,7 +115,10 @@ fn unsupervised(case: &mut Case, member: &Member) {
         return;
     }
     let shown = format!("etcdctl --endpoints {} endpoint status", member.client_url);
-    if let Some(failure) = &member.view.failure {
+    if let Some(unit) = crate::units::of_member(case, member).filter(|unit| unit.phase != Phase::Started) {
+        case.show(&format!("{title} is not running."), &shown);
+        crate::units::ended(case, &member.node, &unit);
+    } else if let Some(failure) = &member.view.failure {
         case.show(&format!("{title} has ended with an error: {}", quote(failure)), &shown);
         crate::units::of_program(case, "etcd", &member.node);
     } else {
@@ -130,4 +156,17 @@ fn alarm(case: &mut Case, member: &Member, etcdctl: &str) {
         format!("The current keys need {live} kB, so only deleting keys or a larger quota makes room.")
     };
     case.show(&text, &format!("{etcdctl} endpoint status -w json"));
+    let manifest = format!("{}/etcd.yaml", machine_api::MANIFESTS);
+    let text = case.scene.journal().file(&member.node, &manifest).map(|text| String::from_utf8_lossy(text));
+    if text.is_some_and(|text| text.contains("--quota-backend-bytes")) {
+        case.blame_files(&member.node, &|path| path == manifest);
+    }
+    let weight = |kv: &etcd::rpc::KeyValue| kv.version.saturating_mul(kv.value.len() as i64) / 1_000;
+    if let Some(kv) =
+        case.stored("").into_iter().max_by_key(weight).filter(|kv| live < used / 2 && weight(kv) > used / 2)
+    {
+        let (key, size) = (String::from_utf8_lossy(&kv.key), kv.value.len() / 1_000);
+        case.say(&format!("the key {key} has {size} kB, and has been written {}.", count(kv.version, "time")));
+        case.blame_key(&kv.key, None);
+    }
 }

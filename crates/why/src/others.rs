@@ -3,7 +3,7 @@
 use crate::case::{Case, Fault};
 use crate::objects::parse;
 use crate::words::{clock, count, describe, kubectl, listed, noun, plain, quote, text, texts, title, within, yaml};
-use crate::{control_plane, ingresses, nodes, overview, pods, services, storage, workloads};
+use crate::{autoscalers, control_plane, ingresses, nodes, overview, pods, services, storage, workloads};
 use json::Value;
 use kube_api::Object;
 use kube_runtime::client::selects;
@@ -38,7 +38,9 @@ pub fn subject(case: &mut Case, subject: &Subject) -> Result<Why, String> {
         }
         Some(found) => {
             // This is often intended, so the overview of a cluster does not count it as a fault.
-            let walled = |case: &mut Case| services::blocked_for_console(case, &found);
+            let walled = |case: &mut Case| {
+                services::blocked_for_console(case, &found).or_else(|| services::dropped_somewhere(case, &found))
+            };
             let fault = (found.kind() == "Service")
                 .then(|| case.suspect(&mut |case| object(case, &found)).or_else(|| walled(case)))
                 .flatten()
@@ -85,6 +87,7 @@ pub fn object(case: &mut Case, object: &Object) -> Fault {
         "PersistentVolumeClaim" => storage::claim(case, object),
         "PersistentVolume" => storage::volume(case, object),
         "PodDisruptionBudget" => budget(case, object),
+        "HorizontalPodAutoscaler" => autoscalers::autoscaler(case, object),
         "Namespace" => overview::namespace(case, object),
         kind if is_built_in && workloads::KINDS.contains(&kind) => workloads::workload(case, object),
         _ => conditions(case, object, object.list("/status/conditions")),
@@ -209,14 +212,8 @@ pub fn conditions(case: &mut Case, object: &Object, all: &[Value]) -> Fault {
     let server = || case.get("Service", object.text("/spec/service/namespace"), object.text("/spec/service/name"));
     if let Some(service) = server().filter(|_| object.kind() == "APIService") {
         case.suspect(&mut |case| services::service(case, &service));
-    } else if object.kind() == "HorizontalPodAutoscaler"
-        && !message.contains("missing request")
-        && kind == "ScalingActive"
-    {
-        match case.get("APIService", "", "v1beta1.metrics.k8s.io") {
-            Some(api) => drop(conditions(case, &api, api.list("/status/conditions"))),
-            None => case.show("The cluster has no metrics server.", "kubectl top pods"),
-        }
+    } else if object.kind() == "HorizontalPodAutoscaler" && kind == "ScalingActive" {
+        autoscalers::no_metrics(case, object, message);
     } else {
         case.blame_since(object, "/spec", &|version| version["spec"] == object["spec"]);
     }

@@ -102,6 +102,7 @@ fn rejected(case: &mut Case, pod: &Object) -> Fault {
         let sentence = format!("Its program writes more to that volume than the sizeLimit of {limit} allows.");
         case.show(&sentence, &describe(pod));
         case.blame_pod(pod, &format!("/spec/volumes/{index}"));
+        containers::blame_writers(case, pod, volume.unwrap_or_default());
     } else if message.contains("ephemeral local storage") || message.contains("local ephemeral storage") {
         case.blame_pod(pod, "/spec/containers");
     } else if let Some(node) = case.get("Node", "", pod.text("/spec/nodeName")) {

@@ -5,22 +5,29 @@ use crate::routes::route;
 use crate::words::{describe, items, kubectl, plain, text, texts, title};
 use json::Value;
 use kube_api::{Object, selector};
+use kube_runtime::network_policy::{Traffic, isolates};
 
 /// The most policies that are described.
 const POLICIES_MAX: usize = 3;
 
 /// The policies that isolate a pod for `Ingress` or `Egress`.
 pub fn isolating(case: &Case, pod: &Object, direction: &str) -> Vec<Object> {
-    case.select("NetworkPolicy", pod.namespace(), &|policy| {
-        let pods = &policy["spec"]["podSelector"];
-        texts(policy, "/spec/policyTypes").contains(&direction)
-            && (pods.is_null() || selector::selects(pods, pod.map("/metadata/labels")))
-    })
+    case.select("NetworkPolicy", pod.namespace(), &|policy| isolates(policy, pod, direction))
 }
 
 /// The direction in which policies block a connection between two pods.
 pub fn blocked(case: &Case, client: &Object, server: &Object, port: u16, is_udp: bool) -> Option<&'static str> {
     let (source, to) = (client.text("/status/podIP"), server.text("/status/podIP"));
+    // No node knows a pod that does not exist yet.
+    if source.is_empty() {
+        let ends = [("Egress", client, server, to), ("Ingress", server, client, source)];
+        return ends.into_iter().find_map(|(direction, own, peer, address)| {
+            let namespace = case.get("Namespace", "", peer.namespace());
+            let (peer, namespace, receiver) = (Some(peer), namespace.as_ref(), Some(server));
+            let traffic = Traffic { direction, address, peer, namespace, receiver, port, udp: is_udp };
+            (!traffic.is_allowed(own, case.list("NetworkPolicy", own.namespace()).iter())).then_some(direction)
+        });
+    }
     let on = |pod: &Object| route(case, pod.text("/spec/nodeName"), source, (to, port), is_udp);
     if on(client).blocks_egress { Some("Egress") } else { on(server).blocks_ingress.then_some("Ingress") }
 }

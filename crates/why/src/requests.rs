@@ -38,16 +38,29 @@ pub fn url(case: &mut Case, text: &str, namespace: &str, from: Option<&Subject>)
     Ok(case.close(Subject::default(), fault.map_or_else(|| format!("Does a request to {text} arrive?"), |_| fails)))
 }
 
-/// The pod that sends a request.
-fn client(case: &Case, from: &Subject) -> Result<Object, String> {
+/// The pod that sends a request. A workload without a running pod gets one from its template, so that its own fault does
+/// not hide those on the way.
+fn client(case: &mut Case, from: &Subject) -> Result<Object, String> {
     let Subject { kind, namespace, name } = from;
     let object =
         case.get(kind, namespace, name).ok_or_else(|| format!("the namespace {namespace} has no {kind} {name}"))?;
-    let all = if object.kind() == "Pod" { vec![object] } else { workloads::pods_of(case, &object) };
-    let has_address = |pod: &Object| is_active(pod) && !pod.text("/status/podIP").is_empty();
-    all.into_iter()
-        .find(has_address)
-        .ok_or_else(|| format!("{kind}/{name} has no pod with an address; try: why {kind}/{name}"))
+    let all = if object.kind() == "Pod" { vec![object.clone()] } else { workloads::pods_of(case, &object) };
+    if let Some(pod) = all.into_iter().find(|pod| is_active(pod) && !pod.text("/status/podIP").is_empty()) {
+        return Ok(pod);
+    }
+    let template = object.pointer("/spec/template");
+    let template =
+        template.ok_or_else(|| format!("{kind}/{name} has no pod with an address; try: why {kind}/{name}"))?;
+    let pod = format!("{name}-…");
+    let sentence = format!(
+        "{} has no pod with an address. The following is about a new pod {pod}, and assumes that NetworkPolicies are enforced.",
+        title(&object)
+    );
+    case.show(&sentence, &kubectl("get", &object));
+    let (labels, spec, namespace) =
+        (template["metadata"]["labels"].clone(), template["spec"].clone(), namespace.clone());
+    Ok(json::json!({"kind": "Pod", "metadata": {"name": pod, "namespace": namespace, "labels": labels}, "spec": spec})
+        .into())
 }
 
 /// The namespace and name of the Service that a host name stands for in a namespace.
@@ -79,7 +92,15 @@ fn request(case: &mut Case, url: &Url, namespace: &str, client: Option<&Object>)
         if service.text("/spec/type") == "ExternalName" {
             return services::service(case, &service);
         }
-        let fault = connect(case, &service, (url.port, !is_address), client);
+        let unresolved =
+            (!is_address).then(|| case.suspect(&mut |case| names::resolve(case, &service, client))).flatten();
+        let fault = case.suspect(&mut |case| {
+            if unresolved.is_some() {
+                case.say("There is a second fault: a request to the address of the Service would also fail.");
+            }
+            connect(case, &service, (url.port, false), client)
+        });
+        let fault = fault.or(unresolved);
         if fault.is_none() {
             services::fine(case, &service, port_of(&service, url.port).unwrap_or(&Value::Null));
         }
@@ -143,7 +164,9 @@ pub fn connect(case: &mut Case, service: &Object, (number, by_name): (u16, bool)
                 &format!("{} has no port {number}, only {}.{hint}", title(service), listed(&numbers)),
                 &describe(service),
             );
-            case.blame(service, "/spec/ports");
+            if !client.is_some_and(|pod| case.blame_mention(pod, &format!("{}:{number}", service.name()))) {
+                case.blame(service, "/spec/ports");
+            }
             Some(String::new())
         }
     }
@@ -166,23 +189,15 @@ fn node_port(case: &mut Case, node: &Object, number: u16, client: Option<&Object
             return Some(String::new());
         }
         case.show(&format!("No Service has the nodePort {number}."), "kubectl get services -A");
+        let has_it = |service: &Object| service.list("/spec/ports").iter().any(|port| port["nodePort"] == number);
+        if case.blame_loss("Service", &["/spec/type", "/spec/ports"], &has_it) {
+            return Some(String::new());
+        }
         case.show("Kubarium does not examine the other ports of a node.", &on_node(name, "ss -ltnp"));
         return if number == 6_443 { control_plane::api(case) } else { (number >= 30_000).then(String::new) };
     };
     case.show(&format!("{number} is a nodePort of {}.", title(service)), &kubectl("get", service));
-    let is_here = |one: &services::Endpoint| one.pod.as_ref().is_none_or(|pod| pod.text("/spec/nodeName") == name);
-    let fault = services::reach(case, service, port, client);
-    if fault.is_none()
-        && service.text("/spec/externalTrafficPolicy") == "Local"
-        && !services::endpoints(case, service, port).iter().any(is_here)
-    {
-        let sentence = format!(
-            "Its externalTrafficPolicy is Local, and {name} has none of its pods, so it drops requests from outside."
-        );
-        case.show(&sentence, &describe(service));
-        case.blame(service, "/spec/externalTrafficPolicy");
-        return Some(String::new());
-    }
+    let fault = services::reach(case, service, port, client).or_else(|| services::drops(case, service, port, name));
     if fault.is_none() {
         services::fine(case, service, port);
     }
@@ -263,9 +278,11 @@ pub fn dependency(case: &mut Case, pod: &Object, line: &str, settings: &[&str]) 
     });
     fault.or_else(|| {
         let host = UNKNOWN.iter().find_map(|(before, after)| between(line, before, after))?.split(':').next()?;
-        find_service(case, host, namespace)
+        let fault = find_service(case, host, namespace)
             .is_none()
-            .then(|| case.suspect(&mut |case| unknown(case, host, namespace)))?
+            .then(|| case.suspect(&mut |case| unknown(case, host, namespace)))??;
+        case.blame_mention(pod, host);
+        Some(fault)
     })
 }
 

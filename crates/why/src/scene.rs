@@ -1,7 +1,7 @@
 //! What the rules can see of a world.
 
 use crate::Journal;
-use etcd::server::View;
+use etcd::server::{Inside, View};
 use etcd::store::Store;
 use machine_api::node::{Request, Response};
 use protocol::{CommandView, Nodes, Power};
@@ -19,6 +19,9 @@ pub trait Scene {
 
     /// The store of the most advanced etcd member that runs.
     fn store(&self) -> Option<&Store>;
+
+    /// The users and leases of the member that has applied the most.
+    fn etcd(&self) -> Option<Inside<'_>>;
 
     /// The members of the etcd cluster, whether they run or not.
     fn members(&self) -> Vec<Member>;

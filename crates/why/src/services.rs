@@ -86,6 +86,27 @@ pub fn blocked_for_console(case: &mut Case, service: &Object) -> Fault {
     Some(format!("Why do requests from the console to {} fail?", title(service)))
 }
 
+/// Explains why a node drops the requests to a node port, if its traffic policy says so.
+pub fn drops(case: &mut Case, service: &Object, port: &Value, node: &str) -> Fault {
+    let is_here = |one: &Endpoint| one.pod.as_ref().is_none_or(|pod| pod.text("/spec/nodeName") == node);
+    if service.text("/spec/externalTrafficPolicy") != "Local" || endpoints(case, service, port).iter().any(is_here) {
+        return None;
+    }
+    let sentence = format!(
+        "Its externalTrafficPolicy is Local, and {node} has none of its pods, so it drops requests from outside."
+    );
+    case.show(&sentence, &describe(service));
+    case.blame(service, "/spec/externalTrafficPolicy");
+    Some(format!("Why do requests to {} fail on some nodes?", title(service)))
+}
+
+/// The same for any node without a taint. A load balancer would avoid such a node.
+pub fn dropped_somewhere(case: &mut Case, service: &Object) -> Fault {
+    let port = service.list("/spec/ports").first().filter(|_| service.text("/spec/type") == "NodePort")?;
+    let nodes = case.select("Node", "", &|node| node.list("/spec/taints").is_empty());
+    nodes.iter().find_map(|node| drops(case, service, port, node.name()))
+}
+
 /// What there is to know about a port that works.
 pub fn fine(case: &mut Case, service: &Object, port: &Value) {
     let ready = endpoints(case, service, port);
@@ -198,9 +219,36 @@ fn wrong_port(case: &mut Case, service: &Object, port: &Value, pod: &Object) -> 
             Some(_) => {}
             None => case.show(&format!("No container of {} has a port with this name.", title(pod)), &describe(pod)),
         }
-        case.blame(service, "/spec/ports");
+        if !stray(case, service, port, pod) && !case.blame_mention(pod, "127.0.0.1") {
+            case.blame(service, "/spec/ports");
+        }
         Some(String::new())
     })
+}
+
+/// Says that a pod does not belong to the workload that serves a port. Returns whether that is so.
+fn stray(case: &mut Case, service: &Object, port: &Value, pod: &Object) -> bool {
+    let own = case.workload(pod);
+    let serving = endpoints(case, service, port).into_iter().find_map(|Endpoint { address, port: number, pod }| {
+        let pod = pod?;
+        let route =
+            routes::route(case, pod.text("/spec/nodeName"), &address, (&address, number), port["protocol"] == "UDP");
+        Some(case.workload(&pod)).filter(|other| route.listens && other.uid() != own.uid())
+    });
+    let Some(serving) = serving else { return false };
+    let labels = selector::show_labels(&service["spec"]["selector"]);
+    let sentence = format!(
+        "The selector {labels} matches both {} and {}, so only some requests fail.",
+        title(&serving),
+        title(&own)
+    );
+    case.show(&sentence, &format!("kubectl get pods{} -l {labels}", within(service.namespace())));
+    if !case
+        .blame_edit(service, "/spec/selector", &|version| version["spec"]["selector"] == service["spec"]["selector"])
+    {
+        case.blame(&own, if own.kind() == "Pod" { "/metadata/labels" } else { "/spec/template/metadata/labels" });
+    }
+    true
 }
 
 fn no_endpoints(case: &mut Case, service: &Object, port: &Value) {

@@ -1,10 +1,11 @@
 //! Programs that you run yourself, from a unit of your own or from a shell.
 
 use crate::case::{Case, Fault};
-use crate::logs;
+use crate::changes::Topic;
 use crate::words::{on_node, quote};
+use crate::{Member, clients, logs};
 use machine_api::by_hand::{OwnUnit, Phase};
-use protocol::{Fault as Press, Nodes};
+use protocol::{Fault as Press, Nodes, Subject, Why};
 
 /// Whether the world consists of plain machines, on which nothing runs unless you start it.
 pub fn is_plain(case: &Case) -> bool {
@@ -16,6 +17,32 @@ fn unit_of(case: &Case, program: &str, node: &str) -> Option<OwnUnit> {
     case.scene.units().into_iter().rfind(|(of, unit)| of == node && unit.program == program).map(|(_, unit)| unit)
 }
 
+/// The unit whose settings have the name of a member.
+pub fn of_member(case: &Case, member: &Member) -> Option<OwnUnit> {
+    let names = ["ETCD_NAME=", "--name=", ""].map(|start| format!("{start}{}", member.view.name));
+    let mut units = case.scene.units().into_iter().map(|(_, unit)| unit);
+    units.rfind(|unit| unit.program == "etcd" && unit.settings.iter().any(|one| names.contains(one)))
+}
+
+/// Answers the question about a unit.
+pub fn subject(case: &mut Case, subject: &Subject) -> Result<Why, String> {
+    let name = format!("{}.service", subject.name.trim_end_matches(".service"));
+    let found = case.scene.units().into_iter().rfind(|(_, unit)| unit.name == name);
+    let (node, unit) = found.ok_or_else(|| format!("no unit of your own with the name {name} has been started"))?;
+    // A program that keeps failing also runs for a moment each time.
+    let failure = case.scene.journal().changes.failure_before(case.scene.now(), &node, &name);
+    let question = if ended(case, &node, failure.unwrap_or(&unit)) {
+        format!("Why does {name} not keep running?")
+    } else {
+        case.show(
+            &format!("Kubarium finds no fault: {name} runs."),
+            &on_node(&node, &format!("systemctl status {name}")),
+        );
+        format!("Is anything wrong with {name}?")
+    };
+    Ok(case.close(subject.clone(), question))
+}
+
 /// Explains why a unit has failed, if it has and no answer says so yet.
 pub fn failed(case: &mut Case, node: &str, unit: &OwnUnit) -> Fault {
     (matches!(unit.phase, Phase::Failed { .. }) && ended(case, node, unit))
@@ -23,7 +50,8 @@ pub fn failed(case: &mut Case, node: &str, unit: &OwnUnit) -> Fault {
 }
 
 /// Says how the program of a unit has ended. Returns whether that is news.
-fn ended(case: &mut Case, node: &str, OwnUnit { name, path, program, phase, log }: &OwnUnit) -> bool {
+pub fn ended(case: &mut Case, node: &str, unit: &OwnUnit) -> bool {
+    let OwnUnit { name, path, program, phase, log, .. } = unit;
     let state = match *phase {
         Phase::Failed { code, restarts: true } => format!("has ended with code {code}, and systemd starts it again"),
         Phase::Failed { code, .. } => format!("has ended with code {code}, and systemd does not start it again"),
@@ -39,13 +67,21 @@ fn ended(case: &mut Case, node: &str, OwnUnit { name, path, program, phase, log 
         &on_node(node, &format!("systemctl status {name}")),
     );
     if *phase != Phase::Stopped {
-        if let Some(error) = error(log).or_else(|| log.first().cloned()) {
+        if let Some(error) =
+            error(log).or_else(|| if clients::is_client(unit) { log.last() } else { log.first() }.cloned())
+        {
             case.show(&format!("Its log says: {}", quote(&error)), &on_node(node, &format!("journalctl -u {name}")));
+        }
+        let is_own = |topic: &Topic| *topic == Topic::Unit(node.to_owned(), name.clone());
+        let shown = on_node(node, &format!("systemctl cat {name}"));
+        if case.suspect(&mut |case| clients::refusal(case, unit)).is_some() {
+            return true;
         }
         let text = format!(
             "Its command line is in {path}. A change there counts after systemctl daemon-reload and a restart."
         );
-        case.show(&text, &on_node(node, &format!("systemctl cat {name}")));
+        case.show(&text, &shown);
+        case.blame_change(&is_own, None);
     }
     true
 }

@@ -126,8 +126,17 @@ pub fn scaled_to_zero(case: &mut Case, workload: &Object) {
     case.blame(workload, "/spec/replicas");
 }
 
-/// A Deployment that does not roll out its template.
+/// A workload that does not roll out its template.
 fn held(case: &mut Case, workload: &Object) -> Fault {
+    const PARTITION: &str = "/spec/updateStrategy/rollingUpdate/partition";
+    if let Some(partition) = workload.number(PARTITION).filter(|partition| *partition > 0)
+        && workload.number("/status/updatedReplicas") < workload.number("/status/replicas")
+    {
+        let sentence = format!("Its partition is {partition}, so the pods with a lower ordinal keep the old revision.");
+        case.show(&sentence, &describe(workload));
+        case.blame(workload, PARTITION);
+        return Some(format!("Why is {} not updated?", title(workload)));
+    }
     workload.flag("/spec/paused").then(|| {
         case.show("It is paused, so changes to its template are not rolled out.", &describe(workload));
         case.blame(workload, "/spec/paused");

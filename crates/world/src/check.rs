@@ -2,7 +2,7 @@
 
 use crate::World;
 use machine_api::Job;
-use protocol::{Debrief, Verdict};
+use protocol::{Debrief, Postmortem, Verdict, objects::Packed};
 
 /// The world time a check may take, in microseconds. A client that reaches no server gives up after five seconds, and a
 /// check makes several requests.
@@ -31,10 +31,20 @@ impl World {
         check.advance().unwrap_or_else(|| check.verdict())
     }
 
-    /// What the learner's commands have done in a lab with this task and solution. It is empty without Kubernetes,
-    /// because the journal does not record changes of keys.
+    /// What the learner's commands have done in a lab with this task and solution. Without Kubernetes, only an
+    /// incident has an account.
     pub fn debrief(&self, lab: &str) -> Debrief {
+        if let Some(postmortem) = self.postmortem() {
+            return Debrief { incident: Packed::of(&postmortem), ..Debrief::default() };
+        }
         self.supervision.map(|supervision| (supervision.visiting.debrief)(self, lab)).unwrap_or_default()
+    }
+
+    /// The causes of an incident and the side effects of its repair; `None` in any other world.
+    pub fn postmortem(&self) -> Option<Postmortem> {
+        let mut postmortem = why::postmortem(self)?;
+        postmortem.side_effects.extend(self.supervision.iter().flat_map(|it| (it.side_effects)(self)));
+        Some(postmortem)
     }
 }
 
@@ -42,10 +52,11 @@ impl Check {
     /// Starts a check of the current world.
     pub fn start(world: &World, script: &str) -> Self {
         // A script cannot find out what has happened before it began.
-        match world.supervision.and_then(|supervision| (supervision.visiting.failed)(world)) {
-            Some(failed) => Self::in_fork(world.fork(), &format!("FAILED_REQUESTS={failed}\n{script}")),
-            None => Self::in_fork(world.fork(), script),
-        }
+        let failed = world.supervision.and_then(|supervision| (supervision.visiting.failed)(world));
+        let mut lines: String = failed.map(|failed| format!("FAILED_REQUESTS={failed}\n")).unwrap_or_default();
+        let reckless = world.postmortem().and_then(|it| it.side_effects.into_iter().find(|effect| effect.is_reckless));
+        lines.extend(reckless.map(|effect| format!("RECKLESS='{}'\n", effect.finding.text.replace('\'', "’"))));
+        Self::in_fork(world.fork(), &(lines + script))
     }
 
     /// Starts a script in a fork.

@@ -74,14 +74,16 @@ impl World {
                     }
                 }
                 MachineRequest::Ask { program, request: Request::Why(question), .. } => {
-                    let answer = Response::Why(self.why(&question));
-                    self.machine.notify(program, Event::Answer(Some(answer)));
+                    let answers = self.why(&question);
+                    self.journal.keep(answers.as_deref().unwrap_or_default());
+                    self.machine.notify(program, Event::Answer(Some(Response::Why(answers))));
                 }
                 MachineRequest::Ask { program, request: Request::DataDir(dir), .. } => {
                     self.show_disk(&dir);
                     self.machine.notify(program, Event::Answer(Some(Response::Done)));
                 }
                 MachineRequest::Ask { program, node, request: Request::Report(unit) } => {
+                    self.journal.changes.unit(self.now(), &node, &unit);
                     self.units.retain(|(of, known)| *of != node || known.name != unit.name);
                     self.units.push((node, unit));
                     self.units.drain(..self.units.len().saturating_sub(UNITS_MAX));

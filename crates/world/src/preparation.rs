@@ -161,7 +161,7 @@ impl Preparation {
             match self.remaining.pop_front() {
                 Some(task) => self.start(task, world),
                 None => {
-                    world.journal.end_setup(self.is_incident);
+                    world.journal.end_setup(world.now());
                     return true;
                 }
             }
@@ -184,6 +184,9 @@ impl Preparation {
                 (Wait::Nothing, 0)
             }
             Task::Script(text) => {
+                if self.is_incident {
+                    world.journal.stage(world.now());
+                }
                 let session = *self.session.get_or_insert_with(|| world.log_in());
                 (Wait::Job(world.exec(&text, session)), SCRIPT_LIMIT)
             }

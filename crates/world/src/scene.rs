@@ -62,8 +62,11 @@ impl World {
         )
     }
 
-    /// Notes a request that may change an object.
+    /// Notes a request that may change an object, or something in etcd.
     pub(crate) fn note_request(&mut self, sending: &Sending) {
+        if let Message::Call { id, request: Call::Etcd(request), .. } = &sending.message {
+            self.journal.changes.request(*id, sending.command, request);
+        }
         let Message::Call { id, request: Call::Http(request), .. } = &sending.message else { return };
         if request.method != "GET" && request.target.starts_with("/api") && !request.target.contains("dryRun=") {
             let revision = self.stored_revision();
@@ -71,7 +74,14 @@ impl World {
         }
     }
 
-    /// Notes what such a request has changed.
+    /// Notes what a request to etcd has changed.
+    pub(crate) fn note_etcd_response(&mut self, arrival: &Arrival) {
+        if let Arrival::Answer { id, result: Ok(Reply::Etcd(response)) } = arrival {
+            self.journal.changes.response(self.now(), *id, response);
+        }
+    }
+
+    /// Notes what a request to the API server has changed.
     pub(crate) fn note_response(&mut self, arrival: &Arrival) {
         if let Arrival::Answer { id, result: Ok(Reply::Http(response)) }
         | Arrival::Item { id, response: Reply::Http(response) } = arrival
@@ -135,6 +145,12 @@ impl Scene for World {
 
     fn store(&self) -> Option<&Store> {
         kubernetes::store(&self.cluster)
+    }
+
+    fn etcd(&self) -> Option<etcd::server::Inside<'_>> {
+        let members = self.cluster.members().iter().filter(|member| member.name != MIRROR);
+        let all = members.filter_map(|member| self.cluster.server(member.node)?.inside());
+        all.max_by_key(|inside| (inside.auth.revision(), inside.store.revision()))
     }
 
     fn members(&self) -> Vec<Member> {

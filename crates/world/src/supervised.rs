@@ -42,6 +42,8 @@ pub(crate) struct Supervision {
     pub switch: fn(&mut World, &str, protocol::Fault),
     /// Answers "Why?".
     pub explain: fn(&World, &Question) -> Result<Vec<Why>, String>,
+    /// What the repair of an incident has opened or removed.
+    pub side_effects: fn(&dyn why::Scene) -> Vec<protocol::SideEffect>,
     /// Notes the manifests of a node after a button has moved one.
     note_manifests: fn(&mut World, &str, &Files),
     /// Starts or ends the traffic to a Service, by namespace and name.
@@ -63,6 +65,7 @@ impl Supervision {
         connection_error: World::admin_error,
         publish_ports: World::publish_ports,
         explain: |world, question| why::of_kubernetes(world, question),
+        side_effects: why::side_effects,
         note_manifests: |world, node, files| world.note_manifests(None, node, files),
     };
 }

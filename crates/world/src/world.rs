@@ -261,6 +261,7 @@ impl World {
                         }
                         (supervision.review)(self, &arrival);
                     }
+                    self.note_etcd_response(&arrival);
                     self.review_refusal(&arrival);
                     self.deliver(arrival);
                 }

@@ -152,9 +152,11 @@ impl Run<'_> {
     }
 
     async fn report(&self, node: &Services, phase: Phase) {
-        let Unit { name, path, command, .. } = self.unit;
+        let Unit { name, path, command, environment, .. } = self.unit;
         let program = command.first().map_or("", |path| shell::path::file_name(path)).to_owned();
-        node.report(OwnUnit { name: name.clone(), path: path.clone(), program, phase, log: self.log.clone() }).await;
+        let variables = environment.iter().map(|(name, value)| format!("{name}={value}"));
+        let (settings, log) = (command.iter().cloned().chain(variables).collect(), self.log.clone());
+        node.report(OwnUnit { name: name.clone(), path: path.clone(), program, settings, phase, log }).await;
     }
 
     /// Runs the commands of the unit, and returns the exit code.

@@ -37,7 +37,8 @@ impl Auth {
         Ok(())
     }
 
-    pub(crate) fn role_permissions(&self, name: &str) -> Result<Vec<Permission>, Status> {
+    /// The permissions of a role.
+    pub fn role_permissions(&self, name: &str) -> Result<Vec<Permission>, Status> {
         self.kept.roles.get(name).cloned().ok_or_else(errors::role_not_found)
     }
 

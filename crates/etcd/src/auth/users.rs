@@ -79,7 +79,8 @@ impl Auth {
         Ok(())
     }
 
-    pub(crate) fn user_roles(&self, name: &str) -> Result<Vec<String>, Status> {
+    /// The roles of a user.
+    pub fn user_roles(&self, name: &str) -> Result<Vec<String>, Status> {
         self.kept.users.get(name).map(|u| u.roles.clone()).ok_or_else(errors::user_not_found)
     }
 

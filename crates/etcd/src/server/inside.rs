@@ -7,6 +7,7 @@ use sim::{Micros, NodeId, Time};
 
 use super::Server;
 use super::members::MemberId;
+use crate::auth::Auth;
 use crate::lease::Lessor;
 use crate::store::{KeyRange, Store};
 
@@ -17,6 +18,8 @@ pub struct Inside<'a> {
     pub store: &'a Store,
     /// Its leases; only the leader knows when they expire.
     pub lessor: &'a Lessor,
+    /// Its users and roles.
+    pub auth: &'a Auth,
     /// The votes for and against it, while it is a candidate.
     pub votes: SortedMap<MemberId, bool>,
     /// When it acts if it hears nothing, by its own clock: a leader sends heartbeats, others campaign.
@@ -48,6 +51,7 @@ impl Server {
         Some(Inside {
             store: &process.machine.store,
             lessor: &process.machine.lessor,
+            auth: &process.machine.auth,
             votes: status.votes,
             acts_at: process.next_tick + tick.times(waits.saturating_sub(waited + 1)),
             patience: tick.times(waits),

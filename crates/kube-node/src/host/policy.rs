@@ -2,12 +2,11 @@
 //! (<https://kubernetes.io/docs/concepts/services-networking/network-policies/>).
 
 use super::process::{StartOptions, account, rejection};
-use json::Value;
 use kube_api::{Object, User};
 use kube_runtime::Msg;
-use kube_runtime::client::{Cache, Client, Notification, Out, kinds, selects};
+use kube_runtime::client::{Cache, Client, Notification, Out, kinds};
 use kube_runtime::host::Container;
-use kube_runtime::netfilter::is_in;
+use kube_runtime::network_policy::{Traffic, isolates};
 use sim::{Input, Time};
 
 /// A connection between addresses, after Services have been resolved.
@@ -85,81 +84,21 @@ fn pod_at<'a>(pods: &'a Cache, ip: &str) -> Option<&'a Object> {
     })
 }
 
-fn isolates(policy: &Object, pod: &Object, direction: &str) -> bool {
-    policy.pointer("/spec/podSelector").is_none_or(|selector| selects(selector, pod.map("/metadata/labels")))
-        && policy.list("/spec/policyTypes").iter().any(|kind| kind == direction)
-}
-
 fn allows(policies: &Cache, pods: &Cache, namespaces: &Cache, connection: &Connection, direction: &str) -> bool {
     let (sender, receiver) = (pod_at(pods, connection.source), pod_at(pods, connection.to));
-    let (own, peer, address, rules, peers) = match direction {
-        "Ingress" => (receiver, sender, connection.source, "/spec/ingress", "from"),
-        _ => (sender, receiver, connection.to, "/spec/egress", "to"),
+    let (own, peer, address) = match direction {
+        "Ingress" => (receiver, sender, connection.source),
+        _ => (sender, receiver, connection.to),
     };
-    let Some(own) = own else { return true };
-    let mut is_isolated = false;
-    for policy in policies.in_namespace(own.namespace()) {
-        if !isolates(policy, own, direction) {
-            continue;
-        }
-        is_isolated = true;
-        let fits = |rule: &Value| {
-            let list = |field: &str| rule[field].as_array().filter(|list| !list.is_empty());
-            list(peers).is_none_or(|list| {
-                list.iter().any(|peer_rule| is_peer(peer_rule, policy.namespace(), peer, address, namespaces))
-            }) && list("ports").is_none_or(|list| list.iter().any(|port| is_port(port, receiver, connection)))
-        };
-        if policy.list(rules).iter().any(fits) {
-            return true;
-        }
-    }
-    !is_isolated
-}
-
-fn is_peer(peer: &Value, namespace: &str, pod: Option<&Object>, address: &str, namespaces: &Cache) -> bool {
-    if let Some(range) = peer["ipBlock"]["cidr"].as_str() {
-        let except = peer["ipBlock"]["except"].as_array();
-        let is_out = |range: &Value| is_in(address, range.as_str().unwrap_or_default());
-        return is_in(address, range) && !except.is_some_and(|list| list.iter().any(is_out));
-    }
-    let Some(pod) = pod else { return false };
-    let fits = |selector: &Value, object: Option<&Object>| {
-        selects(selector, object.and_then(|object| object.map("/metadata/labels")))
-    };
-    let in_namespace = match &peer["namespaceSelector"] {
-        Value::Null => pod.namespace() == namespace,
-        selector => fits(selector, namespaces.get("", pod.namespace())),
-    };
-    in_namespace && (peer["podSelector"].is_null() || fits(&peer["podSelector"], Some(pod)))
-}
-
-fn is_port(port: &Value, receiver: Option<&Object>, connection: &Connection) -> bool {
-    let protocol = |of: &Value| of["protocol"].as_str() == Some("UDP");
-    if protocol(port) != connection.udp || port["protocol"] == "SCTP" {
-        return false;
-    }
-    let number = u64::from(connection.port);
-    match &port["port"] {
-        Value::Null => true,
-        // A container of the receiving pod defines the port's name.
-        Value::String(name) => receiver.is_some_and(|pod| {
-            let containers = ["/spec/containers", "/spec/initContainers"].into_iter().flat_map(|list| pod.list(list));
-            let mut ports = containers.filter_map(|container| container["ports"].as_array()).flatten();
-            ports.any(|port| {
-                port["name"] == name.as_str() && port["containerPort"] == number && protocol(port) == connection.udp
-            })
-        }),
-        first => {
-            let first = first.as_u64().unwrap_or_default();
-            (first..=port["endPort"].as_u64().unwrap_or(first)).contains(&number)
-        }
-    }
+    let namespace = peer.and_then(|pod| namespaces.get("", pod.namespace()));
+    let traffic = Traffic { direction, address, peer, namespace, receiver, port: connection.port, udp: connection.udp };
+    own.is_none_or(|own| traffic.is_allowed(own, policies.in_namespace(own.namespace())))
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use json::json;
+    use json::{Value, json};
     use kube_runtime::client::testing::cache;
 
     fn pod(namespace: &str, name: &str, ip: &str) -> Value {

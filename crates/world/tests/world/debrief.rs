@@ -61,3 +61,44 @@ fn failed_requests_and_needless_changes_are_traced_to_their_commands() {
     // A lab that asks for the detour does not count it as needless.
     assert_eq!(commands(&world.debrief("Scale web down and up, and delete prices.").needless), [""; 0]);
 }
+
+#[test]
+fn an_incident_keeps_its_causes_and_names_what_the_repair_opens_or_removes() {
+    let guards = "kubectl create quota budget --hard=pods=9
+kubectl create role reader --verb=list --resource=pods
+kubectl create rolebinding reader --role=reader --user=anna";
+    let fault = "kubectl delete role reader; kubectl scale deployment web --replicas=0; sleep 5";
+    // The stored incidents of release 08b8b677 ask like this.
+    let ask = "why svc/web | sed -e '/^$/,$d' >> /tmp/causes";
+    let steps = [SETUP, guards, fault, ask].map(|text| Preparation::Script(text.into())).into();
+    let name = "incidents#easy-1".into();
+    let lab = LabSetup { name, members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() };
+    let mut world = World::of_lab(7, &lab, &machine::maker(), Some(Kubernetes::kubeadm())).unwrap();
+    world.open_terminal(TERMINAL);
+    for (command, expected) in [
+        ("why; kubectl create role reader --verb=list --resource=pods", None),
+        ("kubectl delete quota budget", Some(("deleted the ResourceQuota budget", true))),
+        ("kubectl create quota budget --hard=pods=20", None),
+        ("kubectl create rolebinding x --role=reader --group=system:authenticated", Some(("to list pods", true))),
+        (
+            "kubectl delete rolebinding x; kubectl create rolebinding x --role=reader --user=ben",
+            Some(("User ben", false)),
+        ),
+        (
+            "kubectl delete rolebinding x; kubectl create rolebinding x --clusterrole=edit --user=anna",
+            Some(("User anna", true)),
+        ),
+        ("kubectl delete rolebinding/x configmap/prices", Some(("deleted the ConfigMap prices", false))),
+    ] {
+        enter(&mut world, command, 2);
+        let effects = world.postmortem().unwrap().side_effects;
+        assert_eq!(effects.len(), expected.iter().len(), "{command}: {effects:?}");
+        for (effect, (words, is_reckless)) in effects.iter().zip(expected) {
+            assert!(effect.finding.text.contains(words) && effect.finding.command.is_some(), "{effect:?}");
+            assert_eq!(world.check("echo $RECKLESS").says == effect.finding.text, is_reckless, "{effect:?}");
+        }
+    }
+    let causes = world.debrief("").incident.open().unwrap().causes;
+    assert!(causes.len() == 1 && causes[0].is_reached, "{causes:?}");
+    assert!(causes[0].why.steps.last().unwrap().text.contains("someone changed spec.replicas"), "{causes:?}");
+}
