@@ -48,8 +48,9 @@ Commands for authors; `labs`, `incidents` and `drills` also take a single file i
        [--sample N] [--from SEED]  prove the labs with only N tasks, N other solutions and N incidents, which the seed
                                    chooses, as it does the values; --seed is the same as --from
   incidents DIR [NAME...]          prove incidents with these faults; `faults/` names all, `hard-7` one incident
-       [--seeds N] [--from SEED]   prove the incidents of N seeds, with the levels in turn
+       [--seeds N] [--from SEED]   prove the incidents of N seeds, with the levels and shapes in turn
        [--verbose]                 also print their chains of causes
+       [--blind]                   instead, count the faults that commands such as `rollout undo` repair
   drills DIR [NAME...]             prove the drills of these tools, decks or ids
        [--seeds N] [--from SEED]   prove them with the values of N seeds
        [--sample N] [--verbose]    prove only N of them for each seed; also print what each answer does

@@ -109,12 +109,26 @@ fn incidents(root: &Path, problems: &mut Vec<Problem>) -> Stock {
     if !root.join("incidents").exists() {
         return Stock::default();
     }
-    Stock {
-        system: single(root, "incidents/system.md", incident::files::system, problems).unwrap_or_default(),
-        applications: all(pages(root, "incidents/applications", incident::files::application, problems)),
-        distractions: all(pages(root, "incidents/distractions", incident::files::distraction, problems)),
-        faults: all(pages(root, "incidents/faults", incident::files::fault, problems)),
+    let applications = all(pages(root, "incidents/applications", incident::files::application, problems));
+    let (mut stock, mut paths) = (Stock { applications, ..Stock::default() }, Vec::new());
+    list(root, "incidents/shapes", &mut paths, 0);
+    paths.sort();
+    let shapes = paths.iter().filter_map(|path| path.strip_prefix("incidents/shapes/")?.strip_suffix("/system.md"));
+    for shape in std::iter::once("").chain(shapes) {
+        use incident::files::{distraction, fault, folder, system};
+        let within = |name: &str| format!("{}/{name}", folder(shape));
+        let Some(own) = single(root, &within("system.md"), |text| system(shape, text), problems) else { continue };
+        let distractions = pages(root, &within("distractions"), |path, text| distraction(&own, path, text), problems);
+        stock.distractions.extend(all(distractions));
+        for (file, new) in pages(root, &within("faults"), |path, text| fault(&own, path, text), problems) {
+            if stock.faults.iter().any(|other| other.slug == new.slug) {
+                problems.push(Problem { file, error: ParseError::new(1, "another fault has the same name") });
+            }
+            stock.faults.push(new);
+        }
+        stock.systems.push(own);
     }
+    stock
 }
 
 impl Content {
@@ -173,7 +187,11 @@ impl Content {
         }
         for fault in &self.incidents.faults {
             let note = Reference { line: 1, target: Target::Note { slug: fault.note.clone(), heading: None } };
-            checker.references(&format!("incidents/faults/{}.md", fault.slug), None, &[note]);
+            checker.references(
+                &format!("{}/faults/{}.md", incident::files::folder(&fault.shape), fault.slug),
+                None,
+                &[note],
+            );
         }
         for (_, drill) in self.drills.all() {
             let note =
@@ -281,7 +299,7 @@ impl Checker<'_> {
 fn pages<T>(
     root: &Path,
     folder: &str,
-    parse: fn(&str, &str) -> Result<T, ParseError>,
+    parse: impl Fn(&str, &str) -> Result<T, ParseError>,
     problems: &mut Vec<Problem>,
 ) -> Vec<(String, T)> {
     let mut paths = Vec::new();

@@ -99,6 +99,6 @@ impl Page {
 }
 
 /// `1 question`, `2 questions`
-fn count(number: usize, noun: &str) -> String {
+pub(super) fn count(number: usize, noun: &str) -> String {
     format!("{number} {noun}{}", if number == 1 { "" } else { "s" })
 }

@@ -3,7 +3,7 @@ import { button, door, expect, test, violations } from '../support/site';
 
 test('an incident shows its symptom, accepts a repair, and explains its cause', async ({ site, page }) => {
   await page.goto('incidents');
-  await expect(page.getByRole('link', { name: 'Incident of the day' })).toHaveAttribute('href', /incidents#medium-20\d{6}$/);
+  await expect(page.getByRole('link', { name: 'Incident of the day' })).toHaveAttribute('href', /incidents#(\w+-)?medium-20\d{6}$/);
   await page.goto('incidents#easy-35');
   // A new fault can take over this seed. Then `kubarium incidents content no-replicas` finds another one.
   await expect(button(page, 'Start it')).toBeInViewport();
@@ -15,6 +15,10 @@ test('an incident shows its symptom, accepts a repair, and explains its cause', 
   const repair = 'kubectl -n freight scale deployment routes --replicas=2';
   await site.outputOf(repair);
   await site.outputOf('kubectl -n freight rollout status deployment routes; sleep 2');
+  await site.outputOf('kubectl -n freight create rolebinding all --clusterrole=view --group=system:unauthenticated');
+  await button(page, 'Check').click();
+  await expect(work.getByRole('status')).toContainText('You allowed the Group system:unauthenticated', { timeout: 60_000 });
+  await site.outputOf('kubectl -n freight delete rolebinding all');
   await button(page, 'Check').click();
   await page.getByRole('radio', { name: 'routes is scaled to zero' }).check();
   await button(page, 'Name the cause').click();
@@ -25,4 +29,12 @@ test('an incident shows its symptom, accepts a repair, and explains its cause', 
 
   await door(page, 'Incidents').click();
   await expect(page.getByText('One fault. You have resolved 1.')).toBeVisible();
+  await page.getByRole('radio', { name: /^Nodes 0 of/ }).check();
+  await expect(page.getByRole('link', { name: 'Easy' })).toHaveAttribute('href', /#easy-\d+-nodes$/);
+  await expect(page.getByRole('link', { name: 'Hard' })).toBeHidden();
+  expect(await violations(page, '.incidents')).toEqual([]);
+
+  await page.goto('tracks/from-zero');
+  await page.getByRole('link', { name: 'Repair your first incident' }).click();
+  await expect(page.getByRole('radio', { name: /^Basics 1 of/ })).toBeChecked();
 });

@@ -1,76 +1,13 @@
-//! Draws an incident from a level and a seed.
-
-use std::fmt;
+//! Draws the incident of a ticket, and makes its world.
 
 use protocol::{LabSetup, Nodes, Preparation};
 
-use super::{Application, Distraction, Fault, PARTS, Stock, System};
-use crate::exam::{Values, mix};
+use super::{Application, Distraction, Fault, Stock, System, Ticket};
+use crate::exam::Values;
 use crate::lab::{AS_ADMINISTRATOR, kubernetes_ready};
-
-/// The names of the levels, for one, two and three faults.
-pub const LEVELS: [&str; 3] = ["easy", "medium", "hard"];
-
-/// The file in which the setup keeps what `why` answers after each fault. A repaired cluster could no longer say it.
-pub const CAUSES: &str = "/var/lib/incident/causes";
-
-/// Later answers of `why` are about consequences, or about other faults. During the setup, it cannot name who acted.
-const FIRST_ANSWER: &str = "sed -e '/^$/,$d' -e 's/a script or an earlier command/someone/'";
 
 /// The number of wrong causes that are offered for each right one.
 const DECOYS: usize = 3;
-
-/// What a link says about an incident, as in `easy-4711`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Ticket {
-    /// The position in [`LEVELS`].
-    level: usize,
-    pub seed: u32,
-}
-
-impl Ticket {
-    /// The levels repeat after the last one.
-    pub fn new(level: usize, seed: u32) -> Self {
-        Self { level: level % LEVELS.len(), seed }
-    }
-
-    /// The incident of a date. Its seed reads as the date.
-    pub fn of_day(year: u32, month: u32, day: u32) -> Self {
-        Self::new(1, year.wrapping_mul(10_000).wrapping_add(month * 100 + day))
-    }
-
-    /// Reads the text of a link.
-    pub fn parse(text: &str) -> Option<Self> {
-        let (level, seed) = text.split_once('-')?;
-        Some(Self::new(LEVELS.iter().position(|name| *name == level)?, seed.parse().ok()?))
-    }
-
-    /// The position in [`LEVELS`].
-    pub fn level(self) -> usize {
-        self.level
-    }
-
-    /// The name of its sessions, which is also its address.
-    pub fn address(self) -> String {
-        format!("incidents#{self}")
-    }
-
-    fn random(self, name: &str) -> u64 {
-        mix(u64::from(self.seed) << 2 | self.level as u64, name)
-    }
-
-    /// Takes the item with the lowest random number. A new file therefore only changes the incidents that draw it.
-    fn take<'a, T>(self, items: &mut Vec<&'a T>, name: fn(&T) -> &str) -> Option<&'a T> {
-        let first = (0..items.len()).min_by_key(|at| self.random(name(items[*at])))?;
-        Some(items.remove(first))
-    }
-}
-
-impl fmt::Display for Ticket {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{}-{}", LEVELS[self.level], self.seed)
-    }
-}
 
 /// An application with its faults. Pass its texts through [`Incident::fill`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -87,31 +24,44 @@ pub struct Incident {
 }
 
 impl Stock {
-    /// The incident of a ticket; `None` if there are too few files.
-    pub fn draw(&self, ticket: Ticket) -> Option<Incident> {
-        let application = ticket.take(&mut self.applications.iter().collect(), |one| &one.slug)?.clone();
-        let values = Values::draw(&format!("{},{}", application.values, self.system.values), ticket.random("")).ok()?;
-        let (mut left, mut faults) = (self.faults.iter().collect(), Vec::new());
-        let (mut harmless, mut distractions) = (self.distractions.iter().collect(), Vec::new());
-        for _ in 0..=ticket.level {
+    /// The faults of a ticket; `None` if there are too few.
+    pub fn faults_of(&self, ticket: &Ticket) -> Option<Vec<&Fault>> {
+        let mut left: Vec<_> =
+            self.faults.iter().filter(|one| one.shape == ticket.shape && one.is_in(ticket.area)).collect();
+        let next = |_| {
             let fault = ticket.take(&mut left, |one: &Fault| &one.slug)?;
             left.retain(|other| other.part != fault.part);
-            faults.push(fault);
-            distractions.extend(ticket.take(&mut harmless, |one: &Distraction| &one.slug).cloned());
-        }
+            Some(fault)
+        };
+        (0..=ticket.level()).map(next).collect()
+    }
+
+    /// The incident of a ticket; `None` if there are too few files.
+    pub fn draw(&self, ticket: Ticket) -> Option<Incident> {
+        let system = self.systems.iter().find(|one| one.shape == ticket.shape)?.clone();
+        let application = ticket.take(&mut self.applications.iter().collect(), |one| &one.slug)?.clone();
+        let values = Values::draw(&format!("{},{}", application.values, system.values), ticket.random("")).ok()?;
+        let faults = self.faults_of(&ticket)?;
+        // A beginner could not tell that a distraction is harmless.
+        let is_basic = ticket.area == Some("basics");
+        let mut harmless = self.distractions.iter().filter(|one| one.shape == ticket.shape && !is_basic).collect();
+        let distractions =
+            faults.iter().filter_map(|_| ticket.take(&mut harmless, |one: &Distraction| &one.slug).cloned()).collect();
         // A cause that damages the same part has similar symptoms.
         let mut offered = faults.clone();
         for fault in &faults {
-            let mut alike = self.faults.iter().filter(|one| one.part == fault.part && one.slug != fault.slug).collect();
+            let is_alike =
+                |one: &&Fault| (&one.shape, &one.part) == (&fault.shape, &fault.part) && one.slug != fault.slug;
+            let mut alike = self.faults.iter().filter(is_alike).collect();
             offered.extend((0..DECOYS).filter_map(|_| ticket.take(&mut alike, |one: &Fault| &one.slug)));
         }
         // The right ones have the lowest numbers by their slugs, so the order comes from the titles.
         let choices = std::iter::from_fn(|| ticket.take(&mut offered, |one| &one.title))
             .map(|one| (values.fill(&one.title), faults.iter().any(|fault| fault.slug == one.slug)))
             .collect();
-        let faults = PARTS.iter().filter_map(|part| faults.iter().find(|one| one.part == *part).copied());
+        let faults = system.parts.iter().filter_map(|part| faults.iter().find(|one| one.part == *part).copied());
         let faults = faults.cloned().collect();
-        Some(Incident { ticket, system: self.system.clone(), application, faults, distractions, choices, values })
+        Some(Incident { ticket, system, application, faults, distractions, choices, values })
     }
 }
 
@@ -129,15 +79,32 @@ impl Incident {
     /// The world in which you begin.
     pub fn world(&self) -> LabSetup {
         let script = |text: &str| Preparation::Script(self.fill(&format!("(\nset -e\n{text}\n)")));
+        let kubernetes = (self.system.members == 0).then_some(Nodes::FEW);
+        let mut steps: Vec<_> = kubernetes.map(kubernetes_ready).into_iter().collect();
+        // The setup starts the members again, in a way that lets you change their settings.
+        steps.extend((0..self.system.members).map(|member| Preparation::Servers(format!("stop etcd-{member}"))));
         // All scripts run in one shell, so the functions are defined once.
-        let functions = Preparation::Script(self.fill(&self.system.functions));
-        let mut steps = vec![kubernetes_ready(Nodes::FEW), functions, script(&self.system.setup)];
+        let later: Vec<&str> = self.faults.iter().map(|one| one.release.as_str()).filter(|it| !it.is_empty()).collect();
+        let functions = format!("RELEASED_LATER='{}'\n{}", later.join(" "), self.system.functions);
+        steps.extend([Preparation::Script(self.fill(&functions)), script(&self.system.setup)]);
         steps.extend(self.distractions.iter().map(|one| script(&one.setup)));
-        for fault in &self.faults {
-            let keep = format!("mkdir -p $(dirname {CAUSES})\n{} | {FIRST_ANSWER} >> {CAUSES}", self.question(fault));
-            steps.extend([script(&fault.setup), Preparation::Servers(format!("sleep {}", fault.wait)), script(&keep)]);
+        for fault @ Fault { setup, release, wait, .. } in &self.faults {
+            let released = format!("fault() {{\n{setup}\n}}\nrelease {release} fault");
+            let setup = script(if release.is_empty() { setup } else { &released });
+            // The world keeps the answer: see `protocol::Cause`.
+            steps.extend([
+                setup,
+                Preparation::Servers(format!("sleep {wait}")),
+                script(&(self.question(fault) + " || true")),
+            ]);
         }
-        LabSetup { name: self.ticket.address(), members: 1, kubernetes: Some(Nodes::FEW), steps, ..LabSetup::default() }
+        LabSetup {
+            name: self.ticket.address(),
+            members: self.system.members.max(1),
+            kubernetes,
+            steps,
+            ..LabSetup::default()
+        }
     }
 
     /// The script that tests the goal; [`crate::goals::read`] reads its output.

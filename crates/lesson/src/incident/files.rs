@@ -8,10 +8,13 @@ use crate::front::{self, Front};
 use crate::glossary::Glossary;
 use crate::note::normalize;
 use crate::sections::{self, Section};
-use crate::{goals, html, lab, markdown};
+use crate::{Attempt, attempt, goals, html, lab, markdown};
 
 /// The seconds that a fault takes to show, unless its file says otherwise.
 const WAIT: u32 = 25;
+
+/// The optional sections, which have commands for the prover.
+const ATTEMPTS: [&str; 3] = ["Also right", "Wrong", "Blind"];
 
 /// A file with exactly the expected sections.
 struct File {
@@ -30,8 +33,11 @@ impl File {
         }
         let (before, sections) = sections::split(parsed.blocks);
         let found = sections.iter().filter(|one| !one.body.is_empty()).map(|one| one.title.as_str());
-        if !before.is_empty() || !found.eq(titles.iter().copied()) {
-            return Err(ParseError::new(first_line, format!("the sections have to be {}", titles.join(", "))));
+        let required: Vec<&str> = titles.iter().copied().filter(|title| !ATTEMPTS.contains(title)).collect();
+        if !before.is_empty()
+            || !found.filter(|title| !(ATTEMPTS.contains(title) && titles.contains(title))).eq(required.iter().copied())
+        {
+            return Err(ParseError::new(first_line, format!("the sections have to be {}", required.join(", "))));
         }
         let slug = path.rsplit('/').next().unwrap_or(path).trim_end_matches(".md").to_owned();
         Ok(Self { slug, front, sections })
@@ -49,6 +55,12 @@ impl File {
         lab::script(self.blocks(title))
     }
 
+    fn attempts(&self) -> Result<Vec<Attempt>, ParseError> {
+        let sections = self.sections.iter().filter(|one| ATTEMPTS.contains(&one.title.as_str()));
+        let all: Result<Vec<_>, _> = sections.map(|one| attempt::of_section(&one.title, &one.body)).collect();
+        Ok(all.map_err(|what| ParseError::new(1, what))?.concat())
+    }
+
     fn values(&self) -> Result<String, ParseError> {
         let values = self.front.require("values")?;
         Values::draw(&values, 0).map(|_| values).map_err(|what| ParseError::new(self.front.line("values"), what))
@@ -62,19 +74,40 @@ impl File {
         Ok(areas)
     }
 
-    fn one_of(&self, key: &str, known: &[&str]) -> Result<String, ParseError> {
+    fn one_of(&self, key: &str, known: &[String]) -> Result<String, ParseError> {
         let refuse = || ParseError::new(self.front.line(key), format!("`{key}` is one of {}", known.join(", ")));
-        self.front.get(key).filter(|value| known.contains(value)).map(str::to_owned).ok_or_else(refuse)
+        self.front.get(key).map(str::to_owned).filter(|value| known.contains(value)).ok_or_else(refuse)
     }
+}
+
+/// The folder of a shape in the content.
+pub(crate) fn folder(shape: &str) -> String {
+    if shape.is_empty() { "incidents".to_owned() } else { format!("incidents/shapes/{shape}") }
 }
 
 fn render(blocks: &[Block]) -> String {
     html::blocks(&html::Context { base: "", glossary: &Glossary::default() }, blocks)
 }
 
-pub(crate) fn system(text: &str) -> Result<System, ParseError> {
-    let file = File::parse("", text, &["values"], &["Runbook", "Goal", "Functions", "Setup", "Check"])?;
+pub(crate) fn system(shape: &str, text: &str) -> Result<System, ParseError> {
+    let file = File::parse(
+        "",
+        text,
+        &["members", "parts", "values"],
+        &["Runbook", "Goal", "Functions", "Setup", "Check", "Blind"],
+    )?;
+    let members = match file.front.get("members") {
+        None => 0,
+        Some("3") => 3,
+        Some("5") => 5,
+        Some(_) => return Err(ParseError::new(file.front.line("members"), "`members` is 3, 5 or left out")),
+    };
+    let parts = file.front.list("parts");
     Ok(System {
+        shape: shape.to_owned(),
+        members,
+        parts: if parts.is_empty() { PARTS.map(str::to_owned).into() } else { parts },
+        blind: file.attempts()?,
         values: file.values()?,
         runbook: file.html("Runbook"),
         goal: file.html("Goal"),
@@ -90,22 +123,34 @@ pub(crate) fn application(path: &str, text: &str) -> Result<Application, ParseEr
     Ok(Application { slug: file.slug, title, values, story })
 }
 
-pub(crate) fn distraction(path: &str, text: &str) -> Result<Distraction, ParseError> {
+pub(crate) fn distraction(system: &System, path: &str, text: &str) -> Result<Distraction, ParseError> {
     let file = File::parse(path, text, &["title"], &["Setup", "Explanation"])?;
-    Ok(Distraction { setup: file.script("Setup"), explanation: file.html("Explanation"), slug: file.slug })
+    Ok(Distraction {
+        shape: system.shape.clone(),
+        setup: file.script("Setup"),
+        explanation: file.html("Explanation"),
+        slug: file.slug,
+    })
 }
 
-pub(crate) fn fault(path: &str, text: &str) -> Result<Fault, ParseError> {
-    let keys = ["title", "area", "part", "breaks", "wait", "ask", "answer", "note"];
-    let file = File::parse(path, text, &keys, &["Symptom", "Setup", "Hints", "Solution", "Explanation"])?;
+pub(crate) fn fault(system: &System, path: &str, text: &str) -> Result<Fault, ParseError> {
+    let keys = ["title", "area", "part", "release", "breaks", "wait", "ask", "answer", "note"];
+    let file = File::parse(
+        path,
+        text,
+        &keys,
+        &["Symptom", "Setup", "Hints", "Solution", "Explanation", "Also right", "Wrong"],
+    )?;
     let hints = match file.blocks("Hints") {
         [Block::List { items, .. }] if items.len() >= 2 => items,
         _ => return Err(ParseError::new(1, "`## Hints` is a list with at least two items")),
     };
     Ok(Fault {
+        shape: system.shape.clone(),
         title: file.front.require("title")?,
         areas: file.areas()?,
-        part: file.one_of("part", &PARTS)?,
+        part: file.one_of("part", &system.parts)?,
+        release: file.front.get("release").unwrap_or_default().to_owned(),
         breaks: file.front.number("breaks", 1)?,
         wait: file.front.number("wait", WAIT)?,
         ask: file.front.get("ask").unwrap_or_default().to_owned(),
@@ -116,6 +161,7 @@ pub(crate) fn fault(path: &str, text: &str) -> Result<Fault, ParseError> {
         setup: file.script("Setup"),
         solution: file.script("Solution"),
         explanation: file.html("Explanation"),
+        attempts: file.attempts()?,
         slug: file.slug,
     })
 }

@@ -1,12 +1,20 @@
 //! What incidents are made of, and the file that the site fetches. Texts are HTML, and everything has placeholders.
 
+use crate::Attempt;
+
 /// The separators of ASCII for records and their fields.
 const RECORD: &str = "\u{1e}";
 const UNIT: &str = "\u{1f}";
 
-/// The architecture that all applications share.
+/// An architecture, which any of the applications can have.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct System {
+    /// The name of its folder in `shapes`; empty for the first one, which is beside that folder.
+    pub shape: String,
+    /// The number of members in a world with only etcd; 0 for Kubernetes.
+    pub members: u8,
+    /// What a fault can damage. An incident has at most one fault for each part, and applies them in this order.
+    pub parts: Vec<String>,
     /// The declarations of placeholders that every file can use.
     pub values: String,
     /// How the application is built.
@@ -17,6 +25,8 @@ pub struct System {
     pub functions: String,
     pub setup: String,
     pub check: String,
+    /// Commands that need no diagnosis. The site does not get them.
+    pub blind: Vec<Attempt>,
 }
 
 /// The names and the story of an application.
@@ -31,6 +41,7 @@ pub struct Application {
 /// Something that looks wrong, but harms nothing.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Distraction {
+    pub shape: String,
     pub slug: String,
     pub setup: String,
     pub explanation: String,
@@ -39,13 +50,16 @@ pub struct Distraction {
 /// One cause of an incident.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fault {
+    pub shape: String,
     pub slug: String,
     /// The cause, as plain text.
     pub title: String,
     /// Some of [`super::AREAS`].
     pub areas: Vec<String>,
-    /// One of [`super::PARTS`].
+    /// One of [`System::parts`].
     pub part: String,
+    /// The workload whose latest release brings it, together with a change that has to stay; or empty.
+    pub release: String,
     /// The number of an item of the goal that it breaks.
     pub breaks: u32,
     /// The seconds until it shows.
@@ -62,12 +76,21 @@ pub struct Fault {
     pub setup: String,
     pub solution: String,
     pub explanation: String,
+    /// Other repairs. The site does not get them.
+    pub attempts: Vec<Attempt>,
+}
+
+impl Fault {
+    /// Whether it belongs to an area; `None` stands for all of them.
+    pub fn is_in(&self, area: Option<&str>) -> bool {
+        area.is_none_or(|area| self.areas.iter().any(|own| own == area))
+    }
 }
 
 /// All files of `content/incidents`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Stock {
-    pub system: System,
+    pub systems: Vec<System>,
     pub applications: Vec<Application>,
     pub distractions: Vec<Distraction>,
     pub faults: Vec<Fault>,
@@ -79,20 +102,25 @@ impl Stock {
         let record = |kind: &str, fields: &[&String]| {
             fields.iter().fold(kind.to_owned(), |record, field| record + UNIT + field.as_str())
         };
-        let System { values, runbook, goal, functions, setup, check } = &self.system;
-        let mut records = vec![record("system", &[values, runbook, goal, functions, setup, check])];
+        let mut records = Vec::new();
+        for System { shape, members, parts, values, runbook, goal, functions, setup, check, .. } in &self.systems {
+            let (members, parts) = (&members.to_string(), &parts.join(","));
+            records.push(record("system", &[shape, members, parts, values, runbook, goal, functions, setup, check]));
+        }
         for Application { slug, title, values, story } in &self.applications {
             records.push(record("application", &[slug, title, values, story]));
         }
-        for Distraction { slug, setup, explanation } in &self.distractions {
-            records.push(record("distraction", &[slug, setup, explanation]));
+        for Distraction { shape, slug, setup, explanation } in &self.distractions {
+            records.push(record("distraction", &[shape, slug, setup, explanation]));
         }
         for fault in &self.faults {
             let Fault { slug, title, part, ask, answer, note, symptom, hints, setup, solution, .. } = fault;
             let (breaks, wait, why) = (&fault.breaks.to_string(), &fault.wait.to_string(), &fault.explanation);
-            let area = &fault.areas.join(",");
-            let fields =
-                [slug, title, area, part, breaks, wait, ask, answer, note, symptom, hints, setup, solution, why];
+            let (shape, area, release) = (&fault.shape, &fault.areas.join(","), &fault.release);
+            let fields = [
+                shape, slug, title, area, part, release, breaks, wait, ask, answer, note, symptom, hints, setup,
+                solution, why,
+            ];
             records.push(record("fault", &fields));
         }
         records.join(RECORD)
@@ -101,20 +129,25 @@ impl Stock {
     /// Reads the file for the site; `None` if it is another file.
     pub fn from_text(text: &str) -> Option<Self> {
         let mut stock = Self::default();
+        let list = |text: String| text.split(',').map(str::to_owned).collect();
         for record in text.split(RECORD) {
             let mut fields = record.split(UNIT);
             let kind = fields.next()?;
             let mut next = || fields.next().map(str::to_owned);
             match kind {
                 "system" => {
-                    stock.system = System {
+                    stock.systems.push(System {
+                        shape: next()?,
+                        members: next()?.parse().ok()?,
+                        parts: list(next()?),
                         values: next()?,
                         runbook: next()?,
                         goal: next()?,
                         functions: next()?,
                         setup: next()?,
                         check: next()?,
-                    };
+                        blind: Vec::new(),
+                    });
                 }
                 "application" => {
                     stock.applications.push(Application {
@@ -125,13 +158,20 @@ impl Stock {
                     });
                 }
                 "distraction" => {
-                    stock.distractions.push(Distraction { slug: next()?, setup: next()?, explanation: next()? });
+                    stock.distractions.push(Distraction {
+                        shape: next()?,
+                        slug: next()?,
+                        setup: next()?,
+                        explanation: next()?,
+                    });
                 }
                 "fault" => stock.faults.push(Fault {
+                    shape: next()?,
                     slug: next()?,
                     title: next()?,
-                    areas: next()?.split(',').map(str::to_owned).collect(),
+                    areas: list(next()?),
                     part: next()?,
+                    release: next()?,
                     breaks: next()?.parse().ok()?,
                     wait: next()?.parse().ok()?,
                     ask: next()?,
@@ -142,6 +182,7 @@ impl Stock {
                     setup: next()?,
                     solution: next()?,
                     explanation: next()?,
+                    attempts: Vec::new(),
                 }),
                 _ => return None,
             }

@@ -6,6 +6,9 @@ use crate::incident::Incident;
 /// The pauses between the checks after a repair. A container that has crashed often waits for five minutes.
 const PAUSES: [u64; 4] = [20 * SECOND, 40 * SECOND, 90 * SECOND, 200 * SECOND];
 
+/// The time that any other repair gets to take effect.
+const SETTLING: u64 = 60 * SECOND;
+
 impl Incident {
     /// That each fault breaks its item of the goal, that waiting does not cure it, and that the repair does.
     pub fn claims(&self) -> Vec<Claim> {
@@ -15,5 +18,16 @@ impl Incident {
         let repairs = self.faults.iter().rev().map(|fault| Action::Type(self.fill(&fault.solution)));
         claims.push(Claim::solved(repairs.collect(), &check, &PAUSES));
         claims
+    }
+
+    /// That the other repairs of an incident with a single fault are judged as their sections say.
+    pub fn attempts(&self) -> Vec<Claim> {
+        let [fault] = &self.faults[..] else { return Vec::new() };
+        let claim = |at: usize| {
+            let open = Action::Open { seed: self.ticket.seed.into(), setup: self.world() };
+            let actions = vec![open, Action::Type(self.fill(&fault.attempts[at].commands)), Action::Pass(SETTLING)];
+            Claim::judged(&fault.attempts, at, actions, &Check::Goal(self.check()))
+        };
+        (0..fault.attempts.len()).map(claim).collect()
     }
 }

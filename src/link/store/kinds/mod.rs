@@ -4,6 +4,7 @@
 pub mod drills;
 pub mod edits;
 pub mod exams;
+pub mod incidents;
 pub mod lab_exam;
 pub mod labs;
 pub mod learning;
@@ -44,8 +45,10 @@ kinds! {
     Learning: "kubarium.learning", "progress in tracks";
     /// See [`drills`].
     Drills: "kubarium.drills", "progress in drills";
-    /// The tickets of the resolved incidents, one on each line.
+    /// The tickets of the resolved incidents, one on each line. Those of the days make the streak.
     Incidents: "kubarium.incidents", "resolved incidents";
+    /// See [`incidents`].
+    IncidentResults: "kubarium.incident-results", "results of incidents";
     /// See [`exams`].
     Exams: "kubarium.exams", "exams";
     /// [`texts`] in the format of [`lab_exam`].
@@ -71,7 +74,7 @@ impl Kind {
             Self::Labs => labs::merge(ours, theirs),
             Self::Learning => Ok(learning::merge(ours, theirs)),
             Self::Drills => Ok(drills::merge(ours, theirs)),
-            Self::Incidents => Ok(texts::union(ours, theirs, "\n") + "\n"),
+            Self::Incidents | Self::IncidentResults => Ok(texts::union(ours, theirs, "\n") + "\n"),
             Self::Exams => exams::merge(ours, theirs),
             Self::LabExam | Self::LabDrafts | Self::Edits => Ok(texts::merge(ours, theirs)),
             Self::Filters | Self::Theme => Ok(if ours.is_empty() { theirs } else { ours }.to_owned()),

@@ -148,6 +148,10 @@ fn an_import_merges_records_and_a_second_one_changes_nothing() {
         (Kind::Drills, headed("", ["day 1\n", "day 2\n", "day 1\nday 2\n"])),
         (Kind::Learning, headed("kubarium-learning 1\n", ["done a/a\n", "done a/b\n", "done a/a\ndone a/b\n"])),
         (Kind::Incidents, headed("easy-1\n", ["easy-2\n", "hard-3\n", "easy-2\nhard-3\n"])),
+        (
+            Kind::IncidentResults,
+            headed("", ["easy-1 9 2 1 a\n", "easy-2 5 0 - b\n", "easy-1 9 2 1 a\neasy-2 5 0 - b\n"]),
+        ),
         (Kind::Exams, [&[(1, false)][..], &[(1, true), (2, true)], &[(1, true), (2, true)]].map(exams)),
         // The running exam stays the last one.
         (Kind::Exams, [&[(1, true), (2, false)][..], &[(3, true)], &[(1, true), (3, true), (2, false)]].map(exams)),

@@ -1,6 +1,6 @@
 //! The page of one incident: the reports, the goal, the controls and the hints.
 
-use super::{LEVELS, debrief, href, watch::Watch};
+use super::{LEVELS, debrief, href, record::date, watch::Watch};
 use crate::base::{
     dom,
     layout::{Covered, Invitation, Layout, Pane, Purpose},
@@ -10,21 +10,23 @@ use crate::base::{
 };
 use crate::link::{
     store::{Entry, Origin},
-    world_link::{Phase, WorldLink},
+    world_link::{Phase, WorldLink, seconds_text},
 };
 use crate::pages::notes::Body;
 use crate::views::console::type_on_after_click;
 use leptos::prelude::*;
-use lesson::{goals, incident::Incident};
+use lesson::goals;
+use lesson::incident::{Incident, Stock};
 use protocol::Verdict;
+use std::sync::Arc;
 
-pub fn view(incident: Incident) -> AnyView {
+pub fn view(incident: Incident, stock: Arc<Stock>) -> AnyView {
     let router: Router = expect_context();
     let watch = Watch::start(expect_context(), &incident);
     arrange(watch);
-    let (ticket, title) = (incident.ticket, incident.application.title.clone());
+    let (ticket, title) = (incident.ticket.clone(), incident.application.title.clone());
     let (level, faults) = LEVELS[ticket.level()];
-    let level = if ticket == super::today() { "Incident of the day" } else { level };
+    let level = if ticket.is_of_day(date(0)) { "Incident of the day" } else { level };
     let story = incident.fill(&incident.application.story);
     let mut reports: Vec<String> = Vec::new();
     for report in incident.faults.iter().map(|fault| incident.fill(&fault.symptom)) {
@@ -36,7 +38,7 @@ pub fn view(incident: Incident) -> AnyView {
     let is_over = Memo::new(move |_| watch.is_repaired() || has_given_up.get());
     let after = move || {
         let has_given_up = has_given_up.get();
-        is_over.get().then(|| untrack(|| debrief::view(incident.get_value(), watch, has_given_up)))
+        is_over.get().then(|| untrack(|| debrief::view(incident.get_value(), stock.clone(), watch, has_given_up)))
     };
     view! {
         <header>
@@ -46,6 +48,7 @@ pub fn view(incident: Incident) -> AnyView {
         <div class="prose" inner_html=story></div>
         <section class="incident-reports" aria-labelledby="reports">
             <h2 id="reports">"What you are told"</h2>
+            {clock(watch)}
             <div class="prose" inner_html=reports.concat()></div>
         </section>
         <section class="goal" aria-labelledby="goal">
@@ -56,7 +59,20 @@ pub fn view(incident: Incident) -> AnyView {
         {live_view(after)}
         <details class="solution" open><summary>"Runbook"</summary><Body html=runbook class="prose" /></details>
         {live_view(move || (watch.is_active.get() && !is_over.get()).then(|| untrack(|| hints(incident, watch, has_given_up))))}
-        <p class="quiet incident-link">"To share this incident, copy the link " <a href=href(router, ticket)>{ticket.to_string()}</a> "."</p>
+        <p class="quiet incident-link">"To share this incident, copy the link " <a href=href(router, &ticket)>{ticket.to_string()}</a> "."</p>
+    }
+    .into_any()
+}
+
+/// The length of the outage, which stops at the check that finds the repair.
+fn clock(watch: Watch) -> AnyView {
+    let time =
+        move || watch.outage.get().map(|seconds| seconds_text(u64::from(seconds) * 1_000_000)).unwrap_or_default();
+    view! {
+        <p class="incident-clock" class:is-over=live_flag(move || watch.is_repaired()) role="timer" hidden=live_flag(move || watch.outage.get().is_none())>
+            {live_text(move || if watch.is_repaired() { "Outage ended after " } else { "Outage " })}
+            <strong>{live_text(time)}</strong>
+        </p>
     }
     .into_any()
 }
@@ -113,7 +129,7 @@ fn controls(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSigna
         if untrack(is_busy) {
             return;
         }
-        let (ticket, lab) = incident.with_value(|incident| (incident.ticket, incident.world()));
+        let (ticket, lab) = incident.with_value(|incident| (incident.ticket.clone(), incident.world()));
         has_given_up.set(false);
         world.start_lab(lab, Entry::new(Some(ticket.address()), format!("Incident {ticket}"), Origin::Lab));
         type_on_after_click();
@@ -122,7 +138,7 @@ fn controls(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSigna
     Effect::new(move |_| {
         let text =
             "You are on call. This incident has its own cluster, and yours comes back when you leave.".to_owned();
-        let accept = std::sync::Arc::new(start);
+        let accept = Arc::new(start);
         layout.invite((!is_active.get()).then_some(Invitation { text, covers: Covered::ViewsAndConsole, accept }));
     });
     let button = move |label: &'static str, class: &'static str, act: fn(Watch)| {
@@ -172,6 +188,7 @@ fn hints(incident: StoredValue<Incident>, watch: Watch, has_given_up: RwSignal<b
         world.run(questions.next().unwrap_or_default());
     };
     let give_up = move |_| {
+        watch.ask_for_postmortem();
         has_given_up.set(true);
         dom::on_next_frame(|_| dom::focus("debrief"));
     };

@@ -1,23 +1,28 @@
 //! After an incident: you name the cause, and then see the explanation, the chain of causes and a short repair.
 
-use super::{href, note_resolved, random_ticket, watch::Watch};
+use super::record::{Record, date};
+use super::{href, watch::Watch};
 use crate::base::{
     dom,
-    reactive::{Effect, RwSignal, each, live_text, live_view, on},
+    reactive::{RwSignal, each, live_text, live_view, on},
     route::Route,
     router::Router,
 };
-use crate::link::{catalog::Catalog, store::Origin};
-use crate::pages::notes::Body;
+use crate::link::{
+    catalog::Catalog,
+    store::{Origin, kinds::incidents::Outcome},
+};
+use crate::pages::{learning::count, notes::Body};
 use leptos::prelude::*;
 use lesson::html::escape;
-use lesson::incident::{Fault, Incident};
-use protocol::{Input, Step, Why};
+use lesson::incident::{Fault, Incident, Stock, Ticket};
+use protocol::{Cause, Input, Postmortem, SideEffect};
+use std::sync::Arc;
 
-pub fn view(incident: Incident, watch: Watch, has_given_up: bool) -> AnyView {
-    Effect::new(move |_| watch.read_causes());
+pub fn view(incident: Incident, stock: Arc<Stock>, watch: Watch, has_given_up: bool) -> AnyView {
     if has_given_up {
-        return report(&incident, watch, "The solution", String::new());
+        note(&incident, watch, None);
+        return report(&incident, &stock, watch, "The solution", String::new());
     }
     let (chosen, is_named) = (RwSignal::new(Vec::new()), RwSignal::new(false));
     let shown = move || {
@@ -30,14 +35,30 @@ pub fn view(incident: Incident, watch: Watch, has_given_up: bool) -> AnyView {
         let mut words = format!("You named {} of {} correctly.", right.len(), incident.faults.len());
         words.extend(wrong.iter().map(|(_, (title, _))| format!(" Not a cause: “{title}”.")));
         let is_resolved = wrong.is_empty() && right.len() == incident.faults.len();
-        // A link may contain the repair.
-        if is_resolved && watch.world.entry().origin != Origin::Opened {
-            note_resolved(incident.ticket);
-        }
+        note(&incident, watch, Some(right.len()));
         let title = if is_resolved { "Resolved" } else { "Repaired, but the cause was different" };
-        untrack(|| report(&incident, watch, title, if is_resolved { String::new() } else { words }))
+        untrack(|| report(&incident, &stock, watch, title, if is_resolved { String::new() } else { words }))
     };
     live_view(shown).into_any()
+}
+
+/// The commands that you have typed.
+fn typed(watch: Watch) -> Vec<String> {
+    let typed = watch.world.inputs().into_iter().filter_map(|logged| match logged.input {
+        Input::Submit { text, .. } => Some(text).filter(|text| !text.trim().is_empty()),
+        _ => None,
+    });
+    typed.collect()
+}
+
+/// Stores the outcome, unless the session is from a link, which may contain the repair.
+fn note(incident: &Incident, watch: Watch, named: Option<usize>) {
+    if watch.world.entry().origin != Origin::Opened {
+        // You can ask for the solution before the clock has started.
+        let (ticket, seconds) = (incident.ticket.clone(), watch.outage.get_untracked().unwrap_or(0));
+        let faults = incident.faults.iter().map(|fault| fault.slug.clone()).collect();
+        Record::note(&Outcome { ticket, seconds, commands: typed(watch).len(), named, faults });
+    }
 }
 
 fn question(incident: &Incident, chosen: RwSignal<Vec<usize>>, is_named: RwSignal<bool>) -> AnyView {
@@ -72,7 +93,7 @@ fn question(incident: &Incident, chosen: RwSignal<Vec<usize>>, is_named: RwSigna
     .into_any()
 }
 
-fn report(incident: &Incident, watch: Watch, title: &'static str, words: String) -> AnyView {
+fn report(incident: &Incident, stock: &Stock, watch: Watch, title: &'static str, words: String) -> AnyView {
     let (router, catalog): (Router, Catalog) = (expect_context(), expect_context());
     let fault = |fault: &Fault| {
         let note = catalog.title(&fault.note).unwrap_or_else(|| fault.note.clone());
@@ -83,12 +104,9 @@ fn report(incident: &Incident, watch: Watch, title: &'static str, words: String)
         }
     };
     let harmless: String = incident.distractions.iter().map(|one| incident.fill(&one.explanation)).collect();
-    let typed = watch.world.inputs().into_iter().filter_map(|logged| match logged.input {
-        Input::Submit { text, .. } => Some(text).filter(|text| !text.trim().is_empty()),
-        _ => None,
-    });
-    let typed: Vec<String> = typed.collect();
-    let yours = match typed.as_slice() {
+    let (record, ticket) = (Record::read(), &incident.ticket);
+    let next = record.next(stock, ticket.level(), ticket.area);
+    let yours = match typed(watch).as_slice() {
         [] => "<p class=\"quiet\">You have not typed any.</p>".to_owned(),
         typed => format!("<pre tabindex=\"0\"><code>{}</code></pre>", escape(&typed.join("\n"))),
     };
@@ -98,59 +116,59 @@ fn report(incident: &Incident, watch: Watch, title: &'static str, words: String)
         <section class="incident-debrief" aria-labelledby="debrief">
             <h2 id="debrief" tabindex="-1">{title}</h2>
             {(!words.is_empty()).then(|| view! { <p>{words}</p> })}
+            {result(&record, ticket, router)}
             <h3>"What was wrong"</h3>
             {each(incident.faults.iter().map(fault))}
-            <h3>"What did not matter"</h3>
-            <div class="prose" inner_html=harmless></div>
-            <h3>"The chain of causes"</h3>
-            {live_view(move || watch.causes.with(|(lines, is_complete)| chains(lines, *is_complete)))}
+            {(!harmless.is_empty()).then(|| view! { <h3>"What did not matter"</h3><div class="prose" inner_html=harmless></div> })}
+            {live_view(move || watch.postmortem.get().map(postmortem))}
             <div class="incident-paths">
                 <div><h3>"Your commands"</h3><div inner_html=yours></div></div>
                 <div class="solution"><h3>"A short repair"</h3><Body html=repair class="lab-part" /></div>
             </div>
             <div class="actions">
-                <a class="button primary" href=href(router, random_ticket(incident.ticket.level()))>"Next incident"</a>
+                {next.map(|next| view! { <a class="button primary" href=href(router, &next)>"Next incident"</a> })}
             </div>
         </section>
     }
     .into_any()
 }
 
-fn chains(lines: &[String], is_complete: bool) -> AnyView {
-    if !is_complete || lines.is_empty() {
-        let words = if is_complete { "The cluster no longer has its record of the causes." } else { "Loading…" };
-        return view! { <p class="quiet">{words}</p> }.into_any();
-    }
-    let step =
-        |step: Step| view! { <li>{step.text}{step.command.map(|command| view! { <code>{command}</code> })}</li> };
-    let chain = |why: Why| view! { <h4>{why.question}</h4><ol>{each(why.steps.into_iter().map(step))}</ol> };
-    each(answers(lines).into_iter().map(chain)).into_any()
+/// The line to share, with a button that copies it.
+fn result(record: &Record, ticket: &Ticket, router: Router) -> Option<AnyView> {
+    let (result, link, day) = (record.result(ticket)?, router.with_fragment("", &ticket.to_string()), ticket.seed);
+    // You may have begun before midnight.
+    let line = if ticket.is_of_day(date(0)) || ticket.is_of_day(date(1)) {
+        let (year, month, streak) = (day / 10_000, day / 100 % 100, count(record.streak(date), "day"));
+        format!("Kubarium incident of {year}-{month:02}-{:02}: {result} Streak: {streak}. {link}", day % 100)
+    } else {
+        format!("Kubarium incident: {result} {link}")
+    };
+    let html = format!(
+        "<code>{}</code><button type=\"button\" class=\"button copy-button\" aria-live=\"polite\">Copy</button>",
+        escape(&line)
+    );
+    Some(view! { <Body html=html class="incident-result" /> }.into_any())
 }
 
-/// Reads the output of `why`.
-fn answers(lines: &[String]) -> Vec<Why> {
-    let mut answers: Vec<Why> = Vec::new();
-    for line in lines.iter().map(|line| line.trim()).filter(|line| !line.is_empty()) {
-        let text = line.split_once(". ").filter(|(number, _)| number.parse::<u8>().is_ok());
-        match (answers.last_mut(), text, line.strip_prefix("$ ")) {
-            (Some(why), Some((_, text)), _) => why.steps.push(Step { text: text.to_owned(), ..Step::default() }),
-            (Some(why), _, Some(command)) => {
-                why.steps.last_mut().into_iter().for_each(|step| step.command = Some(command.to_owned()));
-            }
-            _ => answers.push(Why { question: line.to_owned(), ..Why::default() }),
-        }
+fn postmortem(Postmortem { causes, side_effects, .. }: Postmortem) -> AnyView {
+    let item = |text: String, command: Option<String>| {
+        view! { <li>{text}{command.map(|command| view! { <code>{command}</code> })}</li> }
+    };
+    let chain = |Cause { why, .. }| {
+        view! { <h4>{why.question}</h4><ol>{each(why.steps.into_iter().map(|step| item(step.text, step.command)))}</ol> }
+    };
+    let effect = |SideEffect { finding, is_reckless }| {
+        item(finding.text + if is_reckless { " That is reckless." } else { "" }, finding.command)
+    };
+    let effects = match side_effects.is_empty() {
+        true => view! { <p class="quiet">"Kubarium has found nothing."</p> }.into_any(),
+        false => view! { <ul>{each(side_effects.into_iter().map(effect))}</ul> }.into_any(),
+    };
+    view! {
+        <h3>"The chain of causes"</h3>
+        {each(causes.into_iter().map(chain))}
+        <h3>"What you opened or removed"</h3>
+        {effects}
     }
-    answers
-}
-
-#[cfg(test)]
-mod tests {
-    #[test]
-    fn the_output_of_why_has_questions_steps_and_commands() {
-        let lines = ["Why a?", " 1. One. More.", "      $ ls", "10. Ten.", "", "Why b?"].map(str::to_owned);
-        let answers = super::answers(&lines);
-        let steps: Vec<_> = answers[0].steps.iter().map(|step| (step.text.as_str(), step.command.as_deref())).collect();
-        assert_eq!(steps, [("One. More.", Some("ls")), ("Ten.", None)]);
-        assert_eq!(answers[1].question, "Why b?");
-    }
+    .into_any()
 }

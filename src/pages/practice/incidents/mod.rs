@@ -5,6 +5,7 @@
 mod case;
 mod debrief;
 mod offer;
+mod record;
 mod watch;
 
 use crate::base::{
@@ -13,10 +14,7 @@ use crate::base::{
     reactive::{Effect, RwSignal, live_view, on},
     router::Router,
 };
-use crate::link::{
-    catalog::Loaded,
-    store::{self, Kind},
-};
+use crate::link::catalog::Loaded;
 use leptos::prelude::*;
 use lesson::incident::{Stock, Ticket};
 use std::sync::Arc;
@@ -24,34 +22,16 @@ use std::sync::Arc;
 /// The name of each level, and its number of faults.
 const LEVELS: [(&str, &str); 3] = [("Easy", "One fault"), ("Medium", "Two faults"), ("Hard", "Three faults")];
 
-fn resolved() -> Vec<Ticket> {
-    store::read(Kind::Incidents).lines().filter_map(Ticket::parse).collect()
-}
+/// The part of the address after `#` for the incident of the day.
+const TODAY: &str = "today";
 
-fn note_resolved(ticket: Ticket) {
-    if !resolved().contains(&ticket) {
-        store::change(Kind::Incidents, |earlier| format!("{earlier}{ticket}\n"));
-    }
-}
-
-/// A new incident. Its seed is short enough to say aloud.
-fn random_ticket(level: usize) -> Ticket {
-    Ticket::new(level, (crate::base::dom::random_seed() % 1_000_000) as u32)
-}
-
-/// The incident of the day, in the learner's time zone.
-fn today() -> Ticket {
-    let date = js_sys::Date::new_0();
-    Ticket::of_day(date.get_full_year(), date.get_month() + 1, date.get_date())
-}
-
-/// The incident in the part of an address after `#`.
-fn named(fragment: &str) -> Option<Ticket> {
-    if fragment == "today" { Some(today()) } else { Ticket::parse(fragment) }
+/// The part of an address after `#`, if it names an incident.
+fn named(fragment: &str) -> Option<String> {
+    (fragment == TODAY || Ticket::parse(fragment).is_some()).then(|| fragment.to_owned())
 }
 
 /// The address of an incident.
-fn href(router: Router, ticket: Ticket) -> String {
+fn href(router: Router, ticket: &Ticket) -> String {
     format!("{}#{ticket}", router.href(&crate::base::route::Route::Incidents))
 }
 
@@ -80,16 +60,24 @@ pub fn Page() -> impl IntoView {
     };
     load();
     let shown = move || {
-        let Some(ticket) = ticket.get() else { return untrack(offer::view) };
+        let name = ticket.get();
         match stock.get() {
-            Loaded::Loading => view! { <p role="status">"The incident is loading."</p> }.into_any(),
+            Loaded::Loading => {
+                view! { <h1>"Incidents"</h1><p role="status">"The incidents are loading."</p> }.into_any()
+            }
             Loaded::Failed(reason) => view! {
                 <h1>"Incidents"</h1>
-                <p role="alert">{format!("The incident could not be loaded: {reason}.")}</p>
+                <p role="alert">{format!("The incidents could not be loaded: {reason}.")}</p>
                 <p><button type="button" class="button" on:click=on(move |_| load())>"Try again"</button></p>
             }
             .into_any(),
-            Loaded::Here(stock) => untrack(|| stock.draw(ticket).map_or_else(offer::view, case::view)),
+            Loaded::Here(stock) => {
+                let ticket = name.map(|name| Ticket::parse(&name).unwrap_or_else(|| stock.of_day(record::date(0))));
+                untrack(|| match ticket.map(|ticket| stock.draw(ticket)) {
+                    Some(Some(incident)) => case::view(incident, stock),
+                    unknown => offer::view(stock, unknown.is_some()),
+                })
+            }
         }
     };
     view! { <div class="note lab-page incidents">{live_view(shown)}</div> }

@@ -1,22 +1,10 @@
-//! What the page asks the cluster of an incident: whether the goal is reached, and the causes that its setup has kept.
+//! What the page asks the cluster of an incident: whether the goal is reached, and its [`Postmortem`].
 
 use crate::base::reactive::{Effect, Memo, RwSignal};
 use crate::link::world_link::{Phase, WorldLink};
 use leptos::prelude::{GetValue, StoredValue};
-use lesson::incident::{CAUSES, Incident};
-use protocol::Verdict;
-
-/// The lines of the causes in one answer. The output of a check has at most 1,000 characters.
-const PIECE: usize = 3;
-/// The most lines that are read. You can change the file.
-const LINES_MAX: usize = 150;
-
-/// The world answers only the latest check, so there is one question at a time.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Question {
-    Goal,
-    Causes,
-}
+use lesson::incident::Incident;
+use protocol::{Postmortem, ToWorld, Verdict};
 
 /// A handle that can be copied.
 #[derive(Clone, Copy)]
@@ -27,76 +15,73 @@ pub struct Watch {
     pub is_ready: Memo<bool>,
     /// The last result of the check.
     pub verdict: RwSignal<Option<Verdict>>,
-    /// What `why` has answered before the repair, and whether that is complete.
-    pub causes: RwSignal<(Vec<String>, bool)>,
-    asked: RwSignal<Option<Question>>,
+    /// As of the last check.
+    pub postmortem: Memo<Option<Postmortem>>,
+    /// The seconds of cluster time from the start to the repair, or until now.
+    pub outage: Memo<Option<u32>>,
+    /// The world times of the check that is running, and of the one since which the goal is reached.
+    asked: RwSignal<Option<u64>>,
+    repaired: RwSignal<Option<u64>>,
     script: StoredValue<String>,
 }
 
 impl Watch {
     /// Checks the goal as soon as the cluster runs, which gives the symptom.
     pub fn start(world: WorldLink, incident: &Incident) -> Self {
+        // Earlier answers would be taken for the new ones.
+        world.last_verdict.set(None);
+        world.inside.debrief.set(None);
         let name = incident.ticket.address();
         let is_active = Memo::new(move |_| world.lab.with(|lab| lab.as_ref() == Some(&name)));
-        let watch = Self {
-            world,
-            is_active,
-            is_ready: Memo::new(move |_| is_active.get() && world.phase.get() == Phase::Ready),
-            verdict: RwSignal::default(),
-            causes: RwSignal::default(),
-            asked: RwSignal::default(),
-            script: StoredValue::new(incident.check()),
-        };
-        // An earlier verdict would be taken for the answer.
-        world.last_verdict.set(None);
+        let is_ready = Memo::new(move |_| is_active.get() && world.phase.get() == Phase::Ready);
+        let postmortem = Memo::new(move |_| world.inside.debrief.get().filter(|_| is_ready.get())?.incident.open());
+        let repaired: RwSignal<Option<u64>> = RwSignal::default();
+        let outage = Memo::new(move |_| {
+            let began = postmortem.with(|it: &Option<Postmortem>| it.as_ref().map(|it| it.began))?;
+            let end = repaired.get().unwrap_or_else(|| world.clock.with(|clock| clock.now));
+            u32::try_from(end.saturating_sub(began) / 1_000_000).ok()
+        });
+        let (verdict, asked, script) = (RwSignal::default(), RwSignal::default(), StoredValue::new(incident.check()));
+        let watch = Self { world, is_active, is_ready, verdict, postmortem, outage, asked, repaired, script };
         Effect::new(move |_| world.last_verdict.get().into_iter().for_each(|answer| watch.take(answer)));
         Effect::new(move |_| {
-            if watch.is_ready.get() {
+            if is_ready.get() {
                 watch.check();
             } else {
-                watch.asked.set(None);
-                watch.verdict.set(None);
+                asked.set(None);
+                verdict.set(None);
+                repaired.set(None);
             }
         });
         watch
     }
 
     pub fn check(self) {
-        self.asked.set(Some(Question::Goal));
+        self.asked.set(Some(self.world.clock.with_untracked(|clock| clock.now)));
+        self.ask_for_postmortem();
         self.world.check(self.script.get_value(), false);
+    }
+
+    pub fn ask_for_postmortem(self) {
+        self.world.send(&ToWorld::Debrief(String::new()));
     }
 
     /// Reactive.
     pub fn is_checking(self) -> bool {
-        self.asked.get() == Some(Question::Goal)
+        self.asked.get().is_some()
     }
 
     /// Reactive.
     pub fn is_repaired(self) -> bool {
-        self.verdict.with(|verdict| verdict.as_ref().is_some_and(|verdict| verdict.reached))
-    }
-
-    /// Asks for the next lines of the causes, unless the cluster is busy with another question. Reactive.
-    pub fn read_causes(self) {
-        let (read, is_complete) = self.causes.with(|(lines, is_complete)| (lines.len(), *is_complete));
-        if self.is_ready.get() && self.asked.get().is_none() && !is_complete {
-            self.asked.set(Some(Question::Causes));
-            // The bar protects the indentation, and the exit code keeps this from counting as a reached goal.
-            let script = format!("sed -n '{},{}s/^/|/p' {CAUSES}; exit 1", read + 1, read + PIECE);
-            self.world.check(script, false);
-        }
+        self.repaired.get().is_some()
     }
 
     fn take(self, answer: Verdict) {
-        match self.asked.get_untracked() {
-            None => return,
-            Some(Question::Goal) => self.verdict.set(Some(answer)),
-            Some(Question::Causes) => self.causes.update(|(lines, is_complete)| {
-                let read = lines.len();
-                lines.extend(answer.says.lines().filter_map(|line| line.strip_prefix('|')).map(str::to_owned));
-                *is_complete = lines.len() == read || lines.len() >= LINES_MAX;
-            }),
-        }
+        let Some(at) = self.asked.get_untracked() else { return };
+        // After a reload, the first check comes before the first frame with the time.
+        let at = self.world.inputs().last().map_or(at, |last| last.at.max(at));
+        self.repaired.update(|since| *since = since.or(Some(at)).filter(|_| answer.reached));
+        self.verdict.set(Some(answer));
         self.asked.set(None);
     }
 }
