@@ -121,7 +121,9 @@ fn class(case: &mut Case, ingress: &Object) -> Fault {
     let name = ingress.annotation("kubernetes.io/ingress.class").unwrap_or(ingress.text("/spec/ingressClassName"));
     let (classes, title) = (case.list("IngressClass", ""), title(ingress));
     let Some(class) = classes.iter().find(|class| class.name() == name) else {
-        if !ingress.list("/status/loadBalancer/ingress").is_empty() {
+        // The address from an earlier class stays in the status.
+        if ingress.text("/spec/ingressClassName").is_empty() && !ingress.list("/status/loadBalancer/ingress").is_empty()
+        {
             return None;
         }
         let sentence = match name {

@@ -30,10 +30,10 @@ fn current(case: &Case) -> (Vec<Member>, usize) {
     (members, known.iter().filter(|one| !one.is_learner).count())
 }
 
-/// The names of the servers that have a unit which keeps starting them, but are not among the current members.
+/// The names of the servers that still have a unit, but whose removal has left an even number of members.
 fn removed(case: &Case, current: &[Member]) -> Vec<String> {
     let is_wanted =
-        |member: &Member| crate::units::of_member(case, member).is_some_and(|unit| unit.phase != Phase::Stopped);
+        |member: &Member| current.len().is_multiple_of(2) && crate::units::of_member(case, member).is_some();
     let gone = case.scene.members().into_iter().filter(|member| current.iter().all(|one| one.name != member.name));
     gone.filter(|member| is_wanted(member) && !works(case, member)).map(|member| member.name).collect()
 }
@@ -94,7 +94,7 @@ pub fn cluster(case: &mut Case, down: Down, etcdctl: &str) -> Fault {
         case.show(&text, &format!("{etcdctl} member list -w table"));
     }
     for name in &removed {
-        let text = format!("systemd keeps starting {name}, but that server is no longer a member.");
+        let text = format!("the server {name} still has its unit, but is no longer a member.");
         case.show(&text, &format!("{etcdctl} member list -w table"));
     }
     if absent + learners.len() + removed.len() > 0 {
