@@ -102,7 +102,8 @@ impl ConsoleTerminal {
             State::Closed => (PromptState::Closed, String::new()),
         };
         let (ended, ended_at) = self.terminal.ended();
-        PromptView { terminal: self.id, state, text, ended, ended_at, takes_keys: self.terminal.takes_keys() }
+        let is_read = state == PromptState::Running && self.terminal.wants_input();
+        PromptView { terminal: self.id, state, text, ended, ended_at, takes_keys: self.terminal.takes_keys(), is_read }
     }
 
     /// The latest commands. The running one is last.

@@ -9,16 +9,20 @@ use std::fmt;
 const MACHINES_MAX: u16 = 8;
 /// The most bytes of all their names, with a comma between two.
 const BYTES: usize = 100;
+/// Stands for the single control plane node of a stored cluster with Killercoda's names.
+const KILLERCODA: u8 = 129;
 
 /// The names of plain machines. They have a fixed size, so that the description of a world can be copied.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub struct MachineNames {
     length: usize,
     bytes: [u8; BYTES],
+    /// Whether a cluster's workers are called `node01` and so on.
+    pub(crate) is_killercoda: bool,
 }
 
 impl MachineNames {
-    pub(crate) const NONE: Self = Self { length: 0, bytes: [0; BYTES] };
+    pub(crate) const NONE: Self = Self { length: 0, bytes: [0; BYTES], is_killercoda: false };
 
     /// The names with commas between them.
     pub fn list(&self) -> &str {
@@ -59,6 +63,11 @@ impl Nodes {
         Ok(Self { control_planes: 0, workers: count, names })
     }
 
+    /// A cluster with the names that Killercoda's scenarios expect: `controlplane`, `node01`. It can do without workers.
+    pub const fn killercoda(workers: u16) -> Self {
+        Self { control_planes: 1, workers, names: MachineNames { is_killercoda: true, ..MachineNames::NONE } }
+    }
+
     /// Whether these are plain machines, which have no roles and no packages of Kubernetes.
     pub fn is_plain(self) -> bool {
         self.names.length > 0
@@ -70,6 +79,7 @@ impl Serialize for Nodes {
     fn serialize<S: Serializer>(&self, out: S) -> Result<S::Ok, S::Error> {
         match self.control_planes {
             0 => (0_u8, self.names.list()).serialize(out),
+            _ if self.names.is_killercoda => (KILLERCODA, self.workers).serialize(out),
             control_planes => (control_planes, self.workers).serialize(out),
         }
     }
@@ -94,6 +104,7 @@ impl<'de> Visitor<'de> for Stored {
         let short = || A::Error::custom("cut short");
         match parts.next_element()?.ok_or_else(short)? {
             0 => Nodes::plain(&parts.next_element::<String>()?.ok_or_else(short)?).map_err(A::Error::custom),
+            KILLERCODA => Ok(Nodes::killercoda(parts.next_element()?.ok_or_else(short)?)),
             control_planes => Ok(Nodes::new(control_planes, parts.next_element()?.ok_or_else(short)?)),
         }
     }
@@ -107,7 +118,9 @@ mod tests {
     fn names_are_stored_and_clusters_keep_their_bytes() {
         let plain = Nodes::plain("a, b-1").expect("the names are valid");
         assert_eq!((plain.count(), plain.index("b-1"), plain.name(0)), (2, Some(1), "a".into()));
-        for (nodes, bytes) in [(plain, &b"\0\x05a,b-1"[..]), (Nodes::HIGHLY_AVAILABLE, &[3, 2])] {
+        for (nodes, bytes) in
+            [(plain, &b"\0\x05a,b-1"[..]), (Nodes::HIGHLY_AVAILABLE, &[3, 2]), (Nodes::killercoda(1), &[129, 1])]
+        {
             assert_eq!(encode(&nodes).as_deref(), Ok(bytes));
             assert_eq!(decode(bytes), Ok(nodes));
         }

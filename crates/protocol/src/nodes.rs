@@ -31,7 +31,8 @@ impl Nodes {
 
     /// Whether a node of some cluster has this name.
     pub fn is_name(name: &str) -> bool {
-        let number = name.strip_prefix(Self::FIRST).or(name.strip_prefix("worker").filter(|rest| !rest.is_empty()));
+        let of_worker = name.strip_prefix("worker").or(name.strip_prefix("node0"));
+        let number = name.strip_prefix(Self::FIRST).or(of_worker.filter(|rest| !rest.is_empty()));
         number.is_some_and(|number| number.bytes().all(|byte| byte.is_ascii_digit()))
     }
 
@@ -57,6 +58,7 @@ impl Nodes {
             _ if self.is_plain() => self.names.list().split(',').nth(index as usize).unwrap_or_default().to_owned(),
             0 => Self::FIRST.to_owned(),
             index if index < control_planes => format!("controlplane{}", index + 1),
+            index if self.names.is_killercoda => format!("node0{index}"),
             index => format!("worker{}", index + 1 - control_planes),
         }
     }
@@ -100,7 +102,7 @@ impl Nodes {
         if !matches!(self.control_planes, 1 | 3) && !self.is_plain() {
             return Err(format!("a cluster has 1 or 3 control plane nodes, not {}", self.control_planes));
         }
-        if !(1..=WORKERS_MAX).contains(&self.workers) {
+        if !(u16::from(!self.names.is_killercoda)..=WORKERS_MAX).contains(&self.workers) {
             return Err(format!("a cluster has 1 to {WORKERS_MAX} workers, not {}", self.workers));
         }
         Ok(())
@@ -126,6 +128,7 @@ mod tests {
     #[test]
     fn workers_follow_the_control_plane_in_names_and_addresses() {
         check(Nodes::FEW, &[("controlplane", "172.18.0.10"), ("worker1", "172.18.0.11"), ("worker2", "172.18.0.12")]);
+        check(Nodes::killercoda(1), &[("controlplane", "172.18.0.10"), ("node01", "172.18.0.11")]);
         check(
             Nodes { workers: 1, ..Nodes::HIGHLY_AVAILABLE },
             &[

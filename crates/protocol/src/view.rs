@@ -183,6 +183,8 @@ pub struct PromptView {
     pub ended_at: u64,
     /// Whether a program uses the whole terminal and reads single keys ([`crate::Input::Keys`]).
     pub takes_keys: bool,
+    /// Whether the running program waits for input.
+    pub is_read: bool,
 }
 
 /// The state of a terminal.

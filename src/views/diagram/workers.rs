@@ -29,7 +29,10 @@ const ALL_WATCH: &[&str] = &["each kube-proxy\nwatches Services", "proxies\nwatc
 
 /// Places the workers, with arrows to the hub. Returns where they end, which can be below `within`.
 pub fn place(picture: &mut Picture, nodes: Nodes, within: Rect, (name, hub): (&Part, Rect)) -> f32 {
-    let count = usize::from(nodes.workers).max(1);
+    let count = usize::from(nodes.workers);
+    if count == 0 {
+        return within.y;
+    }
     let node = |index: usize| nodes.name(u32::from(nodes.control_planes) + index as u32);
     let width = (within.w + GUTTER) / count as f32 - GUTTER;
     if count <= 2 || (count == 3 && width >= BROAD) {
