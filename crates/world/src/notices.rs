@@ -49,6 +49,9 @@ impl World {
         if response.status == 201 && object["spec"]["template"].is_object() {
             self.workload_created = Some(self.now());
         }
+        if response.status == 201 {
+            self.review_needs(&object);
+        }
         match object["rows"].as_array().filter(|_| object["kind"] == "Table") {
             Some(rows) if rows.is_empty() => {
                 let text = "Kubarium's kubectl takes no time to start, so it can ask for pods before a controller has \
@@ -57,6 +60,28 @@ impl World {
             }
             _ => self.give_notices(ledger::of_object(&object)),
         }
+    }
+
+    /// Names the cure if a new object needs an add-on that most tutorials take for granted, and that kubeadm leaves out.
+    #[inline(never)] // It stays out of the first download.
+    fn review_needs(&mut self, object: &json::Value) {
+        if self.cluster.setup().nodes.is_plain() {
+            return;
+        }
+        let lacks = |folder: &str| self.stored(&format!("/registry/{folder}/")).is_empty();
+        let names_no_class = |claim: &json::Value| claim["spec"]["storageClassName"].is_null();
+        let needs_class = object["kind"] == "PersistentVolumeClaim" && names_no_class(object)
+            || object["spec"]["volumeClaimTemplates"].as_array().is_some_and(|all| all.iter().any(names_no_class));
+        let text = if needs_class && lacks("storageclasses") && lacks("persistentvolumes") {
+            "Like any cluster from kubeadm, this one has no default StorageClass, so a claim stays Pending until you \
+             create a PersistentVolume for it; `minikube start` adds a class with a provisioner."
+        } else if object["spec"]["type"] == "LoadBalancer" && lacks("metallb.io/ipaddresspools") {
+            "Like any cluster from kubeadm, this one has no load balancer, so the external IP of a Service stays pending \
+             unless `minikube tunnel` runs in a second terminal."
+        } else {
+            return;
+        };
+        self.machine.notice(text.to_owned());
     }
 
     /// Gives a notice if a plain machine has a static pod of etcd.
