@@ -9,6 +9,7 @@ A simulated Kubernetes cluster that runs on your machine.
 
 usage: kubarium [CLUSTER] [FILES] [--seed N]
        kubarium run [CLUSTER] [FILES] [--seed N] [--json] FILE
+       kubarium check [CLUSTER] [FILES] [--update] PAGE...
        kubarium serve [--port N] [--site DIR]
        kubarium up [CLUSTER] [OPTION...] [-- COMMAND...]
 
@@ -16,6 +17,8 @@ usage: kubarium [CLUSTER] [FILES] [--seed N]
                the console and the cluster. When its input is a file or a pipe, it runs that as a script.
   run FILE     runs a script and prints its output; `-` reads standard input. With --json it prints an object for each
                command, with cmd, stdout, stderr and code.
+  check PAGE   runs the commands of a Markdown page, a lab in steps or a Killercoda folder, and compares their output.
+               `kubarium check --help` lists its options.
   serve        serves the Kubarium site at http://127.0.0.1:8080, for this machine only. --port chooses another port,
                --site the folder of a site that you built yourself.
   up           serves a cluster to your own kubectl, Helm, k9s and etcdctl. `kubarium up --help` tells more.
@@ -56,6 +59,25 @@ Commands for authors; `labs`, `incidents` and `drills` also take a single file i
   runs DIR [NAME...]               prove the run blocks of a content folder
   conformance DIR [--answers OUT]  replay a folder of recorded cases and compare
   bench [NAME]                     time the simulation
+";
+
+/// `check --help`.
+pub const CHECK: &str = "\
+Runs the sh, bash, shell and console blocks of Markdown pages in order, and compares the output that the pages show.
+Each page gets a new simulated cluster. Nothing runs on this machine.
+
+usage: kubarium check [CLUSTER] [FILES] [OPTION...] PAGE...
+
+PAGE is a Markdown file, a lab in steps, or the folder of a Killercoda or Katacoda scenario. Labs and scenarios choose
+their own cluster. CLUSTER and FILES are as in `kubarium --help`; the default is Kubernetes with a default StorageClass
+and a load balancer.
+
+  --update       rewrites the outputs that differ
+  --setup FILE   runs this script in the cluster before each page
+  --timeout N    the seconds of cluster time after which a block counts as endless (default 300)
+  --verbose      also prints each command with its output
+
+The exit code is 0 if all pages hold, 1 if one does not, and 2 for a mistake in the options.
 ";
 
 /// `up --help`.

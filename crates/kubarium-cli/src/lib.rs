@@ -3,6 +3,7 @@
 #![forbid(unsafe_code)]
 
 mod bench;
+mod check;
 mod conformance;
 mod console;
 mod content;
@@ -15,6 +16,7 @@ mod online;
 mod options;
 mod output;
 mod parallel;
+mod reader;
 mod run;
 mod runs;
 mod serve;
@@ -43,6 +45,7 @@ fn command(words: &[String], otherwise: fn(&[String]) -> Result<ExitCode, String
     let Some((command, rest)) = words.split_first() else { return otherwise(words) };
     let outcome = match command.as_str() {
         "run" => return run::run(rest),
+        "check" => return check::run(rest),
         "up" => return up::run(rest),
         "fault" | "skip" | "save" => up::order(command, rest),
         "serve" => serve::run(rest),

@@ -57,6 +57,15 @@ impl World {
         self.has_nodes = true;
     }
 
+    /// Whether an option names the kind of world.
+    pub fn is_chosen(&self) -> bool {
+        self.members.is_some()
+            || self.machines.is_some()
+            || self.kubernetes
+            || self.bare_nodes
+            || self.control_plane_only
+    }
+
     /// Creates a session with that world.
     ///
     /// # Errors

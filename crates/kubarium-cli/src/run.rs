@@ -141,7 +141,7 @@ fn report(cmd: &str, [out, err]: [Vec<u8>; 2], code: i32, notices: Vec<String>, 
 }
 
 /// Creates the world of a session and waits until it is ready.
-fn begin(session: &Session, machines: &Maker) -> Result<World, String> {
+pub fn begin(session: &Session, machines: &Maker) -> Result<World, String> {
     let seed = session.seed;
     Ok(match session.setup {
         Setup::Kubernetes(nodes) => {

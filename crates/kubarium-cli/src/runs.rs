@@ -1,12 +1,14 @@
 //! Proves the run blocks of the tour and the notes: each must work in the console of a fresh world, a second time, and
 //! after all the others, and print the output on its page.
 
+use crate::reader::{Reader, SECOND};
 use crate::{content, parallel};
 use lesson::Run;
-use protocol::{CommandState, Input, Nodes, PromptState, Session, Setup, TerminalId};
+use protocol::{Nodes, Session, Setup, TerminalId};
+use tutorial::compare::{Tolerance, difference};
+use tutorial::runner::{End, Order};
 use world::{World, WorldSetup};
 
-const SECOND: u64 = 1_000_000;
 /// The seeds of the worlds. A page must not depend on ids and latencies.
 const SEEDS: [u64; 2] = [1, 20_260_101];
 /// How long members may take to elect a leader.
@@ -17,8 +19,6 @@ const QUIET: u64 = 3 * SECOND;
 const BLOCK_LIMIT: u64 = 60 * SECOND;
 /// How long to collect output after the prompt has returned, because background programs may still print.
 const AFTERMATH: u64 = SECOND;
-/// The most output of a block that is compared, in bytes.
-const OUTPUT_MAX: usize = 1 << 20;
 const TERMINAL: TerminalId = TerminalId(0);
 /// Error messages of the shell and its programs that no page should cause.
 const COMPLAINTS: [&str; 8] = [
@@ -73,9 +73,9 @@ fn prove_alone(run: &Run) -> Result<(), String> {
             Some(nodes) if run.with_pods => of_site(nodes),
             Some(nodes) => Setup::Kubernetes(nodes),
         };
-        let mut world = open(seed, world)?;
+        let mut reader = open(seed, world)?;
         for time in ["at first", "when it is run again"] {
-            hold(&mut world, run).map_err(|problem| format!("{time}, seed {seed}: {problem}"))?;
+            hold(&mut reader, run).map_err(|problem| format!("{time}, seed {seed}: {problem}"))?;
         }
     }
     Ok(())
@@ -99,14 +99,12 @@ fn prove_in_one_world(runs: &[(&str, &Run)], kubernetes: Option<Nodes>) -> Vec<S
     if runs.peek().is_none() {
         return Vec::new();
     }
-    let mut world = match open(SEEDS[0], kubernetes.map_or_else(Setup::default, of_site)) {
-        Ok(world) => world,
+    let mut reader = match open(SEEDS[0], kubernetes.map_or_else(Setup::default, of_site)) {
+        Ok(reader) => reader,
         Err(problem) => return vec![problem],
     };
     runs.filter_map(|(path, run)| {
-        let problem = hold(&mut world, run).err()?;
-        // An unfinished command of one block must not affect the following ones.
-        world.apply(&Input::Interrupt { terminal: TERMINAL });
+        let problem = hold(&mut reader, run).err()?;
         Some(format!("{path}:{}: after the blocks before it: {problem}", run.line))
     })
     .collect()
@@ -117,7 +115,7 @@ fn of_site(nodes: Nodes) -> Setup {
     if nodes.is_highly_available() { Setup::AtWork(nodes) } else { Setup::Serving(nodes) }
 }
 
-fn open(seed: u64, setup: Setup) -> Result<World, String> {
+fn open(seed: u64, setup: Setup) -> Result<Reader, String> {
     let mut world = match setup {
         Setup::Kubernetes(nodes) => crate::kubernetes::of_nodes(seed, nodes),
         Setup::AtWork(nodes) => crate::kubernetes::at_work(seed, nodes)?,
@@ -133,59 +131,43 @@ fn open(seed: u64, setup: Setup) -> Result<World, String> {
         }
         _ => world.wait_until_settled(BOOT_LIMIT),
     };
-    Ok(world)
+    Ok(Reader::new(world))
 }
 
 /// Runs a block, and then the commands that clean up after it, which must not fail.
-fn hold(world: &mut World, run: &Run) -> Result<(), String> {
-    let outcome = enter(world, run);
+fn hold(reader: &mut Reader, run: &Run) -> Result<(), String> {
+    let outcome = enter(reader, run);
     let Some(script) = run.clean_up.clone() else { return outcome };
-    let cleaned = enter(world, &Run { script, expect: None, ..run.clone() });
+    let cleaned = enter(reader, &Run { script, expect: None, ..run.clone() });
     outcome.and(cleaned.map_err(|problem| format!("while it cleans up: {problem}")))
 }
 
 /// Types a script in the console like its button does, and compares the output.
-fn enter(world: &mut World, run: &Run) -> Result<(), String> {
-    let before = world.commands().last().map_or(0, |command| command.id);
-    world.apply(&Input::Submit { terminal: TERMINAL, text: run.script.clone() });
-    let limit = world.now() + BLOCK_LIMIT;
-    while world.now() < limit {
-        world.run_until(world.now() + SECOND / 10);
-        if at_prompt(world) {
-            break;
+fn enter(reader: &mut Reader, run: &Run) -> Result<(), String> {
+    let outcome = reader.run(Order::Script(run.script.clone()), BLOCK_LIMIT);
+    let mut output = outcome.output();
+    output.extend(reader.pass(AFTERMATH).into_iter().filter(|chunk| chunk.stream.is_output()).map(|chunk| chunk.text));
+    match outcome.end {
+        Some(End::Refused(reason)) => return Err(reason),
+        Some(_) => {}
+        None => {
+            // An unfinished command of one block must not affect the following ones.
+            reader.stop(outcome.ticket);
+            return Err(format!("it comes to no end; it has printed\n{output}"));
         }
     }
-    let ended = at_prompt(world);
-    world.run_until(world.now() + AFTERMATH);
-    let output: String = world
-        .take_console(OUTPUT_MAX)
-        .into_iter()
-        .filter(|chunk| chunk.stream.is_output())
-        .map(|chunk| chunk.text)
-        .collect();
-    if !ended {
-        return Err(format!("it comes to no end; it has printed\n{output}"));
-    }
-    if !run.fits(&output) {
-        return Err(format!("its page says otherwise; it has printed\n{output}"));
+    if let Some(lines) = run.expect.as_ref().and_then(|shown| difference(shown, &output, Tolerance::Ellipsis)) {
+        return Err(format!("its page says otherwise\n{lines}"));
     }
     let expected = run.expect.as_deref().unwrap_or("");
     if let Some(words) = COMPLAINTS.iter().find(|words| output.contains(**words) && !expected.contains(**words)) {
         return Err(format!("{words}; it has printed\n{output}"));
     }
-    let failed = world
-        .commands()
-        .into_iter()
-        .find(|command| matches!(command.state, CommandState::Ended { code, .. } if command.id > before && code != 0));
-    match failed {
+    match outcome.commands.into_iter().find_map(|typed| typed.failure) {
         // If the page contains the expected output, it already shows the failure.
-        Some(command) if run.expect.is_none() => Err(format!("{} fails; it has printed\n{output}", command.text)),
+        Some((command, _)) if run.expect.is_none() => Err(format!("{command} fails; it has printed\n{output}")),
         _ => Ok(()),
     }
-}
-
-fn at_prompt(world: &World) -> bool {
-    world.prompts().iter().any(|prompt| prompt.terminal == TERMINAL && prompt.state == PromptState::Ready)
 }
 
 #[cfg(test)]
@@ -215,14 +197,14 @@ mod tests {
     #[test]
     fn invalid_run_blocks_are_detected() {
         check("etcdctl put k 1\netcdctl get k", Some("OK\nk\n1"), Ok(()));
-        check("etcdctl put k 1", Some("KO"), Err("at first, seed 1: its page says otherwise; it has printed\nOK"));
+        check("etcdctl put k 1", Some("KO"), Err("at first, seed 1: its page says otherwise\n- KO\n+ OK"));
         check("etcdctl del k2; etcdctl put k2 1", Some("0\nOK"), Err("when it is run again"));
         check("etcdctl set k 1", Some("…"), Err("unknown command"));
         check("etcdctl set k 1", Some("Error: unknown command \"set\" for \"etcdctl\"\n…"), Ok(()));
         check("etcdctl get k --watch", Some("…"), Err("unknown flag"));
         check("etcdctl3 get k", None, Err("command not found"));
         check("etcdctl get k --rev=99999", None, Err("etcdctl get k --rev=99999 fails"));
-        check("for i in 1 2", None, Err("comes to no end"));
+        check("for i in 1 2", None, Err("incomplete"));
         check("sleep 100", None, Err("comes to no end"));
     }
 

@@ -4,6 +4,7 @@ use protocol::{Nodes, Subject};
 use serde::{Deserialize, Serialize};
 
 use crate::figure::Figure;
+use crate::output;
 
 /// One block of a page.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -162,45 +163,10 @@ pub struct Choice {
 }
 
 impl Run {
-    /// Whether an output matches the expected one; without an expected output, every output does. A line with only `…`
-    /// stands for any number of lines; `…` inside a line stands for any characters. Trailing spaces are ignored.
+    /// Whether an output [fits](output::fits) the expected one; without an expected output, every output does.
     pub fn fits(&self, output: &str) -> bool {
-        let Some(expect) = &self.expect else { return true };
-        let pattern: Vec<&str> = expect.trim_end().lines().map(str::trim_end).collect();
-        let lines: Vec<&str> = output.trim_end().lines().map(str::trim_end).collect();
-        wildcard(
-            &pattern,
-            &lines,
-            |p| *p == "…",
-            |p, line| {
-                let (p, line): (Vec<char>, Vec<char>) = (p.chars().collect(), line.chars().collect());
-                wildcard(&p, &line, |c| *c == '…', |a, b| a == b)
-            },
-        )
+        self.expect.as_ref().is_none_or(|expect| output::fits(expect, output, &output::line_fits))
     }
-}
-
-/// Matches a pattern in which some elements stand for any number of elements. Backtracking to the last such element is
-/// sufficient, so the time is bounded by the product of the lengths.
-fn wildcard<T>(pattern: &[T], text: &[T], any: impl Fn(&T) -> bool, same: impl Fn(&T, &T) -> bool) -> bool {
-    let (mut p, mut t) = (0, 0);
-    let mut retry: Option<(usize, usize)> = None;
-    while t < text.len() {
-        if pattern.get(p).is_some_and(&any) {
-            retry = Some((p, t));
-            p += 1;
-        } else if pattern.get(p).is_some_and(|x| same(x, &text[t])) {
-            p += 1;
-            t += 1;
-        } else if let Some((star, from)) = retry {
-            retry = Some((star, from + 1));
-            p = star + 1;
-            t = from + 1;
-        } else {
-            return false;
-        }
-    }
-    pattern[p..].iter().all(any)
 }
 
 impl Quiz {

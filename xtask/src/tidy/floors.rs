@@ -30,7 +30,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["etcd-api"], May::Any)],
     &[(&["net"], May::Only(&["etcd-api", "shared-bytes", "sim"]))],
     &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES), (&["cobra"], May::Only(&["go-compat"]))],
-    &[(&["container-api", "machine-api"], CLUSTER)],
+    &[(&["container-api", "machine-api"], CLUSTER), (&["tutorial"], May::Only(&["lesson", "protocol"]))],
     &[(&["kube-runtime"], CLUSTER), (&["program"], PROGRAMS)],
     &[
         (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler", "ledger", "why"], CLUSTER),
@@ -50,7 +50,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     ],
     &[
         (&["conformance"], May::Any),
-        (&["site"], May::Only(&["lesson", "protocol"])),
+        (&["site"], May::Only(&["lesson", "protocol", "tutorial"])),
         (&["xtask"], May::Only(&["lesson", "protocol", "static-server", "tar"])),
     ],
 ];

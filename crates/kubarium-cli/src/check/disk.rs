@@ -1,0 +1,73 @@
+//! The files of a page on this machine.
+
+use std::io::Read;
+use std::ops::Range;
+use std::path::Path;
+use tutorial::{FILE_MAX, Folder};
+
+/// The folder of a page.
+pub struct Disk<'a>(pub &'a Path);
+
+impl Folder for Disk<'_> {
+    fn read(&mut self, path: &str) -> Result<Vec<u8>, String> {
+        let real = |path: &str| self.0.join(path).canonicalize().map_err(|error| error.to_string());
+        let file = real(path)?;
+        if file.starts_with(real(".")?) {
+            bytes(&file)
+        } else {
+            Err("it is a link that leads out of the lab's folder".into())
+        }
+    }
+
+    fn assets(&mut self) -> Option<Vec<String>> {
+        let (mut found, mut waiting) = (Vec::new(), vec!["assets".to_owned()]);
+        while let Some(path) = waiting.pop() {
+            match self.0.join(&path).symlink_metadata() {
+                Ok(about) if about.is_dir() => {
+                    let entries = self.0.join(&path).read_dir().into_iter().flatten().flatten();
+                    waiting.extend(entries.map(|entry| format!("{path}/{}", entry.file_name().display())));
+                }
+                Ok(_) => found.push(path),
+                Err(_) => {}
+            }
+        }
+        found.sort();
+        Some(found)
+    }
+}
+
+/// Reads a regular file, but not much more of it than a lab may have.
+fn bytes(path: &Path) -> Result<Vec<u8>, String> {
+    if !path.metadata().map_err(|error| error.to_string())?.is_file() {
+        return Err("it is not a regular file".into());
+    }
+    let mut bytes = Vec::new();
+    let read = std::fs::File::open(path).and_then(|file| file.take(FILE_MAX as u64 + 1).read_to_end(&mut bytes));
+    read.map(|_| bytes).map_err(|error| error.to_string())
+}
+
+/// Reads a text file.
+///
+/// # Errors
+/// The cause, as the end of a sentence.
+pub fn text(path: &Path) -> Result<String, String> {
+    String::from_utf8(bytes(path)?).map_err(|_| "it is not text in UTF-8".to_owned())
+}
+
+/// A page with other output in these lines, which are in ascending order. It keeps its indentation and its line endings.
+pub fn updated(page: &str, updates: &[(Range<usize>, String)]) -> String {
+    let mut lines: Vec<String> = page.split_inclusive('\n').map(str::to_owned).collect();
+    let ending = if page.contains("\r\n") { "\r\n" } else { "\n" };
+    for (range, output) in updates.iter().rev() {
+        let [start, end] = [range.start, range.end].map(|number| (number - 1).min(lines.len()));
+        let before_fence =
+            lines[..start].iter().rev().find_map(|line| line.split_once("```").or(line.split_once("~~~")));
+        let indent = before_fence.map_or("", |(indent, _)| indent).replace(|c| c != '>' && c != '\t', " ");
+        // A fence in the output would end the block.
+        let line = |line: &str| {
+            format!("{indent}{}", line.replace("```", "…").replace("~~~", "…")).trim_end().to_owned() + ending
+        };
+        lines.splice(start..end, output.trim_end().lines().map(line));
+    }
+    lines.concat()
+}

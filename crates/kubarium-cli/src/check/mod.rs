@@ -1,0 +1,126 @@
+//! `kubarium check`: runs the blocks of pages and labs in steps, each file in a new world. Nothing runs on this machine.
+
+mod disk;
+mod play;
+
+use crate::reader::{Reader, SECOND};
+use crate::{memory, options, output};
+use disk::Disk;
+use lexopt::{Arg, Parser};
+use play::Play;
+use std::path::{Path, PathBuf};
+use std::process::ExitCode;
+use tutorial::scenario::{self, Scenario, Script};
+use tutorial::scripts;
+use world::World;
+
+/// The seconds of cluster time that a block can take without `--timeout`, and the most with it.
+const TIMEOUT: (u64, u64) = (300, 86_400);
+
+#[derive(Default)]
+struct Options {
+    world: options::World,
+    pages: Vec<PathBuf>,
+    setup: Vec<Script>,
+    /// In microseconds of world time.
+    limit: u64,
+    updates: bool,
+    is_verbose: bool,
+}
+
+/// `check [CLUSTER] [FILES] [OPTION...] PAGE...`
+pub fn run(words: &[String]) -> Result<ExitCode, String> {
+    let Some(options) = parse(words).map_err(|error| format!("check: {error}"))? else {
+        return output::print(crate::help::CHECK).map(|_| ExitCode::SUCCESS);
+    };
+    memory::limit(options.world.memory, || {});
+    let mut holds = true;
+    for page in &options.pages {
+        holds &= check(page, &options)?;
+    }
+    Ok(ExitCode::from(u8::from(!holds)))
+}
+
+/// `None` asks for the help.
+fn parse(words: &[String]) -> Result<Option<Options>, String> {
+    let mut options = Options { limit: TIMEOUT.0 * SECOND, ..Options::default() };
+    let mut parser = Parser::from_args(words);
+    while let Some(arg) = parser.next().map_err(|error| error.to_string())? {
+        match arg {
+            Arg::Value(path) => options.pages.push(path.into()),
+            Arg::Long("help") | Arg::Short('h') => return Ok(None),
+            Arg::Long("update") => options.updates = true,
+            Arg::Long("verbose") => options.is_verbose = true,
+            Arg::Long("timeout") => match options::number("timeout", &mut parser)? {
+                seconds if (1..=TIMEOUT.1).contains(&seconds) => options.limit = seconds * SECOND,
+                _ => return Err(format!("--timeout takes 1 to {} seconds", TIMEOUT.1)),
+            },
+            Arg::Long("setup") => {
+                let path = PathBuf::from(parser.value().map_err(|_| "--setup takes a file")?);
+                let failed = |why: String| format!("--setup: {}: {why}", path.display());
+                let text = scripts::setup(&disk::text(&path).map_err(failed)?.replace("\r\n", "\n"));
+                let file = std::path::absolute(&path).map_err(|error| failed(error.to_string()))?;
+                options.setup.push(Script { file: file.display().to_string(), line: 1, text });
+            }
+            Arg::Long(name) => {
+                let name = name.to_owned();
+                if !options.world.take(&name, &mut parser)? {
+                    return Err(format!("unknown flag --{name}; `kubarium check --help` lists the options"));
+                }
+            }
+            arg => return Err(arg.unexpected().to_string()),
+        }
+    }
+    options.world.prefer_kubernetes();
+    options.world.session()?;
+    if options.pages.is_empty() { Err("which page or folder?".into()) } else { Ok(Some(options)) }
+}
+
+/// Prints what is wrong with a page, and a line with its result. Returns whether it holds.
+fn check(given: &Path, options: &Options) -> Result<bool, String> {
+    let path = if given.is_dir() { given.join(scenario::INDEX) } else { given.to_owned() };
+    let (folder, name) = (path.parent().unwrap_or(given), path.file_name().unwrap_or_default().to_string_lossy());
+    let refuse = |file: &str, line: usize, what: &str| {
+        let message =
+            format!("{}:{line}: {what}\nFAILED  {}: it does not open\n", folder.join(file).display(), given.display());
+        output::print(&tutorial::compare::plain(&message)).map(|_| false)
+    };
+    let text = match disk::text(&path) {
+        Ok(text) => text,
+        Err(why) => return refuse(&name, 1, &format!("it cannot be read: {why}")),
+    };
+    let scenario = match scenario::open(&name, &text, &mut Disk(folder)) {
+        Ok(scenario) => scenario,
+        Err(mistake) => return refuse(&mistake.file, mistake.line, &mistake.what),
+    };
+    if scenario.world.is_none() && scenario.steps.iter().all(|step| step.actions.is_empty()) {
+        return output::print(&format!("ok      {}: no block is marked as commands\n", given.display())).map(|_| true);
+    }
+    let mut play = Play::new(Reader::new(begin(&scenario, options)?), folder, scenario.format, options);
+    if scenario.world.is_none() && !options.world.is_chosen() {
+        play.prepare(&Script { file: name.to_string(), line: 1, text: scripts::add_ons() });
+    }
+    play.all(&scenario);
+    if !play.updates.is_empty() {
+        std::fs::write(&path, disk::updated(&text, &play.updates))
+            .map_err(|error| format!("{}: {error}", path.display()))?;
+    }
+    let result = if play.failures == 0 { "ok" } else { "FAILED" };
+    output::print(&format!("{}{result:8}{}: {}\n", play.report, given.display(), play.summary()))?;
+    options.world.exchange.copy_out(play.reader.world.machine())?;
+    Ok(play.failures == 0)
+}
+
+fn begin(scenario: &Scenario, options: &Options) -> Result<World, String> {
+    let (session, exchange) = (options.world.session()?, &options.world.exchange);
+    let mut world = match &scenario.world {
+        Some(lab) => World::of_lab(session.seed, lab, &exchange.machines(), Some(world::Kubernetes::kubeadm()))?,
+        None => crate::run::begin(&session, &exchange.machines())?,
+    };
+    exchange
+        .input()?
+        .iter()
+        .try_for_each(|files| world.receive(files))
+        .map_err(|reason| format!("--copy: {reason}"))?;
+    Ok(world)
+}

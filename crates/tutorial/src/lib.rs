@@ -1,0 +1,21 @@
+//! Other people's pages and labs in steps: what their blocks mean, and in which terminal they run.
+//!
+//! The Run buttons, the site's labs in steps, `kubarium check` and the proof of the notes all use these rules, which
+//! `docs/tutorials.md` describes for authors. Nothing here reads a file or talks to a world.
+
+#![forbid(unsafe_code)]
+
+pub mod blocks;
+pub mod compare;
+mod folder;
+mod killercoda;
+mod markdown;
+mod names;
+mod render;
+pub mod runner;
+pub mod scenario;
+pub mod scripts;
+mod statement;
+mod tags;
+
+pub use folder::{FILE_MAX, Folder, Mistake};
