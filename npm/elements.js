@@ -1,15 +1,19 @@
 // <kubarium-cluster> and <kubarium-lab> show a cluster or a lab in any page, in a frame with the site from the
 // folder of this file. docs/embed.md describes their attributes and events.
 
-/** How long to wait for a file, and for a message from the frame after it has loaded, in milliseconds. */
-const PATIENCE = 20_000;
+// The build puts each module in the place of its `import`, so each one comes after those that it uses.
+import { sheetOf } from './elements/sheet.js';
+import { PATIENCE, fetchText, fileName, fromFolder } from './elements/files.js';
+import { Requests } from './elements/requests.js';
+import { equip } from './elements/blocks.js';
+import { Dock } from './elements/dock.js';
+
 /** The most kibibytes of a lab, and of a file for the cluster. */
 const [LAB_MAX, FILE_MAX] = [256, 1000];
 /** The views that can be shown alone, each with the world that has something to show in it. */
 const VIEWS = new Map([['diagram', 'at-work'], ['objects', 'at-work'], ['etcd', 'etcd'], ['raft', 'etcd'], ['keys', 'etcd']]);
 const HERE = import.meta.url;
 
-/** A constructed stylesheet, because a page's Content-Security-Policy may block inline styles. */
 const SHEET = `
   :host { display: block; height: 640px; }
   :host([hidden]) { display: none; }
@@ -20,12 +24,6 @@ const SHEET = `
   p:not(:empty) + iframe { margin-top: 8px; }
 `;
 
-const sheetOf = (css) => {
-  const sheet = new CSSStyleSheet();
-  sheet.replaceSync(css);
-  return sheet;
-};
-
 /** The CSS for a size attribute, which is a number of pixels or a CSS length. */
 const size = (property, value) => (value && CSS.supports(property, /^\d+$/.test(value) ? `${value}px` : value)
   ? `${property}: ${/^\d+$/.test(value) ? `${value}px` : value};`
@@ -34,216 +32,15 @@ const size = (property, value) => (value && CSS.supports(property, /^\d+$/.test(
 /** Whether the text is a valid name of a lab or a note. */
 const isName = (text) => /^[a-z0-9][a-z0-9-]*$/.test(text);
 
-/** The last part of an address, without its query. */
-const fileName = (address) => address.replace(/[?#].*/, '').split('/').pop();
-
-/** Fetches a text file of the author's page. Throws an error that names the cause. */
-async function fetchText(address, kibibytes) {
-  const refuse = (why) => {
-    throw new Error(`The file “${address}” could not be used: ${why}.`);
-  };
-  const lost = ({ name }) => refuse(name === 'TimeoutError'
-    ? `it did not arrive within ${PATIENCE / 1000} seconds`
-    : 'the browser could not fetch it. Another host has to send Access-Control-Allow-Origin, and a Content-Security-Policy has to allow it in connect-src');
-  const response = await fetch(address, { signal: AbortSignal.timeout(PATIENCE) }).catch(lost);
-  if (!response.ok) refuse(`the server answered ${response.status}`);
-  const bytes = new Uint8Array(await response.arrayBuffer().catch(lost));
-  if (bytes.length > kibibytes << 10) refuse(`it is larger than ${kibibytes} KiB`);
-  // Windows PowerShell writes UTF-16.
-  const text = new TextDecoder(bytes[0] === 0xff && bytes[1] === 0xfe ? 'utf-16le' : 'utf-8').decode(bytes);
-  if (text.includes('\0')) refuse('it is not text');
-  // Some hosts answer unknown addresses with their front page, and others convert Markdown.
-  if (/^\s*<!doctype html/i.test(text) && !/\.html?$/.test(fileName(address))) refuse('the server answered with a web page');
-  return text;
-}
-
 /** A text in the form of Kubarium's links. */
 const base64url = (text) => btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''))
   .replaceAll('+', '-').replaceAll('/', '_').replace(/=+$/, '');
 
-/** The requests to one frame (src/pages/author/remote.rs), which wait until the frame listens. */
-class Requests {
-  /** Sends a message to the frame; undefined until the frame has loaded. */
-  #post;
-  #listens = false;
-  #unsent = [];
-  /** The functions that reject the requests without a final answer. */
-  #open = new Set();
-  /** Why no request can succeed any more. */
-  #end;
-
-  /** Takes the type of a message from the frame. */
-  hear(type, post) {
-    if (type === 'kubarium-loaded') {
-      if (this.#listens) this.#open.forEach((fail) => fail('The frame was reloaded.'));
-      this.#post = post;
-      this.#listens = false;
-    }
-    this.#listens ||= type === 'kubarium-listening';
-    this.#send();
-  }
-
-  #send() {
-    if (this.#listens) this.#unsent.splice(0).forEach(([message, port]) => this.#post(message, [port]));
-    else if (this.#unsent.length > 0) this.#post?.('listen');
-  }
-
-  /** Resolves to the output, the notices and the exit code. `watch` gets what has arrived so far. */
-  ask(message, watch) {
-    if (this.#end) return Promise.reject(new Error(this.#end));
-    const { port1, port2 } = new MessageChannel();
-    const result = { output: '', notices: [] };
-    return new Promise((resolve, reject) => {
-      const close = () => {
-        this.#open.delete(fail);
-        port1.close();
-      };
-      const fail = (reason) => {
-        close();
-        reject(new Error(reason));
-      };
-      this.#open.add(fail);
-      port1.onmessage = ({ data }) => {
-        if (data.error) return fail(data.error);
-        result.output += data.output ?? '';
-        if (data.notice) result.notices.push(data.notice);
-        if (data.code === undefined) return watch?.(result);
-        close();
-        resolve({ ...result, code: data.code });
-      };
-      this.#unsent.push([{ version: 1, ...message }, port2]);
-      this.#send();
-    });
-  }
-
-  /** Presses Ctrl-C for the request that is running. */
-  interrupt() {
-    this.#post?.({ type: 'kubarium-interrupt', version: 1 });
-  }
-
-  end(reason) {
-    this.#end ??= reason;
-    this.#unsent = [];
-    this.#open.forEach((fail) => fail(reason));
-  }
-}
-
-/** How Markdown converters and highlighters mark a block of shell commands. */
-const SHELL_BLOCKS = ['sh', 'bash', 'zsh', 'shell', 'console', 'shell-session', 'shellsession']
-  .flatMap((name) => [`.language-${name}`, `.lang-${name}`, `.highlight-${name}`, `[data-lang="${name}"]`, `pre[data-language="${name}"]`])
-  .join(', ');
-
-const BUTTON_SHEET = `
-  :host { display: block; margin: 0.4em 0 1em; font: 14px/1.45 system-ui, sans-serif; }
-  button { min-width: 4.5em; min-height: 30px; padding: 0 0.9em; border: 1px solid #888; border-radius: 6px; background: none; color: inherit; font: inherit; font-weight: 600; cursor: pointer; }
-  button:hover { background: #8882; }
-  span { margin-left: 0.75em; }
-  pre { max-height: 20em; margin: 0.5em 0 0; padding: 0.4em 0.75em; overflow: auto; border-left: 3px solid #888; font: 13px/1.5 ui-monospace, monospace; }
-  p { margin: 0.5em 0 0; white-space: pre-line; }
-  pre:empty, p:empty { display: none; }
-`;
-/** The most characters of output below a block. The console has all of it. */
-const SHOWN_MAX = 20_000;
-
-/** The commands in a block. If it shows a session with the prompt `$`, its other lines are output. */
-function commandsOf(block) {
-  const lines = block.replaceAll('\u00a0', ' ').trim().split('\n');
-  if (!lines.some((line) => line.startsWith('$ '))) return lines.join('\n');
-  const commands = [];
-  /** The last line of the here-document that is being read. */
-  let end;
-  let continues = false;
-  for (const line of lines) {
-    if (end) {
-      commands.push(line);
-      if (line.trim() === end) end = undefined;
-    } else if (continues || line.startsWith('$ ')) {
-      commands.push(line.replace(continues ? /^> / : /^\$ /, ''));
-      end = /(?<!<)<<-?\s*['"\\]?(\w+)/.exec(line)?.[1];
-      continues = /(\\|\||&&)\s*$/.test(line);
-    }
-  }
-  return commands.join('\n');
-}
-
-/** Creates the button for a block, with the place for its output. */
-function runButton(block, run, interrupt) {
-  const host = document.createElement('kubarium-run');
-  const root = host.attachShadow({ mode: 'open' });
-  root.adoptedStyleSheets = [sheetOf(BUTTON_SHEET)];
-  const [button, status, output, notices] = ['button', 'span', 'pre', 'p'].map((tag) => root.appendChild(document.createElement(tag)));
-  button.part = 'button';
-  output.part = 'output';
-  output.tabIndex = 0;
-  status.setAttribute('role', 'status');
-  let state;
-  const enter = (next, words) => {
-    state = next;
-    button.textContent = state === 'running' ? 'Stop' : 'Run';
-    button.setAttribute('aria-disabled', String(state === 'waiting'));
-    if (status.textContent !== words) status.textContent = words;
-  };
-  const show = (result) => {
-    // Programs with colors write control sequences.
-    output.textContent = result.output.slice(-SHOWN_MAX).replace(/\p{Cc}\[[\d;?]*[a-zA-Z]/gu, '').trimEnd();
-    notices.textContent = result.notices.join('\n');
-  };
-  enter('idle', '');
-  button.addEventListener('click', async () => {
-    if (state === 'running') interrupt();
-    if (state !== 'idle') return;
-    enter('waiting', 'Waiting for the cluster…');
-    show({ output: '', notices: [] });
-    try {
-      // Some highlighters separate lines by elements only.
-      const { code } = await run(commandsOf((block.querySelector('code') ?? block).innerText), (result) => {
-        enter('running', 'Running…');
-        show(result);
-      });
-      enter('idle', code === 0 ? 'Done' : `Ended with exit code ${code}`);
-    } catch (error) {
-      enter('idle', error.message);
-    }
-  });
-  return host;
-}
-
-/** The blocks that have a button, so that a second cluster does not add another. */
-const equipped = new WeakSet();
-
-/** Gives the blocks that match a selector a button, now and when the page changes, until `signal` is aborted. */
-function equip(selector, signal, run, interrupt) {
-  const buttons = new Map();
-  const remove = (block) => {
-    buttons.get(block).remove();
-    buttons.delete(block);
-    equipped.delete(block);
-  };
-  const update = () => {
-    [...buttons.keys()].filter((block) => !block.isConnected).forEach(remove);
-    for (const found of document.querySelectorAll(selector)) {
-      // A highlighter may put the line numbers into a block before the code.
-      const block = found.closest('pre') ?? [...found.querySelectorAll('pre')].pop();
-      if (!block || equipped.has(block) || block.closest('.no-run') || block.querySelector('.no-run')) continue;
-      equipped.add(block);
-      buttons.set(block, runButton(block, run, interrupt));
-      block.after(buttons.get(block));
-    }
-  };
-  update();
-  const watcher = new MutationObserver(update);
-  watcher.observe(document.documentElement, { childList: true, subtree: true });
-  signal.addEventListener('abort', () => {
-    watcher.disconnect();
-    [...buttons.keys()].forEach(remove);
-  });
-}
-
 // Static site generators import scripts outside of a browser. There, this file defines nothing.
 class Embedded extends (globalThis.HTMLElement ?? Object) {
   static observedAttributes = [
-    'console', 'drills', 'files', 'height', 'loading', 'manifest', 'name', 'note', 'run-blocks', 'session', 'site', 'src', 'theme',
-    'title', 'view', 'width', 'workers', 'world',
+    'assets', 'console', 'dock', 'drills', 'files', 'height', 'loading', 'manifest', 'name', 'note', 'run-blocks', 'session',
+    'setup', 'site', 'src', 'theme', 'title', 'view', 'width', 'workers', 'world',
   ];
 
   #root = this.attachShadow({ mode: 'open' });
@@ -263,6 +60,10 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
   #prepared;
   /** Whether a command waits for the frame, which therefore has to load wherever the reader is. */
   #isNeeded = false;
+  #isInView = true;
+  /** Whether the reader has pressed a Run button. */
+  #isFollowed = false;
+  #dock;
 
   constructor() {
     super();
@@ -282,7 +83,12 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     // Some pages select their theme by an attribute of the root element.
     const watcher = new MutationObserver(() => this.#tellTheme());
     watcher.observe(document.documentElement, { attributes: true });
-    signal.addEventListener('abort', () => watcher.disconnect());
+    const sight = new IntersectionObserver((changes) => {
+      this.#isInView = changes.at(-1).isIntersecting;
+      this.#tellPresence();
+    });
+    sight.observe(this);
+    signal.addEventListener('abort', () => [watcher, sight].forEach((observer) => observer.disconnect()));
     this.#show();
   }
 
@@ -297,11 +103,11 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
    * @returns {Promise<string>} What it has printed.
    */
   async run(command) {
-    return (await this.#run(command)).output;
+    if (typeof command !== 'string') throw new TypeError('run() needs a command as a string.');
+    return (await this.#run({ type: 'kubarium-run', command })).output;
   }
 
-  async #run(command, watch) {
-    if (typeof command !== 'string') throw new TypeError('run() needs a command as a string.');
+  async #run(request, watch) {
     // The script that calls this may have just changed attributes.
     await Promise.resolve();
     if (!this.isConnected) throw new Error('The element is not in the page.');
@@ -309,9 +115,38 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     this.#isNeeded = true;
     if (this.#frame) this.#frame.loading = 'eager';
     await this.#prepared;
-    const result = await requests.ask({ type: 'kubarium-run', command }, watch);
-    this.#tell('kubarium-ran', { command, ...result });
+    const result = await requests.ask(request, watch);
+    const { command = request.command, output, notices, code } = result;
+    this.#tell('kubarium-ran', { command, output, notices, code });
     return result;
+  }
+
+  /** Runs the block of a button, where the reader can see it. */
+  #press(request, watch) {
+    this.#isFollowed = true;
+    if (!this.#dock && this.getAttribute('dock') !== 'false') {
+      const moved = () => this.#requests.tell({ type: 'kubarium-dock', isDocked: this.#dock.isDocked });
+      this.#dock = new Dock(this.#root, this.#says.parentElement, this.#shown.signal, moved);
+      this.#dock.fold(false);
+    }
+    return this.#run(request, watch);
+  }
+
+  /** Runs a script that the reader does not see, and says if it fails. */
+  async #setUp(requests, request) {
+    const trouble = await requests.ask(request).then(
+      ({ code, output }) => code !== 0 && `It ended with exit code ${code}. ${output.trim().split('\n').pop()}`,
+      ({ message }) => message,
+    );
+    if (!trouble || requests !== this.#requests || this.#frame?.hidden !== false) return;
+    this.#say(`The setup of this page failed. ${trouble}`);
+    this.#complain(this.#says.textContent);
+  }
+
+  /** The clock stands still while nobody sees the cluster or waits for it. A tutorial's cluster goes on while its reader reads. */
+  #tellPresence() {
+    const isUsed = this.#isInView || this.#isFollowed || this.#requests.isBusy;
+    if (this.#heard) this.#frame?.contentWindow?.postMessage(isUsed ? 'back' : 'away', '*');
   }
 
   #clear(reason) {
@@ -319,7 +154,7 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     this.#shown?.abort();
     this.#requests.end(reason);
     this.#frame?.remove();
-    this.#frame = undefined;
+    this.#frame = this.#dock = undefined;
   }
 
   attributeChangedCallback(name, before, now) {
@@ -355,10 +190,11 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
   /** Starts from the attributes. The state of an earlier frame is lost. */
   #show() {
     this.#clear('The cluster was started again.');
-    this.#heard = this.#isNeeded = false;
+    this.#heard = this.#isNeeded = this.#isFollowed = false;
     this.#say('');
     this.#shown = new AbortController();
     this.#requests = new Requests();
+    this.#requests.onchange = () => this.#tellPresence();
     const { signal } = this.#shown;
     this.#prepared = this.#prepare(signal, this.#requests).catch((error) => signal.aborted || this.#fail(error.message));
   }
@@ -368,19 +204,29 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     const selector = this.getAttribute('run-blocks');
     if (selector !== null) {
       if (selector && !CSS.supports(`selector(:is(${selector}))`)) throw new Error(`“${selector}” is not a CSS selector.`);
-      equip(selector || SHELL_BLOCKS, signal, (command, watch) => this.#run(command, watch), () => requests.interrupt());
+      this.#isNeeded = true;
+      equip(selector, signal, {
+        read: (request) => requests.ask(request),
+        press: (request, watch) => this.#press(request, watch),
+        prepare: (request) => (this.#prepared = this.#prepared.then(() => this.#setUp(requests, request))),
+        complain: (message) => this.#complain(message),
+      });
     }
     const address = this.#address();
     const [files, manifests] = ['files', 'manifest'].map((name) => this.getAttribute(name)?.match(/\S+/g) ?? []);
     const all = [...new Set([...files, ...manifests])];
     const twin = all.find((file, at) => all.slice(0, at).some((other) => fileName(other) === fileName(file)));
     if (twin) throw new Error(`Two files have the name “${fileName(twin)}”. Rename one of them.`);
-    const [lab, ...texts] = await Promise.all([this.carried?.(), ...all.map((file) => fetchText(file, FILE_MAX))]);
+    const wanted = [this.getAttribute('setup'), ...all];
+    const [lab, setup, ...texts] = await Promise.all([this.carried?.(), ...wanted.map((file) => file && fetchText(file, FILE_MAX))]);
     if (signal.aborted) return;
     address.hash = [lab, address.hash.slice(1)].filter(Boolean).join('&');
     this.#create(address);
+    const isChosen = this instanceof Lab || ['world', 'session'].some((name) => this.hasAttribute(name));
+    if (selector !== null && !isChosen) await this.#setUp(requests, { type: 'kubarium-add-ons' });
     try {
       for (const [at, file] of all.entries()) await requests.ask({ type: 'kubarium-write', name: fileName(file), text: texts[at] });
+      if (setup) await this.#setUp(requests, { type: 'kubarium-setup', text: setup });
       for (const file of manifests) {
         const { code, output } = await requests.ask({ type: 'kubarium-run', command: `kubectl apply -f ${fileName(file)}` });
         // The reader sees this in the console.
@@ -410,6 +256,7 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     const page = this.page();
     if (page) asked.push(`page=${page}`);
     if (this.hasAttribute('console') && this.getAttribute('console') !== 'false') asked.push('console');
+    if (this.file?.()) asked.push('folder');
     const view = this.getAttribute('view');
     if (view !== null && !VIEWS.has(view)) throw new Error(`There is no view “${view}”. Choose one of: ${[...VIEWS.keys()].join(', ')}.`);
     for (const name of ['world', 'workers', 'view']) {
@@ -452,7 +299,9 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => {
       if (this.#heard) return;
-      this.#fail(`Kubarium does not answer. ${missing}`, false);
+      const isThere = frame.contentDocument?.querySelector('meta[name="kubarium-site"]');
+      const slow = `Kubarium does not answer yet after ${PATIENCE / 1000} seconds. On a slow connection, it may still start.`;
+      this.#fail(isThere ? slow : `${slow} If not, check that all its files are at ${this.#site.href}.`, false);
       // The frame may still load.
       this.#reveal(true);
     }, PATIENCE);
@@ -467,7 +316,7 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
     this.#fail(`The Content-Security-Policy of this page allows no frame from ${origin}. Add to it: frame-src ${source}`);
   }
 
-  #hear({ source, origin, data }) {
+  #hear({ source, origin, data, ports: [port] }) {
     if (!this.#frame || source !== this.#frame.contentWindow || origin !== this.#site.origin) return;
     if (data?.version !== 1 || typeof data.type !== 'string' || !data.type.startsWith('kubarium-')) return;
     const first = !this.#heard;
@@ -480,6 +329,8 @@ class Embedded extends (globalThis.HTMLElement ?? Object) {
       this.#tellTheme();
     }
     this.#requests.hear(data.type, (message, ports) => source.postMessage(message, origin, ports));
+    if (data.type === 'kubarium-loaded') this.#tellPresence();
+    if (port && this.file?.()) this.answer(data).then((answer) => port.postMessage(answer));
     const detail = { name: this.ownName?.() ?? String(data.name ?? '') };
     if (data.type === 'kubarium-ready' || data.type === 'kubarium-solved') this.#tell(data.type, detail);
     // The frame itself explains this to the reader.
@@ -547,14 +398,26 @@ class Lab extends Embedded {
     const src = this.getAttribute('src');
     if (!src) return undefined;
     // A link from the editor contains the lab.
-    return /#(lab=.*)/.exec(src)?.[1] ?? `lab=${base64url(await fetchText(src, LAB_MAX))}`;
+    return /#(lab=.*)/.exec(src)?.[1] ?? `lab=${base64url(await fetchText(this.file(), LAB_MAX))}`;
+  }
+
+  /** The address of the author's own file, if there is one. */
+  file() {
+    const src = this.getAttribute('src');
+    return src && !src.includes('#lab=') ? src.replace(/\/$/, '/index.json') : undefined;
+  }
+
+  /** Answers the frame's question about the files beside it. */
+  async answer({ type, path }) {
+    if (type === 'kubarium-fetch') return fromFolder(this.file(), path);
+    return { names: this.getAttribute('assets')?.match(/\S+/g)?.map((name) => `assets/${name}`) };
   }
 
   /** The name of the author's own lab in events. */
   ownName() {
     const src = this.getAttribute('src');
     if (!src) return undefined;
-    return this.getAttribute('name') ?? (src.includes('#lab=') ? '' : fileName(src).replace(/\.\w+$/, ''));
+    return this.getAttribute('name') ?? (src.includes('#lab=') ? '' : fileName(src.replace(/\/(index\.json)?$/, '')).replace(/\.\w+$/, ''));
   }
 
   page() {

@@ -2,6 +2,7 @@
 import { ARCHIVE, checkKind, unpack } from './archives.js';
 import { BYTES_MAX, FILES_MAX, TOO_LARGE, TOO_MANY, breathe, collect, gzip } from './bytes.js';
 import { CLUTTER } from './names.js';
+import { openScenario } from './scenario.js';
 
 /** @typedef {import('./bytes.js').Bytes} Bytes */
 /** @typedef {File | FileSystemEntry} Source */
@@ -135,7 +136,8 @@ const unreadable = (path) => () => {
 const read = async ({ path, file }) => new Uint8Array(await file.arrayBuffer().catch(unreadable(path)));
 
 /**
- * Reads files, folders and archives. An archive in a folder stays as it is, because charts contain such.
+ * Reads files, folders and archives. An archive in a folder stays as it is, because charts contain such. The result is
+ * undefined for a scenario that the visitor has opened instead.
  * @param {Source[]} sources
  * @param {Progress} progress
  */
@@ -164,6 +166,7 @@ export async function pack(sources, progress) {
     }
   }
   if (files.length === 0) throw new Error('it contains no files');
+  if (await openScenario(new Map(files.map(({ path }, at) => [path, parts[at]])))) return undefined;
   const hint = files.length === 1 && OWN_FILE.test(files[0].path) ? 'To open it in Kubarium instead, choose Import in Your clusters.' : '';
   const remark = links === 0 ? hint : `${links === 1 ? '1 link is' : `${links} links are`} left out.`;
   return { files, remark, gzip: await gzip(parts, signal, (done) => progress(`Compressing… ${Math.floor((done * 100) / size)} %`)) };

@@ -4,15 +4,15 @@
 
 use crate::base::{
     dom::{self, random_seed},
-    reactive::RwSignal,
+    reactive::{Effect, RwSignal},
     route::{Route, parameter},
     router::{Router, query},
 };
 use crate::link::{
     theme,
-    world_link::{Notice, WorldLink},
+    world_link::{Notice, Phase, WorldLink},
 };
-use protocol::{Nodes, Session, Setup};
+use protocol::{ClockControl, Nodes, Session, Setup};
 use web_sys::MessageEvent;
 
 /// An event for the outer page.
@@ -61,11 +61,13 @@ pub fn tell(router: Router, event: Event) {
 /// commands.
 pub fn start(router: Router, world: WorldLink) -> RwSignal<bool> {
     let query = query();
-    let remote = RwSignal::new(false);
+    let (remote, is_away) = (RwSignal::new(false), RwSignal::new(false));
+    pause_while(world, is_away);
     query.split('&').for_each(theme::ask);
     if let Some(window) = dom::window() {
         dom::listen(&window, "message", move |event: MessageEvent| match event.data().as_string() {
             Some(word) if word == "listen" && !remote.get_untracked() => remote.set(true),
+            Some(word) if word == "away" || word == "back" => is_away.set(word == "away"),
             Some(word) => theme::ask(&word),
             None => {}
         });
@@ -84,6 +86,21 @@ pub fn start(router: Router, world: WorldLink) -> RwSignal<bool> {
     }
     tell(router, Event::Loaded);
     remote
+}
+
+/// Holds the clock while the frame is out of view. A clock that the reader has paused stays paused afterward.
+fn pause_while(world: WorldLink, is_away: RwSignal<bool>) {
+    let mut holds = false;
+    Effect::new(move |_| {
+        if !is_away.get() {
+            if std::mem::take(&mut holds) {
+                world.clock(ClockControl::Play);
+            }
+        } else if world.phase.get() == Phase::Ready && world.clock.get().playing {
+            holds = true;
+            world.clock(ClockControl::Pause);
+        }
+    });
 }
 
 /// The world with this name in an address, with the number of workers if it has nodes.

@@ -29,12 +29,28 @@ pub fn finish(out: &Path, base: &str, dev: bool) -> Result<(), String> {
     // GitHub Pages would convert the Markdown files otherwise.
     write(&out.join(".nojekyll"), "")?;
     write(&out.join("_headers"), &policy)?;
-    let elements = sh::root().join("npm").join(ELEMENTS);
-    std::fs::copy(&elements, out.join(ELEMENTS)).map_err(|error| format!("{}: {error}", elements.display()))?;
+    write(&out.join(ELEMENTS), &elements()?)?;
     if keeps {
         offline::write_script(out)?;
     }
     if dev { Ok(()) } else { compress(out) }
+}
+
+/// The script of the elements, with each module that it imports in the place of its `import`. Pages copy this one file, or
+/// load it from another origin.
+fn elements() -> Result<String, String> {
+    let folder = sh::root().join("npm");
+    let mut script = String::new();
+    for line in read(&folder.join(ELEMENTS))?.split_inclusive('\n') {
+        let Some(path) = line.strip_prefix("import ").and_then(|rest| rest.split('\'').nth(1)) else {
+            script += line;
+            continue;
+        };
+        let module = read(&folder.join(path))?;
+        let lines = module.split_inclusive('\n').filter(|line| !line.starts_with("import "));
+        script.extend(lines.map(|line| line.strip_prefix("export ").unwrap_or(line)));
+    }
+    Ok(script)
 }
 
 /// Moves files to a folder named after their content, and returns the page with the new names. The files have no hashes

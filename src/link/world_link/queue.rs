@@ -83,7 +83,7 @@ impl WorldLink {
 
     /// Describes what is still missing in a starting cluster; `None` once everything was ready. Bare nodes wait for the
     /// learner.
-    fn lacks(self) -> Option<String> {
+    pub fn lacks(self) -> Option<String> {
         let is_settled = self.inner.with_value(|inner| inner.is_settled);
         if is_settled || !self.has_kubernetes() || matches!(self.setup(), Setup::BareNodes(_)) {
             return None;

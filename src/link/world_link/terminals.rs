@@ -12,7 +12,8 @@ pub struct Terminals {
     pub open: RwSignal<Vec<TerminalId>>,
     /// The visible terminal, which receives input.
     pub active: RwSignal<TerminalId>,
-    prompts: RwSignal<Vec<PromptView>>,
+    /// The latest prompt of each terminal, including those without a tab.
+    pub prompts: RwSignal<Vec<PromptView>>,
     /// Keys that will be sent together; `None` if the next one can be sent at once.
     keys: StoredValue<Option<(TerminalId, String)>>,
     /// Whether the worker has reported the terminals of the session.
@@ -125,11 +126,16 @@ impl WorldLink {
         let open = self.terminals.open.get_untracked();
         let Some(free) = (0..TERMINALS_MAX).map(TerminalId).find(|terminal| !open.contains(terminal)) else { return };
         self.send(&ToWorld::Input(Input::OpenTerminal { terminal: free }));
+        self.add_tab(free);
+    }
+
+    /// Shows a terminal that has just been opened.
+    pub fn add_tab(self, terminal: TerminalId) {
         self.terminals.open.update(|open| {
-            open.push(free);
+            open.push(terminal);
             open.sort_unstable();
         });
-        self.select_terminal(free);
+        self.select_terminal(terminal);
     }
 
     /// Closes a terminal and ends everything that runs in it. The last one cannot be closed.

@@ -1,11 +1,11 @@
 //! A lab that comes from the address of an embedded page. Such a page stores nothing (`src/base/storage.rs`), so the lab
 //! cannot reach the visitor's sessions or progress. Its text is escaped like that of any other lab.
 
-use super::{message, source, with};
+use super::{folder, message, source, steps::Steps, with};
 use crate::base::{
     component::named,
     dom,
-    reactive::{Effect, Memo, RwSignal, live_text, live_view},
+    reactive::{Effect, Memo, RwSignal, live_flag, live_text, live_view},
     route::FOREIGN,
     router::Router,
 };
@@ -18,6 +18,28 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use leptos::prelude::*;
 use lesson::html::{Context, blocks, escape, hints, solution};
 use lesson::{Glossary, Lab, exam::Values};
+use protocol::LabSetup;
+use std::sync::Arc;
+use tutorial::scenario::{Format, Scenario};
+
+#[derive(Clone)]
+enum Foreign {
+    Task(Arc<Lab>),
+    Steps(Arc<Scenario>),
+}
+
+async fn read(router: Router, fragment: &str) -> Result<Foreign, String> {
+    let text = source::from_fragment(fragment)?;
+    match Format::of(&text) {
+        Format::Page => {
+            source::read(&text).map(Arc::new).map(Foreign::Task).map_err(|it| format!("Line {}: {}", it.line, it.what))
+        }
+        format => folder::open(router, &text).await.map(Arc::new).map(Foreign::Steps).map_err(|it| match format {
+            Format::Killercoda => it.to_string(),
+            _ => format!("Line {}: {}", it.line, it.what),
+        }),
+    }
+}
 
 #[component]
 pub fn ForeignLab() -> impl IntoView {
@@ -26,7 +48,7 @@ pub fn ForeignLab() -> impl IntoView {
     // `None` until the glossary has been fetched.
     let glossary = RwSignal::new(None::<Glossary>);
     wasm_bindgen_futures::spawn_local(async move { glossary.set(Some(source::glossary(router).await)) });
-    let lab = RwSignal::new(None::<Result<Lab, String>>);
+    let lab = RwSignal::new(None::<Result<Foreign, String>>);
     // The editor changes the address for each new text. So do links to headings, and the way back from a note.
     let asked = Memo::new(move |_| {
         let fragment = router.fragment.get();
@@ -34,23 +56,30 @@ pub fn ForeignLab() -> impl IntoView {
     });
     Effect::new(move |_| {
         let fragment = asked.get();
-        let read = source::from_fragment(&fragment)
-            .and_then(|text| source::read(&text).map_err(|mistake| format!("Line {}: {}", mistake.line, mistake.what)));
-        match &read {
-            Ok(lab) => untrack(|| start(router, world, lab, fragment)),
-            Err(reason) => complain(reason),
-        }
-        lab.set(Some(read));
+        wasm_bindgen_futures::spawn_local(async move {
+            let read = read(router, &fragment).await;
+            match &read {
+                Ok(lab) => start(router, world, lab, fragment),
+                Err(reason) => complain(reason),
+            }
+            lab.set(Some(read));
+        });
     });
     // The layout around the lab depends on it.
     let body = || dom::document().and_then(|page| page.body());
     Effect::new(move |_| {
-        let state = lab.with(|lab| if matches!(lab, Some(Err(_))) { "refused" } else { "" });
+        let state = lab.with(|lab| match lab {
+            Some(Err(_)) => "refused",
+            Some(Ok(Foreign::Steps(scenario))) if scenario.format == Format::Killercoda => "steps folder",
+            Some(Ok(Foreign::Steps(_))) => "steps",
+            _ => "",
+        });
         body().inspect(|body| dom::set(body, "data-foreign", state));
     });
     on_cleanup(move || drop(body().map(|body| body.remove_attribute("data-foreign"))));
     let page = move || match lab.get()? {
-        Ok(lab) => {
+        Ok(Foreign::Steps(scenario)) => Some(view! { <Steps scenario /> }.into_any()),
+        Ok(Foreign::Task(lab)) => {
             let base = router.asset("");
             let html = page(&Context { base: &base, glossary: &glossary.get()? }, &lab).ok()?;
             Some(view! { <PageWithControls html /> }.into_any())
@@ -73,12 +102,13 @@ pub fn ForeignLab() -> impl IntoView {
             <span><strong>"This lab is not part of Kubarium."</strong>" It cannot reach your clusters or your progress."</span>
             <a href=live_text(move || router.asset(&format!("write.html#{}", asked.get()))) target="_blank" rel="noopener">"Edit a copy"</a>
         </p>
+        <p class="late" role="status" hidden=live_flag(move || lab.with(Option::is_some))>"Loading the files of this lab…"</p>
         {live_view(page)}
     }
 }
 
 /// Starts the world of a lab, unless it is already running.
-fn start(router: Router, world: WorldLink, lab: &Lab, fragment: String) {
+fn start(router: Router, world: WorldLink, lab: &Foreign, fragment: String) {
     let is_first = router.carried.with_untracked(String::is_empty);
     if router.carried.get_untracked() != fragment {
         // The check may have changed.
@@ -89,17 +119,24 @@ fn start(router: Router, world: WorldLink, lab: &Lab, fragment: String) {
     if is_first && let Some((_, session)) = source::split(&router.fragment.get_untracked()) {
         world.open_link(session);
     }
-    let with = |values: Values| values.fill_setup(lab.lab_setup.clone());
-    if world.session().lab.is_none_or(|open| open != with(Values::of_session(&lab.placeholders, &open))) {
-        let entry = Entry::new(Some(format!("lab/{FOREIGN}")), lab.title.clone(), Origin::Lab);
-        world.start_lab(with(Values::of_lab(&lab.placeholders, Some(dom::random_seed()))), entry);
+    let (title, new): (_, Option<LabSetup>) = match lab {
+        Foreign::Task(lab) => {
+            world.highlighted.set(lab.focus.iter().map(|id| named(id)).collect());
+            let with = |values: Values| values.fill_setup(lab.lab_setup.clone());
+            let is_new =
+                world.session().lab.is_none_or(|open| open != with(Values::of_session(&lab.placeholders, &open)));
+            (&lab.title, is_new.then(|| with(Values::of_lab(&lab.placeholders, Some(dom::random_seed())))))
+        }
+        Foreign::Steps(lab) => (&lab.title, lab.world.clone().filter(|_| world.session().lab != lab.world)),
+    };
+    if let Some(setup) = new {
+        world.start_lab(setup, Entry::new(Some(format!("lab/{FOREIGN}")), title.clone(), Origin::Lab));
     }
     if is_first {
         world.load();
     }
-    world.highlighted.set(lab.focus.iter().map(|id| named(id)).collect());
     if let Some(page) = dom::document() {
-        page.set_title(&format!("{} (not part of Kubarium)", lab.title));
+        page.set_title(&format!("{title} (not part of Kubarium)"));
     }
 }
 

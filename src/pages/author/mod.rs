@@ -5,11 +5,13 @@
 
 mod draft;
 mod editor;
+mod folder;
 mod foreign;
-mod prompt;
 mod proof;
 mod remote;
 mod source;
+mod steps;
+mod typist;
 mod write;
 
 pub use foreign::ForeignLab;

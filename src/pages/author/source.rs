@@ -3,6 +3,7 @@
 use crate::base::{fetch, route::FOREIGN, router::Router};
 use base64::{Engine, engine::general_purpose::URL_SAFE_NO_PAD};
 use lesson::{Glossary, Index, Lab, MAX_FILE_BYTES, ParseError, Target};
+use tutorial::scenario::Format;
 
 /// The prefix of the part after `#` in an address with a lab.
 const LINK: &str = "lab=";
@@ -48,6 +49,26 @@ pub fn read(text: &str) -> Result<Lab, ParseError> {
     let what = "the Setup has more than 60 steps, or the header too many flags: join some of them".to_owned();
     lab.lab_setup.check().map_err(|_| ParseError { line: line_of(text, "## Setup"), what })?;
     Ok(lab)
+}
+
+/// A lab in the editor.
+#[derive(Clone, PartialEq)]
+pub struct Written {
+    pub title: String,
+    /// `None` for a lab in steps.
+    pub task: Option<Lab>,
+}
+
+/// Parses a lab with one task or in steps.
+///
+/// # Errors
+/// The first mistake that keeps it from running.
+pub fn written(text: &str) -> Result<Written, ParseError> {
+    if Format::of(text) != Format::Steps {
+        return read(text).map(|lab| Written { title: lab.title.clone(), task: Some(lab) });
+    }
+    let scenario = super::folder::outline(text).map_err(|it| ParseError { line: it.line as u32, what: it.what })?;
+    Ok(Written { title: scenario.title, task: None })
 }
 
 /// The number of the first line with this beginning; 1 if there is none.

@@ -5,7 +5,7 @@
 use super::draft::{Draft, EXAMPLE, Standing};
 use super::editor::{Editor, go_to};
 use super::proof::{self, Proof};
-use super::{property, source};
+use super::{property, source, source::Written};
 use crate::base::{
     dom, paint,
     parts::opened_dialog,
@@ -22,7 +22,7 @@ use crate::link::{
 use crate::pages::header::Doors;
 use crate::views::share::{CopyField, snippet};
 use leptos::prelude::*;
-use lesson::{Glossary, Lab, ParseError, proof::Claim};
+use lesson::{Glossary, ParseError, proof::Claim};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{Event, Window};
@@ -35,7 +35,7 @@ const LISTED: usize = 20;
 /// The most other drafts that are offered at a time.
 const OTHERS: usize = 3;
 
-type Parsed = Memo<Result<Lab, ParseError>>;
+type Parsed = Memo<Result<Written, ParseError>>;
 
 #[component]
 pub fn Write() -> impl IntoView {
@@ -46,20 +46,23 @@ pub fn Write() -> impl IntoView {
             router.drop_fragment();
         }
     });
-    let lab: Parsed = Memo::new(move |_| draft.text.with(|text| source::read(text)));
+    let lab: Parsed = Memo::new(move |_| draft.text.with(|text| source::written(text)));
     let (catalog, glossary) = (Catalog::fetch(router), RwSignal::<Glossary>::default());
     spawn_local(async move { glossary.set(source::glossary(router).await) });
     let mistakes = Memo::new(move |_| {
         let index = if let Loaded::Here(index) = catalog.index.get() { Some(index) } else { None };
         lab.with(|lab| match lab {
-            Ok(lab) => glossary.with(|glossary| source::warnings(lab, glossary, index.as_deref())),
+            Ok(Written { task: None, .. }) => Vec::new(),
+            Ok(Written { task: Some(lab), .. }) => {
+                glossary.with(|glossary| source::warnings(lab, glossary, index.as_deref()))
+            }
             Err(mistake) => vec![mistake.clone()],
         })
     });
     let marked = Memo::new(move |_| mistakes.with(|all| all.iter().map(|mistake| mistake.line).collect::<Vec<_>>()));
     let proof = RwSignal::new(None::<Proof>);
     // A proof only holds for what it has run.
-    let proved = Memo::new(move |_| lab.with(|lab| lab.as_ref().ok().map(proof::claims_of)));
+    let proved = Memo::new(move |_| lab.with(|lab| lab.as_ref().ok()?.task.as_ref().map(proof::claims_of)));
     Effect::new(move |_| {
         proved.with(|_| ());
         proof.set(None);
@@ -131,7 +134,7 @@ fn Origin(draft: Draft) -> impl IntoView {
 
 /// Offers a draft from another tab or an import.
 fn other_draft(draft: Draft, text: String) -> AnyView {
-    let title = source::read(&text).map_or(String::new(), |lab| format!("“{}”, ", lab.title));
+    let title = source::written(&text).map_or(String::new(), |lab| format!("“{}”, ", lab.title));
     let words = format!("You have another draft ({title}{} characters). Both are kept.", text.chars().count());
     let (text, is_asking) = (StoredValue::new(text), RwSignal::new(false));
     let with_text = move |act: fn(Draft, &str)| {
@@ -164,9 +167,14 @@ fn Tools(draft: Draft, lab: Parsed, proof: RwSignal<Option<Proof>>, is_sharing: 
     let router: Router = expect_context();
     let is_proving = move || proof.with(|proof| proof.as_ref().is_some_and(Proof::is_running));
     // With a mistake, the buttons lead to it.
-    let with_lab = move |act: &dyn Fn(Lab)| lab.get_untracked().map_or_else(|mistake| go_to(mistake.line), act);
-    let prove =
-        move |_| if untrack(is_proving) { proof.set(None) } else { with_lab(&|lab| proof::start(router, lab, proof)) };
+    let with_lab = move |act: &dyn Fn(Written)| lab.get_untracked().map_or_else(|mistake| go_to(mistake.line), act);
+    let start = move |lab: Written| match lab.task {
+        Some(lab) => proof::start(router, lab, proof),
+        None => draft
+            .imported
+            .set("To prove a lab in steps, download it and run “kubarium check” with its file.".to_owned()),
+    };
+    let prove = move |_| if untrack(is_proving) { proof.set(None) } else { with_lab(&start) };
     let open = move |event: Event| {
         let chosen = Chosen::of(&event);
         spawn_local(async move {

@@ -55,6 +55,10 @@ impl Hub {
 
     async fn add(self, sources: JsValue) -> Result<Option<Report>, String> {
         let packed: Packed = scripts::result(scripts::transfer().await?.pack(&sources, &self.reporter())).await?;
+        // It was a scenario, which the script has opened.
+        if packed.is_undefined() {
+            return Ok(None);
+        }
         let file = |file: JsValue| {
             let file: PackedFile = file.unchecked_into();
             ParcelFile { path: file.path(), size: file.size(), is_executable: file.is_executable() }
