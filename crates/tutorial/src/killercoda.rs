@@ -2,6 +2,7 @@
 //! `killercoda/scenario-examples` and `katacoda/scenario-examples`.
 
 use crate::folder::{Files, Mistake, resolve};
+use crate::names::replace_words;
 use crate::render::render;
 use crate::scenario::{INDEX, STEPS_MAX, Scenario, Script, Step, WORLD};
 use crate::scripts::{self, quoted};
@@ -20,15 +21,27 @@ printf '#!/bin/sh\nexec kubectl "$@"\n' > /usr/local/bin/k
 printf '#!/bin/sh\nkubectl wait --for=condition=Ready nodes --all\n' > /usr/local/bin/launch.sh
 chmod +x /usr/local/bin/k /usr/local/bin/launch.sh"#;
 
+/// The addresses of Killercoda's two nodes.
+const ADDRESSES: [&str; 2] = ["172.30.1.2", "172.30.2.2"];
+
+/// What follows the command that runs a check. A learner does not see its errors, and would look for a mistake of their own.
+const EXCUSES: &str = r#" 2> /tmp/.errors
+code=$?
+cat /tmp/.errors >&2
+test $code = 124 && echo "The check has not ended after 55 seconds."
+sed -n 's/.*: \(.*\): command not found/This check needs the program \1, which is missing here./p' /tmp/.errors | sort -u
+exit $code"#;
+
 struct Reader<'a, 'b> {
     index: &'a str,
     files: &'a mut Files<'b>,
+    has_replaced_addresses: bool,
 }
 
 pub(crate) fn read(scenario: &mut Scenario, index: &str, files: &mut Files) -> Result<(), Mistake> {
     let root: Value = serde_json::from_str(index)
         .map_err(|error| Mistake::new(INDEX, error.line().max(1), format!("this is not JSON: {error}")))?;
-    let (mut reader, details) = (Reader { index, files }, &root["details"]);
+    let (mut reader, details) = (Reader { index, files, has_replaced_addresses: false }, &root["details"]);
     scenario.title = reader.text(&root, "title")?.unwrap_or("Scenario").to_owned();
     let steps = reader.list(details, "steps")?;
     if steps.len() > STEPS_MAX {
@@ -44,22 +57,27 @@ pub(crate) fn read(scenario: &mut Scenario, index: &str, files: &mut Files) -> R
         .first_mut()
         .ok_or_else(|| reader.mistake("details", "`details` has no `intro` and no `steps`"))?;
     first.setup.splice(..0, reader.assets(&details["assets"])?);
+    if reader.has_replaced_addresses {
+        let text =
+            "The nodes have other addresses than at Killercoda, so the texts and scripts use those of this cluster.";
+        scenario.notices.push(text.to_owned());
+    }
     let image = reader.text(&root["backend"], "imageid")?.unwrap_or("ubuntu");
     choose_world(scenario, image).map_err(|what| reader.mistake(image, what))
 }
 
 fn choose_world(scenario: &mut Scenario, image: &str) -> Result<(), &'static str> {
     let has = |parts: &[&str]| parts.iter().any(|part| image.contains(part));
-    let instead = |what| Some(format!("This scenario asks for the environment “{image}”, and gets {what} instead."));
+    let instead = |what| format!("This scenario asks for the environment “{image}”, and gets {what} instead.");
     if !has(&["kubernetes", "minikube"]) {
         scenario.world = Some(lesson::shared::world(WORLD, Nodes::plain("ubuntu")?));
-        scenario.notice = instead("a simulated Debian machine with few programs");
+        scenario.notices.push(instead("a simulated Debian machine with few programs"));
         return Ok(());
     }
     let mut world = lesson::shared::world(WORLD, Nodes::killercoda(u16::from(!has(&["1node", "minikube"]))));
     world.steps.extend([CLUSTER, scripts::STORAGE].map(|script| Preparation::Script(script.to_owned())));
     scenario.world = Some(world);
-    scenario.notice = instead("a running cluster from kubeadm").filter(|_| !has(&["kubeadm"]));
+    scenario.notices.extend((!has(&["kubeadm"])).then(|| instead("a running cluster from kubeadm")));
     Ok(())
 }
 
@@ -68,6 +86,12 @@ fn matches(pattern: &str, path: &str) -> bool {
     // With a line for each name, the rules are those of `…` in an output.
     let [pattern, path] = [&pattern.replace("**", "…"), path].map(|text| text.replace('/', "\n"));
     fits(&pattern, &path, &|pattern, name| line_fits(&pattern.replace('*', "…"), name))
+}
+
+/// An asset keeps its folders only if a pattern has found it.
+fn below_target<'a>(pattern: &str, path: &'a str) -> &'a str {
+    let rest = if pattern.contains('*') { path.split_once('/') } else { path.rsplit_once('/') };
+    rest.map_or(path, |(_, rest)| rest)
 }
 
 impl Reader<'_, '_> {
@@ -111,7 +135,11 @@ impl Reader<'_, '_> {
             return Ok(None);
         };
         let read = resolve(INDEX, name).and_then(|path| Ok((path.clone(), self.files.text(&path)?)));
-        read.map(Some).map_err(|what| self.mistake(name, what))
+        let (path, text) = read.map_err(|what| self.mistake(name, what))?;
+        let ours =
+            replace_words(&text, &mut |word| Some(Nodes::address(ADDRESSES.iter().position(|it| *it == word)? as u32)));
+        self.has_replaced_addresses |= ours != text;
+        Ok(Some((path, ours)))
     }
 
     fn step(&mut self, given: &Value, title: &str) -> Result<Step, Mistake> {
@@ -127,7 +155,11 @@ impl Reader<'_, '_> {
             step.foreground = Some(Script { file, line: 1, text: format!("source {}{reset}", quoted(&path)) });
         }
         step.setup.extend(self.file(given, &["background", "courseData"])?.map(running));
-        step.check = self.file(given, &["verify"])?.map(running);
+        step.check = self.file(given, &["verify"])?.map(|(file, text)| Script {
+            text: scripts::running("timeout 55 bash", &file, &text) + EXCUSES,
+            file,
+            line: 1,
+        });
         if let Some((file, text)) = self.file(given, &["text"])? {
             step.file = file;
             render(&mut step, &text, 1, self.files)?;
@@ -151,8 +183,7 @@ impl Reader<'_, '_> {
                             self.mistake(pattern, format!("the assets are larger than {} MiB", ASSETS_MAX >> 20))
                         );
                     }
-                    let to =
-                        format!("{}/{}", target.trim_end_matches('/'), path.strip_prefix("assets/").unwrap_or(&path));
+                    let to = format!("{}/{}", target.trim_end_matches('/'), below_target(pattern, &path));
                     let mut script = scripts::writing_bytes(&to, &bytes);
                     script.extend(
                         self.text(asset, "chmod")?.map(|mode| format!("\nchmod {} {}", quoted(mode), quoted(&to))),

@@ -1,7 +1,7 @@
 //! Other people's pages and labs in steps: what their blocks mean, and in which terminal they run.
 //!
 //! The Run buttons, the site's labs in steps, `kubarium check` and the proof of the notes all use these rules, which
-//! `docs/tutorials.md` describes for authors. Nothing here reads a file or talks to a world.
+//! `docs/embed.md` describes for authors. Nothing here reads a file or talks to a world.
 
 #![forbid(unsafe_code)]
 

@@ -22,7 +22,9 @@ pub(crate) fn replace_words(text: &str, new: &mut dyn FnMut(&str) -> Option<Stri
 pub(crate) fn stem(name: &str) -> Option<&str> {
     let is_random = |part: &str| part.chars().all(|c| ALPHABET.contains(c)) && part != "https";
     // Jobs of a CronJob have a number there, as ReplicaSets once had.
-    let is_hash = |part: &str| (8..=10).contains(&part.len()) && (is_random(part) || part.parse::<u64>().is_ok());
+    let is_hash = |part: &str| {
+        (6..=10).contains(&part.len()) && is_random(part) || part.len() >= 8 && part.parse::<u32>().is_ok()
+    };
     let (start, last) = name.rsplit_once('-')?;
     match start.rsplit_once('-') {
         Some((stem, hash)) if is_hash(hash) && last.len() == 5 => Some(stem),

@@ -10,6 +10,7 @@ use base64::{Engine, engine::general_purpose::STANDARD};
 use lesson::html::escape;
 use protocol::{Nodes, TerminalId};
 use pulldown_cmark::{Event, Tag, TagEnd};
+use std::collections::BTreeSet;
 
 /// The endings of pictures, with their media types.
 const PICTURES: [(&str, &str); 6] =
@@ -23,8 +24,8 @@ struct Renderer<'a, 'b> {
     line: usize,
     /// The number of open `<details>`.
     folds: usize,
-    /// Whether the author has marked what is to run. Other blocks are then examples, unless they are in a folded solution.
-    has_marks: bool,
+    /// The commands that the author has marked to run. Another block with them only shows their output.
+    marked: BTreeSet<String>,
     /// The levels of the headings above the present place, as the author has written them.
     headings: Vec<usize>,
 }
@@ -34,8 +35,12 @@ pub(crate) fn render(step: &mut Step, text: &str, line: usize, files: &mut Files
     let pieces = markdown::pieces(text, line);
     let (places, items) = markdown::items(&pieces);
     let mut roles = places.into_iter().zip(blocks::roles(&items)).peekable();
-    let has_marks = pieces.iter().any(|(_, piece)| matches!(piece, Piece::Code(code) if is_executed(code)));
-    let mut renderer = Renderer { step, files, line, folds: 0, has_marks, headings: Vec::new() };
+    let marked = |(_, piece): &(usize, Piece)| match piece {
+        Piece::Code(code) if code.mark.as_ref()?.starts_with("exec") => Some(code.text.trim().to_owned()),
+        _ => None,
+    };
+    let marked = pieces.iter().filter_map(marked).collect();
+    let mut renderer = Renderer { step, files, line, folds: 0, marked, headings: Vec::new() };
     let (mut events, mut link_ends, mut depth) = (Vec::new(), Vec::new(), 0);
     // The address and the description of the picture that is being read.
     let mut picture: Option<(String, String)> = None;
@@ -83,10 +88,6 @@ pub(crate) fn render(step: &mut Step, text: &str, line: usize, files: &mut Files
     }
     pulldown_cmark::html::push_html(&mut step.html, events.into_iter());
     Ok(())
-}
-
-fn is_executed(code: &Code) -> bool {
-    code.mark.as_ref().is_some_and(|mark| mark.starts_with("exec"))
 }
 
 /// The block for code with a mark such as `exec interrupt`, `execute T2` or `execute HOST2`.
@@ -137,12 +138,12 @@ impl Renderer<'_, '_> {
     fn code(&mut self, code: &Code, role: Role) -> Result<String, Mistake> {
         let (mark, line, label) = (code.mark.as_deref(), self.line, role.label());
         let action = match (mark, role) {
-            (Some(mark), _) if is_executed(code) => Some(("Run".to_owned(), executed(&code.text, mark, line))),
+            (Some(mark), _) if mark.starts_with("exec") => Some(("Run".to_owned(), executed(&code.text, mark, line))),
             (Some("open"), _) => {
                 Some(("Open".to_owned(), Block::of_own(format!("nano {}", scripts::quoted(&code.text)), line)))
             }
             (Some(_), _) => None,
-            (None, _) if self.has_marks && self.folds == 0 => None,
+            (None, Role::Run(block)) if block.commands.iter().all(|it| self.marked.contains(it.text.trim())) => None,
             (None, Role::Run(block) | Role::Save(_, block)) => label.zip(Some(block)),
             (None, _) => None,
         };

@@ -46,7 +46,7 @@ pub struct Scenario {
     /// `None` for a page, which does not choose its cluster.
     pub world: Option<LabSetup>,
     /// How the world differs from the one that the author has asked for.
-    pub notice: Option<String>,
+    pub notices: Vec<String>,
     /// At least one, including the introduction and the ending.
     pub steps: Vec<Step>,
     /// The mistakes with which it still runs.
@@ -100,8 +100,14 @@ pub fn open(file: &str, text: &str, folder: &mut dyn Folder) -> Result<Scenario,
     let text = normalized(file, text).map_err(|what| Mistake::new(file, 1, what))?;
     let format = if file == INDEX { Format::Killercoda } else { Format::of(&text) };
     let mut files = Files::new(folder);
-    let mut scenario =
-        Scenario { format, title: file.to_owned(), world: None, notice: None, steps: Vec::new(), warnings: Vec::new() };
+    let mut scenario = Scenario {
+        format,
+        title: file.to_owned(),
+        world: None,
+        notices: Vec::new(),
+        steps: Vec::new(),
+        warnings: Vec::new(),
+    };
     match format {
         Format::Killercoda => killercoda::read(&mut scenario, &text, &mut files)?,
         Format::Steps => read_steps(&mut scenario, file, &text, &mut files)?,
@@ -200,10 +206,10 @@ mod tests {
 
     #[test]
     fn marked_code_becomes_actions_with_their_lines() {
-        let text = "`a`{{exec}} `b`{{copy}}\n<details><summary>Tip</summary>\n```\nc\n\nd\n```{{execute interrupt T2}}\n</details>\n\n```sh\ne\n```";
+        let text = "`a`{{exec}} `b`{{copy}}\n<details><summary>Tip</summary>\n```\nc\n\nd\n```{{execute interrupt T2}}\n</details>\n\n```sh\ne\n```\n```sh\n$ a\n```";
         let Step { actions, html, .. } = step(text);
         let commands = actions.iter().flat_map(|action| &action.block.commands).map(|it| (it.text.as_str(), it.line));
-        assert_eq!(commands.collect::<Vec<_>>(), [("a", 1), ("c", 4), ("d", 6)]);
+        assert_eq!(commands.collect::<Vec<_>>(), [("a", 1), ("c", 4), ("d", 6), ("e", 11)]);
         assert_eq!((actions[1].block.interrupts, actions[1].block.terminal), (true, Some(protocol::TerminalId(1))));
         assert!(html.contains("<details><summary>Tip</summary>") && !html.contains("{{"), "{html}");
     }

@@ -159,7 +159,7 @@ impl Walk {
 #[component]
 pub fn Steps(scenario: Arc<Scenario>) -> impl IntoView {
     let (router, world, layout): (Router, WorldLink, Layout) = (expect_context(), expect_context(), expect_context());
-    let (count, title, notice) = (scenario.steps.len(), scenario.title.clone(), scenario.notice.clone());
+    let (count, title, notices) = (scenario.steps.len(), scenario.title.clone(), scenario.notices.clone());
     let (at, begun, solved, checked, preparing, remarks) = Default::default();
     let walk = Walk { world, scenario: RwSignal::new(Some(scenario)), at, begun, solved, checked, preparing, remarks };
     let is_ready = Memo::new(move |_| world.phase.get() == Phase::Ready);
@@ -185,7 +185,7 @@ pub fn Steps(scenario: Arc<Scenario>) -> impl IntoView {
         view! { <span class:done=live_flag(is_done) class:here=live_flag(move || at.get() == of)></span> }
     };
     let remarks = move || {
-        let all = notice.clone().map(|text| (0, text)).into_iter().chain(walk.remarks.get());
+        let all = notices.iter().map(|text| (0, text.clone())).chain(walk.remarks.get());
         each(all.filter(|(of, _)| *of == at.get()).map(|(_, text)| view! { <p class="console-notice">{text}</p> }))
     };
     let place = move || match at.get() {
@@ -235,16 +235,18 @@ fn bar(walk: Walk, count: usize, is_solved: Memo<bool>) -> AnyView {
     view! {
         <div class="step-bar" role="group" aria-label="Steps">
             <p role="status" tabindex="0" class:wrong=live_flag(move || walk.objection().is_some())>{live_text(words)}</p>
-            <button type="button" class="button" hidden=live_flag(move || at.get() == 0) on:click=on(move |_| walk.go(at.get_untracked() - 1))>
-                "Back"
-            </button>
-            // A foreign check can ask for something that is not simulated.
-            <button type="button" class="button" hidden=live_flag(move || is_last() || walk.objection().is_none()) on:click=on(move |_| walk.go(at.get_untracked() + 1))>
-                "Skip"
-            </button>
-            <button type="button" class="button primary" aria-disabled=live_text(move || walk.wait().is_some().to_string()) on:click=on(move |_| untrack(advance))>
-                {live_text(verb)}
-            </button>
+            <div class="actions">
+                <button type="button" class="button" hidden=live_flag(move || at.get() == 0) on:click=on(move |_| walk.go(at.get_untracked() - 1))>
+                    "Back"
+                </button>
+                // A foreign check can ask for something that is not simulated.
+                <button type="button" class="button" hidden=live_flag(move || is_last() || walk.objection().is_none()) on:click=on(move |_| walk.go(at.get_untracked() + 1))>
+                    "Skip"
+                </button>
+                <button type="button" class="button primary" aria-disabled=live_text(move || walk.wait().is_some().to_string()) on:click=on(move |_| untrack(advance))>
+                    {live_text(verb)}
+                </button>
+            </div>
         </div>
     }
     .into_any()

@@ -1,5 +1,6 @@
 // For authors: the editor, and their own labs, manifests and buttons in a plain page of another origin.
 import { button, expect, test, violations } from '../support/site';
+import { tar, tarEntry } from '../support/archives';
 import { readFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -132,6 +133,96 @@ test('commands that are sent before the cluster is ready get their own output', 
     ['etcdctl put a b', '# nothing', 'seq 30000'],
   );
   expect(results).toEqual(['OK\n', '', Array.from({ length: 30_000 }, (_, at) => `${at + 1}\n`).join('')]);
+});
+
+test('Run buttons go on beside a watch and an open program, with the console in view', async ({ page, baseURL, site: _ }) => {
+  const blocks = [
+    ['sh', 'etcdctl watch door'],
+    ['yaml', '# door.yaml\nopen: true'],
+    ['sh', 'tail -n 1 door.yaml | etcdctl put door\nbash'],
+    ['shell', 'OK'],
+    ['console', 'root@box:~# cat hidden'],
+  ].map(([language, text]) => `<pre><code class="language-${language}">${text}</code></pre>`);
+  files.set('/setup.sh', 'echo one > hidden');
+  await publish(page, `${script(baseURL)}<kubarium-cluster run-blocks console world="etcd-1" setup="setup.sh"></kubarium-cluster>
+    <!-- kubarium: setup\necho two >> hidden\n--><p style="height: 200vh"></p>${blocks.join('')}`);
+  const runs = page.locator('kubarium-run');
+  await expect(runs.getByRole('button')).toHaveText(['Run', 'Save as door.yaml', 'Run', 'Run'], { timeout: 90_000 });
+  for (const run of await runs.all()) await run.getByRole('button').press('Enter');
+  await expect(runs.getByRole('status')).toHaveText([/Keeps running in terminal 2/, 'Done', /open in terminal 1/, /open in terminal 1/], { timeout: 90_000 });
+  await expect(runs.locator('pre')).toHaveText(['PUT door open: true', '', 'OK', 'one two']);
+  const input = page.frameLocator('iframe').getByRole('textbox', { name: 'Console input' });
+  await expect(input).toBeInViewport();
+  await button(page, 'Hide the console').click();
+  await expect(page.locator('iframe')).toBeHidden();
+  await page.evaluate(() => scrollTo(0, 0));
+  await expect(page.frameLocator('iframe').getByRole('tab', { name: 'Diagram' })).toBeVisible();
+});
+
+test('a cluster pauses while it is out of view', async ({ page, baseURL, site: _ }) => {
+  await publish(page, `${script(baseURL)}<kubarium-cluster world="etcd-1"></kubarium-cluster><p style="height: 300vh"></p>`);
+  const pause = page.frameLocator('iframe').getByRole('button', { name: /^Pause/ });
+  await expect(pause).toHaveCount(1, { timeout: 90_000 });
+  await page.evaluate(() => scrollTo(0, 2000));
+  await expect(pause).toHaveCount(0);
+  expect(await page.locator('kubarium-cluster').evaluate((it: HTMLElement & { run(command: string): Promise<string> }) => it.run('etcdctl put a b'))).toBe('OK\n');
+  await expect(pause).toHaveCount(0);
+  await page.evaluate(() => scrollTo(0, 0));
+  await expect(pause).toHaveCount(1);
+});
+
+const SCENARIO = Object.entries({
+  'index.json': JSON.stringify({ title: 'Doors', details: { intro: { text: 'intro.md' }, steps: [{ title: 'Open it', text: 'step.md', background: 'shut.sh', verify: 'verify.sh' }] } }),
+  'intro.md': '![A door](door.svg)',
+  'door.svg': '<svg xmlns="http://www.w3.org/2000/svg" width="20" height="40"/>',
+  'shut.sh': 'echo shut > door',
+  'step.md': '<details><summary>Solution</summary>\n```\necho open > door\n```{{exec}}\n</details>',
+  'verify.sh': 'echo "It is $(cat door)."; grep -q open door',
+});
+
+test('a Killercoda folder is solved in the element', async ({ page, baseURL, site: _ }) => {
+  for (const [name, text] of SCENARIO) files.set(`/doors/${name}`, text);
+  await publish(page, `${script(baseURL)}<kubarium-lab src="doors/" width="820"></kubarium-lab>`);
+  const frame = page.frameLocator('iframe');
+  const bar = frame.getByRole('group', { name: 'Steps' });
+  await expect(frame.getByRole('img', { name: 'A door' })).toHaveJSProperty('naturalHeight', 40, { timeout: 90_000 });
+  await bar.getByRole('button', { name: 'Next' }).click();
+  await bar.getByRole('button', { name: 'Check' }).click();
+  await expect(bar.getByRole('status')).toHaveText('Not yet. It is shut.');
+  await frame.getByText('Solution').click();
+  await frame.getByRole('button', { name: 'Run', exact: true }).click();
+  await expect(frame.getByText('Done', { exact: true })).toBeVisible();
+  await bar.getByRole('button', { name: 'Check' }).click();
+  await expect(page).toHaveTitle('A course | solved doors');
+  await bar.getByRole('button', { name: 'Start again' }).click();
+  await expect(frame.getByRole('heading', { level: 1 })).toHaveText('Doors');
+});
+
+test('a dropped Killercoda folder opens as a foreign lab', async ({ page, site: _ }) => {
+  await page.goto('notes/etcd-tour');
+  const archive = [...tar(...SCENARIO.map(([name, text]) => tarEntry(`doors/${name}`, Buffer.from(text))))];
+  // The page takes a drop once its script has loaded.
+  await page.waitForFunction((bytes) => {
+    const dataTransfer = new DataTransfer();
+    dataTransfer.items.add(new File([new Uint8Array(bytes)], 'doors.tar'));
+    return !document.body.dispatchEvent(new DragEvent('drop', { dataTransfer, bubbles: true, cancelable: true }));
+  }, archive, { polling: 500 });
+  const frame = page.frameLocator('dialog iframe');
+  await expect(frame.getByRole('img', { name: 'A door' })).toBeVisible({ timeout: 90_000 });
+  await expect(frame.getByText('This lab is not part of Kubarium.')).toBeVisible();
+  await button(page, 'Copy its files instead').click();
+  await expect(page.getByText(/6 files .* in your home directory/)).toBeVisible();
+});
+
+test('a lab in steps runs from a link, and keeps its step in a session', async ({ page, site: _ }) => {
+  const lab = `---\ntitle: Doors\nsummary: Count them.\nmembers: 1\n---\n## Step: Count\n${sh('wc -l doors')}\n### Setup\n${sh('echo one >> doors')}\n## Finish`;
+  await page.goto(`embed.htm?page=labs/foreign#lab=${Buffer.from(lab).toString('base64url')}`);
+  await button(page, 'Next').click();
+  await expect(button(page, 'Next')).toBeEnabled();
+  expect(await violations(page, '.pane-notes')).toEqual([]);
+  const [opened] = await Promise.all([page.context().waitForEvent('page'), page.getByRole('link', { name: 'Open in Kubarium' }).click()]);
+  await button(opened, 'Run').click();
+  await expect(opened.getByRole('log')).toContainText('1 doors');
 });
 
 test('mistakes in the files of a page are named', async ({ page, baseURL, site: _ }) => {

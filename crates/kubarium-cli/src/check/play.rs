@@ -53,7 +53,7 @@ impl<'a> Play<'a> {
     }
 
     pub fn all(&mut self, scenario: &Scenario) {
-        scenario.notice.iter().for_each(|text| self.note((tutorial::scenario::INDEX, 1), text, ""));
+        scenario.notices.iter().for_each(|text| self.note((tutorial::scenario::INDEX, 1), text, ""));
         scenario.warnings.iter().for_each(|it| self.object((&it.file, it.line), &it.what, ""));
         self.options.setup.iter().for_each(|script| self.prepare(script));
         scenario.steps.iter().for_each(|step| self.step(step));
@@ -88,7 +88,14 @@ impl<'a> Play<'a> {
 
     /// Waits for the cluster, and reports the notices of an order and of its consequences.
     fn rest(&mut self, place: Place, outcome: &Outcome) {
-        self.reader.world.wait_until_quiet(REST.0, REST.1);
+        let world = &mut self.reader.world;
+        let limit = world.now() + REST.1;
+        // Nothing is written during the grace period of a pod.
+        let is_leaving =
+            |pod: &[u8]| kube_api::stored::read(pod).is_some_and(|pod| !pod["metadata"]["deletionTimestamp"].is_null());
+        while world.wait_until_quiet(REST.0, limit.saturating_sub(world.now()))
+            && world.stored("/registry/pods/").iter().any(|pod| is_leaving(&pod.value))
+        {}
         let is_watching = outcome.end.is_none() && outcome.stay() == Some(Stay::Lasting);
         let later = self.reader.pass(if is_watching { LOOK } else { 0 });
         let later = later.iter().filter(|chunk| chunk.stream == Stream::Notice).map(|chunk| &chunk.text);
@@ -142,8 +149,14 @@ impl<'a> Play<'a> {
         }
         // The author also needs the errors, which a learner does not see.
         let said = self.reader.world.check(&format!("{{\n{}\n}} 2>&1 | tail -n {LINES_MAX}", check.text)).says;
-        if has_blocks {
-            self.fail((&check.file, check.line), "the check fails after the commands of its step", &said);
+        if said.contains(": command not found") {
+            self.fail((&check.file, check.line), "the check needs a program that is missing", &said);
+        } else if has_blocks {
+            self.fail(
+                (&check.file, check.line),
+                "the check fails after the commands of its step; work that only its text describes was not done",
+                &said,
+            );
         } else {
             self.object((&check.file, check.line), "the step has no commands that would make its check pass", &said);
         }
@@ -211,6 +224,7 @@ impl<'a> Play<'a> {
 
 /// The last lines of an output.
 fn tail(output: &str) -> String {
-    let lines: Vec<&str> = output.trim_end().lines().collect();
+    let mut lines: Vec<&str> = output.trim_end().lines().collect();
+    lines.dedup();
     lines[lines.len().saturating_sub(LINES_MAX)..].join("\n")
 }

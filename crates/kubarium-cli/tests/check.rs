@@ -1,0 +1,106 @@
+//! `kubarium check`, and with it the choice of terminals that the Run buttons share.
+
+#![forbid(unsafe_code)]
+
+use std::path::{Path, PathBuf};
+use std::process::Command;
+
+fn folder(name: &str, files: &[(&str, &str)]) -> PathBuf {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("check").join(name);
+    let _ = std::fs::remove_dir_all(&folder);
+    std::fs::create_dir_all(folder.join("assets")).unwrap();
+    files.iter().for_each(|(name, text)| std::fs::write(folder.join(name), text).unwrap());
+    folder
+}
+
+/// Expects an exit code, and these parts in the output.
+fn check(folder: &Path, words: &str, code: i32, parts: &[&str]) {
+    let mut command = Command::new(env!("CARGO_BIN_EXE_kubarium"));
+    let output = command.arg("check").args(words.split(' ')).current_dir(folder).output().unwrap();
+    let text = String::from_utf8([output.stdout, output.stderr].concat()).unwrap();
+    assert!(output.status.code() == Some(code) && parts.iter().all(|part| text.contains(part)), "{text}");
+}
+
+#[test]
+fn a_tutorial_with_a_watch_and_open_programs_runs_to_its_end() {
+    check(Path::new(env!("CARGO_MANIFEST_DIR")), "testdata/tutorial.md", 0, &["blocks 9, outputs compared 8\n"]);
+}
+
+#[test]
+fn a_cluster_without_add_ons_names_the_cures() {
+    let claim = "{apiVersion: v1, kind: PersistentVolumeClaim, metadata: {name: a}, \
+                 spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}}";
+    let page = format!("```sh\nkubectl create service loadbalancer a --tcp=80\nkubectl create -f - <<< '{claim}'\n```");
+    check(&folder("cures", &[("a.md", &page)]), "--kubernetes a.md", 0, &["`minikube tunnel`", "`minikube start`"]);
+}
+
+#[test]
+fn each_failure_has_its_line_and_nothing_runs_on_this_machine() {
+    let blocks = ["$ echo a\nb", "false\ntouch here", "sleep 100", "vi a", "echo 'open", "cat <your-file>", "fi"];
+    let folder = folder("failures", &[("a.md", &blocks.map(|text| format!("```sh\n{text}\n```\n")).concat())]);
+    let parts = [
+        "a.md:3: the output differs (- the page, + the cluster)\n    - b\n    + a\n",
+        "a.md:6: `false` ends with exit code 1",
+        "a.md:10: the command has not ended after 20 seconds",
+        "a.md:13: the command waits for input",
+        "a.md:16: The command is incomplete",
+        "a.md:19: Type this command yourself",
+        "a.md:22: `fi` ends with exit code 2",
+        "b.md:1: it cannot be read",
+    ];
+    check(&folder, "--bare-machine --timeout 20 a.md b.md", 1, &parts);
+    assert!(!folder.join("here").exists());
+    check(&folder, "--timeout 0 a.md", 2, &["1 to 86400"]);
+}
+
+#[test]
+fn update_rewrites_only_the_outputs_that_differ() {
+    let page = |first: &str, second: &str| {
+        format!("1. A\n   ```console\n   $ seq 2\n{first}   $ echo abc\n   a…\n   ```\n\n```sh\necho c\n```\n```\n{second}```\n")
+            .replace('\n', "\r\n")
+    };
+    let folder = folder("update", &[("a.md", &page("   old\n", ""))]);
+    check(&folder, "--bare-machine --update a.md", 0, &["updated 2"]);
+    assert_eq!(std::fs::read_to_string(folder.join("a.md")).unwrap(), page("   1\n   2\n", "c\n"));
+    check(&folder, "--bare-machine a.md", 0, &["outputs compared 3\n"]);
+}
+
+#[test]
+fn the_lab_in_steps_of_the_reference_is_proved() {
+    let (_, section) = include_str!("../../../content/README.md").split_once("## Labs in steps").unwrap();
+    let lab = section.split("````").nth(1).unwrap().trim_start_matches("text\n").replace("pictures/", "");
+    let files = [("a.md", lab.as_str()), ("b.md", &lab.replace("\" = 3", "\" = 1")), ("deployment.svg", "<svg/>")];
+    let parts = [
+        "ok      a.md: blocks 2, checks passed 1 of 1",
+        "b.md:19: the check passes before",
+        "b.md:19: the check fails",
+    ];
+    check(&folder("steps", &files), "a.md b.md", 1, &parts);
+}
+
+#[test]
+fn a_killercoda_folder_gets_its_nodes_assets_and_scripts() {
+    let index = r#"{"backend": {"imageid": "kubernetes-kubeadm-2nodes"}, "details": {
+        "intro": {"background": "back.sh", "foreground": "fore.sh"},
+        "steps": [{"text": "step.md", "verify": "verify.sh"}],
+        "assets": {"host01": [{"file": "*.sh", "target": "~/my tools", "chmod": "+x"}], "host02": [{"file": "word", "target": "/tmp"}]}}}"#;
+    let files = [
+        ("index.json", index),
+        ("back.sh", "kubectl create namespace shop"),
+        ("fore.sh", "set -e\ncd 'my tools'"),
+        ("step.md", "`false`{{exec}} `sleep 1d`{{exec}}\n```\n./make.sh\n```{{exec interrupt}}"),
+        ("assets/make.sh", "#!/bin/bash\nk -n shop create configmap $(ssh node01 cat /tmp/word)"),
+        ("assets/word", "menu"),
+        ("verify.sh", "kubectl get node node01 && kubectl -n shop get configmap menu"),
+    ];
+    let folder = folder("killercoda", &files);
+    check(&folder, ".", 0, &["blocks 3, checks passed 1 of 1\n"]);
+    std::fs::write(folder.join("verify.sh"), "echo 172.30.2.2; perl6 -e 1").unwrap();
+    check(&folder, ".", 1, &["172.18.0.11\n", "This check needs the program perl6"]);
+    #[cfg(unix)]
+    {
+        std::os::unix::fs::symlink(concat!(env!("CARGO_MANIFEST_DIR"), "/Cargo.toml"), folder.join("assets/out.sh"))
+            .unwrap();
+        check(&folder, ".", 1, &["index.json:4: `assets/out.sh` cannot be read: it is a link that leads out"]);
+    }
+}
