@@ -1,5 +1,6 @@
 //! Compares the output on somebody's page with ours, apart from what differs between any two clusters.
 
+pub use crate::names::renewed;
 use crate::names::{is_address, is_node_port, replace_words, stem};
 use lesson::output::{self, line_fits};
 
@@ -24,7 +25,7 @@ pub fn difference(shown: &str, printed: &str, tolerance: Tolerance) -> Option<St
         line_fits(shown, printed)
             || is_loose && [squeezed, masked].iter().any(|form| line_fits(&form(shown), &form(printed)))
     };
-    if output::fits(&shown, &printed, &same) {
+    if output::fits(&shown, &printed, &same) || is_loose && output::fits(&ordered(&shown), &ordered(&printed), &same) {
         return None;
     }
     let printed: Vec<&str> = printed.lines().map(str::trim_end).collect();
@@ -60,6 +61,16 @@ pub fn plain(text: &str) -> String {
 fn tidied(text: &str) -> String {
     let lines = text.lines().filter(|line| !line.trim().is_empty());
     lines.flat_map(|line| [if matches!(line.trim(), "..." | "[...]" | "…") { "…" } else { line }, "\n"]).collect()
+}
+
+/// Sorts the rows that begin with a generated name by their other columns, because their order is random.
+fn ordered(text: &str) -> String {
+    let mut rows: Vec<(String, &str)> = text.lines().map(|line| (masked(line), line)).collect();
+    let name = |row: &(String, &str)| {
+        row.0.split_once(' ').map(|(name, _)| name.to_owned()).filter(|name| name.ends_with('*'))
+    };
+    rows.chunk_by_mut(|one, other| name(one).is_some() && name(one) == name(other)).for_each(<[_]>::sort);
+    rows.iter().flat_map(|(_, line)| [line, "\n"]).collect()
 }
 
 fn squeezed(line: &str) -> String {
@@ -99,6 +110,8 @@ mod tests {
             ("at: 2019-01-02T03:04:05Z\n\n  ...\nip: 10.244.…", "at: 2026-01-01T00:00:09Z\na\nb\nip: 10.244.1.2", true),
             ("web-x2x4z 1/1", "api-x2x4z 1/1", false),
             ("web-x2x4z 1/1 5s", "web-x2x4z 0/1 5s", false),
+            ("web-bbbbb one\nweb-ccccc two", "web-ddddd two\nweb-fffff one", true),
+            ("a one\nb two", "b two\na one", false),
             ("web-0", "web-1", false),
             ("web 10.0.0.1", "web <pending>", false),
             ("cpu: 100m", "cpu: 200m", false),

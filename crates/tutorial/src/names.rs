@@ -74,6 +74,14 @@ impl Names {
     }
 }
 
+/// The output that replaces an outdated one. It keeps the generated words that the page's commands use.
+pub fn renewed(shown: &str, printed: &str, commands: &str) -> String {
+    let mut back = Names::default();
+    back.learn(printed, shown);
+    back.0.retain(|(_, theirs)| commands.contains(theirs));
+    back.apply(printed).0
+}
+
 #[derive(PartialEq)]
 enum Kind {
     Name(String),
@@ -102,7 +110,15 @@ impl Row {
 
 #[cfg(test)]
 mod tests {
-    use super::Names;
+    use super::{Names, renewed};
+
+    #[test]
+    fn an_update_keeps_the_words_that_commands_use() {
+        assert_eq!(
+            renewed("a 10.0.0.1 10.0.0.2 old", "a 10.9.9.1 10.9.9.2 new", "curl 10.0.0.2"),
+            "a 10.9.9.1 10.0.0.2 new"
+        );
+    }
 
     #[test]
     fn later_commands_get_the_names_and_addresses_of_this_cluster() {

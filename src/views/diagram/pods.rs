@@ -68,7 +68,8 @@ fn are_siblings(one: &PodView, other: &PodView) -> bool {
 
 /// Whether a pod belongs to the cluster itself.
 pub fn is_own(pod: &PodView) -> bool {
-    pod.namespace.starts_with("kube-")
+    // Every tutorial's cluster has these two add-ons.
+    pod.namespace.starts_with("kube-") || matches!(pod.namespace.as_str(), "metallb-system" | "local-path-storage")
 }
 
 /// Assigns the pods of each node to a space on the diagram.

@@ -6,7 +6,7 @@ use protocol::Stream;
 use std::ops::Range;
 use std::path::Path;
 use tutorial::blocks::{Block, Shown};
-use tutorial::compare::{Tolerance, difference, plain};
+use tutorial::compare::{Tolerance, difference, plain, renewed};
 use tutorial::runner::{End, Order, Stay};
 use tutorial::scenario::{Format, Scenario, Script, Step};
 
@@ -33,6 +33,8 @@ pub struct Play<'a> {
     pub failures: usize,
     /// The lines with outdated output, and the new one.
     pub updates: Vec<(Range<usize>, String)>,
+    /// The text of all blocks.
+    commands: String,
     blocks: usize,
     outputs: usize,
     /// The checks that have passed, and all of them.
@@ -41,8 +43,20 @@ pub struct Play<'a> {
 
 impl<'a> Play<'a> {
     pub fn new(reader: Reader, folder: &'a Path, format: Format, options: &'a Options) -> Self {
-        let (report, updates) = Default::default();
-        Self { reader, folder, format, options, report, failures: 0, updates, blocks: 0, outputs: 0, checks: (0, 0) }
+        let (report, updates, commands) = Default::default();
+        Self {
+            reader,
+            folder,
+            format,
+            options,
+            report,
+            failures: 0,
+            updates,
+            commands,
+            blocks: 0,
+            outputs: 0,
+            checks: (0, 0),
+        }
     }
 
     pub fn summary(&self) -> String {
@@ -53,6 +67,8 @@ impl<'a> Play<'a> {
     }
 
     pub fn all(&mut self, scenario: &Scenario) {
+        self.commands =
+            scenario.steps.iter().flat_map(|step| &step.actions).map(|action| action.block.text()).collect();
         scenario.notices.iter().for_each(|text| self.note((tutorial::scenario::INDEX, 1), text, ""));
         scenario.warnings.iter().for_each(|it| self.object((&it.file, it.line), &it.what, ""));
         self.options.setup.iter().for_each(|script| self.prepare(script));
@@ -215,7 +231,7 @@ impl<'a> Play<'a> {
         let Some(lines) = difference(&shown.text, &printed, Tolerance::OtherCluster) else { return };
         if self.options.updates {
             self.note(place, "the output is updated", &lines);
-            self.updates.push((shown.lines.clone(), printed));
+            self.updates.push((shown.lines.clone(), renewed(&shown.text, &printed, &self.commands)));
         } else {
             self.fail(place, "the output differs (- the page, + the cluster)", &lines);
         }
