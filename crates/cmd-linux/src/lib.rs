@@ -98,7 +98,7 @@ pub static TOOLS: &[Tool] = &[
         .in_directory("/lib/systemd"),
     Tool::new(&["top"], |process, _| Box::pin(async move { resources::top(&process).await })).also_in_containers(),
     Tool::instant(&["update-ca-certificates"], trust::run),
-    Tool::instant(&["uptime", "w", "who"], resources::uptime),
+    Tool::instant(&["uptime", "w", "who"], resources::uptime).also_in_containers(),
     Tool::new(&["wget"], |process, _| Box::pin(async move { wget::run(&process).await })),
     Tool::new(&["why"], |process, env| Box::pin(why::run(process, Services::of(&env)))).completing(why::complete),
     Tool::new(&["yq"], |process, _| Box::pin(async move { yq::run(&process).await })),

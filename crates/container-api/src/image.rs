@@ -16,9 +16,9 @@ pub enum Base {
 const COREUTILS: &str = "[ awk base64 basename cat chgrp chmod chown chroot clear cp cut date dd df diff dirname du echo egrep env \
     expr false fgrep find grep head hostname id ln ls md5sum mkdir mktemp mount mv nl nohup nproc od paste printenv printf \
     pwd readlink realpath reset rm rmdir sed seq sh sha256sum sleep sort stat tac tail tar tee test timeout touch tr true \
-    truncate uname uniq wc which whoami xargs yes";
+    truncate uname uniq wc which whoami xargs yes gunzip gzip zcat";
 const OF_BUSYBOX: &str = "ash free hexdump ip kill less more nc netstat nslookup pgrep ping pkill ps rev top vi watch \
-    wget xxd lsof nsenter sha1sum sha512sum strings";
+    wget xxd lsof nsenter sha1sum sha512sum strings uptime";
 const OF_DEBIAN: &str = "apt apt-get bash comm dpkg getent join nsenter rev sha1sum sha512sum";
 
 impl Base {

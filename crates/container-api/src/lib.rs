@@ -28,7 +28,7 @@ pub use packet::{
 pub use registry::{Missing, look_up, name_error, reference};
 pub use stand_in::{STAND_IN, StandIn};
 pub use start::{file_server, has_settings, hides_server, is_loopback, is_settings};
-pub use task::{Channel, Event, File, Mount, Neighbour, Profiles, Spec, Task, User, Volume};
+pub use task::{COMPLETE, Channel, Completion, Event, File, Mount, Neighbour, Profiles, Spec, Task, User, Volume};
 
 /// The file through which a node's machine reports the disk usage to the kubelet, in percent.
 pub const DISK_USAGE: &str = "/dev/vda1";

@@ -17,7 +17,7 @@ pub const CERTIFICATE: &str = "x-tls-certificate";
 pub const TLS_VERSIONS: &str = "x-tls-versions";
 pub const TLS_ALERT: &str = "x-tls-alert";
 
-/// The request in a packet.
+/// The request in a packet. Sessions of `kubarium up` store those for forwarded ports, so new variants go at the end.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum PacketRequest {
     /// Only opens a connection.

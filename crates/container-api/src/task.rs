@@ -2,6 +2,7 @@
 //! shims (`api/runtime/task/v2/shim.proto`).
 
 use crate::{PacketAnswer, PacketRequest};
+use net::Bytes;
 use serde::{Deserialize, Serialize};
 use std::sync::Arc;
 
@@ -152,7 +153,15 @@ impl Volume {
 pub enum Channel {
     Out,
     Err,
+    /// The encoded [`Completion`] for input that begins with [`COMPLETE`].
+    Completion,
 }
+
+/// Input for a terminal that begins with this is not typed: it asks the shell to complete the line that follows.
+pub const COMPLETE: &[u8] = b"\x1b_complete;";
+
+/// The byte at which the last word of a line begins, and what can replace it; `None` if no shell reads the terminal.
+pub type Completion = Option<(usize, Vec<String>)>;
 
 /// A request of the runtime. A program is identified by the id with which it was started; a container's first process
 /// has id 0.
@@ -162,8 +171,8 @@ pub enum Task {
     Create(Box<Spec>),
     /// Starts another program in the container.
     Exec { id: u64, args: Vec<String>, terminal: bool, stdin: bool },
-    /// Sends a line to a program, or closes its standard input.
-    Input { id: u64, text: Option<String> },
+    /// Sends bytes to a program, or closes its standard input.
+    Input { id: u64, data: Option<Bytes> },
     /// Sends a signal to a program (`TERM`, `KILL`).
     Kill { id: u64, signal: String },
     /// Answers a request that arrived at a port.
@@ -193,7 +202,7 @@ pub enum Event {
     Wrote {
         id: u64,
         channel: Channel,
-        text: String,
+        data: Bytes,
     },
     /// A program ended, with its termination message, or could not be started.
     Exited {

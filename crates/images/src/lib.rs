@@ -14,6 +14,6 @@ mod server;
 mod stand_in;
 
 pub use behaviour::{Behaviour, Login};
-pub use catalog::behaviour;
+pub use catalog::{behaviour, resp};
 pub use server::{Context, Outcome, Server, serve};
 pub use stand_in::STAND_IN;

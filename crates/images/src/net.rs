@@ -166,7 +166,7 @@ impl PodNet {
 
     /// Writes a line to the container's log.
     pub(crate) fn log(&self, line: &str) {
-        self.report(Event::Wrote { id: 0, channel: Channel::Out, text: format!("{line}\n") });
+        self.report(Event::Wrote { id: 0, channel: Channel::Out, data: format!("{line}\n").into() });
     }
 
     pub(crate) fn report(&self, event: Event) {

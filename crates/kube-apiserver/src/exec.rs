@@ -3,7 +3,7 @@
 //!
 //! An HTTP client gets status 101 and then frames of the protocol `v5.channel.k8s.io`: a byte with the channel, and the
 //! data. Channel 0 is standard input, 1 standard output, 2 standard error, and 3 a `Status` with the result. 255 closes
-//! the channel in the next byte.
+//! the channel in the next byte. Channel 5 is Kubarium's own, for the line editor of `kubarium up`.
 
 use std::sync::Arc;
 
@@ -93,10 +93,14 @@ impl Server {
                 }
                 self.finish(number, Err(Status::new(Reason::NotFound, why)), out);
             }
-            HostMsg::Output { channel, text, .. } => {
+            HostMsg::Output { channel, data, .. } => {
                 self.kubelet_requests.insert(number, (kubelet, true));
-                let channel = if channel == Channel::Out { 1 } else { 2 };
-                self.send_frame(number, has_started, channel, &text, out);
+                let channel = match channel {
+                    Channel::Out => 1,
+                    Channel::Err => 2,
+                    Channel::Completion => 5,
+                };
+                self.send_frame(number, has_started, channel, &data, out);
             }
             HostMsg::Exited { result, .. } => {
                 let status = match result {
@@ -112,7 +116,7 @@ impl Server {
                         "reason": "InternalError", "details": { "causes": [{ "message": why }] }, "code": 500,
                     }),
                 };
-                self.send_frame(number, has_started, 3, &status.to_string(), out);
+                self.send_frame(number, has_started, 3, status.to_string().as_bytes(), out);
                 self.end_stream(number, out);
             }
             _ => {}
@@ -124,7 +128,7 @@ impl Server {
         self.finish(number, Err(unreachable_backend(host)), out);
     }
 
-    fn send_frame(&mut self, number: u64, has_started: bool, channel: u8, text: &str, out: &mut Out) {
+    fn send_frame(&mut self, number: u64, has_started: bool, channel: u8, data: &[u8], out: &mut Out) {
         if !has_started {
             self.audit_stream(number, Stage::ResponseStarted, out);
         }
@@ -137,8 +141,8 @@ impl Server {
                 head.more = true;
                 out.send(node, Message::StreamItem { id, response: head.into() }.into());
             }
-            if !text.is_empty() {
-                let frame = [&[channel], text.as_bytes()].concat();
+            if !data.is_empty() {
+                let frame = [&[channel], data].concat();
                 let part = HttpResponse { body: frame.into(), more: true, ..HttpResponse::default() };
                 out.send(node, Message::StreamItem { id, response: part.into() }.into());
             }
@@ -162,11 +166,11 @@ impl Server {
     pub(super) fn forward_input(&mut self, node: NodeId, id: u64, frame: &HttpRequest, out: &mut Out) {
         let Some(number) = self.by_caller.get(&(node, id)).copied() else { return };
         let Some((kubelet, _)) = self.kubelet_requests.get(&number).copied() else { return };
-        let text = match frame.body.split_first() {
-            Some((0, text)) => Some(String::from_utf8_lossy(text).into_owned()),
+        let data = match frame.body.split_first() {
+            Some((0, data)) => Some(data.into()),
             Some((&CLOSE, _)) => None,
             _ => return,
         };
-        out.send(kubelet, Msg::from(HostMsg::Input { id: number, text }));
+        out.send(kubelet, Msg::from(HostMsg::Input { id: number, data }));
     }
 }

@@ -268,7 +268,7 @@ impl Server {
     pub(super) fn handle_forwarded_response(&mut self, number: u64, msg: &HostMsg, out: &mut Out) -> bool {
         match (msg, self.forwarded.get_mut(&number)) {
             (_, None) => return false,
-            (HostMsg::Output { text, .. }, Some(forwarded)) => forwarded.text.push_str(text),
+            (HostMsg::Output { data, .. }, Some(forwarded)) => forwarded.text.push_str(&data.to_lossy()),
             (HostMsg::Exited { .. } | HostMsg::Refused { .. }, Some(_)) => {
                 self.kubelet_requests.remove(&number);
                 let forwarded = self.forwarded.remove(&number).unwrap_or_default();

@@ -39,7 +39,8 @@ pub struct Exec {
     pub target: String,
     /// Empty to attach to the running process.
     pub command: Vec<String>,
-    /// The pod's port for `port-forward`, instead of a command.
+    /// The pod's port for `port-forward`. The command is then the text of one HTTP request. Without one, the connection
+    /// stays open: its first output is the server's image, and then each encoded `PacketRequest` gets a `PacketAnswer`.
     pub port: Option<u16>,
     pub stdin: bool,
     pub tty: bool,
@@ -96,11 +97,11 @@ pub enum HostMsg {
     /// API server to kubelet to host: run a command.
     Exec { id: u64, exec: Arc<Exec> },
     /// On the same path: standard input for the command, or its end.
-    Input { id: u64, text: Option<String> },
+    Input { id: u64, data: Option<net::Bytes> },
     /// On the same path: the client has disconnected.
     HangUp { id: u64 },
     /// On the way back: the output of the command.
-    Output { id: u64, channel: Channel, text: String },
+    Output { id: u64, channel: Channel, data: net::Bytes },
     /// On the way back: the exit code, or why the runtime could not start the command.
     Exited { id: u64, result: Result<i64, String> },
     /// Kubelet to API server: why it does not forward the request to the runtime.
@@ -216,9 +217,9 @@ impl HostMessage for HostMsg {
             Self::Stats(stats) => stats.memory.to_string(),
             Self::Process { runs } => runs.to_string(),
             Self::Exec { id, exec } => format!("{id} {} {}", exec.pod, exec.command.join(" ")),
-            Self::Input { id, text } => format!("{id} {}", text.as_deref().unwrap_or_default()),
+            Self::Input { id, data } => format!("{id} {}", data.clone().unwrap_or_default().to_lossy()),
             Self::HangUp { id } | Self::Report { id, .. } => id.to_string(),
-            Self::Output { id, text, .. } => format!("{id} {text}"),
+            Self::Output { id, data, .. } => format!("{id} {}", data.to_lossy()),
             Self::Exited { id, result: Ok(code) } => format!("{id} {code}"),
             Self::Refused { id, why } | Self::Exited { id, result: Err(why) } => format!("{id} {why}"),
             Self::Printed { id, line, .. } => format!("{id} {line}"),
@@ -255,7 +256,7 @@ impl HostMessage for HostMsg {
 
     fn size(&self) -> u64 {
         match self {
-            Self::Output { text, .. } => 64 + text.len() as u64,
+            Self::Output { data, .. } => 64 + data.len() as u64,
             Self::Restore(rules) => 128 * rules.count() as u64,
             Self::Answer { answer: PacketAnswer::Http(response), .. } => 256 + response.body.len() as u64,
             _ => 128,

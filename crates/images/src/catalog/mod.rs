@@ -49,6 +49,13 @@ mod wordpress;
 
 use crate::behaviour::Behaviour;
 
+/// What the other end of a connection to Redis needs of its protocol.
+pub mod resp {
+    pub use super::redis::encode_reply;
+    pub use super::redis_cli::split;
+    pub use super::redis_server::signed;
+}
+
 /// The behaviour for each row of the table.
 static BEHAVIOURS: &[&Behaviour] = &container_api::behaviours!();
 

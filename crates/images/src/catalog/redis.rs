@@ -249,7 +249,7 @@ pub(super) fn matches(pattern: &str, key: &str) -> bool {
 }
 
 /// Encodes a reply in the Redis protocol (RESP).
-pub(super) fn encode_reply(reply: &Reply) -> String {
+pub fn encode_reply(reply: &Reply) -> String {
     match reply {
         Reply::Status(words) => format!("+{words}\r\n"),
         Reply::Error(words) => format!("-{words}\r\n"),

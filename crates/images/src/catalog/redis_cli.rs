@@ -83,7 +83,7 @@ pub(super) async fn cli(process: Process, net: PodNet) -> i32 {
 }
 
 /// Splits a line into words, which can be in quotes.
-pub(super) fn split(line: &str) -> Vec<String> {
+pub fn split(line: &str) -> Vec<String> {
     let (mut words, mut rest) = (Vec::new(), line.trim());
     while let Some(first) = rest.chars().next() {
         let (word, after) = match first {

@@ -50,7 +50,7 @@ type Shared = RefCell<Instance>;
 
 /// A command with the password of its connection. Each packet is a connection of its own, so it repeats the password
 /// after an empty word.
-pub(super) fn signed(password: &str, words: Vec<String>) -> Vec<String> {
+pub fn signed(password: &str, words: Vec<String>) -> Vec<String> {
     [String::new(), password.to_owned()].into_iter().chain(words).collect()
 }
 

@@ -267,7 +267,7 @@ impl Host {
             HostMsg::Begun if from == self.config.proxy => self.notify_proxy(out),
             HostMsg::Begun => {}
             HostMsg::Exec { id, exec } => self.exec(from, id, &exec, out),
-            HostMsg::Input { id, text } => self.forward_input(from, id, text, out),
+            HostMsg::Input { id, data } => self.forward_input(from, id, data, out),
             HostMsg::HangUp { id } => self.kill_session(from, id, out),
             HostMsg::Load(load) => self.set_load(load),
             HostMsg::Packet(packet) => self.handle_packet(from, packet, out),

@@ -4,11 +4,12 @@
 use super::traffic::Origin;
 use super::{Host, Running};
 use crate::LOG_LINES;
-use container_api::{Event, Packet, PacketAnswer, PacketRequest, Task};
+use container_api::{Channel, Event, Packet, PacketAnswer, PacketRequest, Task};
 use kube_runtime::Msg;
 use kube_runtime::addresses::SHIMS;
 use kube_runtime::client::Out;
 use kube_runtime::host::{Container, Exec, HostMsg};
+use net::Bytes;
 use sim::{Micros, NodeId};
 use std::sync::Arc;
 
@@ -33,12 +34,13 @@ fn complete_lines(partial: &mut String, text: &str) -> Vec<String> {
     messages
 }
 
-/// A command that a client runs in a container.
+/// A command that a client runs in a container, or its connection to a port.
 #[derive(Clone, Debug)]
 pub(super) struct Session {
     container: String,
     /// The client and the id of its request.
     client: (NodeId, u64),
+    port: Option<u16>,
 }
 
 impl Host {
@@ -104,21 +106,25 @@ impl Host {
             return container.attached.push((from, id));
         }
         let number = self.next_id();
-        self.sessions.insert(number, Session { container: exec.target.clone(), client: (from, id) });
+        self.sessions.insert(number, Session { container: exec.target.clone(), client: (from, id), port: None });
         let args = exec.command.clone();
         let task = Task::Exec { id: number, args, terminal: exec.tty, stdin: exec.stdin };
         self.task(&exec.target, task, out);
     }
 
     /// Forwards standard input or its end to a command.
-    pub(super) fn forward_input(&mut self, from: NodeId, id: u64, text: Option<String>, out: &mut Out) {
+    pub(super) fn forward_input(&mut self, from: NodeId, id: u64, data: Option<Bytes>, out: &mut Out) {
         let session = self.sessions.iter().find(|(_, session)| session.client == (from, id));
+        if let Some((_, Session { container, port: Some(port), .. })) = session {
+            let Some(request) = data.and_then(|data| container_api::decode(&data)) else { return };
+            return self.serve_forwarded(Origin::Tunnel { node: from, id }, (&container.clone(), *port), request, out);
+        }
         let attached = || self.containers.iter().find(|(_, container)| container.attached.contains(&(from, id)));
         let found = session
             .map(|(number, session)| (*number, session.container.clone()))
             .or_else(|| attached().map(|(container, _)| (FIRST, container.clone())));
         if let Some((id, container)) = found {
-            self.task(&container, Task::Input { id, text }, out);
+            self.task(&container, Task::Input { id, data }, out);
         }
     }
 
@@ -153,18 +159,19 @@ impl Host {
         }
         let Some(container) = self.containers.get_mut(&id) else { return };
         match event {
-            Event::Wrote { id: FIRST, channel, text } => {
+            Event::Wrote { id: FIRST, channel, data } => {
+                let text = if channel == Channel::Completion { String::new() } else { data.to_lossy() };
                 let lines = complete_lines(&mut container.partial, &text);
                 for (from, id) in container.attached.clone() {
-                    out.send(from, Msg::from(HostMsg::Output { id, channel, text: text.clone() }));
+                    out.send(from, Msg::from(HostMsg::Output { id, channel, data: data.clone() }));
                 }
                 for line in lines {
                     self.notify_kubelet(HostMsg::Printed { id: id.clone(), at: self.now, line }, out);
                 }
             }
-            Event::Wrote { id: number, channel, text } => {
+            Event::Wrote { id: number, channel, data } => {
                 if let Some(Session { client: (from, id), .. }) = self.sessions.get(&number) {
-                    out.send(*from, Msg::from(HostMsg::Output { id: *id, channel, text }));
+                    out.send(*from, Msg::from(HostMsg::Output { id: *id, channel, data }));
                 }
             }
             Event::Exited { id: FIRST, result, message, out_of_memory } => {
@@ -245,7 +252,7 @@ impl Host {
         self.task(container, Task::Answer { flow, answer }, out);
     }
 
-    /// Sends a forwarded request to a port of the pod.
+    /// Sends a forwarded request to a port of the pod. An empty one opens a connection.
     fn forward(&mut self, from: NodeId, id: u64, (spec, port): (&Container, u16), request: &str, out: &mut Out) {
         let now = self.now;
         // Port forwarding connects to the loopback address, and the kubelet's probes to the pod's address.
@@ -254,17 +261,33 @@ impl Host {
             let is_open = container.listens_on(port) && !(is_probe && container.local.contains(&port));
             container.spec.uid == spec.uid && container.is_running(now) && is_open
         };
-        let listener = self.containers.values().find(hears).map(|container| container.spec.id.clone());
+        let listener = self.containers.values().find(hears).map(|container| Arc::clone(&container.spec));
         let Some(listener) = listener else {
             let why = format!(
                 "failed to execute portforward in network namespace: failed to connect to localhost:{port} inside namespace: dial tcp4 127.0.0.1:{port}: connect: connection refused"
             );
             return out.send(from, Msg::from(HostMsg::Exited { id, result: Err(why) }));
         };
+        if request.is_empty() {
+            let (number, data) = (self.next_id(), listener.spec.image.as_str().into());
+            self.sessions
+                .insert(number, Session { container: listener.id.clone(), client: (from, id), port: Some(port) });
+            return out.send(from, Msg::from(HostMsg::Output { id, channel: Channel::Out, data }));
+        }
         let request = PacketRequest::Http(container_api::wire::request(request).into());
+        self.serve_forwarded(Origin::Forward { node: from, id }, (&listener.id, port), request, out);
+    }
+
+    fn serve_forwarded(
+        &mut self,
+        origin: Origin,
+        (listener, port): (&str, u16),
+        request: PacketRequest,
+        out: &mut Out,
+    ) {
         let packet = Packet { flow: 0, source: "127.0.0.1".into(), to: String::new(), port, udp: false, request };
-        let flow = self.open_flow(Origin::Forward { node: from, id }, Micros::secs(60));
-        if let Some(answer) = self.serve(&listener, &Packet { flow, ..packet }, out) {
+        let flow = self.open_flow(origin, Micros::secs(60));
+        if let Some(answer) = self.serve(listener, &Packet { flow, ..packet }, out) {
             self.handle_answer(flow, answer, out);
         }
     }

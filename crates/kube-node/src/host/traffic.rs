@@ -34,6 +34,8 @@ pub(super) enum Origin {
     Program { container: String, flow: u64 },
     /// The client of a port forwarding.
     Forward { node: NodeId, id: u64 },
+    /// The client of a forwarded connection that stays open.
+    Tunnel { node: NodeId, id: u64 },
     /// Another host.
     Relay { host: NodeId, flow: u64 },
     /// A name server on this host, which answers this flow with the response of another one.
@@ -317,9 +319,13 @@ impl Host {
             Origin::Forward { node, id } => {
                 if let PacketAnswer::Http(response) = answer {
                     let text = container_api::wire::response(&response);
-                    out.send(node, Msg::from(HostMsg::Output { id, channel: Channel::Out, text }));
+                    out.send(node, Msg::from(HostMsg::Output { id, channel: Channel::Out, data: text.into() }));
                 }
                 out.send(node, Msg::from(HostMsg::Exited { id, result: Ok(0) }));
+            }
+            Origin::Tunnel { node, id } => {
+                let data = container_api::encode(&answer).into();
+                out.send(node, Msg::from(HostMsg::Output { id, channel: Channel::Out, data }));
             }
             Origin::Resolver { flow } => {
                 let answer = if let PacketAnswer::Names(answer) = answer { answer } else { Answer::ServerFailure };

@@ -95,7 +95,7 @@ impl Host {
             Some(disk) => self.summary(disk),
             None => self.resource_metrics(out),
         };
-        out.send(kubelet, Msg::from(HostMsg::Output { id, channel: Channel::Out, text }));
+        out.send(kubelet, Msg::from(HostMsg::Output { id, channel: Channel::Out, data: text.into() }));
         out.send(kubelet, Msg::from(HostMsg::Exited { id, result: Ok(0) }));
     }
 

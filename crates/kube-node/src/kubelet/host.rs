@@ -420,7 +420,7 @@ impl Kubelet {
     fn forward_exec(&mut self, number: u64, exec: Arc<Exec>, out: &mut Out) {
         if let Some(Stream { client, id }) = self.streams.open.get(&number) {
             // The connection is established, regardless of the result.
-            let msg = HostMsg::Output { id: *id, channel: Channel::Out, text: String::new() };
+            let msg = HostMsg::Output { id: *id, channel: Channel::Out, data: net::Bytes::default() };
             out.send(*client, Msg::from(msg));
         }
         if let Some(host) = self.config.host {
@@ -441,7 +441,7 @@ impl Kubelet {
                     return;
                 };
                 let msg = match msg {
-                    HostMsg::Input { text, .. } => HostMsg::Input { id: number, text: text.clone() },
+                    HostMsg::Input { data, .. } => HostMsg::Input { id: number, data: data.clone() },
                     _ => {
                         self.streams.open.remove(&number);
                         HostMsg::HangUp { id: number }
@@ -451,10 +451,10 @@ impl Kubelet {
                     out.send(host, Msg::from(msg));
                 }
             }
-            HostMsg::Output { id, text, .. } if self.report_arrived(*id, text, out) => {}
-            HostMsg::Output { id, text, .. } if self.streams.probes.contains_key(id) => {
+            HostMsg::Output { id, data, .. } if self.report_arrived(*id, data, out) => {}
+            HostMsg::Output { id, data, .. } if self.streams.probes.contains_key(id) => {
                 if let Some(probing) = self.streams.probes.get_mut(id) {
-                    probing.printed.push_str(text);
+                    probing.printed.push_str(&data.to_lossy());
                 }
             }
             HostMsg::Exited { id, result } if self.streams.probes.contains_key(id) => {
@@ -462,9 +462,9 @@ impl Kubelet {
                     self.probe_finished(now, &probing, result, out);
                 }
             }
-            HostMsg::Output { id, channel, text } => {
+            HostMsg::Output { id, channel, data } => {
                 if let Some(stream) = self.streams.open.get(id) {
-                    let msg = HostMsg::Output { id: stream.id, channel: *channel, text: text.clone() };
+                    let msg = HostMsg::Output { id: stream.id, channel: *channel, data: data.clone() };
                     out.send(stream.client, Msg::from(msg));
                 }
             }

@@ -45,7 +45,7 @@ impl Kubelet {
         let mut respond = |code: u16, kind: &str, body: &str| {
             let reason = if code == 200 { "OK" } else { "Not Found" };
             let text = format!("HTTP/1.1 {code} {reason}\r\nContent-Type: {kind}\r\n\r\n{body}");
-            out.send(client, Msg::from(HostMsg::Output { id, channel: Channel::Out, text }));
+            out.send(client, Msg::from(HostMsg::Output { id, channel: Channel::Out, data: text.into() }));
         };
         if let Some((kind, disk)) = self.report(&parts) {
             respond(200, kind, "");

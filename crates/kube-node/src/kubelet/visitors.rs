@@ -195,9 +195,9 @@ impl Kubelet {
     }
 
     /// Handles output from the host. Returns whether it is a report for such a client.
-    pub(super) fn report_arrived(&mut self, id: u64, text: &str, out: &mut Out) -> bool {
+    pub(super) fn report_arrived(&mut self, id: u64, text: &net::Bytes, out: &mut Out) -> bool {
         let Some((visit, kind)) = self.visitors.reports.remove(&id) else { return false };
-        self.reply(&visit, (200, kind, text.to_owned()), out);
+        self.reply(&visit, (200, kind, text.to_lossy()), out);
         true
     }
 

@@ -8,6 +8,7 @@ mod accounts;
 mod chroot;
 mod files;
 mod guard;
+mod input;
 mod podman;
 mod scripts;
 mod volumes;
@@ -470,7 +471,7 @@ impl Container {
                     SpawnError::TooLong => "argument list too long",
                     _ => "no such file or directory",
                 };
-                let wrote = Event::Wrote { id, channel: Channel::Err, text: format!("exec {program}: {why}\n") };
+                let wrote = Event::Wrote { id, channel: Channel::Err, data: format!("exec {program}: {why}\n").into() };
                 vec![wrote, Event::Exited { id, result: Ok(255), message: String::new(), out_of_memory: false }]
             }
             Err(error) => {
@@ -489,13 +490,8 @@ impl Container {
     fn perform(&mut self, task: Task) -> Vec<Event> {
         match task {
             Task::Exec { id, args, terminal, stdin } => return self.start(id, args, terminal, stdin),
-            Task::Input { id, text } => {
-                if let Some(running) = self.programs.get_mut(&id) {
-                    match text {
-                        Some(text) => running.pty.write(text.as_bytes()),
-                        None => running.pty.end(),
-                    }
-                }
+            Task::Input { id, data } => {
+                return self.programs.get_mut(&id).and_then(|running| running.receive(id, data)).into_iter().collect();
             }
             Task::Kill { id, signal } => {
                 if let Some(running) = self.programs.get(&id) {
@@ -561,8 +557,7 @@ impl Container {
                 let channel = if stream == Stream::Stderr { Channel::Err } else { Channel::Out };
                 // The other side displays typed text itself.
                 if stream != Stream::Echo {
-                    let text = String::from_utf8_lossy(&bytes).into_owned();
-                    events.push(Event::Wrote { id: *id, channel, text });
+                    events.push(Event::Wrote { id: *id, channel, data: bytes.into() });
                 }
             }
             if let Some(ExitStatus { code, .. }) = running.child.status() {

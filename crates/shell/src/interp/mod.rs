@@ -20,6 +20,7 @@ mod select;
 pub mod session;
 pub mod shell;
 pub(crate) mod slice;
+mod stdin;
 pub mod vars;
 
 /// A jump that ends the normal sequence of commands.

@@ -151,9 +151,13 @@ impl Shell {
 
     /// Runs a whole script, and returns its exit code. Ctrl-C ends it, unless the running program catches the signal.
     pub async fn run_script(&self, script: &str) -> i32 {
+        self.run_to_exit(Box::pin(self.run_text(script))).await
+    }
+
+    pub(super) async fn run_to_exit(&self, script: LocalBoxFuture<'_, super::Ran>) -> i32 {
         let ends = [Signal::Int, Signal::Term, Signal::Hup];
         let ends = if self.process.record.is_init.get() { &[][..] } else { &ends };
-        let ran = self.interruptible(ends, self.run_text(script)).await;
+        let ran = self.interruptible(ends, script).await;
         self.session.borrow_mut().options.has_exited = matches!(ran, Ok(Err(Flow::Exit(_))));
         let code = match ran {
             Ok(Ok(code) | Err(Flow::Exit(code) | Flow::Abort(code) | Flow::Return(code))) => code,
@@ -202,7 +206,7 @@ impl Shell {
     }
 
     /// The same for a text whose first line has this number.
-    async fn run_lines(&self, text: &str, line: u32) -> super::Ran {
+    pub(super) async fn run_lines(&self, text: &str, line: u32) -> super::Ran {
         self.catch_up(text).await;
         let mut parser = Parser::new(text, false);
         parser.line = line;

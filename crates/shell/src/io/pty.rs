@@ -6,8 +6,8 @@ use super::writer::{Sink, Writer};
 use super::{Capture, Stream, Tty, pipe};
 use crate::os::process::Stdio;
 
-/// The maximum size of unread output.
-const ROOM: usize = 16 << 20;
+/// The maximum size of unread output. An archive of all files of a container fits.
+const ROOM: usize = 80 << 20;
 
 /// The source of a program's input and the destination of its output: a terminal, or three streams.
 pub struct Pty(Ends);
@@ -48,6 +48,23 @@ impl Pty {
                 None => drop(tty.type_in(data)),
             },
             Ends::Streams { input, .. } => input.iter().for_each(|input| input.put(data)),
+        }
+    }
+
+    /// Whether the program has a terminal.
+    pub fn is_terminal(&self) -> bool {
+        matches!(self.0, Ends::Terminal(_))
+    }
+
+    /// Whether it is a terminal that no full-screen program uses, so that Ctrl-C is a signal.
+    pub fn reads_lines(&self) -> bool {
+        matches!(&self.0, Ends::Terminal(tty) if !tty.is_raw())
+    }
+
+    /// Discards what was typed ahead at a terminal.
+    pub fn discard_input(&self) {
+        if let Ends::Terminal(tty) = &self.0 {
+            tty.flush_input();
         }
     }
 

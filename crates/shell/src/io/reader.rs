@@ -167,6 +167,14 @@ impl Reader {
             }
             Source::Random(kernel, reads) => {
                 kernel.work(device_cost(reads)).await;
+                // Slow reads are large, so that megabytes take seconds.
+                if reads.get() > QUICK_READS && max >= CHUNK {
+                    meter::count(Work::Scan, CHUNK / 8);
+                    return Ok((0..CHUNK / 8)
+                        .map(|_| kernel.random().to_le_bytes())
+                        .collect::<Vec<_>>()
+                        .into_flattened());
+                }
                 meter::count(Work::Scan, max.min(4096));
                 Ok((0..max.min(4096)).map(|_| (kernel.random() >> 32) as u8).collect())
             }

@@ -460,7 +460,7 @@ impl Process {
 #[derive(Clone)]
 pub struct Child {
     pub(crate) record: Rc<Proc>,
-    kernel: Rc<Kernel>,
+    pub(crate) kernel: Rc<Kernel>,
 }
 
 impl Child {

@@ -233,6 +233,20 @@ impl Terminal {
     }
 }
 
+impl Child {
+    /// Like [`Terminal::complete`], at the end of a line for the newest process of its group; `None` unless that is an
+    /// interactive shell.
+    pub fn complete(&self, line: &str) -> Option<(usize, Vec<Candidate>)> {
+        let (kernel, group) = (&self.kernel, self.record.group.get());
+        let all =
+            kernel.processes.borrow().values().filter(|one| one.group.get() == group).cloned().collect::<Vec<_>>();
+        let script = all.last()?.script.borrow().clone()?;
+        let session = &*script.session.borrow();
+        let interpreter = kernel.code.interpreter.get().filter(|_| session.options.interactive)?;
+        (interpreter.complete)(Unfinished { kernel, session, line, cursor: line.len() })
+    }
+}
+
 /// Starts a shell at a terminal. Returns `None` if the process table is full.
 fn start(os: &Os, tty: &Tty, view: &Rc<View>) -> Option<Child> {
     let spec = Spec {

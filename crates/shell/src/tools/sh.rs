@@ -61,9 +61,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         }
         if rest.is_empty() || reads_script {
             session.positional = rest;
-            let data = process.stdin.read_to_end(super::input::WHOLE_LIMIT).await.unwrap_or_default();
-            let script = String::from_utf8_lossy(&data).into_owned();
-            return Shell::new(process, session.into_handle()).run_script(&script).await;
+            return Shell::new(process, session.into_handle()).run_stdin(super::input::WHOLE_LIMIT).await;
         }
         let file = rest.remove(0);
         let data = process.fs().read(&process.path(&file));

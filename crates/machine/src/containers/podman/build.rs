@@ -264,7 +264,7 @@ impl Builder<'_> {
         let code = loop {
             match self.engine.next(&id, FIRST).await {
                 Piece::Wrote(Channel::Out, text) => self.process.print(text).await,
-                Piece::Wrote(Channel::Err, text) => self.process.eprint(text),
+                Piece::Wrote(_, text) => self.process.eprint(text),
                 Piece::Ended(Ok(code)) => break code,
                 Piece::Ended(Err(why)) => return fail(1, format!("while running runtime: {why}")),
             }

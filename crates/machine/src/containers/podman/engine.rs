@@ -378,7 +378,8 @@ impl Engine {
         for event in events {
             let record = &mut state.records[at];
             match event {
-                Event::Wrote { id, channel, text } => {
+                Event::Wrote { id, channel, data } => {
+                    let text = data.to_lossy();
                     if let Some(output) = record.output.get_mut(&id) {
                         output.push_back(Piece::Wrote(channel, text.clone()));
                     }

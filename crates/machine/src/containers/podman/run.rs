@@ -223,18 +223,16 @@ async fn talk(
         };
         match race(engine.next(id, program), race(typed, process.catch_interrupt())).await {
             Either::First(Piece::Wrote(Channel::Out, text)) => process.print(text).await,
-            Either::First(Piece::Wrote(Channel::Err, text)) => process.eprint(text),
+            Either::First(Piece::Wrote(_, text)) => process.eprint(text),
             Either::First(Piece::Ended(result)) => return result,
             Either::Second(Either::First(text)) => {
                 typing = !text.is_empty();
                 if terminal {
                     process.stdin.echo(&text);
                 }
-                let lines = text
-                    .split_inclusive(|byte| *byte == b'\n')
-                    .map(|line| Some(String::from_utf8_lossy(line).into_owned()));
-                for text in lines.chain((!typing).then_some(None)) {
-                    engine.perform(id, Task::Input { id: program, text });
+                let lines = text.split_inclusive(|byte| *byte == b'\n').map(|line| Some(line.into()));
+                for data in lines.chain((!typing).then_some(None)) {
+                    engine.perform(id, Task::Input { id: program, data });
                 }
             }
             // The third Ctrl-C kills a program that ignores the signal.
