@@ -127,6 +127,8 @@ pub struct Options {
     pub is_exact: bool,
     /// The watch begins with the existing objects as `ADDED` events, followed by a bookmark.
     pub send_initial_events: bool,
+    /// The watch has no such events, even without a version (`sendInitialEvents=false`).
+    pub omit_initial_events: bool,
     /// The watch regularly gets a bookmark with the current version.
     pub allow_bookmarks: bool,
     /// Return YAML to an HTTP client.
@@ -135,6 +137,8 @@ pub struct Options {
     pub table: bool,
     /// Return only the metadata of objects (`PartialObjectMetadata`).
     pub only_metadata: bool,
+    /// The Table or the metadata is in the version `v1beta1`.
+    pub is_beta: bool,
     /// What the rows of a Table contain of their objects: `None`, `Object`, or the metadata if empty or `Metadata`.
     pub include_object: Words,
     /// The duration of a watch in seconds; with 0, the server decides.

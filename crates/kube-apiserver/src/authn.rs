@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use net::HttpRequest;
 
+use crate::impersonation::impersonated;
 use crate::server::Server;
 use crate::tokens;
 use kube_api::{Credentials, Reason, Request, Status, User};
@@ -33,7 +34,8 @@ impl Server {
             }
             _ => return Err(unauthorized()),
         };
-        Ok((self.impersonated(request, user)?, id))
+        let is_own = request.headers.iter().all(|(name, _)| !name.to_ascii_lowercase().starts_with("impersonate-"));
+        Ok((if is_own { user } else { impersonated(&self.cache, request, user)? }.into(), id))
     }
 
     /// The user of a token, and the token's id.
@@ -80,42 +82,6 @@ impl Server {
     pub(super) fn certificate_error(&self, request: &HttpRequest) -> Option<String> {
         let serving = &self.config.serving;
         certified(request, &serving.authorities).or_else(|| certified(request, &serving.proxies))?.err()
-    }
-
-    /// Impersonation, as in `kubectl --as`, if the user is allowed to
-    /// (`staging/src/k8s.io/apiserver/pkg/endpoints/filters/impersonation.go`).
-    fn impersonated(&self, request: &HttpRequest, user: User) -> Result<Arc<User>, Status> {
-        let Some(name) = request.header("impersonate-user") else { return Ok(user.into()) };
-        let (kind, short) = match name.strip_prefix("system:serviceaccount:") {
-            Some(account) => ("serviceaccounts", account.split(':').nth(1).unwrap_or_default()),
-            None => ("users", name),
-        };
-        let named = |(header, value): &(String, String)| {
-            header.eq_ignore_ascii_case("impersonate-group").then(|| value.clone())
-        };
-        let mut groups: Vec<String> = request.headers.iter().filter_map(named).collect();
-        for (kind, name) in [(kind, short)].into_iter().chain(groups.iter().map(|group| ("groups", group.as_str()))) {
-            if !self.may_impersonate(&user, kind, name) {
-                let message = format!(
-                    "{kind} {name:?} is forbidden: User {:?} cannot impersonate resource {kind:?} in API group \"\" at the cluster scope",
-                    user.name
-                );
-                return Err(Status::of(Reason::Forbidden, kind, name, message));
-            }
-        }
-        if groups.is_empty()
-            && let Some((namespace, _)) =
-                name.strip_prefix("system:serviceaccount:").and_then(|rest| rest.split_once(':'))
-        {
-            groups = vec!["system:serviceaccounts".into(), format!("system:serviceaccounts:{namespace}")];
-        }
-        groups.push("system:authenticated".into());
-        let uid = request.header("impersonate-uid").unwrap_or_default().to_owned();
-        let extra = |(header, value): &(String, String)| {
-            Some((header.to_lowercase().strip_prefix("impersonate-extra-")?.to_owned(), value.clone()))
-        };
-        let extra = request.headers.iter().filter_map(extra).collect();
-        Ok(User { uid, extra, impersonator: Some(Box::new(user)), ..User::new(name, groups) }.into())
     }
 }
 

@@ -253,7 +253,7 @@ impl Server {
             Err(status) if task.is_resumed => fail_watch(caller, &status, out),
             Err(status) => self.reply(caller, request, Err(status), &[], out),
             Ok(opened) => {
-                let view = View::of(&self.cache, request, resource);
+                let (view, mut since) = (View::of(&self.cache, request, resource), self.cache.revision());
                 match caller {
                     Caller::Component { node, id } => {
                         for (kind, object) in opened.events {
@@ -264,7 +264,11 @@ impl Server {
                         let unix = self.clock.seconds(self.now);
                         let line =
                             |(kind, object): &(_, _)| view.line(*kind, task.conversions.of(object).clone(), unix);
-                        let lines: String = opened.events.iter().map(line).collect();
+                        let is_wanted =
+                            |(kind, _): &&(_, _)| *kind != EventKind::Bookmark || request.options.allow_bookmarks;
+                        let lines: String = opened.events.iter().filter(is_wanted).map(line).collect();
+                        // A watch from a future version is silent until then.
+                        since = since.max(request.options.resource_version.parse().unwrap_or(0));
                         match task.is_resumed {
                             true => http::send_lines(node, id, lines, out),
                             false => self.http_watch((node, id), request, &lines, out),
@@ -279,7 +283,7 @@ impl Server {
                 if let (Some(until), Some(address)) = (until, caller.address()) {
                     self.watch_ends.insert((until, address));
                 }
-                let (prefix, selector, since) = (opened.prefix, opened.selector, self.cache.revision());
+                let (prefix, selector) = (opened.prefix, opened.selector);
                 let bookmark = read::bookmark(&self.cache, resource);
                 let converted =
                     conversion::definition(&self.cache, resource).map(|_| (task.request, resource.api_version()));
@@ -303,8 +307,10 @@ impl Server {
             self.bookmarks.remove(&(at, address));
             let Some(watcher) = self.watchers.get(address) else { continue };
             let bookmark = with_resource_version(watcher.bookmark.clone(), self.cache.revision());
-            let line = http::line(EventKind::Bookmark, &bookmark);
-            out.with_cause(watcher.cause, |out| http::send_lines(address.0, address.1, line, out));
+            if watcher.since <= self.cache.revision() {
+                let line = watcher.view.line(EventKind::Bookmark, bookmark, self.clock.seconds(self.now));
+                out.with_cause(watcher.cause, |out| http::send_lines(address.0, address.1, line, out));
+            }
             self.bookmarks.insert((watcher.next_bookmark(self.now), address));
         }
     }

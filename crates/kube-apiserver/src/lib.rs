@@ -27,6 +27,7 @@ mod forward;
 mod gates;
 mod heartbeat;
 mod http;
+mod impersonation;
 mod logs;
 mod meta;
 mod naming;
@@ -44,6 +45,7 @@ mod watchers;
 mod webhook;
 mod write;
 
+pub use http::query::{Query, split_target};
 pub use meta::generated;
 
 pub mod testing;

@@ -22,14 +22,16 @@ pub(super) fn needs_current_revision(request: &Request) -> bool {
     }
 }
 
-/// The error for a `get` or `list` that asks for a version that the cache has not reached.
+/// The error for a request for the objects at a version that the cache has not reached.
 pub(super) fn too_new(cache: &Cache, request: &Request) -> Option<Status> {
     let (wanted, now) = (request.options.resource_version.parse::<i64>().ok()?, cache.revision());
-    (wanted > now && matches!(request.verb, Verb::Get | Verb::List)).then(|| {
-        let cause = json!({ "reason": "ResourceVersionTooLarge", "message": "Too large resource version" });
-        let message = format!("Timeout: Too large resource version: {wanted}, current: {now}");
-        Status { reason: Reason::Timeout, message, details: json!({ "causes": [cause], "retryAfterSeconds": 1 }) }
-    })
+    (wanted > now && (matches!(request.verb, Verb::Get | Verb::List) || request.options.send_initial_events)).then(
+        || {
+            let cause = json!({ "reason": "ResourceVersionTooLarge", "message": "Too large resource version" });
+            let message = format!("Timeout: Too large resource version: {wanted}, current: {now}");
+            Status { reason: Reason::Timeout, message, details: json!({ "causes": [cause], "retryAfterSeconds": 1 }) }
+        },
+    )
 }
 
 /// The key prefix of a list or watch.
@@ -143,9 +145,7 @@ fn table(
 ) -> Result<Object, Status> {
     let view = View::of(cache, request, resource);
     if request.verb == Verb::Get {
-        let object = get(cache, request, resource, done)?;
-        let metadata = json!({ "resourceVersion": object.resource_version() });
-        return Ok(view.table(&[&object], metadata, unix).into());
+        return Ok(view.table_of(&get(cache, request, resource, done)?, unix).into());
     }
     let Page { mut objects, metadata } = select(cache, request, resource)?;
     if resource.plural == "flowschemas" {
@@ -254,7 +254,8 @@ pub(super) fn open(cache: &Cache, request: &Request, resource: &Resource) -> Res
     let from = options.resource_version.as_ref();
     let mut events = Vec::new();
     if options.send_initial_events || from.is_empty() || from == "0" {
-        let all = cache.range(&prefix, "").filter(|(_, object)| selector.matches(object));
+        let all =
+            cache.range(&prefix, "").filter(|(_, object)| !options.omit_initial_events && selector.matches(object));
         events.extend(all.map(|(_, object)| (EventKind::Added, object.clone())));
         if options.send_initial_events {
             let end = bookmark(cache, resource);

@@ -533,7 +533,7 @@ impl Server {
 }
 
 /// The resource of a request.
-fn find<'a>(resources: &'a [Resource], request: &Request) -> Result<&'a Resource, Status> {
+pub(super) fn find<'a>(resources: &'a [Resource], request: &Request) -> Result<&'a Resource, Status> {
     let fits = |resource: &&Resource| {
         resource.plural == request.resource
             && resource.group == request.group

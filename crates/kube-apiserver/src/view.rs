@@ -21,6 +21,8 @@ enum Include {
 pub(super) struct View {
     table: bool,
     only_metadata: bool,
+    /// The API version of tables and metadata.
+    version: &'static str,
     include: Include,
     columns: table::Columns,
     /// The API version and the schema of a custom resource.
@@ -43,27 +45,37 @@ impl View {
         let schema = custom::schema(cache, resource).filter(|_| resource.custom);
         let custom = schema.map(|schema| (resource.api_version(), schema.clone()));
         let (table, only_metadata) = (request.options.table, request.options.only_metadata);
-        Self { table, only_metadata, include, columns, custom, conversion: resource.strategy.conversion }
+        Self {
+            table,
+            only_metadata,
+            version: http::meta_version(request),
+            include,
+            columns,
+            custom,
+            conversion: resource.strategy.conversion,
+        }
     }
 
     /// Formats an event as a line of a watch.
     pub(super) fn line(&self, kind: EventKind, object: Object, unix: i64) -> String {
-        if kind == EventKind::Bookmark {
-            return http::line(kind, &object);
-        }
         let object = match (&self.custom, self.conversion) {
+            _ if kind == EventKind::Bookmark => object,
             (Some((version, schema)), _) => custom::converted(&object, version, schema),
             (None, Some(conversion)) => (conversion.from_stored)(&object).into(),
             (None, None) => object,
         };
         if !self.table {
             return match self.only_metadata {
-                true => http::line(kind, &http::metadata(&object)),
+                true => http::line(kind, &http::metadata(&object, self.version)),
                 false => http::line(kind, &object),
             };
         }
-        let metadata = json!({ "resourceVersion": object.resource_version() });
-        http::line(kind, &self.table(&[&object], metadata, unix))
+        http::line(kind, &self.table_of(&object, unix))
+    }
+
+    /// Formats one object as a table.
+    pub(super) fn table_of(&self, object: &Object, unix: i64) -> Value {
+        self.table(&[object], json!({ "resourceVersion": object.resource_version() }), unix)
     }
 
     /// Formats objects as a table (`k8s.io/apimachinery/pkg/apis/meta/v1`, `Table`).
@@ -80,16 +92,17 @@ impl View {
         };
         let rows: Vec<Value> = objects.iter().map(row).collect();
         json!({
-            "kind": "Table", "apiVersion": "meta.k8s.io/v1", "metadata": metadata,
+            "kind": "Table", "apiVersion": self.version, "metadata": metadata,
             "columnDefinitions": self.columns.definitions(), "rows": rows,
         })
     }
 
     fn included(&self, object: &Object) -> Value {
         match self.include {
-            Include::None => Value::Null,
+            // Without its annotation, the client would miss the end of the initial events.
+            Include::None if object.annotation("k8s.io/initial-events-end").is_none() => Value::Null,
             Include::Object => (**object).clone(),
-            Include::Metadata => http::metadata(object),
+            Include::None | Include::Metadata => http::metadata(object, self.version),
         }
     }
 }

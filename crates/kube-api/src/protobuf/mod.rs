@@ -3,7 +3,7 @@
 //! pointer, even if it is empty.
 
 mod messages;
-mod wire;
+pub mod wire;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;

@@ -1,11 +1,13 @@
 //! The encoding of Protobuf: a message is a sequence of numbered integers and byte strings.
 
-pub(super) fn integer(number: u64, value: i64, out: &mut Vec<u8>) {
+/// Writes a field with an integer or a boolean.
+pub fn integer(number: u64, value: i64, out: &mut Vec<u8>) {
     varint(number << 3, out);
     varint(value.cast_unsigned(), out);
 }
 
-pub(super) fn delimited(number: u64, content: &[u8], out: &mut Vec<u8>) {
+/// Writes a field with text, bytes or a message.
+pub fn delimited(number: u64, content: &[u8], out: &mut Vec<u8>) {
     varint(number << 3 | 2, out);
     varint(content.len() as u64, out);
     out.extend(content);

@@ -128,7 +128,13 @@ impl Server {
     /// Authorizes a request for a resource.
     pub(super) fn authorize(&self, request: &Request, resource: &Resource) -> Result<(), Status> {
         let attributes = Attributes::of(request);
-        decide(&self.cache, &attributes).map_err(|why| forbidden(&attributes, resource, &why))
+        let Err(why) = decide(&self.cache, &attributes) else { return Ok(()) };
+        // A list or watch that selects one name counts for rules with `resourceNames` (`request/requestinfo.go`).
+        let selected = request.options.field_selector.strip_prefix("metadata.name=");
+        match selected.filter(|_| matches!(attributes.verb, "list" | "watch")) {
+            Some(name) if decide(&self.cache, &Attributes { name, ..attributes }).is_ok() => Ok(()),
+            _ => Err(forbidden(&attributes, &resource.qualified(), &why)),
+        }
     }
 
     pub(super) fn authorize_path(&self, user: &User, verb: &str, path: &str) -> Result<(), Status> {
@@ -139,27 +145,12 @@ impl Server {
             Status::new(Reason::Forbidden, message)
         })
     }
-
-    pub(super) fn may_impersonate(&self, user: &User, resource: &str, name: &str) -> bool {
-        let attributes = Attributes {
-            user,
-            verb: "impersonate",
-            resource,
-            name,
-            group: "",
-            subresource: "",
-            namespace: "",
-            path: "",
-        };
-        decide(&self.cache, &attributes).is_ok()
-    }
 }
 
-/// The error, in the words of `responsewriters.ForbiddenStatusError`.
-fn forbidden(attributes: &Attributes, resource: &Resource, why: &str) -> Status {
-    let qualified = resource.qualified();
+/// The error, in the words of `responsewriters.ForbiddenStatusError`. `qualified` is the resource with its group.
+pub(super) fn forbidden(attributes: &Attributes, qualified: &str, why: &str) -> Status {
     let what =
-        if attributes.name.is_empty() { qualified.clone() } else { format!("{qualified} {:?}", attributes.name) };
+        if attributes.name.is_empty() { qualified.to_owned() } else { format!("{qualified} {:?}", attributes.name) };
     let place = match attributes.namespace {
         "" => "at the cluster scope".to_owned(),
         namespace => format!("in the namespace {namespace:?}"),
@@ -174,5 +165,5 @@ fn forbidden(attributes: &Attributes, resource: &Resource, why: &str) -> Status 
     if !why.is_empty() {
         message = format!("{message}: {why}");
     }
-    Status::of(Reason::Forbidden, &qualified, attributes.name, message)
+    Status::of(Reason::Forbidden, qualified, attributes.name, message)
 }

@@ -39,23 +39,27 @@ pub(super) fn error(request: &Request, status: Status) -> Status {
     Status { message: message.replace("version \"v2\"", "version \"v1\"").replace("type v2.", "type v1."), ..status }
 }
 
+/// The API version of the Table or the metadata that a request asks for.
+pub(crate) fn meta_version(request: &Request) -> &'static str {
+    if request.options.is_beta { "meta.k8s.io/v1beta1" } else { "meta.k8s.io/v1" }
+}
+
 /// The metadata of an object, or of the objects in a list.
-pub(in super::super) fn metadata(object: &Value) -> Value {
-    const VERSION: &str = "meta.k8s.io/v1";
+pub(crate) fn metadata(object: &Value, version: &str) -> Value {
     let metadata = &object["metadata"];
     match object["items"].as_array() {
         Some(items) => {
-            let items: Vec<Value> = items.iter().map(self::metadata).collect();
-            json!({ "kind": "PartialObjectMetadataList", "apiVersion": VERSION, "metadata": metadata, "items": items })
+            let items: Vec<Value> = items.iter().map(|item| self::metadata(item, version)).collect();
+            json!({ "kind": "PartialObjectMetadataList", "apiVersion": version, "metadata": metadata, "items": items })
         }
-        None => json!({ "kind": "PartialObjectMetadata", "apiVersion": VERSION, "metadata": metadata }),
+        None => json!({ "kind": "PartialObjectMetadata", "apiVersion": version, "metadata": metadata }),
     }
 }
 
 /// Converts a response to the requested version.
 pub(super) fn write(request: &Request, answer: Object) -> Object {
     if request.options.only_metadata && !answer["metadata"].is_null() && answer.kind() != "Status" {
-        return metadata(&answer).into();
+        return metadata(&answer, meta_version(request)).into();
     }
     if !is_old(request) || answer.text("/apiVersion") != "autoscaling/v2" {
         return answer;

@@ -6,7 +6,7 @@ mod discovery;
 mod health;
 mod metrics;
 mod parameters;
-mod query;
+pub(crate) mod query;
 mod route;
 #[cfg(test)]
 mod tests;
@@ -19,7 +19,9 @@ use crate::authz::{self, Attributes};
 use crate::custom;
 use crate::server::{Out, Server};
 use crate::task::Caller;
-pub(super) use convert::metadata;
+use crate::view::View;
+use accept::Endpoint;
+pub(super) use convert::{meta_version, metadata};
 use kube_api::{EventKind, Object, Reason, Request, Status, User, Verb};
 pub(super) use metrics::Counts;
 use route::Route;
@@ -68,7 +70,10 @@ impl Server {
         if let Err(status) = self.authorize_path(user, &request.method.to_lowercase(), path) {
             return status_response(&status);
         }
-        let accepted = accept::accepted(request, false);
+        let accepted = accept::accepted(
+            request,
+            if matches!(path, "/api" | "/apis") { Endpoint::Groups } else { Endpoint::Other },
+        );
         let is_aggregated = accepted.as_ref().is_ok_and(|accepted| accepted.kind == "APIGroupDiscoveryList");
         if let Some(found) = discovery::answer(self, path, is_aggregated) {
             return match accepted {
@@ -104,14 +109,26 @@ impl Server {
             }
             Ok(object) => {
                 let code = if request.verb == Verb::Create { 201 } else { 200 };
-                let object = convert::write(request, object);
-                let response = json_response(code, &object);
-                warnings.iter().fold(response, |response, warning| response.with("Warning", quoted(warning)))
+                json_response(code, &convert::write(request, self.written_as_table(request, &object).unwrap_or(object)))
+            }
+            // A watch from a version that the cache does not have begins, and ends with the error (`newErrWatcher`).
+            Err(status) if request.verb == Verb::Watch && is_about_version(&status) => {
+                return reply(node, id, HttpResponse::json(200, error_line(&status)), out);
             }
             Err(status) => status_response(&convert::error(request, status)),
         };
+        let response = warnings.iter().fold(response, |response, warning| response.with("Warning", quoted(warning)));
         let response = if request.options.yaml { accept::to_yaml(response) } else { response };
         reply(node, id, indented(self.with_warnings(response, request), &request.agent), out);
+    }
+
+    /// The result of a write as a Table, if the client asks for one.
+    fn written_as_table(&self, request: &Request, object: &Object) -> Option<Object> {
+        if !request.options.table || matches!(request.verb, Verb::Get | Verb::List) || object.name().is_empty() {
+            return None;
+        }
+        let resource = crate::server::find(&self.resources, request).ok()?;
+        Some(View::of(&self.cache, request, resource).table_of(object, self.clock.seconds(self.now)).into())
     }
 
     /// Sends the head of a watch, with its first events.
@@ -136,6 +153,11 @@ impl Server {
         };
         response.with("Warning", quoted(&warning))
     }
+}
+
+/// Whether the requested version is too old or too new.
+fn is_about_version(status: &Status) -> bool {
+    status.reason == Reason::Expired || status.reason == Reason::Timeout && !status.details.is_null()
 }
 
 /// An event as a line of a watch.

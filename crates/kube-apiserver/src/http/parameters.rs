@@ -64,6 +64,7 @@ fn list(verb: &Verb, query: &Query, faults: &mut Faults) -> Result<(), Status> {
     }
     // A watch reports an invalid version in its stream.
     if *verb == Verb::Watch {
+        watch(query, faults);
         return Ok(());
     }
     let (field, from) = ("resourceVersionMatch", query.get("resourceVersion"));
@@ -84,6 +85,25 @@ fn list(verb: &Verb, query: &Query, faults: &mut Faults) -> Result<(), Status> {
         faults.forbidden("sendInitialEvents", "sendInitialEvents is forbidden for list");
     }
     version(query).map_err(|why| Status::new(Reason::BadRequest, format!("invalid resource version: {why}")))
+}
+
+/// `validateWatchOptions`
+#[inline(never)] // It stays out of the first download.
+fn watch(query: &Query, faults: &mut Faults) {
+    let field = "resourceVersionMatch";
+    let (rule, is_streaming) = (query.get(field), query.has("sendInitialEvents"));
+    if is_streaming && rule != "NotOlderThan" {
+        faults.forbidden(field, "sendInitialEvents requires setting resourceVersionMatch to NotOlderThan");
+    }
+    if !rule.is_empty() {
+        if !is_streaming {
+            faults.forbidden(field, "resourceVersionMatch is forbidden for watch unless sendInitialEvents is provided");
+        }
+        faults.one_of(field, &rule.into(), &["NotOlderThan"]);
+        if !query.get("continue").is_empty() {
+            faults.forbidden(field, "resourceVersionMatch is forbidden when continue is provided");
+        }
+    }
 }
 
 /// Checks the options that all writes have, and returns `kind`.

@@ -2,10 +2,11 @@
 
 /// The decoded names and values of a query.
 #[derive(Clone, Debug, Default)]
-pub(super) struct Query(Vec<(String, String)>);
+pub struct Query(Vec<(String, String)>);
 
 impl Query {
-    pub(super) fn parse(text: &str) -> Self {
+    /// Parses the part of a target after `?`.
+    pub fn parse(text: &str) -> Self {
         let pair = |pair: &str| {
             let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
             (decode(&name.replace('+', " ")), decode(&value.replace('+', " ")))
@@ -14,31 +15,39 @@ impl Query {
     }
 
     /// The first value of a parameter; empty if there is none.
-    pub(super) fn get(&self, name: &str) -> &str {
+    pub fn get(&self, name: &str) -> &str {
         self.0.iter().find(|(known, _)| known == name).map_or("", |(_, value)| value.as_str())
     }
 
-    pub(super) fn has(&self, name: &str) -> bool {
+    /// Whether a parameter is present.
+    pub fn has(&self, name: &str) -> bool {
         self.0.iter().any(|(known, _)| known == name)
     }
 
-    pub(super) fn flag(&self, name: &str) -> bool {
-        matches!(self.get(name), "1" | "t" | "T" | "true" | "TRUE" | "True")
-            || (self.has(name) && self.get(name).is_empty())
+    /// A boolean parameter (`runtime.Convert_Slice_string_To_bool`).
+    pub fn flag(&self, name: &str) -> bool {
+        self.has(name) && self.get(name) != "0" && !self.get(name).eq_ignore_ascii_case("false")
     }
 
-    pub(super) fn number(&self, name: &str) -> Option<i64> {
+    /// A parameter that is an integer.
+    pub fn number(&self, name: &str) -> Option<i64> {
         self.get(name).parse().ok()
     }
 
     /// All values of a parameter.
-    pub(super) fn all(&self, name: &str) -> impl Iterator<Item = &str> {
+    pub fn all(&self, name: &str) -> impl Iterator<Item = &str> {
         self.0.iter().filter(move |(known, _)| known == name).map(|(_, value)| value.as_str())
     }
 }
 
+/// The decoded segments of the path in a request's target, and its query.
+pub fn split_target(target: &str) -> (Vec<String>, Query) {
+    let (path, query) = target.split_once('?').unwrap_or((target, ""));
+    (path.split('/').filter(|part| !part.is_empty()).map(decode).collect(), Query::parse(query))
+}
+
 /// Decodes percent-encoding. Invalid sequences are kept unchanged.
-pub(super) fn decode(text: &str) -> String {
+pub(crate) fn decode(text: &str) -> String {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.as_bytes();
     while let Some((first, tail)) = rest.split_first() {

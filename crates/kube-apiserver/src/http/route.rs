@@ -5,7 +5,8 @@ use std::sync::Arc;
 use json::Value;
 use net::HttpRequest;
 
-use super::query::{Query, decode};
+use super::accept::Endpoint;
+use super::query::{Query, split_target};
 use super::{accept, parameters};
 use crate::server::Server;
 use crate::validate::Faults;
@@ -21,9 +22,7 @@ pub(super) enum Route {
 
 /// Parses the URL, query and body of a request.
 pub(super) fn parse(http: &HttpRequest, user: Arc<User>, server: &Server) -> Result<Route, Status> {
-    let (path, query) = http.target.split_once('?').unwrap_or((&http.target, ""));
-    let query = Query::parse(query);
-    let parts: Vec<String> = path.split('/').filter(|part| !part.is_empty()).map(decode).collect();
+    let (parts, query) = split_target(&http.target);
     let parts: Vec<&str> = parts.iter().map(String::as_str).collect();
     let (group, version, rest) = match parts.as_slice() {
         ["api", version, rest @ ..] if !rest.is_empty() => ("", *version, rest),
@@ -59,10 +58,13 @@ pub(super) fn parse(http: &HttpRequest, user: Arc<User>, server: &Server) -> Res
     let mut verb = if is_watch { Verb::Watch } else { verb(http, (name, subresource), &query)? };
     let is_stream = resource == "pods" && matches!(subresource, "exec" | "attach" | "portforward");
     if !is_stream && !matches!(subresource, "log" | "proxy") {
-        let accepted = accept::accepted(http, verb == Verb::Watch)?;
-        options.yaml = accepted.is_yaml;
+        let accepted = accept::accepted(http, if verb == Verb::Watch { Endpoint::Watch } else { Endpoint::Resource })?;
+        (options.yaml, options.is_beta) = (accepted.is_yaml, accepted.is_beta);
         options.table = accepted.kind == "Table";
         options.only_metadata = accepted.kind.starts_with("PartialObjectMetadata");
+        if options.only_metadata {
+            check_metadata_kind(accepted.kind, &verb)?;
+        }
     }
     if is_stream {
         // Upgrading a connection with GET needs the same permission as with POST.
@@ -107,6 +109,17 @@ pub(super) fn parse(http: &HttpRequest, user: Arc<User>, server: &Server) -> Res
         options,
         body,
     })))
+}
+
+/// Checks that the client asks for a list of metadata exactly if it lists (`handlers/response.go`).
+#[inline(never)] // It stays out of the first download.
+fn check_metadata_kind(kind: &str, verb: &Verb) -> Result<(), Status> {
+    let is = match (verb, kind.ends_with("List")) {
+        (Verb::List, false) => "is",
+        (Verb::Get, true) => "is not",
+        _ => return Ok(()),
+    };
+    Err(Status::new(Reason::NotAcceptable, format!("you requested {kind}, but the requested object {is} a list")))
 }
 
 /// The part of the URL after `proxy`, for a pod or Service.
@@ -192,10 +205,14 @@ fn options(query: &Query) -> Options {
         field_selector: words("fieldSelector"),
         resource_version: words("resourceVersion"),
         send_initial_events: query.flag("sendInitialEvents"),
+        omit_initial_events: query.has("sendInitialEvents") && !query.flag("sendInitialEvents"),
         allow_bookmarks: query.flag("allowWatchBookmarks"),
         include_object: words("includeObject"),
         timeout_seconds: query.number("timeoutSeconds").unwrap_or(0),
-        is_exact: query.get("resourceVersionMatch") == "Exact",
+        is_exact: match query.get("resourceVersionMatch") {
+            "" => query.number("limit") > Some(0) && query.number("resourceVersion") > Some(0),
+            rule => rule == "Exact",
+        },
         // The cache answers a request for any version, and it does so in one piece.
         limit: query
             .number("limit")

@@ -105,9 +105,10 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
     fn text(value: Option<&Value>) -> &str {
         value.and_then(Value::as_str).unwrap_or_default()
     }
-    if !text(metadata.get("resourceVersion")).is_empty() {
+    // The storage only refuses what it can read as a version (`storage/etcd3/store.go`, `Create`).
+    if text(metadata.get("resourceVersion")).parse::<u64>().is_ok_and(|version| version != 0) {
         let message = "resourceVersion should not be set on objects to be created";
-        return Err(Status::new(Reason::BadRequest, message));
+        return Err(Status::new(Reason::Unknown, message));
     }
     if resource.is_namespaced() {
         let namespace = text(metadata.get("namespace"));
@@ -135,7 +136,7 @@ fn prepared(context: &mut Context, request: &Request, resource: &Resource) -> Re
         faults.required("metadata.name", "name or generateName is required");
         faults.into_result(resource, "")?;
     }
-    for field in ["deletionTimestamp", "deletionGracePeriodSeconds", "selfLink", "managedFields"] {
+    for field in ["deletionTimestamp", "deletionGracePeriodSeconds", "selfLink", "managedFields", "resourceVersion"] {
         metadata.remove(field);
     }
     metadata.insert("uid", uid.into());
