@@ -73,14 +73,14 @@ CLUSTER is as in `kubarium --help`, but the default is --kubernetes, and bare ma
   --port N            the port of the API server, or else of the first etcd member (default: a free one)
   --speed N           lets the cluster's time pass N times as fast (1 to 1000)
   --webhook-port N    lets the API server call webhooks at https://127.0.0.1:N; repeat it for several
-  --save FILE         at the end, saves the session as a file that the site opens
+  --save FILE         at the end, saves the session as a file that the site opens; it can then have 64 MiB
   --site DIR          the folder of a site that you built yourself, for the window
 
 Commands for a running cluster, which they find through the variable KUBARIUM_CLUSTER:
   kubarium fault FAULT PROCESS   as the buttons of the diagram: `kubarium fault stop kubelet worker1`. The process
                                  `leader` is the leader of etcd. Prints the name of the process
   kubarium skip DURATION         lets time pass at once: `kubarium skip 5m`
-  kubarium save FILE             saves the session so far
+  kubarium save FILE             saves the session so far; without --save, only its first 16 MiB are recorded
 
 FAULT is kill, stop, restart, pause, resume, cut-off, cut-incoming, cut-outgoing, reconnect, slow-disk, normal-disk,
 stop-clock or start-clock.

@@ -57,7 +57,9 @@ pub fn run(words: &[String]) -> Result<ExitCode, String> {
         save(file, "")?;
     }
     let site = site.or_else(serve::beside);
-    let mut running = up::start(up::Options { session, kubeconfig, port, speed: speed * 1000, site, webhook_ports })?;
+    let records_all = saved.is_some();
+    let mut running =
+        up::start(up::Options { session, records_all, kubeconfig, port, speed: speed * 1000, site, webhook_ports })?;
     if command.is_none() {
         eprintln!("The cluster is ready, and runs until Ctrl-C. Your tools need these variables:");
         let export = |(name, value): &(&str, String)| format!("export {name}='{}'\n", value.replace('\'', r"'\''"));
@@ -65,7 +67,10 @@ pub fn run(words: &[String]) -> Result<ExitCode, String> {
         running.window.iter().for_each(|address| eprintln!("You can watch it at {address}"));
     }
     let code = running.serve(command.unwrap_or_default())?;
-    saved.map_or(Ok(()), |file| save(&file, &running.session()?))?;
+    if let Some(file) = saved {
+        save(&file, &running.give(Order::Save)?)?;
+        eprint!("{}", running.give(Order::DescribeCut)?);
+    }
     Ok(code.into())
 }
 
@@ -94,17 +99,26 @@ pub fn order(command: &str, words: &[String]) -> Result<(), String> {
         address.map_err(|_| format!("{command} needs the variable {} that `kubarium up` prints", up::VARIABLE))?;
     let answer = up::give(&address, &order)?;
     match (order, words) {
-        (Order::Save, [file]) => save(file.as_ref(), &answer),
+        (Order::Save, [file]) => {
+            save(file.as_ref(), &answer)?;
+            up::give(&address, &Order::DescribeCut).map(|cut| eprint!("{cut}"))
+        }
         _ => output::print(&answer).map(drop),
     }
 }
 
-/// A session contains everything that clients have sent, Secrets included, so only its owner can read a new file.
+/// A session contains everything that clients have sent, Secrets included, so only its owner can read the file.
 fn save(file: &Path, session: &str) -> Result<(), String> {
     let mut options = std::fs::OpenOptions::new();
     #[cfg(unix)]
     std::os::unix::fs::OpenOptionsExt::mode(&mut options, 0o600);
     let opened = options.write(true).create(true).truncate(!session.is_empty()).open(file);
-    let written = opened.and_then(|mut opened| std::io::Write::write_all(&mut opened, session.as_bytes()));
+    let written = opened.and_then(|mut opened| {
+        #[cfg(unix)]
+        if opened.metadata()?.is_file() {
+            opened.set_permissions(std::os::unix::fs::PermissionsExt::from_mode(0o600))?;
+        }
+        std::io::Write::write_all(&mut opened, session.as_bytes())
+    });
     written.map_err(|error| format!("{} cannot be written: {error}", file.display()))
 }

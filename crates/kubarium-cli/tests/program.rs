@@ -256,6 +256,14 @@ fn up_gives_its_command_a_cluster_and_returns_its_exit_code() {
     assert!(!Path::new(key.trim()).exists(), "{key}");
 }
 
+#[cfg(unix)]
+#[test]
+fn up_passes_sigterm_to_its_command_and_still_serves_it() {
+    let script = format!("trap '{PROGRAM} skip 1s && exit 5' TERM; kill $PPID; while sleep 0.1; do :; done");
+    let Ended { code, complaint, .. } = start(PROGRAM, &["up", "--members=1", "--", "sh", "-c", &script], "");
+    assert_eq!(code, Some(5), "{complaint}");
+}
+
 #[test]
 fn up_reports_why_it_cannot_start() {
     let taken = TcpListener::bind("127.0.0.1:0").unwrap();

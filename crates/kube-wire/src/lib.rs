@@ -7,6 +7,6 @@ mod messages;
 mod openapi;
 mod protobuf;
 
-pub use openapi::complete_openapi;
+pub use openapi::{complete_openapi, openapi_v2, openapi_v2_to_protobuf};
 pub use protobuf::protobuf_to_json;
 pub use protobuf::wire::{Message, Raw};

@@ -1,15 +1,14 @@
 //! The running world as connections see it: servers that take calls.
 
+use crate::backlog::{self, Limit};
 use crate::simulation::{Job, Simulation};
 use machine_api::{Arrival, Message, Outside};
 use net::{Code, Request, Response, Status};
 use sim::NodeId;
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
-use tokio::sync::{broadcast, mpsc, oneshot};
+use tokio::sync::{broadcast, oneshot};
 
-/// The most messages of a stream that wait for a client.
-const BACKLOG: usize = 4096;
 const GONE: &str = "the simulation has ended unexpectedly";
 
 /// A handle for the world's thread.
@@ -39,7 +38,7 @@ pub struct Peer {
 pub struct Call {
     peer: Peer,
     id: u64,
-    arrivals: mpsc::Receiver<Arrival>,
+    arrivals: backlog::Receiver,
     is_answered: bool,
 }
 
@@ -86,15 +85,15 @@ impl Cluster {
             Server::Member(name) => simulation.driver.world().address_of(&name),
         };
         let peer = Peer { cluster: self.clone(), address: self.ask(find).await.ok()?? };
-        let mut dial = peer.start(|id| Message::Dial { id });
+        let mut dial = peer.start(Limit::Stream, |id| Message::Dial { id });
         matches!(dial.arrivals.recv().await, Some(Arrival::Accepted { .. })).then_some(peer)
     }
 }
 
 impl Peer {
-    fn start(&self, message: impl FnOnce(u64) -> Message) -> Call {
+    fn start(&self, limit: Limit, message: impl FnOnce(u64) -> Message) -> Call {
         let (id, to) = (self.cluster.next_id.fetch_add(1, Ordering::Relaxed), self.address);
-        let (client, arrivals) = mpsc::channel(BACKLOG);
+        let (client, arrivals) = backlog::channel(limit);
         let message = message(id);
         self.cluster.tell(move |simulation| {
             simulation.calls.insert(id, (to, client));
@@ -105,7 +104,22 @@ impl Peer {
 
     /// Sends a request. `token` is that of a user of etcd.
     pub fn call(&self, token: Option<String>, request: impl Into<Request>) -> Call {
-        self.start(|id| Message::Call { id, token, request: request.into() })
+        self.call_within(Limit::Stream, token, request)
+    }
+
+    /// Like [`Peer::call`], with another limit for the responses that wait.
+    pub fn call_within(&self, limit: Limit, token: Option<String>, request: impl Into<Request>) -> Call {
+        self.start(limit, |id| Message::Call { id, token, request: request.into() })
+    }
+
+    /// Whether the server is a member of etcd that knows a leader.
+    pub async fn has_leader(&self) -> bool {
+        let address = Some(self.address);
+        let look = move |simulation: &mut Simulation| {
+            let world = simulation.driver.world();
+            world.members().iter().any(|member| world.address_of(&member.name) == address && member.leader.is_some())
+        };
+        self.cluster.ask(look).await == Ok(true)
     }
 
     /// Returns once the server has closed its connections.

@@ -1,30 +1,40 @@
-//! The certificates of one run, and the files that hold them. Unlike the world, they come from the system's randomness.
+//! The certificates of one run. Unlike the world, they come from the system's randomness.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use rcgen::{BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair};
-use rustls::pki_types::PrivatePkcs8KeyDer;
+use certificate::{Certificate, Usage};
+use rcgen::{BasicConstraints, CertificateParams, DnType, ExtendedKeyUsagePurpose, IsCa, Issuer, KeyPair, SigningKey};
+use rustls::pki_types::{CertificateDer, CertificateSigningRequestDer, PrivatePkcs8KeyDer, UnixTime, pem::PemObject};
 use rustls::server::WebPkiClientVerifier;
 use rustls::{RootCertStore, ServerConfig};
 use std::error::Error;
-use std::fs::{DirBuilder, OpenOptions};
-use std::io::Write;
-#[cfg(unix)]
-use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
-use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
+use x509_cert::der::asn1::{Any, BitString};
+use x509_cert::der::{Decode, Encode, pem};
+use x509_cert::request::CertReq;
 
-/// The first line of a kubeconfig from here. No other file is ever replaced.
+/// The first line of a kubeconfig from here.
 const MARK: &str = "# Written by kubarium up, and valid until it ends.\n";
 
 /// An authority, and the certificates that it has issued.
 pub struct Credentials {
     /// The authority's certificate in PEM.
     pub authority: String,
-    /// The client's certificate and key in PEM.
+    /// The administrator's certificate and key in PEM.
     pub client: (String, String),
-    /// Requires that certificate from every client.
+    /// Accepts clients with a certificate from the authority, and those without any.
     pub server: Arc<ServerConfig>,
+    administrator: CertificateDer<'static>,
+    issuer: Issuer<'static, KeyPair>,
+}
+
+/// The certificate that a client has shown in its handshake.
+#[derive(Clone)]
+pub enum Shown {
+    Administrator,
+    /// One for a CertificateSigningRequest.
+    Issued(Arc<Certificate>),
 }
 
 /// The cryptography of TLS.
@@ -65,7 +75,11 @@ impl Credentials {
         roots.add(authority.der().clone())?;
         let mut config = ServerConfig::builder_with_provider(provider())
             .with_safe_default_protocol_versions()?
-            .with_client_cert_verifier(WebPkiClientVerifier::builder_with_provider(roots.into(), provider()).build()?)
+            .with_client_cert_verifier(
+                WebPkiClientVerifier::builder_with_provider(roots.into(), provider())
+                    .allow_unauthenticated()
+                    .build()?,
+            )
             .with_single_cert(
                 vec![server.der().clone()],
                 PrivatePkcs8KeyDer::from(server_key.serialize_der()).into(),
@@ -75,7 +89,49 @@ impl Credentials {
             authority: authority.pem(),
             client: (client.pem(), client_key.serialize_pem()),
             server: config.into(),
+            administrator: client.der().clone(),
+            issuer,
         })
+    }
+
+    /// Reads a certificate that the handshake has verified.
+    pub fn identify(&self, shown: &CertificateDer) -> Option<Shown> {
+        if *shown == self.administrator {
+            return Some(Shown::Administrator);
+        }
+        Some(Shown::Issued(Certificate::read(to_pem(shown)?.as_bytes())?.into()))
+    }
+
+    /// Issues the real certificate for a request in PEM, which the world has answered with `simulated`.
+    pub fn issue(&self, request: &[u8], simulated: &Certificate) -> Option<String> {
+        let asked = Certificate::read_request(request)?;
+        let validity = simulated
+            .validity
+            .filter(|_| (&asked.subject, &asked.groups) == (&simulated.subject, &simulated.groups))?;
+        let date =
+            |seconds| Some(rcgen::date_time_ymd(1970, 1, 1) + Duration::from_secs(u32::try_from(seconds).ok()?.into()));
+        let purpose = |usage: &Usage| match usage {
+            Usage::Server => ExtendedKeyUsagePurpose::ServerAuth,
+            Usage::Client => ExtendedKeyUsagePurpose::ClientAuth,
+        };
+        let mut params = CertificateParams::new(asked.hosts).ok()?;
+        // The world's clock may be ahead.
+        params.not_before = date(validity.from.min(UnixTime::now().as_secs().cast_signed()))?;
+        params.not_after = date(validity.until)?;
+        params.extended_key_usages = simulated.extensions.usages.as_ref()?.iter().map(purpose).collect();
+        params.serial_number = Some(self.secret().ok()?.as_bytes()[..20].to_vec().into());
+        params.use_authority_key_identifier_extension = true;
+
+        // rcgen cannot write a name with several groups, so subject and key are replaced in its result (RFC 5280, 4.1).
+        let draft = params.signed_by(self.issuer.key(), &self.issuer).ok()?;
+        let [content, algorithm, _]: [Any; 3] = Vec::<Any>::from_der(draft.der()).ok()?.try_into().ok()?;
+        let mut content: Vec<Any> = content.decode_as().ok()?;
+        let [_, _, _, _, _, subject, key, ..] = &mut content[..] else { return None };
+        let info = CertReq::from_der(&CertificateSigningRequestDer::from_pem_slice(request).ok()?).ok()?.info;
+        (*subject, *key) = (Any::encode_from(&info.subject).ok()?, Any::encode_from(&info.public_key).ok()?);
+        let signature = BitString::from_bytes(&self.issuer.key().sign(&content.to_der().ok()?).ok()?).ok()?;
+        let parts = Vec::from([Any::encode_from(&content).ok()?, algorithm, Any::encode_from(&signature).ok()?]);
+        to_pem(&parts.to_der().ok()?)
     }
 
     /// 128 new random bits in hexadecimal.
@@ -113,60 +169,15 @@ users:
     }
 }
 
-/// Files that only their owner can read, and that are removed with this value.
-pub struct PrivateFiles {
-    folder: PathBuf,
-    elsewhere: Vec<PathBuf>,
+fn to_pem(der: &[u8]) -> Option<String> {
+    pem::encode_string("CERTIFICATE", pem::LineEnding::LF, der).ok()
 }
 
-impl PrivateFiles {
-    /// Creates a temporary folder whose name ends with `unique`.
-    pub fn new(unique: &str) -> Result<Self, String> {
-        let folder = std::env::temp_dir().join(format!("kubarium-{}", &unique[..unique.len().min(12)]));
-        let mut builder = DirBuilder::new();
-        #[cfg(unix)]
-        builder.mode(0o700);
-        builder.create(&folder).map_err(|error| format!("{}: {error}", folder.display()))?;
-        Ok(Self { folder, elsewhere: Vec::new() })
-    }
-
-    /// Writes a file at `path`, or else into the folder, and returns its absolute path. It appears with all its content.
-    pub fn write(&mut self, path: Option<PathBuf>, name: &str, content: &str) -> Result<String, String> {
-        let target = path.clone().unwrap_or_else(|| self.folder.join(name));
-        let say = |error: std::io::Error| format!("{} cannot be written: {error}", target.display());
-        let target = std::path::absolute(&target).map_err(say)?;
-        check_replaceable(&target)?;
-        let draft = target.with_extension(format!("{}.tmp", std::process::id()));
-        let mut options = OpenOptions::new();
-        #[cfg(unix)]
-        options.mode(0o600);
-        let mut file = options.write(true).create_new(true).open(&draft).map_err(say)?;
-        let written = file.write_all(content.as_bytes()).and_then(|()| std::fs::rename(&draft, &target));
-        written.inspect_err(|_| drop(std::fs::remove_file(&draft))).map_err(say)?;
-        self.elsewhere.extend(path.map(|_| target.clone()));
-        Ok(target.display().to_string())
-    }
-}
-
-/// Refuses kubectl's own configuration, and any file with content that does not come from here.
-fn check_replaceable(path: &Path) -> Result<(), String> {
-    let is_foreign = match std::fs::symlink_metadata(path) {
-        Ok(found) if found.is_file() => {
-            !std::fs::read(path).is_ok_and(|content| content.is_empty() || content.starts_with(MARK.as_bytes()))
-        }
-        Ok(_) => true,
-        Err(_) => false,
-    };
-    if is_foreign || path.ends_with(".kube/config") {
-        return Err(format!("{} is not a file of kubarium up, which leaves it alone; name a new file", path.display()));
-    }
-    Ok(())
-}
-
-impl Drop for PrivateFiles {
-    fn drop(&mut self) {
-        // Their credentials are worthless from now on, so a file that stays does no harm.
-        self.elsewhere.iter().for_each(|file| drop(std::fs::remove_file(file)));
-        let _ = std::fs::remove_dir_all(&self.folder);
-    }
+/// Whether a kubeconfig comes from here. After `kubectl config` has removed the mark, its only cluster shows that.
+pub fn is_own_kubeconfig(content: &[u8]) -> bool {
+    let config =
+        yaml::documents(&String::from_utf8_lossy(content)).ok().and_then(|mut all| all.pop()).unwrap_or_default();
+    let (first, second) = (&config["clusters"][0], &config["clusters"][1]);
+    let is_local = first["cluster"]["server"].as_str().is_some_and(|url| url.starts_with("https://127.0.0.1:"));
+    content.starts_with(MARK.as_bytes()) || first["name"] == "kubarium" && is_local && second.is_null()
 }

@@ -1,12 +1,17 @@
 //! Waits for the end of a run: a signal, or the end of its command.
 
+#[cfg(unix)]
+use nix::{sys::signal::Signal as Number, unistd};
 use std::process::ExitStatus;
-use tokio::process::Command;
+use std::time::Duration;
+use tokio::process::{Child, Command};
 #[cfg(unix)]
 use tokio::signal::unix::{Signal, SignalKind, signal};
 
 /// The exit code of a command that a signal has ended is this plus the signal's number, as in a shell.
 const SIGNALED: i32 = 128;
+/// How long a command has after SIGTERM or SIGHUP before it is killed. The cluster still serves it meanwhile.
+const GRACE: Duration = Duration::from_secs(30);
 
 /// The signals that end a run.
 pub struct Signals {
@@ -26,37 +31,53 @@ impl Signals {
         })
     }
 
-    /// Waits for one, and returns whether it is Ctrl-C.
+    /// Waits for one, passes it on to the process with this id, and returns whether it is Ctrl-C.
     #[cfg(unix)]
-    async fn next(&mut self) -> bool {
+    async fn next(&mut self, command: Option<u32>) -> bool {
         let [interrupt, terminate, hangup] = &mut self.caught;
-        tokio::select! {
-            _ = interrupt.recv() => true,
-            _ = terminate.recv() => false,
-            _ = hangup.recv() => false,
+        let number = tokio::select! {
+            _ = interrupt.recv() => Number::SIGINT,
+            _ = terminate.recv() => Number::SIGTERM,
+            _ = hangup.recv() => Number::SIGHUP,
+        };
+        // A terminal sends Ctrl-C to the command itself.
+        let foreground = std::fs::File::open("/dev/tty").ok().and_then(|terminal| unistd::tcgetpgrp(terminal).ok());
+        if let Some(id) = command.filter(|_| number != Number::SIGINT || foreground != Some(unistd::getpgrp())) {
+            // It may have just ended.
+            let _ = nix::sys::signal::kill(unistd::Pid::from_raw(id.cast_signed()), number);
         }
+        number == Number::SIGINT
     }
 
     #[cfg(not(unix))]
-    async fn next(&mut self) -> bool {
+    async fn next(&mut self, _command: Option<u32>) -> bool {
         tokio::signal::ctrl_c().await.is_ok()
     }
 
     /// Runs a command with these variables, or waits for a signal if it is empty. Returns the exit code.
     pub async fn until_end(&mut self, command: &[String], variables: &[(&str, String)]) -> Result<u8, String> {
         let Some((program, arguments)) = command.split_first() else {
-            self.next().await;
+            self.next(None).await;
             return Ok(0);
         };
         let say = |error| format!("{program}: {error}");
         let mut child = Command::new(program).args(arguments).envs(variables.iter().cloned()).spawn().map_err(say)?;
-        loop {
-            tokio::select! {
-                status = child.wait() => return status.map(code).map_err(say),
-                // The terminal sends Ctrl-C to the command, too, and a shell survives it.
-                is_ctrl_c = self.next() => if !is_ctrl_c { child.start_kill().map_err(say)? },
-            }
+        self.wait(&mut child).await.map(code).map_err(say)
+    }
+
+    async fn wait(&mut self, child: &mut Child) -> std::io::Result<ExitStatus> {
+        let id = child.id();
+        let overdue = async {
+            // A shell survives Ctrl-C.
+            while self.next(id).await {}
+            tokio::time::sleep(GRACE).await;
+        };
+        tokio::select! {
+            status = child.wait() => return status,
+            () = overdue => {}
         }
+        child.start_kill()?;
+        child.wait().await
     }
 }
 

@@ -4,11 +4,14 @@
 #![forbid(unsafe_code)]
 
 mod api;
+mod backlog;
 mod cluster;
 mod control;
 mod credentials;
 mod ending;
+mod files;
 mod grpc;
+mod http;
 mod listen;
 mod recording;
 mod simulation;
@@ -16,8 +19,9 @@ mod simulation;
 pub use control::{FAULTS, Order, VARIABLE, give};
 
 use cluster::{Cluster, Server};
-use credentials::{Credentials, PrivateFiles};
+use credentials::Credentials;
 use ending::Signals;
+use files::PrivateFiles;
 use protocol::Session;
 use std::net::TcpListener;
 use std::path::PathBuf;
@@ -27,6 +31,8 @@ use std::sync::Arc;
 pub struct Options {
     /// The world, without inputs.
     pub session: Session,
+    /// Whether the session is recorded up to the limits of its format, because it will be saved.
+    pub records_all: bool,
     /// Where to write the kubeconfig; `None` for a temporary file.
     pub kubeconfig: Option<PathBuf>,
     /// The port of the API server, or of the first member in a world without Kubernetes. 0 chooses a free one.
@@ -60,12 +66,12 @@ impl Running {
         self.runtime.block_on(self.signals.until_end(command, &self.variables))
     }
 
-    /// The session so far, as the text of a file that the site opens.
+    /// Carries out an order, and returns its answer.
     ///
     /// # Errors
-    /// If the world has ended.
-    pub fn session(&self) -> Result<String, String> {
-        self.cluster.ask_blocking(simulation::Simulation::session_file)?
+    /// If the world has ended or refuses the order.
+    pub fn give(&self, order: Order) -> Result<String, String> {
+        self.runtime.block_on(order.carry_out(&self.cluster))
     }
 }
 
@@ -78,8 +84,8 @@ pub fn start(options: Options) -> Result<Running, String> {
     let mut chosen = Some(static_server::listen(options.port)?);
     let mut listen = || chosen.take().map_or_else(|| static_server::listen(0), Ok);
     let site = options.site.as_deref().map(|dir| static_server::Files::new(dir, "/")).transpose()?;
-    let (cluster, webhook_calls) = simulation::start(options.session, options.speed)?;
-    let credentials = Credentials::new()?;
+    let (cluster, webhook_calls) = simulation::start(options.session, options.speed, options.records_all)?;
+    let credentials = Arc::new(Credentials::new()?);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
     let runtime = runtime.map_err(|error| format!("the server cannot start: {error}"))?;
     // From here on, Ctrl-C has files to remove.
@@ -113,13 +119,15 @@ pub fn start(options: Options) -> Result<Running, String> {
     let window = site.is_some().then_some(address);
 
     if let Some(listener) = api {
-        runtime.spawn(listen::serve(listener, credentials.server.clone(), cluster.clone(), Server::Api, api::serve));
+        let api = Arc::new(api::Api::new(credentials.clone())?);
+        let serve = move |peer, request| api.clone().serve(peer, request);
+        runtime.spawn(listen::serve(listener, credentials.clone(), cluster.clone(), Server::Api, serve));
     }
     let urls: grpc::Urls = urls.into();
     for (name, _, listener) in members {
         let (server, urls) = (Server::Member(name), urls.clone());
         let serve = move |peer, request| grpc::serve(grpc::Member { peer, urls: urls.clone() }, request);
-        runtime.spawn(listen::serve(listener, credentials.server.clone(), cluster.clone(), server, serve));
+        runtime.spawn(listen::serve(listener, credentials.clone(), cluster.clone(), server, serve));
     }
     runtime
         .spawn(control::serve(control, Arc::new(control::Control { cluster: cluster.clone(), origin, token, site })));

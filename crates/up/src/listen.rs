@@ -1,11 +1,11 @@
 //! Accepts connections, and gives each the fate of its server in the world.
 
 use crate::cluster::{Cluster, Peer, Server};
+use crate::credentials::{Credentials, Shown};
 use hyper::body::{Body, Incoming};
 use hyper::{Request, Response};
 use hyper_util::rt::{TokioExecutor, TokioIo, TokioTimer};
 use hyper_util::server::conn::auto::Builder;
-use rustls::ServerConfig;
 use std::error::Error;
 use std::sync::Arc;
 use std::time::Duration;
@@ -55,9 +55,10 @@ pub async fn speak_http<F, B>(
 }
 
 /// Serves a server of the world over TLS. While the server is down, connections end at once, so clients turn to another.
+/// A request has the client's certificate as its extension [`Shown`].
 pub async fn serve<F, B>(
     listener: std::net::TcpListener,
-    tls: Arc<ServerConfig>,
+    credentials: Arc<Credentials>,
     cluster: Cluster,
     server: Server,
     handle: impl Fn(Peer, Request<Incoming>) -> F + Clone + Send + Sync + 'static,
@@ -66,16 +67,27 @@ pub async fn serve<F, B>(
     B: Body<Data: Send, Error: Into<Failure>> + Send + 'static,
 {
     let connection = move |stream| {
-        let (tls, cluster, server, handle) =
-            (TlsAcceptor::from(tls.clone()), cluster.clone(), server.clone(), handle.clone());
+        let (credentials, cluster, server, handle) =
+            (credentials.clone(), cluster.clone(), server.clone(), handle.clone());
         async move {
-            // The world hears nothing of a client without the certificate.
-            let stream = timeout(PATIENCE, tls.accept(stream)).await.ok()?.ok()?;
+            let stream =
+                timeout(PATIENCE, TlsAcceptor::from(credentials.server.clone()).accept(stream)).await.ok()?.ok()?;
+            let shown = stream.get_ref().1.peer_certificates().and_then(|chain| credentials.identify(chain.first()?));
+            // In etcd, a user of the API could bypass RBAC.
+            if matches!(server, Server::Member(_)) && !matches!(shown, Some(Shown::Administrator)) {
+                return None;
+            }
             let peer = timeout(PATIENCE, cluster.dial(server)).await.ok()??;
             let closed = peer.closed();
+            let handle = move |mut request: Request<Incoming>| {
+                if let Some(shown) = &shown {
+                    request.extensions_mut().insert(shown.clone());
+                }
+                handle(peer.clone(), request)
+            };
             tokio::select! {
                 () = closed => None,
-                () = speak_http(stream, move |request| handle(peer.clone(), request)) => Some(()),
+                () = speak_http(stream, handle) => Some(()),
             }
         }
     };

@@ -4,17 +4,25 @@ use protocol::{CommandState, Ended, FromWorld, SESSION_LIMITS, Session};
 
 /// The bytes that a session needs for an entry besides its encoded content, at most.
 const OVERHEAD: usize = 32;
+/// The most bytes of a session that nobody has asked for yet.
+const UNASKED_MAX: usize = 16 << 20;
 
 /// A session that grows until it reaches the limits.
 pub struct Recording {
     session: Session,
     bytes: usize,
+    bytes_max: usize,
     is_full: bool,
 }
 
 impl Recording {
-    pub fn of(session: Session) -> Self {
-        Self { session, bytes: 1024, is_full: false }
+    pub fn of(session: Session, records_all: bool) -> Self {
+        Self {
+            session,
+            bytes: 1024,
+            bytes_max: if records_all { SESSION_LIMITS.bytes } else { UNASKED_MAX },
+            is_full: false,
+        }
     }
 
     /// Takes note of a message of the driver.
@@ -23,13 +31,9 @@ impl Recording {
             _ if self.is_full => {}
             FromWorld::Logged(logged) => {
                 self.bytes += OVERHEAD + protocol::encode(logged).map_or(0, |bytes| bytes.len());
-                self.is_full = self.bytes > SESSION_LIMITS.bytes || self.session.log.len() == SESSION_LIMITS.inputs;
+                self.is_full = self.bytes > self.bytes_max || self.session.log.len() == SESSION_LIMITS.inputs;
                 self.session.now = logged.at;
-                if self.is_full {
-                    eprintln!(
-                        "kubarium: The session has reached its limit. The cluster goes on, but a saved session ends here."
-                    );
-                } else {
+                if !self.is_full {
                     self.session.log.push(logged.clone());
                 }
             }
@@ -50,6 +54,15 @@ impl Recording {
             }
             _ => {}
         }
+    }
+
+    /// A line that says where the recording has ended, if it has.
+    pub fn describe_cut(&self) -> Option<String> {
+        let (seconds, size) = (self.session.now / 1_000_000, self.bytes.min(self.bytes_max) >> 20);
+        let cure = if self.bytes_max == UNASKED_MAX { " With --save, kubarium up records more." } else { "" };
+        self.is_full.then(|| {
+            format!("kubarium: The session is cut: it was full with {size} MiB when the cluster was {seconds} s old.{cure}\n")
+        })
     }
 
     /// The session until `now`, or until it was full.

@@ -43,12 +43,14 @@ use sim::{Actor, Input, Out, Time};
 pub use data_dir::{DataDir, RestoreError, RestoreOptions};
 pub use etcd_api::log::{Fields, LogView, log_line, log_line_of};
 pub use etcd_api::{AutoCompaction, Config, PlantedBug};
+pub use http::gateway::failure as gateway_failure;
 pub use image::Image;
 pub use inside::{Inside, WatchStream};
 pub use inspect::Inspection;
 pub use members::{MemberId, Members, cluster_id, member_id};
 pub use msg::{Msg, PeerMessage};
 pub use note::Note;
+pub use streams::WITHOUT_LEADER;
 pub use view::{EntryView, ProgressView, View};
 
 use joining::Joining;

@@ -20,6 +20,9 @@ const SNAPSHOT_PART: usize = 256 * 1024;
 /// Streams that require a leader end when there was none in this many consecutive checks, which are an election timeout
 /// apart (etcd: interceptor.go, `maxNoLeaderCnt`).
 const MAX_NO_LEADER: u32 = 3;
+/// The token is the only metadata of a call, and all simulated clients require a leader for their streams. A real client
+/// that does not has this before its token.
+pub const WITHOUT_LEADER: &str = "hasleader=false;";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Kind {
@@ -33,6 +36,7 @@ struct Stream {
     call: u64,
     kind: Kind,
     token: Option<String>,
+    needs_leader: bool,
     opened: Time,
     progress_reports: u64,
 }
@@ -92,7 +96,17 @@ impl Streams {
 
     fn insert(&mut self, caller: &Caller, kind: Kind, token: Option<String>, now: Time) -> u64 {
         self.last += 1;
-        let stream = Stream { node: caller.node, call: caller.call, kind, token, opened: now, progress_reports: 0 };
+        let rest = token.as_deref().and_then(|token| token.strip_prefix(WITHOUT_LEADER)).map(str::to_owned);
+        let (needs_leader, token) = rest.map_or((true, token), |rest| (false, (!rest.is_empty()).then_some(rest)));
+        let stream = Stream {
+            node: caller.node,
+            call: caller.call,
+            kind,
+            token,
+            needs_leader,
+            opened: now,
+            progress_reports: 0,
+        };
         self.open.insert(self.last, stream);
         self.by_call.insert((caller.node, caller.call), self.last);
         self.last
@@ -105,7 +119,7 @@ impl Process {
             return self.send_snapshot(&caller, token.as_deref(), &request, out);
         }
         // Clients request that watches and renewals fail without a leader instead of hanging.
-        if self.lead() == 0 {
+        if self.lead() == 0 && !token.as_ref().is_some_and(|token| token.starts_with(WITHOUT_LEADER)) {
             return self.end_stream(caller.node, caller.call, errors::no_leader(), out);
         }
         let kind = if matches!(request, Request::Watch(_)) { Kind::Watch } else { Kind::KeepAlive };
@@ -195,7 +209,9 @@ impl Process {
         self.streams.no_leader = if self.lead() == 0 { self.streams.no_leader + 1 } else { 0 };
         if self.streams.no_leader >= MAX_NO_LEADER {
             self.streams.no_leader = 0;
-            let calls: Vec<_> = self.streams.by_call.keys().copied().collect();
+            let ends = |number: &u64| self.streams.open.get(number).is_some_and(|stream| stream.needs_leader);
+            let calls: Vec<_> =
+                self.streams.by_call.iter().filter(|(_, number)| ends(number)).map(|(call, _)| *call).collect();
             for (node, call) in calls {
                 self.end_stream(node, call, errors::no_leader(), out);
             }

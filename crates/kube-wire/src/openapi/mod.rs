@@ -3,9 +3,14 @@
 //! Real clients read the paths to learn the kind of a resource, whether the server validates fields, and which patches
 //! it accepts. They read the schemas to compute strategic merge patches.
 
+mod gnostic;
 mod merging;
 mod paths;
 mod schemas;
+mod v2;
+
+pub use gnostic::openapi_v2_to_protobuf;
+pub use v2::openapi_v2;
 
 use json::{Value, json};
 

@@ -60,7 +60,10 @@ async fn call(request: HttpRequest, ports: &[u16]) -> Result<HttpResponse, Failu
         hyper::Request::post(url.target()).header("host", url.authority()).header("content-type", "application/json");
     let response = sender.send_request(post.body(Full::new(Bytes::copy_from_slice(&request.body)))?).await?;
     let status = response.status().as_u16();
-    Ok(HttpResponse::json(status, Limited::new(response.into_body(), super::BODY_MAX).collect().await?.to_bytes()))
+    Ok(HttpResponse::json(
+        status,
+        Limited::new(response.into_body(), crate::http::BODY_MAX).collect().await?.to_bytes(),
+    ))
 }
 
 /// The certificates of a `caBundle`. As with Go, the server can present one of them itself, which rustls would refuse.

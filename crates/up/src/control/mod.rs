@@ -6,8 +6,8 @@ mod window;
 
 pub use order::{FAULTS, Order, VARIABLE, give};
 
-use crate::api::{Body, whole};
 use crate::cluster::Cluster;
+use crate::http::{Body, whole};
 use crate::listen::{self, Failure};
 use http_body_util::{BodyExt, Limited};
 use hyper::body::Incoming;

@@ -39,10 +39,12 @@ pub enum Order {
     Skip(u64),
     /// Returns the session, as the text of a file that the site opens.
     Save,
+    /// Returns a line that says where the recording has ended, or nothing if it goes on.
+    DescribeCut,
 }
 
 impl Order {
-    pub(super) async fn carry_out(self, cluster: &Cluster) -> Result<String, String> {
+    pub(crate) async fn carry_out(self, cluster: &Cluster) -> Result<String, String> {
         match self {
             Self::Fault { process, fault } => cluster.ask(move |simulation| press(simulation, &process, fault)).await?,
             Self::Skip(mut left) => {
@@ -54,6 +56,9 @@ impl Order {
                 Ok(String::new())
             }
             Self::Save => cluster.ask(Simulation::session_file).await?,
+            Self::DescribeCut => {
+                cluster.ask(|simulation| simulation.recording.describe_cut().unwrap_or_default()).await
+            }
         }
     }
 }

@@ -1,8 +1,8 @@
 //! The site as a window on the running cluster. The page is the usual one, but its worker simulates nothing: it passes
 //! the page's messages to this process.
 
-use crate::api::{Body, Socket, upgrade, whole};
 use crate::cluster::Cluster;
+use crate::http::{Body, Socket, upgrade, whole};
 use crate::listen::Failure;
 use futures_util::{SinkExt, StreamExt};
 use hyper::body::Incoming;

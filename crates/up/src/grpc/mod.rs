@@ -2,15 +2,20 @@
 
 mod concurrency;
 mod fields;
+mod fragments;
+mod gateway;
 mod requests;
 
+use crate::backlog::Limit;
 use crate::cluster::{Call, Peer};
 use crate::listen::Failure;
 use bytes::{Buf, BufMut, Bytes};
 use cmd_etcd::ToWire;
-use etcd::rpc::{Code, Response, SnapshotResponse, Status};
+use etcd::rpc::{Code, Response, SnapshotResponse, Status, errors};
+use etcd::server::WITHOUT_LEADER;
 use fields::Fields;
-use futures_util::stream::{self, BoxStream, StreamExt};
+use fragments::Fragments;
+use futures_util::stream::{self, BoxStream, StreamExt, TryStreamExt};
 use hyper::body::Incoming;
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
@@ -21,6 +26,9 @@ use tonic::server::{Grpc, StreamingService};
 
 /// The largest request: `--max-request-bytes` and what gRPC may add (etcd: `server/etcdserver/api/v3rpc/grpc.go`).
 const REQUEST_MAX: usize = 2 << 20;
+/// The statuses of `grpc.health.v1`.
+const SERVING: u64 = 1;
+const SERVICE_UNKNOWN: u64 = 3;
 const SECTOR: usize = 512;
 const SNAPSHOT_PART: usize = 32 << 10;
 
@@ -34,13 +42,22 @@ pub struct Member {
     pub urls: Urls,
 }
 
+impl Member {
+    /// The addresses of a member. It advertises those in the world, at which this computer may have another etcd.
+    fn urls_of(&self, name: &str) -> Vec<String> {
+        self.urls.iter().filter(|(known, _)| known == name).map(|(_, url)| url.clone()).collect()
+    }
+}
+
 /// A call of a client. Every method is served as a stream in both directions, which is the same on the wire.
 struct Exchange {
     member: Member,
     /// The service and the method: `etcdserverpb.KV/Range`.
     method: String,
     token: Option<String>,
-    responses: mpsc::Sender<Result<Vec<u8>, tonic::Status>>,
+    /// The metadata `hasleader`.
+    needs_leader: bool,
+    responses: mpsc::Sender<Result<Vec<u8>, Status>>,
 }
 
 pub async fn serve(
@@ -48,8 +65,7 @@ pub async fn serve(
     request: hyper::Request<Incoming>,
 ) -> Result<hyper::Response<tonic::body::Body>, Failure> {
     if !request.headers().get("content-type").is_some_and(|kind| kind.as_bytes().starts_with(b"application/grpc")) {
-        let why = "Kubarium serves only gRPC on this port. Use its console for etcd's HTTP API.\n";
-        return Ok(hyper::Response::builder().status(501).body(tonic::body::Body::new(why.to_owned()))?);
+        return Ok(gateway::serve(member, request).await?.map(tonic::body::Body::new));
     }
     let method = Method { member, path: request.uri().path().trim_start_matches('/').to_owned() };
     Ok(Grpc::new(Undecoded).max_decoding_message_size(REQUEST_MAX).streaming(method, request).await)
@@ -68,47 +84,96 @@ impl StreamingService<Bytes> for Method {
     fn call(&mut self, request: tonic::Request<Streaming<Bytes>>) -> Self::Future {
         let text = |name: &str| request.metadata().get(name).and_then(|value| value.to_str().ok()).map(str::to_owned);
         let token = text("token").or_else(|| text("authorization"));
+        let needs_leader = text("hasleader").is_some_and(|value| value == "true");
         let (responses, mut waiting) = mpsc::channel(16);
-        let exchange = Exchange { member: self.member.clone(), method: self.path.clone(), token, responses };
-        tokio::spawn(exchange.run(request.into_inner()));
-        std::future::ready(Ok(tonic::Response::new(stream::poll_fn(move |context| waiting.poll_recv(context)).boxed())))
+        let exchange =
+            Exchange { member: self.member.clone(), method: self.path.clone(), token, needs_leader, responses };
+        tokio::spawn(async move { exchange.run(exchange.relay(request.into_inner())).await });
+        let responses = stream::poll_fn(move |context| waiting.poll_recv(context))
+            .map_err(|Status { code, message }| tonic::Status::new(i32::from(code.number()).into(), message));
+        std::future::ready(Ok(tonic::Response::new(responses.boxed())))
     }
 }
 
 impl Exchange {
-    async fn run(self, requests: Streaming<Bytes>) {
+    /// Does the work until the client is gone, and sends its error (etcd: `v3rpc/interceptor.go`).
+    async fn run(&self, work: impl Future<Output = Result<(), Status>>) {
+        let work = async {
+            if self.needs_leader && !self.member.peer.has_leader().await {
+                Err(errors::no_leader())
+            } else {
+                work.await
+            }
+        };
         let result = tokio::select! {
-            result = self.relay(requests) => result,
+            result = work => result,
             () = self.responses.closed() => return,
         };
-        if let Err(Status { code, message }) = result {
-            let _ = self.responses.send(Err(tonic::Status::new(i32::from(code.number()).into(), message))).await;
+        if let Err(status) = result {
+            let _ = self.responses.send(Err(status)).await;
         }
     }
 
     async fn relay(&self, mut requests: Streaming<Bytes>) -> Result<(), Status> {
         let Some(first) = requests.message().await.map_err(unreadable)? else { return Ok(()) };
-        let Some(method) = self.method.strip_prefix("etcdserverpb.").and_then(|method| Some(method.split_once('/')?.1))
-        else {
+        if let Some(method @ ("Check" | "Watch")) = self.method.strip_prefix("grpc.health.v1.Health/") {
+            return self.report_health(&Fields::of(&first)?.text(1), method == "Watch").await;
+        }
+        let Some(method) = requests::method_of(&self.method) else {
             return concurrency::serve(self, &Fields::of(&first)?).await;
         };
-        let mut call = self.member.peer.call(self.token.clone(), requests::decode(method, &first)?);
-        if method == "Snapshot" {
-            return self.relay_snapshot(call).await;
-        }
-        let mut is_open = true;
-        loop {
+        let (first, mut fragments) = (requests::decode(method, &first)?, Fragments::default());
+        fragments.see(&first);
+        let token = match method {
+            "Snapshot" => {
+                return self
+                    .relay_snapshot(self.member.peer.call_within(Limit::Transfer, self.token.clone(), first))
+                    .await;
+            }
+            "Watch" | "LeaseKeepAlive" => token_of_stream(self.token.as_deref(), self.needs_leader),
+            _ => self.token.clone(),
+        };
+        let (mut call, mut is_open, mut unanswered) = (self.member.peer.call(token, first), true, 1_u64);
+        // After the client has ended its half, a watch goes on, but renewals end with their last response.
+        while is_open || unanswered > 0 || method != "LeaseKeepAlive" {
             tokio::select! {
-                response = call.next_of_etcd() => match response? {
-                    Some(response) => self.send(self.with_real_urls(response).encode()).await,
-                    None => return Ok(()),
-                },
+                response = call.next_of_etcd() => {
+                    let Some(response) = response? else { break };
+                    unanswered = unanswered.saturating_sub(1);
+                    for part in fragments.split(self.with_real_urls(response)) {
+                        self.send(part.encode()).await;
+                    }
+                }
                 request = requests.message(), if is_open => match request.map_err(unreadable)? {
-                    Some(request) => call.send(requests::decode(method, &request)?).await,
+                    Some(request) => {
+                        let request = requests::decode(method, &request)?;
+                        fragments.see(&request);
+                        unanswered += 1;
+                        call.send(request).await;
+                    }
                     None => is_open = false,
                 },
             }
         }
+        Ok(())
+    }
+
+    /// A member reports for all its services together, and serves as long as it runs (etcd: `v3rpc/health.go`).
+    async fn report_health(&self, service: &str, is_watch: bool) -> Result<(), Status> {
+        // A paused member does not answer.
+        self.member
+            .peer
+            .call(None, net::HttpRequest { method: "GET".into(), target: "/version".into(), ..Default::default() })
+            .next()
+            .await?;
+        if !service.is_empty() && !is_watch {
+            return Err(Status::new(Code::NotFound, "unknown service"));
+        }
+        self.send(
+            cmd_etcd::Encoder::new().uint(1, if service.is_empty() { SERVING } else { SERVICE_UNKNOWN }).finish(),
+        )
+        .await;
+        if is_watch { std::future::pending().await } else { Ok(()) }
     }
 
     /// Real clients expect whole sectors before the checksum (etcd: `client/v3/snapshot`, `hasChecksum`).
@@ -134,7 +199,6 @@ impl Exchange {
         let _ = self.responses.send(Ok(response)).await;
     }
 
-    /// Members advertise addresses in the world, at which this computer may have another etcd.
     fn with_real_urls(&self, mut response: Response) -> Response {
         let members = match &mut response {
             Response::MemberList(response) => &mut response.members,
@@ -145,11 +209,15 @@ impl Exchange {
             _ => return response,
         };
         for member in members {
-            let own = self.member.urls.iter().filter(|(name, _)| *name == member.name);
-            member.client_urls = own.map(|(_, url)| url.clone()).collect();
+            member.client_urls = self.member.urls_of(&member.name);
         }
         response
     }
+}
+
+/// The token for a watch or for renewals, which also tells the member whether they need a leader.
+fn token_of_stream(token: Option<&str>, needs_leader: bool) -> Option<String> {
+    if needs_leader { token.map(str::to_owned) } else { Some([WITHOUT_LEADER, token.unwrap_or_default()].concat()) }
 }
 
 fn unreadable(status: tonic::Status) -> Status {

@@ -6,6 +6,20 @@ use etcd::rpc::*;
 /// How deeply transactions can nest.
 const DEPTH_MAX: u32 = 32;
 
+/// The method in a path such as `etcdserverpb.KV/Range`, if it can belong to that service.
+pub fn method_of(path: &str) -> Option<&str> {
+    let (service, method) = path.strip_prefix("etcdserverpb.")?.split_once('/')?;
+    let own = match method {
+        "Range" | "Put" | "DeleteRange" | "Txn" | "Compact" => "KV",
+        "Watch" => "Watch",
+        _ if method.starts_with("Lease") => "Lease",
+        _ if method.starts_with("Member") => "Cluster",
+        _ if ["Auth", "User", "Role"].iter().any(|prefix| method.starts_with(prefix)) => "Auth",
+        _ => "Maintenance",
+    };
+    (service == own).then_some(method)
+}
+
 /// The request of a method.
 pub fn decode(method: &str, message: &[u8]) -> Result<Request, Status> {
     let f = &Fields::of(message)?;

@@ -1,8 +1,11 @@
 //! What a driver does for `kubarium up`, where clients come and go, and so does the page.
 
-use super::{Driver, SentState, timeline::Timekeeping};
+use super::{Driver, SPEED_ONE, SentState, timeline::Timekeeping};
 use crate::{Kubernetes, Outbound, inside::Observer, wire};
 use protocol::FromWorld;
+
+/// The records that the trace keeps after [`Driver::forget_trace`].
+const RECORDS_MAX: usize = 100_000;
 
 impl Driver {
     /// Takes the messages for real clients. They are kept from the first call on.
@@ -24,6 +27,17 @@ impl Driver {
     /// Lets this many microseconds of world time pass at once.
     pub fn skip(&mut self, time: u64) {
         self.world.run_until(self.world.now().saturating_add(time));
+    }
+
+    /// Whether a page has paused the clock, slowed it down, or looks at the past.
+    pub fn is_held_back(&mut self) -> bool {
+        !self.playing || self.time.past.is_some() || self.time.pass(0, self.speed) < SPEED_ONE
+    }
+
+    /// Drops the records of the trace, which keep the content of their messages in memory. Only views read them.
+    pub fn forget_trace(&mut self) {
+        self.world.cluster.sim.set_trace_capacity(0);
+        self.world.cluster.sim.set_trace_capacity(RECORDS_MAX);
     }
 
     /// Reports everything again, for a page that has just opened.

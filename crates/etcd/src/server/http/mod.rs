@@ -5,7 +5,7 @@
 //! [`Process::translated`] then converts the response to HTTP.
 
 mod auth;
-mod gateway;
+pub(super) mod gateway;
 mod health;
 mod keys;
 mod members;

@@ -114,7 +114,7 @@ pub(super) fn answer(result: Result<Response, Status>, old: bool) -> HttpRespons
 
 /// Formats an error like the gateway's first version (grpc-gateway: runtime/errors.go). Earlier versions, as in release
 /// 3.4, have the fields in a different order.
-fn failure(status: &Status, old: bool) -> HttpResponse {
+pub fn failure(status: &Status, old: bool) -> HttpResponse {
     let words = status.message.as_str();
     let (code, message) = (("code", status.code.number().into()), ("message", words.into()));
     let [second, third] = if old { [message, code] } else { [code, message] };

@@ -1,4 +1,4 @@
-//! The frames of SPDY/3.1 that `kubectl port-forward` sends through its WebSocket.
+//! The frames of SPDY/3.1 that client-go uses. Like its library, this has no flow control.
 
 use miniz_oxide::inflate::stream::{InflateState, inflate};
 use miniz_oxide::{DataFormat, MZFlush};
@@ -11,7 +11,7 @@ const FIN: u8 = 1;
 /// The most bytes of the headers of a stream.
 const HEADERS_MAX: usize = 4096;
 /// The most bytes in a frame that is sent.
-const DATA_MAX: usize = 32 << 10;
+pub const DATA_MAX: usize = 32 << 10;
 
 /// The dictionary for the compression of headers (section 2.6.10.1 of the protocol): words with their lengths, then text.
 const WORDS: &str = "options,head,post,put,delete,trace,accept,accept-charset,accept-encoding,accept-language,\
@@ -76,10 +76,15 @@ fn number(bytes: &[u8]) -> Option<(u32, &[u8])> {
     bytes.split_first_chunk().map(|(number, rest)| (u32::from_be_bytes(*number), rest))
 }
 
+/// The value of a header of a stream.
+pub fn header<'a>(headers: &'a [(String, String)], name: &str) -> Option<&'a str> {
+    headers.iter().find(|(known, _)| known == name).map(|(_, value)| value.as_str())
+}
+
 /// Frames with data for a stream. `is_last` closes it.
 pub fn data(stream: u32, bytes: &[u8], is_last: bool) -> Vec<u8> {
     let frames = bytes.chunks(DATA_MAX).map(|chunk| frame(stream, 0, chunk));
-    frames.chain(is_last.then(|| frame(stream, FIN, &[]))).flatten().collect()
+    frames.chain(is_last.then(|| frame(stream, FIN, &[]))).collect::<Vec<_>>().concat()
 }
 
 impl Framer {
@@ -94,7 +99,8 @@ impl Framer {
         let Some((first, second)) = head.filter(|(_, second)| self.received.len() >= length(*second)) else {
             return Ok(None);
         };
-        let whole: Vec<u8> = self.received.drain(..length(second)).collect();
+        let rest = self.received.split_off(length(second));
+        let whole = std::mem::replace(&mut self.received, rest);
         if first >> 31 == 0 {
             return Ok(Some(Frame::Data {
                 stream: first,
