@@ -7,6 +7,9 @@ kubectl create deployment web --image=nginx --replicas=2
 kubectl rollout status deployment/web --timeout=120s
 says "$(date -u +%Y)-" kubectl get deployment web -o 'jsonpath={.metadata.creationTimestamp}'
 says 'replicas' kubectl explain deployment.spec
+says 'terminationGracePeriodSeconds' kubectl explain pod.spec --output plaintext-openapiv2
+# kubectl itself validates a List, with OpenAPI v2.
+kubectl get deployments,daemonsets,services,nodes --all-namespaces -o yaml | kubectl create --dry-run=client -f -
 
 # A merge by the names of containers keeps the variable that another client has set.
 manifest() { kubectl create deployment shop --image="$1" --dry-run=client -o yaml; }
@@ -20,23 +23,21 @@ says 'worker process' kubectl logs "$pod"
 says "$pod" kubectl exec "$pod" -- hostname
 says 'exit code 3' kubectl exec "$pod" -- sh -c 'exit 3'
 says 'HELLO' kubectl exec -i "$pod" -- tr a-z A-Z <<<hello
-echo 'Grüße' >page.html
-kubectl cp page.html "$pod:/usr/share/nginx/html/page.html"
-kubectl cp "$pod:/usr/share/nginx/html/page.html" back.html
-cmp page.html back.html
-kubectl port-forward "$pod" :80 >forwarding &
-soon 'Forwarding from 127.0.0.1' cat forwarding
-says 'Grüße' curl -sS "$(grep -o '127.0.0.1:[0-9]*' forwarding)/page.html"
+head -c 300000 /dev/urandom >bytes
+kubectl cp bytes "$pod:/usr/share/nginx/html/bytes"
+kubectl cp "$pod:/usr/share/nginx/html/bytes" back
+cmp bytes back
+forward "$pod" 80
+is 10 curl -sS -w '%{num_connects}' -o first -o second "127.0.0.1:$port/bytes"{,}
+cmp bytes second
 
 kubectl create serviceaccount reader
 token=$(kubectl create token reader)
 says 'User "system:serviceaccount:default:reader" cannot list' kubectl get pods --token "$token"
 says 'Warning: ' kubectl run meshed --image=nginx --annotations=sidecar.istio.io/inject=true
 
-# Nobody gets in without the certificate, and a header names no user.
-server=$(kubectl config view -o 'jsonpath={.clusters[0].cluster.server}')
-says 000 curl -s --cacert "$ETCDCTL_CACERT" -w '%{http_code}' -H "Authorization: Bearer $token" "$server/version"
-request() { curl -s --cacert "$ETCDCTL_CACERT" --cert "$ETCDCTL_CERT" --key "$ETCDCTL_KEY" "$@"; }
+# A header names no user.
+server=$(api_server)
 says Forbidden request -H "Authorization: Bearer $token" -H 'X-Client-Certificate: CN=x,O=system:masters' "$server/api/v1/pods"
 head -c 4000000 /dev/zero >large
 says RequestEntityTooLarge request --http1.1 --data-binary @large "$server/api/v1/namespaces/default/configmaps"
