@@ -5,7 +5,7 @@ source "$(dirname "$0")/common.sh"
 kubarium fault stop kube-controller-manager
 kube-controller-manager --kubeconfig "$KUBECONFIG" --secure-port 0 --use-service-account-credentials \
   --leader-elect-resource-name outside --leader-elect-lease-duration 5m --leader-elect-renew-deadline 4m \
-  --kube-api-qps 200 --kube-api-burst 200 --flex-volume-plugin-dir "$work" >log 2>&1 &
+  --kube-api-qps 200 --kube-api-burst 200 --flex-volume-plugin-dir "$work/plugins" >log 2>&1 &
 soon "$(hostname)" kubectl get lease outside --namespace kube-system
 kubectl create deployment web --image=nginx --replicas=2
 kubectl rollout status deployment/web --timeout 3m || (cat log && false)
