@@ -128,9 +128,11 @@ fn replace(object: &mut Value, pointer: &str, change: impl Fn(&str) -> Option<St
     object.pointer_mut(pointer).map(|field| *field = new.into()).is_some()
 }
 
+type Format = fn(&Value) -> String;
+
 /// Changes the objects in a body of JSON or YAML. Without a change, it keeps its bytes.
 fn rewrite(body: Bytes, change: &dyn Fn(&mut Value) -> bool) -> Bytes {
-    let (values, write): (Option<Vec<Value>>, fn(&Value) -> String) = match body.trim_ascii_start() {
+    let (values, write): (Option<Vec<Value>>, Format) = match body.trim_ascii_start() {
         [b'{', b'\n', ..] => (json::from_slice(&body).ok().map(|one| vec![one]), Value::to_pretty_text),
         [b'{', ..] => (json::sequence(&body).map(Result::ok).collect(), |value| format!("{value}\n")),
         _ => (yaml::documents(&body.to_lossy()).ok().filter(|all| all.len() == 1), |value| yaml::write(value)),
