@@ -141,7 +141,8 @@ impl Exchange {
                     let Some(response) = response? else { break };
                     unanswered = unanswered.saturating_sub(1);
                     for part in fragments.split(self.with_real_urls(response)) {
-                        self.send(part.encode()).await;
+                        // Only this response has no header (etcd: `v3rpc/maintenance.go`).
+                        self.send(if method == "Defragment" { Vec::new() } else { part.encode() }).await;
                     }
                 }
                 request = requests.message(), if is_open => match request.map_err(unreadable)? {
