@@ -49,6 +49,13 @@ pub(crate) const CLIENTS: [(&str, Run); 3] = [
     ("lent/redis-cli", |process, net| Box::pin(redis_cli::cli(process, net))),
 ];
 
+/// What the other end of a connection to Redis needs of its protocol.
+pub mod resp {
+    pub use super::redis::encode_reply;
+    pub use super::redis_cli::split;
+    pub use super::redis_server::signed;
+}
+
 /// The behaviour for each row of the table.
 static BEHAVIOURS: &[&Behaviour] = &container_api::behaviours!();
 
