@@ -1,8 +1,8 @@
 //! The step `clients`: runs the scripts in `tests/clients`, which use the real programs on `kubarium up`.
 
+use crate::installer::{CONDA, PIP};
 use crate::schedule::{Outcome, Tally};
-use crate::{sh, test};
-use std::path::{Path, PathBuf};
+use crate::{postbuild, sh, test};
 use std::process::Command;
 
 /// The packages of conda-forge with the clients. `kubernetes-server` has a program that is built on client-go.
@@ -26,23 +26,13 @@ const SCRIPTS: [(&str, &str, bool); 10] = [
 ];
 
 pub fn step() -> Result<Outcome, String> {
-    let works = |program, words: &[&str]| sh::output(sh::command(program).args(words)).is_ok();
-    if !(cfg!(target_os = "linux")
-        && works("micromamba", &["--version"])
-        && works("python3", &["-m", "pip", "--version"]))
-    {
-        return Ok(Outcome::Skipped(
-            "it needs Linux, and pip and micromamba, which install the clients (https://mamba.readthedocs.io)".into(),
-        ));
+    if let Some(skipped) = CONDA.missing().or_else(|| PIP.missing()) {
+        return Ok(skipped);
     }
     let scripts = sh::root().join("tests/clients");
-    let conda =
-        ["micromamba", "create", "--yes", "--quiet", "--override-channels", "--channel", "conda-forge", "--prefix"];
-    let (current, older) = (install("clients", &conda, &PACKAGES)?, install("clients-older", &conda, &OLDER_PACKAGES)?);
-    let requirements = scripts.join("requirements.txt");
-    let requirements = std::fs::read_to_string(&requirements).map_err(|error| about(&requirements, &error))?;
-    let pip = ["python3", "-m", "pip", "install", "--quiet", "--upgrade", "--target"];
-    let python = install("clients-python", &pip, &requirements.lines().collect::<Vec<_>>())?;
+    let (current, older) = (CONDA.install("clients", &PACKAGES)?, CONDA.install("clients-older", &OLDER_PACKAGES)?);
+    let requirements = postbuild::read(&scripts.join("requirements.txt"))?;
+    let python = PIP.install("clients-python", &requirements.lines().collect::<Vec<_>>())?;
     let (program, usual) = (test::program("kubarium")?, std::env::var_os("PATH").unwrap_or_default());
     let mut tally = Tally::default();
     for (name, cluster, is_older) in SCRIPTS {
@@ -58,19 +48,4 @@ pub fn step() -> Result<Outcome, String> {
         }
     }
     Ok(Outcome::Done(tally))
-}
-
-/// Installs packages into a folder below `target`, unless it has them. The installer's last word is its option for that.
-fn install(folder: &str, installer: &[&str], packages: &[&str]) -> Result<PathBuf, String> {
-    let prefix = sh::target_dir().join(folder);
-    let installed = prefix.join("kubarium-packages");
-    if std::fs::read_to_string(&installed).ok() != Some(packages.join(" ")) {
-        sh::run(sh::command(installer[0]).args(&installer[1..]).arg(&prefix).args(packages))?;
-        std::fs::write(&installed, packages.join(" ")).map_err(|error| about(&installed, &error))?;
-    }
-    Ok(prefix)
-}
-
-fn about(path: &Path, error: &std::io::Error) -> String {
-    format!("{}: {error}", path.display())
 }

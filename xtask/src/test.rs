@@ -11,12 +11,11 @@ use std::process::Command;
 use serde_json::Value;
 
 use crate::args::Args;
+use crate::installer::CONDA;
 use crate::schedule::{self, Lane, Outcome, Step, Tally, step};
 use crate::scope::Scope;
 use crate::site::{self, Build};
-use crate::{
-    clients, conda, install, mutants, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker,
-};
+use crate::{clients, install, mutants, package, postbuild, real_etcd, scripts, setup, sh, size, storm, tidy, worker};
 use static_server::Server;
 
 /// The steps in the order of the table. Each one comes after those that it needs.
@@ -213,14 +212,11 @@ fn project_rules() -> Result<Outcome, String> {
 }
 
 fn deny() -> Result<Outcome, String> {
-    let Some(programs) = conda::install("deny", &["cargo-deny=0.19.0"])? else { return Ok(conda::missing()) };
-    one(sh::run(sh::command(programs.join("cargo-deny")).args([
-        "--log-level=error",
-        "check",
-        "bans",
-        "licenses",
-        "sources",
-    ])))
+    if let Some(skipped) = CONDA.missing() {
+        return Ok(skipped);
+    }
+    let program = CONDA.install("deny", &["cargo-deny=0.19.0"])?.join("bin/cargo-deny");
+    one(sh::run(sh::command(program).args(["--log-level=error", "check", "bans", "licenses", "sources"])))
 }
 
 /// Builds the site twice: for the root of a host, and for any path.
