@@ -1,6 +1,7 @@
 //! Admission: changes or rejects objects after they are decoded and before they are stored (`plugin/pkg/admission`, in
 //! the order of `--enable-admission-plugins`).
 
+mod certificates;
 mod classes;
 mod limits;
 mod mutations;
@@ -106,6 +107,9 @@ pub(super) fn check(
     let value = new.filter(|_| request.subresource != "status");
     if let Some(value) = value.filter(|_| has_security) {
         security::check(context, &request.user.name, resource, old, value)?;
+    }
+    if resource.group == "certificates.k8s.io" && resource.plural == "certificatesigningrequests" {
+        certificates::check(context, attributes)?;
     }
     check_policies(context, attributes)?;
     let grows = matches!(resource.plural.as_ref(), "persistentvolumeclaims" | "services" | "pods");
