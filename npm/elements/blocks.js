@@ -10,7 +10,7 @@ const BUTTON_SHEET = `
   :host { display: grid; grid-template-columns: auto minmax(0, 1fr); align-items: center; margin: 0.4em 0 1em; font: 14px/1.45 system-ui, sans-serif; }
   button { min-width: 4.5em; min-height: 30px; padding: 0 0.9em; border: 1px solid #888; border-radius: 6px; background: none; color: inherit; font: inherit; font-weight: 600; cursor: pointer; }
   button:hover { background: #8882; }
-  span { margin-left: 0.75em; }
+  span { margin-left: 0.75em; text-wrap: balance; }
   pre { max-height: 20em; margin: 0.5em 0 0; padding: 0.4em 0.75em; overflow: auto; border-left: 3px solid #888; font: 13px/1.5 ui-monospace, monospace; }
   p { margin: 0.5em 0 0; white-space: pre-line; }
   pre, p { grid-column: 1 / -1; }
