@@ -409,7 +409,9 @@ impl Shell {
                     // The script checks for the signal between its commands.
                     std::future::pending::<()>().await;
                 }
-                if !self.kernel().has_foreground_children(self.process.pid()) {
+                // A script waits for its program after Ctrl-C, but not after SIGTERM.
+                let is_fatal = signal == Signal::Term && !self.interactive();
+                if is_fatal || !self.kernel().has_foreground_children(self.process.pid()) {
                     return signal;
                 }
             }
