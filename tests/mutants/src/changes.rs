@@ -12,14 +12,16 @@ use crate::{Result, process};
 pub struct Changes(BTreeMap<String, Vec<Range<usize>>>);
 
 impl Changes {
-    /// Compares the working copy in `root` with a commit. All lines of an untracked file count as changed.
+    /// Compares the working copy in `root` with a commit. All lines of an untracked file count as changed, but not those
+    /// of a moved file.
     ///
     /// # Errors
     /// If Git does not know the commit.
     pub fn since(root: &Path, commit: &str) -> Result<Changes> {
         let git = |words: &[&str]| process::output(Command::new("git").current_dir(root).args(words));
         let diff = ["diff", "--unified=0", "--no-prefix", "--no-color", "--no-ext-diff", "--end-of-options"];
-        let mut changes = Changes::of_diff(&git(&[&diff[..], &[commit, "--"]].concat())?);
+        let mut changes =
+            Changes::of_diff(&git(&[&["-c", "diff.renameLimit=0"], &diff[..], &[commit, "--"]].concat())?);
         for file in git(&["ls-files", "--others", "--exclude-standard"])?.lines() {
             changes.0.entry(file.to_owned()).or_default().push(1..usize::MAX);
         }

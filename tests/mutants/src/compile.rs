@@ -10,12 +10,8 @@ use crate::listing::Listing;
 use crate::{Result, process};
 
 /// Packages whose tests do not run the mutated code, or only run in a browser.
-const EXCLUDED: [&str; 6] =
-    ["xtask", "kubarium-site", "kubarium-wasm-cluster", "kubarium-wasm-machine", "kubarium-bench", "kubarium-mutants"];
-
-/// The targets of each stage. The first one needs all libraries but none of their unit tests, which would report the
-/// same errors again.
-const STAGES: [&[&str]; 2] = [&["--test", "transcripts"], &["--tests"]];
+const EXCLUDED: [&str; 5] =
+    ["xtask", "kubarium-wasm-cluster", "kubarium-wasm-machine", "kubarium-bench", "kubarium-mutants"];
 
 /// A compiled test program.
 pub struct Program {
@@ -32,19 +28,10 @@ pub struct Program {
 /// # Errors
 /// If the project has a compile error of its own.
 pub fn tests(workspace: &Workspace, listing: &mut Listing) -> Result<Vec<Program>> {
-    let mut programs = Vec::new();
-    for targets in STAGES {
-        programs = until_it_compiles(workspace, listing, targets)?;
-    }
-    programs.sort_by(|one, other| one.name.cmp(&other.name));
-    Ok(programs)
-}
-
-fn until_it_compiles(workspace: &Workspace, listing: &mut Listing, targets: &[&str]) -> Result<Vec<Program>> {
     loop {
         let rewritten = workspace.update(listing)?;
         let mut cargo = process::cargo();
-        cargo.args(["build", "--locked", "--keep-going", "--message-format=json", "--workspace"]).args(targets);
+        cargo.args(["build", "--locked", "--keep-going", "--message-format=json", "--workspace", "--tests"]);
         cargo.args(EXCLUDED.map(|package| format!("--exclude={package}"))).current_dir(workspace.copy());
         cargo.env("CARGO_TARGET_DIR", workspace.out.join("build")).env("CARGO_PROFILE_DEV_DEBUG", "0");
         let output = cargo.env("RUSTFLAGS", "--cap-lints=allow").output()?;
@@ -69,7 +56,6 @@ fn until_it_compiles(workspace: &Workspace, listing: &mut Listing, targets: &[&s
         for mutant in listing.sources.values_mut().flat_map(|source| &mut source.mutants) {
             mutant.is_viable &= !blamed.contains(&mutant.number);
         }
-        listing.save(workspace)?;
     }
 }
 

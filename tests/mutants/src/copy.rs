@@ -41,7 +41,7 @@ impl Workspace {
     pub(crate) fn update(&self, listing: &Listing) -> Result<BTreeMap<String, Rewritten>> {
         let rewritten: BTreeMap<String, Rewritten> =
             listing.sources.iter().map(|(file, source)| (file.clone(), Rewritten::new(source))).collect();
-        let crate_roots: BTreeSet<String> = rewritten.keys().filter_map(|file| parts::crate_root(file)).collect();
+        let crate_roots: BTreeSet<String> = rewritten.keys().map(|file| parts::crate_root(file)).collect();
         let mut wanted = BTreeSet::new();
         for file in &self.files {
             let mut content = match rewritten.get(file) {

@@ -1,7 +1,7 @@
 //! Mutation testing: makes one small mistake at a time, and checks that a test fails.
 //!
 //! `cargo-mutants` lists the mistakes. It would compile each of them separately, which takes minutes here. Instead, a
-//! copy of the project contains all of them behind switches (R. Untch, "Mutation analysis using mutant schemata",
+//! copy of the project contains a sample behind switches (R. Untch, "Mutation analysis using mutant schemata",
 //! 1993). The copy is compiled once. A first run of the tests records which switches each test reaches, and a mutant
 //! then runs only those tests.
 

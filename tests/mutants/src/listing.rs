@@ -1,5 +1,4 @@
-//! The mutants of each source file, as `cargo-mutants` lists them. A cache keeps them for unchanged files, together with
-//! the knowledge of which ones do not compile.
+//! The mutants of each source file, as `cargo-mutants` lists them. A cache keeps them for unchanged files.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -102,19 +101,28 @@ impl Listing {
             list.current_dir(root).args(["mutants", "--workspace", "--list", "--json"]).args(patterns);
             listing.add(serde_json::from_str(&process::output(&mut list)?)?)?;
         }
-        listing.number()?;
-        listing.save(workspace)?;
+        fs::write(out.join(CACHE), serde_json::to_vec(&listing)?)?;
         Ok(listing)
+    }
+
+    /// At most `count` of the mutants that `is_wanted` accepts, numbered in the random order in which they are drawn.
+    pub fn draw(&self, count: usize, seed: u64, is_wanted: impl Fn(&(&str, &Mutant)) -> bool) -> Listing {
+        let mut wanted: Vec<(&str, &Mutant)> = self.viable().filter(is_wanted).collect();
+        fastrand::Rng::with_seed(seed).shuffle(&mut wanted);
+        let mut drawn = Listing::default();
+        for (number, (file, mutant)) in (1..switch::LIMIT).zip(wanted).take(count) {
+            let empty = || Source { text: self.sources[file].text.clone(), mutants: Vec::new() };
+            let mutants = &mut drawn.sources.entry(file.to_owned()).or_insert_with(empty).mutants;
+            let switch = mutants.iter().find(|other| other.site == mutant.site).map_or(number, |other| other.switch);
+            mutants.push(Mutant { number, switch, ..mutant.clone() });
+        }
+        drawn
     }
 
     /// The mutants that are not known to be compile errors, each with its file.
     pub fn viable(&self) -> impl Iterator<Item = (&str, &Mutant)> {
         let all = self.sources.iter().flat_map(|(file, source)| source.mutants.iter().map(move |one| (&**file, one)));
         all.filter(|(_, mutant)| mutant.is_viable)
-    }
-
-    pub(crate) fn save(&self, workspace: &Workspace) -> Result<()> {
-        Ok(fs::write(workspace.out.join(CACHE), serde_json::to_vec(self)?)?)
     }
 
     fn add(&mut self, mut entries: Vec<Entry>) -> Result<()> {
@@ -129,19 +137,6 @@ impl Listing {
                 let Some(site) = sites.find(*genre, &span) else { continue };
                 let (name, replacement) = (name.clone(), replacement.clone());
                 mutants.push(Mutant { name, lines, number: 0, switch: 0, span, replacement, site, is_viable: true });
-            }
-        }
-        Ok(())
-    }
-
-    /// Numbers all mutants. A switch has the number of its first mutant.
-    fn number(&mut self) -> Result<()> {
-        let mut numbers = 1..switch::LIMIT;
-        for source in self.sources.values_mut() {
-            let mut switches = BTreeMap::new();
-            for mutant in &mut source.mutants {
-                mutant.number = numbers.next().ok_or("too many mutants; raise `switch::LIMIT`")?;
-                mutant.switch = *switches.entry(mutant.site).or_insert(mutant.number);
             }
         }
         Ok(())

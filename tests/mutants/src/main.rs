@@ -21,7 +21,7 @@ struct Options {
     since: Option<String>,
     /// Tests whose names contain one of these texts do not run.
     skip: Vec<String>,
-    /// Files and folders from the project's root; none stands for all parts.
+    /// Files and folders from the project's root; none stands for the usual ones.
     paths: Vec<String>,
 }
 
@@ -56,6 +56,9 @@ fn options() -> std::result::Result<Options, lexopt::Error> {
             other => return Err(other.unexpected()),
         }
     }
+    if options.paths.is_empty() {
+        options.paths = parts::USUAL.map(str::to_owned).to_vec();
+    }
     Ok(options)
 }
 
@@ -68,27 +71,29 @@ fn run(options: &Options) -> Result<()> {
     }
     let workspace = Workspace::new(root.clone(), root.join(&options.out))?;
     println!("listing the mutants");
-    let mut listing = Listing::new(&workspace)?;
+    let all = Listing::new(&workspace)?;
     let is_chosen = |(file, mutant): &(&str, &Mutant)| {
-        (options.paths.is_empty() || options.paths.iter().any(|path| file.starts_with(path)))
+        options.paths.iter().any(|path| file.starts_with(path))
             && changes.as_ref().is_none_or(|changes| changes.touch(file, &mutant.lines))
     };
-    if !listing.viable().any(|mutant| is_chosen(&mutant)) {
+    let listed = all.viable().filter(is_chosen).count();
+    if listed == 0 {
         if changes.is_none() {
-            let folders = parts::PARTS.map(|(_, folder)| folder).join(", ");
-            return Err(format!("these paths have no mutants; choose among {folders}").into());
+            return Err("these paths have no mutants; choose files or folders in crates/, lib/ or src/".into());
         }
         println!("the changed lines have no mutants");
         return Ok(());
     }
-    println!("compiling them in one copy of the project (the first time, about 12 minutes on two cores)");
+    // Spare ones take the place of those that do not compile.
+    let mut listing = all.draw(options.sample.saturating_mul(2), options.seed, is_chosen);
+    println!("compiling the sample in one copy of the project (about ten minutes on two cores)");
     let programs = compile::tests(&workspace, &mut listing)?;
     println!("running the tests without a mutant");
     let tests = trial::baseline(&programs, &options.skip, &workspace.out)?;
 
-    let mut chosen: Vec<(&str, &Mutant)> = listing.viable().filter(is_chosen).collect();
-    println!("running {} of {} mutants, with seed {}", options.sample.min(chosen.len()), chosen.len(), options.seed);
-    fastrand::Rng::with_seed(options.seed).shuffle(&mut chosen);
+    let mut chosen: Vec<(&str, &Mutant)> = listing.viable().collect();
+    println!("running {} of {listed} mutants, with seed {}", options.sample.min(chosen.len()), options.seed);
+    chosen.sort_by_key(|(_, mutant)| mutant.number);
     let verdicts = trial::in_parallel(chosen.into_iter().take(options.sample), |(file, mutant)| {
         let verdict = trial::judge(mutant, &tests)?;
         match &verdict {

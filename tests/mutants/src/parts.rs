@@ -1,22 +1,19 @@
-//! The parts of the project in which mutants are made.
+//! The parts of the project in which mutants are made: its libraries, and the site.
 
-/// Each part with its folder.
-pub const PARTS: [(&str, &str); 7] = [
-    ("raft", "lib/raft/src/"),
-    ("etcd", "crates/etcd/src/"),
-    ("apiserver", "crates/kube-apiserver/src/"),
-    ("controllers", "crates/kube-controllers/src/"),
-    ("scheduler", "crates/kube-scheduler/src/"),
-    ("shell", "crates/shell/src/"),
-    ("kubectl", "crates/cmd-kubectl/src/"),
-];
+/// The folders that mutants are drawn from, unless you name others. Much of the site, `src/`, only runs in a browser.
+pub const USUAL: [&str; 2] = ["crates/", "lib/"];
 
 /// The part that a source file belongs to, by its path from the project's root.
-pub fn of(file: &str) -> Option<&'static str> {
-    PARTS.iter().find(|(_, folder)| file.starts_with(folder) && file.ends_with(".rs")).map(|(part, _)| *part)
+pub fn of(file: &str) -> Option<&str> {
+    match file.strip_suffix(".rs")?.split('/').collect::<Vec<_>>()[..] {
+        ["src", ..] => Some("site"),
+        [_, _, "src", "main" | "bin", ..] => None,
+        ["crates" | "lib", name, "src", ..] if !name.starts_with("wasm-") => Some(name),
+        _ => None,
+    }
 }
 
-/// The root file of the crate that contains a source file.
-pub(crate) fn crate_root(file: &str) -> Option<String> {
-    file.split_once("/src/").map(|(folder, _)| format!("{folder}/src/lib.rs"))
+/// The root file of the crate that contains a source file of a part.
+pub(crate) fn crate_root(file: &str) -> String {
+    file.split_once("/src/").map_or_else(|| "src/main.rs".to_owned(), |(folder, _)| format!("{folder}/src/lib.rs"))
 }

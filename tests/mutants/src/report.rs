@@ -1,8 +1,9 @@
 //! The figures of a run.
 
+use std::collections::BTreeSet;
 use std::fmt::Write;
 
-use crate::parts::{self, PARTS};
+use crate::parts;
 use crate::trial::Verdict;
 
 /// The share of the mutants that the tests have to catch, in percent.
@@ -13,16 +14,16 @@ pub type Verdicts<'a> = [(&'a str, Verdict)];
 
 /// A table with a row for each part that has mutants, and one for all.
 pub fn table(verdicts: &Verdicts) -> String {
-    let mut table = format!("{:<12} {:>7} {:>7} {:>7} {:>9}\n", "part", "mutants", "caught", "missed", "unreached");
-    let rows = PARTS.iter().map(|(part, _)| Some(*part)).chain([None]);
-    for part in rows {
+    let mut table = format!("{:<16} {:>7} {:>7} {:>7} {:>9}\n", "part", "mutants", "caught", "missed", "unreached");
+    let names: BTreeSet<&str> = verdicts.iter().filter_map(|(file, _)| parts::of(file)).collect();
+    for part in names.into_iter().map(Some).chain([None]) {
         let of_part = || verdicts.iter().filter(|(file, _)| part.is_none() || parts::of(file) == part);
         let count = |wanted: Verdict| of_part().filter(|(_, verdict)| *verdict == wanted).count();
         let (all, missed, unreached) = (of_part().count(), count(Verdict::Missed), count(Verdict::Unreached));
         let caught = all - missed - unreached;
         if let Some(share) = (100 * caught).checked_div(all) {
             let name = part.unwrap_or("all");
-            let _ = writeln!(table, "{name:<12} {all:>7} {caught:>7} {missed:>7} {unreached:>9} {share:>4} %");
+            let _ = writeln!(table, "{name:<16} {all:>7} {caught:>7} {missed:>7} {unreached:>9} {share:>4} %");
         }
     }
     table
