@@ -20,8 +20,6 @@ export default defineConfig({
     { name: 'site', testIgnore: MEASURING },
     { name: 'measured', testMatch: MEASURING, dependencies: ['site'] },
   ],
-  // Another step may keep both processors busy for half a minute. The summary of the check names each repeated test.
-  retries: 1,
   forbidOnly: true,
   use: {
     baseURL: url,

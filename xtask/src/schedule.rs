@@ -19,8 +19,6 @@ use crate::{processor, sh};
 pub struct Tally {
     pub passed: u64,
     pub failures: Vec<String>,
-    /// Those that failed and then passed. They count as passed.
-    pub repeated: Vec<String>,
 }
 
 impl Tally {
@@ -299,8 +297,8 @@ fn alone(step: &Step) -> Result<(), String> {
 fn write(report: &Report) -> String {
     let worked = report.worked.map(|time| time.as_millis() as u64);
     let value = match &report.outcome {
-        Ok(Outcome::Done(Tally { passed, failures, repeated })) => {
-            json!({ "passed": passed, "failures": failures, "repeated": repeated, "worked": worked })
+        Ok(Outcome::Done(Tally { passed, failures })) => {
+            json!({ "passed": passed, "failures": failures, "worked": worked })
         }
         Ok(Outcome::Skipped(reason)) => json!({ "skipped": reason, "worked": worked }),
         Err(error) => json!({ "error": error, "worked": worked }),
@@ -315,7 +313,7 @@ fn read(text: &str) -> Option<Report> {
     let lines = |name: &str| -> Option<Vec<String>> {
         value[name].as_array()?.iter().map(|line| line.as_str().map(str::to_string)).collect()
     };
-    let tally = || Some(Tally { passed: count("passed")?, failures: lines("failures")?, repeated: lines("repeated")? });
+    let tally = || Some(Tally { passed: count("passed")?, failures: lines("failures")? });
     let outcome =
         words("error").map(Err).or(words("skipped").map(Outcome::Skipped).or(tally().map(Outcome::Done)).map(Ok))?;
     Some(Report { outcome, worked: count("worked").map(Duration::from_millis) })
@@ -331,7 +329,7 @@ fn table(rows: &[Row], together: Duration, scope: Scope) -> String {
         let mark = if report.is_success() { "ok" } else { "FAILED" };
         let worked = report.worked.map(sh::human).unwrap_or_default();
         let result = match &report.outcome {
-            Ok(Outcome::Done(Tally { passed, failures, .. })) => format!("{passed} passed, {} failed", failures.len()),
+            Ok(Outcome::Done(Tally { passed, failures })) => format!("{passed} passed, {} failed", failures.len()),
             Ok(Outcome::Skipped(reason)) => format!("skipped: {reason}"),
             Err(error) => error.lines().next().unwrap_or_default().to_string(),
         };
@@ -346,9 +344,6 @@ fn table(rows: &[Row], together: Duration, scope: Scope) -> String {
         failed += tally.failures.len();
         if let Some(things) = row.sample.filter(|_| !scope.is_all) {
             text.push_str(&format!("sampled {}: {things}\n", row.name));
-        }
-        for repeated in &tally.repeated {
-            text.push_str(&format!("repeated {}: {repeated}\n", row.name));
         }
         for failure in tally.failures.iter().take(NAMED) {
             text.push_str(&format!("FAILED {}: {failure}\n", row.name));
@@ -369,8 +364,7 @@ fn table(rows: &[Row], together: Duration, scope: Scope) -> String {
 mod tests {
     use super::*;
 
-    const DONE: fn() -> Result<Outcome, String> =
-        || Ok(Outcome::Done(Tally { passed: 2, failures: vec![], repeated: vec![] }));
+    const DONE: fn() -> Result<Outcome, String> = || Ok(Outcome::Done(Tally { passed: 2, failures: vec![] }));
 
     static STEPS: [Step; 6] = [
         step(Lane::First, "first", &[], DONE, ""),
@@ -389,7 +383,7 @@ mod tests {
             measured(step)
         });
         let found: Vec<_> = rows.iter().map(|row| (row.name, row.report.outcome.clone())).collect();
-        let done = Ok(Outcome::Done(Tally { passed: 2, failures: vec![], repeated: vec![] }));
+        let done = Ok(Outcome::Done(Tally { passed: 2, failures: vec![] }));
         let expected = [
             ("first", done.clone()),
             ("broken", Err("it broke".to_string())),
@@ -421,7 +415,7 @@ mod tests {
     #[test]
     fn reports_can_be_written_and_read() {
         let worked = Some(Duration::from_millis(1_230));
-        let tally = Tally { passed: 3, failures: vec!["a test".into()], repeated: vec!["another".into()] };
+        let tally = Tally { passed: 3, failures: vec!["a test".into()] };
         let outcomes = [Ok(Outcome::Done(tally)), Ok(Outcome::Skipped("why".into())), Err("what".into())];
         for outcome in outcomes {
             let report = Report { outcome, worked };

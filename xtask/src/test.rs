@@ -25,7 +25,8 @@ static STEPS: [Step; 25] = [
     step(Lane::Code, "format", &[], format, "rustfmt"),
     step(Lane::Code, "scripts", &[], scripts::step, "types and lints of JavaScript and TypeScript"),
     step(Lane::Code, "clippy", &[], clippy, "no warning from the compiler or Clippy"),
-    step(Lane::Code, "tests", &[], tests, "the tests of all crates").sampling("edits of a node's files, and flags"),
+    step(Lane::Code, "tests", &[], tests, "the tests of all crates")
+        .sampling("edits of a node's files, flags, and seeds of fuzzing and chaos"),
     step(Lane::Code, "real-etcd", &[], real_etcd::step, "the same answers as from a real etcd, if it is installed"),
     step(Lane::Code, "clients", &[], clients::step, "the real kubectl, Helm and etcdctl on `kubarium up`"),
     step(Lane::Code, "labs", &[], labs, "each lab is solved by its solution, and only by it")
@@ -40,7 +41,7 @@ static STEPS: [Step; 25] = [
     step(Lane::Code, "install", &["build"], installs, "the program from an archive"),
     step(Lane::Code, "cargo-install", &[], cargo_installs, "the program by `cargo install`; runs only if you name it"),
     step(Lane::Site, "browser", &["build", "chromium"], browser, "the site in Chromium")
-        .sampling("labs, and notes for axe; the same ones for every seed"),
+        .sampling("labs, and notes for axe"),
     step(
         Lane::Site,
         "browsers",
@@ -327,11 +328,10 @@ fn playwright(choice: &[&str], more: impl FnOnce(&mut Command) -> &mut Command) 
     }
 }
 
-/// Reads Playwright's JSON report. A test that passed when it was repeated counts as passed, with a remark.
+/// Reads Playwright's JSON report.
 fn playwright_tally(report: &str) -> Option<Tally> {
     let report: Value = serde_json::from_str(report).ok()?;
-    let count = |name: &str| report["stats"][name].as_u64();
-    let mut tally = Tally { passed: count("expected")? + count("flaky").unwrap_or(0), ..Tally::default() };
+    let mut tally = Tally { passed: report["stats"]["expected"].as_u64()?, ..Tally::default() };
     add_suite(&report, &mut tally);
     Some(tally)
 }
@@ -340,15 +340,10 @@ fn playwright_tally(report: &str) -> Option<Tally> {
 fn add_suite(suite: &Value, tally: &mut Tally) {
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
     for spec in list(&suite["specs"]) {
-        for test in list(&spec["tests"]) {
-            let lines = match test["status"].as_str() {
-                Some("unexpected") => &mut tally.failures,
-                Some("flaky") => &mut tally.repeated,
-                _ => continue,
-            };
+        for test in list(&spec["tests"]).iter().filter(|test| test["status"] == "unexpected") {
             let error = test["results"][0]["error"]["message"].as_str().unwrap_or_default();
             let [file, title] = ["file", "title"].map(|name| spec[name].as_str().unwrap_or_default());
-            lines.push(format!("{file}: {title}: {}", error.lines().next().unwrap_or_default()));
+            tally.failures.push(format!("{file}: {title}: {}", error.lines().next().unwrap_or_default()));
         }
     }
     list(&suite["suites"]).iter().for_each(|suite| add_suite(suite, tally));
@@ -407,17 +402,14 @@ mod tests {
         let mut tally = Tally::default();
         let lines = ["running 3 tests", "test one::ok ... ok", "test two::bad ... FAILED", "test three ... ignored"];
         lines.iter().for_each(|line| add_test(&mut tally, line));
-        assert_eq!(tally, Tally { passed: 1, failures: vec!["two::bad".to_string()], ..Tally::default() });
-        let report = r#"{"stats": {"expected": 7, "flaky": 1}, "suites": [{"suites": [{"specs": [
+        assert_eq!(tally, Tally { passed: 1, failures: vec!["two::bad".to_string()] });
+        let report = r#"{"stats": {"expected": 7}, "suites": [{"suites": [{"specs": [
             {"file": "a.spec.ts", "title": "it works", "tests": [{"status": "expected", "results": [{}]}]},
-            {"file": "a.spec.ts", "title": "it answers", "tests": [
-                {"status": "flaky", "results": [{"error": {"message": "too late"}}, {}]}]},
             {"file": "a.spec.ts", "title": "it opens", "tests": [
                 {"status": "unexpected", "results": [{"error": {"message": "closed\nCall log"}}]}]}
         ]}]}]}"#;
         let failures = vec!["a.spec.ts: it opens: closed".to_string()];
-        let repeated = vec!["a.spec.ts: it answers: too late".to_string()];
-        assert_eq!(playwright_tally(report), Some(Tally { passed: 8, failures, repeated }));
+        assert_eq!(playwright_tally(report), Some(Tally { passed: 7, failures }));
         assert!(playwright_tally("{}").is_none());
     }
 }

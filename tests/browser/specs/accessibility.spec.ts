@@ -1,5 +1,6 @@
 // Runs axe on every kind of page and its dialogs, in the light and the dark theme.
 import { readdirSync } from 'node:fs';
+import { isSampled } from '../support/sample';
 import { button, door, expect, test, violations } from '../support/site';
 
 const notes = readdirSync(new URL('../../../content/notes', import.meta.url)).filter((name) => name.endsWith('.md'));
@@ -52,7 +53,7 @@ function markNewStyles(): string {
 /** The notes are divided into several tests, which can run in parallel. */
 const SHARES = 2;
 /** Of the notes that have only markup which was checked before, one in this many is checked. */
-const SAMPLE = process.env.KUBARIUM_ALL ? 1 : 5;
+const SAMPLE = 5;
 
 for (let share = 0; share < SHARES; share += 1) {
   test(`no note has violations, part ${share + 1} of ${SHARES}`, async ({ site, page }) => {
@@ -69,7 +70,7 @@ for (let share = 0; share < SHARES; share += 1) {
       await link.click();
       await expect(page.getByRole('heading', { level: 1, name: title, exact: true })).toBeVisible();
       const coloured = await page.evaluate(markNewStyles);
-      if (at % SAMPLE !== 0 && (await page.locator('[data-new-style]').count()) === 0) continue;
+      if (!isSampled(at, SAMPLE) && (await page.locator('[data-new-style]').count()) === 0) continue;
       // The rest of the page is the same for all notes.
       expect(await violations(page, '.note', coloured), title).toEqual([]);
     }

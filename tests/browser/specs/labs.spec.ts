@@ -1,5 +1,6 @@
 // Labs: the solution of each lab works in the console and on the diagram, the learner's own cluster is restored after a lab,
 // and the progress is stored.
+import { isSampled } from '../support/sample';
 import { button, clock, door, excess, expect, setSpeed, type Site, test, violations } from '../support/site';
 import type { Page } from '@playwright/test';
 import { readdirSync, readFileSync } from 'node:fs';
@@ -96,8 +97,8 @@ const EVERY = 8;
 /** The labs are divided into several tests, which can run in parallel. */
 function shares(usual: number) {
   const of = usual * EVERY;
-  const count = process.env.KUBARIUM_ALL ? of : usual;
-  return Array.from({ length: count }, (_, at) => ({ first: (at * of) / count, of, name: `part ${at + 1} of ${count}` }));
+  const all = Array.from({ length: of }, (_, first) => ({ first, of, name: `part ${first + 1} of ${of}` }));
+  return all.filter(({ first }) => isSampled(first, EVERY));
 }
 
 for (const share of shares(1)) {

@@ -1,12 +1,14 @@
-//! Runs some inputs for every target in every test run; `cargo xtask fuzz` runs many more.
+//! Runs some inputs for every target by the seed of the check; `cargo xtask fuzz` runs many more.
 
-use fuzz::{TARGETS, hunt};
+use fuzz::{Finding, TARGETS, hunt};
 
 #[track_caller]
 fn check(name: &str) {
     let target = TARGETS.iter().find(|target| target.name == name).expect("a target");
-    if let Some(finding) = hunt(target, 1..=target.quick) {
-        panic!("seed {}: {}\n{:?}", finding.seed, finding.what, String::from_utf8_lossy(&finding.input));
+    let check: u64 = std::env::var("KUBARIUM_SEED").map_or(0, |seed| seed.parse().expect("a seed is a number"));
+    let before = check * target.quick;
+    if let Some(Finding { seed, input, what }) = hunt(target, before + 1..=before + target.quick) {
+        panic!("{what}\n{:?}\nagain: cargo xtask fuzz --from {seed} --runs 1 {name}", String::from_utf8_lossy(&input));
     }
 }
 
