@@ -23,7 +23,7 @@ pub fn key_length(input: &[u8]) -> Option<usize> {
     let length = match input {
         [0x1b, b'[', rest @ ..] => 3 + rest.iter().position(|byte| !(b' '..b'@').contains(byte))?,
         [0x1b, b'O', ..] => 3,
-        [0x1b, ..0x20, ..] => 1,
+        [0x1b, 0..0x20, ..] => 1,
         [0x1b, ..] => 2,
         [first @ 0xc0..0xf8, ..] => first.leading_ones() as usize,
         _ => 1,
