@@ -60,35 +60,37 @@ usage: cargo xtask COMMAND
   serve [--port N] [--release] [--base /x/]
                                          set up, build the site, serve it on http://127.0.0.1:8080; with --release
                                          as it is shipped: smaller and faster, and much longer to build
+  serve --dir DIR [--base /x/]           serve a folder that `dist` has built
   check                                  the quick check: format, Clippy, tidy and the native tests; needs only Rust
   test [--all] [STEP...]                 the whole check, with the site in a browser; `test help` lists its steps
   dist [--base /x/] [--out DIR]          build the folder to put on any static host; under any path with --base ./
   archive [--out FILE] [--target TRIPLE] build an archive with the program and the site: unpack, start bin/kubarium
   package [--dev] [--out DIR]            build the npm package; with --dev quickly, for trying it
-  release [--dev] [--only-program]       build and try what a tag publishes, in target/publish
+  release [--dev] [--only-program]       build and try what a tag publishes, in target/publish;
+                                         with --tag vVERSION, fail unless Cargo.toml has that version
   screenshot                             record the pictures in docs/ from dist/, which is built if it is missing
-  size                                   compare the built folder with the size budgets
-  tidy                                   the rules of the project: floors, file sizes, banned words, licences
+  size [--dir DIR]                       compare the built site with the budgets for downloads
+  tidy                                   check the rules of the project: floors, file sizes, wording, licenses
   codegen --release 1.36 --openapi PATH [--only PLURAL]
                                          write the tables of the Kubernetes API from the OpenAPI document of a release;
                                          with --only, add one resource of a later release
   codegen --go DIR                       then write the table of pointers and type names from the Go types in DIR
-  setup                                  only the set-up: wasm target, node packages, Chromium
+  setup                                  only install the tools: wasm target, node packages, Chromium
   trunk                                  the build behind `trunk serve`, which calls it (Trunk.toml)
   bench [NAME]                           run the benchmarks of the program
   bench etcd [--keys N] [--puts N]       the cluster natively and in Chromium, beside a real etcd where there is one
   bench page [idle|etcd|front|pods]      the share of a core that the site in dist/ uses in Chromium
   bench kubernetes [--nodes N] [--pods N] [--only TEXT] [--profile NAME]
                                          three nodes, an hour of them, 1,000 pods on 100 nodes, and as many as asked
-  labs [NAME...]                         prove the labs: unsolved at first, solved by their own solutions
+  labs [NAME...]                         prove labs and exam tasks: unsolved at first, solved by their solutions
   conformance DIR [--answers OUT]        replay a folder of recorded cases
   raft-scenarios DIR                     run the scenarios in a clone of etcd's Raft library against lib/raft
   fuzz [--runs N] [--from SEED] [TARGET...]
-                                         damaged inputs for everything that reads what comes from outside
+                                         give damaged inputs to all code that reads external data
   mutants [--sample N] [--seed N] [--since COMMIT] [--skip TEST] [PATH...]
                                          make small mistakes in the code, and count how many the tests notice
-  chaos [--seeds N] [--from SEED]        Kubernetes under random work and faults: what always holds, where it rests
-  storm --seeds N [--from SEED]          random faults against clients, and what they were told checked";
+  chaos [--seeds N] [--from SEED]        give Kubernetes random work and faults, and check that it recovers
+  storm --seeds N [--from SEED]          cause random faults in etcd, and check the answers that its clients get";
 
 fn main() -> ExitCode {
     let mut words = std::env::args().skip(1);

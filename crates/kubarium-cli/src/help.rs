@@ -21,7 +21,7 @@ usage: kubarium [CLUSTER] [FILES] [--seed N]
                `kubarium check --help` lists its options.
   serve        serves the Kubarium site at http://127.0.0.1:8080, for this machine only. --port chooses another port,
                --site the folder of a site that you built yourself.
-  up           serves a cluster to your own kubectl, Helm, k9s and etcdctl. `kubarium up --help` tells more.
+  up           serves a cluster to your own kubectl, Helm, k9s and etcdctl. `kubarium up --help` lists its options.
 
 CLUSTER is one of:
   --members N           an etcd cluster of 1, 3, 5 or 7 members; 3 is the default
@@ -78,7 +78,7 @@ and a load balancer.
   --timeout N    the seconds of cluster time after which a block counts as endless (default 300)
   --verbose      also prints each command with its output
 
-The exit code is 0 if all pages hold, 1 if one does not, and 2 for a mistake in the options.
+The exit code is 0 if all pages pass, 1 if one fails, and 2 for a mistake in the options.
 ";
 
 /// `up --help`.
