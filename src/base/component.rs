@@ -1,8 +1,8 @@
-//! The components on the diagram: their names, and the families that determine their colours.
+//! The components on the diagram: their names, and the families that determine their colors.
 
 use protocol::{Nodes, Part, Program};
 
-/// The family of a component, which determines its colour in notes, diagram and waterfall.
+/// The family of a component, which determines its color in notes, diagram and waterfall.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Family {
     Etcd,
@@ -18,7 +18,7 @@ pub enum Family {
 }
 
 impl Family {
-    /// The CSS class for the colour.
+    /// The CSS class for the color.
     pub fn class(self) -> &'static str {
         match self {
             Self::Etcd => "c-etcd",

@@ -2,7 +2,7 @@
 //!
 //! Leptos instantiates its machinery for every value type and every closure, about a kilobyte each time, and the page
 //! has some fifty value types. Here, the machinery is only instantiated for one type, a value behind a pointer, and
-//! each value type only adds the access to its own value. Names and behaviour are the same as in Leptos, so a file
+//! each value type only adds the access to its own value. Names and behavior are the same as in Leptos, so a file
 //! selects one of them with `use`.
 
 use leptos::prelude::{self as whole, AnyView, Get, GetUntracked, GetValue, IntoAny, Notify, Track};

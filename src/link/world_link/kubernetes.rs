@@ -11,7 +11,7 @@ pub struct Known {
     pub nodes: Vec<Arc<NodeView>>,
     pub pods: Vec<Arc<PodView>>,
     pub services: Vec<Arc<ServiceView>>,
-    /// The latest workloads, by namespace and name, with their colours.
+    /// The latest workloads, by namespace and name, with their colors.
     pub workloads: Vec<(String, String, usize)>,
     /// The names of the nodes whose machines are switched off.
     pub unpowered: Vec<String>,
@@ -19,7 +19,7 @@ pub struct Known {
     pub more: u64,
 }
 
-/// The number of colours for workloads.
+/// The number of colors for workloads.
 const COLOURS: usize = 6;
 /// The maximum number of workloads. The oldest ones are removed first.
 const WORKLOADS: usize = 64;
@@ -46,8 +46,8 @@ impl Known {
         (self.unpowered, self.more) = (news.unpowered, news.more);
     }
 
-    /// Gives a new workload the colour that its name suggests, so that it looks the same in every session, unless that
-    /// colour is used more than another.
+    /// Gives a new workload the color that its name suggests, so that it looks the same in every session, unless that
+    /// color is used more than another.
     fn add_workload(&mut self, pod: &PodView) {
         if self.workloads.len() >= WORKLOADS {
             let has_pods = |(namespace, name, _): &(String, String, usize)| {
@@ -68,7 +68,7 @@ impl Known {
         found.map(|(.., colour)| *colour)
     }
 
-    /// The colour number of a pod's workload.
+    /// The color number of a pod's workload.
     pub fn colour_of(&self, pod: &PodView) -> usize {
         self.workload(pod).unwrap_or_else(|| suggested_colour(pod))
     }

@@ -18,7 +18,7 @@ const CONSOLE_MAX: usize = 4_000;
 /// The state of a proof.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Proof {
-    /// Distinguishes it from a proof that was cancelled.
+    /// Distinguishes it from a proof that was canceled.
     id: u64,
     pub claims: Arc<[Claim]>,
     /// For each claim that holds so far, why the check has rightly failed.
@@ -107,7 +107,7 @@ impl Bench {
                 Some(Report::Message(message)) => return protocol::decode(&message),
             }
         }
-        Err("The proof was cancelled.".to_owned())
+        Err("The proof was canceled.".to_owned())
     }
 
     async fn act(&self, action: &Action) -> proof::Report {

@@ -36,7 +36,7 @@ pub enum Halt {
 pub struct Director {
     pub world: WorldLink,
     pub card: Card,
-    /// Gone when the story is cancelled. The card's signals may then be gone, too.
+    /// Gone when the story is canceled. The card's signals may then be gone, too.
     alive: Weak<()>,
     /// The world time of the story's first input, and the page's times of its last caption and of the press.
     pub began: Cell<u64>,

@@ -39,7 +39,7 @@ struct Sheet {
 struct Span {
     text: String,
     class: String,
-    /// Colours without a CSS class.
+    /// Colors without a CSS class.
     colours: [Option<String>; 2],
 }
 
@@ -232,7 +232,7 @@ fn spans(screen: &Screen, row: u16) -> Vec<Span> {
     spans
 }
 
-/// The colours from 16 on: a cube with six steps in each dimension, and greys.
+/// The colors from 16 on: a cube with six steps in each dimension, and grays.
 fn of_cube(number: u8) -> String {
     let step = |part: u8| if part == 0 { 0 } else { 55 + part * 40 };
     match number.saturating_sub(16) {

@@ -17,7 +17,7 @@ pub enum Op {
 /// The maximum length of a line in characters, because browsers lay out a line in one piece.
 pub const LINE_LIMIT: usize = 8_000;
 
-/// Splits a text into operations. Escape sequences for colours and cursor movements are dropped: the log is text, not a
+/// Splits a text into operations. Escape sequences for colors and cursor movements are dropped: the log is text, not a
 /// screen.
 pub fn ops(text: &str) -> Vec<Op> {
     let mut ops = Vec::new();

@@ -1,4 +1,4 @@
-//! The arrows between components, with their labels. An arrow has the colour of its caller.
+//! The arrows between components, with their labels. An arrow has the color of its caller.
 
 use super::{
     labels::LINE,

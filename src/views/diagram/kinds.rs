@@ -1,4 +1,4 @@
-//! The appearance of messages: each kind has a shape and a colour; responses are hollow.
+//! The appearance of messages: each kind has a shape and a color; responses are hollow.
 
 use protocol::WireKind;
 

@@ -59,7 +59,7 @@ impl Rect {
         other.x >= self.x && other.y >= self.y && other.right() <= self.right() && other.bottom() <= self.bottom()
     }
 
-    /// Where the line from the centre to a point outside crosses the border.
+    /// Where the line from the center to a point outside crosses the border.
     pub fn exit(self, to: Point) -> Point {
         let (x, y) = self.center();
         let (dx, dy) = (to.0 - x, to.1 - y);

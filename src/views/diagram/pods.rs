@@ -1,4 +1,4 @@
-//! Pods on the diagram, as tiles in the colour of their workload. The system pods of a node are collapsed to a single
+//! Pods on the diagram, as tiles in the color of their workload. The system pods of a node are collapsed to a single
 //! line.
 
 use super::{

@@ -79,7 +79,7 @@ fn label(at: Rect, name: &str, state: &str) -> Node {
     text("", (x, y + 4.0), "").kid(el("tspan", "name").text(name)).kids_after(state)
 }
 
-/// Draws a Service in the colour of the pods behind it.
+/// Draws a Service in the color of the pods behind it.
 fn pill(service: &ServiceView, known: &Known, at: Rect, [name, words]: [String; 2]) -> Node {
     let colour = match service.pods.first().and_then(|name| known.pod(&service.namespace, name)) {
         _ if !service.trouble.is_empty() => "broken c-proxy".to_owned(),

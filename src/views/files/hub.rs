@@ -15,7 +15,7 @@ const REMEMBERED: usize = 50;
 /// The state of the latest transfer.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Report {
-    /// It runs, and can be cancelled.
+    /// It runs, and can be canceled.
     Busy,
     /// What has arrived, and a command to continue with.
     Done(String, Option<String>),

@@ -5,7 +5,7 @@ use crate::base::paint::{Node, el};
 use protocol::Subject;
 use protocol::objects::{Card, CardRole, Health, METER_SECONDS, Meter, TRAFFIC_RATE, TRAFFIC_RATES, traffic_minutes};
 
-/// The families of kinds: the kinds, the class with their colour, and their icon in a square of 16 pixels.
+/// The families of kinds: the kinds, the class with their color, and their icon in a square of 16 pixels.
 const FAMILIES: [(&str, &str, &str); 12] = [
     ("Service", "c-proxy", "M1.5 8h5M6.5 8l7-5M6.5 8h8M6.5 8l7 5"),
     (

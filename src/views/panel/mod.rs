@@ -207,7 +207,7 @@ fn About(name: Part) -> impl IntoView {
     Effect::new(move |_| {
         let Some(prose) = prose.get() else { return };
         prose.set_inner_html(&html());
-        // A link has the colour of the component that it leads to.
+        // A link has the color of the component that it leads to.
         for link in dom::all(&prose, "a[data-component]") {
             let id = link.get_attribute("data-component").unwrap_or_default();
             let _ = link.class_list().add_1(Family::of(&named(&id)).class());

@@ -16,7 +16,7 @@ pub const TRACK: &str = "timeline-track";
 
 /// The state of the cluster before the first step, and after each.
 fn scenes(story: &Story, now: &Known) -> Vec<Scene> {
-    // Workloads keep their current colours, and stories do not include the state of component processes.
+    // Workloads keep their current colors, and stories do not include the state of component processes.
     let (workloads, components) = (now.workloads.clone(), now.components.clone());
     let mut known = Known { workloads, components, ..Known::default() };
     known.take(story.before.clone());

@@ -13,7 +13,7 @@ const PITCH: usize = 5;
 const LETTER: f64 = 6.3;
 const GAP: f64 = 8.0;
 
-/// The class that gives a mark its shape and colour.
+/// The class that gives a mark its shape and color.
 pub fn class(event: &Event) -> &'static str {
     match event {
         Event::Command(_) => "is-command",

@@ -34,7 +34,7 @@ test('the page has two looks, and neither has violations, wherever one is', asyn
 
 /**
  * Marks the elements of a note that have a style which no earlier note of this page had, and returns their selector. Checking
- * the colours of all text takes most of axe's time, and the notes use the same few styles.
+ * the colors of all text takes most of axe's time, and the notes use the same few styles.
  */
 function markNewStyles(): string {
   const known = ((window as { styles?: Set<string> }).styles ??= new Set());

@@ -1,4 +1,4 @@
-// The diagram is legible in its main scenes at three sizes, and the layouts for practising and teaching work.
+// The diagram is legible in its main scenes at three sizes, and the layouts for practicing and teaching work.
 import { atEachSize } from '../support/scenes';
 import { button, choose, expect, setSpeed, type Site, test } from '../support/site';
 import type { Page } from '@playwright/test';

@@ -283,7 +283,7 @@ test('each task of an exam of 0d361efc keeps its cluster, also the one that was 
   expect(await mine(site)).toEqual(['lab']);
 });
 
-test('a link that takes too long is cancelled, and is never stored', async ({ site, page }) => {
+test('a link that takes too long is canceled, and is never stored', async ({ site, page }) => {
   await site.ready();
   await site.outputOf('etcdctl put mine own');
   for (const leave of [() => button(page, 'Cancel').click(), () => page.goto(ETCD)]) {

@@ -44,7 +44,7 @@ const RULES: [Rule; 18] = [
     },
     Rule { claim: "no npm package is required by a tag such as `latest`", check: locks::no_tags },
     Rule { claim: "the tables of the Kubernetes API are unchanged output of codegen", check: crate::codegen::fresh },
-    Rule { claim: "notes, labs and docs are written in plain words", check: wording::plain },
+    Rule { claim: "notes, labs and docs use plain words and American spelling", check: wording::plain },
     Rule { claim: "no stylesheet uses :has()", check: styles::no_parent_selector },
 ];
 

@@ -1,4 +1,4 @@
-//! Words to avoid in notes, labs and docs.
+//! Words and spellings to avoid in notes, labs and docs.
 
 use super::{read, short_path, sources};
 
@@ -23,14 +23,34 @@ const INSTEAD: [(&str, &str); 16] = [
     ("whoever", "if you"),
 ];
 
-/// The files to which the rule applies: texts for learners and users.
-const READ: [&str; 3] = ["content/", "docs/", "README.md"];
+/// Common British spellings, with the American ones that the Kubernetes documentation and API use.
+const AMERICAN: [(&str, &str); 16] = [
+    ("behaviour", "behavior"),
+    ("behaviours", "behaviors"),
+    ("cancelled", "canceled"),
+    ("centre", "center"),
+    ("colour", "color"),
+    ("colours", "colors"),
+    ("grey", "gray"),
+    ("labelled", "labeled"),
+    ("licence", "license"),
+    ("licences", "licenses"),
+    ("misspelt", "misspelled"),
+    ("neighbour", "neighbor"),
+    ("neighbours", "neighbors"),
+    ("practise", "practice"),
+    ("practising", "practicing"),
+    ("recognise", "recognize"),
+];
+
+/// The folders to which the rule applies, besides the documents at the top.
+const READ: [&str; 2] = ["content/", "docs/"];
 
 pub fn plain() -> Result<Vec<String>, String> {
     let mut all = Vec::new();
     for path in sources(&["md"])? {
         let name = short_path(&path);
-        if READ.iter().any(|begin| name.starts_with(begin)) {
+        if !name.contains('/') || READ.iter().any(|begin| name.starts_with(begin)) {
             let found = in_text(&read(&path)?).into_iter();
             all.extend(found.map(|(line, words, better)| format!("{name}:{line}: write `{better}`, not `{words}`")));
         }
@@ -47,7 +67,7 @@ fn in_text(text: &str) -> Vec<(usize, &'static str, &'static str)> {
         fenced ^= is_fence;
         if !fenced && !is_fence {
             let prose: String = line.split('`').step_by(2).collect::<Vec<_>>().join("`").to_lowercase();
-            let offending = INSTEAD.into_iter().filter(|(words, _)| has(&prose, words));
+            let offending = INSTEAD.into_iter().chain(AMERICAN).filter(|(words, _)| has(&prose, words));
             found.extend(offending.map(|(words, better)| (number, words, better)));
         }
     }
@@ -71,5 +91,10 @@ mod tests {
             "It is made Anew.\n```sh\nanew\n```\nRun `anew`, recommend it.\nIn order to try it, you shall wait.\n";
         let found: Vec<_> = in_text(text).into_iter().map(|(line, words, _)| (line, words)).collect();
         assert_eq!(found, [(1, "anew"), (6, "in order to"), (6, "shall")]);
+    }
+
+    #[test]
+    fn british_spelling_is_only_allowed_in_code() {
+        assert_eq!(in_text("Its `Behaviour` sets the color.\nColours differ."), [(2, "colours", "colors")]);
     }
 }

@@ -142,7 +142,7 @@ fn travel(tab: &Tab, now: u64, when: &str) -> (String, Vec<Work>) {
     (export(&there.page).0, there.done.clone())
 }
 
-/// Returns the number of acknowledgements.
+/// Returns the number of acknowledgments.
 fn play(seed: u64) -> usize {
     let (profile, acknowledged, mut dice) = (Profile::default(), Acknowledged::default(), Dice(seed));
     let mut tabs = [Tab::new(&profile, IDS[0]), Tab::new(&profile, IDS[0])];
