@@ -8,7 +8,7 @@ use super::{Outcome, installing};
 use crate::sh;
 
 /// The oldest Node version that the packages support.
-const OLDEST: u32 = 20;
+const OLDEST: [u32; 2] = [20, 19];
 
 pub fn for_release() -> Result<Outcome, String> {
     packages("xtask")
@@ -44,10 +44,12 @@ fn packages(folder: &str) -> Result<Outcome, String> {
 
 /// The version printed by `node --version`, or what to do if it is too old.
 fn usable(version: Option<&str>) -> Result<&str, String> {
-    let install = format!("Install Node {OLDEST} or newer with npm from https://nodejs.org or your system's packages");
+    let [major, minor] = OLDEST;
+    let install =
+        format!("Install Node {major}.{minor} or newer with npm from https://nodejs.org or your system's packages");
     let version = version.ok_or(format!("there is no `node` on PATH. {install}"))?;
-    let major = version.trim_start_matches('v').split('.').next().and_then(|major| major.parse::<u32>().ok());
-    if major.is_some_and(|major| major >= OLDEST) {
+    let numbers = version.trim_start_matches('v').split('.').map_while(|number| number.parse::<u32>().ok());
+    if numbers.ge(OLDEST) {
         Ok(version)
     } else {
         Err(format!("the `node` on PATH is {version}, which is too old. {install}"))
@@ -72,7 +74,7 @@ mod tests {
     #[test]
     fn a_missing_or_old_node_is_reported_with_instructions() {
         assert_eq!(usable(Some("v20.20.2")), Ok("v20.20.2"));
-        for version in [None, Some("v18.19.0"), Some("?")] {
+        for version in [None, Some("v18.19.0"), Some("v20.18.3"), Some("?")] {
             assert!(usable(version).unwrap_err().contains("Install Node 20"), "{version:?}");
         }
     }
