@@ -43,7 +43,7 @@ pub const LABS: Page =
     page("labs", "Labs", "Each lab gives you a cluster and a goal. How you reach the goal is up to you.");
 
 /// All of them but the tour, whose title is in its file.
-pub static PAGES: [Page; 22] = [
+pub static PAGES: [Page; 23] = [
     FRONT,
     LEARN,
     DRILLS,
@@ -70,6 +70,7 @@ pub static PAGES: [Page; 22] = [
     ),
     page("docs/up", "Your own tools", "Connect the real kubectl, Helm, k9s or your operator with kubarium up."),
     page("docs/books", "Books and workshops", "The chapters that work in Kubarium."),
+    page("docs/from-scratch", "From scratch", "Plain machines, on which you start every component yourself."),
     page("docs/images", "Describe an image", "Ports, responses and needs of your own image."),
     page("docs/addresses", "What you can install", "The manifests and charts that are available without the Internet."),
     page("docs/format", "The content format", "How authors write notes, labs and tracks in Markdown."),
