@@ -1,8 +1,9 @@
 //! The scripts of the tab Files: those in `js/files` as they are, and CodeMirror (`js/editor`) as one bundle.
 
+use fnv1a::Fnv64;
 use std::path::Path;
 
-use crate::postbuild::{Fnv, read, write};
+use crate::postbuild::{read, write};
 use crate::{setup, sh, site};
 
 /// The beginning of their folder's name. With `site-`, hosts and the service worker treat it as immutable.
@@ -24,8 +25,7 @@ pub fn write_all(out: &Path, page: &str, dev: bool) -> Result<String, String> {
         Err(reason) if dev => println!("The tab Files gets a plain text field as its editor: {reason}"),
         Err(reason) => return Err(reason),
     }
-    let mut hash = Fnv::new();
-    scripts.iter().for_each(|(script, _)| hash.eat(script.as_bytes()));
+    let hash = scripts.iter().fold(Fnv64::EMPTY, |hash, (script, _)| hash.bytes(script.as_bytes()));
     let folder = format!("{FOLDER}{:016x}", hash.0);
     std::fs::create_dir_all(out.join(&folder)).map_err(|error| format!("{folder}: {error}"))?;
     scripts.iter().try_for_each(|(script, name)| write(&out.join(&folder).join(name), script))?;

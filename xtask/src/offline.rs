@@ -1,8 +1,9 @@
 //! The service worker, which caches files in the browser, so that the site works without a network.
 
+use fnv1a::Fnv64;
 use std::path::{Path, PathBuf};
 
-use crate::postbuild::{Fnv, plain_files, read, write};
+use crate::postbuild::{plain_files, read, write};
 use crate::{file_scripts, sh, worker};
 
 /// The script, in the root of the site: a service worker only controls the paths below it.
@@ -12,10 +13,10 @@ pub const SCRIPT: &str = "service-worker.js";
 pub fn write_script(out: &Path) -> Result<(), String> {
     let files: Vec<PathBuf> = plain_files(out)?.into_iter().filter(|file| is_kept(file)).collect();
     // The name of the build, which changes with the cached files.
-    let mut hash = Fnv::new();
+    let mut hash = Fnv64::EMPTY;
     for file in &files {
-        hash.eat(file.to_string_lossy().as_bytes());
-        hash.eat(&std::fs::read(out.join(file)).map_err(|error| format!("{}: {error}", file.display()))?);
+        hash = hash.bytes(file.to_string_lossy().as_bytes());
+        hash = hash.bytes(&std::fs::read(out.join(file)).map_err(|error| format!("{}: {error}", file.display()))?);
     }
     let text = read(&sh::root().join("js").join(SCRIPT))?;
     write(&out.join(SCRIPT), &script(&text, hash.0, &files))

@@ -1,9 +1,10 @@
 //! Builds the common `index.html` of all pages: with the site's base path, a single stylesheet, and the files it refers
 //! to.
 
+use fnv1a::Fnv64;
 use std::path::Path;
 
-use crate::postbuild::{Fnv, read, write};
+use crate::postbuild::{read, write};
 use crate::{sh, styles};
 
 /// The page's first script. Its name in the finished folder contains a hash, so that browsers can cache it.
@@ -34,9 +35,7 @@ pub fn lay_out(out: &Path, base: &str) -> Result<(), String> {
         _ => page,
     };
     let start = read(&root.join("js").join(START))?;
-    let mut hash = Fnv::new();
-    hash.eat(start.as_bytes());
-    let name = format!("start-{:016x}.js", hash.0);
+    let name = format!("start-{:016x}.js", Fnv64::of(start.as_bytes()));
     write(&out.join(&name), &start)?;
     let page = replace(&page, &format!("src=\"{START}\""), &format!("src=\"{name}\""))?;
     write(&out.join("index.html"), &styles::join(&root, out, &page)?)

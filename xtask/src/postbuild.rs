@@ -3,6 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
+use fnv1a::Fnv64;
 use static_server::{ELEMENTS, ancestors, policy};
 
 use crate::{content, file_scripts, offline, page, prerender, sh, site, worker};
@@ -58,10 +59,10 @@ fn elements() -> Result<String, String> {
 fn move_into_folder(out: &Path, kind: &str, is_of: fn(&Path) -> bool, page: &str) -> Result<String, String> {
     let names: Vec<PathBuf> =
         site::files(out)?.into_iter().filter(|file| file.iter().count() == 1 && is_of(file)).collect();
-    let mut hash = Fnv::new();
+    let mut hash = Fnv64::EMPTY;
     for name in &names {
         let path = out.join(name);
-        hash.eat(&std::fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?);
+        hash = hash.bytes(&std::fs::read(&path).map_err(|error| format!("{}: {error}", path.display()))?);
     }
     let folder = format!("{kind}-{:016x}", hash.0);
     let say = |error: std::io::Error| format!("{folder}: {error}");
@@ -117,21 +118,6 @@ pub fn read(path: &Path) -> Result<String, String> {
 
 pub fn write(path: &Path, text: &str) -> Result<(), String> {
     std::fs::write(path, text).map_err(|error| format!("{}: {error}", path.display()))
-}
-
-/// FNV-1a, which names content: the same on every machine and with every compiler. Not for security.
-pub struct Fnv(pub u64);
-
-impl Fnv {
-    pub fn new() -> Fnv {
-        Fnv(0xcbf2_9ce4_8422_2325)
-    }
-
-    pub fn eat(&mut self, bytes: &[u8]) {
-        for byte in bytes {
-            self.0 = (self.0 ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
-        }
-    }
 }
 
 #[cfg(test)]

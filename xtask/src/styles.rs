@@ -2,9 +2,10 @@
 //! stylesheet has loaded, so the browser gets only one. Those for views that are opened later have `media="not all"`
 //! and form a second one, which does not block the page (`src/pages/linker.rs`).
 
+use fnv1a::Fnv64;
 use std::path::Path;
 
-use crate::postbuild::{Fnv, read, write};
+use crate::postbuild::{read, write};
 
 /// The beginning of the second stylesheet's name.
 const LATER: &str = "style-later-";
@@ -29,10 +30,8 @@ pub fn join(root: &Path, out: &Path, page: &str) -> Result<String, String> {
     let Some((first, others)) = heads.split_first() else { return Ok(page.to_string()) };
     let mut links = String::new();
     for (media, css) in joined {
-        let mut hash = Fnv::new();
-        hash.eat(css.as_bytes());
         let begin = if media.is_some() { LATER } else { "style-" };
-        let name = format!("{begin}{:016x}.css", hash.0);
+        let name = format!("{begin}{:016x}.css", Fnv64::of(css.as_bytes()));
         write(&out.join(&name), &css)?;
         let media = media.map(|media| format!(" media=\"{media}\"")).unwrap_or_default();
         links.push_str(&format!("<link rel=\"stylesheet\" href=\"{name}\"{media}>"));

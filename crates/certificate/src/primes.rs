@@ -1,6 +1,8 @@
 //! The primes of RSA keys. A search would take seconds in a browser, so they come from a table: the first ones after
 //! √2·2¹⁰²³ and after √3·2¹⁰²³, and likewise for keys of twice the size.
 
+use fnv1a::Fnv64;
+
 /// Two sequences for each key size. Each one contains the first prime and the halved differences between consecutive
 /// primes, in two bytes each.
 const PRIMES: &[u8] = include_bytes!("primes.bin");
@@ -23,9 +25,7 @@ pub fn of_key(bits: u64, random: u64) -> [(&'static [u8], u64); 2] {
 
 /// The random number of a key in the short form, which only has a name: its FNV-1a hash.
 pub fn seed(name: &str) -> u64 {
-    let hash = name
-        .bytes()
-        .fold(0xcbf2_9ce4_8422_2325, |hash: u64, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3));
+    let hash = Fnv64::of(name.as_bytes());
     hash ^ (hash >> 29)
 }
 

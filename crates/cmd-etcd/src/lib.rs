@@ -23,7 +23,6 @@ use program::{Environment, Tool, installed};
 use shell::{LocalBoxFuture, Process};
 
 pub use datadir::protect as protect_data;
-pub use print::{Encoder, ToWire};
 
 /// The tools of this crate.
 pub static TOOLS: &[Tool] = &[

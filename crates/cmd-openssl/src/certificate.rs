@@ -4,6 +4,7 @@ use std::net::IpAddr;
 use std::str::FromStr;
 use std::time::Duration;
 
+use fnv1a::Fnv64;
 use rsa::pkcs1v15::{Pkcs1v15Sign, SigningKey};
 use rsa::sha2::{Digest, Sha256};
 use rsa::{PrivateKey, PublicKey};
@@ -269,7 +270,7 @@ pub fn read(pem: &[u8], began: i64) -> Option<Certificate> {
     let issuer = machine_api::Certificate { subject: short.issuer.clone(), groups: Vec::new(), ..short.clone() };
     let signing = short.extensions.signer.clone().unwrap_or_else(|| format!("authority {}", short.issuer));
     let signer = Signer { name: named(&issuer)?, key: keys::of_name(&signing)? };
-    let serial = pem.iter().fold(7, |hash: u64, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3));
+    let serial = Fnv64(7).bytes(pem).0;
     let machine_api::Validity { from, until } = short.clone().dated(began).validity?;
     issue(wanted(&short, key)?, &signer, serial, (from, until))
 }

@@ -135,16 +135,6 @@ pub(crate) fn exceeds(request: &HttpRequest, limit: &str) -> bool {
     bytes > 0 && request.body.len() as u64 > bytes
 }
 
-/// Whether an address is in a range such as `10.0.0.0/8`, or equals another address.
-pub(crate) fn is_in_range(address: &str, range: &str) -> bool {
-    let (start, bits) = range.trim().split_once('/').unwrap_or((range.trim(), "32"));
-    let number = |text: &str| text.parse::<Ipv4Addr>().ok().map(|address| u64::from(u32::from(address)));
-    let (Some(address), Some(start), Ok(bits @ 0..=32)) = (number(address), number(start), bits.parse::<u32>()) else {
-        return false;
-    };
-    address >> (32 - bits) == start >> (32 - bits)
-}
-
 /// Replaces a header of a request, or removes it.
 pub(crate) fn set_header(request: &mut HttpRequest, name: &str, value: Option<&str>) {
     request.headers.retain(|(known, _)| !known.eq_ignore_ascii_case(name));

@@ -100,14 +100,13 @@ fn own_node_port(invocation: &Invocation, (first, last): (i64, i64)) -> Result<O
 
 fn network(range: &str) -> Result<String, String> {
     let first = range.split(',').next().unwrap_or_default();
-    let parts = first.split_once('/').map(|(address, bits)| (address.parse::<IpAddr>(), bits.parse::<u8>()));
-    match parts {
-        Some((Ok(IpAddr::V4(_)), Ok(bits))) if bits < 12 => {
+    match cidr::parse(first) {
+        Some(cidr::IpNet::V4(range)) if range.prefix_len() < 12 => {
             Err("specified --service-cluster-ip-range is too large; for 32-bit addresses, the mask must be >= 12"
                 .into())
         }
-        Some((Ok(IpAddr::V4(_)), Ok(..=32)) | (Ok(IpAddr::V6(_)), Ok(..=128))) => Ok(first.to_owned()),
-        _ => Err("service-cluster-ip-range[0] is not a valid cidr".into()),
+        Some(_) => Ok(first.to_owned()),
+        None => Err("service-cluster-ip-range[0] is not a valid cidr".into()),
     }
 }
 

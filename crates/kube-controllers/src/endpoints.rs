@@ -121,8 +121,6 @@ fn subsets(view: &View, service: &Object) -> Vec<Value> {
 /// The hash by which subsets are sorted: 128-bit FNV-1a over Go's `%#v` of the ports (`pkg/api/v1/endpoints/util.go`,
 /// `portsByHash`).
 fn hash(port: &Value) -> u128 {
-    const OFFSET: u128 = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d;
-    const PRIME: u128 = 0x0100_0000_0000_0000_0000_013b;
     let text = |field: &str| port[field].as_str().unwrap_or_default();
     let protocol = port["appProtocol"].as_str().unwrap_or("<nil>");
     let written = format!(
@@ -131,7 +129,7 @@ fn hash(port: &Value) -> u128 {
         port["port"],
         text("protocol"),
     );
-    written.bytes().fold(OFFSET, |hash, byte| (hash ^ u128::from(byte)).wrapping_mul(PRIME))
+    fnv1a::Fnv128::of(written.as_bytes())
 }
 
 fn port(port: &Port) -> Value {

@@ -155,9 +155,7 @@ impl Ranges {
             return Ok(Self { count: None, ..usual });
         }
         let range = invocation.flag("cluster-cidr").and_then(|ranges| ranges.split(',').next()).unwrap_or_default();
-        let parsed = range.split_once('/').and_then(|(first, bits)| {
-            Some((u32::from(first.parse::<Ipv4Addr>().ok()?), bits.parse::<u32>().ok().filter(|bits| *bits <= 32)?))
-        });
+        let parsed = cidr::parse_v4(range).map(|range| (u32::from(range.addr()), u32::from(range.prefix_len())));
         let (first, whole) = parsed.ok_or_else(|| format!("invalid CIDR[0]: <nil> (invalid CIDR address: {range})"))?;
         let flags = ["node-cidr-mask-size-ipv4", "node-cidr-mask-size"];
         let mask = flags.iter().find_map(|flag| invocation.flag(flag)?.parse().ok()).unwrap_or(usual.mask);

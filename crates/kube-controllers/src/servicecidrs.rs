@@ -26,11 +26,12 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
 
 /// Whether a range contains an address.
 fn contains(range: &Object, address: Ipv4Addr) -> bool {
-    range.list("/spec/cidrs").iter().filter_map(Value::as_str).any(|cidr| {
-        let (first, bits) = cidr.split_once('/').unwrap_or((cidr, "32"));
-        let mask = u32::MAX.checked_shl(32 - bits.parse::<u32>().unwrap_or(32).min(32)).unwrap_or(0);
-        first.parse::<Ipv4Addr>().is_ok_and(|first| u32::from(first) & mask == u32::from(address) & mask)
-    })
+    range
+        .list("/spec/cidrs")
+        .iter()
+        .filter_map(Value::as_str)
+        .filter_map(cidr::parse_v4)
+        .any(|cidr| cidr.contains(&address))
 }
 
 /// Whether a Service uses an address that is in no other range.

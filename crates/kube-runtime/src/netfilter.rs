@@ -1,5 +1,6 @@
 //! Netfilter rules in the format of `iptables-save`, and their effect on packets.
 
+use cidr::is_in;
 use machine_api::node;
 use sorted::SortedMap;
 
@@ -310,14 +311,4 @@ impl std::fmt::Display for Rule {
 /// Parses an address to a number.
 pub fn number(address: &str) -> Option<u32> {
     address.parse::<std::net::Ipv4Addr>().ok().map(u32::from)
-}
-
-/// Whether an address is in a range such as `10.244.0.0/16`.
-pub fn is_in(address: &str, range: &str) -> bool {
-    let (base, bits) = range.split_once('/').unwrap_or((range, "32"));
-    let (Some(address), Some(base), Ok(bits)) = (number(address), number(base), bits.parse::<u32>()) else {
-        return false;
-    };
-    let mask = if bits == 0 { 0 } else { u32::MAX << (32 - bits.min(32)) };
-    address & mask == base & mask
 }

@@ -1,7 +1,7 @@
 //! What a NetworkPolicy means (<https://kubernetes.io/docs/concepts/services-networking/network-policies/>).
 
 use crate::client::selects;
-use crate::netfilter::is_in;
+use cidr::is_in;
 use json::Value;
 use kube_api::Object;
 

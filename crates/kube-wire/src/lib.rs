@@ -9,4 +9,3 @@ mod protobuf;
 
 pub use openapi::{complete_openapi, openapi_v2, openapi_v2_to_protobuf};
 pub use protobuf::protobuf_to_json;
-pub use protobuf::wire::{Message, Raw};

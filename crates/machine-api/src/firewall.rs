@@ -2,6 +2,8 @@
 
 use std::net::Ipv4Addr;
 
+use cidr::Ipv4Net;
+
 /// The file in which a node keeps the rules, in the format of `iptables-save`.
 pub const PATH: &str = "/run/network/filter";
 
@@ -16,8 +18,7 @@ pub enum Target {
 /// A rule with the matches that the simulation can decide.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Rule {
-    /// The network and the length of its prefix.
-    source: (u32, u32),
+    source: Ipv4Net,
     is_udp: Option<bool>,
     /// The first and the last port.
     pub ports: (u16, u16),
@@ -27,14 +28,11 @@ pub struct Rule {
 impl Rule {
     /// Parses the words after the chain; `None` if there are other matches or another target.
     pub fn parse(text: &str) -> Option<Self> {
-        let mut rule = Self { source: (0, 0), is_udp: None, ports: (0, u16::MAX), target: Target::Accept };
+        let mut rule = Self { source: Ipv4Net::default(), is_udp: None, ports: (0, u16::MAX), target: Target::Accept };
         let mut words = text.split(' ');
         while let Some(name) = words.next() {
             match (name, words.next()?) {
-                ("-s", network) => {
-                    let (address, length) = network.split_once('/').unwrap_or((network, "32"));
-                    rule.source = (address.parse::<Ipv4Addr>().ok()?.into(), length.parse().ok().filter(|n| *n <= 32)?);
-                }
+                ("-s", network) => rule.source = cidr::parse_v4_or_host(network)?,
                 ("-p", protocol @ ("tcp" | "udp")) => rule.is_udp = Some(protocol == "udp"),
                 ("-m", "tcp" | "udp") | ("--reject-with", _) | ("-j", "ACCEPT") => {}
                 ("--dport", ports) => {
@@ -63,8 +61,7 @@ impl Firewall {
     /// The target of the first rule that matches a packet from an address to a port of the node.
     pub fn decide(&self, source: &str, port: u16, is_udp: bool) -> Target {
         let matches = |rule: &&Rule| {
-            let (source, (network, length)) = (source.parse::<Ipv4Addr>().map_or(0, u32::from), rule.source);
-            (source ^ network).checked_shr(32 - length).unwrap_or(0) == 0
+            rule.source.contains(&source.parse().unwrap_or(Ipv4Addr::UNSPECIFIED))
                 && rule.is_udp.is_none_or(|wanted| wanted == is_udp)
                 && (rule.ports.0..=rule.ports.1).contains(&port)
         };

@@ -7,6 +7,7 @@
 //! added at the end.
 
 use crate::{Input, LabSetup, Nodes, TerminalId};
+use fnv1a::Fnv64;
 use serde::{Deserialize, Serialize};
 
 /// The version of the session's format.
@@ -138,9 +139,8 @@ impl Digest {
         self.add(&crate::encode(input).unwrap_or_default())
     }
 
-    /// FNV-1a.
     fn add(self, bytes: &[u8]) -> Self {
-        Self(bytes.iter().fold(self.0, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x100_0000_01b3)))
+        Self(Fnv64(self.0).bytes(bytes).0)
     }
 }
 
@@ -158,7 +158,7 @@ impl Session {
     fn digest_of(&self, log: &[Logged]) -> Digest {
         let world = crate::encode(&(self.seed, self.setup, &self.lab)).unwrap_or_default();
         let epoch = self.epoch().map(u64::to_le_bytes);
-        let first = Digest(0xcbf2_9ce4_8422_2325).add(&world).add(epoch.as_slice().as_flattened());
+        let first = Digest(Fnv64::EMPTY.0).add(&world).add(epoch.as_slice().as_flattened());
         log.iter().fold(first, Digest::with)
     }
 

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use protowire::write::varint_len;
 use serde::{Deserialize, Serialize};
 
 use crate::Bytes;
@@ -81,20 +82,15 @@ impl Entry {
 
     /// The size in bytes in etcd's protobuf encoding. All size limits count these.
     pub fn encoded_size(&self) -> u64 {
-        let mut size = 2 + varint_size(self.term) + varint_size(self.index);
+        let mut size = 2 + varint_len(self.term) + varint_len(self.index);
         if self.kind != EntryKind::Normal {
             size += 2;
         }
         if !self.data.is_empty() {
-            size += 1 + varint_size(self.payload_size()) + self.payload_size();
+            size += 1 + varint_len(self.payload_size()) + self.payload_size();
         }
         size
     }
-}
-
-/// The size of a protobuf varint in bytes.
-fn varint_size(value: u64) -> u64 {
-    u64::from((value | 1).ilog2() / 7 + 1)
 }
 
 /// The total payload size of `entries` in bytes.

@@ -1,6 +1,7 @@
 //! Generated values: names, ids, addresses. Each depends only on the seed, its owner, and how many values the same
 //! owner had before, so it stays the same whatever else happens in the world or changes in the simulation.
 
+use fnv1a::Fnv64;
 use sorted::SortedMap;
 use std::sync::Arc;
 
@@ -44,7 +45,6 @@ impl Makings {
     }
 }
 
-/// FNV-1a.
 fn hash(text: &str) -> u64 {
-    text.bytes().fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
+    Fnv64::of(text.as_bytes())
 }

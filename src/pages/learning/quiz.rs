@@ -7,6 +7,7 @@ use crate::base::{
     paint::el,
 };
 use crate::link::store::kinds::learning::{Record, today};
+use fnv1a::Fnv32;
 use std::cell::Cell;
 use wasm_bindgen::JsCast;
 use web_sys::{Element, Event, HtmlInputElement};
@@ -61,7 +62,7 @@ impl Choices {
 /// Identifies a static quiz within its note by the FNV-1a hash of its question, so that quizzes can be added and moved.
 pub fn id(section: &Element) -> u32 {
     let question = dom::query(section, "p").and_then(|question| question.text_content()).unwrap_or_default();
-    question.bytes().fold(0x811c_9dc5, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193))
+    Fnv32::of(question.as_bytes())
 }
 
 /// Replaces the static elements with a form. The answers are recorded if the quiz belongs to a note.

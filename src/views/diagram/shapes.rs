@@ -13,6 +13,7 @@ use crate::base::{
     paint::{Node, el},
 };
 use crate::link::world_link::Scene;
+use fnv1a::Fnv64;
 use protocol::{Election, MemberView, Part, Power, Program};
 
 /// The number of log entries shown for each member.
@@ -46,11 +47,10 @@ pub fn button(shape: Node, part: &Part, label: &str, about: &str) -> Node {
         .kid(el("desc", "").with("id", &id).text(about))
 }
 
-/// The group of a part. A key from its name (FNV-1a) lets it keep its element and its focus.
+/// The group of a part. A key from its name lets it keep its element and its focus.
 pub fn part(class: &str, part: &Part) -> Node {
     let name = &part.to_string();
-    let step = |hash: u64, byte: u8| (hash ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3);
-    el("g", &format!("part {class}")).key(name.bytes().fold(0xcbf2_9ce4_8422_2325, step)).with("data-part", name)
+    el("g", &format!("part {class}")).key(Fnv64::of(name.as_bytes())).with("data-part", name)
 }
 
 /// The sign for something that does not work: a cross, or two bars for a pause.

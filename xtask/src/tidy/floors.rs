@@ -13,7 +13,8 @@ enum May {
 }
 
 /// The crates in `lib/`, which know nothing of Kubarium.
-const LIBRARIES: May = May::Only(&["calendar", "editor", "getopt", "json", "shared-bytes", "sorted", "tar"]);
+const LIBRARIES: May =
+    May::Only(&["calendar", "editor", "fnv1a", "getopt", "json", "protowire", "shared-bytes", "sorted", "tar"]);
 /// The cluster reaches the machines through `machine-api` and `container-api`, because they are in another wasm module.
 const CLUSTER: May = May::Except(&["cmd-", "images", "internet", "machine", "program", "shell"]);
 /// Programs are clients of the cluster.
@@ -22,10 +23,13 @@ const PROGRAMS: May =
 
 /// The floors from the bottom, each with its crates and what they can use.
 const FLOORS: &[&[(&[&str], May)]] = &[
-    &[(
-        &["calendar", "editor", "getopt", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"],
-        LIBRARIES,
-    )],
+    &[
+        (
+            &["calendar", "editor", "getopt", "json", "shared-bytes", "sorted", "static-server", "tar", "wasm-alloc"],
+            LIBRARIES,
+        ),
+        (&["cidr", "fnv1a", "protowire"], LIBRARIES),
+    ],
     &[(&["certificate", "go-compat", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
     &[(&["etcd-api"], May::Any)],
     &[(&["net"], May::Only(&["etcd-api", "shared-bytes", "sim"]))],
@@ -41,7 +45,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["machine"], PROGRAMS)],
     &[(&["kube-cluster"], CLUSTER)],
     // Only the native program uses `kube-wire`: on this floor, no crate of a wasm module can.
-    &[(&["world"], CLUSTER), (&["kube-wire"], May::Only(&["calendar", "json", "kube-api"]))],
+    &[(&["world"], CLUSTER), (&["kube-wire"], May::Only(&["calendar", "json", "kube-api", "protowire"]))],
     &[(&["invariants", "up"], May::Any)],
     &[
         (&["wasm-cluster"], May::Only(&["machine-api", "protocol", "wasm-alloc", "world"])),
@@ -50,8 +54,8 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     ],
     &[
         (&["conformance"], May::Any),
-        (&["site"], May::Only(&["lesson", "protocol", "tutorial"])),
-        (&["xtask"], May::Only(&["lesson", "protocol", "static-server", "tar"])),
+        (&["site"], May::Only(&["fnv1a", "lesson", "protocol", "tutorial"])),
+        (&["xtask"], May::Only(&["fnv1a", "lesson", "protocol", "static-server", "tar"])),
     ],
 ];
 

@@ -24,7 +24,7 @@ struct Rule {
     check: fn() -> Result<Vec<String>, String>,
 }
 
-const RULES: [Rule; 18] = [
+const RULES: [Rule; 19] = [
     Rule { claim: "a crate uses only crates on lower floors", check: floors::lower_floors_only },
     Rule { claim: "a module of the site uses only modules below it", check: site_floors::lower_modules_only },
     Rule { claim: "only the modules for the browser use its interfaces", check: floors::browser_only_on_top },
@@ -32,6 +32,7 @@ const RULES: [Rule; 18] = [
     Rule { claim: "no file is longer than 600 lines", check: files::short },
     Rule { claim: "every crate starts with its purpose and forbids unsafe code", check: files::crate_headers },
     Rule { claim: "no macro marks unfinished code", check: words::nothing_left_open },
+    Rule { claim: "only lib/fnv1a implements FNV", check: words::one_fnv },
     Rule { claim: "the simulation uses no clock, no thread and no unordered map", check: words::deterministic },
     Rule { claim: "lib/sim does not mention what it simulates", check: words::generic_kernel },
     Rule { claim: "every declared flag is read or marked", check: flags::read },

@@ -37,6 +37,17 @@ pub fn generic_kernel() -> Result<Vec<String>, String> {
     })
 }
 
+/// Finds the primes of FNV for 32, 64 and 128 bits, in hexadecimal or decimal.
+pub fn one_fnv() -> Result<Vec<String>, String> {
+    const PRIMES: [&str; 5] = ["1000193", "100000001b3", "1000000000000000000013b", "16777619", "1099511628211"];
+    let mut all = offences("", |line| {
+        let line = line.replace('_', "").to_ascii_lowercase();
+        PRIMES.into_iter().find(|prime| line.split('"').step_by(2).any(|code| code.contains(prime)))
+    })?;
+    all.retain(|offence| !offence.starts_with("lib/fnv1a/"));
+    Ok(all)
+}
+
 /// All lines of Rust code under `folder` in which `find` returns a word.
 fn offences(folder: &str, find: impl Fn(&str) -> Option<&'static str>) -> Result<Vec<String>, String> {
     let mut all = Vec::new();

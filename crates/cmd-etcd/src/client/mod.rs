@@ -21,7 +21,6 @@ use std::rc::Rc;
 use etcd::rpc::{AuthenticateRequest, Code, Request, Response, Status, errors};
 use shell::{Either, Process, race};
 
-use crate::print::request_size;
 use attempt::Attempt;
 use balancer::{Balancer, Failure};
 use program::transport::{Call, CallStream, Transport};
@@ -175,7 +174,7 @@ impl Client {
 
     /// One attempt on any connected endpoint. A request that was never sent does not count.
     async fn invoke(&self, request: &Request, attempt: &Attempt) -> Result<Response, Status> {
-        let size = request_size(request);
+        let size = etcd::rpc::request_size(request);
         loop {
             attempt.reach(None);
             let picked = self.0.balancer.pick().await;

@@ -4,9 +4,9 @@ use etcd::rpc::{
     AuthRoleGetResponse, AuthRoleListResponse, AuthStatusResponse, AuthUserGetResponse, AuthUserListResponse,
     Permission, PermissionType,
 };
+use protowire::ToWire;
 
 use super::json_messages::ToJson;
-use super::wire_messages::ToWire;
 use super::{Printable, Style, header_fields, line, message_formats};
 use crate::client::{from_key, prefix_end};
 

@@ -136,16 +136,7 @@ header_only!(
 
 impl ToJson for AlarmMember {
     fn object(&self) -> Object {
-        Object::new().uint("memberID", self.member_id).int("alarm", alarm_number(self.alarm))
-    }
-}
-
-/// The number of an alarm type in the protocol.
-pub fn alarm_number(alarm: AlarmType) -> i64 {
-    match alarm {
-        AlarmType::None => 0,
-        AlarmType::NoSpace => 1,
-        AlarmType::Corrupt => 2,
+        Object::new().uint("memberID", self.member_id).int("alarm", self.alarm as i64)
     }
 }
 
@@ -226,18 +217,6 @@ impl ToJson for AuthRoleGetResponse {
 
 impl ToJson for Permission {
     fn object(&self) -> Object {
-        Object::new()
-            .int("permType", permission_number(self.perm_type))
-            .bytes("key", &self.key)
-            .bytes("range_end", &self.range_end)
-    }
-}
-
-/// The number of a permission type in the protocol.
-pub fn permission_number(kind: PermissionType) -> i64 {
-    match kind {
-        PermissionType::Read => 0,
-        PermissionType::Write => 1,
-        PermissionType::ReadWrite => 2,
+        Object::new().int("permType", self.perm_type as i64).bytes("key", &self.key).bytes("range_end", &self.range_end)
     }
 }

@@ -5,10 +5,10 @@ use etcd::rpc::{
     LeaseGrantResponse, LeaseKeepAliveResponse, LeaseLeasesResponse, LeaseRevokeResponse, LeaseTimeToLiveResponse,
     ResponseHeader,
 };
+use protowire::ToWire;
 
 use super::json::{Object, array, base64, quote};
 use super::json_messages::ToJson;
-use super::wire_messages::ToWire;
 use super::{Printable, Style, header_fields, line};
 
 use crate::invocation::{Exit, code};

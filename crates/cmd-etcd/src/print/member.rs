@@ -1,10 +1,10 @@
 //! Responses about members: the list, changes, alarms.
 
 use etcd::rpc::{AlarmResponse, MemberAddResponse, MemberListResponse};
+use protowire::ToWire;
 
 use super::json::quote;
 use super::json_messages::ToJson;
-use super::wire_messages::ToWire;
 use super::{Printable, Style, Table, header_fields, line, message_formats};
 
 use crate::invocation::Exit;

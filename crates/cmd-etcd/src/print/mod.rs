@@ -14,10 +14,9 @@ mod table;
 #[cfg(test)]
 mod tests;
 mod watch;
-mod wire;
-mod wire_messages;
 
 use etcd::rpc::ResponseHeader;
+use protowire::ToWire;
 
 use crate::invocation::{Exit, code};
 
@@ -28,8 +27,6 @@ pub use json_messages::ToJson;
 pub use lease::{Granted, KeptAlive, LeaseList, LeaseRevoked, TimeToLive, lease_id};
 pub use table::Table;
 pub use watch::WatchShown;
-pub use wire::{Encoder, request_size};
-pub use wire_messages::ToWire;
 
 /// The format from `--write-out`, with its options.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -193,7 +190,7 @@ macro_rules! message_formats {
         }
 
         fn protobuf(&self) -> Option<Result<Vec<u8>, crate::invocation::Exit>> {
-            Some(Ok(crate::print::ToWire::encode(self)))
+            Some(Ok(protowire::ToWire::encode(self)))
         }
     };
 }

@@ -2,11 +2,11 @@
 //! differ.
 
 use etcd::rpc::{EventType, WatchResponse};
+use protowire::ToWire;
 
 use super::json::{Object, array};
 use super::json_messages::ToJson;
 use super::kv::{fields_kv, simple_kv};
-use super::wire_messages::ToWire;
 use super::{Printable, Style, header_fields, line};
 use crate::invocation::Exit;
 

@@ -52,7 +52,7 @@ pub async fn certificates(init: &Init) -> Result<(), Failure> {
 
 /// The address with this number in a network.
 pub fn address(network: &str, number: u32) -> String {
-    let first = network.split(['/', ',']).next().and_then(|first| first.parse::<std::net::Ipv4Addr>().ok());
+    let first = network.split(',').next().and_then(cidr::parse_v4_or_host).map(|range| range.addr());
     let first = first.unwrap_or(std::net::Ipv4Addr::new(10, 96, 0, 0));
     std::net::Ipv4Addr::from(u32::from(first).saturating_add(number)).to_string()
 }

@@ -112,7 +112,7 @@ impl Settings {
             return Err(Failure::plain(words));
         }
         for (field, subnet) in [("podSubnet", &self.pod_subnet), ("serviceSubnet", &self.service_subnet)] {
-            if !subnet.is_empty() && !is_subnet(subnet) {
+            if !subnet.is_empty() && cidr::parse(subnet).is_none() {
                 if subnet.contains(':') {
                     cli.process.notice("Kubarium has no IPv6: kubeadm rejects such a range, even a valid one; give only an IPv4 range.");
                 }
@@ -190,9 +190,4 @@ fn read_file(cli: &Cli) -> Result<File, Failure> {
         return Err(Failure::plain(format!("can not mix '--config' with arguments [{}]", mixed.join(" "))));
     }
     File::of_flag(cli)
-}
-
-fn is_subnet(text: &str) -> bool {
-    let Some((address, bits)) = text.split_once('/') else { return false };
-    address.parse::<std::net::IpAddr>().is_ok() && bits.parse::<u8>().is_ok_and(|bits| bits <= 128)
 }

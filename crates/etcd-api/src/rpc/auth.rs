@@ -11,13 +11,13 @@ pub enum PermissionType {
     /// Reading.
     #[default]
     #[serde(rename = "READ")]
-    Read,
+    Read = 0,
     /// Writing.
     #[serde(rename = "WRITE")]
-    Write,
+    Write = 1,
     /// Reading and writing.
     #[serde(rename = "READWRITE")]
-    ReadWrite,
+    ReadWrite = 2,
 }
 
 impl PermissionType {

@@ -11,13 +11,13 @@ pub enum AlarmType {
     /// No alarm; in a request, any.
     #[default]
     #[serde(rename = "NONE")]
-    None,
+    None = 0,
     /// The database has reached its quota: only reads and deletions are allowed.
     #[serde(rename = "NOSPACE")]
-    NoSpace,
+    NoSpace = 1,
     /// The data of the members differs.
     #[serde(rename = "CORRUPT")]
-    Corrupt,
+    Corrupt = 2,
 }
 
 impl AlarmType {

@@ -14,6 +14,7 @@ mod maintenance;
 mod payload;
 mod status;
 mod watch;
+mod wire;
 
 pub use auth::*;
 pub use cluster::*;
@@ -22,6 +23,7 @@ pub use lease::*;
 pub use maintenance::*;
 pub use status::{Code, Status};
 pub use watch::*;
+pub use wire::request_size;
 
 use serde::{Deserialize, Serialize};
 

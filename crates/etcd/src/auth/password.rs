@@ -1,5 +1,7 @@
 //! Password hashing.
 
+use fnv1a::Fnv64;
+
 /// The number of hash rounds. The real server uses bcrypt, which is slow on purpose to protect a stolen database. That
 /// cost would block the page, and a simulated cluster has no real secrets. The lesson only needs the password itself
 /// not to be stored, which this salted hash ensures.
@@ -18,11 +20,9 @@ pub(crate) fn matches(password: &str, hashed: &str) -> bool {
 
 /// Applies FNV-1a to the password repeatedly, with the SplitMix64 finalizer between the rounds.
 fn mix(bytes: &[u8], salt: u64) -> u64 {
-    let mut hash = 0xcbf2_9ce4_8422_2325 ^ salt;
+    let mut hash = Fnv64::EMPTY.0 ^ salt;
     for _ in 0..ROUNDS {
-        for byte in bytes {
-            hash = (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3);
-        }
+        hash = Fnv64(hash).bytes(bytes).0;
         hash = (hash ^ (hash >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
         hash = (hash ^ (hash >> 27)).wrapping_mul(0x94d0_49bb_1331_11eb);
         hash ^= hash >> 31;

@@ -1,9 +1,12 @@
 //! The hash of the store that `etcdctl endpoint hashkv` prints. It is the same on every member with the same data, and
 //! equal to the real server's, because it hashes what the real server's database would contain.
 
+use protowire::write::varint_len;
+use protowire::{Encoder, ToWire};
+
 use super::Store;
 use super::record::Record;
-use crate::rpc::{KeyValue, Status, errors};
+use crate::rpc::{Status, errors};
 
 /// The number of hashes of past compactions that are kept (etcd: server/mvcc/hash.go, `hashStorageMaxSize`).
 const KEPT_HASHES: usize = 10;
@@ -124,10 +127,9 @@ impl Hasher {
         self.row.extend_from_slice(&i64::from(record.sub).to_be_bytes());
         if record.tombstone {
             self.row.push(b't');
-            encode_field(&mut self.row, 1, &record.kv.key);
-        } else {
-            encode(&mut self.row, &record.kv);
         }
+        let row = Encoder::after(std::mem::take(&mut self.row));
+        self.row = if record.tombstone { row.bytes(1, &record.kv.key) } else { record.kv.fields(row) }.finish();
         self.crc.write_long(&self.row, &self.tables);
     }
 
@@ -151,42 +153,6 @@ pub(super) fn row_len(record: &Record) -> u64 {
         + number(kv.version)
         + field(kv.value.len())
         + number(kv.lease)
-}
-
-fn varint_len(n: u64) -> u64 {
-    u64::from((64 - (n | 1).leading_zeros()).div_ceil(7))
-}
-
-fn encode(out: &mut Vec<u8>, kv: &KeyValue) {
-    encode_field(out, 1, &kv.key);
-    encode_number(out, 2, kv.create_revision);
-    encode_number(out, 3, kv.mod_revision);
-    encode_number(out, 4, kv.version);
-    encode_field(out, 5, &kv.value);
-    encode_number(out, 6, kv.lease);
-}
-
-fn encode_field(out: &mut Vec<u8>, field: u8, bytes: &[u8]) {
-    if !bytes.is_empty() {
-        out.push(field << 3 | 2);
-        encode_varint(out, bytes.len() as u64);
-        out.extend_from_slice(bytes);
-    }
-}
-
-fn encode_number(out: &mut Vec<u8>, field: u8, n: i64) {
-    if n != 0 {
-        out.push(field << 3);
-        encode_varint(out, n as u64);
-    }
-}
-
-fn encode_varint(out: &mut Vec<u8>, mut n: u64) {
-    while n >= 0x80 {
-        out.push(n as u8 | 0x80);
-        n >>= 7;
-    }
-    out.push(n as u8);
 }
 
 /// CRC-32 with Castagnoli's polynomial, using a table of 256 entries.

@@ -31,10 +31,7 @@ pub(super) fn range(text: &str) -> Option<(u32, u32)> {
     if let Some((first, last)) = text.split_once('-') {
         return Some((number(first.trim())?, number(last.trim())?));
     }
-    let (base, bits) = text.split_once('/')?;
-    let (base, bits) = (number(base)?, bits.parse::<u32>().ok().filter(|bits| *bits <= 32)?);
-    let size = if bits == 0 { u32::MAX } else { u32::MAX.checked_shr(bits).unwrap_or(0) };
-    Some((base & !size, base | size))
+    cidr::parse_v4(text).map(|range| (range.network().into(), range.broadcast().into()))
 }
 
 fn annotation<'a>(service: &'a Object, names: [&str; 2]) -> Option<&'a str> {

@@ -3,16 +3,16 @@
 //! pointer, even if it is empty.
 
 mod messages;
-pub mod wire;
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use calendar::rfc3339;
 use json::{Map, Value, json};
+use protowire::read::{Raw, fields};
+use protowire::write::{delimited, integer};
 
 use crate::schema::Field;
 use messages::Slot;
-use wire::{Part, delimited, integer, parts};
 
 const MAGIC: &[u8] = b"k8s\0";
 /// The last second of the year 9999.
@@ -100,6 +100,18 @@ fn entry(key: &str, kind: &str, value: &Value) -> Vec<u8> {
         write_value(2, kind, value, &mut out);
     }
     out
+}
+
+/// A field on the wire: its number, and its integer or its bytes. Stored kinds have no other types.
+type Part<'a> = (u64, u64, &'a [u8]);
+
+fn parts(message: &[u8]) -> Option<Vec<Part<'_>>> {
+    let parts = fields(message).map(|field| match field.ok()? {
+        (number, Raw::Varint(value)) => Some((number, value, &[][..])),
+        (number, Raw::Delimited(bytes)) => Some((number, 0, bytes)),
+        _ => None,
+    });
+    parts.collect()
 }
 
 /// A field of a message, which is empty if the message lacks it.

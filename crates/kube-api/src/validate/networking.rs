@@ -72,24 +72,13 @@ fn peer(peer: &Value, field: &str, faults: &mut Faults) {
     }
 }
 
-/// Parses a CIDR: the address, its prefix length, and whether it is IPv4.
-pub(super) fn cidr(text: &str) -> Option<(u128, u32, bool)> {
-    let (address, length) = text.split_once('/')?;
-    let length: u32 = length.parse().ok()?;
-    match address.parse().ok()? {
-        IpAddr::V4(address) if length <= 32 => Some((u128::from(u32::from(address)) << 96, length, true)),
-        IpAddr::V6(address) if length <= 128 => Some((u128::from(address), length, false)),
-        _ => None,
-    }
-}
-
 pub(super) const CIDR: &str = "must be a valid CIDR value, (e.g. 10.9.8.0/24 or 2001:db8::/64)";
 
 /// Validates the CIDR of a network, whose address must be its first one.
 pub(crate) fn network(value: &Value, field: &str, faults: &mut Faults) {
-    match cidr(value.as_str().unwrap_or_default()) {
+    match cidr::parse(value.as_str().unwrap_or_default()) {
         None => faults.invalid(field, value.clone(), CIDR),
-        Some((address, length, _)) if address.checked_shl(length).is_some_and(|rest| rest != 0) => {
+        Some(range) if range.addr() != range.network() => {
             faults.invalid(field, value.clone(), "must not have bits set beyond the prefix length");
         }
         Some(_) => {}
@@ -112,17 +101,16 @@ fn ip_block(block: &Value, field: &str, faults: &mut Faults) {
     if whole.is_empty() {
         return faults.required(&format!("{field}.cidr"), "");
     }
-    let Some((address, length, is_v4)) = cidr(whole) else {
+    let Some(outer) = cidr::parse(whole) else {
         return faults.invalid(&format!("{field}.cidr"), json!(whole), CIDR);
     };
     for (at, except) in list(block, "except").iter().enumerate() {
         let place = format!("{field}.except[{at}]");
-        let Some((inner, longer, inner_is_v4)) = cidr(except.as_str().unwrap_or_default()) else {
+        let Some(inner) = cidr::parse(except.as_str().unwrap_or_default()) else {
             faults.invalid(&place, except.clone(), CIDR);
             continue;
         };
-        let is_inside = (address ^ inner).checked_shr(128 - length).unwrap_or(0) == 0;
-        if inner_is_v4 != is_v4 || !is_inside || longer <= length {
+        if !outer.contains(&inner) || inner.prefix_len() <= outer.prefix_len() {
             faults.invalid(&place, except.clone(), "must be a strict subset of `cidr`");
         }
     }

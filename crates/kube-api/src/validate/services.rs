@@ -171,7 +171,7 @@ fn balancer(spec: &Value, faults: &mut Faults) {
     }
     for (at, range) in list(spec, "loadBalancerSourceRanges").iter().enumerate() {
         let range = range.as_str().unwrap_or_default().trim();
-        if networking::cidr(range).is_none() {
+        if cidr::parse(range).is_none() {
             faults.invalid(&format!("spec.{}[{at}]", fields[0]), range.into(), networking::CIDR);
         }
     }

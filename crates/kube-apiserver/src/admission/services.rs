@@ -16,12 +16,9 @@ const KEPT_ADDRESSES: u64 = 256;
 const NO_ADDRESS: &str = "Internal error occurred: failed to allocate a serviceIP: range is full";
 const NO_PORT: &str = "failed to allocate a nodePort: range is full";
 
-fn range(cidr: &str) -> (u32, u32) {
-    let (address, bits) = cidr.split_once('/').unwrap_or((cidr, "32"));
-    let address: Ipv4Addr = address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
-    let bits: u32 = bits.parse().unwrap_or(32);
-    let size = 1_u32.checked_shl(32_u32.saturating_sub(bits)).unwrap_or(u32::MAX);
-    (address.into(), size)
+/// The address and the size of a range. The simulation has no IPv6, so such a range counts as `0.0.0.0/32`.
+fn range(text: &str) -> (u32, u32) {
+    cidr::parse_v4(text).map_or((0, 1), |range| (range.addr().into(), cidr::size(range).unwrap_or(u32::MAX)))
 }
 
 /// The IP ranges for Services: the server's own, and those of ServiceCIDRs.

@@ -246,7 +246,7 @@ fn sorted(value: &Value) -> String {
 /// A hash of a text in characters that form no words (FNV-1a, `rand.SafeEncodeString`).
 pub(in super::super) fn encoded_hash(text: &str) -> String {
     const ALPHABET: &[u8] = b"bcdfghjklmnpqrstvwxz2456789";
-    let hash = text.bytes().fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
+    let hash = fnv1a::Fnv32::of(text.as_bytes());
     hash.to_string().bytes().map(|digit| char::from(ALPHABET[usize::from(digit) % ALPHABET.len()])).collect()
 }
 

@@ -2,10 +2,10 @@
 //! routes yourself.
 
 use super::{ENFORCERS, Host};
+use cidr::is_in;
 use kube_runtime::Msg;
 use kube_runtime::client::Out;
 use kube_runtime::host::HostMsg;
-use kube_runtime::netfilter::is_in;
 use sim::NodeId;
 
 impl Host {
@@ -47,7 +47,7 @@ impl Host {
         if !self.is_plain() || self.containers.values().any(|container| is_plugin(&container.spec.spec.image)) {
             return true;
         }
-        let length = |range: &str| range.split_once('/').map_or(Some(32), |(_, bits)| bits.parse::<u8>().ok());
+        let length = |range: &str| cidr::parse_v4_or_host(range).map(|range| range.prefix_len());
         let matching = self.added_routes.iter().filter(|(range, _)| range == pod || is_in(pod, range));
         matching.max_by_key(|(range, _)| length(range)).is_some_and(|(_, gateway)| gateway == node)
     }

@@ -5,19 +5,18 @@ use super::actor::Kubelet;
 use super::config::Source;
 use super::volumes::keys;
 use super::worker::PodWorker;
+use cidr::is_in;
 use json::Value;
 use kube_runtime::client::Out;
 use kube_runtime::host::HostMsg;
-use kube_runtime::netfilter::{is_in, number};
 use kube_runtime::{Log, Msg};
 use sim::Time;
 use std::net::Ipv4Addr;
 
 /// The first address of a range such as `10.244.1.0/24`, and the number of its addresses.
 pub(super) fn parse(range: &str) -> Option<(u32, u32)> {
-    let (address, bits) = range.split_once('/')?;
-    let size = 1_u32.checked_shl(32_u32.checked_sub(bits.parse().ok()?)?)?;
-    Some((number(address)? & !(size - 1), size))
+    let range = cidr::parse_v4(range)?;
+    Some((range.network().into(), cidr::size(range)?))
 }
 
 pub(super) fn is_flannel(container: &Value) -> bool {

@@ -1,12 +1,9 @@
 //! OpenAPI v2 in Protobuf, with the field numbers of `github.com/google/gnostic`, `openapiv2/OpenAPIv2.proto`.
 
 use json::Value;
-use kube_api::protobuf::wire::{delimited, integer};
+use protowire::write::{delimited, double, integer};
 
 use super::v2::{fields, items};
-
-/// The wire type of a floating-point number.
-const FIXED64: u8 = 1;
 
 /// A message that is being written from a JSON object.
 struct Writer<'a>(&'a Value, Vec<u8>);
@@ -92,8 +89,7 @@ fn schema(given: &Value) -> Vec<u8> {
     let mut writer = Writer::of(given, &SCALARS);
     for (number, name) in [(6, "multipleOf"), (7, "maximum"), (9, "minimum")] {
         if let Some(limit) = given[name].as_f64() {
-            writer.1.push(number << 3 | FIXED64);
-            writer.1.extend(limit.to_le_bytes());
+            double(number, limit, &mut writer.1);
         }
     }
     writer

@@ -3,6 +3,7 @@
 use base64::Engine;
 use json::{Value, json};
 use kube_wire::protobuf_to_json;
+use protowire::write;
 use sim::Random;
 
 use crate::pick;
@@ -23,22 +24,19 @@ fn convert(body: &[u8]) -> Result<Value, String> {
     Ok(object)
 }
 
-fn varint(mut value: u64) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    while value >= 0x80 {
-        bytes.push(value as u8 | 0x80);
-        value >>= 7;
-    }
-    [bytes, vec![value as u8]].concat()
-}
-
 fn number(field: u64, value: i64) -> Vec<u8> {
-    [varint(field << 3), varint(value.cast_unsigned())].concat()
+    let mut out = Vec::new();
+    write::integer(field, value, &mut out);
+    out
 }
 
 /// Bytes in a field of a message in a field of a message, and so on.
 fn nested(fields: &[u64], bytes: &[u8]) -> Vec<u8> {
-    let wrap = |inner: Vec<u8>, field: &u64| [varint(field << 3 | 2), varint(inner.len() as u64), inner].concat();
+    let wrap = |inner: Vec<u8>, field: &u64| {
+        let mut out = Vec::new();
+        write::delimited(*field, &inner, &mut out);
+        out
+    };
     fields.iter().rev().fold(bytes.to_vec(), wrap)
 }
 
@@ -106,7 +104,7 @@ fn bad_bodies_are_refused_with_a_reason() {
     refuse(b"{}", "does not appear to be a protobuf message");
     refuse(&body("apps.example.com/v1", "Deployment", &[]), "no kind \"Deployment\" is registered");
     refuse(&body("v1", "PodSpec", &[]), "no kind");
-    refuse(&body("v1", "Pod", &[vec![0x0a], varint(u64::MAX)]), "unexpected EOF");
+    refuse(&body("v1", "Pod", &[vec![0x0a], vec![0xff; 9], vec![1]]), "unexpected EOF");
     refuse(&body("v1", "Pod", &[vec![0xff; 11]]), "overflow");
     refuse(&body("v1", "Pod", &[number(1, 1)]), "wrong wireType");
     refuse(&body("coordination.k8s.io/v1", "Lease", &[nested(&[2, 3], &number(1, i64::MAX))]), "years");

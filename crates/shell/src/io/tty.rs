@@ -3,6 +3,7 @@
 use super::pipe::take;
 use crate::os::process::register;
 use crate::terminal::Nested;
+use fnv1a::Fnv32;
 use std::cell::{Cell, RefCell};
 use std::collections::VecDeque;
 use std::rc::{Rc, Weak};
@@ -68,8 +69,7 @@ struct Digest {
 
 impl Digest {
     fn add(&mut self, byte: u8) {
-        // The prime of FNV-1a.
-        let mix = |hash: u32, value: u32| (hash ^ value).wrapping_mul(0x0100_0193);
+        let mix = |hash: u32, value: u32| Fnv32(hash).word(value).0;
         match byte {
             b'0'..=b'9' => self.has_digit = true,
             b'-' | b'.' | b':' | b'A'..=b'Z' | b'a'..=b'z' => self.word = mix(self.word, byte.into()),

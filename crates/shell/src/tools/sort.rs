@@ -243,9 +243,7 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
         if options.has('R') {
             // Equal lines stay together.
             let seed = process.random();
-            let mix = |row: &String| {
-                row.bytes().fold(seed, |mix, byte| (mix ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
-            };
+            let mix = |row: &String| fnv1a::Fnv64(seed).bytes(row.as_bytes()).0;
             crate::order::sort_by(&mut rows, |a, b| mix(a).cmp(&mix(b)));
         } else {
             crate::order::sort_by(&mut rows, compare);

@@ -3,9 +3,9 @@
 
 use super::Exchange;
 use super::fields::Fields;
-use cmd_etcd::{Encoder, ToWire};
 use etcd::Bytes;
 use etcd::rpc::*;
+use protowire::{Encoder, ToWire};
 
 /// The time to live of the lease for a candidate that names none, in seconds.
 const TTL: i64 = 60;

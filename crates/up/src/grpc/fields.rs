@@ -2,7 +2,7 @@
 
 use etcd::Bytes;
 use etcd::rpc::{Code, Status};
-use kube_wire::{Message, Raw};
+use protowire::read::{Message, Raw};
 
 /// The fields of a message with their numbers.
 pub struct Fields<'a>(Message<'a>);
@@ -14,7 +14,7 @@ pub fn damaged(why: &str) -> Status {
 
 impl<'a> Fields<'a> {
     pub fn of(message: &'a [u8]) -> Result<Self, Status> {
-        Message::of(&[Raw::Delimited(message)]).map(Self).map_err(|why| damaged(&why))
+        Message::of(&[Raw::Delimited(message)]).map(Self).map_err(|why| damaged(&why.to_string()))
     }
 
     /// The values of a repeated field with a length.

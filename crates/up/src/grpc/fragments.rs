@@ -1,8 +1,8 @@
 //! Splits large responses for the watchers that allow it (etcd: `v3rpc/watch.go`, `sendFragments`).
 
 use super::REQUEST_MAX;
-use cmd_etcd::ToWire;
 use etcd::rpc::{Request, Response, WatchRequest, WatchResponse};
+use protowire::ToWire;
 use std::collections::{BTreeSet, VecDeque};
 
 /// The watchers of one stream.

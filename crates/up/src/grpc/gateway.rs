@@ -8,7 +8,6 @@ use crate::listen::Failure;
 use Field::{Bytes, Id, Message, Number};
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
-use cmd_etcd::Encoder;
 use etcd::rpc::{Code, Status, errors};
 use etcd::server::gateway_failure;
 use futures_util::{StreamExt, stream};
@@ -16,6 +15,7 @@ use hyper::body::Incoming;
 use hyper::{Request, Response};
 use json::{Value, json};
 use net::{HttpRequest, HttpResponse};
+use protowire::Encoder;
 
 /// The fields of a message, which are numbered from 1.
 type Layout = &'static [(&'static str, Field)];

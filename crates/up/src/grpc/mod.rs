@@ -10,13 +10,13 @@ use crate::backlog::Limit;
 use crate::cluster::{Call, Peer};
 use crate::listen::Failure;
 use bytes::{Buf, BufMut, Bytes};
-use cmd_etcd::ToWire;
 use etcd::rpc::{Code, Response, SnapshotResponse, Status, errors};
 use etcd::server::WITHOUT_LEADER;
 use fields::Fields;
 use fragments::Fragments;
 use futures_util::stream::{self, BoxStream, StreamExt, TryStreamExt};
 use hyper::body::Incoming;
+use protowire::ToWire;
 use sha2::{Digest, Sha256};
 use std::sync::Arc;
 use tokio::sync::mpsc;
@@ -171,7 +171,7 @@ impl Exchange {
             return Err(Status::new(Code::NotFound, "unknown service"));
         }
         self.send(
-            cmd_etcd::Encoder::new().uint(1, if service.is_empty() { SERVING } else { SERVICE_UNKNOWN }).finish(),
+            protowire::Encoder::new().uint(1, if service.is_empty() { SERVING } else { SERVICE_UNKNOWN }).finish(),
         )
         .await;
         if is_watch { std::future::pending().await } else { Ok(()) }

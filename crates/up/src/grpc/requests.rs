@@ -188,7 +188,7 @@ fn watch(f: &Fields) -> Result<WatchRequest, Status> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use cmd_etcd::{Encoder, ToWire};
+    use protowire::{Encoder, ToWire};
 
     #[test]
     fn a_put_is_read_as_it_was_written_and_no_part_of_it_panics() {

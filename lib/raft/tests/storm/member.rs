@@ -3,6 +3,7 @@
 use std::collections::VecDeque;
 use std::sync::Arc;
 
+use fnv1a::Fnv64;
 use raft::{
     AnyConfChange, Bytes, ConfState, Config, Entry, HardState, MemStorage, Message, MessageKind, RawNode, Snapshot,
     Storage, is_local_target,
@@ -183,7 +184,7 @@ impl Member {
             }
             self.state.index = entry.index;
             for part in entry.data.iter().map(|&byte| u64::from(byte)).chain([entry.term, entry.kind as u64]) {
-                self.state.digest = (self.state.digest ^ part).wrapping_mul(0x0100_0000_01b3).rotate_left(5);
+                self.state.digest = Fnv64(self.state.digest).word(part).0.rotate_left(5);
             }
             applied(self.state);
             let change = AnyConfChange::from_entry(entry.kind, &entry.data).map_err(|error| error.to_string())?;

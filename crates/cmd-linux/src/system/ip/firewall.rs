@@ -7,7 +7,6 @@ use machine_api::firewall::{self, Rule, Target};
 use machine_api::node::{Chain, Table};
 use shell::Process;
 
-use super::links::{prefix, share};
 use super::{NET_ADMIN, refused};
 use crate::system::{text, write};
 use program::{Environment, Services};
@@ -26,15 +25,15 @@ const ALWAYS_OPEN: [u16; 4] = [22, 2_379, 2_380, 6_443];
 const NO_RULE: &str = "iptables: Bad rule (does a matching rule exist in that chain?).";
 
 /// Whether packets from an address get the node's own address when they leave the node.
-pub fn masquerades(process: &Process, source: u32) -> bool {
+pub fn masquerades(process: &Process, source: std::net::Ipv4Addr) -> bool {
     text(process, ADDED).lines().any(|rule| {
         let words: Vec<&str> = rule.split(' ').collect();
         let after =
             |names: [&str; 2]| words.iter().position(|word| names.contains(word)).and_then(|at| words.get(at + 1));
-        let of = after(["-s", "--source"]).and_then(|network| prefix(network));
+        let of = after(["-s", "--source"]).and_then(|network| cidr::parse_v4_or_host(network));
         rule.starts_with("-A POSTROUTING ")
             && after(["-j", "--jump"]) == Some(&"MASQUERADE")
-            && of.is_none_or(|(network, length)| share(source, network, length))
+            && of.is_none_or(|network| network.contains(&source))
     })
 }
 

@@ -1,8 +1,12 @@
 //! The network configuration in this machine's kernel: the interfaces of the node, and what the user has added in the
 //! main or other namespaces (`ip-netns(8)`).
 
+use std::net::Ipv4Addr;
+
 use std::rc::Rc;
 
+use cidr::Ipv4Net;
+use fnv1a::Fnv32;
 use machine_api::by_hand::ADDED_NETWORK;
 use machine_api::node::Sandbox;
 use shell::Process;
@@ -43,21 +47,9 @@ impl Link {
     }
 
     /// The addresses, each with its prefix length.
-    pub fn prefixes(&self) -> impl Iterator<Item = (u32, u32)> {
-        self.addresses.iter().filter_map(|text| prefix(text.split(' ').next()?))
+    pub fn prefixes(&self) -> impl Iterator<Item = Ipv4Net> {
+        self.addresses.iter().filter_map(|text| cidr::parse_v4_or_host(text.split(' ').next()?))
     }
-}
-
-/// Parses `10.0.0.1/8` to a number and the prefix length.
-pub fn prefix(text: &str) -> Option<(u32, u32)> {
-    let (address, length) = text.split_once('/').unwrap_or((text, "32"));
-    let length = length.parse().ok().filter(|length| *length <= 32)?;
-    Some((u32::from(address.parse::<std::net::Ipv4Addr>().ok()?), length))
-}
-
-/// Whether the first `length` bits of both addresses are equal.
-pub fn share(one: u32, other: u32, length: u32) -> bool {
-    (one ^ other).checked_shr(32 - length).unwrap_or(0) == 0
 }
 
 /// The MAC address for an IP address.
@@ -254,13 +246,14 @@ impl Network {
         for link in self.links_of(space).filter(|link| link.is_up && !link.is_loopback()) {
             for address in link.addresses.iter().skip(usize::from(link.kind == "own")) {
                 let address = address.split(' ').next().unwrap_or_default();
-                let Some((number, length)) = prefix(address).filter(|(_, length)| *length < 32) else { continue };
-                let network = std::net::Ipv4Addr::from(number & u32::MAX.checked_shl(32 - length).unwrap_or(0));
-                let own = address.split('/').next().unwrap_or_default();
+                let Some(range) = cidr::parse_v4_or_host(address).filter(|range| range.prefix_len() < 32) else {
+                    continue;
+                };
+                let (network, own) = (range.trunc(), range.addr().to_string());
                 if link.is_of_pod {
-                    routes.push(format!("default via {}.1 dev {}", parent(own), link.name));
+                    routes.push(format!("default via {}.1 dev {}", parent(&own), link.name));
                 }
-                routes.push(format!("{network}/{length} dev {} proto kernel scope link src {own}", link.name));
+                routes.push(format!("{network} dev {} proto kernel scope link src {own}", link.name));
             }
         }
         routes
@@ -277,9 +270,7 @@ impl Network {
         let index = self.links.iter().map(|link| link.index).max().unwrap_or(0).max(3) + 1;
         let index = if name == "lo" { 1 } else { index };
         // The MAC address only has to be unique.
-        let digits = name
-            .bytes()
-            .fold(index.wrapping_mul(0x9e37_79b9), |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
+        let digits = Fnv32(index.wrapping_mul(0x9e37_79b9)).bytes(name.as_bytes()).0;
         let [a, b, c, d] = digits.to_be_bytes();
         let mac = match name {
             "lo" => "00:00:00:00:00:00".to_owned(),
@@ -298,11 +289,11 @@ impl Network {
 }
 
 /// The route for packets to an address: the one with the longest prefix.
-pub fn route_to(routes: &[String], address: u32) -> Option<&String> {
+pub fn route_to(routes: &[String], address: Ipv4Addr) -> Option<&String> {
     let length = |route: &&String| {
         let to = route.split(' ').next()?;
-        let (network, length) = if to == "default" { (0, 0) } else { prefix(to)? };
-        share(address, network, length).then_some(length)
+        let range = if to == "default" { Ipv4Net::default() } else { cidr::parse_v4_or_host(to)? };
+        range.contains(&address).then_some(range.prefix_len())
     };
     routes.iter().filter(|route| length(route).is_some()).max_by_key(|route| length(route))
 }

@@ -12,7 +12,7 @@ use shell::Process;
 
 use super::{text, write};
 pub use links::Network;
-use links::{SPACES, after, prefix, route_to};
+use links::{SPACES, after, route_to};
 use program::Environment;
 pub use reach::Way;
 use shell::options::{self, Spec, Style};
@@ -107,10 +107,10 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
         _ if begins("route") && verb == "get" => {
             let to = rest.first().copied().unwrap_or_default();
             let routes = network.routes_of(space);
-            let Some((number, _)) = prefix(to) else {
+            let Some(range) = cidr::parse_v4_or_host(to) else {
                 return refused(process, &format!("Error: any valid prefix is expected rather than \"{to}\"."));
             };
-            let Some(route) = route_to(&routes, number) else {
+            let Some(route) = route_to(&routes, range.addr()) else {
                 return refused(process, "RTNETLINK answers: Network is unreachable");
             };
             let via = after(route, "via").map_or(String::new(), |via| format!(" via {via}"));
@@ -352,7 +352,7 @@ fn change_address(
         return Err("Not enough information: \"dev\" argument is required.".into());
     };
     let address = rest.iter().find(|word| word.starts_with(|c: char| c.is_ascii_digit())).copied().unwrap_or_default();
-    if verb != "flush" && prefix(address).is_none() {
+    if verb != "flush" && cidr::parse_v4_or_host(address).is_none() {
         return Err(format!("Error: any valid prefix is expected rather than \"{address}\"."));
     }
     let address = if address.contains('/') { address.to_owned() } else { format!("{address}/32") };
@@ -386,7 +386,7 @@ fn change_route(process: &Process, network: &mut Network, space: &str, verb: &st
         process.eprint("Error: either \"to\" is duplicate, or \"\" is a garbage.\n");
         return 255;
     };
-    if to != "default" && prefix(to).is_none() {
+    if to != "default" && cidr::parse_v4_or_host(to).is_none() {
         return refused(process, &format!("Error: any valid prefix is expected rather than \"{to}\"."));
     }
     let is_there = network.routes_of(space).iter().any(|route| route.split(' ').next() == Some(to));
@@ -398,9 +398,9 @@ fn change_route(process: &Process, network: &mut Network, space: &str, verb: &st
     let mut route = std::iter::once(to).chain(words[1..].iter().copied()).collect::<Vec<_>>().join(" ");
     if verb != "del" && verb != "delete" && after(&route, "dev").is_none() {
         // The next hop has to be reachable.
-        let next = after(&route, "via").and_then(prefix);
+        let next = after(&route, "via").and_then(cidr::parse_v4_or_host);
         let routes = network.routes_of(space);
-        let way = next.and_then(|(next, _)| route_to(&routes, next)).filter(|way| !way.contains(" via "));
+        let way = next.and_then(|next| route_to(&routes, next.addr())).filter(|way| !way.contains(" via "));
         let Some(device) = way.and_then(|way| after(way, "dev")) else {
             return refused(process, "Error: Nexthop has invalid gateway.");
         };

@@ -1,11 +1,10 @@
 //! `ifconfig`, `route`, `arp` and `netstat -r`: the same information as in `ip`, in the format of `net-tools`.
 
-use std::net::Ipv4Addr;
 use std::rc::Rc;
 
 use shell::Process;
 
-use super::links::{Link, after, prefix};
+use super::links::{Link, after};
 use super::{Network, change, change_route, mtu_of, refused};
 use crate::system::text;
 use program::Environment;
@@ -15,10 +14,6 @@ use shell::read_options;
 const OPTIONS: Spec = Spec::new("-a --all, -n --numeric")
     .inert("-4, -e, -v --verbose")
     .unsupported("-i --device NAME, -H --hw-type TYPE, -A FAMILY, -s, -6, -d --delete");
-
-fn mask(length: u32) -> u32 {
-    u32::MAX.checked_shl(32 - length.min(32)).unwrap_or(0)
-}
 
 /// Runs the program by its name.
 pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
@@ -34,7 +29,10 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
                 let mut rest: Vec<&str> = rest.map(|word| if word == "gw" { "via" } else { word }).collect();
                 // Converts `10.0.0.0 netmask 255.0.0.0` to `10.0.0.0/8`.
                 let length = rest.iter().position(|word| *word == "netmask").map(|at| {
-                    let mask = rest.get(at + 1).and_then(|mask| prefix(mask)).map_or(0, |(mask, _)| mask);
+                    let mask = rest
+                        .get(at + 1)
+                        .and_then(|mask| cidr::parse_v4_or_host(mask))
+                        .map_or(0, |mask| mask.addr().to_bits());
                     rest.drain(at..(at + 2).min(rest.len()));
                     mask.leading_ones()
                 });
@@ -82,10 +80,12 @@ fn ifconfig(process: &Process, network: &mut Network, space: &str, options: &Opt
         && !rest.is_empty()
     {
         let mut code = 0;
-        if let Some((_, length)) = prefix(rest[0]) {
-            let given = rest.iter().skip_while(|word| **word != "netmask").nth(1).and_then(|mask| prefix(mask));
-            let length = given.map_or(if rest[0].contains('/') { length } else { 24 }, |(mask, _)| mask.leading_ones());
-            let address = format!("{}/{length}", rest[0].split('/').next().unwrap_or_default());
+        if let Some(range) = cidr::parse_v4_or_host(rest[0]) {
+            let given =
+                rest.iter().skip_while(|word| **word != "netmask").nth(1).and_then(|mask| cidr::parse_v4_or_host(mask));
+            let usual = if rest[0].contains('/') { range.prefix_len().into() } else { 24 };
+            let length = given.map_or(usual, |mask| mask.addr().to_bits().leading_ones());
+            let address = format!("{}/{length}", range.addr());
             code = change(process, network, space, false, "replace", &[&address, "dev", name]);
         }
         let state = if rest.contains(&"down") { "down" } else { "up" };
@@ -111,13 +111,13 @@ fn ifconfig(process: &Process, network: &mut Network, space: &str, options: &Opt
         let usual = if link.is_loopback() { "65536" } else { "1500" };
         let mtu = if mtu.trim().is_empty() { usual } else { mtu.trim() };
         let mut out = format!("{}: flags={flags}  mtu {mtu}\n", link.name);
-        if let Some((address, length)) = link.prefixes().next() {
-            let (own, mask) = (Ipv4Addr::from(address), mask(length));
+        if let Some(range) = link.prefixes().next() {
+            let (own, mask) = (range.addr(), range.netmask());
             let broadcast = match link.is_loopback() {
                 true => String::new(),
-                false => format!("  broadcast {}", Ipv4Addr::from(address | !mask)),
+                false => format!("  broadcast {}", range.broadcast()),
             };
-            out.push_str(&format!("        inet {own}  netmask {}{broadcast}\n", Ipv4Addr::from(mask)));
+            out.push_str(&format!("        inet {own}  netmask {mask}{broadcast}\n"));
         }
         let mac = if link.is_loopback() { String::new() } else { format!("{}  ", link.mac) };
         out.push_str(&format!(
@@ -141,9 +141,9 @@ fn table(process: &Process, network: &Network, space: &str, is_numeric: bool, is
     let last = if is_route { "Flags Metric Ref    Use Iface" } else { "Flags   MSS Window  irtt Iface" };
     process.stdout.put(format!("Kernel IP routing table\nDestination     Gateway         Genmask         {last}\n"));
     for route in network.routes_of(space) {
-        let (to, length) = prefix(route.split(' ').next().unwrap_or_default()).unwrap_or((0, 0));
-        let to = if length == 0 && !is_numeric { "default".to_owned() } else { Ipv4Addr::from(to).to_string() };
-        let (mask, via) = (Ipv4Addr::from(mask(length)).to_string(), after(&route, "via").unwrap_or("0.0.0.0"));
+        let range = cidr::parse_v4_or_host(route.split(' ').next().unwrap_or_default()).unwrap_or_default();
+        let to = if range.prefix_len() == 0 && !is_numeric { "default".to_owned() } else { range.addr().to_string() };
+        let (mask, via) = (range.netmask().to_string(), after(&route, "via").unwrap_or("0.0.0.0"));
         let flags = if after(&route, "via").is_some() { "UG" } else { "U" };
         let device = after(&route, "dev").unwrap_or_default();
         let flags = match is_route {

@@ -1,10 +1,12 @@
 //! Determines whether a packet from a network namespace reaches an address, and whether the response returns.
 
+use std::net::Ipv4Addr;
+
 use shell::Process;
 
 use super::super::text;
 use super::firewall;
-use super::links::{Link, Network, after, prefix, route_to};
+use super::links::{Link, Network, after, route_to};
 
 /// The maximum number of hops.
 const HOPS: u32 = 8;
@@ -25,7 +27,7 @@ pub enum Way {
 impl Network {
     /// The destination of a packet from a program in `space`.
     pub fn way(&self, process: &Process, space: &str, to: &str) -> Way {
-        let Some((to, _)) = prefix(to) else { return Way::NoRoute };
+        let Some(to) = cidr::parse_v4_or_host(to).map(|to| to.addr()) else { return Way::NoRoute };
         let routes = self.routes_of(space);
         if self.holds(space, to) {
             let is_lo_up = self.links_of(space).any(|link| link.is_loopback() && link.is_up);
@@ -33,12 +35,12 @@ impl Network {
         }
         // A pod reaches what its node reaches.
         if self.pod_spaces().any(|known| known == space) {
-            return self.way(process, "", &std::net::Ipv4Addr::from(to).to_string());
+            return self.way(process, "", &to.to_string());
         }
         let Some(route) = route_to(&routes, to) else { return Way::NoRoute };
         let device = after(route, "dev").unwrap_or_default();
         let source = self.links_of(space).find(|link| link.name == device).and_then(|link| link.prefixes().next());
-        let Some((source, _)) = source else { return Way::Lost };
+        let Some(source) = source.map(|own| own.addr()) else { return Way::Lost };
         match self.carry(process, space, to, HOPS) {
             Some(end) if end.is_empty() && !self.holds("", to) => {
                 // Other machines only know the node's own addresses.
@@ -50,13 +52,13 @@ impl Network {
         }
     }
 
-    fn holds(&self, space: &str, address: u32) -> bool {
-        let loopback = address >> 24 == 127 && self.links_of(space).any(Link::is_loopback);
-        loopback || self.links_of(space).any(|link| link.prefixes().any(|(own, _)| own == address))
+    fn holds(&self, space: &str, address: Ipv4Addr) -> bool {
+        let loopback = address.is_loopback() && self.links_of(space).any(Link::is_loopback);
+        loopback || self.links_of(space).any(|link| link.prefixes().any(|own| own.addr() == address))
     }
 
     /// The namespace in which a packet arrives; the main one if it leaves the machine from there.
-    fn carry(&self, process: &Process, space: &str, to: u32, hops: u32) -> Option<String> {
+    fn carry(&self, process: &Process, space: &str, to: Ipv4Addr, hops: u32) -> Option<String> {
         if self.holds(space, to) {
             return Some(space.to_owned());
         }
@@ -67,8 +69,8 @@ impl Network {
         if from.kind == "own" {
             return Some(String::new());
         }
-        let next = after(route, "via").and_then(prefix).map_or(to, |(next, _)| next);
-        let taker = self.segment(from).into_iter().find(|link| link.prefixes().any(|(own, _)| own == next))?;
+        let next = after(route, "via").and_then(cidr::parse_v4_or_host).map_or(to, |next| next.addr());
+        let taker = self.segment(from).into_iter().find(|link| link.prefixes().any(|own| own.addr() == next))?;
         if self.holds(&taker.space, to) {
             return Some(taker.space.clone());
         }

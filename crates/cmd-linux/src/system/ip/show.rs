@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use super::links::{Link, Network, prefix};
+use super::links::{Link, Network};
 use shell::options::Options;
 
 const FOREVER: &str = "valid_lft forever preferred_lft forever";
@@ -129,8 +129,9 @@ impl Shown {
             (_, true) => writeln!(out, "{head}"),
             _ => writeln!(out, "{head}\n{hardware}"),
         };
-        for address in
-            addresses.iter().filter(|text| with_address && prefix(text.split(' ').next().unwrap_or("")).is_some())
+        for address in addresses
+            .iter()
+            .filter(|text| with_address && cidr::parse_v4_or_host(text.split(' ').next().unwrap_or("")).is_some())
         {
             let _ = writeln!(out, "    inet {address} scope {scope} {name}\n       {FOREVER}");
         }

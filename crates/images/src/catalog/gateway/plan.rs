@@ -3,6 +3,7 @@
 use crate::catalog::gateway_proxy::fits_host;
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
+use fnv1a::Fnv32;
 use json::{Value, json};
 
 /// The objects of each watched kind.
@@ -57,9 +58,7 @@ impl Controller {
         if !self.is_envoy() {
             return (own.to_owned(), format!("{gateway}-{}", self.class));
         }
-        let hash = format!("{own}/{gateway}")
-            .bytes()
-            .fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
+        let hash = Fnv32::of(format!("{own}/{gateway}").as_bytes());
         (self.namespace.to_owned(), format!("envoy-{own}-{gateway}-{hash:08x}"))
     }
 

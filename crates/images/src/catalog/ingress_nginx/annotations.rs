@@ -1,9 +1,10 @@
 //! The effects of the annotations of an Ingress (`internal/ingress/annotations`, `rootfs/etc/nginx/lua/balancer.lua`).
 
-use crate::relay::{duration, is_in_range, set_header};
+use crate::relay::{duration, set_header};
 use crate::server::{cookie, path};
 use container_api::SECURED;
 use container_api::nginx::page;
+use fnv1a::Fnv64;
 use json::Value;
 use kube_api::Object;
 use net::{HttpRequest, HttpResponse};
@@ -18,7 +19,7 @@ pub(super) struct Notes<'a> {
 }
 
 fn hash(text: &str) -> u64 {
-    text.bytes().fold(0xcbf2_9ce4_8422_2325, |sum, byte| (sum ^ u64::from(byte)).wrapping_mul(0x0100_0000_01b3))
+    Fnv64::of(text.as_bytes())
 }
 
 impl<'a> Notes<'a> {
@@ -58,7 +59,7 @@ impl<'a> Notes<'a> {
 
     /// Whether the lists of address ranges admit a client.
     pub(super) fn admits(&self, client: &str) -> bool {
-        let has = |ranges: &str| ranges.split(',').any(|range| is_in_range(client, range));
+        let has = |ranges: &str| ranges.split(',').any(|range| cidr::is_in(client, range.trim()));
         let allowed = self.get("allowlist-source-range").or(self.setting("whitelist-source-range"));
         allowed.is_none_or(has) && !self.setting("denylist-source-range").is_some_and(has)
     }

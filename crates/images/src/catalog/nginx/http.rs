@@ -4,7 +4,7 @@ use super::proxy::Upstream;
 use super::start::{Loaded, PREFIX};
 use super::variables::groups;
 use crate::behaviour::errno;
-use crate::relay::{exceeds, is_in_range};
+use crate::relay::exceeds;
 use crate::server::{Context, Outcome};
 use container_api::nginx::{Directive, page, servers};
 use container_api::{SECURED, TLS_ALERT, TLS_VERSIONS};
@@ -247,7 +247,7 @@ impl<'a> Exchange<'a> {
             block.block.iter().filter(|one| one.name == "allow" || one.name == "deny").collect::<Vec<_>>()
         };
         let rules = self.blocks.iter().rev().map(rules).find(|rules| !rules.is_empty()).unwrap_or_default();
-        let rule = rules.iter().find(|rule| rule.has("all") || is_in_range(self.context.from, text(rule)));
+        let rule = rules.iter().find(|rule| rule.has("all") || cidr::is_in(self.context.from, text(rule).trim()));
         rule.is_none_or(|rule| rule.name == "allow")
     }
 

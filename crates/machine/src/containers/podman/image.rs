@@ -2,6 +2,7 @@
 
 use super::config::Config;
 use crate::podman::Published;
+use fnv1a::Fnv64;
 use shell::{Files, FsError, Kind, Os, path};
 
 /// The size of every base image in bytes.
@@ -76,15 +77,12 @@ impl Image {
 /// A deterministic digest with 64 digits.
 pub(super) fn digest(parts: &[&[u8]]) -> String {
     let half = |seed: u64| {
-        let mut sum = seed;
-        for byte in parts.iter().flat_map(|part| part.iter().chain(&[0xff])) {
-            sum = (sum ^ u64::from(*byte)).wrapping_mul(0x0000_0100_0000_01b3);
-        }
+        let mut sum = parts.iter().fold(Fnv64(seed), |sum, part| sum.bytes(part).bytes(&[0xff])).0;
         // Spreads a difference at the end over all digits.
         sum = (sum ^ (sum >> 31)).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         format!("{:016x}", sum ^ (sum >> 29))
     };
-    [0xcbf2_9ce4_8422_2325, 0x6c62_272e_07bb_0142, 0x62b8_2175_6295_c58d, 0x1f83_d9ab_fb41_bd6b].map(half).concat()
+    [Fnv64::EMPTY.0, 0x6c62_272e_07bb_0142, 0x62b8_2175_6295_c58d, 0x1f83_d9ab_fb41_bd6b].map(half).concat()
 }
 
 /// The full name of a local image. Names without a registry are prefixed with `localhost/`.

@@ -2,6 +2,7 @@
 
 use super::super::objects::{pod_state, stand_ins, text};
 use super::stock::Stored;
+use fnv1a::Fnv64;
 use json::Value;
 use kube_api::{Object, pods, selector};
 use protocol::objects::{Card, CardRole, Health};
@@ -12,10 +13,9 @@ const TROUBLE_MAX: usize = 140;
 /// The most rules of an Ingress or a role on its card.
 const RULES_MAX: usize = 3;
 
-/// The id of an object's own card (FNV-1a).
+/// The id of an object's own card.
 pub(super) fn id_of(kind: &str, namespace: &str, name: &str) -> u64 {
-    let bytes = [kind, namespace, name].into_iter().flat_map(|part| part.bytes().chain([0]));
-    bytes.fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(byte)).wrapping_mul(0x100_0000_01b3))
+    [kind, namespace, name].iter().fold(Fnv64::EMPTY, |hash, part| hash.bytes(part.as_bytes()).bytes(&[0])).0
 }
 
 /// The id of a subject's own card.
@@ -25,7 +25,7 @@ pub(super) fn id(subject: &Subject) -> u64 {
 
 /// The id of another card of the same object, which is next to the card `beside`.
 pub(super) fn copy_id(id: u64, beside: u64) -> u64 {
-    (id.rotate_left(17) ^ beside).wrapping_mul(0x100_0000_01b3).wrapping_add(1)
+    Fnv64(id.rotate_left(17)).word(beside).0.wrapping_add(1)
 }
 
 /// `1 pod`, `2 pods`

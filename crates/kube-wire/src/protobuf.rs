@@ -1,16 +1,14 @@
 //! Request bodies in Protobuf (`k8s.io/apimachinery/pkg/runtime/serializer/protobuf`), written as Go writes the decoded
 //! object in JSON.
 
-pub mod wire;
-
 use std::collections::BTreeMap;
 
 use base64::Engine;
 use calendar::rfc3339;
 use json::Value;
+use protowire::read::{self, Message, Raw};
 
 use crate::messages::{self, Kind, Written};
-use wire::{Message, Raw};
 
 const MAGIC: &[u8] = b"k8s\0";
 /// How deeply messages can nest. Only the schema in a CustomResourceDefinition has no limit of its own.
@@ -32,7 +30,7 @@ pub fn protobuf_to_json(body: &[u8]) -> Result<Vec<u8>, String> {
     // `runtime.Unknown`
     let envelope = Message::of(&[Raw::Delimited(envelope)])?;
     let meta = Message::of(&envelope.get(1))?;
-    let (api_version, kind) = (wire::bytes(&meta.get(1))?, wire::bytes(&meta.get(2))?);
+    let (api_version, kind) = (read::bytes(&meta.get(1))?, read::bytes(&meta.get(2))?);
     let (api_version, kind) = (String::from_utf8_lossy(api_version), String::from_utf8_lossy(kind));
     let name = messages::of_kind(&api_version, &kind)
         .ok_or_else(|| format!("no kind {kind:?} is registered for version {api_version:?}"))?;
@@ -41,7 +39,7 @@ pub fn protobuf_to_json(body: &[u8]) -> Result<Vec<u8>, String> {
     writer.text(&kind);
     writer.push(",\"apiVersion\":");
     writer.text(&api_version);
-    writer.fields(name, &Message::of(&[Raw::Delimited(wire::bytes(&envelope.get(2))?)])?)?;
+    writer.fields(name, &Message::of(&[Raw::Delimited(read::bytes(&envelope.get(2))?)])?)?;
     writer.push("}");
     Ok(writer.json)
 }
@@ -103,26 +101,26 @@ impl Writer {
     fn value(&mut self, kind: &Kind, values: &[Raw]) -> Result<(), String> {
         match kind {
             Kind::Bytes | Kind::List(_) | Kind::Map(_) if values.is_empty() => self.push("null"),
-            Kind::Text => self.text(&String::from_utf8_lossy(wire::bytes(values)?)),
-            Kind::Int32 => self.push(&(wire::integer(values)? as i32).to_string()),
-            Kind::Int64 => self.push(&wire::integer(values)?.to_string()),
-            Kind::Bool => self.push(if wire::integer(values)? == 0 { "false" } else { "true" }),
-            Kind::Double => self.double(wire::double(values)?)?,
-            Kind::Bytes => self.text(&base64::engine::general_purpose::STANDARD.encode(wire::bytes(values)?)),
-            Kind::Time | Kind::MicroTime => self.time(kind, wire::bytes(values)?)?,
+            Kind::Text => self.text(&String::from_utf8_lossy(read::bytes(values)?)),
+            Kind::Int32 => self.push(&(read::integer(values)? as i32).to_string()),
+            Kind::Int64 => self.push(&read::integer(values)?.to_string()),
+            Kind::Bool => self.push(if read::integer(values)? == 0 { "false" } else { "true" }),
+            Kind::Double => self.double(read::double(values)?)?,
+            Kind::Bytes => self.text(&base64::engine::general_purpose::STANDARD.encode(read::bytes(values)?)),
+            Kind::Time | Kind::MicroTime => self.time(kind, read::bytes(values)?)?,
             Kind::Quantity => match Message::of(values)?.get(1).as_slice() {
                 [] => self.text("0"),
                 text => self.value(&Kind::Text, text)?,
             },
             Kind::IntOrString => {
                 let either = Message::of(values)?;
-                match wire::integer(&either.get(1))? {
+                match read::integer(&either.get(1))? {
                     0 => self.value(&Kind::Int32, &either.get(2))?,
                     1 => self.value(&Kind::Text, &either.get(3))?,
                     _ => return Err("impossible IntOrString.Type".into()),
                 }
             }
-            Kind::Json => self.embedded(wire::bytes(&Message::of(values)?.get(1))?)?,
+            Kind::Json => self.embedded(read::bytes(&Message::of(values)?.get(1))?)?,
             Kind::List(item) => self.list(item, values)?,
             Kind::Map(value) => self.map(value, values)?,
             Kind::Message(name) => self.message(name, &Message::of(values)?)?,
@@ -141,8 +139,8 @@ impl Writer {
 
     fn time(&mut self, kind: &Kind, timestamp: &[u8]) -> Result<(), String> {
         let parts = Message::of(&[Raw::Delimited(timestamp)])?;
-        let seconds = if timestamp.is_empty() { *YEARS.start() } else { wire::integer(&parts.get(1))? };
-        let micros = if *kind == Kind::Time { 0 } else { wire::integer(&parts.get(2))? as i32 / 1000 };
+        let seconds = if timestamp.is_empty() { *YEARS.start() } else { read::integer(&parts.get(1))? };
+        let micros = if *kind == Kind::Time { 0 } else { read::integer(&parts.get(2))? as i32 / 1000 };
         match kind {
             _ if !YEARS.contains(&seconds) => return Err("a time is outside of the years 1 to 9999".into()),
             _ if (seconds, micros) == (*YEARS.start(), 0) => self.push("null"),
@@ -163,7 +161,7 @@ impl Writer {
     fn list(&mut self, item: &Kind, values: &[Raw]) -> Result<(), String> {
         let can_be_packed = matches!(item, Kind::Int32 | Kind::Int64 | Kind::Bool);
         self.push("[");
-        for value in if can_be_packed { wire::unpacked(values)? } else { values.to_vec() } {
+        for value in if can_be_packed { read::unpacked(values)? } else { values.to_vec() } {
             self.comma();
             self.value(item, &[value])?;
         }
@@ -175,7 +173,7 @@ impl Writer {
         let mut sorted = BTreeMap::new();
         for entry in entries {
             let entry = Message::of(&[*entry])?;
-            sorted.insert(String::from_utf8_lossy(wire::bytes(&entry.get(1))?), wire::bytes(&entry.get(2))?);
+            sorted.insert(String::from_utf8_lossy(read::bytes(&entry.get(1))?), read::bytes(&entry.get(2))?);
         }
         self.push("{");
         for (key, value) in sorted {

@@ -1,20 +1,9 @@
 //! Encodes etcd's messages in the wire format, with the field numbers of rpc.proto, kv.proto and auth.proto.
 
-use etcd::rpc::*;
+use protowire::write::varint_len;
+use protowire::{Encoder, ToWire};
 
-use super::json_messages::{alarm_number, permission_number};
-use super::wire::Encoder;
-
-/// A message that can be encoded.
-pub trait ToWire {
-    /// Adds its fields.
-    fn fields(&self, encoder: Encoder) -> Encoder;
-
-    /// The encoded message.
-    fn encode(&self) -> Vec<u8> {
-        self.fields(Encoder::new()).finish()
-    }
-}
+use super::*;
 
 impl ToWire for ResponseHeader {
     fn fields(&self, e: Encoder) -> Encoder {
@@ -148,7 +137,7 @@ header_only!(
 
 impl ToWire for AlarmMember {
     fn fields(&self, e: Encoder) -> Encoder {
-        e.uint(1, self.member_id).int(2, alarm_number(self.alarm))
+        e.uint(1, self.member_id).int(2, self.alarm as i64)
     }
 }
 
@@ -196,7 +185,7 @@ impl ToWire for AuthRoleGetResponse {
 
 impl ToWire for Permission {
     fn fields(&self, e: Encoder) -> Encoder {
-        e.int(1, permission_number(self.perm_type)).bytes(2, &self.key).bytes(3, &self.range_end)
+        e.int(1, self.perm_type as i64).bytes(2, &self.key).bytes(3, &self.range_end)
     }
 }
 
@@ -251,5 +240,32 @@ impl ToWire for Response {
             Response::Snapshot(r) => header(e, &r.header).uint(2, r.remaining_bytes).bytes(3, &r.blob),
             Response::Authenticate(r) => header(e, &r.header).bytes(2, r.token.as_bytes()),
         )
+    }
+}
+
+/// The approximate size of a request on the wire in bytes, for the client's limit. Requests without a value are small.
+pub fn request_size(request: &Request) -> u64 {
+    match request {
+        Request::Put(put) => put.encode().len() as u64,
+        Request::Txn(txn) => {
+            let puts = txn.success.iter().chain(&txn.failure).filter_map(|op| match op {
+                RequestOp::Put(put) => Some(put.encode().len() as u64),
+                _ => None,
+            });
+            // Each operation is wrapped twice, with a tag and a length.
+            puts.map(|size| size + 2 * (1 + varint_len(size))).sum()
+        }
+        _ => 0,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn size_of_a_put_request_is_the_same_as_in_the_real_client() {
+        let put = PutRequest { key: "k".into(), value: vec![b'z'; 3_000_000].into(), ..PutRequest::default() };
+        assert_eq!(request_size(&put.into()), 3_000_008);
     }
 }
