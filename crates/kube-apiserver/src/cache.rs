@@ -8,9 +8,9 @@ use std::sync::Arc;
 use etcd::rpc::KeyValue;
 use json::Value;
 
-use crate::authz::{Grants, Modes};
 use crate::encryption::Encryption;
 use crate::meta;
+use crate::modes::Modes;
 use kube_api::Object;
 use kube_runtime::store::Store;
 
@@ -73,6 +73,14 @@ fn is_policy(key: &str) -> bool {
 /// The key prefixes of webhook configurations, admission policies and quotas. Most clusters have none, so their writes
 /// need not search for one.
 const RARE: [&str; 3] = ["/registry/mutating", "/registry/validating", "/registry/resourcequotas/"];
+
+/// The roles that bindings grant to a user.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Grants {
+    pub(super) roles: Vec<Object>,
+    /// Missing roles of bindings, in the words of the error.
+    pub(super) missing: Vec<String>,
+}
 
 impl Cache {
     /// An empty cache with these settings.

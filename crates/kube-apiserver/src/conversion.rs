@@ -1,20 +1,15 @@
 //! Converts objects between the stored version and the one of a request. For custom resources, a webhook can do this
 //! (`apiextensions-apiserver/pkg/apiserver/conversion/webhook_converter.go`).
-//!
-//! A request first has the stored objects converted that it needs, and is then processed again. A change is converted to
-//! the storage version just before it is stored.
 
 use std::collections::BTreeMap;
 
 use json::{Value, json};
 
 use crate::cache::Cache;
-use crate::server::{Out, Server};
-use crate::task::{Caller, ChangeResponse};
+use crate::change::Change;
+use crate::custom;
 use crate::webhook::{WebhookClient, uid};
-use crate::write::Change;
-use crate::{custom, read, schema};
-use kube_api::{EventKind, Object, Reason, Request, Resource, Status, Verb};
+use kube_api::{Object, Reason, Resource, Status, schema};
 
 /// How long a webhook may take, in seconds. A definition has no field for this.
 const TIMEOUT: u64 = 30;
@@ -31,14 +26,14 @@ pub(super) struct Conversions {
 /// A request to a conversion webhook.
 #[derive(Clone, Debug)]
 pub(super) struct Call {
-    definition: Object,
+    pub(super) definition: Object,
     /// The objects, and the API version that they should have.
-    objects: Vec<Object>,
-    version: String,
+    pub(super) objects: Vec<Object>,
+    pub(super) version: String,
     /// What errors name: the API version and the kind of the first object.
-    subject: String,
+    pub(super) subject: String,
     /// The change that gets the converted object as its value; `None` if the objects are stored ones.
-    change: Option<Change>,
+    pub(super) change: Option<Change>,
 }
 
 impl Conversions {
@@ -47,7 +42,12 @@ impl Conversions {
         self.find(stored).unwrap_or(stored)
     }
 
-    fn find(&self, stored: &Object) -> Option<&Object> {
+    /// Records the converted form of stored objects.
+    pub(super) fn add(&mut self, stored: &[Object], converted: Vec<Object>) {
+        self.done.extend(stored.iter().map(key).zip(converted));
+    }
+
+    pub(super) fn find(&self, stored: &Object) -> Option<&Object> {
         if self.done.is_empty() { None } else { self.done.get(&key(stored)) }
     }
 }
@@ -72,16 +72,16 @@ pub(super) fn definition<'a>(cache: &'a Cache, resource: &Resource) -> Option<&'
 }
 
 impl Call {
-    fn new(definition: &Object, objects: Vec<Object>, version: String) -> Self {
+    pub(super) fn new(definition: &Object, objects: Vec<Object>, version: String) -> Self {
         let subject = objects.first().map(|first| format!("{}, Kind={}", first.text("/apiVersion"), first.kind()));
         Self { definition: definition.clone(), objects, version, subject: subject.unwrap_or_default(), change: None }
     }
 
-    fn client(&self) -> WebhookClient<'_> {
+    pub(super) fn client(&self) -> WebhookClient<'_> {
         WebhookClient { config: &self.definition["spec"]["conversion"]["webhook"]["clientConfig"], timeout: TIMEOUT }
     }
 
-    fn review(&self, task: u64) -> Value {
+    pub(super) fn review(&self, task: u64) -> Value {
         let known = self.definition.list("/spec/conversion/webhook/conversionReviewVersions").iter();
         let version = known.filter_map(Value::as_str).find(|version| matches!(*version, "v1" | "v1beta1"));
         let objects: Vec<&Value> = self.objects.iter().map(|object| &**object).collect();
@@ -92,7 +92,7 @@ impl Call {
     }
 
     /// The error for the client. `what` continues the sentence.
-    fn error(&self, what: &str) -> Status {
+    pub(super) fn error(&self, what: &str) -> Status {
         Status::new(Reason::Unknown, format!("conversion webhook for {} {what}", self.subject))
     }
 
@@ -100,7 +100,7 @@ impl Call {
     ///
     /// # Errors
     /// If the webhook reports a failure, or has changed what it must not change.
-    fn converted(&self, response: &Value) -> Result<Vec<Object>, String> {
+    pub(super) fn converted(&self, response: &Value) -> Result<Vec<Object>, String> {
         let result = &response["result"];
         if result["status"] != "Success" {
             return Err(match result["message"].as_str().filter(|message| !message.is_empty()) {
@@ -149,88 +149,4 @@ fn checked(original: &Object, converted: Object, version: &str) -> Result<Value,
         }
     }
     Ok(converted.with("metadata", metadata).into_value())
-}
-
-/// The stored objects that a request reads.
-fn stored_objects(cache: &Cache, request: &Request, resource: &Resource) -> Vec<Object> {
-    match request.verb {
-        Verb::Create => Vec::new(),
-        Verb::List | Verb::DeleteCollection => {
-            let page = read::select(cache, request, resource);
-            page.into_iter().flat_map(|page| page.objects).cloned().collect()
-        }
-        Verb::Watch => {
-            let events = read::open(cache, request, resource).into_iter().flat_map(|opened| opened.events);
-            events.filter(|(kind, _)| *kind != EventKind::Bookmark).map(|(_, object)| object).collect()
-        }
-        _ => cache.get(&resource.key(&request.namespace, &request.name)).into_iter().cloned().collect(),
-    }
-}
-
-impl Server {
-    /// Has the stored objects converted that a request still needs in its version. Returns whether there are any.
-    pub(super) fn convert_stored(&mut self, number: u64, resource: &Resource, out: &mut Out) -> bool {
-        let Some(definition) = definition(&self.cache, resource) else { return false };
-        let Some(task) = self.tasks.get(&number) else { return false };
-        // Informers only use the metadata. The controllers wait for all of them, so a broken webhook would stop them.
-        if task.request.verb == Verb::Watch && matches!(task.caller, Caller::Component { .. }) {
-            return false;
-        }
-        let version = resource.api_version();
-        let mut objects = stored_objects(&self.cache, &task.request, resource);
-        objects.retain(|object| object["apiVersion"] != version && task.conversions.find(object).is_none());
-        if objects.is_empty() {
-            return false;
-        }
-        let call = Call::new(definition, objects, version);
-        self.call_converter(number, call, out);
-        true
-    }
-
-    /// Stores a change in the storage version of its resource. The client gets the version that it has sent.
-    pub(super) fn store_converted(&mut self, number: u64, mut change: Change, resource: &Resource, out: &mut Out) {
-        let Some(value) = change.value.clone() else { return self.store(number, change, out) };
-        let version = custom::storage_version(&self.cache, resource).filter(|version| value["apiVersion"] != *version);
-        let stored = match (&version, resource.strategy.conversion) {
-            (Some(version), _) => value.with("apiVersion", version.as_str().into()),
-            (None, Some(conversion)) => (conversion.to_stored)(&value).into(),
-            (None, None) => return self.store(number, change, out),
-        };
-        change.response = match change.response {
-            ChangeResponse::Stored => ChangeResponse::InVersion(value.clone(), None),
-            ChangeResponse::Scale(paths) => ChangeResponse::InVersion(value.clone(), Some(paths)),
-            other => other,
-        };
-        match definition(&self.cache, resource).zip(version) {
-            Some((definition, version)) => {
-                let call = Call { change: Some(change), ..Call::new(definition, vec![value], version) };
-                self.call_converter(number, call, out);
-            }
-            None => self.store(number, Change { value: Some(stored), ..change }, out),
-        }
-    }
-
-    fn call_converter(&mut self, number: u64, call: Call, out: &mut Out) {
-        if let Err(why) = self.call_webhook(number, &call.client(), &call.review(number), out) {
-            self.finish(number, Err(call.error(&format!("failed: {why}"))), out);
-        } else if let Some(task) = self.tasks.get_mut(&number) {
-            task.conversions.call = Some(Box::new(call));
-        }
-    }
-
-    pub(super) fn handle_conversion_response(&mut self, number: u64, call: Call, text: Option<&str>, out: &mut Out) {
-        let response = call.client().response(&self.cache, number, text).map_err(|why| format!("failed: {why}"));
-        let converted = match response.and_then(|response| call.converted(&response)) {
-            Ok(converted) => converted,
-            Err(what) => return self.finish(number, Err(call.error(&what)), out),
-        };
-        match (call.change, self.tasks.get_mut(&number)) {
-            (Some(change), _) => self.store(number, Change { value: converted.into_iter().next(), ..change }, out),
-            (None, Some(task)) => {
-                task.conversions.done.extend(call.objects.iter().map(key).zip(converted));
-                self.process(number, out);
-            }
-            (None, None) => {}
-        }
-    }
 }

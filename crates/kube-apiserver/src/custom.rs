@@ -4,10 +4,9 @@
 use json::Value;
 
 use crate::cache::Cache;
-use crate::naming::is_established;
-use crate::validate::Faults;
-use crate::write::Context;
-use kube_api::{Object, Reason, Request, Resource, Scope, Status, Words, kinds};
+use kube_api::validate::Faults;
+use kube_api::{Object, Reason, Request, Resource, Scope, Status, Words, kinds, schema};
+use kube_runtime::client::pods::is;
 
 /// The prefix of the definitions.
 pub(super) const DEFINITIONS: &str = "/registry/apiextensions.k8s.io/customresourcedefinitions/";
@@ -133,7 +132,7 @@ pub(super) fn schema<'a>(cache: &'a Cache, resource: &Resource) -> Option<&'a Va
 
 /// Removes the fields of a custom resource that its schema does not contain, and returns their paths.
 pub(super) fn remove_unknown(cache: &Cache, resource: &Resource, value: &mut Value) -> Vec<String> {
-    schema(cache, resource).map_or_else(Vec::new, |schema| super::schema::prune(value, schema, ""))
+    schema(cache, resource).map_or_else(Vec::new, |schema| schema::prune(value, schema, ""))
 }
 
 /// Sets the defaults of fields that are missing or null. Without a default, null is removed if the field does not allow
@@ -182,34 +181,38 @@ pub(super) fn selectable<'a>(cache: &'a Cache, resource: &Resource) -> Vec<&'a s
 /// Validates an object against its schema. What has not changed since `old` is accepted, possibly with a warning
 /// (`pkg/registry/customresource/strategy.go`, `ValidateUpdate`).
 pub(super) fn check(
-    context: &mut Context,
+    cache: &Cache,
     resource: &Resource,
     value: &Value,
     old: Option<&Value>,
     faults: &mut Faults,
+    warnings: &mut Vec<String>,
 ) {
-    let Some(schema) = schema(context.cache, resource) else { return };
-    super::schema::check(value, old, schema, "", faults);
+    let Some(schema) = schema(cache, resource) else { return };
+    schema::check(value, old, schema, "", faults);
     let mut before = Faults::default();
-    old.into_iter().for_each(|old| super::schema::check_lists(old, schema, "", &mut before));
+    old.into_iter().for_each(|old| schema::check_lists(old, schema, "", &mut before));
     if before.is_empty() {
-        super::schema::check_lists(value, schema, "", faults);
+        schema::check_lists(value, schema, "", faults);
     }
-    if let Some(path) =
-        subresource(context.cache, resource, "scale").and_then(|scale| scale["specReplicasPath"].as_str())
-    {
+    if let Some(path) = subresource(cache, resource, "scale").and_then(|scale| scale["specReplicasPath"].as_str()) {
         let replicas = value.pointer(&path.replace('.', "/")).and_then(Value::as_i64);
         if let Some(replicas) = replicas.filter(|replicas| *replicas < 0) {
             faults.invalid(path, replicas.into(), "should be a non-negative integer");
         }
     }
     if !faults.block_rules() {
-        let mut warnings = Faults::default();
-        super::schema::check_rules(value, old, schema, "", (faults, &mut warnings));
-        context.warnings.extend(warnings.texts());
+        let mut tolerated = Faults::default();
+        schema::check_rules(value, old, schema, "", (faults, &mut tolerated));
+        warnings.extend(tolerated.texts());
     } else if schema.to_string().contains("x-kubernetes-validations") {
         let why = "some validation rules were not checked because the object was invalid; correct the existing errors to \
                    complete validation";
         faults.invalid("<nil>", Value::Null, why);
     }
+}
+
+/// Whether the resource of a definition is served.
+pub(super) fn is_established(definition: &Object) -> bool {
+    is(definition, "Established")
 }

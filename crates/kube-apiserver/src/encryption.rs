@@ -14,6 +14,9 @@ use sha2::{Digest, Sha256};
 use kube_api::built_in;
 use kube_runtime::Invocation;
 
+/// The flag with which a running server reads the configuration again.
+pub(super) const RELOAD_FLAG: &str = "encryption-provider-config-automatic-reload";
+
 /// Each cipher with its key lengths, its version, and the number of bytes that it adds.
 const CIPHERS: [(&str, &[usize], &str, usize); 3] =
     [("aescbc", &[16, 24, 32], "v1", 16), ("aesgcm", &[16, 24, 32], "v1", 28), ("secretbox", &[32], "v1", 40)];
@@ -47,9 +50,9 @@ fn key_prefixes(resource: &str) -> Vec<String> {
     let found = known.iter().filter(|resource| fits(&resource.plural, plural) && fits(&resource.group, group));
     let mut key_prefixes: Vec<String> = found.map(|resource| format!("{}/", resource.prefix)).collect();
     if group == "*" {
-        key_prefixes.push(super::backend::REGISTRY.into());
+        key_prefixes.push(crate::backend::REGISTRY.into());
     } else if group.contains('.') && key_prefixes.is_empty() {
-        key_prefixes.push(format!("{}{group}/{}", super::backend::REGISTRY, if plural == "*" { "" } else { plural }));
+        key_prefixes.push(format!("{}{group}/{}", crate::backend::REGISTRY, if plural == "*" { "" } else { plural }));
     }
     key_prefixes
 }

@@ -1,10 +1,9 @@
 //! Impersonation, as in `kubectl --as` (`staging/src/k8s.io/apiserver/pkg/endpoints/filters/impersonation`).
 
-use net::HttpRequest;
+use net::{HttpRequest, unescape};
 
 use crate::authz::{Attributes, decide, forbidden};
 use crate::cache::Cache;
-use crate::http::query::decode;
 use kube_api::{Reason, Status, User};
 
 /// The API group of the permissions for UIDs and extra fields.
@@ -19,7 +18,7 @@ pub(super) fn impersonated(cache: &Cache, request: &HttpRequest, own: User) -> R
     for (header, value) in &request.headers {
         let header = header.to_ascii_lowercase();
         user.groups.extend((header == "impersonate-group").then(|| value.clone()));
-        user.extra.extend(header.strip_prefix("impersonate-extra-").map(|key| (decode(key), value.clone())));
+        user.extra.extend(header.strip_prefix("impersonate-extra-").map(|key| (unescape(key), value.clone())));
     }
     let part =
         |group, resource, name| Attributes { group, resource, name, ..Attributes::of_path(&own, "impersonate", "") };

@@ -5,11 +5,9 @@
 use json::{Value, json};
 
 use crate::cache::Cache;
-use crate::custom::DEFINITIONS;
-use crate::server::{Out, Server};
+use crate::custom::{DEFINITIONS, is_established};
 use kube_api::Object;
-use kube_runtime::client::kinds;
-use kube_runtime::client::pods::{condition, is};
+use kube_runtime::client::pods::condition;
 
 /// The names of a resource, and of its kinds, each with the reason of a conflict. Names within a list must differ from
 /// all those of other definitions.
@@ -17,11 +15,6 @@ const NAMES: [&[(&str, &str)]; 2] = [
     &[("plural", "PluralConflict"), ("singular", "SingularConflict"), ("shortNames", "ShortNamesConflict")],
     &[("kind", "KindConflict"), ("listKind", "ListKindConflict")],
 ];
-
-/// Whether the resource of a definition is served.
-pub(super) fn is_established(definition: &Object) -> bool {
-    is(definition, "Established")
-}
 
 /// A name, or each name in a list.
 fn each(names: &Value) -> impl Iterator<Item = &Value> {
@@ -79,20 +72,4 @@ pub(super) fn status(cache: &Cache, definition: &Object, now: &str) -> Value {
     status["conditions"] = [accepted, established].into_iter().chain(others).collect();
     status["acceptedNames"] = names;
     status
-}
-
-impl Server {
-    /// Updates the accepted names of all definitions, after one of them has changed.
-    pub(super) fn accept_names(&mut self, out: &mut Out) {
-        let now = self.clock.stamp(self.now);
-        let changed = |(_, definition): (&str, &Object)| {
-            let status = status(&self.cache, definition, &now);
-            (status != definition["status"]).then(|| definition.with("status", status))
-        };
-        // One at a time, so that two of them do not get the same name. Its change leads here again.
-        let next = self.cache.range(DEFINITIONS, "").find_map(changed);
-        if let Some(definition) = next {
-            self.start_own_task(kinds::CRDS.update_status(definition), out);
-        }
-    }
 }

@@ -2,7 +2,6 @@
 //! (`staging/src/k8s.io/apiserver/pkg/server/resourceconfig`).
 
 use crate::gates::parse_bool;
-use crate::server::Server;
 use kube_api::{Resource, built_in};
 use kube_runtime::Invocation;
 
@@ -34,19 +33,12 @@ impl Offered {
     }
 
     /// Whether a resource is enabled. The most specific key decides.
-    fn has(&self, resource: &Resource) -> bool {
-        if self.0.is_empty() || resource.custom || resource.group == crate::forward::METRICS {
+    pub(super) fn has(&self, resource: &Resource) -> bool {
+        if self.0.is_empty() || resource.custom || resource.group == crate::aggregation::METRICS {
             return true;
         }
         let version = format!("{}/{}", resource.group, resource.version);
         let keys = [&format!("{version}/{}", resource.plural), &version, "api/ga", "api/all"];
         keys.iter().find_map(|key| self.0.iter().rfind(|(known, _)| known == key)).is_none_or(|(_, is_on)| *is_on)
-    }
-}
-
-impl Server {
-    /// The resources that clients find and can use.
-    pub(super) fn offered(&self) -> impl Iterator<Item = &Resource> {
-        self.resources.iter().filter(|resource| self.config.offered.has(resource))
     }
 }

@@ -1,17 +1,16 @@
 //! The flags of kube-apiserver and the files that they name (`pkg/controlplane/apiserver/options`).
 
-use crate::connections::{KubeletClient, etcd_servers};
-use crate::tokens::Keys;
-use std::net::IpAddr;
-
-use crate::admission::Plugins;
 use crate::audit::Audit;
-use crate::authn::tokens_of_file;
-use crate::encryption::Encryption;
+use crate::clients::{KubeletClient, etcd_servers};
+use crate::config::Config;
+use crate::encryption::{Encryption, RELOAD_FLAG};
 use crate::gates::Gates;
+use crate::modes::Modes;
 use crate::offered::Offered;
+use crate::plugins::Plugins;
 use crate::serving::Serving;
-use crate::{Config, Modes};
+use crate::tokens::Keys;
+use kube_api::User;
 use kube_runtime::Invocation;
 
 /// Reads the configuration of an API server from its command line.
@@ -50,8 +49,8 @@ pub(super) fn read(before: &Config, invocation: &Invocation) -> Result<Config, S
     noted(Offered::read(invocation).map(|offered| config.offered = offered));
     noted(own_node_port(invocation, config.node_ports).map(|port| config.own_node_port = port));
     noted(duration(invocation, "event-ttl").map(|ttl| config.event_seconds = ttl.unwrap_or(usual.event_seconds)));
-    if invocation.switch(crate::reload::FLAG) == Some(true) && invocation.flag("encryption-provider-config").is_none() {
-        noted(Err(format!("--{} must be set with --encryption-provider-config", crate::reload::FLAG)));
+    if invocation.switch(RELOAD_FLAG) == Some(true) && invocation.flag("encryption-provider-config").is_none() {
+        noted(Err(format!("--{RELOAD_FLAG} must be set with --encryption-provider-config")));
     }
     match &wrong[..] {
         [] => {}
@@ -133,6 +132,33 @@ fn ports(range: &str) -> Result<(i64, i64), String> {
             "invalid argument {range:?} for \"--service-node-port-range\" flag: unable to parse port range: {range}"
         )
     })
+}
+
+/// Reads the file of `--token-auth-file`: token, name, uid, and quoted groups
+/// (`staging/src/k8s.io/apiserver/pkg/authentication/token/tokenfile`).
+///
+/// # Errors
+/// If a line has too few columns, in the words of the real server.
+fn tokens_of_file(path: &str, text: &str) -> Result<Vec<(String, User)>, String> {
+    let mut all = Vec::new();
+    for line in text.lines().filter(|line| !line.trim().is_empty() && !line.starts_with('#')) {
+        let (plain, quoted) = line.split_once('"').unwrap_or((line, ""));
+        let mut columns: Vec<&str> = plain.trim_end_matches(',').split(',').map(str::trim).collect();
+        if !quoted.is_empty() {
+            columns.push(quoted.split('"').next().unwrap_or_default());
+        }
+        if columns.len() < 3 {
+            let why = format!("must have at least 3 columns (token, user name, user uid), found {}", columns.len());
+            return Err(format!("token file '{path}' {why}"));
+        }
+        let groups = columns.get(3).map_or("", |groups| groups).split(',').map(str::trim);
+        let groups = groups.filter(|group| !group.is_empty()).chain(["system:authenticated"]).map(str::to_owned);
+        all.push((
+            columns[0].to_owned(),
+            User { uid: columns[2].to_owned(), ..User::new(columns[1], groups.collect()) },
+        ));
+    }
+    Ok(all)
 }
 
 #[cfg(test)]

@@ -4,9 +4,10 @@ use json::{Value, json};
 
 use crate::cache::Cache;
 use crate::conversion::{Conversions, as_requested};
-use crate::selector::Selector;
+use crate::scale::{Paths, scale_of};
 use crate::view::View;
 use crate::{custom, page};
+use kube_api::selector::Selector;
 use kube_api::{EventKind, Object, Reason, Request, Resource, Status, Verb};
 
 /// Whether the cache must first reach etcd's current revision. Writes start with the cached state, because their
@@ -169,8 +170,8 @@ fn get(cache: &Cache, request: &Request, resource: &Resource, done: &Conversions
     let object = found.ok_or_else(|| Status::not_found(&resource.qualified(), &request.name))?;
     if request.subresource == "scale" {
         let missing = || Status::new(Reason::NotFound, "the server could not find the requested resource");
-        let paths = super::write::Paths::of(cache, resource).ok_or_else(missing)?;
-        return Ok(super::write::scale_of(done.of(object), &paths));
+        let paths = Paths::of(cache, resource).ok_or_else(missing)?;
+        return Ok(scale_of(done.of(object), &paths));
     }
     Ok(as_requested(cache, resource, done, object))
 }
@@ -273,8 +274,8 @@ pub(super) fn open(cache: &Cache, request: &Request, resource: &Resource) -> Res
             Status::new(Reason::Expired, message)
         };
         let changes = cache.changes_since(since, &prefix).ok_or_else(too_old)?;
-        let watcher = super::watchers::Watcher {
-            caller: super::task::Caller::Inside,
+        let watcher = crate::watchers::Watcher {
+            caller: crate::task::Caller::Inside,
             prefix: prefix.clone(),
             selector: selector.clone(),
             since,

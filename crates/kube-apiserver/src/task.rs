@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use sim::{Cause, Micros, NodeId, Random, Time};
 
-use crate::admission::WebhookState;
+use crate::change::ChangeResponse;
 use crate::conversion::Conversions;
-use crate::write::Paths;
+use crate::webhook::Webhook;
 use kube_api::{Object, Request};
 
 /// The maximum duration of a request (`--request-timeout`).
@@ -100,15 +100,48 @@ pub(super) struct Pending {
     pub(super) response: ChangeResponse,
 }
 
-/// The response to a successful change.
-#[derive(Clone, Debug)]
-pub(super) enum ChangeResponse {
-    /// The object, with its new resource version.
-    Stored,
-    /// The object before its conversion to the storage version, with its new resource version; or its `Scale`.
-    InVersion(Object, Option<Paths>),
-    /// Another object, such as the `Status` of a deletion, or a `Scale`.
-    Other(Object),
-    /// The `Scale` of the stored object.
-    Scale(Paths),
+/// The phase of the reinvocations, between the mutating and the validating webhooks.
+pub(super) const REINVOCATION: usize = 1;
+
+/// The progress of a request through the webhooks.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct WebhookState {
+    /// The phase, and the webhook that was called last there.
+    pub(super) phase: usize,
+    pub(super) last: Option<String>,
+    /// The object that this webhook reviewed.
+    pub(super) reviewed: Option<Object>,
+    /// The webhooks that request reinvocation (`reinvocationPolicy`), and those that will be called again.
+    reinvocable: Vec<String>,
+    pub(super) to_reinvoke: Vec<String>,
+    /// Whether a webhook has changed the object.
+    pub(crate) has_changed: bool,
+}
+
+impl WebhookState {
+    /// Records the call of a webhook.
+    pub(super) fn record_call(&mut self, webhook: &Webhook) {
+        self.last = Some(webhook.id.clone());
+        if self.phase < REINVOCATION && webhook.hook["reinvocationPolicy"] == "IfNeeded" {
+            self.reinvocable.push(webhook.id.clone());
+        }
+    }
+
+    /// Records that the last webhook has changed the object, so that earlier ones are called again if they request it.
+    pub(super) fn record_change(&mut self) {
+        self.has_changed = true;
+        if self.phase < REINVOCATION {
+            self.to_reinvoke = self.reinvocable.iter().filter(|id| Some(*id) != self.last.as_ref()).cloned().collect();
+        }
+    }
+}
+
+/// Whether a request is for a log.
+pub(super) fn is_log(request: &Request) -> bool {
+    request.resource == "pods" && request.subresource == "log"
+}
+
+/// Whether a request opens a stream to a container.
+pub(super) fn is_exec(request: &Request) -> bool {
+    request.resource == "pods" && matches!(request.subresource.as_ref(), "exec" | "attach" | "portforward")
 }

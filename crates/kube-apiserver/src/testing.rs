@@ -8,7 +8,8 @@ use json::Value;
 use net::{HttpRequest, HttpResponse, Message, Response};
 use sim::{Actor, Cause, EventId, Fault, Input, Micros, NodeId, Out, Sim, Time};
 
-use crate::{ApiServer, Config};
+use crate::actor::ApiServer;
+use crate::config::Config;
 use kube_api::{EventKind, Object, Patch, Request, Status, User, Verb};
 use kube_runtime::{Msg, Note};
 

@@ -2,7 +2,7 @@
 
 use json::{Value, json};
 
-use crate::Config;
+use crate::config::Config;
 use crate::testing::{World, request};
 use kube_api::{EventKind, Patch, Request, Verb};
 
@@ -17,7 +17,7 @@ fn watch(resource: &str, namespace: &str, change: impl FnOnce(&mut Request)) -> 
 }
 
 /// A short form of a watch's events.
-fn told(seen: &[super::testing::Seen]) -> Vec<String> {
+fn told(seen: &[crate::testing::Seen]) -> Vec<String> {
     seen.iter().map(|(kind, object)| format!("{} {}", kind.name(), object.name())).collect()
 }
 

@@ -3,9 +3,9 @@
 use json::{Value, json};
 
 use crate::cache::Cache;
-use crate::{custom, http, table};
+use crate::custom;
 use kube_api::kinds::Conversion;
-use kube_api::{EventKind, Object, Request, Resource};
+use kube_api::{EventKind, Object, Request, Resource, table};
 
 /// What the rows contain of their objects.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -48,7 +48,7 @@ impl View {
         Self {
             table,
             only_metadata,
-            version: http::meta_version(request),
+            version: meta_version(request),
             include,
             columns,
             custom,
@@ -66,11 +66,11 @@ impl View {
         };
         if !self.table {
             return match self.only_metadata {
-                true => http::line(kind, &http::metadata(&object, self.version)),
-                false => http::line(kind, &object),
+                true => line(kind, &metadata(&object, self.version)),
+                false => line(kind, &object),
             };
         }
-        http::line(kind, &self.table_of(&object, unix))
+        line(kind, &self.table_of(&object, unix))
     }
 
     /// Formats one object as a table.
@@ -102,7 +102,29 @@ impl View {
             // Without its annotation, the client would miss the end of the initial events.
             Include::None if object.annotation("k8s.io/initial-events-end").is_none() => Value::Null,
             Include::Object => (**object).clone(),
-            Include::None | Include::Metadata => http::metadata(object, self.version),
+            Include::None | Include::Metadata => metadata(object, self.version),
         }
     }
+}
+
+/// The API version of the Table or the metadata that a request asks for.
+pub(crate) fn meta_version(request: &Request) -> &'static str {
+    if request.options.is_beta { "meta.k8s.io/v1beta1" } else { "meta.k8s.io/v1" }
+}
+
+/// The metadata of an object, or of the objects in a list.
+pub(crate) fn metadata(object: &Value, version: &str) -> Value {
+    let metadata = &object["metadata"];
+    match object["items"].as_array() {
+        Some(items) => {
+            let items: Vec<Value> = items.iter().map(|item| self::metadata(item, version)).collect();
+            json!({ "kind": "PartialObjectMetadataList", "apiVersion": version, "metadata": metadata, "items": items })
+        }
+        None => json!({ "kind": "PartialObjectMetadata", "apiVersion": version, "metadata": metadata }),
+    }
+}
+
+/// An event as a line of a watch.
+fn line(kind: EventKind, object: &Value) -> String {
+    format!("{{\"type\":\"{}\",\"object\":{object}}}\n", kind.name())
 }

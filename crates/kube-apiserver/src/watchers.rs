@@ -7,9 +7,9 @@ use sim::{Cause, Micros, NodeId, Time};
 
 use crate::backend::REGISTRY;
 use crate::cache::{Change, with_resource_version};
-use crate::selector::Selector;
 use crate::task::Caller;
 use crate::view::View;
+use kube_api::selector::Selector;
 use kube_api::{EventKind, Object, Request};
 
 /// Fields with an index, because many clients watch a single object or the pods of one node (the triggers and indexers

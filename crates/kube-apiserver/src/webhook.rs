@@ -1,18 +1,14 @@
-//! Calls a webhook for admission or conversion: finds its server, checks its certificate, and reads its response
+//! The client of a webhook for admission or conversion: checks its certificate, and reads its response
 //! (`staging/src/k8s.io/apiserver/pkg/util/webhook`).
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use certificate::{Certificate, Usage};
-use container_api::{CERTIFICATE, SECURED};
+use container_api::CERTIFICATE;
 use json::Value;
-use machine_api::{LEARNER, Outside};
-use net::{HttpRequest, Message, Response, Status};
-use sim::Micros;
 
 use crate::cache::Cache;
-use crate::forward::{ForwardedRequest, ForwardedResponse, find_backend};
-use crate::server::{Out, Server};
+use kube_api::{Reason, Status};
 
 /// Where a webhook is, and how long it may take.
 pub(super) struct WebhookClient<'a> {
@@ -24,14 +20,14 @@ pub(super) struct WebhookClient<'a> {
 
 impl WebhookClient<'_> {
     /// The Service of the webhook: namespace, name, path and port.
-    fn service(&self) -> Option<(&str, &str, &str, u64)> {
+    pub(super) fn service(&self) -> Option<(&str, &str, &str, u64)> {
         let service = &self.config["service"];
         let text = |field: &str| service[field].as_str();
         let path = text("path").unwrap_or_default().trim_start_matches('/');
         Some((text("namespace")?, text("name")?, path, service["port"].as_u64().unwrap_or(443)))
     }
 
-    fn url(&self) -> String {
+    pub(super) fn url(&self) -> String {
         let place = match self.service() {
             Some((namespace, name, path, port)) => format!("https://{name}.{namespace}.svc:{port}/{path}"),
             None => self.config["url"].as_str().unwrap_or_default().to_owned(),
@@ -40,7 +36,7 @@ impl WebhookClient<'_> {
     }
 
     /// The error of Go's HTTP client for a request without a response.
-    fn failure(&self, why: &str) -> String {
+    pub(super) fn failure(&self, why: &str) -> String {
         format!("Post {:?}: {why}", self.url())
     }
 
@@ -87,7 +83,7 @@ impl WebhookClient<'_> {
     }
 }
 
-fn refused(address: &str) -> String {
+pub(super) fn refused(address: &str) -> String {
     format!("dial tcp {address}: connect: connection refused")
 }
 
@@ -96,86 +92,30 @@ pub(super) fn uid(task: u64) -> String {
     format!("{task:08x}-0000-4000-8000-{task:012x}")
 }
 
-impl Server {
-    /// Sends a review for a task. [`Server::handle_webhook_response`] gets the result.
-    ///
-    /// # Errors
-    /// If no server exists for the webhook.
-    pub(super) fn call_webhook(
-        &mut self,
-        number: u64,
-        client: &WebhookClient,
-        review: &Value,
-        out: &mut Out,
-    ) -> Result<(), String> {
-        let until = Some(self.now + Micros::secs(client.timeout));
-        let pending = ForwardedResponse { until, ..ForwardedResponse::default() };
-        let Some((namespace, name, path, port)) = client.service() else {
-            let url = client.url();
-            let host = url.split_once("://").map_or("", |(_, rest)| rest);
-            let mut parts = host.split(['/', '?']).next().unwrap_or_default().split(':');
-            let (host, port) = (parts.next().unwrap_or_default(), parts.next().unwrap_or("443"));
-            if matches!(host, "127.0.0.1" | "localhost") {
-                let authority = client.config["caBundle"].as_str().unwrap_or_default();
-                let request = HttpRequest {
-                    method: "POST".into(),
-                    target: url.clone(),
-                    headers: vec![(Outside::CA_BUNDLE.into(), authority.into())],
-                    body: review.to_text().as_str().into(),
-                    ..HttpRequest::default()
-                };
-                self.forwarded.insert(number, pending);
-                out.send(LEARNER, Message::Call { id: number, token: None, request: request.into() }.into());
-                return Ok(());
-            }
-            return Err(client.failure(&match host.parse::<std::net::IpAddr>() {
-                Ok(_) => refused(&format!("{host}:{port}")),
-                Err(_) => format!("dial tcp: lookup {host}: no such host"),
-            }));
-        };
-        let Some(backend) = find_backend(&self.cache, namespace, name, &port.to_string()) else {
-            return Err(client.failure(
-                &match self.cache.get(&format!("/registry/services/specs/{namespace}/{name}")) {
-                    Some(_) => format!("no endpoints available for service {name:?}"),
-                    None => format!("service {name:?} not found"),
-                },
-            ));
-        };
-        let headers = format!("Content-Type: application/json\r\n{SECURED}: {name}.{namespace}.svc\r\n");
-        let path = format!("/{path}?timeout={}s", client.timeout);
-        let outgoing = ForwardedRequest { method: "POST", path: &path, headers: &headers, body: &review.to_text() };
-        self.forward(number, &backend, &outgoing, pending, out);
-        Ok(())
+/// An admission webhook and its configuration.
+pub(super) struct Webhook {
+    pub(super) id: String,
+    pub(super) hook: Value,
+}
+
+impl Webhook {
+    pub(super) fn name(&self) -> &str {
+        self.hook["name"].as_str().unwrap_or_default()
     }
 
-    /// Continues the task that has called a webhook on loopback, unless it has timed out.
-    pub(super) fn handle_loopback_response(&mut self, number: u64, result: Result<Response, Status>, out: &mut Out) {
-        let text = match result {
-            Ok(Response::Http(response)) => format!("HTTP/1.1 {}\r\n\r\n{}", response.status, response.body.to_lossy()),
-            Ok(_) => return,
-            Err(status) => status.message,
-        };
-        if self.forwarded.remove(&number).is_some() {
-            self.handle_webhook_response(number, Some(&text), out);
+    /// Applies the failure policy of a webhook that could not be called.
+    pub(super) fn tolerate(&self, why: &str) -> Result<(), Status> {
+        if self.hook["failurePolicy"] == "Ignore" {
+            return Ok(());
         }
+        let why = format!("failed calling webhook {:?}: failed to call webhook: {why}", self.name());
+        Err(Status::new(Reason::InternalError, format!("Internal error occurred: {why}")))
     }
 
-    /// Continues the task that has called a webhook. See [`WebhookClient::response`] for `text`.
-    pub(super) fn handle_webhook_response(&mut self, number: u64, text: Option<&str>, out: &mut Out) {
-        match self.tasks.get_mut(&number).and_then(|task| task.conversions.call.take()) {
-            Some(call) => self.handle_conversion_response(number, *call, text, out),
-            None => self.handle_admission_response(number, text, out),
-        }
-    }
-
-    /// Continues the requests whose webhooks have timed out.
-    pub(super) fn time_out_webhooks(&mut self, out: &mut Out) {
-        let is_late = |forwarded: &ForwardedResponse| forwarded.until.is_some_and(|until| until <= self.now);
-        let late: Vec<u64> =
-            self.forwarded.iter().filter(|(_, response)| is_late(response)).map(|(number, _)| *number).collect();
-        for number in late {
-            self.cancel_kubelet_request(number, out);
-            self.handle_webhook_response(number, None, out);
+    pub(super) fn client(&self) -> WebhookClient<'_> {
+        WebhookClient {
+            config: &self.hook["clientConfig"],
+            timeout: self.hook["timeoutSeconds"].as_u64().unwrap_or(10),
         }
     }
 }

@@ -13,7 +13,7 @@ mod floors;
 mod licences;
 mod locks;
 mod manifests;
-mod site_floors;
+mod modules;
 mod styles;
 mod wording;
 mod words;
@@ -26,7 +26,7 @@ struct Rule {
 
 const RULES: [Rule; 19] = [
     Rule { claim: "a crate uses only crates on lower floors", check: floors::lower_floors_only },
-    Rule { claim: "a module of the site uses only modules below it", check: site_floors::lower_modules_only },
+    Rule { claim: "modules of the site and the API server form no cycle", check: modules::lower_modules_only },
     Rule { claim: "only the modules for the browser use its interfaces", check: floors::browser_only_on_top },
     Rule { claim: "only the storm tests can enable planted bugs", check: floors::planted_bugs_in_storms_only },
     Rule { claim: "no file is longer than 600 lines", check: files::short },

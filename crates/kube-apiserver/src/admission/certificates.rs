@@ -4,11 +4,11 @@ use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
 use certificate::Certificate;
 use json::Value;
-use kube_api::Status;
 
 use super::{AdmissionAttributes, forbidden};
 use crate::authz::{Attributes, decide};
-use crate::write::Context;
+use crate::context::Context;
+use kube_api::Status;
 
 const CLIENT_SIGNER: &str = "kubernetes.io/kube-apiserver-client";
 

@@ -4,9 +4,8 @@
 use json::Value;
 
 use super::forbidden;
-use crate::quantity;
-use crate::write::Context;
-use kube_api::{Object, Status};
+use crate::context::Context;
+use kube_api::{Object, Status, quantity};
 
 /// The class that is marked as the default. If there are several, the newest one wins.
 fn default_class(context: &Context, folder: &str, mark: &str) -> Option<String> {

@@ -4,9 +4,8 @@
 use json::{Value, json};
 
 use super::forbidden;
-use crate::quantity;
-use crate::write::Context;
-use kube_api::{Resource, Status};
+use crate::context::Context;
+use kube_api::{Resource, Status, quantity};
 
 const ANNOTATION: &str = "kubernetes.io/limit-ranger";
 

@@ -14,17 +14,17 @@ mod security;
 mod services;
 #[cfg(test)]
 mod tests;
-mod webhooks;
 
 use json::Value;
 
-use crate::write::Context;
+use crate::context::Context;
 use kube_api::{Object, Reason, Request, Resource, Status};
 
-pub(super) use plugins::Plugins;
-pub(super) use policies::{AdmissionAttributes, check as check_policies};
+pub(super) use policies::{
+    AdmissionAttributes, ExpressionVariables, admission_request, check as check_policies, conditions_hold,
+    matches_request,
+};
 pub(super) use services::{Allocation, allocate, first_address, release};
-pub(super) use webhooks::WebhookState;
 
 /// Admits a new object, and may change it.
 pub(super) fn create(

@@ -7,11 +7,10 @@ use super::policies::{
     AdmissionAttributes, BoundPolicy, ExpressionVariables, PolicyKind, conditions_hold, define_variables, evaluate,
     matching_policies,
 };
-use crate::cel::Scope;
-use crate::schema::{List, Place, Rules, types};
-use crate::write::Context;
-use crate::{defaults, patch, schema};
-use kube_api::{Reason, Request, Resource, Status};
+use crate::context::Context;
+use kube_api::cel::Scope;
+use kube_api::schema::{self, List, Place, Rules, types};
+use kube_api::{Reason, Request, Resource, Status, defaults, patch};
 
 const MUTATING: PolicyKind = PolicyKind {
     policies: "/registry/mutatingadmissionpolicies/",

@@ -6,8 +6,8 @@ use std::sync::LazyLock;
 use json::{Value, json};
 
 use super::forbidden;
+use crate::context::Context;
 use crate::meta;
-use crate::write::Context;
 use kube_api::{Object, Status};
 
 const MOUNT: &str = "/var/run/secrets/kubernetes.io/serviceaccount";

@@ -6,10 +6,10 @@ use json::{Value, json};
 
 use super::forbidden;
 use crate::cache::Cache;
-use crate::cel::{self, Scope};
+use crate::context::Context;
 use crate::custom;
-use crate::selector::selects;
-use crate::write::Context;
+use kube_api::cel::{self, Scope};
+use kube_api::selector::selects;
 use kube_api::{Dry, Object, Request, Resource, Status, built_in};
 
 /// Validating or mutating policies: the keys of the policies and their bindings, and the admission plugin.
@@ -26,11 +26,11 @@ const VALIDATING: PolicyKind = PolicyKind {
 };
 
 /// A request as policies see it. A deletion only has the old object, a creation only the new one.
-pub(in super::super) struct AdmissionAttributes<'a> {
-    pub(in super::super) request: &'a Request,
-    pub(in super::super) resource: &'a Resource,
-    pub(in super::super) old: Option<&'a Value>,
-    pub(in super::super) new: Option<&'a Value>,
+pub(crate) struct AdmissionAttributes<'a> {
+    pub(crate) request: &'a Request,
+    pub(crate) resource: &'a Resource,
+    pub(crate) old: Option<&'a Value>,
+    pub(crate) new: Option<&'a Value>,
 }
 
 impl AdmissionAttributes<'_> {
@@ -46,7 +46,7 @@ impl AdmissionAttributes<'_> {
         self.new.or(self.old).unwrap_or(&Value::Null)
     }
 
-    pub(super) fn name(&self) -> &str {
+    pub(crate) fn name(&self) -> &str {
         let own = self.object()["metadata"]["name"].as_str().unwrap_or_default();
         if own.is_empty() { &self.request.name } else { own }
     }
@@ -91,7 +91,7 @@ fn matches_labels(selector: &Value, labels: &Value) -> bool {
 }
 
 /// Whether the resources and selectors of a policy or binding match a request.
-pub(super) fn matches_request(
+pub(crate) fn matches_request(
     cache: &Cache,
     rules: &Value,
     attributes: &AdmissionAttributes,
@@ -159,7 +159,7 @@ pub(super) fn matching_policies(
 }
 
 /// Checks a request against all validating policies.
-pub(in super::super) fn check(context: &mut Context, attributes: &AdmissionAttributes) -> Result<(), Status> {
+pub(crate) fn check(context: &mut Context, attributes: &AdmissionAttributes) -> Result<(), Status> {
     for bound in matching_policies(context, &VALIDATING, attributes) {
         let BoundPolicy { policy, binding, params } = &bound;
         let mut actions: Vec<&str> = strings(&binding["spec"], "validationActions").collect();
@@ -237,7 +237,7 @@ fn parameters(
 }
 
 /// The request for webhooks and expressions: an `AdmissionRequest` without the objects.
-pub(super) fn admission_request(attributes: &AdmissionAttributes) -> Value {
+pub(crate) fn admission_request(attributes: &AdmissionAttributes) -> Value {
     let AdmissionAttributes { request, resource, .. } = attributes;
     let kind = json!({ "group": resource.group, "version": resource.version, "kind": resource.kind });
     let plural = json!({ "group": resource.group, "version": resource.version, "resource": resource.plural });
@@ -257,20 +257,20 @@ pub(super) fn admission_request(attributes: &AdmissionAttributes) -> Value {
 }
 
 /// The variables of expressions other than the objects and parameters.
-pub(super) struct ExpressionVariables {
+pub(crate) struct ExpressionVariables {
     request: Value,
     namespace: Value,
 }
 
 impl ExpressionVariables {
-    pub(super) fn of(cache: &Cache, attributes: &AdmissionAttributes) -> Self {
+    pub(crate) fn of(cache: &Cache, attributes: &AdmissionAttributes) -> Self {
         let namespace = cache.get(&format!("/registry/namespaces/{}", attributes.request.namespace));
         let namespace = namespace.map(|namespace| (**namespace).clone()).unwrap_or_default();
         Self { request: admission_request(attributes), namespace }
     }
 
     /// The variables of an expression.
-    pub(super) fn scope<'a>(&'a self, attributes: &AdmissionAttributes<'a>, params: &'a Value) -> Scope<'a> {
+    pub(crate) fn scope<'a>(&'a self, attributes: &AdmissionAttributes<'a>, params: &'a Value) -> Scope<'a> {
         let mut scope = Scope::default();
         let given = [
             ("object", attributes.new.unwrap_or(&Value::Null)),
@@ -294,7 +294,7 @@ pub(super) fn evaluate(text: &str, scope: &Scope) -> Result<Value, String> {
 ///
 /// # Errors
 /// The evaluation errors, unless another condition is false or the failure policy is `Ignore`.
-pub(super) fn conditions_hold(conditions: &Value, scope: &Scope, ignores: bool) -> Result<bool, String> {
+pub(crate) fn conditions_hold(conditions: &Value, scope: &Scope, ignores: bool) -> Result<bool, String> {
     let mut failures = Vec::new();
     for condition in conditions.as_array().into_iter().flatten() {
         match evaluate(condition["expression"].as_str().unwrap_or_default(), scope) {

@@ -4,7 +4,7 @@
 use json::Value;
 
 use super::forbidden;
-use crate::write::Context;
+use crate::context::Context;
 use kube_api::quota::{Measure, covers};
 use kube_api::{Object, Resource, Status, quantity};
 

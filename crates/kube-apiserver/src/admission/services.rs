@@ -5,9 +5,9 @@ use std::net::Ipv4Addr;
 use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp};
 use json::{Value, json};
 
+use crate::context::Context;
 use crate::meta;
-use crate::validate::{self, Faults};
-use crate::write::Context;
+use kube_api::validate::{self, Faults};
 use kube_api::{Object, Reason, Status};
 
 /// The beginning of each range is reserved for requests with a specific port or address.
@@ -31,7 +31,7 @@ fn ranges(context: &Context) -> Vec<String> {
 }
 
 /// The first cluster IP for a Service.
-pub(in super::super) fn first_address(cidr: &str) -> String {
+pub(crate) fn first_address(cidr: &str) -> String {
     Ipv4Addr::from(range(cidr).0 + 1).to_string()
 }
 
@@ -41,16 +41,16 @@ fn address_key(address: &str) -> String {
 
 /// The allocations to store. Their keys must not exist yet, so that no address is allocated twice.
 #[derive(Default)]
-pub(in super::super) struct Allocation {
-    pub(in super::super) other_ops: Vec<RequestOp>,
-    pub(in super::super) other_revisions: Vec<(String, i64)>,
+pub(crate) struct Allocation {
+    pub(crate) other_ops: Vec<RequestOp>,
+    pub(crate) other_revisions: Vec<(String, i64)>,
 }
 
 /// Allocates the addresses and ports that the type of a Service requires.
 ///
 /// # Errors
 /// No cluster IP is left.
-pub(in super::super) fn allocate(
+pub(crate) fn allocate(
     context: &mut Context,
     service: &mut Value,
     old: Option<&Object>,
@@ -231,7 +231,7 @@ fn free_port(context: &mut Context, used: &mut Vec<i64>) -> Option<i64> {
 }
 
 /// The allocations to delete with a Service.
-pub(in super::super) fn release(service: &Object) -> Vec<RequestOp> {
+pub(crate) fn release(service: &Object) -> Vec<RequestOp> {
     let address = service.text("/spec/clusterIP");
     if address.is_empty() || address == "None" {
         return Vec::new();

@@ -8,12 +8,7 @@ use crate::cache::Cache;
 use kube_api::{Reason, Request, Resource, Status};
 
 /// Checks a role or binding before it is stored.
-pub(in super::super) fn check(
-    cache: &Cache,
-    request: &Request,
-    resource: &Resource,
-    value: &Value,
-) -> Result<(), Status> {
+pub(crate) fn check(cache: &Cache, request: &Request, resource: &Resource, value: &Value) -> Result<(), Status> {
     if resource.group != "rbac.authorization.k8s.io"
         || request.user.groups.iter().any(|group| group == "system:masters")
     {

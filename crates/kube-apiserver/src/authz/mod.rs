@@ -5,13 +5,11 @@ mod node;
 mod rbac;
 
 use crate::cache::Cache;
-use crate::server::Server;
 use kube_api::{Reason, Request, Resource, Status, User};
+use rbac::covers;
 
 pub(super) use escalation::check as check_escalation;
-pub(super) use rbac::{Grants, cache_grants, rules_of};
-
-use rbac::covers;
+pub(super) use rbac::{cache_grants, rules_of};
 
 /// The attributes of a request.
 #[derive(Clone, Copy, Debug)]
@@ -55,46 +53,6 @@ impl<'a> Attributes<'a> {
     }
 }
 
-/// The enabled authorizers (`--authorization-mode`).
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Modes {
-    /// All requests are allowed (`AlwaysAllow`).
-    pub(super) all: bool,
-    node: bool,
-    rbac: bool,
-    /// `AlwaysDeny`, which only adds its reason.
-    denies: bool,
-}
-
-impl Default for Modes {
-    fn default() -> Self {
-        Self { all: false, node: true, rbac: true, denies: false }
-    }
-}
-
-impl Modes {
-    /// Reads the flag. The default is `AlwaysAllow`.
-    ///
-    /// # Errors
-    /// The mode is unknown, in the words of the real API server.
-    pub(super) fn read(flag: Option<&str>) -> Result<Self, String> {
-        let flag = flag.unwrap_or("AlwaysAllow");
-        let mut modes = Self { all: false, node: false, rbac: false, denies: false };
-        for mode in flag.split(',') {
-            match mode {
-                "AlwaysAllow" => modes.all = true,
-                "Node" => modes.node = true,
-                "RBAC" => modes.rbac = true,
-                "AlwaysDeny" => modes.denies = true,
-                "ABAC" => return Err("authorization-mode ABAC's authorization policy file not passed".into()),
-                "Webhook" => return Err("authorization-mode Webhook's authorization config file not passed".into()),
-                _ => return Err(format!("authorization-mode {mode:?} is not a valid mode")),
-            }
-        }
-        Ok(modes)
-    }
-}
-
 /// Why a request is allowed. Only RBAC gives a reason, if no earlier authorizer has decided.
 pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
     let by_node = cache.modes.node && node::decide(cache, attributes) == Some(Ok(()));
@@ -124,29 +82,6 @@ pub(super) fn decide(cache: &Cache, attributes: &Attributes) -> Result<(), Strin
     })
 }
 
-impl Server {
-    /// Authorizes a request for a resource.
-    pub(super) fn authorize(&self, request: &Request, resource: &Resource) -> Result<(), Status> {
-        let attributes = Attributes::of(request);
-        let Err(why) = decide(&self.cache, &attributes) else { return Ok(()) };
-        // A list or watch that selects one name counts for rules with `resourceNames` (`request/requestinfo.go`).
-        let selected = request.options.field_selector.strip_prefix("metadata.name=");
-        match selected.filter(|_| matches!(attributes.verb, "list" | "watch")) {
-            Some(name) if decide(&self.cache, &Attributes { name, ..attributes }).is_ok() => Ok(()),
-            _ => Err(forbidden(&attributes, &resource.qualified(), &why)),
-        }
-    }
-
-    pub(super) fn authorize_path(&self, user: &User, verb: &str, path: &str) -> Result<(), Status> {
-        let attributes = Attributes::of_path(user, verb, path);
-        decide(&self.cache, &attributes).map_err(|why| {
-            let why = if why.is_empty() { why } else { format!(": {why}") };
-            let message = format!("forbidden: User {:?} cannot {verb} path {path:?}{why}", user.name);
-            Status::new(Reason::Forbidden, message)
-        })
-    }
-}
-
 /// The error, in the words of `responsewriters.ForbiddenStatusError`. `qualified` is the resource with its group.
 pub(super) fn forbidden(attributes: &Attributes, qualified: &str, why: &str) -> Status {
     let what =
@@ -166,4 +101,25 @@ pub(super) fn forbidden(attributes: &Attributes, qualified: &str, why: &str) -> 
         message = format!("{message}: {why}");
     }
     Status::of(Reason::Forbidden, qualified, attributes.name, message)
+}
+
+/// Authorizes a request for a resource.
+pub(super) fn authorize(cache: &Cache, request: &Request, resource: &Resource) -> Result<(), Status> {
+    let attributes = Attributes::of(request);
+    let Err(why) = decide(cache, &attributes) else { return Ok(()) };
+    // A list or watch that selects one name counts for rules with `resourceNames` (`request/requestinfo.go`).
+    let selected = request.options.field_selector.strip_prefix("metadata.name=");
+    match selected.filter(|_| matches!(attributes.verb, "list" | "watch")) {
+        Some(name) if decide(cache, &Attributes { name, ..attributes }).is_ok() => Ok(()),
+        _ => Err(forbidden(&attributes, &resource.qualified(), &why)),
+    }
+}
+
+pub(super) fn authorize_path(cache: &Cache, user: &User, verb: &str, path: &str) -> Result<(), Status> {
+    let attributes = Attributes::of_path(user, verb, path);
+    decide(cache, &attributes).map_err(|why| {
+        let why = if why.is_empty() { why } else { format!(": {why}") };
+        let message = format!("forbidden: User {:?} cannot {verb} path {path:?}{why}", user.name);
+        Status::new(Reason::Forbidden, message)
+    })
 }

@@ -3,7 +3,7 @@
 use json::Value;
 
 use super::Attributes;
-use crate::cache::Cache;
+use crate::cache::{Cache, Grants};
 use kube_api::{Object, User};
 
 const CLUSTER_BINDINGS: &str = "/registry/clusterrolebindings/";
@@ -43,7 +43,7 @@ pub(super) fn reason(cache: &Cache, attributes: &Attributes) -> Option<String> {
 }
 
 /// The rules that apply to a user in a namespace.
-pub(in super::super) fn rules_of(cache: &Cache, user: &User, namespace: &str) -> Vec<Value> {
+pub(crate) fn rules_of(cache: &Cache, user: &User, namespace: &str) -> Vec<Value> {
     let mut rules = Vec::new();
     find(cache, user, namespace, &mut Vec::new(), &mut |rule| {
         rules.push(rule.clone());
@@ -72,17 +72,9 @@ fn find(
     granted.roles.iter().any(|role| role.list("/rules").iter().any(&mut *visit))
 }
 
-/// The roles that bindings grant to a user.
-#[derive(Clone, Debug, Default)]
-pub(in super::super) struct Grants {
-    roles: Vec<Object>,
-    /// Missing roles of bindings, in the words of the error.
-    missing: Vec<String>,
-}
-
 /// Looks up the roles of a user and caches them until a role or binding changes, because every request needs them.
 /// Kubelets are excluded, since the node authorizer usually decides about them.
-pub(in super::super) fn cache_grants(cache: &mut Cache, user: &User, namespace: &str) {
+pub(crate) fn cache_grants(cache: &mut Cache, user: &User, namespace: &str) {
     if user.name.starts_with("system:node:") {
         return;
     }
@@ -183,7 +175,7 @@ fn covers_resource(rule: &Value, resource: &str, subresource: &str) -> bool {
 
 /// Whether the rules of a user cover every part of a rule to grant
 /// (`pkg/registry/rbac/validation/policy_comparator.go`).
-pub(in super::super) fn covers(owned: &[Value], wanted: &Value) -> bool {
+pub(crate) fn covers(owned: &[Value], wanted: &Value) -> bool {
     let each = |rule: &Value, field: &str| -> Vec<String> {
         let values = rule[field].as_array().map_or(&[][..], Vec::as_slice);
         values.iter().filter_map(Value::as_str).map(str::to_owned).collect()

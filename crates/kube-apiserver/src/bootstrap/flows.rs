@@ -35,7 +35,7 @@ const SCHEMAS: [(&str, &str, i64, &str); 11] = [
 
 const GROUP: &str = "flowcontrol.apiserver.k8s.io";
 
-pub(super) fn objects() -> Vec<RequiredObject> {
+pub(crate) fn objects() -> Vec<RequiredObject> {
     let metadata = |name: &str| json!({ "name": name, "annotations": { "apf.kubernetes.io/autoupdate-spec": "true" } });
     let level = |(name, shares, queues, hand, length): (&str, i64, i64, i64, i64)| {
         let spec = match (shares, queues) {

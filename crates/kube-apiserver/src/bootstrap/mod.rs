@@ -1,106 +1,25 @@
 //! The objects that the server creates in an empty cluster, and restores if they are deleted
 //! (`pkg/controlplane/controller`).
 
-mod flows;
-mod rbac;
+pub(super) mod flows;
+pub(super) mod rbac;
 
 use json::{Value, json};
 
-use crate::server::{Out, Server};
-use crate::task::Caller;
-use kube_api::{Request, Resource, User, Verb};
+use kube_api::Resource;
 use kube_runtime::files;
 
 /// Namespaces that always exist.
 const NAMESPACES: [&str; 4] = ["default", "kube-node-lease", "kube-public", "kube-system"];
-/// How often missing namespaces and the settings of priority and fairness are restored, in heartbeats: every minute.
-const RARELY: i64 = 6;
 
 /// A required object: group, plural, namespace, content.
-type RequiredObject = (&'static str, &'static str, String, Value);
+pub(super) type RequiredObject = (&'static str, &'static str, String, Value);
 
-impl Server {
-    /// Creates the missing objects at the start.
-    pub(super) fn set_up(&mut self, out: &mut Out) {
-        let at = self.clock.stamp(self.now);
-        let mut wanted = namespaces();
-        wanted.extend(rbac::objects());
-        wanted.extend(flows::objects());
-        wanted.extend(priority_classes());
-        wanted.extend(self.maintained_objects());
-        wanted.extend(api_services(&self.resources, &at));
-        self.ensure_all(wanted, out);
-    }
-
-    /// Creates deleted objects again, with each heartbeat. Roles, priority classes and APIServices only return with the
-    /// next start of the server.
-    pub(super) fn restore(&mut self, beat: i64, out: &mut Out) {
-        let is_rare = beat % RARELY == 0;
-        // The objects are only generated to create them. Usually, none is missing.
-        let keys = &self.restored[usize::from(is_rare)];
-        if !keys.is_empty() && keys.iter().all(|key| self.cache.get(key).is_some()) {
-            return;
-        }
-        let mut wanted = self.maintained_objects();
-        if is_rare {
-            wanted.extend(namespaces());
-            wanted.extend(flows::objects());
-        }
-        let key = |(group, plural, namespace, body): &RequiredObject| {
-            Some(self.find(group, plural)?.key(namespace, name_of(body)))
-        };
-        self.restored[usize::from(is_rare)] = wanted.iter().filter_map(key).collect();
-        self.ensure_all(wanted, out);
-    }
-
-    fn find(&self, group: &str, plural: &str) -> Option<&Resource> {
-        self.resources.iter().find(|resource| resource.plural == plural && resource.group == group)
-    }
-
-    /// The objects that controllers of the server maintain while it is running.
-    fn maintained_objects(&self) -> Vec<RequiredObject> {
-        let mut wanted = services(&self.live_servers(), &self.config.service_cidr, self.config.own_node_port);
-        wanted.extend(config_maps(&self.clock.stamp(self.now)));
-        wanted
-    }
-
-    fn ensure_all(&mut self, wanted: Vec<RequiredObject>, out: &mut Out) {
-        for (group, plural, namespace, body) in wanted {
-            self.ensure(group, plural, &namespace, body, out);
-        }
-    }
-
-    fn ensure(&mut self, group: &'static str, plural: &'static str, namespace: &str, body: Value, out: &mut Out) {
-        let Some(resource) = self.find(group, plural) else { return };
-        if self.cache.get(&resource.key(namespace, name_of(&body))).is_some() {
-            return;
-        }
-        let request = Request {
-            user: User::new("system:apiserver", vec!["system:masters".into()]).into(),
-            agent: "kube-apiserver".into(),
-            verb: Verb::Create,
-            group: resource.group.clone(),
-            version: resource.version.clone(),
-            resource: resource.plural.clone(),
-            subresource: "".into(),
-            namespace: namespace.to_owned().into(),
-            name: "".into(),
-            options: Default::default(),
-            body: Some(body.into()),
-        };
-        self.start_task(Caller::Inside, request.into(), out);
-    }
-}
-
-fn name_of(body: &Value) -> &str {
-    body["metadata"]["name"].as_str().unwrap_or_default()
-}
-
-fn namespaces() -> Vec<RequiredObject> {
+pub(super) fn namespaces() -> Vec<RequiredObject> {
     NAMESPACES.map(|name| ("", "namespaces", String::new(), json!({ "metadata": { "name": name } }))).into()
 }
 
-fn priority_classes() -> Vec<RequiredObject> {
+pub(super) fn priority_classes() -> Vec<RequiredObject> {
     let class = |name: &str, value: i64, description: &str| {
         let body = json!({
             "metadata": { "name": name }, "value": value, "description": description,
@@ -116,8 +35,8 @@ fn priority_classes() -> Vec<RequiredObject> {
 
 /// The Service `kubernetes`, through which pods reach the API, with the servers as its endpoints, and the range of
 /// Service addresses (`pkg/controlplane/controller/kubernetesservice`, `…/defaultservicecidr`).
-fn services(servers: &[String], cidr: &str, node_port: Option<i64>) -> Vec<RequiredObject> {
-    let first = super::admission::first_address(cidr);
+pub(super) fn services(servers: &[String], cidr: &str, node_port: Option<i64>) -> Vec<RequiredObject> {
+    let first = crate::admission::first_address(cidr);
     let labels = json!({ "component": "apiserver", "provider": "kubernetes" });
     let mut service = json!({
         "metadata": { "name": "kubernetes", "labels": labels },
@@ -157,7 +76,7 @@ fn services(servers: &[String], cidr: &str, node_port: Option<i64>) -> Vec<Requi
 
 /// The ConfigMaps for extension servers, which contain how users are authenticated, and for tracking the use of old
 /// tokens (`pkg/controlplane/controller/clusterauthenticationtrust`, `…/legacytokentracking`).
-fn config_maps(at: &str) -> Vec<RequiredObject> {
+pub(super) fn config_maps(at: &str) -> Vec<RequiredObject> {
     let authority = files::authority(files::AUTHORITY);
     let trust = json!({
         "client-ca-file": authority,
@@ -179,7 +98,7 @@ fn config_maps(at: &str) -> Vec<RequiredObject> {
 }
 
 /// An APIService for each group and version that this server serves (`kube-aggregator`).
-fn api_services(resources: &[Resource], at: &str) -> Vec<RequiredObject> {
+pub(super) fn api_services(resources: &[Resource], at: &str) -> Vec<RequiredObject> {
     let mut seen: Vec<(&str, &str)> = Vec::new();
     let mut wanted = Vec::new();
     for resource in resources {

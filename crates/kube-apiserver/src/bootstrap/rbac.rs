@@ -22,7 +22,7 @@ struct Entry<'a> {
 }
 
 /// All roles and bindings.
-pub(super) fn objects() -> Vec<RequiredObject> {
+pub(crate) fn objects() -> Vec<RequiredObject> {
     let entries = entries();
     entries.iter().map(|entry| object(entry, &entries)).collect()
 }

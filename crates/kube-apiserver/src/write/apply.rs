@@ -7,10 +7,10 @@
 
 use json::{Map, Value, json};
 
-use super::Context;
-use crate::schema::{List, Place, Rules, key_of, types};
-use crate::{custom, patch, strategy};
-use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb};
+use crate::context::Context;
+use crate::custom;
+use kube_api::schema::{List, Place, Rules, key_of, types};
+use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb, patch, strategy};
 
 /// Metadata that no manager owns.
 const NOBODYS: [&str; 9] = [

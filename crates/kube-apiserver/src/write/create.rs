@@ -2,11 +2,12 @@
 
 use json::Value;
 
-use super::{Context, Plan, apply, body};
-use crate::task::ChangeResponse;
-use crate::validate::{self, Faults};
-use crate::{admission, authz, custom, defaults, meta, naming, schema, strategy};
-use kube_api::{Object, Reason, Request, Resource, Status};
+use super::{Plan, apply, body};
+use crate::change::ChangeResponse;
+use crate::context::Context;
+use crate::{admission, authz, custom, meta, naming};
+use kube_api::validate::{self, Faults};
+use kube_api::{Object, Reason, Request, Resource, Status, defaults, schema, strategy};
 
 pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
     let value = prepared(context, request, resource)?;
@@ -60,7 +61,7 @@ fn finish(context: &mut Context, request: &Request, resource: &Resource, mut val
         context.check_privileged(resource, &value, &mut faults);
     }
     if resource.custom {
-        custom::check(context, resource, &value, None, &mut faults);
+        custom::check(context.cache, resource, &value, None, &mut faults, &mut context.warnings);
     }
     if resource.plural == "customresourcedefinitions" {
         // The real API server does this shortly after the creation.

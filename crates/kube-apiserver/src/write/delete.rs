@@ -5,8 +5,9 @@ use calendar::rfc3339;
 use json::{Value, json};
 use sim::{Micros, Time};
 
-use super::{Context, Plan, current};
-use crate::task::ChangeResponse;
+use super::{Plan, current};
+use crate::change::ChangeResponse;
+use crate::context::Context;
 use crate::{admission, cleanup, meta};
 use kube_api::{Object, Reason, Request, Resource, Status};
 
@@ -99,7 +100,7 @@ fn terminate(context: &Context, resource: &Resource, new: &mut Value, grace: i64
     let epoch = context.clock.epoch;
     let since_start = u64::try_from(until).unwrap_or(0).saturating_sub(epoch);
     let at = context.clock.stamp(Time::ZERO + Micros::secs(since_start));
-    let counts = super::super::strategy::has_generation(resource);
+    let counts = kube_api::strategy::has_generation(resource);
     let metadata = meta::of(new);
     let first = !metadata.contains_key("deletionTimestamp");
     metadata.insert("deletionTimestamp", at.into());

@@ -3,8 +3,9 @@
 use etcd::rpc::{PutRequest, RequestOp};
 use json::{Value, json};
 
-use super::{Context, Plan, current, delete};
-use crate::selector::selects;
+use super::{Plan, current, delete};
+use crate::context::Context;
+use kube_api::selector::selects;
 use kube_api::{Deletion, Object, Reason, Request, Resource, Status};
 
 pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {

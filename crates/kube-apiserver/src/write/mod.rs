@@ -12,54 +12,19 @@ mod update;
 
 use etcd::rpc::RequestOp;
 use json::Value;
-use sim::Time;
 
-use crate::Config;
-use crate::cache::Cache;
-use crate::conversion::{Conversions, as_requested};
+use crate::change::{Change, ChangeResponse};
+use crate::context::Context;
+use crate::conversion::as_requested;
 use crate::meta;
-use crate::task::ChangeResponse;
+use crate::scale::scale_of;
 use kube_api::{Object, Reason, Request, Resource, Status, Verb};
-use kube_runtime::Clock;
-
-pub(super) use scale::{Paths, scale_of};
-
-/// The input for computing a change.
-pub(super) struct Context<'a> {
-    pub(super) cache: &'a Cache,
-    pub(super) conversions: &'a Conversions,
-    pub(super) config: &'a Config,
-    pub(super) clock: Clock,
-    pub(super) now: Time,
-    pub(super) random: &'a mut dyn FnMut() -> u64,
-    /// The generated part of a name, if it is given instead of random.
-    pub(super) name: Option<String>,
-    /// Warnings for the client.
-    pub(super) warnings: Vec<String>,
-    /// Whether a webhook has changed the requested object.
-    pub(super) is_changed: bool,
-}
 
 /// The result of a computation. A change is only stored if its inputs are still current.
 pub(super) enum Plan {
     /// Nothing has to be stored.
     Answer(Object),
     Change(Change),
-}
-
-/// A change of a key, together with related changes.
-#[derive(Clone, Debug)]
-pub(super) struct Change {
-    pub(super) key: String,
-    /// The current revision of the key; 0 if it does not exist.
-    pub(super) revision: i64,
-    /// The new value without a resource version; `None` deletes the key.
-    pub(super) value: Option<Object>,
-    pub(super) response: ChangeResponse,
-    /// Other operations in the same transaction.
-    pub(super) other_ops: Vec<RequestOp>,
-    /// Other keys with their required revisions; 0 if they must not exist.
-    pub(super) other_revisions: Vec<(String, i64)>,
 }
 
 impl Plan {
@@ -136,7 +101,7 @@ pub(super) fn dry_run(change: Change) -> Object {
     };
     match (object.unwrap_or_else(|| Value::Null.into()), scale) {
         (object, Some(paths)) => scale_of(&object, &paths),
-        (object, None) if change.revision > 0 => super::cache::with_resource_version(object, change.revision),
+        (object, None) if change.revision > 0 => crate::cache::with_resource_version(object, change.revision),
         (object, None) => object,
     }
 }
@@ -152,25 +117,4 @@ fn current(context: &Context, request: &Request, resource: &Resource) -> Result<
 fn body(request: &Request) -> Result<&Object, Status> {
     let missing = || Status::new(Reason::BadRequest, "the body of the request was empty");
     request.body.as_ref().filter(|body| body.is_object()).ok_or_else(missing)
-}
-
-impl Context<'_> {
-    /// Refuses privileged containers without `--allow-privileged` (`ValidateSecurityContext`).
-    fn check_privileged(&self, resource: &Resource, object: &json::Value, faults: &mut crate::validate::Faults) {
-        if self.config.allows_privileged || resource.custom {
-            return;
-        }
-        for path in ["spec", "template.spec", "spec.template.spec", "spec.jobTemplate.spec.template.spec"] {
-            let spec = path.split('.').fold(object, |parent, name| &parent[name]);
-            for list in ["containers", "initContainers", "ephemeralContainers"] {
-                let all = spec[list].as_array().into_iter().flatten().enumerate();
-                for (at, _) in all.filter(|(_, container)| container["securityContext"]["privileged"] == true) {
-                    faults.forbidden(
-                        &format!("{path}.{list}[{at}].securityContext.privileged"),
-                        "disallowed by cluster policy",
-                    );
-                }
-            }
-        }
-    }
 }

@@ -2,9 +2,10 @@
 
 use json::{Map, Value, json};
 
-use super::{Context, Plan, body, current};
+use super::{Plan, body, current};
+use crate::change::ChangeResponse;
+use crate::context::Context;
 use crate::meta;
-use crate::task::ChangeResponse;
 use kube_api::{Object, Reason, Request, Resource, Status};
 
 /// Binds a pod to a node.

@@ -4,11 +4,12 @@
 use json::{Value, json};
 use sim::{Micros, Time};
 
-use super::{Context, Plan, body};
+use super::{Plan, body};
 use crate::authz::{Attributes, decide, reason, rules_of};
 use crate::cache::Cache;
-use crate::validate::Faults;
+use crate::context::Context;
 use crate::{meta, tokens};
+use kube_api::validate::Faults;
 use kube_api::{Object, Reason, Request, Resource, Status, User};
 
 /// Handles a review; `None` if the resource is not one.

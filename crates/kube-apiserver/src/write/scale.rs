@@ -3,33 +3,11 @@
 
 use json::{Value, json};
 
-use super::{Context, Plan, apply, body, current, update};
-use crate::cache::Cache;
-use crate::task::ChangeResponse;
-use crate::{custom, patch, strategy};
-use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb};
-
-/// JSON pointers to the desired replicas, the current replicas and the selector.
-#[derive(Clone, Debug)]
-pub(in super::super) struct Paths {
-    replicas: String,
-    status: String,
-    selector: String,
-}
-
-impl Paths {
-    /// The paths of a resource; `None` if it cannot be scaled. The paths of a custom resource are in its definition.
-    pub(in super::super) fn of(cache: &Cache, resource: &Resource) -> Option<Self> {
-        let (replicas, status) = ("/spec/replicas", "/status/replicas");
-        if strategy::has_scale(resource) {
-            return Some(Self { replicas: replicas.into(), status: status.into(), selector: "/spec/selector".into() });
-        }
-        let paths = custom::subresource(cache, resource, "scale")?;
-        let pointer = |field: &str| paths[field].as_str().unwrap_or_default().replace('.', "/");
-        let selector = pointer("labelSelectorPath");
-        Some(Self { replicas: pointer("specReplicasPath"), status: pointer("statusReplicasPath"), selector })
-    }
-}
+use super::{Plan, apply, body, current, update};
+use crate::change::ChangeResponse;
+use crate::context::Context;
+use crate::scale::{Paths, scale_of};
+use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb, patch};
 
 pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
     let missing = || Status::new(Reason::NotFound, "the server could not find the requested resource");
@@ -77,29 +55,4 @@ pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource
 
 fn body_of_patch(request: &Request) -> Result<&Object, Status> {
     request.body.as_ref().ok_or_else(|| Status::new(Reason::BadRequest, "the body of the request was empty"))
-}
-
-/// The `Scale` of an object.
-pub(in super::super) fn scale_of(object: &Object, paths: &Paths) -> Object {
-    let selector = object.pointer(&paths.selector).filter(|_| !paths.selector.is_empty());
-    let labels = match selector.map(|selector| selector.get("matchLabels").unwrap_or(selector)) {
-        Some(Value::String(text)) => text.to_string(),
-        Some(Value::Object(labels)) => {
-            let pairs: Vec<_> =
-                labels.iter().map(|(key, value)| format!("{key}={}", value.as_str().unwrap_or_default())).collect();
-            pairs.join(",")
-        }
-        _ => String::new(),
-    };
-    let mut metadata = json!({
-        "name": object.name(), "namespace": object.namespace(), "uid": object.uid(),
-        "resourceVersion": object.resource_version(),
-    });
-    metadata["creationTimestamp"] = object.text("/metadata/creationTimestamp").into();
-    json!({
-        "kind": "Scale", "apiVersion": "autoscaling/v1", "metadata": metadata,
-        "spec": { "replicas": object.number(&paths.replicas).unwrap_or(0) },
-        "status": { "replicas": object.number(&paths.status).unwrap_or(0), "selector": labels },
-    })
-    .into()
 }

@@ -3,10 +3,10 @@
 
 use json::Value;
 
-use super::Context;
-use crate::schema::{self, List, Place, Rules, key_of, types};
-use crate::{custom, patch};
-use kube_api::{Reason, Request, Resource, Status};
+use crate::context::Context;
+use crate::custom;
+use kube_api::schema::{self, List, Place, Rules, key_of, types};
+use kube_api::{Reason, Request, Resource, Status, patch};
 
 /// Checks that a configuration names its kind, and only has fields of that kind with values of their types.
 pub(super) fn check(context: &Context, request: &Request, resource: &Resource) -> Result<(), Status> {

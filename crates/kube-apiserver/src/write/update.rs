@@ -2,12 +2,13 @@
 
 use json::{Value, json};
 
-use super::{Context, Plan, apply, body, create, current, typed};
-use crate::schema::{Place, Rules, types};
-use crate::task::ChangeResponse;
-use crate::validate::{self, Faults};
-use crate::{admission, authz, custom, defaults, meta, patch, schema, strategy};
-use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb};
+use super::{Plan, apply, body, create, current, typed};
+use crate::change::ChangeResponse;
+use crate::context::Context;
+use crate::{admission, authz, custom, meta};
+use kube_api::schema::{self, Place, Rules, types};
+use kube_api::validate::{self, Faults};
+use kube_api::{Object, Patch, Reason, Request, Resource, Status, Verb, defaults, patch, strategy};
 
 pub(super) fn plan(context: &mut Context, request: &Request, resource: &Resource) -> Result<Plan, Status> {
     let subresource = request.subresource.as_ref();
@@ -215,7 +216,7 @@ pub(super) fn replace(
         }
     }
     if resource.custom {
-        custom::check(context, resource, &new, Some(old), &mut faults);
+        custom::check(context.cache, resource, &new, Some(old), &mut faults, &mut context.warnings);
     }
     faults.into_result(resource, old.name())?;
     if new["metadata"]["generation"] != old["metadata"]["generation"] {
