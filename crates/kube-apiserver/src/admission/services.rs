@@ -5,9 +5,9 @@ use std::net::Ipv4Addr;
 use etcd::rpc::{DeleteRangeRequest, PutRequest, RequestOp};
 use json::{Value, json};
 
+use crate::context::Context;
 use crate::meta;
-use crate::validate::{self, Faults};
-use crate::write::Context;
+use kube_api::validate::{self, Faults};
 use kube_api::{Object, Reason, Status};
 
 /// The beginning of each range is reserved for requests with a specific port or address.
@@ -16,12 +16,9 @@ const KEPT_ADDRESSES: u64 = 256;
 const NO_ADDRESS: &str = "Internal error occurred: failed to allocate a serviceIP: range is full";
 const NO_PORT: &str = "failed to allocate a nodePort: range is full";
 
-fn range(cidr: &str) -> (u32, u32) {
-    let (address, bits) = cidr.split_once('/').unwrap_or((cidr, "32"));
-    let address: Ipv4Addr = address.parse().unwrap_or(Ipv4Addr::UNSPECIFIED);
-    let bits: u32 = bits.parse().unwrap_or(32);
-    let size = 1_u32.checked_shl(32_u32.saturating_sub(bits)).unwrap_or(u32::MAX);
-    (address.into(), size)
+/// The address and the size of a range. The simulation has no IPv6, so such a range counts as `0.0.0.0/32`.
+fn range(text: &str) -> (u32, u32) {
+    cidr::parse_v4(text).map_or((0, 1), |range| (range.addr().into(), cidr::size(range).unwrap_or(u32::MAX)))
 }
 
 /// The IP ranges for Services: the server's own, and those of ServiceCIDRs.
@@ -34,7 +31,7 @@ fn ranges(context: &Context) -> Vec<String> {
 }
 
 /// The first cluster IP for a Service.
-pub(in super::super) fn first_address(cidr: &str) -> String {
+pub(crate) fn first_address(cidr: &str) -> String {
     Ipv4Addr::from(range(cidr).0 + 1).to_string()
 }
 
@@ -44,16 +41,16 @@ fn address_key(address: &str) -> String {
 
 /// The allocations to store. Their keys must not exist yet, so that no address is allocated twice.
 #[derive(Default)]
-pub(in super::super) struct Allocation {
-    pub(in super::super) other_ops: Vec<RequestOp>,
-    pub(in super::super) other_revisions: Vec<(String, i64)>,
+pub(crate) struct Allocation {
+    pub(crate) other_ops: Vec<RequestOp>,
+    pub(crate) other_revisions: Vec<(String, i64)>,
 }
 
 /// Allocates the addresses and ports that the type of a Service requires.
 ///
 /// # Errors
 /// No cluster IP is left.
-pub(in super::super) fn allocate(
+pub(crate) fn allocate(
     context: &mut Context,
     service: &mut Value,
     old: Option<&Object>,
@@ -234,7 +231,7 @@ fn free_port(context: &mut Context, used: &mut Vec<i64>) -> Option<i64> {
 }
 
 /// The allocations to delete with a Service.
-pub(in super::super) fn release(service: &Object) -> Vec<RequestOp> {
+pub(crate) fn release(service: &Object) -> Vec<RequestOp> {
     let address = service.text("/spec/clusterIP");
     if address.is_empty() || address == "None" {
         return Vec::new();
