@@ -7,7 +7,7 @@ mod notation;
 
 use std::path::Path;
 
-use notation::{Field, Types};
+use notation::{Field, Type, Types};
 
 fn main() {
     println!("cargo::rerun-if-changed=build.rs");
@@ -18,13 +18,19 @@ fn main() {
         let view = type_name(name);
         let fields: String = known.fields.iter().map(|field| method(&types, field)).collect();
         views += &format!("view! {{ {view} {name:?}\n{fields}}}\n");
-        if known.field("kind").is_some() && known.field("metadata").is_some() {
-            kinds += &format!("    as_{} {view},\n", snake_case(&view));
+        if is_kind(known) {
+            // The group is only needed to tell two kinds apart.
+            let kind = name.rsplit('.').next().filter(|kind| !types.get(kind).is_some_and(is_kind));
+            kinds += &format!("    as_{} {view},\n", snake_case(kind.unwrap_or(&view)));
         }
     }
     let out = std::env::var_os("OUT_DIR").expect("OUT_DIR, which Cargo sets");
     let code = format!("{views}kinds! {{\n{kinds}}}\n");
     std::fs::write(Path::new(&out).join("views.rs"), code).expect("a file in OUT_DIR");
+}
+
+fn is_kind(known: &Type) -> bool {
+    known.field("kind").is_some() && known.field("metadata").is_some()
 }
 
 fn method(types: &Types, field: &Field) -> String {

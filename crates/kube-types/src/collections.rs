@@ -22,6 +22,16 @@ impl<'a, T: Read<'a>> List<'a, T> {
         items(self.0)
     }
 
+    /// A copy of the items, to change and write back.
+    pub fn to_vec(self) -> Vec<Value> {
+        self.as_slice().to_vec()
+    }
+
+    /// A copy of the items for which `keep` returns true.
+    pub fn filtered(self, keep: impl Fn(T) -> bool) -> Vec<Value> {
+        self.as_slice().iter().filter(|item| keep(T::read(item))).cloned().collect()
+    }
+
     pub fn iter(self) -> Iter<'a, T> {
         Iter(self.as_slice().iter(), PhantomData)
     }

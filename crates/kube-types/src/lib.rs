@@ -31,5 +31,5 @@ mod read;
 mod views;
 
 pub use collections::{Entries, Iter, List};
-pub use read::Read;
+pub use read::{Read, non_empty};
 pub use views::*;

@@ -52,6 +52,11 @@ scalars! {
     bool = or_zero;
 }
 
+/// A string that is not a pointer in Go, if it is set.
+pub fn non_empty(text: &str) -> Option<&str> {
+    (!text.is_empty()).then_some(text)
+}
+
 /// Go omits the zero value of a field that is not a pointer.
 fn or_zero<'a, T: Default>(value: &'a Value) -> T
 where

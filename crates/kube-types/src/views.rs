@@ -1,6 +1,6 @@
 //! The views. `build.rs` writes the calls of these macros.
 
-use json::{ToJson, Value};
+use json::{Map, ToJson, Value};
 
 use crate::{Entries, List, Read};
 
@@ -67,6 +67,11 @@ macro_rules! kinds {
         pub trait Typed {
             /// The metadata of an object of any kind.
             fn object_meta(&self) -> ObjectMeta<'_>;
+
+            /// The labels of an object of any kind, as selectors take them.
+            fn label_map(&self) -> Option<&Map> {
+                self.object_meta().labels().as_map()
+            }
 
             $(fn $method(&self) -> $view<'_>;)*
         }
