@@ -22,6 +22,7 @@ use kube_runtime::client::{
 use kube_runtime::connection::Listener;
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
+use kube_types::{Typed, non_empty};
 use sim::{Actor, Input, NodeId, Time};
 use sorted::{SortedMap, SortedSet};
 use std::collections::VecDeque;
@@ -127,7 +128,7 @@ impl Scheduler {
 
     /// The profile for a pod, if this scheduler has one with that name.
     fn profile(&self, pod: &Object) -> Option<&Profile> {
-        self.profiles.find(pod.text("/spec/schedulerName"))
+        self.profiles.find(pod.as_pod().spec().scheduler_name())
     }
 
     fn start_informers(&mut self, now: Time, out: &mut Out) {
@@ -140,7 +141,7 @@ impl Scheduler {
 
     /// Records an event about a pod, with the name of the pod's profile.
     fn record_event(&mut self, now: Time, mut event: EventSpec, of: &Object, action: &'static str, out: &mut Out) {
-        event.component = of.text("/spec/schedulerName").to_owned().into();
+        event.component = of.as_pod().spec().scheduler_name().to_owned().into();
         event.action = action.into();
         // The API server refuses longer ones (`truncateMessage`).
         if event.message.len() > NOTE_LIMIT {
@@ -177,23 +178,23 @@ impl Scheduler {
     fn pod_changed(&mut self, now: Time, change: &Change, out: &mut Out) {
         let Some(object) = change.object() else { return };
         let place = key(object);
-        let is_done = |pod: &Object| matches!(pod.text("/status/phase"), "Succeeded" | "Failed");
+        let is_done = |pod: &Object| matches!(pod.as_pod().status().phase(), "Succeeded" | "Failed");
         let runs = |pod: &Option<Object>| {
-            pod.as_ref().is_some_and(|pod| !pod.text("/spec/nodeName").is_empty() && !is_done(pod))
+            pod.as_ref().is_some_and(|pod| !pod.as_pod().spec().node_name().is_empty() && !is_done(pod))
         };
         match &change.new {
             Some(pod) if runs(&change.new) => {
                 self.queue.remove(&place);
                 self.nodes.forget_nominated(&place);
-                self.nodes.place(pod, pod.text("/spec/nodeName"));
-                let has_new_labels = |old: &Object| old.map("/metadata/labels") != pod.map("/metadata/labels");
+                self.nodes.place(pod, pod.as_pod().spec().node_name());
+                let has_new_labels = |old: &Object| old.label_map() != pod.label_map();
                 if !runs(&change.old) || change.old.as_ref().is_some_and(has_new_labels) {
                     self.queue.retry_pods(now, Hint::PodPlaced);
                 }
             }
-            Some(pod) if pod.text("/spec/nodeName").is_empty() && !is_done(pod) && !pod.is_terminating() => {
-                let is_ours = self.profile(pod).is_some() && pod.list("/spec/schedulingGates").is_empty();
-                let nominated = pod.text("/status/nominatedNodeName");
+            Some(pod) if pod.as_pod().spec().node_name().is_empty() && !is_done(pod) && !pod.is_terminating() => {
+                let is_ours = self.profile(pod).is_some() && pod.as_pod().spec().scheduling_gates().is_empty();
+                let nominated = pod.as_pod().status().nominated_node_name();
                 if is_ours && !nominated.is_empty() {
                     self.nodes.nominate(pod, nominated);
                 }
@@ -230,14 +231,14 @@ impl Scheduler {
         };
         self.nodes.put_node(node);
         let Some(old) = &change.old else { return self.queue.retry_pods(now, Hint::NodeAdded) };
-        let differs = |pointer: &str| old.pointer(pointer) != node.pointer(pointer);
-        if differs("/metadata/labels") {
+        let (old, new) = (old.as_node(), node.as_node());
+        if old.metadata().labels() != new.metadata().labels() {
             self.queue.retry_pods(now, Hint::NodeLabels);
         }
-        if differs("/spec/taints") || differs("/spec/unschedulable") {
+        if old.spec().taints() != new.spec().taints() || old.spec().unschedulable() != new.spec().unschedulable() {
             self.queue.retry_pods(now, Hint::NodeTaints);
         }
-        if differs("/status/allocatable") {
+        if old.status().allocatable() != new.status().allocatable() {
             self.queue.retry_pods(now, Hint::NodeResources);
         }
     }
@@ -259,12 +260,12 @@ impl Scheduler {
                 return self.handle_failure(now, pod, message, SortedSet::from([Plugin::VolumeBinding]), None, out);
             }
         };
-        if !pod.list("/spec/resourceClaims").is_empty() {
+        if !pod.as_pod().spec().resource_claims().is_empty() {
             let Some(devices) = self.devices(now, pod, out) else { return };
             volumes.devices = Some(Arc::new(devices));
         }
         let profiles = Arc::clone(&self.profiles);
-        let Some(profile) = profiles.find(pod.text("/spec/schedulerName")) else { return };
+        let Some(profile) = profiles.find(pod.as_pod().spec().scheduler_name()) else { return };
         let (outcome, why) = find(pod, &self.nodes, &volumes, profile, &mut self.first, out.random());
         let name = format!("{}/{}", pod.namespace(), pod.name());
         out.note(Note::Decision(format!("{name}: {why}")));
@@ -311,8 +312,8 @@ impl Scheduler {
         for name in claims_of(pod) {
             let Some(claim) = claims.get(pod.namespace(), &name) else {
                 // The claim of an ephemeral volume does not exist before its pod.
-                let is_ephemeral =
-                    pod.list("/spec/volumes").iter().any(|volume| ephemeral_claim(pod, volume).as_ref() == Some(&name));
+                let mut own = pod.as_pod().spec().volumes().iter();
+                let is_ephemeral = own.any(|volume| ephemeral_claim(pod, volume.json()).as_ref() == Some(&name));
                 let why = match is_ephemeral {
                     true => format!(
                         "waiting for ephemeral volume controller to create the persistentvolumeclaim \"{name}\""
@@ -329,19 +330,21 @@ impl Scheduler {
                 }
             }
             let class = self.client.cache(&kinds::STORAGE_CLASSES).get("", class(claim));
-            if claim.text("/status/phase") == "Bound" {
-                found.bound.extend(volumes.get("", claim.text("/spec/volumeName")).cloned());
-            } else if let Some(class) = class.filter(|class| class.text("/volumeBindingMode") == "WaitForFirstConsumer")
+            if claim.as_persistent_volume_claim().status().phase() == "Bound" {
+                found.bound.extend(volumes.get("", claim.as_persistent_volume_claim().spec().volume_name()).cloned());
+            } else if let Some(class) =
+                class.filter(|class| class.as_storage_class().volume_binding_mode() == Some("WaitForFirstConsumer"))
             {
                 // A volume that the claim names, or that is reserved for it, is its only candidate.
-                let named = claim.text("/spec/volumeName");
+                let named = claim.as_persistent_volume_claim().spec().volume_name();
                 let reserved = volumes.get("", named).or_else(|| volumes.all().find(|volume| is_for(volume, claim)));
                 let has_choice = reserved.is_none() && named.is_empty();
                 let free = volumes.all().filter(|volume| has_choice && is_free(volume) && fits(claim, volume));
                 found.waiting.push(UnboundClaim {
                     claim: claim.clone(),
                     volumes: free.chain(reserved).cloned().collect(),
-                    is_provisioned: has_choice && class.text("/provisioner") != "kubernetes.io/no-provisioner",
+                    is_provisioned: has_choice
+                        && class.as_storage_class().provisioner() != "kubernetes.io/no-provisioner",
                 });
             } else {
                 let why = "pod has unbound immediate PersistentVolumeClaims. not found";
@@ -357,7 +360,11 @@ impl Scheduler {
         for (claim, volume) in chosen {
             let request = match volume {
                 // The controller completes this binding.
-                Some(volume) if !is_free(volume) || claim.text("/spec/volumeName") == volume.name() => continue,
+                Some(volume)
+                    if !is_free(volume) || claim.as_persistent_volume_claim().spec().volume_name() == volume.name() =>
+                {
+                    continue;
+                }
                 Some(volume) => kinds::VOLUMES.update(taken(volume, claim)),
                 None => {
                     let patch =
@@ -402,14 +409,15 @@ impl Scheduler {
         self.record_event(now, event, pod, "Scheduling", out);
         let text = format!("\"Unable to schedule pod; no fit; waiting\" pod=\"{}\" err={message:?}", key(pod));
         self.log.info(now, "schedule_one.go:1117", &text);
-        let old = pod.list("/status/conditions").iter().find(|condition| condition["type"] == "PodScheduled");
-        let is_same = old.is_some_and(|old| old["status"] == "False" && old["message"] == message.as_str());
+        let old = pod.as_pod().status().conditions().iter().find(|condition| condition.r#type() == "PodScheduled");
+        let is_same = old.is_some_and(|old| old.status() == "False" && old.message() == message.as_str());
         if is_same && nominated.is_none() {
             return;
         }
-        let since = old.filter(|old| old["status"] == "False").map(|old| old["lastTransitionTime"].clone());
+        let since =
+            old.filter(|old| old.status() == "False").map(|old| Value::from(non_empty(old.last_transition_time())));
         let mut condition = json!({ "type": "PodScheduled" });
-        if let Some(generation) = pod.number("/metadata/generation") {
+        if let generation @ 1.. = pod.object_meta().generation() {
             condition["observedGeneration"] = generation.into();
         }
         condition["status"] = "False".into();
@@ -439,7 +447,7 @@ impl Scheduler {
                 EventSpec::normal(&victim, "", "Preempted", format!("Preempted by pod {} on node {node}", pod.uid()));
             self.record_event(now, event, pod, "Preempting", out);
             let message =
-                format!("{}: preempting to accommodate a higher priority pod", pod.text("/spec/schedulerName"));
+                format!("{}: preempting to accommodate a higher priority pod", pod.as_pod().spec().scheduler_name());
             let condition = json!({ "type": "DisruptionTarget", "status": "True", "lastProbeTime": null,
                 "lastTransitionTime": self.client.clock().stamp(now), "reason": "PreemptionByScheduler", "message": message });
             self.patch_status(now, &victim.clone(), json!({ "conditions": [condition] }), Call::Evict(victim), out);

@@ -4,6 +4,10 @@ use crate::filters::{is_tolerated, term_matches};
 use json::{Value, json};
 use kube_api::{Object, cel};
 use kube_runtime::client::{Cache, milli};
+use kube_types::{
+    AllocationResult, DeviceCapacity, DeviceConstraint, DeviceRequestAllocationResult, DeviceTaint, ExactDeviceRequest,
+    List, NodeSelector, Taint, Toleration, Typed,
+};
 use std::rc::Rc;
 
 /// The most devices of a claim (`AllocationResultsMaxSize`), and the most choices that are tried for a node.
@@ -42,41 +46,51 @@ pub(super) struct Devices {
 /// A chosen device: the index of its claim, what it is for, and its own index.
 type Pick<'a> = (usize, &'a Choice, usize);
 
-fn list(value: &Value) -> &[Value] {
-    value.as_array().map_or(&[][..], Vec::as_slice)
+fn allocation_of(claim: &Object) -> AllocationResult<'_> {
+    claim.as_resource_claim().status().allocation()
 }
 
-fn selects(selector: &Value, node: &Object) -> bool {
-    list(&selector["nodeSelectorTerms"]).iter().any(|term| term_matches(term, node))
+fn selects(selector: NodeSelector, node: &Object) -> bool {
+    selector.node_selector_terms().iter().any(|term| term_matches(term, node))
 }
 
 impl Device {
-    fn driver(&self) -> &str {
-        self.slice.text("/spec/driver")
+    fn spec(&self) -> kube_types::Device<'_> {
+        kube_types::Device::of(&self.spec)
     }
 
-    /// The fields that say which nodes can use it.
-    fn place(&self) -> &Value {
-        if self.slice.flag("/spec/perDeviceNodeSelection") { &self.spec } else { &self.slice["spec"] }
+    fn driver(&self) -> &str {
+        self.slice.as_resource_slice().spec().driver()
+    }
+
+    /// Which nodes can use it: `allNodes`, `nodeName` and `nodeSelector`.
+    fn place(&self) -> (Option<bool>, Option<&str>, NodeSelector<'_>) {
+        let (own, slice) = (self.spec(), self.slice.as_resource_slice().spec());
+        match slice.per_device_node_selection() {
+            Some(true) => (own.all_nodes(), own.node_name(), own.node_selector()),
+            _ => (slice.all_nodes(), slice.node_name(), slice.node_selector()),
+        }
     }
 
     fn is_on(&self, node: &Object) -> bool {
-        let place = self.place();
-        place["allNodes"] == true || place["nodeName"] == node.name() || selects(&place["nodeSelector"], node)
+        let (all_nodes, name, selector) = self.place();
+        all_nodes == Some(true) || name == Some(node.name()) || selects(selector, node)
     }
 
-    /// Its attributes or capacities: the domain, the name and the value. The driver's own domain can be left out.
-    fn fields(&self, which: &str) -> impl Iterator<Item = (&str, &str, &Value)> + use<'_> {
-        self.spec[which].as_object().into_iter().flatten().filter_map(|(name, typed)| {
-            let (domain, name) = name.split_once('/').unwrap_or((self.driver(), name.as_str()));
-            let value = typed.get("value").or_else(|| typed.as_object()?.values().next())?;
-            Some((domain, name, value))
-        })
+    /// The domain and the name of an attribute or a capacity. The driver's own domain can be left out.
+    fn qualified<'a>(&'a self, name: &'a str) -> (&'a str, &'a str) {
+        name.split_once('/').unwrap_or((self.driver(), name))
+    }
+
+    fn attributes(&self) -> impl Iterator<Item = ((&str, &str), &Value)> {
+        // An attribute has one field, which is named after its type.
+        let all = self.spec().attributes().iter();
+        all.filter_map(|(name, typed)| Some((self.qualified(name), typed.json().as_object()?.values().next()?)))
     }
 
     fn attribute(&self, full_name: &str) -> Option<&Value> {
         let wanted = full_name.split_once('/')?;
-        self.fields("attributes").find(|(domain, name, _)| (*domain, *name) == wanted).map(|(.., value)| value)
+        self.attributes().find(|(name, _)| *name == wanted).map(|(_, value)| value)
     }
 
     /// Evaluates a selector (`dynamic-resource-allocation/cel`).
@@ -85,19 +99,24 @@ impl Device {
             cel::Value::Text(text.into())
         }
         // Every domain has a map, which can be empty. Those that the expression can ask for are among its strings.
-        let by_domain = |which: &'static str| {
+        let by_domain = |which: &'static str, all: Vec<((&'a str, &'a str), cel::Value<'a>)>| {
             let of_domain = |domain: &'a str| {
-                let fields =
-                    self.fields(which).filter(|(own, ..)| *own == domain).map(|(_, name, value)| match which {
-                        "capacity" => (text(name), cel::Value::Quantity(milli(value).into())),
-                        _ => (text(name), cel::Value::of(value)),
-                    });
+                let fields = all.iter().filter(|((own, _), _)| *own == domain);
+                let fields = fields.map(|((_, name), value)| (text(name), value.clone()));
                 (text(domain), cel::Value::Map(Rc::new(fields.collect())))
             };
             let domains = expression.split(['"', '\'']).skip(1).step_by(2).chain([self.driver()]);
             (text(which), cel::Value::Map(Rc::new(domains.map(of_domain).collect())))
         };
-        let device = vec![(text("driver"), text(self.driver())), by_domain("attributes"), by_domain("capacity")];
+        let attributes = self.attributes().map(|(name, value)| (name, cel::Value::of(value))).collect();
+        let quantity = |capacity: DeviceCapacity| cel::Value::Quantity(milli(capacity.value()).into());
+        let capacity = self.spec().capacity().iter().filter(|(_, one)| !one.value().is_null());
+        let capacity = capacity.map(|(name, one)| (self.qualified(name), quantity(one))).collect();
+        let device = vec![
+            (text("driver"), text(self.driver())),
+            by_domain("attributes", attributes),
+            by_domain("capacity", capacity),
+        ];
         let mut scope = cel::Scope::default();
         scope.put("device", cel::Value::Map(Rc::new(device)));
         let parsed = cel::parse(expression).map_err(|_| "compilation failed".to_owned())?;
@@ -106,13 +125,13 @@ impl Device {
 }
 
 impl Choice {
-    fn new(name: String, spec: &Value, classes: &Cache, all: &[Device]) -> Result<Self, String> {
-        let class = spec["deviceClassName"].as_str().unwrap_or_default();
+    fn new(name: String, spec: ExactDeviceRequest, classes: &Cache, all: &[Device]) -> Result<Self, String> {
+        let class = spec.device_class_name();
         let class =
             classes.get("", class).ok_or_else(|| format!("request {name}: device class {class} does not exist"))?;
         let mut devices: Vec<usize> = (0..all.len()).collect();
-        for selector in class.list("/spec/selectors").iter().chain(list(&spec["selectors"])) {
-            let (expression, mut kept) = (selector["cel"]["expression"].as_str().unwrap_or_default(), Vec::new());
+        for selector in class.as_device_class().spec().selectors().iter().chain(spec.selectors()) {
+            let (expression, mut kept) = (selector.cel().expression(), Vec::new());
             for at in devices {
                 let is_selected = all[at].is_selected(expression);
                 kept.extend(
@@ -121,13 +140,20 @@ impl Choice {
             }
             devices = kept;
         }
-        let repels = |taint: &Value| taint["effect"] != "None" && !is_tolerated(list(&spec["tolerations"]), taint);
-        devices.retain(|at| !list(&all[*at].spec["taints"]).iter().any(repels));
-        Ok(Self { name, spec: spec.clone(), class: class.clone(), devices })
+        // The taints and tolerations of devices have the same fields as those of nodes and pods.
+        let tolerations = || spec.tolerations().as_slice().iter().map(Toleration::of);
+        let repels =
+            |taint: DeviceTaint| taint.effect() != "None" && !is_tolerated(tolerations(), Taint::of(taint.json()));
+        devices.retain(|at| !all[*at].spec().taints().iter().any(repels));
+        Ok(Self { name, spec: spec.json().clone(), class: class.clone(), devices })
+    }
+
+    fn spec(&self) -> ExactDeviceRequest<'_> {
+        ExactDeviceRequest::of(&self.spec)
     }
 
     /// Whether a constraint with this list of requests applies to it.
-    fn is_among(&self, requests: &[Value]) -> bool {
+    fn is_among(&self, requests: List<&str>) -> bool {
         let own = self.name.split('/').next().unwrap_or_default();
         requests.is_empty() || requests.iter().any(|name| name == own || name == self.name.as_str())
     }
@@ -146,32 +172,40 @@ impl Devices {
     ) -> Result<Self, String> {
         claims.sort_by(|one, other| one.name().cmp(other.name()));
         claims.dedup_by(|one, other| one.name() == other.name());
-        let results = others.flat_map(|claim| claim.list("/status/allocation/devices/results"));
-        let taken: Vec<&Value> = results.filter(|result| result["adminAccess"] != true).collect();
+        let results = others.flat_map(|claim| allocation_of(claim).devices().results());
+        let taken: Vec<_> = results.filter(|result| result.admin_access() != Some(true)).collect();
         let mut devices = Vec::new();
         for slice in slices.all() {
-            let (driver, pool) = (slice.text("/spec/driver"), slice.text("/spec/pool/name"));
+            let own = slice.as_resource_slice().spec();
+            let (driver, pool) = (own.driver(), own.pool().name());
             let is_newer = |other: &Object| {
-                (other.text("/spec/driver"), other.text("/spec/pool/name")) == (driver, pool)
-                    && other.number("/spec/pool/generation") > slice.number("/spec/pool/generation")
+                let other = other.as_resource_slice().spec();
+                (other.driver(), other.pool().name()) == (driver, pool)
+                    && other.pool().generation() > own.pool().generation()
             };
             if slices.all().any(is_newer) {
                 continue;
             }
-            for spec in slice.list("/spec/devices") {
-                let is_it =
-                    |one: &&Value| one["driver"] == driver && one["pool"] == pool && one["device"] == spec["name"];
-                devices.push(Device { slice: slice.clone(), spec: spec.clone(), is_taken: taken.iter().any(is_it) });
+            for spec in own.devices() {
+                let is_it = |one: &DeviceRequestAllocationResult| {
+                    one.driver() == driver && one.pool() == pool && one.device() == spec.name()
+                };
+                devices.push(Device {
+                    slice: slice.clone(),
+                    spec: spec.json().clone(),
+                    is_taken: taken.iter().any(is_it),
+                });
             }
         }
         let mut requests = Vec::new();
-        for (at, claim) in claims.iter().enumerate().filter(|(_, claim)| claim.map("/status/allocation").is_none()) {
-            for request in claim.list("/spec/devices/requests") {
-                let name = request["name"].as_str().unwrap_or_default();
-                let exact = request.get("exactly").map(|spec| (name.to_owned(), spec));
-                let inner = |spec: &Value| format!("{name}/{}", spec["name"].as_str().unwrap_or_default());
-                let all =
-                    exact.into_iter().chain(list(&request["firstAvailable"]).iter().map(|spec| (inner(spec), spec)));
+        for (at, claim) in claims.iter().enumerate().filter(|(_, claim)| !allocation_of(claim).is_set()) {
+            for request in claim.as_resource_claim().spec().devices().requests() {
+                let name = request.name();
+                let exact = request.exactly().if_set().map(|spec| (name.to_owned(), spec));
+                // Apart from its name, a subrequest has only fields of an exact request.
+                let inner = request.first_available().iter();
+                let inner = inner.map(|spec| (format!("{name}/{}", spec.name()), ExactDeviceRequest::of(spec.json())));
+                let all = exact.into_iter().chain(inner);
                 let choices = all.map(|(name, spec)| Choice::new(name, spec, classes, &devices));
                 requests.push((at, choices.collect::<Result<_, _>>()?));
             }
@@ -184,7 +218,7 @@ impl Devices {
     /// # Errors
     /// Why the node is not feasible.
     pub(super) fn allocate(&self, node: &Object) -> Result<Vec<Object>, &'static str> {
-        let mut selectors = self.claims.iter().filter_map(|claim| claim.pointer("/status/allocation/nodeSelector"));
+        let mut selectors = self.claims.iter().filter_map(|claim| allocation_of(claim).node_selector().if_set());
         if !selectors.all(|selector| selects(selector, node)) {
             return Err("resourceclaim not available on the node");
         }
@@ -192,7 +226,7 @@ impl Devices {
         if !search.satisfy(0) {
             return Err("cannot allocate all claims");
         }
-        let with_devices = |(at, claim): (usize, &Object)| match claim.map("/status/allocation") {
+        let with_devices = |(at, claim): (usize, &Object)| match allocation_of(claim).if_set() {
             Some(_) => claim.clone(),
             None => claim.edit(|edited| edited["status"]["allocation"] = search.allocation(at, claim)),
         };
@@ -216,9 +250,9 @@ impl<'a> Search<'a> {
         choices.iter().any(|choice| {
             let here: Vec<usize> =
                 choice.devices.iter().copied().filter(|at| all.devices[*at].is_on(self.node)).collect();
-            let count = match choice.spec["allocationMode"] == "All" {
+            let count = match choice.spec().allocation_mode() == "All" {
                 true => here.len().max(1),
-                false => choice.spec["count"].as_u64().and_then(|count| usize::try_from(count).ok()).unwrap_or(1),
+                false => usize::try_from(choice.spec().count()).unwrap_or(1).max(1),
             };
             self.pick(request, (*claim, choice), &here, count)
         })
@@ -246,17 +280,17 @@ impl<'a> Search<'a> {
     fn allows(&self, (claim, choice, at): Pick) -> bool {
         let (devices, earlier) = (&self.all.devices, || self.picks.iter().filter(|pick| pick.0 == claim));
         let is_free = !devices[at].is_taken && !self.picks.iter().any(|pick| pick.2 == at);
-        let holds = |constraint: &Value| {
-            let (requests, same) = (list(&constraint["requests"]), constraint["matchAttribute"].as_str());
-            let name = same.or(constraint["distinctAttribute"].as_str()).unwrap_or_default();
+        let holds = |constraint: DeviceConstraint| {
+            let (requests, same) = (constraint.requests(), constraint.match_attribute());
+            let name = same.or(constraint.distinct_attribute()).unwrap_or_default();
             let own = devices[at].attribute(name);
             let mut others = earlier().filter(|pick| pick.1.is_among(requests));
             !choice.is_among(requests)
                 || own.is_some() && others.all(|pick| (devices[pick.2].attribute(name) == own) == same.is_some())
         };
-        (is_free || choice.spec["adminAccess"] == true)
+        (is_free || choice.spec().admin_access() == Some(true))
             && earlier().count() < MOST_DEVICES
-            && self.all.claims[claim].list("/spec/devices/constraints").iter().all(holds)
+            && self.all.claims[claim].as_resource_claim().spec().devices().constraints().iter().all(holds)
     }
 
     /// The `status.allocation` of a claim.
@@ -265,26 +299,26 @@ impl<'a> Search<'a> {
         for (_, choice, device) in self.picks.iter().filter(|pick| pick.0 == at) {
             let device = &self.all.devices[*device];
             let mut result = json!({ "request": choice.name, "driver": device.driver(),
-                "pool": device.slice.text("/spec/pool/name"), "device": device.spec["name"] });
-            if choice.spec["adminAccess"] == true {
+                "pool": device.slice.as_resource_slice().spec().pool().name(), "device": device.spec().name() });
+            if choice.spec().admin_access() == Some(true) {
                 result["adminAccess"] = true.into();
             }
             results.push(result);
-            for own in choice.class.list("/spec/config") {
-                let own = json!({ "source": "FromClass", "requests": [choice.name], "opaque": own["opaque"] });
+            for own in choice.class.as_device_class().spec().config() {
+                let own = json!({ "source": "FromClass", "requests": [choice.name], "opaque": own.opaque() });
                 if !config.contains(&own) {
                     config.push(own);
                 }
             }
-            let place = device.place();
-            if place["nodeName"].is_string() {
-                let field = json!({ "key": "metadata.name", "operator": "In", "values": [place["nodeName"]] });
+            let (_, node, selector) = device.place();
+            if let Some(node) = node {
+                let field = json!({ "key": "metadata.name", "operator": "In", "values": [node] });
                 allocation["nodeSelector"] = json!({ "nodeSelectorTerms": [{ "matchFields": [field] }] });
-            } else if place["nodeSelector"].is_object() && allocation.get("nodeSelector").is_none() {
-                allocation["nodeSelector"] = place["nodeSelector"].clone();
+            } else if selector.is_set() && !AllocationResult::of(&allocation).node_selector().is_set() {
+                allocation["nodeSelector"] = selector.json().clone();
             }
         }
-        for mut own in claim.list("/spec/devices/config").iter().cloned() {
+        for mut own in claim.as_resource_claim().spec().devices().config().to_vec() {
             own["source"] = "FromClaim".into();
             config.push(own);
         }

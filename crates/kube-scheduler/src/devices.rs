@@ -4,10 +4,11 @@
 use crate::actor::{Call, Scheduler};
 use crate::allocator::Devices;
 use crate::filters::{Hint, Plugin};
-use json::{Value, json};
+use json::json;
 use kube_api::{Object, Status};
 use kube_runtime::client::devices::{FINALIZER, claim_name, is_protected, is_reserved_for};
 use kube_runtime::client::{Change, Out, key, kinds};
+use kube_types::{PodResourceClaim, Typed};
 use sim::Time;
 use sorted::SortedSet;
 
@@ -23,7 +24,7 @@ pub(super) struct Allocating {
 impl Scheduler {
     /// Handles the change of a pod without a node. The watches for devices start with the first pod that has a claim.
     pub(super) fn claims_changed(&mut self, now: Time, change: &Change, pod: &Object, out: &mut Out) {
-        if pod.list("/spec/resourceClaims").is_empty() {
+        if pod.as_pod().spec().resource_claims().is_empty() {
             return;
         }
         if !self.client.watches(&kinds::RESOURCE_CLAIMS) {
@@ -31,8 +32,8 @@ impl Scheduler {
                 self.client.watch(now, kind, "", out);
             }
         }
-        let names = "/status/resourceClaimStatuses";
-        if change.old.as_ref().is_some_and(|old| old.list(names) != pod.list(names)) {
+        let names = pod.as_pod().status().resource_claim_statuses();
+        if change.old.as_ref().is_some_and(|old| old.as_pod().status().resource_claim_statuses() != names) {
             self.queue.retry_pods(now, Hint::Claim);
         }
     }
@@ -41,11 +42,12 @@ impl Scheduler {
     pub(super) fn devices(&mut self, now: Time, pod: &Object, out: &mut Out) -> Option<Devices> {
         let (cache, by) = (self.client.cache(&kinds::RESOURCE_CLAIMS), SortedSet::from([Plugin::DynamicResources]));
         let in_progress = || self.allocating.values().flat_map(|one| &one.claims);
-        let find = |entry: &Value| {
-            let claim = cache.get(pod.namespace(), claim_name(pod, entry)?)?;
+        let find = |entry: PodResourceClaim| {
+            let claim = cache.get(pod.namespace(), claim_name(pod, entry.json())?)?;
             (!claim.is_terminating() && !in_progress().any(|other| other.uid() == claim.uid())).then(|| claim.clone())
         };
-        let Some(claims) = pod.list("/spec/resourceClaims").iter().map(find).collect::<Option<Vec<Object>>>() else {
+        let Some(claims) = pod.as_pod().spec().resource_claims().iter().map(find).collect::<Option<Vec<Object>>>()
+        else {
             // Such a pod is not even tried, so it gets no event (`PreEnqueue`).
             self.queue.add_unschedulable(now, key(pod), by);
             return None;
@@ -60,7 +62,7 @@ impl Scheduler {
     pub(super) fn reserve_devices(&mut self, now: Time, pod: &Object, node: String, devices: &Devices, out: &mut Out) {
         let claims = self.nodes.get(&node).and_then(|node| devices.allocate(&node.object).ok()).unwrap_or_default();
         let reserve = |claim: Object| {
-            let mut consumers = claim.list("/status/reservedFor").to_vec();
+            let mut consumers = claim.as_resource_claim().status().reserved_for().to_vec();
             consumers.push(json!({ "resource": "pods", "name": pod.name(), "uid": pod.uid() }));
             claim.edit(|claim| claim["status"]["reservedFor"] = consumers.into())
         };
@@ -79,7 +81,7 @@ impl Scheduler {
             }
             Some(claim) if is_protected(claim) => kinds::RESOURCE_CLAIMS.update_status(claim.clone()),
             Some(claim) => {
-                let mut finalizers = claim.list("/metadata/finalizers").to_vec();
+                let mut finalizers = claim.object_meta().finalizers().to_vec();
                 finalizers.push(FINALIZER.into());
                 kinds::RESOURCE_CLAIMS.update(claim.edit(|claim| claim["metadata"]["finalizers"] = finalizers.into()))
             }
@@ -99,7 +101,7 @@ impl Scheduler {
             return self.queue.add_backoff(now, key(&work.pod));
         };
         if let Some(claim) = work.claims.pop().filter(|claim| !is_protected(claim)) {
-            work.claims.push(stored.with("status", claim["status"].clone()));
+            work.claims.push(stored.with("status", claim.as_resource_claim().status().json().clone()));
         }
         self.write_claim(now, work, out);
     }

@@ -6,6 +6,7 @@ use crate::terms::Namespaces;
 use json::{Map, Text, Value};
 use kube_api::Object;
 use kube_runtime::client::{Key, key, selects};
+use kube_types::Typed;
 use sorted::SortedMap;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -43,11 +44,11 @@ impl LabelSet {
     fn has(&self, pod: &Object) -> bool {
         self.is_terminating == pod.is_terminating()
             && self.namespace == pod.namespace()
-            && self.labels == *pod.pointer(LABELS).unwrap_or(&Value::Null)
+            && self.labels == *pod.object_meta().labels().json()
     }
 
     fn of(pod: &Object) -> Self {
-        let labels = pod.pointer(LABELS).cloned().unwrap_or_default();
+        let labels = pod.object_meta().labels().json().clone();
         Self { namespace: pod.namespace().to_owned(), labels, is_terminating: pod.is_terminating() }
     }
 }
@@ -62,7 +63,7 @@ impl LabelSets {
     const IDLE: usize = 1_000;
 
     fn of(&mut self, pod: &Object) -> Arc<LabelSet> {
-        let labels = pod.pointer(LABELS).unwrap_or(&Value::Null);
+        let labels = pod.object_meta().labels().json();
         let name = format!("{} {} {labels}", pod.namespace(), pod.is_terminating());
         if let Some(label_set) = self.0.get(&name) {
             return Arc::clone(label_set);
@@ -106,8 +107,6 @@ impl<'a> Counter<'a> {
     }
 }
 
-const LABELS: &str = "/metadata/labels";
-
 /// A pod on a node.
 #[derive(Clone, Debug)]
 pub(super) struct PodInfo {
@@ -140,9 +139,9 @@ impl Node {
 
     fn update(&mut self, object: Object) {
         self.allocatable = allocatable(&object);
-        self.has_taints = !object.list("/spec/taints").is_empty();
-        self.unschedulable = object.flag("/spec/unschedulable");
-        self.labels = object.map(LABELS).cloned().unwrap_or_default();
+        self.has_taints = !object.as_node().spec().taints().is_empty();
+        self.unschedulable = object.as_node().spec().unschedulable();
+        self.labels = object.label_map().cloned().unwrap_or_default();
         self.object = object;
     }
 
@@ -175,10 +174,12 @@ impl Node {
     fn refresh_pod(&mut self, key: &Key, pod: &Object) -> bool {
         let Some(info) = self.pods.get_mut(key) else { return false };
         let old = &info.object;
-        let is_same = |field: &str| old["metadata"][field] == pod["metadata"][field];
+        let (before, now) = (old.object_meta(), pod.object_meta());
         // The generation changes with the pod's requests.
-        let renewed = ["uid", "generation", "labels"].into_iter().all(is_same)
-            && pod["metadata"]["generation"].is_number()
+        let renewed = old.uid() == pod.uid()
+            && before.generation() == now.generation()
+            && before.labels() == now.labels()
+            && now.generation() > 0
             && old.is_terminating() == pod.is_terminating();
         if renewed {
             info.object = pod.clone();
@@ -212,9 +213,8 @@ impl Node {
 
 /// Whether a pod has affinity or anti-affinity terms.
 pub(super) fn has_pod_affinity(pod: &Object) -> bool {
-    ["podAffinity", "podAntiAffinity"].iter().any(|which| {
-        pod.map("/spec/affinity").is_some_and(|affinity| affinity.get(which).is_some_and(|terms| !terms.is_null()))
-    })
+    let affinity = pod.as_pod().spec().affinity();
+    affinity.pod_affinity().is_set() || affinity.pod_anti_affinity().is_set()
 }
 
 /// All nodes, sorted by name.
@@ -302,7 +302,7 @@ impl Nodes {
         };
         let mut node = Node::new(object.clone());
         self.lost.retain(|_, pod| {
-            let is_here = pod.text("/spec/nodeName") == name;
+            let is_here = pod.as_pod().spec().node_name() == name;
             if is_here {
                 node.put(pod, &mut self.label_sets);
             }

@@ -6,6 +6,7 @@ use crate::profiles::Profile;
 use crate::words::unavailable;
 use kube_api::Object;
 use kube_runtime::client::{key, selects};
+use kube_types::Typed;
 
 /// The result of preemption.
 pub(super) enum Preemption {
@@ -16,7 +17,7 @@ pub(super) enum Preemption {
 }
 
 pub(super) fn priority(pod: &Object) -> i64 {
-    pod.number("/spec/priority").unwrap_or(0)
+    pod.as_pod().spec().priority().unwrap_or(0)
 }
 
 /// The pods to delete from a node, and how many of them a PodDisruptionBudget protects.
@@ -35,10 +36,10 @@ pub(super) fn preempt_pods(
     candidates: &[String],
     budgets: &[&Object],
 ) -> Preemption {
-    if pod.text("/spec/preemptionPolicy") == "Never" {
+    if pod.as_pod().spec().preemption_policy() == Some("Never") {
         return Preemption::None("not eligible due to preemptionPolicy=Never.".into());
     }
-    let nominated = pod.text("/status/nominatedNodeName");
+    let nominated = pod.as_pod().status().nominated_node_name();
     if let Some(node) = nodes.get(nominated)
         && node.pods().any(|other| other.is_terminating() && priority(other) < priority(pod))
     {
@@ -88,9 +89,13 @@ fn select_victims_on_node(
     let fits =
         |without: &Node| run_filters(pod, without, &PreFilterState::without(pod, nodes, without, volumes, profile));
     fits(&without).map_err(|no| no.reasons)?;
-    lower.sort_by_cached_key(|other| (-priority(other), other.text("/status/startTime").to_owned(), key(other)));
-    let mut allowed: Vec<(&Object, i64)> =
-        budgets.iter().map(|budget| (*budget, budget.number("/status/disruptionsAllowed").unwrap_or(0))).collect();
+    lower.sort_by_cached_key(|other| {
+        (-priority(other), other.as_pod().status().start_time().map(str::to_owned), key(other))
+    });
+    let mut allowed: Vec<(&Object, i64)> = budgets
+        .iter()
+        .map(|budget| (*budget, budget.as_pod_disruption_budget().status().disruptions_allowed()))
+        .collect();
     let (protected, others): (Vec<Object>, Vec<Object>) =
         lower.into_iter().partition(|other| exceeds_budget(other, &mut allowed));
     let mut victims = Victims { pods: Vec::new(), violations: 0 };
@@ -112,12 +117,12 @@ fn select_victims_on_node(
 fn exceeds_budget(pod: &Object, allowed: &mut [(&Object, i64)]) -> bool {
     let mut exceeds = false;
     for (budget, left) in allowed {
-        let selector = &budget["spec"]["selector"];
+        let selector = budget.as_pod_disruption_budget().spec().selector().json();
         // Unlike for evictions, an empty selector matches no pod.
         let is_of_pod = budget.namespace() == pod.namespace()
             && selector.as_object().is_some_and(|fields| !fields.is_empty())
-            && selects(selector, pod.map("/metadata/labels"));
-        if is_of_pod && budget["status"]["disruptedPods"].get(pod.name()).is_none() {
+            && selects(selector, pod.label_map());
+        if is_of_pod && budget.as_pod_disruption_budget().status().disrupted_pods().get(pod.name()).is_none() {
             *left -= 1;
             exceeds |= *left < 0;
         }

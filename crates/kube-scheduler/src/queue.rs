@@ -4,6 +4,7 @@
 use crate::filters::{Hint, Plugin};
 use kube_api::Object;
 use kube_runtime::client::{Key, key};
+use kube_types::Typed;
 use sim::{Cause, Micros, Time};
 use sorted::SortedSet;
 use std::collections::{BTreeMap, BTreeSet};
@@ -64,8 +65,9 @@ impl Queue {
     pub(super) fn add(&mut self, now: Time, pod: &Object, cause: Cause) {
         let key = key(pod);
         if let Some(pod_info) = self.pods.get_mut(&key) {
-            let differs = |pointer: &str| pod_info.pod.pointer(pointer) != pod.pointer(pointer);
-            let has_changed = !pod_info.pod.is(pod) && (differs("/spec") || differs("/metadata/labels"));
+            let (old, new) = (pod_info.pod.as_pod(), pod.as_pod());
+            let has_changed = !pod_info.pod.is(pod)
+                && (old.spec() != new.spec() || old.metadata().labels() != new.metadata().labels());
             pod_info.pod = pod.clone();
             if has_changed && self.unschedulable.contains(&key) {
                 self.activate(now, key);
@@ -163,7 +165,7 @@ impl Queue {
 
     fn push(&mut self, key: Key) {
         let Some(pod_info) = self.pods.get_mut(&key) else { return };
-        let priority = std::cmp::Reverse(pod_info.pod.number("/spec/priority").unwrap_or(0));
+        let priority = std::cmp::Reverse(pod_info.pod.as_pod().spec().priority().unwrap_or(0));
         self.number += 1;
         let order = QueueOrder { priority, number: self.number };
         if let Some(earlier) = pod_info.order.replace(order) {

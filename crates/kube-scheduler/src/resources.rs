@@ -3,6 +3,7 @@
 use json::{Text, Value};
 use kube_api::Object;
 use kube_runtime::client::{milli, units};
+use kube_types::{Container, Entries, Typed};
 use sorted::SortedMap;
 
 /// The resources that all nodes have. Their amounts need no allocation, and are read for each node and pod.
@@ -21,14 +22,14 @@ const SOME_MEMORY: i64 = 200 * 1024 * 1024;
 
 impl Amounts {
     /// Sets the amounts that are in a list of resources, and keeps the others.
-    fn with(mut self, list: &Value) -> Self {
-        for (name, value) in list.as_object().into_iter().flatten() {
+    fn with(mut self, list: Entries<&Value>) -> Self {
+        for (name, value) in list.iter() {
             *self.place(name) = if name == "cpu" { milli(value) } else { units(value) };
         }
         self
     }
 
-    fn read(list: &Value) -> Self {
+    fn read(list: Entries<&Value>) -> Self {
         Self::default().with(list)
     }
 
@@ -67,27 +68,28 @@ impl Amounts {
 
 /// The allocatable resources of a node.
 pub(super) fn allocatable(node: &Object) -> Amounts {
-    Amounts::read(node.pointer("/status/allocatable").unwrap_or(&Value::Null))
+    Amounts::read(node.as_node().status().allocatable())
 }
 
 /// The requests of a pod: the sum of its containers and sidecars, or the largest init container.
 pub(super) fn requests(pod: &Object) -> Amounts {
-    sum(pod, |container| Amounts::read(&container["resources"]["requests"]))
+    sum(pod, |container| Amounts::read(container.resources().requests()))
 }
 
 /// The requests of a pod, with assumed values for containers without requests.
 pub(super) fn assumed_requests(pod: &Object) -> Amounts {
     let assumed = Amounts { usual: [SOME_CPU, SOME_MEMORY, 0], others: SortedMap::new() };
-    sum(pod, |container| assumed.clone().with(&container["resources"]["requests"]))
+    sum(pod, |container| assumed.clone().with(container.resources().requests()))
 }
 
-fn sum(pod: &Object, of: impl Fn(&Value) -> Amounts) -> Amounts {
+fn sum(pod: &Object, of: impl Fn(Container) -> Amounts) -> Amounts {
+    let spec = pod.as_pod().spec();
     let mut total = Amounts::default();
-    pod.list("/spec/containers").iter().for_each(|container| total.add(&of(container)));
+    spec.containers().iter().for_each(|container| total.add(&of(container)));
     let (mut sidecars, mut largest) = (Amounts::default(), Amounts::default());
-    for container in pod.list("/spec/initContainers") {
+    for container in spec.init_containers() {
         let mut amounts = of(container);
-        if container["restartPolicy"] == "Always" {
+        if container.restart_policy() == Some("Always") {
             sidecars.add(&amounts);
             largest.at_least(&sidecars);
         } else {
@@ -98,7 +100,7 @@ fn sum(pod: &Object, of: impl Fn(&Value) -> Amounts) -> Amounts {
     total.add(&sidecars);
     total.at_least(&largest);
     // Pod-level requests take precedence.
-    let mut total = total.with(&pod["spec"]["resources"]["requests"]);
-    total.add(&Amounts::read(&pod["spec"]["overhead"]));
+    let mut total = total.with(spec.resources().requests());
+    total.add(&Amounts::read(spec.overhead()));
     total
 }

@@ -3,21 +3,33 @@
 use json::Value;
 use kube_api::Object;
 use kube_runtime::client::selects;
+use kube_types::{List, PodAffinityTerm, Typed};
 use sorted::SortedMap;
 
-/// The required terms of a pod: `podAffinity` or `podAntiAffinity`.
-pub(super) fn required<'a>(pod: &'a Object, which: &str) -> &'a [Value] {
-    terms(pod, which, "requiredDuringSchedulingIgnoredDuringExecution")
+/// Whether terms attract pods or keep them apart.
+#[derive(Clone, Copy)]
+pub(super) enum Polarity {
+    Affinity,
+    AntiAffinity,
+}
+
+/// The required terms of a pod.
+pub(super) fn required(pod: &Object, which: Polarity) -> List<'_, PodAffinityTerm<'_>> {
+    let affinity = pod.as_pod().spec().affinity();
+    match which {
+        Polarity::Affinity => affinity.pod_affinity().required_during_scheduling_ignored_during_execution(),
+        Polarity::AntiAffinity => affinity.pod_anti_affinity().required_during_scheduling_ignored_during_execution(),
+    }
 }
 
 /// The preferred terms with their weights.
-pub(super) fn preferred<'a>(pod: &'a Object, which: &str) -> impl Iterator<Item = (&'a Value, i64)> {
-    let terms = terms(pod, which, "preferredDuringSchedulingIgnoredDuringExecution");
-    terms.iter().map(|term| (&term["podAffinityTerm"], term["weight"].as_i64().unwrap_or(0)))
-}
-
-fn terms<'a>(pod: &'a Object, which: &str, list: &str) -> &'a [Value] {
-    pod["spec"]["affinity"][which][list].as_array().map_or(&[], Vec::as_slice)
+pub(super) fn preferred(pod: &Object, which: Polarity) -> impl Iterator<Item = (PodAffinityTerm<'_>, i64)> {
+    let affinity = pod.as_pod().spec().affinity();
+    let terms = match which {
+        Polarity::Affinity => affinity.pod_affinity().preferred_during_scheduling_ignored_during_execution(),
+        Polarity::AntiAffinity => affinity.pod_anti_affinity().preferred_during_scheduling_ignored_during_execution(),
+    };
+    terms.iter().map(|term| (term.pod_affinity_term(), term.weight()))
 }
 
 /// The namespaces by name, for the terms that select them by their labels.
@@ -26,19 +38,19 @@ pub(super) struct Namespaces(pub(super) SortedMap<String, Object>);
 
 impl Namespaces {
     /// Whether a term of `owner` matches `pod` (`AffinityTerm.Matches`).
-    pub(super) fn matches_pod(&self, term: &Value, owner: &Object, pod: &Object) -> bool {
-        let names = term["namespaces"].as_array().map_or(&[][..], Vec::as_slice);
-        let labels = || self.0.get(pod.namespace()).and_then(|namespace| namespace.map("/metadata/labels"));
-        let in_namespace = names.iter().any(|name| name == pod.namespace())
-            || match &term["namespaceSelector"] {
+    pub(super) fn matches_pod(&self, term: PodAffinityTerm, owner: &Object, pod: &Object) -> bool {
+        let names = term.namespaces();
+        let labels = || self.0.get(pod.namespace()).and_then(|namespace| namespace.label_map());
+        let in_namespace = names.contains(pod.namespace())
+            || match term.namespace_selector().json() {
                 Value::Null => names.is_empty() && owner.namespace() == pod.namespace(),
                 selector => selects(selector, labels()),
             };
-        in_namespace && selects(&term["labelSelector"], pod.map("/metadata/labels"))
+        in_namespace && selects(term.label_selector().json(), pod.label_map())
     }
 }
 
 /// The domain of a node in a term's topology.
-pub(super) fn domain<'a>(term: &Value, node: &'a Object) -> Option<&'a str> {
-    node.label(term["topologyKey"].as_str().unwrap_or_default())
+pub(super) fn domain<'a>(term: PodAffinityTerm, node: &'a Object) -> Option<&'a str> {
+    node.label(term.topology_key())
 }

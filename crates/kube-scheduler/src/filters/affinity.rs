@@ -4,8 +4,9 @@ use sorted::SortedMap;
 
 use super::{Plugin, Rejection};
 use crate::nodes::{Node, Nodes, has_pod_affinity};
-use crate::terms::{Namespaces, domain, required};
+use crate::terms::{Namespaces, Polarity, domain, required};
 use kube_api::Object;
+use kube_types::PodAffinityTerm;
 
 /// The number of matching pods in each domain, by topology key and value.
 type Domains = SortedMap<(String, String), usize>;
@@ -32,18 +33,19 @@ impl Counts {
         namespaces: &Namespaces,
     ) -> Self {
         let mut counts = Self { chooses: has_pod_affinity(pod), ..Self::default() };
-        let (wants, avoids) = (required(pod, "podAffinity"), required(pod, "podAntiAffinity"));
+        let (wants, avoids) = (required(pod, Polarity::Affinity), required(pod, Polarity::AntiAffinity));
         let all = counts.chooses;
         for node in nodes {
             for other in node.pods_with_affinity(all) {
                 if !wants.is_empty() && wants.iter().all(|term| namespaces.matches_pod(term, pod, other)) {
                     wants.iter().for_each(|term| add(&mut counts.wanted, term, &node.object));
                 }
-                for term in avoids.iter().filter(|term| namespaces.matches_pod(term, pod, other)) {
+                for term in avoids.iter().filter(|term| namespaces.matches_pod(*term, pod, other)) {
                     add(&mut counts.avoided, term, &node.object);
                 }
-                for term in
-                    required(other, "podAntiAffinity").iter().filter(|term| namespaces.matches_pod(term, other, pod))
+                for term in required(other, Polarity::AntiAffinity)
+                    .iter()
+                    .filter(|term| namespaces.matches_pod(*term, other, pod))
                 {
                     add(&mut counts.avoiding, term, &node.object);
                 }
@@ -63,14 +65,13 @@ impl Counts {
         let is_in = |domains: &Domains, key: &str| {
             node.label(key).is_some_and(|value| domains.contains_key(&(key.to_owned(), value.to_owned())))
         };
-        let key = |term: &json::Value| term["topologyKey"].as_str().unwrap_or_default().to_owned();
-        for term in required(pod, "podAffinity") {
+        for term in required(pod, Polarity::Affinity) {
             let has_domain = domain(term, &node.object).is_some();
-            if !has_domain || !(is_in(&self.wanted, &key(term)) || self.is_first_of_its_kind) {
+            if !has_domain || !(is_in(&self.wanted, term.topology_key()) || self.is_first_of_its_kind) {
                 return Err(Rejection::new(Plugin::InterPodAffinity, "node(s) didn't match pod affinity rules"));
             }
         }
-        if required(pod, "podAntiAffinity").iter().any(|term| is_in(&self.avoided, &key(term))) {
+        if required(pod, Polarity::AntiAffinity).iter().any(|term| is_in(&self.avoided, term.topology_key())) {
             let reason = "node(s) didn't match pod anti-affinity rules";
             return Err(Rejection::unless_preempted(Plugin::InterPodAffinity, reason));
         }
@@ -82,9 +83,9 @@ impl Counts {
     }
 }
 
-fn add(domains: &mut Domains, term: &json::Value, node: &Object) {
+fn add(domains: &mut Domains, term: PodAffinityTerm, node: &Object) {
     if let Some(value) = domain(term, node) {
-        let key = term["topologyKey"].as_str().unwrap_or_default().to_owned();
+        let key = term.topology_key().to_owned();
         *domains.entry((key, value.to_owned())).or_default() += 1;
     }
 }

@@ -15,6 +15,7 @@ use crate::nodes::{Node, Nodes};
 use crate::profiles::Profile;
 use crate::resources::{Amounts, requests};
 use kube_api::Object;
+use kube_types::Typed;
 
 pub(super) use affinity::Counts as AffinityCounts;
 pub(super) use node_affinity::{node_names, term_matches};
@@ -136,7 +137,7 @@ impl PreFilterState {
         let off = PLUGINS.into_iter().filter(|plugin| !profile.filters(&format!("{plugin:?}"))).collect();
         Self {
             requests: requests(pod),
-            names_node: !pod.text("/spec/nodeName").is_empty(),
+            names_node: !pod.as_pod().spec().node_name().is_empty(),
             chooses_node,
             has_ports,
             affinity,

@@ -2,9 +2,10 @@
 
 use super::{Plugin, Rejection};
 use crate::nodes::Node;
-use json::{Map, Value};
+use json::Map;
 use kube_api::Object;
 use kube_runtime::client::{expression, matches};
+use kube_types::{NodeSelector, NodeSelectorTerm, Typed};
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     if matches_node(pod, &node.object) {
@@ -15,42 +16,43 @@ pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
 
 /// The names of the nodes, if a pod selects nodes only by name.
 pub(in super::super) fn node_names(pod: &Object) -> Vec<&str> {
-    let by_name = |term: &'_ Value| {
-        let fields = term["matchFields"].as_array().map_or(&[][..], Vec::as_slice);
-        fields.iter().any(|field| field["key"] == "metadata.name" && field["operator"] == "In")
+    let by_name = |term: NodeSelectorTerm| {
+        let fields = term.match_fields();
+        fields.iter().any(|field| field.key() == "metadata.name" && field.operator() == "In")
     };
-    let terms = pod.list(TERMS);
+    let terms = required(pod).node_selector_terms();
     if !terms.iter().all(by_name) {
         return Vec::new();
     }
-    let fields = terms.iter().filter_map(|term| term["matchFields"].as_array()).flatten();
-    fields.filter_map(|field| field["values"].as_array()).flatten().filter_map(Value::as_str).collect()
+    terms.iter().flat_map(|term| term.match_fields()).flat_map(|field| field.values()).collect()
 }
 
-const TERMS: &str = "/spec/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms";
+fn required(pod: &Object) -> NodeSelector<'_> {
+    pod.as_pod().spec().affinity().node_affinity().required_during_scheduling_ignored_during_execution()
+}
 
 /// Whether a pod has a node selector or required node affinity.
 pub(super) fn has_node_affinity(pod: &Object) -> bool {
-    ["/spec/nodeSelector", "/spec/affinity/nodeAffinity"].iter().any(|pointer| pod.pointer(pointer).is_some())
+    let spec = pod.as_pod().spec();
+    !spec.node_selector().is_empty() || spec.affinity().node_affinity().is_set()
 }
 
 /// Whether a node matches them.
 pub(super) fn matches_node(pod: &Object, node: &Object) -> bool {
-    let selector = pod.pointer("/spec/nodeSelector").unwrap_or(&Value::Null);
-    if !matches(selector, node.map("/metadata/labels")) {
+    let selector = pod.as_pod().spec().node_selector().json();
+    if !matches(selector, node.label_map()) {
         return false;
     }
-    let required = "/spec/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution";
-    let Some(required) = pod.pointer(required).filter(|required| !required.is_null()) else { return true };
-    required["nodeSelectorTerms"].as_array().into_iter().flatten().any(|term| term_matches(term, node))
+    let Some(required) = required(pod).if_set() else { return true };
+    required.node_selector_terms().iter().any(|term| term_matches(term, node))
 }
 
 /// Whether a node matches a term. An empty term matches no node.
-pub(in super::super) fn term_matches(term: &Value, node: &Object) -> bool {
-    let labels = term["matchExpressions"].as_array().map_or(&[][..], Vec::as_slice);
-    let fields = term["matchFields"].as_array().map_or(&[][..], Vec::as_slice);
+pub(in super::super) fn term_matches(term: NodeSelectorTerm, node: &Object) -> bool {
+    let labels = term.match_expressions();
+    let fields = term.match_fields();
     let name: Map = [("metadata.name".to_owned(), node.name().into())].into_iter().collect();
     !(labels.is_empty() && fields.is_empty())
-        && labels.iter().all(|label| expression(label, node.map("/metadata/labels")))
-        && fields.iter().all(|field| expression(field, Some(&name)))
+        && labels.iter().all(|label| expression(label.json(), node.label_map()))
+        && fields.iter().all(|field| expression(field.json(), Some(&name)))
 }

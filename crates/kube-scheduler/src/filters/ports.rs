@@ -3,6 +3,7 @@
 use super::{Plugin, Rejection};
 use crate::nodes::Node;
 use kube_api::Object;
+use kube_types::{Typed, non_empty};
 
 /// Whether a pod needs host ports.
 pub(super) fn uses_host_ports(pod: &Object) -> bool {
@@ -27,16 +28,14 @@ pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
 type Port<'a> = (i64, &'a str, &'a str);
 
 fn ports(pod: &Object) -> Vec<Port<'_>> {
-    let sidecars = pod.list("/spec/initContainers").iter().filter(|container| container["restartPolicy"] == "Always");
-    let ports =
-        pod.list("/spec/containers").iter().chain(sidecars).filter_map(|container| container["ports"].as_array());
+    let spec = pod.as_pod().spec();
+    let sidecars = spec.init_containers().iter().filter(|container| container.restart_policy() == Some("Always"));
+    let ports = spec.containers().iter().chain(sidecars).flat_map(|container| container.ports());
     ports
-        .flatten()
-        .filter_map(|port| {
-            let number = port["hostPort"].as_i64().filter(|number| *number > 0)?;
-            let protocol = port["protocol"].as_str().unwrap_or("TCP");
-            let ip = port["hostIP"].as_str().filter(|ip| !ip.is_empty()).unwrap_or("0.0.0.0");
-            Some((number, protocol, ip))
+        .filter(|port| port.host_port() > 0)
+        .map(|port| {
+            let protocol = non_empty(port.protocol()).unwrap_or("TCP");
+            (port.host_port(), protocol, non_empty(port.host_ip()).unwrap_or("0.0.0.0"))
         })
         .collect()
 }

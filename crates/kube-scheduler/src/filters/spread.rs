@@ -5,6 +5,7 @@ use crate::nodes::{Counter, Node, Nodes};
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::selects;
+use kube_types::{Taint, TopologySpreadConstraint, Typed};
 use sorted::SortedMap;
 
 /// A constraint with the number of matching pods in each domain.
@@ -20,9 +21,9 @@ struct Constraint {
 pub(in super::super) struct Counts(Vec<Constraint>);
 
 /// The selector of a constraint, including `matchLabelKeys`.
-pub(in super::super) fn selector(pod: &Object, constraint: &Value) -> Value {
-    let mut selector = constraint["labelSelector"].clone();
-    for key in constraint["matchLabelKeys"].as_array().into_iter().flatten().filter_map(Value::as_str) {
+pub(in super::super) fn selector(pod: &Object, constraint: TopologySpreadConstraint) -> Value {
+    let mut selector = constraint.label_selector().json().clone();
+    for key in constraint.match_label_keys() {
         if let Some(value) = pod.label(key) {
             selector["matchLabels"][key] = value.into();
         }
@@ -36,15 +37,15 @@ impl Counts {
     }
 
     pub(in super::super) fn with<'a>(pod: &Object, nodes: impl Iterator<Item = &'a Node>) -> Self {
-        let hard = |constraint: &&Value| constraint["whenUnsatisfiable"] == "DoNotSchedule";
-        let wanted = pod.list("/spec/topologySpreadConstraints").iter().filter(hard);
-        let mut constraints: Vec<(Constraint, &Value)> = wanted
+        let hard = |constraint: &TopologySpreadConstraint| constraint.when_unsatisfiable() == "DoNotSchedule";
+        let wanted = pod.as_pod().spec().topology_spread_constraints().iter().filter(hard);
+        let mut constraints: Vec<(Constraint, TopologySpreadConstraint)> = wanted
             .map(|item| {
-                let key = item["topologyKey"].as_str().unwrap_or_default().to_owned();
+                let key = item.topology_key().to_owned();
                 let constraint = Constraint {
                     key,
-                    max_skew: item["maxSkew"].as_i64().unwrap_or(1),
-                    min_domains: item["minDomains"].as_u64().unwrap_or(1) as usize,
+                    max_skew: item.max_skew(),
+                    min_domains: item.min_domains().unwrap_or(1) as usize,
                     selector: selector(pod, item),
                     domains: SortedMap::new(),
                 };
@@ -59,10 +60,10 @@ impl Counts {
                 let Some(value) = node.label(&constraint.key) else { continue };
                 // By default, the pod's node affinity is respected, but taints are not.
                 let by_affinity =
-                    source["nodeAffinityPolicy"] == "Ignore" || node_affinity::matches_node(pod, &node.object);
-                let repels = |taint: &Value| taint["effect"] != "PreferNoSchedule" && !tolerates(pod, taint);
-                let by_taints =
-                    source["nodeTaintsPolicy"] != "Honor" || !node.object.list("/spec/taints").iter().any(repels);
+                    source.node_affinity_policy() == Some("Ignore") || node_affinity::matches_node(pod, &node.object);
+                let repels = |taint: Taint| taint.effect() != "PreferNoSchedule" && !tolerates(pod, taint);
+                let by_taints = source.node_taints_policy() != Some("Honor")
+                    || !node.object.as_node().spec().taints().iter().any(repels);
                 if !by_affinity || !by_taints {
                     continue;
                 }
@@ -83,7 +84,7 @@ impl Counts {
                 true => 0,
                 false => constraint.domains.values().copied().min().unwrap_or(0),
             };
-            let own = i64::from(selects(&constraint.selector, pod.map("/metadata/labels")));
+            let own = i64::from(selects(&constraint.selector, pod.label_map()));
             let there = constraint.domains.get(value).copied().unwrap_or(0);
             if there + own - fewest > constraint.max_skew {
                 let reason = "node(s) didn't match pod topology spread constraints";

@@ -2,36 +2,34 @@
 
 use super::{Plugin, Rejection};
 use crate::nodes::Node;
-use json::Value;
 use kube_api::Object;
+use kube_types::{Taint, Toleration, Typed};
 
 pub(super) fn check(pod: &Object, node: &Node) -> Result<(), Rejection> {
     if !node.has_taints {
         return Ok(());
     }
-    let repels = |taint: &&Value| taint["effect"] != "PreferNoSchedule" && !tolerates(pod, taint);
-    match node.object.list("/spec/taints").iter().find(repels) {
+    let repels = |taint: &Taint| taint.effect() != "PreferNoSchedule" && !tolerates(pod, *taint);
+    match node.object.as_node().spec().taints().iter().find(repels) {
         Some(_) => Err(Rejection::new(Plugin::TaintToleration, "node(s) had untolerated taint(s)")),
         None => Ok(()),
     }
 }
 
 /// Whether a pod tolerates a taint (`ToleratesTaint`).
-pub(in super::super) fn tolerates(pod: &Object, taint: &Value) -> bool {
-    is_tolerated(pod.list("/spec/tolerations"), taint)
+pub(in super::super) fn tolerates(pod: &Object, taint: Taint) -> bool {
+    is_tolerated(pod.as_pod().spec().tolerations().iter(), taint)
 }
 
 /// Whether one of these tolerations matches a taint of a node or a device.
-pub(in super::super) fn is_tolerated(tolerations: &[Value], taint: &Value) -> bool {
-    tolerations.iter().any(|toleration| {
-        let field = |name: &str| toleration[name].as_str().unwrap_or_default();
-        let effect = field("effect");
-        let key = field("key");
-        (effect.is_empty() || taint["effect"] == effect)
-            && (key.is_empty() || taint["key"] == key)
-            && match field("operator") {
+pub(in super::super) fn is_tolerated<'a>(mut tolerations: impl Iterator<Item = Toleration<'a>>, taint: Taint) -> bool {
+    tolerations.any(|toleration| {
+        let (effect, key) = (toleration.effect(), toleration.key());
+        (effect.is_empty() || taint.effect() == effect)
+            && (key.is_empty() || taint.key() == key)
+            && match toleration.operator() {
                 "Exists" => true,
-                "" | "Equal" => !key.is_empty() && taint["value"].as_str().unwrap_or_default() == field("value"),
+                "" | "Equal" => !key.is_empty() && taint.value() == toleration.value(),
                 _ => false,
             }
     })

@@ -6,6 +6,7 @@ use crate::nodes::Node;
 use kube_api::Object;
 use kube_runtime::client::Key;
 use kube_runtime::client::volumes::capacity;
+use kube_types::Typed;
 use std::sync::Arc;
 
 /// The volumes of a pod.
@@ -32,7 +33,7 @@ pub(in super::super) struct UnboundClaim {
 
 /// Whether a volume is available on a node.
 fn is_available_on(node: &Object, volume: &Object) -> bool {
-    let terms = volume.list("/spec/nodeAffinity/required/nodeSelectorTerms");
+    let terms = volume.as_persistent_volume().spec().node_affinity().required().node_selector_terms();
     terms.is_empty() || terms.iter().any(|term| term_matches(term, node))
 }
 

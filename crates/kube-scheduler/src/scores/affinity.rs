@@ -1,9 +1,9 @@
 //! Preferred affinity and anti-affinity, of the pod and of existing pods (`interpodaffinity/scoring.go`).
 
 use crate::nodes::{Node, Nodes, has_pod_affinity};
-use crate::terms::{domain, preferred, required};
-use json::Value;
+use crate::terms::{Polarity, domain, preferred, required};
 use kube_api::Object;
+use kube_types::PodAffinityTerm;
 use sorted::SortedMap;
 
 /// The weight of an existing pod's required affinity.
@@ -11,27 +11,30 @@ const REQUIRED: i64 = 1;
 
 pub(super) fn score(pod: &Object, nodes: &[&Node], world: &Nodes) -> Vec<i64> {
     let mut domains: SortedMap<(String, String), i64> = SortedMap::new();
-    let mut add = |term: &Value, node: &Object, weight: i64| {
+    let mut add = |term: PodAffinityTerm, node: &Object, weight: i64| {
         if let Some(value) = domain(term, node) {
-            let key = term["topologyKey"].as_str().unwrap_or_default().to_owned();
+            let key = term.topology_key().to_owned();
             *domains.entry((key, value.to_owned())).or_default() += weight;
         }
     };
     let (all, namespaces) = (has_pod_affinity(pod), &world.namespaces);
     for node in world.affecting_affinity_of(pod) {
         for other in node.pods_with_affinity(all) {
-            for (which, sign) in [("podAffinity", 1), ("podAntiAffinity", -1)] {
-                for (term, weight) in preferred(pod, which).filter(|(term, _)| namespaces.matches_pod(term, pod, other))
+            for (which, sign) in [(Polarity::Affinity, 1), (Polarity::AntiAffinity, -1)] {
+                for (term, weight) in
+                    preferred(pod, which).filter(|(term, _)| namespaces.matches_pod(*term, pod, other))
                 {
                     add(term, &node.object, sign * weight);
                 }
                 for (term, weight) in
-                    preferred(other, which).filter(|(term, _)| namespaces.matches_pod(term, other, pod))
+                    preferred(other, which).filter(|(term, _)| namespaces.matches_pod(*term, other, pod))
                 {
                     add(term, &node.object, sign * weight);
                 }
             }
-            for term in required(other, "podAffinity").iter().filter(|term| namespaces.matches_pod(term, other, pod)) {
+            for term in
+                required(other, Polarity::Affinity).iter().filter(|term| namespaces.matches_pod(*term, other, pod))
+            {
                 add(term, &node.object, REQUIRED);
             }
         }

@@ -2,26 +2,26 @@
 
 use crate::filters::{by_default, selector};
 use crate::nodes::{Counter, Node, Nodes};
-use json::Value;
 use kube_api::Object;
+use kube_types::{TopologySpreadConstraint, Typed};
 use sorted::SortedMap;
 
 const HOSTNAME: &str = "kubernetes.io/hostname";
 
 pub(super) fn score(pod: &Object, nodes: &[&Node], world: &Nodes) -> Vec<i64> {
-    let own = pod.list("/spec/topologySpreadConstraints");
-    let mut constraints: Vec<Value> =
-        own.iter().filter(|constraint| constraint["whenUnsatisfiable"] == "ScheduleAnyway").cloned().collect();
+    let own = pod.as_pod().spec().topology_spread_constraints();
+    let mut constraints = own.filtered(|constraint| constraint.when_unsatisfiable() == "ScheduleAnyway");
     let is_default = own.is_empty();
-    if let Some(labels) = pod.pointer("/metadata/labels").filter(|_| is_default && pod.controller().is_some()) {
-        constraints = by_default(labels);
+    let labels = pod.object_meta().labels();
+    if is_default && !labels.is_empty() && pod.controller().is_some() {
+        constraints = by_default(labels.json());
     }
     if constraints.is_empty() {
         return vec![0; nodes.len()];
     }
     let mut totals = vec![0_i64; nodes.len()];
-    for constraint in &constraints {
-        let key = constraint["topologyKey"].as_str().unwrap_or_default();
+    for constraint in constraints.iter().map(TopologySpreadConstraint::of) {
+        let key = constraint.topology_key();
         let selector = selector(pod, constraint);
         let mut counter = Counter::new(pod.namespace(), &selector);
         // The domain of each node, and the number of matching pods in each domain.
@@ -38,7 +38,7 @@ pub(super) fn score(pod: &Object, nodes: &[&Node], world: &Nodes) -> Vec<i64> {
             }
         }
         let weight = logarithm(number as i64 + 2);
-        let skew = constraint["maxSkew"].as_i64().unwrap_or(1) - 1;
+        let skew = constraint.max_skew() - 1;
         for ((total, node), place) in totals.iter_mut().zip(nodes).zip(places) {
             if let Some(value) = place {
                 // Each node is its own domain, so only the feasible nodes have to be counted.
