@@ -5,6 +5,7 @@
 use crate::controller::{Controller, Enqueued, Plan, View};
 use json::json;
 use kube_runtime::client::{Change, Key, Kind, kinds};
+use kube_types::Typed;
 use sim::Micros;
 
 pub(super) static ACCOUNTS: Controller = Controller {
@@ -41,7 +42,9 @@ fn enqueue(view: &View, change: &Change, kind: &Kind, name: &str, enqueued: &mut
 
 fn is_active(view: &View, namespace: &str) -> bool {
     let namespace = view.client.cache(&kinds::NAMESPACES).get("", namespace);
-    namespace.is_some_and(|namespace| namespace.text("/status/phase") != "Terminating" && !namespace.is_terminating())
+    namespace.is_some_and(|namespace| {
+        namespace.as_namespace().status().phase() != "Terminating" && !namespace.is_terminating()
+    })
 }
 
 fn accounts(view: &mut View, namespace: &str) -> Plan {
@@ -64,7 +67,7 @@ fn root_ca(view: &mut View, namespace: &str) -> Plan {
             "metadata": { "name": BUNDLE, "namespace": namespace,
                 "annotations": { "kubernetes.io/description": DESCRIPTION } },
             "data": data }))),
-        Some(stored) if stored.pointer("/data") != Some(&data) => {
+        Some(stored) if *stored.as_config_map().data().json() != data => {
             plan.then(kinds::CONFIG_MAPS.update(stored.edit(|map| map["data"] = data)));
         }
         Some(_) => {}

@@ -5,10 +5,14 @@
 //! conditions and events show the reason.
 
 use crate::controller::{Call, Controller, Enqueued, Memory, Plan, View};
-use crate::replica_calculator::{Proposal, propose};
+use crate::replica_calculator::{Proposal, propose, resource_of};
+use crate::{pods, replicaset};
 use json::{Value, json};
 use kube_api::{Object, Verb};
-use kube_runtime::client::{Change, Client, EventSpec, Key, Kind, key, kinds, matches, selects, split};
+use kube_runtime::client::{Change, Client, EventSpec, Key, Kind, key, kinds, split};
+use kube_types::{
+    Condition, HPAScalingPolicy, HPAScalingRules, HorizontalPodAutoscalerBehavior, MetricSpec, Typed, non_empty,
+};
 use sim::Micros;
 
 const VOICE: &str = "horizontal-pod-autoscaler";
@@ -41,7 +45,8 @@ fn sync(view: &mut View, place: &str) -> Plan {
         return plan;
     };
     plan.requeue_after = Some(PERIOD);
-    let mut status = Status { conditions: scaler.list("/status/conditions").to_vec(), now: view.stamp() };
+    let mut status =
+        Status { conditions: scaler.as_horizontal_pod_autoscaler().status().conditions().to_vec(), now: view.stamp() };
     let (kind, target) = match target(client, scaler) {
         Ok(found) => found,
         Err(why) => {
@@ -54,9 +59,8 @@ fn sync(view: &mut View, place: &str) -> Plan {
     };
     let able = "the HPA controller was able to get the target's current scale";
     status.set("AbleToScale", true, "SucceededGetScale", able.to_owned());
-    let current = target.number("/spec/replicas").unwrap_or(1);
-    let (least, most) =
-        (scaler.number("/spec/minReplicas").unwrap_or(1), scaler.number("/spec/maxReplicas").unwrap_or(1));
+    let current = pods::workload_spec(target).replicas().unwrap_or(1);
+    let (least, most) = bounds(scaler);
     let mut measured = None;
     let (wanted, reason) = if current == 0 && least != 0 {
         let why = "scaling is disabled since the replica count of the target is zero";
@@ -85,7 +89,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
         let highest = highest.filter(|(replicas, _)| found.len() == failures.len() || *replicas >= current);
         let Some((proposed, name)) = highest else {
             no_metrics(scaler, &text, &failures, &mut status, &mut plan);
-            let desired = scaler.number("/status/desiredReplicas").unwrap_or(0);
+            let desired = scaler.as_horizontal_pod_autoscaler().status().desired_replicas();
             write(scaler, status, None, Some((current, desired, false)), &mut plan);
             return plan;
         };
@@ -111,6 +115,12 @@ fn sync(view: &mut View, place: &str) -> Plan {
     plan
 }
 
+/// The minimum and maximum number of replicas.
+fn bounds(scaler: &Object) -> (i64, i64) {
+    let spec = scaler.as_horizontal_pod_autoscaler().spec();
+    (spec.min_replicas().unwrap_or(1), spec.max_replicas().max(1))
+}
+
 /// The proposal of each metric, or an error.
 fn proposals(
     client: &Client,
@@ -120,23 +130,19 @@ fn proposals(
     text: &str,
 ) -> Vec<Result<Proposal, String>> {
     let all = client.cache(&kinds::PODS).in_namespace(scaler.namespace());
-    let selector = target.pointer("/spec/selector").cloned().unwrap_or_default();
-    let fits = |pod: &&Object| match target.text("/kind") {
-        "ReplicationController" => matches(&selector, pod.map("/metadata/labels")),
-        _ => selects(&selector, pod.map("/metadata/labels")),
-    };
+    let fits = |pod: &&Object| replicaset::fits(target, pod.label_map());
     let pods: Vec<&Object> = all.filter(fits).collect();
     let measured: Value = json::from_str(text).unwrap_or_default();
     let measured = measured["items"].as_array().cloned().unwrap_or_default();
     let measured: Vec<Value> = measured
         .into_iter()
-        .filter(|metrics| pods.iter().any(|pod| metrics["metadata"]["name"] == pod.name()))
+        .filter(|metrics| pods.iter().any(|pod| metrics.object_meta().name() == pod.name()))
         .collect();
-    let each = |metric: &Value| match metric["type"].as_str() {
-        Some("Resource" | "ContainerResource") if !text.starts_with('!') => propose(metric, current, &pods, &measured),
+    let each = |metric: MetricSpec| match metric.r#type() {
+        "Resource" | "ContainerResource" if !text.starts_with('!') => propose(metric, current, &pods, &measured),
         _ => Err(String::new()),
     };
-    scaler.list("/spec/metrics").iter().map(each).collect()
+    scaler.as_horizontal_pod_autoscaler().spec().metrics().iter().map(each).collect()
 }
 
 /// The desired number of replicas: the proposal, limited by the stabilization window, the scaling policies and the
@@ -148,9 +154,9 @@ fn stabilize(
     (current, proposed): (i64, i64),
     status: &mut Status,
 ) -> i64 {
-    let behaviour = |which: &str, field: &str| scaler.pointer(&format!("/spec/behavior/{which}/{field}")).cloned();
-    let window = |which: &str, otherwise: u64| {
-        behaviour(which, "stabilizationWindowSeconds").and_then(|seconds| seconds.as_u64()).unwrap_or(otherwise)
+    let behavior = scaler.as_horizontal_pod_autoscaler().spec().behavior();
+    let window = |rules: HPAScalingRules, otherwise: u64| {
+        rules.stabilization_window_seconds().and_then(|seconds| seconds.try_into().ok()).unwrap_or(otherwise)
     };
     let proposals: Key = format!("{place} proposals").into();
     // The initial number of replicas also counts as a proposal.
@@ -159,7 +165,7 @@ fn stabilize(
     }
     let past = record(view, proposals, Some(proposed));
     let lately = |seconds: u64| past.iter().filter(move |(age, _)| *age < seconds).map(|(_, replicas)| *replicas);
-    let (up, down) = (window("scaleUp", 0), window("scaleDown", STABLE));
+    let (up, down) = (window(behavior.scale_up(), 0), window(behavior.scale_down(), STABLE));
     let highest = lately(down).max().unwrap_or(proposed).max(proposed);
     let lowest = lately(up).min().unwrap_or(proposed).min(proposed);
     let stable = if current < lowest { lowest } else { current.min(highest) };
@@ -176,10 +182,9 @@ fn stabilize(
         }
     }
     let changes = record(view, format!("{place} changes").into(), None);
-    let limit = scaling_limit(scaler, &changes, current, stable > current);
+    let limit = scaling_limit(behavior, &changes, current, stable > current);
     let paced = if stable > current { stable.min(current + limit) } else { stable.max(current - limit) };
-    let (least, most) =
-        (scaler.number("/spec/minReplicas").unwrap_or(1), scaler.number("/spec/maxReplicas").unwrap_or(1));
+    let (least, most) = bounds(scaler);
     let (holds, reason, message) = match () {
         () if stable > most && paced >= most => {
             (true, "TooManyReplicas", "the desired replica count is more than the maximum replica count")
@@ -219,22 +224,22 @@ fn record(view: &mut View, history: Key, number: Option<i64>) -> Vec<(u64, i64)>
 /// The maximum change in this step. A policy counts from the number of replicas at the start of its period
 /// (`calculateScaleUpLimitWithScalingRules`). Without `behavior`, the number can double or grow to four, and shrink to
 /// zero (`calculateScaleUpLimit`).
-fn scaling_limit(scaler: &Object, changes: &[(u64, i64)], current: i64, is_up: bool) -> i64 {
-    let rules = if is_up { "/spec/behavior/scaleUp" } else { "/spec/behavior/scaleDown" };
-    let each = |policy: &Value| {
-        let (value, period) = (policy["value"].as_i64().unwrap_or(0), policy["periodSeconds"].as_u64().unwrap_or(0));
+fn scaling_limit(behavior: HorizontalPodAutoscalerBehavior, changes: &[(u64, i64)], current: i64, is_up: bool) -> i64 {
+    let rules = if is_up { behavior.scale_up() } else { behavior.scale_down() };
+    let each = |policy: HPAScalingPolicy| {
+        let (value, period) = (policy.value(), u64::try_from(policy.period_seconds()).unwrap_or(0));
         let added: i64 = changes.iter().filter(|(age, _)| *age < period).map(|(_, change)| change).sum();
-        let step = if policy["type"] == "Percent" {
+        let step = if policy.r#type() == "Percent" {
             (current - added).saturating_mul(value).saturating_add(99) / 100
         } else {
             value
         };
         step.saturating_sub(if is_up { added } else { -added }).clamp(0, i32::MAX.into())
     };
-    let limits = scaler.list(&format!("{rules}/policies")).iter().map(each);
-    let limit = match scaler.text(&format!("{rules}/selectPolicy")) {
-        "Disabled" => Some(0),
-        "Min" => limits.min(),
+    let limits = rules.policies().iter().map(each);
+    let limit = match rules.select_policy() {
+        Some("Disabled") => Some(0),
+        Some("Min") => limits.min(),
         _ => limits.max(),
     };
     limit.unwrap_or(if is_up { current.max(4 - current) } else { current })
@@ -242,14 +247,14 @@ fn scaling_limit(scaler: &Object, changes: &[(u64, i64)], current: i64, is_up: b
 
 /// The target to scale, or an error.
 fn target<'a>(client: &'a Client, scaler: &Object) -> Result<(Kind, &'a Object), String> {
-    let text = |field: &str| scaler.text(&format!("/spec/scaleTargetRef/{field}"));
-    let (group, _) = text("apiVersion").split_once('/').unwrap_or_default();
-    let Some(kind) = TARGETS.into_iter().find(|kind| kind.kind == text("kind") && kind.group == group) else {
-        return Err(format!("no matches for kind {:?} in group {group:?}", text("kind")));
+    let reference = scaler.as_horizontal_pod_autoscaler().spec().scale_target_ref();
+    let (group, _) = reference.api_version().split_once('/').unwrap_or_default();
+    let Some(kind) = TARGETS.into_iter().find(|kind| kind.kind == reference.kind() && kind.group == group) else {
+        return Err(format!("no matches for kind {:?} in group {group:?}", reference.kind()));
     };
-    let found = client.cache(&kind).get(scaler.namespace(), text("name"));
+    let found = client.cache(&kind).get(scaler.namespace(), reference.name());
     let dotted = if group.is_empty() { String::new() } else { format!(".{group}") };
-    let missing = format!("{}/scale{dotted} {:?} not found", kind.plural, text("name"));
+    let missing = format!("{}/scale{dotted} {:?} not found", kind.plural, reference.name());
     found.map(|object| (kind, object)).ok_or(missing)
 }
 
@@ -267,7 +272,7 @@ fn rescale(kind: &Kind, target: &Object, replicas: i64) -> kube_api::Request {
 /// Reports missing metrics in events and conditions. `answer` is the response of the metrics API, and
 /// `failures` has an entry for each metric.
 fn no_metrics(scaler: &Object, answer: &str, failures: &[Option<String>], status: &mut Status, plan: &mut Plan) {
-    let metrics = scaler.list("/spec/metrics");
+    let metrics = scaler.as_horizontal_pod_autoscaler().spec().metrics();
     let mut first = None;
     for (metric, failure) in metrics.iter().zip(failures) {
         let Some(failure) = failure else { continue };
@@ -285,15 +290,13 @@ fn no_metrics(scaler: &Object, answer: &str, failures: &[Option<String>], status
 }
 
 /// The reason why a metric is missing, its description, and the message.
-fn missing_metric(metric: &Value, namespace: &str, answer: &str, failure: &str) -> (&'static str, String, String) {
-    let kind = metric["type"].as_str().unwrap_or_default();
-    let custom = |metric: &Value| metric["metric"]["name"].as_str().unwrap_or_default().to_owned();
+fn missing_metric(metric: MetricSpec, namespace: &str, answer: &str, failure: &str) -> (&'static str, String, String) {
+    let kind = metric.r#type();
     let none = "no custom metrics API (custom.metrics.k8s.io) registered";
     match kind {
         "Resource" | "ContainerResource" => {
-            let field = if kind == "Resource" { "resource" } else { "containerResource" };
-            let name = metric[field]["name"].as_str().unwrap_or_default();
-            let measure = if metric[field]["target"]["averageValue"].is_null() { "utilization" } else { "usage" };
+            let (name, target) = resource_of(metric);
+            let measure = if target.average_value().is_null() { "utilization" } else { "usage" };
             let (reason, what) = match kind {
                 "Resource" => ("FailedGetResourceMetric", format!("{name} resource metric value")),
                 _ => ("FailedGetContainerResourceMetric", format!("{name} container metric value")),
@@ -312,13 +315,13 @@ fn missing_metric(metric: &Value, namespace: &str, answer: &str, failure: &str) 
             (reason, what, why)
         }
         "Pods" => {
-            let name = custom(&metric["pods"]);
+            let name = metric.pods().metric().name();
             let why = format!("unable to get metric {name}: unable to fetch metrics from custom metrics API: {none}");
             ("FailedGetPodsMetric", "pods metric value".to_owned(), why)
         }
         "Object" => {
-            let (name, of) = (custom(&metric["object"]), &metric["object"]["describedObject"]);
-            let (kind, object) = (of["kind"].as_str().unwrap_or_default(), of["name"].as_str().unwrap_or_default());
+            let (name, of) = (metric.object().metric().name(), metric.object().described_object());
+            let (kind, object) = (of.kind(), of.name());
             let why = format!(
                 "unable to get metric {name}: {kind} on {namespace} {object}/unable to fetch metrics from custom \
                  metrics API: {none}"
@@ -326,7 +329,7 @@ fn missing_metric(metric: &Value, namespace: &str, answer: &str, failure: &str) 
             ("FailedGetObjectMetric", "object metric value".to_owned(), why)
         }
         _ => {
-            let name = custom(&metric["external"]);
+            let name = metric.external().metric().name();
             let why = format!(
                 "unable to get external metric {namespace}/{name}/nil: unable to fetch metrics from external metrics \
                  API: the server could not find the requested resource (get {name}.external.metrics.k8s.io)"
@@ -344,10 +347,12 @@ struct Status {
 impl Status {
     fn set(&mut self, kind: &str, holds: bool, reason: &str, message: String) {
         let status = if holds { "True" } else { "False" };
-        let at = self.conditions.iter().position(|condition| condition["type"] == kind);
-        let since = at.map(|at| &self.conditions[at]).filter(|condition| condition["status"] == status);
-        let since =
-            since.map_or_else(|| Value::from(self.now.as_str()), |condition| condition["lastTransitionTime"].clone());
+        let at = self.conditions.iter().map(Condition::of).position(|condition| condition.r#type() == kind);
+        let since = at.map(|at| Condition::of(&self.conditions[at])).filter(|condition| condition.status() == status);
+        let since = since.map_or_else(
+            || Value::from(self.now.as_str()),
+            |condition| Value::from(non_empty(condition.last_transition_time())),
+        );
         let condition = json!({ "type": kind, "status": status, "lastTransitionTime": since, "reason": reason,
             "message": message });
         match at {
@@ -366,25 +371,21 @@ fn write(
     counts: Option<(i64, i64, bool)>,
     plan: &mut Plan,
 ) {
-    let old = scaler.pointer("/status").cloned().unwrap_or_default();
+    let old = scaler.as_horizontal_pod_autoscaler().status();
     let mut new = json!({});
-    let (current, desired, rescaled) = counts.unwrap_or((
-        old["currentReplicas"].as_i64().unwrap_or(0),
-        old["desiredReplicas"].as_i64().unwrap_or(0),
-        false,
-    ));
+    let (current, desired, rescaled) = counts.unwrap_or((old.current_replicas(), old.desired_replicas(), false));
     if rescaled {
         new["lastScaleTime"] = status.now.as_str().into();
-    } else if !old["lastScaleTime"].is_null() {
-        new["lastScaleTime"] = old["lastScaleTime"].clone();
+    } else if let Some(time) = old.last_scale_time() {
+        new["lastScaleTime"] = time.into();
     }
     if current != 0 {
         new["currentReplicas"] = current.into();
     }
     new["desiredReplicas"] = desired.into();
-    new["currentMetrics"] = measured.map_or_else(|| old["currentMetrics"].clone(), Value::from);
+    new["currentMetrics"] = measured.map_or_else(|| old.current_metrics().json().clone(), Value::from);
     new["conditions"] = status.conditions.into();
-    if new != old {
+    if new != *old.json() {
         plan.then(kinds::SCALERS.update_status(scaler.edit(|scaler| scaler["status"] = new)));
     }
 }

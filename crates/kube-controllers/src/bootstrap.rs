@@ -4,9 +4,9 @@
 use crate::controller::{Controller, Plan, View};
 use base64::Engine;
 use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
-use json::Value;
 use kube_api::Object;
 use kube_runtime::client::{key, kinds, split};
+use kube_types::{Typed, non_empty};
 use sha2::{Digest, Sha256};
 use sim::Micros;
 
@@ -43,11 +43,11 @@ const SIGNATURE: &str = "jws-kubeconfig-";
 const BLOCK: usize = 64;
 
 fn is_token(secret: &Object) -> bool {
-    secret.namespace() == "kube-system" && secret.text("/type") == "bootstrap.kubernetes.io/token"
+    secret.namespace() == "kube-system" && secret.as_secret().r#type() == "bootstrap.kubernetes.io/token"
 }
 
 fn text(secret: &Object, field: &str) -> String {
-    let encoded = secret.map("/data").and_then(|data| data.get(field)).and_then(Value::as_str).unwrap_or_default();
+    let encoded = secret.as_secret().data().get(field).unwrap_or_default();
     String::from_utf8(STANDARD.decode(encoded).unwrap_or_default()).unwrap_or_default()
 }
 
@@ -77,7 +77,7 @@ fn sign_all(view: &mut View, place: &str) -> Plan {
     let mut plan = Plan::default();
     let (namespace, name) = split(place);
     let Some(info) = view.client.cache(&kinds::CONFIG_MAPS).get(namespace, name) else { return plan };
-    let content = info.text("/data/kubeconfig");
+    let Some(content) = info.as_config_map().data().get("kubeconfig").and_then(non_empty) else { return plan };
     let tokens = view.client.cache(&kinds::SECRETS).in_namespace("kube-system").filter(|secret| is_token(secret));
     let signs = |secret: &&Object| {
         text(secret, "usage-bootstrap-signing") == "true" && remaining_lifetime(view, secret).is_some()
@@ -95,7 +95,7 @@ fn sign_all(view: &mut View, place: &str) -> Plan {
             data.extend(wanted.into_iter().map(|(field, signature)| (field, signature.into())));
         }
     });
-    if !content.is_empty() && signed.pointer("/data") != info.pointer("/data") {
+    if signed.as_config_map().data() != info.as_config_map().data() {
         plan.then(kinds::CONFIG_MAPS.update(signed));
     }
     plan

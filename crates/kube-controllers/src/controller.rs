@@ -4,6 +4,7 @@ use crate::options::{Monitoring, Ranges};
 use kube_api::{Object, Request, Status};
 use kube_runtime::Clock;
 use kube_runtime::client::{Change, Client, EventSpec, Key, join};
+use kube_types::OwnerReference;
 use sim::{Micros, Time};
 use std::collections::BTreeMap;
 
@@ -171,8 +172,8 @@ pub(super) fn slow_start(plan: &mut Plan, calls: Vec<Call>) {
 
 /// The key of an object's controller, if it is of this kind.
 pub(super) fn controller_key(object: &Object, kind: &str) -> Option<Key> {
-    let owner = object.controller()?;
-    (owner["kind"] == kind).then(|| join(object.namespace(), owner["name"].as_str().unwrap_or("")))
+    let owner = OwnerReference::of(object.controller()?);
+    (owner.kind() == kind).then(|| join(object.namespace(), owner.name()))
 }
 
 #[cfg(test)]

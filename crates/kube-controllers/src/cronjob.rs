@@ -6,6 +6,7 @@ use calendar::{Moment, Zone, rfc3339};
 use json::{Value, json};
 use kube_api::{Object, schedule};
 use kube_runtime::client::{Change, EventSpec, key, kinds, split};
+use kube_types::{CronJobStatus, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -105,14 +106,15 @@ fn sync(view: &mut View, place: &str) -> Plan {
         return plan;
     };
     let mut jobs: Vec<&Object> = view.client.cache(&kinds::JOBS).owned_by(cron.uid()).collect();
-    jobs.sort_by_key(|job| (job.text("/metadata/creationTimestamp").to_owned(), job.name().to_owned()));
-    let mut status = cron.pointer("/status").cloned().unwrap_or_else(|| json!({}));
+    jobs.sort_by_key(|job| (job.object_meta().creation_timestamp().to_owned(), job.name().to_owned()));
+    let mut status = cron.as_cron_job().status().if_set().map_or_else(|| json!({}), |old| old.json().clone());
     update_active_jobs(cron, &jobs, &mut status, &mut plan);
     clean_up(cron, &jobs, &mut plan);
     let mut creation = None;
-    if !cron.flag("/spec/suspend") {
-        let Some(schedule) = Schedule::parse(cron.text("/spec/schedule"), cron.text("/spec/timeZone")) else {
-            let message = format!("unparseable schedule: {:?}", cron.text("/spec/schedule"));
+    let spec = cron.as_cron_job().spec();
+    if spec.suspend() != Some(true) {
+        let Some(schedule) = Schedule::parse(spec.schedule(), spec.time_zone().unwrap_or_default()) else {
+            let message = format!("unparseable schedule: {:?}", spec.schedule());
             plan.events.push(EventSpec::warning(cron, VOICE, "UnparseableSchedule", message));
             return plan;
         };
@@ -121,7 +123,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
     if let Some(call) = creation {
         plan.step(vec![call]);
     }
-    if cron.pointer("/status") != Some(&status) {
+    if *cron.as_cron_job().status().json() != status {
         plan.then(kinds::CRON_JOBS.update_status(cron.edit(|cron| cron["status"] = status)));
     }
     plan
@@ -129,7 +131,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
 
 /// Updates the list of active Jobs and the last successful time.
 fn update_active_jobs(cron: &Object, jobs: &[&Object], status: &mut Value, plan: &mut Plan) {
-    let old = cron.list("/status/active");
+    let old = cron.as_cron_job().status().active();
     // Jobs that were created manually from the CronJob do not count.
     let is_foreign = |job: &&&Object| job.annotation("cronjob.kubernetes.io/instantiate") == Some("manual");
     let unfinished = || jobs.iter().filter(|job| is_finished(job).is_none());
@@ -139,14 +141,14 @@ fn update_active_jobs(cron: &Object, jobs: &[&Object], status: &mut Value, plan:
     }
     let running: Vec<Value> = unfinished().filter(|job| !is_foreign(job)).map(|job| reference(job)).collect();
     for job in jobs {
-        let was_active = old.iter().any(|reference| reference["uid"] == job.uid());
+        let was_active = old.iter().any(|reference| reference.uid() == job.uid());
         if let (true, Some(good)) = (was_active, is_finished(job)) {
             let condition = if good { "Complete" } else { "Failed" };
             let message = format!("Saw completed job: {}, condition: {condition}", job.name());
             plan.events.push(EventSpec::normal(cron, VOICE, "SawCompletedJob", message));
         }
-        let completed = job.text("/status/completionTime");
-        if is_finished(job) == Some(true) && status["lastSuccessfulTime"].as_str().unwrap_or_default() < completed {
+        let completed = job.as_job().status().completion_time();
+        if is_finished(job) == Some(true) && CronJobStatus::of(status).last_successful_time() < completed {
             status["lastSuccessfulTime"] = completed.into();
         }
     }
@@ -162,8 +164,10 @@ fn reference(job: &Object) -> Value {
 }
 
 fn clean_up(cron: &Object, jobs: &[&Object], plan: &mut Plan) {
-    for (good, field, limit) in [(true, "successfulJobsHistoryLimit", 3), (false, "failedJobsHistoryLimit", 1)] {
-        let limit = cron.number(&format!("/spec/{field}")).unwrap_or(limit).max(0) as usize;
+    let spec = cron.as_cron_job().spec();
+    let (successful, failed) = (spec.successful_jobs_history_limit(), spec.failed_jobs_history_limit());
+    for (good, limit) in [(true, successful.unwrap_or(3)), (false, failed.unwrap_or(1))] {
+        let limit = limit.max(0) as usize;
         let done: Vec<&&Object> =
             jobs.iter().filter(|job| is_finished(job) == Some(good) && !job.is_terminating()).collect();
         let excess = done.len().saturating_sub(limit);
@@ -185,16 +189,17 @@ fn delete(cron: &Object, job: &Object) -> Call {
 /// The Job that is due; otherwise, when to check again.
 fn next_job(view: &View, cron: &Object, schedule: &Schedule, status: &mut Value, plan: &mut Plan) -> Option<Call> {
     let now = view.clock().seconds(view.now);
-    let last = rfc3339::parse(cron.text("/status/lastScheduleTime"));
-    let mut since = last.or_else(|| rfc3339::parse(cron.text("/metadata/creationTimestamp")))?;
-    if let Some(limit) = cron.number("/spec/startingDeadlineSeconds") {
+    let last = cron.as_cron_job().status().last_schedule_time().and_then(rfc3339::parse);
+    let mut since = last.or_else(|| rfc3339::parse(cron.object_meta().creation_timestamp()))?;
+    let spec = cron.as_cron_job().spec();
+    if let Some(limit) = spec.starting_deadline_seconds() {
         since = since.max(now - limit);
     }
     // If several start times were missed, only the last one is made up for.
     let Some(mut time) = schedule.next(since) else {
         // The schedule never matches, for example on 31 February.
         let why = "time difference between two schedules is less than 1 second";
-        let message = format!("invalid schedule: {} : {why}", cron.text("/spec/schedule"));
+        let message = format!("invalid schedule: {} : {why}", spec.schedule());
         plan.events.push(EventSpec::warning(cron, VOICE, "InvalidSchedule", message));
         return None;
     };
@@ -216,16 +221,16 @@ fn next_job(view: &View, cron: &Object, schedule: &Schedule, status: &mut Value,
     if let Some(next) = schedule.next(time) {
         plan.requeue_after(Micros((next - now).max(1) as u64 * 1_000_000 - view.now.0 % 1_000_000));
     }
-    let active = status["active"].as_array().cloned().unwrap_or_default();
-    match cron.text("/spec/concurrencyPolicy") {
+    let active = CronJobStatus::of(status).active();
+    match spec.concurrency_policy() {
         "Forbid" if !active.is_empty() => {
             let message = "Not starting job because prior execution is running and concurrency policy is Forbid";
             plan.events.push(EventSpec::normal(cron, VOICE, "JobAlreadyActive", message));
             return None;
         }
         "Replace" => {
-            for reference in &active {
-                let name = reference["name"].as_str().unwrap_or_default();
+            for reference in active {
+                let name = reference.name();
                 if let Some(job) = view.client.cache(&kinds::JOBS).get(cron.namespace(), name) {
                     plan.step(vec![delete(cron, job)]);
                 }
@@ -241,16 +246,16 @@ fn next_job(view: &View, cron: &Object, schedule: &Schedule, status: &mut Value,
 }
 
 fn create(cron: &Object, time: i64) -> Call {
-    let template = cron.pointer("/spec/jobTemplate").cloned().unwrap_or_default();
+    let template = cron.as_cron_job().spec().job_template();
     let name = format!("{}-{}", cron.name(), time / 60);
     let mut metadata = json!({ "name": name, "namespace": cron.namespace() });
-    if let Some(labels) = template["metadata"].get("labels") {
-        metadata["labels"] = labels.clone();
+    if let Some(labels) = template.metadata().labels().as_map() {
+        metadata["labels"] = json!(labels);
     }
-    metadata["annotations"] = template["metadata"].get("annotations").cloned().unwrap_or_else(|| json!({}));
+    metadata["annotations"] = json!(template.metadata().annotations());
     metadata["annotations"]["batch.kubernetes.io/cronjob-scheduled-timestamp"] = rfc3339::seconds(time).into();
     metadata["ownerReferences"] = json!([pods::owner(&kinds::CRON_JOBS, cron)]);
-    let job = json!({ "kind": "Job", "apiVersion": "batch/v1", "metadata": metadata, "spec": template["spec"] });
+    let job = json!({ "kind": "Job", "apiVersion": "batch/v1", "metadata": metadata, "spec": template.spec() });
     let mut call = Call::new(kinds::JOBS.create(job)).with_events(
         EventSpec::normal(cron, VOICE, "SuccessfulCreate", format!("Created job {name}")),
         EventSpec::warning(cron, VOICE, "FailedCreate", "Error creating job: {error}"),

@@ -2,10 +2,11 @@
 
 use crate::controller::{Call, Controller, Enqueued, Plan, View, slow_start};
 use crate::deployment::scaled_value;
-use crate::{history, pods, replicaset};
+use crate::{eviction, history, pods, replicaset};
 use json::{Map, Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Change, EventSpec, expression, key, kinds, matches, split};
+use kube_types::{NodeSelector, NodeSelectorTerm, NodeSpec, Toleration, Typed};
 use sim::Micros;
 use sorted::SortedMap;
 
@@ -29,22 +30,22 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
 }
 
 /// The fields of a node that affect DaemonSets.
-fn relevant_fields(node: &Object) -> [Option<&Value>; 2] {
-    ["/metadata/labels", "/spec"].map(|pointer| node.pointer(pointer))
+fn relevant_fields(node: &Object) -> (Option<&Map>, NodeSpec<'_>) {
+    (node.label_map(), node.as_node().spec())
 }
 
 /// The tolerations of the pods, including the default ones (`AddOrUpdateDaemonPodTolerations`).
 fn tolerations(set: &Object) -> Vec<Value> {
-    let mut all = set.list("/spec/template/spec/tolerations").to_vec();
+    let mut all = set.as_daemon_set().spec().template().spec().tolerations().to_vec();
     let mut more = vec![("not-ready", "NoExecute"), ("unreachable", "NoExecute")];
     more.extend(["disk-pressure", "memory-pressure", "pid-pressure", "unschedulable"].map(|name| (name, "NoSchedule")));
-    if set.flag("/spec/template/spec/hostNetwork") {
+    if set.as_daemon_set().spec().template().spec().host_network() {
         more.push(("network-unavailable", "NoSchedule"));
     }
     for (name, effect) in more {
         let key = format!("node.kubernetes.io/{name}");
-        if !all.iter().any(|toleration| {
-            toleration["key"] == key.as_str() && toleration["effect"] == effect && toleration["operator"] == "Exists"
+        if !all.iter().map(Toleration::of).any(|toleration| {
+            toleration.key() == key.as_str() && toleration.effect() == effect && toleration.operator() == "Exists"
         }) {
             all.push(json!({ "key": key, "operator": "Exists", "effect": effect }));
         }
@@ -52,68 +53,58 @@ fn tolerations(set: &Object) -> Vec<Value> {
     all
 }
 
-fn tolerates(tolerations: &[Value], taint: &Value) -> bool {
-    tolerations.iter().any(|toleration| {
-        let field = |name: &str| toleration[name].as_str().unwrap_or_default();
-        (field("effect").is_empty() || taint["effect"] == field("effect"))
-            && (field("key").is_empty() || taint["key"] == field("key"))
-            && (field("operator") == "Exists"
-                || (!field("key").is_empty() && taint["value"].as_str().unwrap_or_default() == field("value")))
-    })
-}
-
 /// The scheduling constraints of the pods, which are read once for all nodes.
 struct SchedulingConstraints<'a> {
     name: &'a str,
     selector: &'a Value,
-    /// The required node affinity, or null.
-    required: &'a Value,
+    /// The required node affinity.
+    required: NodeSelector<'a>,
     tolerations: Vec<Value>,
 }
 
 impl<'a> SchedulingConstraints<'a> {
     fn by(set: &'a Object) -> Self {
-        let spec = |field: &str| set.pointer(&format!("/spec/template/spec/{field}")).unwrap_or(&Value::Null);
+        let spec = set.as_daemon_set().spec().template().spec();
         Self {
-            name: spec("nodeName").as_str().unwrap_or_default(),
-            selector: spec("nodeSelector"),
-            required: &spec("affinity")["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"],
+            name: spec.node_name(),
+            selector: spec.node_selector().json(),
+            required: spec.affinity().node_affinity().required_during_scheduling_ignored_during_execution(),
             tolerations: tolerations(set),
         }
     }
 
     /// Whether a node should run a pod, and whether an existing pod can stay there.
     fn node_should_run_pod(&self, node: &Object) -> (bool, bool) {
-        let term_fits = |term: &Value| {
+        let term_fits = |term: NodeSelectorTerm| {
             let own_name: Map = [("metadata.name".to_owned(), node.name().into())].into_iter().collect();
-            let list = |field: &str| term[field].as_array().cloned().unwrap_or_default();
-            let (labels, fields) = (list("matchExpressions"), list("matchFields"));
+            let (labels, fields) = (term.match_expressions(), term.match_fields());
             !(labels.is_empty() && fields.is_empty())
-                && labels.iter().all(|label| expression(label, node.map("/metadata/labels")))
-                && fields.iter().all(|field| expression(field, Some(&own_name)))
+                && labels.iter().all(|label| expression(label.json(), node.label_map()))
+                && fields.iter().all(|field| expression(field.json(), Some(&own_name)))
         };
-        let mut terms = self.required["nodeSelectorTerms"].as_array().into_iter().flatten();
+        let mut terms = self.required.node_selector_terms().iter();
         let is_wanted = (self.name.is_empty() || self.name == node.name())
-            && matches(self.selector, node.map("/metadata/labels"))
-            && (self.required.is_null() || terms.any(term_fits));
+            && matches(self.selector, node.label_map())
+            && (!self.required.is_set() || terms.any(term_fits));
         if !is_wanted {
             return (false, false);
         }
-        let taints = node.list("/spec/taints");
-        let repels =
-            |effect: &str| taints.iter().any(|taint| taint["effect"] == effect && !tolerates(&self.tolerations, taint));
+        let taints = node.as_node().spec().taints();
+        let tolerates = |taint| self.tolerations.iter().any(|one| eviction::tolerates(Toleration::of(one), taint));
+        let repels = |effect: &str| taints.iter().any(|taint| taint.effect() == effect && !tolerates(taint));
         (!repels("NoSchedule") && !repels("NoExecute"), !repels("NoExecute"))
     }
 }
 
 /// The node on which a pod runs or will run.
 fn node_of(pod: &Object) -> &str {
-    let bound = pod.text("/spec/nodeName");
+    let bound = pod.as_pod().spec().node_name();
     if !bound.is_empty() {
         return bound;
     }
-    let required = &pod["spec"]["affinity"]["nodeAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"];
-    required["nodeSelectorTerms"][0]["matchFields"][0]["values"][0].as_str().unwrap_or_default()
+    let required = pod.as_pod().spec().affinity().node_affinity().required_during_scheduling_ignored_during_execution();
+    let term = required.node_selector_terms().first();
+    term.and_then(|term| term.match_fields().first()?.values().first()).unwrap_or_default()
 }
 
 fn sync(view: &mut View, place: &str) -> Plan {
@@ -144,7 +135,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
             deletes.extend(node_pods.iter().filter(|pod| !pod.is_terminating()).map(|pod| delete(set, pod)));
         } else {
             // Failed pods are replaced. Of several pods on a node, all but the oldest are deleted.
-            let failed = |pod: &&&Object| pod.text("/status/phase") == "Failed" && !pod.is_terminating();
+            let failed = |pod: &&&Object| pod.as_pod().status().phase() == "Failed" && !pod.is_terminating();
             for pod in node_pods.iter().filter(failed) {
                 let message = format!(
                     "Found failed daemon pod {}/{} on node {}, will try to kill it",
@@ -156,7 +147,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
                 deletes.push(delete(set, pod));
             }
             let mut running: Vec<&Object> = node_pods.iter().copied().filter(|pod| pods::is_active(pod)).collect();
-            running.sort_by_key(|&pod| (pod.text("/metadata/creationTimestamp"), pod.name()));
+            running.sort_by_key(|&pod| (pod.object_meta().creation_timestamp(), pod.name()));
             let extra = if surge(set, 1) > 0 {
                 surplus(view, set, &running, &history.hash)
             } else {
@@ -165,7 +156,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
             deletes.extend(extra.into_iter().map(|pod| delete(set, pod)));
         }
     }
-    if creates.is_empty() && deletes.is_empty() && set.text("/spec/updateStrategy/type") != "OnDelete" {
+    if creates.is_empty() && deletes.is_empty() && set.as_daemon_set().spec().update_strategy().r#type() != "OnDelete" {
         let wanted = nodes.iter().filter(|(_, (should, _))| *should).map(|(node, _)| *node).collect::<Vec<_>>();
         match surge(set, wanted.len()) {
             0 => deletes.extend(pods_to_replace(view, set, &wanted, &by_node, &history.hash)),
@@ -180,13 +171,13 @@ fn sync(view: &mut View, place: &str) -> Plan {
 
 /// The number of nodes that can run an old and a new pod during an update (`maxSurge`).
 fn surge(set: &Object, nodes: usize) -> usize {
-    let value = set.pointer("/spec/updateStrategy/rollingUpdate/maxSurge");
+    let value = set.as_daemon_set().spec().update_strategy().rolling_update().max_surge();
     usize::try_from(scaled_value(value, nodes as i64, true).unwrap_or(0)).unwrap_or(0)
 }
 
 /// Whether a pod has been ready for long enough.
 fn is_available(view: &View, set: &Object, pod: &Object) -> bool {
-    pods::availability(view, pod, set.number("/spec/minReadySeconds").unwrap_or(0)).is_ok()
+    pods::availability(view, pod, set.as_daemon_set().spec().min_ready_seconds()).is_ok()
 }
 
 /// The running pods of a node that have to go if updates can surge: an old pod stays while it is ready and the new one is
@@ -235,7 +226,7 @@ fn pods_to_replace(
     by_node: &SortedMap<&str, Vec<&Object>>,
     hash: &str,
 ) -> Vec<Call> {
-    let value = set.pointer("/spec/updateStrategy/rollingUpdate/maxUnavailable");
+    let value = set.as_daemon_set().spec().update_strategy().rolling_update().max_unavailable();
     let allowed = scaled_value(value, wanted.len() as i64, true).unwrap_or(1).max(1) as usize;
     let (mut missing, mut candidates) = (0, Vec::new());
     for node in wanted {
@@ -257,7 +248,7 @@ fn pods_to_replace(
 }
 
 fn create(set: &Object, node: &Object, hash: &str) -> Call {
-    let mut template = set.pointer("/spec/template").cloned().unwrap_or_default();
+    let mut template = set.as_daemon_set().spec().template().json().clone();
     template["metadata"]["labels"][history::HASH] = hash.into();
     let generation = set.annotation("deprecated.daemonset.template.generation").unwrap_or("1");
     template["metadata"]["labels"]["pod-template-generation"] = generation.into();
@@ -291,7 +282,7 @@ fn update_status(
     hash: &str,
     plan: &mut Plan,
 ) {
-    let min_ready = set.number("/spec/minReadySeconds").unwrap_or(0);
+    let min_ready = set.as_daemon_set().spec().min_ready_seconds();
     let (mut wanted, mut current, mut misplaced, mut ready, mut available, mut updated) = (0, 0, 0, 0, 0, 0);
     for (node, (should, _)) in nodes {
         let node_pods = by_node.get(node.name()).map_or(&[][..], Vec::as_slice);
@@ -300,7 +291,7 @@ fn update_status(
             continue;
         }
         wanted += 1;
-        let Some(pod) = node_pods.iter().min_by_key(|pod| pod.text("/metadata/creationTimestamp").to_owned()) else {
+        let Some(pod) = node_pods.iter().min_by_key(|pod| pod.object_meta().creation_timestamp().to_owned()) else {
             continue;
         };
         current += 1;
@@ -314,7 +305,7 @@ fn update_status(
     }
     let mut status = json!({ "currentNumberScheduled": current, "numberMisscheduled": misplaced,
         "desiredNumberScheduled": wanted, "numberReady": ready,
-        "observedGeneration": set.number("/metadata/generation").unwrap_or(0) });
+        "observedGeneration": set.object_meta().generation() });
     for (field, count) in
         [("updatedNumberScheduled", updated), ("numberAvailable", available), ("numberUnavailable", wanted - available)]
     {
@@ -322,7 +313,7 @@ fn update_status(
             status[field] = count.into();
         }
     }
-    if set.pointer("/status") != Some(&status) {
+    if *set.as_daemon_set().status().json() != status {
         plan.then_always(kinds::DAEMON_SETS.update_status(set.with("status", status)));
     }
 }

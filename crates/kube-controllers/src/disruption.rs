@@ -6,6 +6,7 @@ use crate::pods;
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Change, key, kinds, selects, split};
+use kube_types::{OwnerReference, Typed, non_empty};
 use sim::Micros;
 use sorted::SortedSet;
 
@@ -24,7 +25,7 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
 }
 
 fn is_of(budget: &Object, pod: &Object) -> bool {
-    selects(budget.pointer("/spec/selector").unwrap_or(&Value::Null), pod.map("/metadata/labels"))
+    selects(budget.as_pod_disruption_budget().spec().selector().json(), pod.label_map())
 }
 
 /// The total number of desired replicas of the pods' controllers.
@@ -36,7 +37,7 @@ fn expected_pods(view: &View, pods: &[&Object]) -> i64 {
         // During a rollout, the ReplicaSets together have more replicas than their Deployment.
         let owner = owner_of(view, owner).filter(|found| found.kind() == "Deployment").unwrap_or(owner);
         if seen.insert(owner.uid()) {
-            total += owner.number("/spec/replicas").unwrap_or(0);
+            total += pods::workload_spec(owner).replicas().unwrap_or(0);
         }
     }
     total
@@ -44,10 +45,10 @@ fn expected_pods(view: &View, pods: &[&Object]) -> i64 {
 
 /// The controller of an object, if it is of a kind that has replicas.
 fn owner_of<'a>(view: &'a View, object: &Object) -> Option<&'a Object> {
-    let owner = object.controller()?;
+    let owner = OwnerReference::of(object.controller()?);
     let scalable = [kinds::REPLICA_SETS, kinds::DEPLOYMENTS, kinds::REPLICATION_CONTROLLERS, kinds::STATEFUL_SETS];
-    let kind = scalable.iter().find(|kind| owner["kind"] == *kind.kind)?;
-    view.client.cache(kind).get(object.namespace(), owner["name"].as_str()?)
+    let kind = scalable.iter().find(|kind| owner.kind() == kind.kind)?;
+    view.client.cache(kind).get(object.namespace(), owner.name())
 }
 
 fn sync(view: &mut View, place: &str) -> Plan {
@@ -58,13 +59,13 @@ fn sync(view: &mut View, place: &str) -> Plan {
         view.client.cache(&kinds::PODS).in_namespace(namespace).filter(|pod| is_of(budget, pod)).collect();
     let healthy = all.iter().filter(|pod| pods::is_ready(pod) && !pod.is_terminating()).count() as i64;
     let count = all.iter().filter(|pod| pods::is_active(pod)).count() as i64;
-    let (least, most) = (budget.pointer("/spec/minAvailable"), budget.pointer("/spec/maxUnavailable"));
-    let (wanted, expected) = match (least, most) {
-        (_, Some(most)) => {
+    let spec = budget.as_pod_disruption_budget().spec();
+    let (wanted, expected) = match (spec.min_available(), spec.max_unavailable()) {
+        (_, most) if !most.is_null() => {
             let expected = expected_pods(view, &all);
-            (expected - scaled_value(Some(most), expected, true).unwrap_or(0), expected)
+            (expected - scaled_value(most, expected, true).unwrap_or(0), expected)
         }
-        (Some(Value::Number(least)), _) => (least.as_i64().unwrap_or(0), count),
+        (Value::Number(least), _) => (least.as_i64().unwrap_or(0), count),
         (least, _) => {
             let expected = expected_pods(view, &all);
             (scaled_value(least, expected, true).unwrap_or(0), expected)
@@ -74,11 +75,12 @@ fn sync(view: &mut View, place: &str) -> Plan {
     let allowed = if expected == 0 { 0 } else { (healthy - wanted).max(0) };
     let old = pods::condition(budget, "DisruptionAllowed");
     let (is_allowed, reason) = if allowed > 0 { ("True", "SufficientPods") } else { ("False", "InsufficientPods") };
-    let since = old.filter(|old| old["status"] == is_allowed).map(|old| old["lastTransitionTime"].clone());
-    let generation = budget.number("/metadata/generation").unwrap_or(0);
+    let since =
+        old.filter(|old| old.status() == is_allowed).map(|old| Value::from(non_empty(old.last_transition_time())));
+    let generation = budget.object_meta().generation();
     let mut status = json!({ "observedGeneration": generation });
     // Evicted pods are listed until they are being deleted.
-    if let Some(let_go) = budget.map("/status/disruptedPods") {
+    if let Some(let_go) = budget.as_pod_disruption_budget().status().disrupted_pods().as_map() {
         let still = |name: &str| all.iter().any(|pod| pod.name() == name && !pod.is_terminating());
         let kept: json::Map =
             let_go.iter().filter(|(name, _)| still(name)).map(|(name, at)| (name.clone(), at.clone())).collect();
@@ -97,7 +99,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
     let since = since.unwrap_or_else(|| view.stamp().into());
     status["conditions"] = json!([{ "type": "DisruptionAllowed", "status": is_allowed, "observedGeneration": generation,
         "lastTransitionTime": since, "reason": reason, "message": "" }]);
-    if budget.pointer("/status") != Some(&status) {
+    if *budget.as_pod_disruption_budget().status().json() != status {
         plan.then(kinds::DISRUPTION_BUDGETS.update_status(budget.edit(|budget| budget["status"] = status)));
     }
     plan

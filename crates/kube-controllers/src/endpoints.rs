@@ -5,6 +5,7 @@ use crate::services::{self, Port};
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Key, kinds, split};
+use kube_types::{EndpointPort, Typed};
 use sorted::SortedMap;
 
 pub(super) static CONTROLLER: Controller = Controller {
@@ -29,19 +30,18 @@ fn sync(view: &mut View, key: &str) -> Plan {
         }
         return plan;
     };
-    if !services::has_selector(service) || service.text("/spec/type") == "ExternalName" {
+    if !services::has_selector(service) || service.as_service().spec().r#type() == "ExternalName" {
         return plan;
     }
     plan.scanned(view.client.cache(&kinds::PODS).len());
     let subsets = subsets(view, service);
-    let mut labels = service.pointer("/metadata/labels").cloned().unwrap_or_else(|| json!({}));
+    let mut labels = service.object_meta().labels().json().clone();
     labels[MANAGED_BY] = "endpoint-controller".into();
-    if service.text("/spec/clusterIP") == "None" {
+    if service.as_service().spec().cluster_ip() == "None" {
         labels[HEADLESS] = "".into();
     }
     let same = |stored: &Object| {
-        stored.pointer("/subsets").unwrap_or(&json!([])) == &Value::from(subsets.clone())
-            && stored.pointer("/metadata/labels") == Some(&labels)
+        stored.as_endpoints().subsets().as_slice() == subsets && *stored.object_meta().labels().json() == labels
     };
     if stored.is_some_and(same) {
         return plan;
@@ -79,20 +79,20 @@ fn sync(view: &mut View, key: &str) -> Plan {
 
 /// The ready and unready addresses, grouped by their ports.
 fn subsets(view: &View, service: &Object) -> Vec<Value> {
-    let publish_all = service.flag("/spec/publishNotReadyAddresses");
+    let publish_all = service.as_service().spec().publish_not_ready_addresses();
     // By the JSON of the ports: ready addresses, unready ones, and the ports.
     type Subset = (SortedMap<String, Value>, SortedMap<String, Value>, Vec<Value>);
     let mut subsets: SortedMap<String, Subset> = SortedMap::new();
     for pod in services::pods(view, service) {
-        let ip = pod.text("/status/podIP");
+        let ip = pod.as_pod().status().pod_ip();
         if ip.is_empty() || services::has_terminated(pod) || (pod.is_terminating() && !publish_all) {
             continue;
         }
         let Some(ports) = services::ports(service, pod) else { continue };
-        let mut address =
-            json!({ "ip": ip, "nodeName": pod.text("/spec/nodeName"), "targetRef": services::target(pod) });
-        if pod.text("/spec/subdomain") == service.name() && !pod.text("/spec/hostname").is_empty() {
-            address["hostname"] = pod.text("/spec/hostname").into();
+        let spec = pod.as_pod().spec();
+        let mut address = json!({ "ip": ip, "nodeName": spec.node_name(), "targetRef": services::target(pod) });
+        if spec.subdomain() == service.name() && !spec.hostname().is_empty() {
+            address["hostname"] = spec.hostname().into();
         }
         let is_ready = publish_all || super::pods::is_ready(pod);
         let ports = ports.iter().map(port).collect::<Vec<_>>();
@@ -123,13 +123,13 @@ fn subsets(view: &View, service: &Object) -> Vec<Value> {
 fn hash(port: &Value) -> u128 {
     const OFFSET: u128 = 0x6c62_272e_07bb_0142_62b8_2175_6295_c58d;
     const PRIME: u128 = 0x0100_0000_0000_0000_0000_013b;
-    let text = |field: &str| port[field].as_str().unwrap_or_default();
-    let protocol = port["appProtocol"].as_str().unwrap_or("<nil>");
+    let port = EndpointPort::of(port);
+    let protocol = port.app_protocol().unwrap_or("<nil>");
     let written = format!(
         "(v1.EndpointPort){{Name:(string){} Port:(int32){} Protocol:(v1.Protocol){} AppProtocol:(*string){protocol}}}",
-        text("name"),
-        port["port"],
-        text("protocol"),
+        port.name().unwrap_or_default(),
+        port.port().unwrap_or(0),
+        port.protocol().unwrap_or_default(),
     );
     written.bytes().fold(OFFSET, |hash, byte| (hash ^ u128::from(byte)).wrapping_mul(PRIME))
 }

@@ -5,6 +5,7 @@ use crate::{pods, services};
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Key, kinds, split};
+use kube_types::Typed;
 use sorted::SortedMap;
 
 pub(super) static CONTROLLER: Controller = Controller {
@@ -25,7 +26,10 @@ fn sync(view: &mut View, key: &str) -> Plan {
     let mut plan = Plan::default();
     let (namespace, name) = split(key);
     let Some(service) = view.client.cache(&kinds::SERVICES).get(namespace, name) else { return plan };
-    if service.text("/spec/type") == "ExternalName" || !services::has_selector(service) || service.is_terminating() {
+    if service.as_service().spec().r#type() == "ExternalName"
+        || !services::has_selector(service)
+        || service.is_terminating()
+    {
         return plan;
     }
     let view = &*view;
@@ -40,16 +44,15 @@ fn sync(view: &mut View, key: &str) -> Plan {
     // Existing endpoints stay in their slices, and new ones fill the free places.
     let mut kept: Vec<(&Object, Vec<Value>, Value)> = Vec::new();
     for slice in slices {
-        let ports = slice.pointer("/ports").cloned().unwrap_or_default();
+        let ports = slice.as_endpoint_slice().ports().json().clone();
         let text = ports.to_string();
         let Some(group) = wanted.get_mut(&text) else {
             kept.push((slice, Vec::new(), ports));
             continue;
         };
-        let old = slice.list("/endpoints").iter();
-        let remaining: Vec<Value> = old
-            .filter_map(|endpoint| group.1.shift_take(endpoint["targetRef"]["uid"].as_str().unwrap_or_default()))
-            .collect();
+        let old = slice.as_endpoint_slice().endpoints().iter();
+        let remaining: Vec<Value> =
+            old.filter_map(|endpoint| group.1.shift_take(endpoint.target_ref().uid())).collect();
         kept.push((slice, remaining, ports));
     }
     for (_, remaining, ports) in &mut kept {
@@ -75,9 +78,9 @@ fn sync(view: &mut View, key: &str) -> Plan {
             calls.push(Call::new(kinds::ENDPOINT_SLICES.delete(slice)));
             continue;
         };
-        let is_same = slice.list("/endpoints") == remaining.as_slice()
-            && slice.pointer("/metadata/labels") == Some(&labels)
-            && slice.list("/ports") == ports.as_array().map_or(&[][..], Vec::as_slice);
+        let is_same = slice.as_endpoint_slice().endpoints().as_slice() == remaining.as_slice()
+            && *slice.object_meta().labels().json() == labels
+            && slice.as_endpoint_slice().ports().as_slice() == ports.as_array().map_or(&[][..], Vec::as_slice);
         if !is_same {
             calls.push(Call::new(kinds::ENDPOINT_SLICES.update(slice.edit(|slice| {
                 slice["metadata"]["labels"] = labels.clone();
@@ -111,10 +114,10 @@ impl Group {
 
 /// The desired endpoints of a Service, grouped by their ports.
 fn endpoints(view: &View, service: &Object) -> SortedMap<String, (Value, Group)> {
-    let publish_all = service.flag("/spec/publishNotReadyAddresses");
+    let publish_all = service.as_service().spec().publish_not_ready_addresses();
     let mut groups: SortedMap<String, (Value, Group)> = SortedMap::new();
     for pod in services::pods(view, service) {
-        let ip = pod.text("/status/podIP");
+        let ip = pod.as_pod().status().pod_ip();
         if ip.is_empty() || services::has_terminated(pod) {
             continue;
         }
@@ -136,15 +139,16 @@ fn endpoints(view: &View, service: &Object) -> SortedMap<String, (Value, Group)>
             "conditions": { "ready": publish_all || (is_serving && !is_terminating), "serving": is_serving,
                 "terminating": is_terminating },
         });
-        if pod.text("/spec/subdomain") == service.name() && !pod.text("/spec/hostname").is_empty() {
-            endpoint["hostname"] = pod.text("/spec/hostname").into();
+        let spec = pod.as_pod().spec();
+        if spec.subdomain() == service.name() && !spec.hostname().is_empty() {
+            endpoint["hostname"] = spec.hostname().into();
         }
         endpoint["targetRef"] = services::target(pod);
-        endpoint["nodeName"] = pod.text("/spec/nodeName").into();
+        endpoint["nodeName"] = spec.node_name().into();
         if let Some(zone) = view
             .client
             .cache(&kinds::NODES)
-            .get("", pod.text("/spec/nodeName"))
+            .get("", spec.node_name())
             .and_then(|node| node.label("topology.kubernetes.io/zone"))
         {
             endpoint["zone"] = zone.into();
@@ -157,10 +161,10 @@ fn endpoints(view: &View, service: &Object) -> SortedMap<String, (Value, Group)>
 }
 
 fn labels(service: &Object) -> Value {
-    let mut labels = service.pointer("/metadata/labels").cloned().unwrap_or_else(|| json!({}));
+    let mut labels = service.object_meta().labels().json().clone();
     labels[MANAGED_BY] = MANAGER.into();
     labels[SERVICE] = service.name().into();
-    if service.text("/spec/clusterIP") == "None" {
+    if service.as_service().spec().cluster_ip() == "None" {
         labels["service.kubernetes.io/headless"] = "".into();
     }
     labels

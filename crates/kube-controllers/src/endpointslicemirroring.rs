@@ -6,6 +6,7 @@ use crate::{pods, services};
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Change, key as key_of, kinds, split};
+use kube_types::{EndpointAddress, EndpointSubset, Typed, non_empty};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -43,25 +44,24 @@ fn sync(view: &mut View, key: &str) -> Plan {
     let service = view.client.cache(&kinds::SERVICES).get(namespace, name);
     let by_hand = service.is_some_and(|service| !services::has_selector(service));
     let mut calls = Vec::new();
-    for subset in endpoints.filter(|_| by_hand).into_iter().flat_map(|endpoints| endpoints.list("/subsets")) {
+    for subset in endpoints.filter(|_| by_hand).into_iter().flat_map(|endpoints| endpoints.as_endpoints().subsets()) {
         let Some(endpoints) = endpoints else { break };
         let wanted = mirrored_slice(endpoints, subset);
+        let new = wanted.as_endpoint_slice();
         // A slice with the same ports is updated; otherwise a new one is created.
-        match slices
-            .iter()
-            .position(|slice| slice.list("/ports") == wanted["ports"].as_array().map_or(&[][..], |ports| ports))
-        {
+        match slices.iter().position(|slice| slice.as_endpoint_slice().ports().as_slice() == new.ports().as_slice()) {
             None => calls.push(Call::new(kinds::ENDPOINT_SLICES.create(wanted))),
             Some(index) => {
                 let stored = slices.remove(index);
-                let has_all = ["/endpoints", "/metadata/labels", "/metadata/annotations"]
-                    .iter()
-                    .all(|field| stored.pointer(field) == wanted.pointer(field));
+                let old = stored.as_endpoint_slice();
+                let has_all = old.endpoints() == new.endpoints()
+                    && old.metadata().labels() == new.metadata().labels()
+                    && old.metadata().annotations() == new.metadata().annotations();
                 if !has_all {
                     calls.push(Call::new(kinds::ENDPOINT_SLICES.update(stored.edit(|slice| {
-                        slice["endpoints"] = wanted["endpoints"].clone();
-                        slice["metadata"]["labels"] = wanted["metadata"]["labels"].clone();
-                        slice["metadata"]["annotations"] = wanted["metadata"]["annotations"].clone();
+                        slice["endpoints"] = new.endpoints().json().clone();
+                        slice["metadata"]["labels"] = new.metadata().labels().json().clone();
+                        slice["metadata"]["annotations"] = new.metadata().annotations().json().clone();
                     }))));
                 }
             }
@@ -78,27 +78,25 @@ fn is_mirrored(endpoints: &Object) -> bool {
 }
 
 /// The slice for a subset.
-fn mirrored_slice(endpoints: &Object, subset: &Value) -> Value {
-    let list = |field: &str| subset[field].as_array().into_iter().flatten();
-    let ready = list("addresses").map(|address| endpoint(address, true));
-    let others = list("notReadyAddresses").map(|address| endpoint(address, false));
-    let ports = list("ports").map(|port| {
-        let mut entry = json!({ "name": port["name"].as_str().unwrap_or_default(), "protocol": port["protocol"],
-            "port": port["port"] });
-        if let Some(protocol) = port["appProtocol"].as_str() {
+fn mirrored_slice(endpoints: &Object, subset: EndpointSubset) -> Value {
+    let ready = subset.addresses().iter().map(|address| endpoint(address, true));
+    let others = subset.not_ready_addresses().iter().map(|address| endpoint(address, false));
+    let ports = subset.ports().iter().map(|port| {
+        let mut entry = json!({ "name": port.name().unwrap_or_default(), "protocol": port.protocol(),
+            "port": port.port() });
+        if let Some(protocol) = port.app_protocol() {
             entry["appProtocol"] = protocol.into();
         }
         entry
     });
-    let is_ipv6 = list("addresses")
-        .chain(list("notReadyAddresses"))
-        .any(|address| address["ip"].as_str().is_some_and(|ip| ip.contains(':')));
-    let mut labels = endpoints.pointer("/metadata/labels").cloned().unwrap_or_else(|| json!({}));
+    let is_ipv6 =
+        subset.addresses().iter().chain(subset.not_ready_addresses().iter()).any(|address| address.ip().contains(':'));
+    let mut labels = endpoints.object_meta().labels().json().clone();
     labels[MANAGED_BY] = MANAGER.into();
     labels[SERVICE] = endpoints.name().into();
     let mut metadata = json!({ "generateName": format!("{}-", endpoints.name()), "namespace": endpoints.namespace(),
         "labels": labels });
-    let annotations = endpoints.map("/metadata/annotations").into_iter().flatten();
+    let annotations = endpoints.object_meta().annotations().as_map().into_iter().flatten();
     for (name, value) in annotations.filter(|(name, _)| !OWN.contains(&name.as_str())) {
         metadata["annotations"][name] = value.clone();
     }
@@ -110,12 +108,16 @@ fn mirrored_slice(endpoints: &Object, subset: &Value) -> Value {
     })
 }
 
-fn endpoint(address: &Value, ready: bool) -> Value {
-    let mut endpoint = json!({ "addresses": [address["ip"]], "conditions": { "ready": ready } });
-    for field in ["hostname", "targetRef", "nodeName"] {
-        if let Some(value) = address.get(field) {
-            endpoint[field] = value.clone();
-        }
+fn endpoint(address: EndpointAddress, ready: bool) -> Value {
+    let mut endpoint = json!({ "addresses": [address.ip()], "conditions": { "ready": ready } });
+    if let Some(hostname) = non_empty(address.hostname()) {
+        endpoint["hostname"] = hostname.into();
+    }
+    if let Some(target) = address.target_ref().if_set() {
+        endpoint["targetRef"] = json!(target);
+    }
+    if let Some(node) = address.node_name() {
+        endpoint["nodeName"] = node.into();
     }
     endpoint
 }
@@ -135,7 +137,7 @@ mod tests {
             "addresses": [{ "ip": "192.0.2.10" }], "notReadyAddresses": [{ "ip": "192.0.2.11", "nodeName": "n" }],
             "ports": [{ "port": 80, "protocol": "TCP" }],
         });
-        let slice = mirrored_slice(&endpoints, &subset);
+        let slice = mirrored_slice(&endpoints, EndpointSubset::of(&subset));
         assert_eq!(slice["metadata"]["annotations"], json!({ "mine": "kept" }));
         assert_eq!(slice["metadata"]["labels"], json!({ MANAGED_BY: MANAGER, SERVICE: "ext" }));
         assert_eq!(slice["ports"], json!([{ "name": "", "protocol": "TCP", "port": 80 }]));

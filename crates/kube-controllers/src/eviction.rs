@@ -5,6 +5,7 @@ use crate::controller::{Controller, Enqueued, Memory, Plan, View};
 use json::{Value, json};
 use kube_api::{Object, Patch};
 use kube_runtime::client::{Change, EventSpec, key, kinds};
+use kube_types::{Taint, Toleration, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -12,34 +13,31 @@ pub(super) static CONTROLLER: Controller =
 
 const VOICE: &str = "taint-eviction-controller";
 
-fn is_no_execute(taint: &&Value) -> bool {
-    taint["effect"] == "NoExecute"
+fn no_execute_taints(node: &Object) -> Vec<Taint<'_>> {
+    node.as_node().spec().taints().iter().filter(|taint| taint.effect() == "NoExecute").collect()
 }
 
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let kind = view.client.kind(change.kind);
     let Some(object) = &change.new else { return };
     if *kind == kinds::PODS {
-        let node = |pod: &Object| pod.text("/spec/nodeName").to_owned();
+        let node = |pod: &Object| pod.as_pod().spec().node_name().to_owned();
         let is_placed = change.old.as_ref().is_none_or(|old| node(old) != node(object)) && !node(object).is_empty();
         if is_placed {
             enqueued.push((key(object), Micros::ZERO));
         }
-    } else if *kind == kinds::NODES {
-        let taints =
-            |node: &Object| node.list("/spec/taints").iter().filter(is_no_execute).cloned().collect::<Vec<_>>();
-        if change.old.as_ref().map_or(Vec::new(), taints) != taints(object) {
-            enqueued.extend(view.client.cache(&kinds::PODS).on_node(object.name()).map(|pod| (key(pod), Micros::ZERO)));
-        }
+    } else if *kind == kinds::NODES
+        && change.old.as_ref().map_or(Vec::new(), no_execute_taints) != no_execute_taints(object)
+    {
+        enqueued.extend(view.client.cache(&kinds::PODS).on_node(object.name()).map(|pod| (key(pod), Micros::ZERO)));
     }
 }
 
-fn tolerates(toleration: &Value, taint: &Value) -> bool {
-    let field = |name: &str| toleration[name].as_str().unwrap_or_default();
-    (field("effect").is_empty() || taint["effect"] == field("effect"))
-        && (field("key").is_empty() || taint["key"] == field("key"))
-        && (field("operator") == "Exists"
-            || (!field("key").is_empty() && taint["value"].as_str().unwrap_or_default() == field("value")))
+/// Whether a toleration matches a taint (`ToleratesTaint`).
+pub(super) fn tolerates(toleration: Toleration, taint: Taint) -> bool {
+    (toleration.effect().is_empty() || taint.effect() == toleration.effect())
+        && (toleration.key().is_empty() || taint.key() == toleration.key())
+        && (toleration.operator() == "Exists" || (!toleration.key().is_empty() && taint.value() == toleration.value()))
 }
 
 fn sync(view: &mut View, place: &str) -> Plan {
@@ -49,18 +47,17 @@ fn sync(view: &mut View, place: &str) -> Plan {
         view.memory.remove(place);
         return plan;
     };
-    let node = view.client.cache(&kinds::NODES).get("", pod.text("/spec/nodeName"));
-    let taints: Vec<Value> =
-        node.map_or(Vec::new(), |node| node.list("/spec/taints").iter().filter(is_no_execute).cloned().collect());
+    let node = view.client.cache(&kinds::NODES).get("", pod.as_pod().spec().node_name());
+    let taints = node.map_or(Vec::new(), no_execute_taints);
     if taints.is_empty() {
         view.memory.remove(place);
         return plan;
     }
     let now = view.now;
     let mut seconds: Option<i64> = None;
-    for taint in &taints {
-        let tolerated = pod.list("/spec/tolerations").iter().filter(|toleration| tolerates(toleration, taint));
-        let limits: Vec<Option<i64>> = tolerated.map(|toleration| toleration["tolerationSeconds"].as_i64()).collect();
+    for taint in taints {
+        let tolerated = pod.as_pod().spec().tolerations().iter().filter(|toleration| tolerates(*toleration, taint));
+        let limits: Vec<Option<i64>> = tolerated.map(|toleration| toleration.toleration_seconds()).collect();
         match limits.iter().flatten().min() {
             _ if limits.is_empty() => return evict(view, &pod),
             Some(limit) => seconds = Some(seconds.map_or(*limit, |before| before.min(*limit))),
@@ -97,7 +94,7 @@ pub(super) fn set_disruption_target(
     phase: Option<&str>,
 ) -> kube_api::Request {
     let mut condition = json!({ "type": "DisruptionTarget" });
-    if let Some(generation) = pod.number("/metadata/generation") {
+    if let generation @ 1.. = pod.object_meta().generation() {
         condition["observedGeneration"] = generation.into();
     }
     for (field, value) in [

@@ -2,9 +2,10 @@
 //! (background) or before that (foreground), or it removes the references to the owners (orphan).
 
 use crate::controller::{Call, Controller, Enqueued, Plan, View};
-use json::{Value, json};
+use json::json;
 use kube_api::{Object, Patch};
 use kube_runtime::client::{Change, Key, Kind, key};
+use kube_types::{OwnerReference, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -30,7 +31,7 @@ fn dependents<'a>(view: &'a View, uid: &'a str) -> impl Iterator<Item = (&'a Kin
 }
 
 fn has_finalizer(object: &Object, name: &str) -> bool {
-    object.list("/metadata/finalizers").iter().any(|finalizer| finalizer == name)
+    object.object_meta().finalizers().contains(name)
 }
 
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
@@ -40,10 +41,10 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let other_owners = change
         .old
         .as_ref()
-        .filter(|old| old.pointer("/metadata/ownerReferences") != object.pointer("/metadata/ownerReferences"));
+        .filter(|old| old.object_meta().owner_references() != object.object_meta().owner_references());
     if let Some(old) = other_owners.or(change.old.as_ref().filter(|_| change.new.is_none())) {
         // Owners that waited for the deletion of this object.
-        for owner in old.list("/metadata/ownerReferences") {
+        for owner in old.object_meta().owner_references() {
             if let Some((kind, owner)) = owner_of(view, old, owner).filter(|(_, owner)| owner.is_terminating()) {
                 add(kind, owner);
             }
@@ -53,28 +54,28 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
         return dependents(view, object.uid()).for_each(|(kind, object)| add(kind, object));
     }
     let is_ending = object.is_terminating() && (has_finalizer(object, FOREGROUND) || has_finalizer(object, ORPHAN));
-    let is_new = change.old.is_none() && !object.list("/metadata/ownerReferences").is_empty();
+    let is_new = change.old.is_none() && !object.object_meta().owner_references().is_empty();
     if is_ending || (is_new && !all_owners_known(view, object)) || other_owners.is_some() {
         add(kind, object);
     }
 }
 
 /// An owner's object, if it is watched and exists.
-fn owner_of<'a>(view: &'a View, object: &Object, owner: &Value) -> Option<(&'a Kind, &'a Object)> {
+fn owner_of<'a>(view: &'a View, object: &Object, owner: OwnerReference) -> Option<(&'a Kind, &'a Object)> {
     let (kind, cache) = watched(view, owner)?;
     let namespace = if kind.namespaced { object.namespace() } else { "" };
-    let found = cache.get(namespace, owner["name"].as_str()?)?;
-    (found.uid() == owner["uid"].as_str()?).then_some((kind, found))
+    let found = cache.get(namespace, owner.name())?;
+    (found.uid() == owner.uid()).then_some((kind, found))
 }
 
-fn watched<'a>(view: &'a View, owner: &Value) -> Option<(&'a Kind, &'a kube_runtime::client::Cache)> {
-    let version = owner["apiVersion"].as_str()?;
+fn watched<'a>(view: &'a View, owner: OwnerReference) -> Option<(&'a Kind, &'a kube_runtime::client::Cache)> {
+    let version = owner.api_version();
     let group = version.split_once('/').map_or("", |(group, _)| group);
-    view.client.kinds().find(|(kind, _)| owner["kind"] == kind.kind.as_ref() && kind.group == group)
+    view.client.kinds().find(|(kind, _)| owner.kind() == kind.kind.as_ref() && kind.group == group)
 }
 
 fn all_owners_known(view: &View, object: &Object) -> bool {
-    let owners = object.list("/metadata/ownerReferences").iter();
+    let owners = object.object_meta().owner_references().iter();
     owners.into_iter().all(|owner| watched(view, owner).is_none() || owner_of(view, object, owner).is_some())
 }
 
@@ -97,7 +98,7 @@ fn sync(view: &mut View, item: &str) -> Plan {
 /// Removes the owner from its dependents, then the finalizer.
 fn orphan_dependents(view: &View, kind: &Kind, object: &Object, plan: &mut Plan) {
     let calls = dependents(view, object.uid()).map(|(kind, dependent)| {
-        let others = dependent.list("/metadata/ownerReferences").iter().filter(|owner| owner["uid"] != object.uid());
+        let others = dependent.object_meta().owner_references().iter().filter(|owner| owner.uid() != object.uid());
         let patch = json!({ "metadata": { "ownerReferences": others.collect::<Vec<_>>(), "uid": dependent.uid() } });
         Call::new(kind.patch(Patch::Merge, dependent.namespace(), dependent.name(), patch))
     });
@@ -108,8 +109,8 @@ fn orphan_dependents(view: &View, kind: &Kind, object: &Object, plan: &mut Plan)
 /// Deletes the dependents that block the deletion. When none are left, removes the finalizer.
 fn delete_dependents(view: &View, kind: &Kind, object: &Object, plan: &mut Plan) {
     let blocks = |dependent: &&(&Kind, &Object)| {
-        let owners = dependent.1.list("/metadata/ownerReferences").iter();
-        owners.into_iter().any(|owner| owner["uid"] == object.uid() && owner["blockOwnerDeletion"] == true)
+        let owners = dependent.1.object_meta().owner_references().iter();
+        owners.into_iter().any(|owner| owner.uid() == object.uid() && owner.block_owner_deletion() == Some(true))
     };
     let blocking: Vec<_> = dependents(view, object.uid()).collect();
     let blocking: Vec<_> = blocking.iter().filter(blocks).collect();
@@ -127,16 +128,17 @@ fn delete_dependents(view: &View, kind: &Kind, object: &Object, plan: &mut Plan)
 
 fn without_finalizer(kind: &Kind, object: &Object, name: &str) -> kube_api::Request {
     // A patch works for every version in which a custom resource may be stored (`removeFinalizer`).
-    let others: Vec<_> = object.list("/metadata/finalizers").iter().filter(|finalizer| *finalizer != name).collect();
+    let others: Vec<_> = object.object_meta().finalizers().iter().filter(|finalizer| *finalizer != name).collect();
     let patch = json!({ "metadata": { "resourceVersion": object.resource_version(), "finalizers": others } });
     kind.patch(Patch::Merge, object.namespace(), object.name(), patch)
 }
 
 /// Deletes an object if no owner exists any more, or if all owners wait for its deletion.
 fn attempt_to_delete_item(view: &View, kind: &Kind, object: &Object, plan: &mut Plan) {
-    let owners = object.list("/metadata/ownerReferences");
+    let owners = object.object_meta().owner_references();
     // A cluster-scoped object cannot have owners in a namespace, so it is not known whether they exist.
-    let is_invalid = |owner: &Value| !kind.namespaced && watched(view, owner).is_some_and(|(kind, _)| kind.namespaced);
+    let is_invalid =
+        |owner: OwnerReference| !kind.namespaced && watched(view, owner).is_some_and(|(kind, _)| kind.namespaced);
     if owners.is_empty() || owners.iter().any(is_invalid) {
         return;
     }
@@ -162,7 +164,7 @@ fn attempt_to_delete_item(view: &View, kind: &Kind, object: &Object, plan: &mut 
     if waiting > 0 && dependents(view, object.uid()).any(|(_, dependent)| waits(dependent)) {
         // The objects could own each other, so this one no longer blocks the deletion of its owners.
         let owners = owners.iter().map(|owner| {
-            let mut owner = owner.clone();
+            let mut owner = owner.json().clone();
             owner["blockOwnerDeletion"] = false.into();
             owner
         });

@@ -7,6 +7,7 @@ use calendar::rfc3339;
 use json::{Value, json};
 use kube_api::{Object, Patch};
 use kube_runtime::client::{Change, EventSpec, Key, key, kinds, split};
+use kube_types::{EnvVar, JobCondition, JobStatus, OwnerReference, Typed};
 use sim::Micros;
 use sorted::SortedSet;
 
@@ -26,9 +27,13 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let Some(object) = change.object() else { return };
     let kind = view.client.kind(change.kind);
     if *kind == kinds::JOBS {
-        let changed =
-            |pointer: &str| change.old.as_ref().is_none_or(|old| old.pointer(pointer) != object.pointer(pointer));
-        if changed("/spec") || changed("/metadata/deletionTimestamp") || changed("/status") {
+        let changed = |old: &Object| {
+            let (old, new) = (old.as_job(), object.as_job());
+            old.spec() != new.spec()
+                || old.metadata().deletion_timestamp() != new.metadata().deletion_timestamp()
+                || old.status() != new.status()
+        };
+        if change.old.as_ref().is_none_or(changed) {
             enqueued.push((key(object), Micros::ZERO));
         }
         if change.new.is_none() {
@@ -58,7 +63,7 @@ fn orphan(pod: &Object) -> Key {
 /// The Job that controls a pod, if it still exists.
 fn job_of<'a>(view: &'a View, pod: &Object) -> Option<&'a Object> {
     let job = view.client.cache(&kinds::JOBS).by_key(&controller_key(pod, "Job")?)?;
-    (pod.controller()?["uid"] == job.uid()).then_some(job)
+    (OwnerReference::of(pod.controller()?).uid() == job.uid()).then_some(job)
 }
 
 fn has_condition(job: &Object, kind: &str) -> bool {
@@ -78,14 +83,14 @@ pub(super) struct PodsByState<'a> {
 }
 
 fn is_tracked(pod: &Object) -> bool {
-    pod.list("/metadata/finalizers").iter().any(|finalizer| finalizer == FINALIZER)
+    pod.object_meta().finalizers().contains(FINALIZER)
 }
 
 fn group_pods<'a>(view: &'a View, job: &'a Object) -> PodsByState<'a> {
     let mut pods_by_state =
         PodsByState { active: Vec::new(), succeeded: Vec::new(), failed: Vec::new(), terminating: 0 };
     for pod in view.client.cache(&kinds::PODS).owned_by(job.uid()) {
-        match pod.text("/status/phase") {
+        match pod.as_pod().status().phase() {
             "Succeeded" => pods_by_state.succeeded.push(pod),
             "Failed" => pods_by_state.failed.push(pod),
             // A pod that is deleted before it has ended counts as failed once it is gone.
@@ -96,12 +101,10 @@ fn group_pods<'a>(view: &'a View, job: &'a Object) -> PodsByState<'a> {
     pods_by_state
 }
 
-fn count(job: &Object, field: &str) -> i64 {
-    job.number(&format!("/status/{field}")).unwrap_or(0)
-}
-
-fn uncounted<'a>(job: &'a Object, field: &str) -> SortedSet<&'a str> {
-    job.list(&format!("/status/uncountedTerminatedPods/{field}")).iter().filter_map(Value::as_str).collect()
+/// The UIDs of the succeeded and of the failed pods that the totals do not include yet.
+fn uncounted(job: &Object) -> (SortedSet<&str>, SortedSet<&str>) {
+    let pods = job.as_job().status().uncounted_terminated_pods();
+    (pods.succeeded().iter().collect(), pods.failed().iter().collect())
 }
 
 fn sync(view: &mut View, place: &str) -> Plan {
@@ -116,8 +119,9 @@ fn sync(view: &mut View, place: &str) -> Plan {
         return plan;
     }
     let Some(job) = view.client.cache(&kinds::JOBS).get(namespace, name) else { return plan };
+    let spec = job.as_job().spec();
     // Another controller, such as that of Kueue, is responsible.
-    if !matches!(job.text("/spec/managedBy"), "" | "kubernetes.io/job-controller") {
+    if !matches!(spec.managed_by(), None | Some("" | "kubernetes.io/job-controller")) {
         return plan;
     }
     if !is_finished(job) {
@@ -138,15 +142,15 @@ fn sync(view: &mut View, place: &str) -> Plan {
     let ignored: Vec<&Object> = pods_by_state.failed.extract_if(.., |pod| is_ignored(&*pod)).collect();
     plan.step(ignored.into_iter().filter(|pod| is_tracked(pod)).map(remove_finalizer).collect());
     let indexes = Indexes::of(job, &pods_by_state);
-    let known = (uncounted(job, "succeeded"), uncounted(job, "failed"));
+    let known = uncounted(job);
     let fresh = |pods: &[&Object], known: &SortedSet<&str>| {
         let is_fresh = |pod: &&&Object| is_tracked(pod) && !known.contains(pod.uid());
         pods.iter().filter(is_fresh).map(|pod| pod.uid().to_owned()).collect::<Vec<_>>()
     };
     let (new_good, new_bad) = (fresh(&pods_by_state.succeeded, &known.0), fresh(&pods_by_state.failed, &known.1));
-    let succeeded = count(job, "succeeded") + (known.0.len() + new_good.len()) as i64;
-    let failed = count(job, "failed") + (known.1.len() + new_bad.len()) as i64;
-    let reached = match job.number("/spec/completions") {
+    let succeeded = job.as_job().status().succeeded() + (known.0.len() + new_good.len()) as i64;
+    let failed = job.as_job().status().failed() + (known.1.len() + new_bad.len()) as i64;
+    let reached = match spec.completions() {
         Some(completions) => succeeded >= completions,
         None => succeeded > 0 && pods_by_state.active.is_empty(),
     };
@@ -154,7 +158,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
     let success = job_policy::condition(job, "SuccessCriteriaMet").or_else(|| job_policy::success(job, &indexes));
     let failure = if success.is_some() { None } else { failure(view, job, &pods_by_state, failed, &indexes) };
     let success = if failure.is_some() { None } else { success.or_else(reached) };
-    let is_finished_now = failure.is_some() || success.is_some() || job.flag("/spec/suspend");
+    let is_finished_now = failure.is_some() || success.is_some() || spec.suspend() == Some(true);
     let active = if is_finished_now {
         // Pods count as failed if their Job fails, but not if it has succeeded or is suspended.
         if failure.is_none() {
@@ -170,9 +174,8 @@ fn sync(view: &mut View, place: &str) -> Plan {
         slow_start(&mut plan, calls);
         active
     };
-    if let Some(limit) = job.number("/spec/activeDeadlineSeconds") {
-        let started = job.text("/status/startTime").to_owned();
-        let started = if started.is_empty() { view.stamp() } else { started };
+    if let Some(limit) = spec.active_deadline_seconds() {
+        let started = job.as_job().status().start_time().map_or_else(|| view.stamp(), str::to_owned);
         if let Some(remaining) = view.remaining(&started, limit) {
             plan.requeue_after(remaining);
         }
@@ -183,7 +186,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
 }
 
 fn remove_finalizer(pod: &Object) -> Call {
-    let others = pod.list("/metadata/finalizers").iter().filter(|finalizer| *finalizer != FINALIZER);
+    let others = pod.object_meta().finalizers().iter().filter(|finalizer| *finalizer != FINALIZER);
     let patch = json!({ "metadata": { "finalizers": others.collect::<Vec<_>>(), "uid": pod.uid() } });
     Call::new(kinds::PODS.patch(Patch::Merge, pod.namespace(), pod.name(), patch))
 }
@@ -213,12 +216,10 @@ fn failure(
     if let Some(found) = pods_by_state.failed.iter().find_map(fails_job) {
         return Some(found);
     }
-    let limit = job.number("/spec/backoffLimit").unwrap_or(6);
-    let restarts = |pod: &&Object| -> i64 {
-        let statuses = pod.list("/status/containerStatuses").iter().chain(pod.list("/status/initContainerStatuses"));
-        statuses.filter_map(|status| status["restartCount"].as_i64()).sum()
-    };
-    let is_restarted = job.text("/spec/template/spec/restartPolicy") == "OnFailure";
+    let spec = job.as_job().spec();
+    let limit = spec.backoff_limit().unwrap_or(6);
+    let restarts = |pod: &&Object| -> i64 { pods::container_statuses(pod).map(|status| status.restart_count()).sum() };
+    let is_restarted = spec.template().spec().restart_policy() == "OnFailure";
     let total: i64 = pods_by_state.active.iter().map(restarts).sum();
     if failed > limit || (is_restarted && total > 0 && total >= limit.max(1)) {
         return Some(finish_reason("BackoffLimitExceeded", "Job has reached the specified backoff limit"));
@@ -226,9 +227,8 @@ fn failure(
     if let Some(found) = indexes.failure(job) {
         return Some(found);
     }
-    let started = job.text("/status/startTime");
-    let limit =
-        job.number("/spec/activeDeadlineSeconds").filter(|_| !started.is_empty() && !job.flag("/spec/suspend"))?;
+    let started = job.as_job().status().start_time()?;
+    let limit = spec.active_deadline_seconds().filter(|_| spec.suspend() != Some(true))?;
     let is_late = view.remaining(started, limit).is_none();
     is_late.then(|| finish_reason("DeadlineExceeded", "Job was active longer than specified deadline"))
 }
@@ -244,15 +244,16 @@ fn manage_pods(
     plan: &mut Plan,
 ) -> i64 {
     let active = pods_by_state.active.len() as i64;
-    let parallelism = job.number("/spec/parallelism").unwrap_or(1);
-    let wanted = match job.number("/spec/completions") {
+    let spec = job.as_job().spec();
+    let parallelism = spec.parallelism().unwrap_or(1);
+    let wanted = match spec.completions() {
         Some(completions) => parallelism.min((completions - succeeded - indexes.failed.len() as i64).max(0)),
         None if succeeded > 0 => active,
         None => parallelism,
     };
     if active > wanted {
         let mut extra = pods_by_state.active.clone();
-        extra.sort_by_key(|pod| (pods::is_ready(pod), pod.text("/metadata/creationTimestamp").to_owned()));
+        extra.sort_by_key(|pod| (pods::is_ready(pod), pod.object_meta().creation_timestamp().to_owned()));
         extra.truncate((active - wanted) as usize);
         plan.step(extra.iter().filter(|pod| is_tracked(pod)).map(|pod| remove_finalizer(pod)).collect());
         calls.extend(extra.into_iter().map(|pod| delete(job, pod)));
@@ -261,19 +262,19 @@ fn manage_pods(
     if active == wanted {
         return active;
     }
-    let by_index = job.number("/spec/backoffLimitPerIndex").is_some();
+    let by_index = spec.backoff_limit_per_index().is_some();
     if !by_index && let Some(wait) = backoff_remaining(view, pods_by_state, |_| true, failed) {
         plan.requeue_after(wait);
         return active;
     }
     let missing =
         (wanted - active - pods_by_state.terminating as i64 * i64::from(is_replacing_late(job))).max(0) as usize;
-    if job.text("/spec/completionMode") != "Indexed" {
+    if spec.completion_mode() != Some("Indexed") {
         calls.extend((0..missing).map(|_| create(job, None, None)));
         return active + calls.len() as i64;
     }
     let running: SortedSet<i64> = pods_by_state.active.iter().filter_map(|pod| job_policy::index(pod)).collect();
-    for index in 0..job.number("/spec/completions").unwrap_or(0) {
+    for index in 0..spec.completions().unwrap_or(0) {
         if calls.len() == missing {
             break;
         }
@@ -294,7 +295,7 @@ fn manage_pods(
 }
 
 fn is_replacing_late(job: &Object) -> bool {
-    job.text("/spec/podReplacementPolicy") == "Failed"
+    job.as_job().spec().pod_replacement_policy() == Some("Failed")
 }
 
 /// The remaining time until a failed pod can be replaced.
@@ -305,8 +306,8 @@ fn backoff_remaining(
     failed: i64,
 ) -> Option<Micros> {
     let finished = |pod: &&Object| -> Option<i64> {
-        let ends = pod.list("/status/containerStatuses").iter();
-        ends.filter_map(|end| rfc3339::parse(end["state"]["terminated"]["finishedAt"].as_str()?)).max()
+        let ends = pod.as_pod().status().container_statuses().iter();
+        ends.filter_map(|end| rfc3339::parse(end.state().terminated().finished_at())).max()
     };
     let ends = |pods: &[&Object]| pods.iter().filter(|pod| counts(pod)).filter_map(finished).collect::<Vec<_>>();
     let (bad, good) = (ends(&pods_by_state.failed), ends(&pods_by_state.succeeded));
@@ -322,7 +323,7 @@ fn backoff_remaining(
 }
 
 fn create(job: &Object, index: Option<i64>, failures: Option<i64>) -> Call {
-    let mut template = job.pointer("/spec/template").cloned().unwrap_or_default();
+    let mut template = job.as_job().spec().template().json().clone();
     if let Some(index) = index {
         template["metadata"]["annotations"][INDEX] = index.to_string().into();
         if let Some(failures) = failures {
@@ -354,7 +355,7 @@ fn add_index(container: &mut Value) {
     let path = format!("metadata.labels['{INDEX}']");
     let variable = json!({ "name": NAME, "valueFrom": { "fieldRef": { "apiVersion": "v1", "fieldPath": path } } });
     match container["env"].as_array_mut() {
-        Some(env) if env.iter().any(|known| known["name"] == NAME) => {}
+        Some(env) if env.iter().any(|known| EnvVar::of(known).name() == NAME) => {}
         Some(env) => env.push(variable),
         None => container["env"] = json!([variable]),
     }
@@ -376,9 +377,10 @@ fn update_status(view: &View, job: &Object, inputs: StatusInputs, plan: &mut Pla
     let StatusInputs { active, pods_by_state, indexes, new_good, new_bad, success, failure } = inputs;
     let now = view.stamp();
     let ready = pods_by_state.active.iter().filter(|pod| pods::is_ready(pod)).count().min(active.max(0) as usize);
-    let mut status = job.pointer("/status").cloned().unwrap_or_else(|| json!({}));
-    let is_suspended = job.flag("/spec/suspend");
-    if status["startTime"].is_null() && !is_suspended {
+    let mut status = job.as_job().status().if_set().map_or_else(|| json!({}), |old| old.json().clone());
+    let spec = job.as_job().spec();
+    let is_suspended = spec.suspend() == Some(true);
+    if job.as_job().status().start_time().is_none() && !is_suspended {
         status["startTime"] = now.as_str().into();
     }
     let set = |status: &mut Value, field: &str, count: i64| match (count, status.as_object_mut()) {
@@ -392,20 +394,13 @@ fn update_status(view: &View, job: &Object, inputs: StatusInputs, plan: &mut Pla
         json!({ "type": kind, "status": "True", "lastProbeTime": now, "lastTransitionTime": now, "reason": reason,
             "message": message })
     };
-    let add = |status: &mut Value, condition: Value| {
-        let kind = condition["type"].clone();
-        let list = status["conditions"].as_array().cloned().unwrap_or_default();
-        let mut list: Vec<Value> = list.into_iter().filter(|condition| condition["type"] != kind).collect();
-        list.push(condition);
-        status["conditions"] = list.into();
-    };
     suspend(job, &mut status, &now, is_suspended, plan);
     let interim = failure.as_ref().map(|end| ("FailureTarget", end));
     let interim = interim.or_else(|| success.as_ref().map(|end| ("SuccessCriteriaMet", end)));
     if let Some((kind, (reason, message))) = interim.filter(|(kind, _)| !has_condition(job, kind)) {
-        add(&mut status, condition(kind, reason, message));
+        set_condition(&mut status, condition(kind, reason, message));
     }
-    let mut waiting = (uncounted(job, "succeeded"), uncounted(job, "failed"));
+    let mut waiting = uncounted(job);
     waiting.0.extend(new_good.iter().map(String::as_str));
     waiting.1.extend(new_bad.iter().map(String::as_str));
     let mut lists = json!({});
@@ -415,7 +410,7 @@ fn update_status(view: &View, job: &Object, inputs: StatusInputs, plan: &mut Pla
         }
     }
     status["uncountedTerminatedPods"] = lists;
-    if job.pointer("/status") != Some(&status) {
+    if *job.as_job().status().json() != status {
         plan.then_always(kinds::JOBS.update_status(job.edit(|job| job["status"] = status.clone())));
     }
     let is_counted = |pod: &&&Object| waiting.0.contains(pod.uid()) || waiting.1.contains(pod.uid());
@@ -433,22 +428,22 @@ fn update_status(view: &View, job: &Object, inputs: StatusInputs, plan: &mut Pla
         return;
     }
     plan.step(counted);
-    set(&mut status, "succeeded", count(job, "succeeded") + waiting.0.len() as i64);
-    set(&mut status, "failed", count(job, "failed") + waiting.1.len() as i64);
+    set(&mut status, "succeeded", job.as_job().status().succeeded() + waiting.0.len() as i64);
+    set(&mut status, "failed", job.as_job().status().failed() + waiting.1.len() as i64);
     status["uncountedTerminatedPods"] = json!({});
-    if job.text("/spec/completionMode") == "Indexed" {
+    if spec.completion_mode() == Some("Indexed") {
         status["completedIndexes"] = job_policy::ranges(&indexes.done).into();
-        if job.number("/spec/backoffLimitPerIndex").is_some() {
+        if spec.backoff_limit_per_index().is_some() {
             status["failedIndexes"] = job_policy::ranges(&indexes.failed).into();
         }
     }
     let mut event = None;
     if is_finished_now {
         if let Some((reason, message)) = failure {
-            add(&mut status, condition("Failed", &reason, &message));
+            set_condition(&mut status, condition("Failed", &reason, &message));
             event = Some(EventSpec { reason: reason.into(), ..EventSpec::warning(job, VOICE, "", message) });
         } else if let Some((reason, message)) = success {
-            add(&mut status, condition("Complete", &reason, &message));
+            set_condition(&mut status, condition("Complete", &reason, &message));
             status["completionTime"] = now.as_str().into();
             event = Some(EventSpec::normal(job, VOICE, "Completed", "Job completed"));
         }
@@ -465,18 +460,26 @@ fn update_status(view: &View, job: &Object, inputs: StatusInputs, plan: &mut Pla
     plan.step(vec![call]);
 }
 
+/// Appends a condition, and removes an older one of its type.
+fn set_condition(status: &mut Value, condition: Value) {
+    let kind = JobCondition::of(&condition).r#type();
+    let mut conditions = JobStatus::of(status).conditions().filtered(|other| other.r#type() != kind);
+    conditions.push(condition);
+    status["conditions"] = conditions.into();
+}
+
 fn suspend(job: &Object, status: &mut Value, now: &str, is_suspended: bool, plan: &mut Plan) {
     let was = pods::condition(job, "Suspended");
-    let (is_true, reason, message) = match (is_suspended, was.map(|was| was["status"] == "True")) {
+    let (is_true, reason, message) = match (is_suspended, was.map(|was| was.status() == "True")) {
         (true, None | Some(false)) => ("True", "JobSuspended", "Job suspended"),
         (false, Some(true)) => ("False", "JobResumed", "Job resumed"),
         _ => return,
     };
-    let list = status["conditions"].as_array().cloned().unwrap_or_default();
-    let mut list: Vec<Value> = list.into_iter().filter(|condition| condition["type"] != "Suspended").collect();
-    list.push(json!({ "type": "Suspended", "status": is_true, "lastProbeTime": now, "lastTransitionTime": now,
-        "reason": reason, "message": message }));
-    status["conditions"] = list.into();
+    set_condition(
+        status,
+        json!({ "type": "Suspended", "status": is_true, "lastProbeTime": now, "lastTransitionTime": now,
+        "reason": reason, "message": message }),
+    );
     if is_suspended {
         if let Some(fields) = status.as_object_mut() {
             fields.remove("startTime");

@@ -3,8 +3,10 @@
 
 use crate::job::PodsByState;
 use crate::pods;
-use json::Value;
 use kube_api::Object;
+use kube_types::{
+    PodFailurePolicyOnExitCodesRequirement, PodFailurePolicyOnPodConditionsPattern, SuccessPolicyRule, Typed, non_empty,
+};
 use sorted::{SortedMap, SortedSet};
 
 pub(super) const INDEX: &str = "batch.kubernetes.io/job-completion-index";
@@ -18,9 +20,8 @@ pub(super) fn finish_reason(reason: &str, message: &str) -> FinishReason {
 
 /// The reason and message of a condition that is true.
 pub(super) fn condition(job: &Object, kind: &str) -> Option<FinishReason> {
-    let condition = pods::condition(job, kind).filter(|condition| condition["status"] == "True")?;
-    let text = |field: &str| condition[field].as_str().unwrap_or_default();
-    Some(finish_reason(text("reason"), text("message")))
+    let condition = pods::condition(job, kind).filter(|condition| condition.status() == "True")?;
+    Some(finish_reason(condition.reason(), condition.message()))
 }
 
 /// The effect of a failed pod on its Job.
@@ -35,26 +36,25 @@ pub(super) enum FailureAction {
 
 /// Applies the Job's `podFailurePolicy` to a failed pod. The first matching rule wins.
 pub(super) fn apply_failure_policy(job: &Object, pod: &Object) -> FailureAction {
-    for (at, rule) in job.list("/spec/podFailurePolicy/rules").iter().enumerate() {
+    for (at, rule) in job.as_job().spec().pod_failure_policy().rules().iter().enumerate() {
         let name = format!("pod {}/{}", pod.namespace(), pod.name());
-        let why = if rule["onExitCodes"].is_object() {
-            matching_exit_code(pod, &rule["onExitCodes"])
+        let why = if rule.on_exit_codes().is_set() {
+            matching_exit_code(pod, rule.on_exit_codes())
                 .map(|(container, code)| format!("Container {container} for {name} failed with exit code {code}"))
         } else {
-            let wanted = rule["onPodConditions"].as_array().into_iter().flatten();
-            let has = |pattern: &&Value| {
-                let status = pattern["status"].as_str().unwrap_or("True");
-                pods::condition(pod, pattern["type"].as_str().unwrap_or_default())
-                    .is_some_and(|is| is["status"] == status)
+            let wanted = rule.on_pod_conditions();
+            let has = |pattern: &PodFailurePolicyOnPodConditionsPattern| {
+                let status = non_empty(pattern.status()).unwrap_or("True");
+                pods::condition(pod, pattern.r#type()).is_some_and(|is| is.status() == status)
             };
-            let found = wanted.into_iter().find(has).and_then(|condition| condition["type"].as_str());
+            let found = wanted.iter().find(has).map(|pattern| pattern.r#type());
             found.map(|kind| format!("Pod {}/{} has condition {kind}", pod.namespace(), pod.name()))
         };
         let Some(why) = why else { continue };
-        return match rule["action"].as_str() {
-            Some("Ignore") => FailureAction::Ignore,
-            Some("FailIndex") => FailureAction::FailIndex,
-            Some("FailJob") => FailureAction::FailJob(format!("{why} matching FailJob rule at index {at}")),
+        return match rule.action() {
+            "Ignore" => FailureAction::Ignore,
+            "FailIndex" => FailureAction::FailIndex,
+            "FailJob" => FailureAction::FailJob(format!("{why} matching FailJob rule at index {at}")),
             _ => FailureAction::Count,
         };
     }
@@ -62,14 +62,11 @@ pub(super) fn apply_failure_policy(job: &Object, pod: &Object) -> FailureAction 
 }
 
 /// The first container whose exit code matches the rule.
-fn matching_exit_code<'a>(pod: &'a Object, rule: &Value) -> Option<(&'a str, i64)> {
-    let statuses = pod.list("/status/containerStatuses").iter().chain(pod.list("/status/initContainerStatuses"));
-    let ended = statuses
-        .filter_map(|status| Some((status["name"].as_str()?, status["state"]["terminated"]["exitCode"].as_i64()?)));
-    let values = rule["values"].as_array().map_or(&[][..], Vec::as_slice);
-    let mut ended =
-        ended.filter(|(name, code)| *code != 0 && rule["containerName"].as_str().is_none_or(|one| one == *name));
-    ended.find(|(_, code)| values.iter().any(|value| value == code) == (rule["operator"] == "In"))
+fn matching_exit_code<'a>(pod: &'a Object, rule: PodFailurePolicyOnExitCodesRequirement) -> Option<(&'a str, i64)> {
+    let ended = pods::container_statuses(pod).map(|status| (status.name(), status.state().terminated().exit_code()));
+    let values = rule.values();
+    let mut ended = ended.filter(|(name, code)| *code != 0 && rule.container_name().is_none_or(|one| one == *name));
+    ended.find(|(_, code)| values.iter().any(|value| value == *code) == (rule.operator() == "In"))
 }
 
 /// The index of a pod in an indexed Job.
@@ -90,13 +87,13 @@ pub(super) struct Indexes {
 impl Indexes {
     pub(super) fn of(job: &Object, pods_by_state: &PodsByState) -> Self {
         let mut found = Self::default();
-        if job.text("/spec/completionMode") != "Indexed" {
+        if job.as_job().spec().completion_mode() != Some("Indexed") {
             return found;
         }
-        found.done.extend(numbers(job.text("/status/completedIndexes")));
+        found.done.extend(numbers(job.as_job().status().completed_indexes()));
         found.done.extend(pods_by_state.succeeded.iter().filter_map(|pod| index(pod)));
-        let Some(limit) = job.number("/spec/backoffLimitPerIndex") else { return found };
-        found.failed.extend(numbers(job.text("/status/failedIndexes")));
+        let Some(limit) = job.as_job().spec().backoff_limit_per_index() else { return found };
+        found.failed.extend(job.as_job().status().failed_indexes().into_iter().flat_map(numbers));
         for pod in &pods_by_state.failed {
             let Some(index) = index(pod).filter(|index| !found.done.contains(index)) else { continue };
             let failures = found.failures.entry(index).or_default();
@@ -111,27 +108,27 @@ impl Indexes {
     /// The reason why failed indexes end the Job, if they do.
     pub(super) fn failure(&self, job: &Object) -> Option<FinishReason> {
         let failed = self.failed.len() as i64;
-        if job.number("/spec/maxFailedIndexes").is_some_and(|most| failed > most) {
+        if job.as_job().spec().max_failed_indexes().is_some_and(|most| failed > most) {
             let message = "Job has exceeded the specified maximal number of failed indexes";
             return Some(finish_reason("MaxFailedIndexesExceeded", message));
         }
-        let all = failed + self.done.len() as i64 >= job.number("/spec/completions").unwrap_or(0);
+        let all = failed + self.done.len() as i64 >= job.as_job().spec().completions().unwrap_or(0);
         (failed > 0 && all).then(|| finish_reason("FailedIndexes", "Job has failed indexes"))
     }
 }
 
 /// The reason why the Job has succeeded by its `successPolicy`, if it has.
 pub(super) fn success(job: &Object, indexes: &Indexes) -> Option<FinishReason> {
-    let fits = |rule: &Value| {
-        let named = rule["succeededIndexes"].as_str().map(numbers);
+    let fits = |rule: SuccessPolicyRule| {
+        let named = rule.succeeded_indexes().map(numbers);
         let done = match &named {
             Some(named) => named.iter().filter(|index| indexes.done.contains(index)).count(),
             None => indexes.done.len(),
         };
-        let wanted = rule["succeededCount"].as_u64().or(named.map(|named| named.len() as u64));
-        wanted.is_some_and(|wanted| done as u64 >= wanted)
+        let wanted = rule.succeeded_count().or(named.map(|named| named.len() as i64));
+        wanted.is_some_and(|wanted| done as i64 >= wanted)
     };
-    let at = job.list("/spec/successPolicy/rules").iter().position(fits)?;
+    let at = job.as_job().spec().success_policy().rules().iter().position(fits)?;
     Some(("SuccessPolicy".to_owned(), format!("Matched rules at index {at}")))
 }
 

@@ -20,6 +20,7 @@ use kube_runtime::connection::Listener;
 use kube_runtime::files::{AUTHORITY, authority};
 use kube_runtime::{Daemon, Summary};
 use kube_runtime::{Msg, Note};
+use kube_types::{ObjectReference, Typed};
 use sim::{Actor, Input, Micros, NodeId, Time};
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Arc;
@@ -194,13 +195,13 @@ impl ControllerManager {
 
     /// Records an event, and writes to its log.
     fn record_event(&mut self, now: Time, event: EventSpec, out: &mut Out) {
-        let about = |field: &str| event.object[field].as_str().unwrap_or_default();
-        let object = match about("namespace") {
-            "" => about("name").to_owned(),
-            namespace => format!("{namespace}/{}", about("name")),
+        let about = ObjectReference::of(&event.object);
+        let object = match about.namespace() {
+            "" => about.name().to_owned(),
+            namespace => format!("{namespace}/{}", about.name()),
         };
         let kind = if event.is_warning { "Warning" } else { "Normal" };
-        let (of, reason, message) = (about("kind"), &event.reason, &event.message);
+        let (of, reason, message) = (about.kind(), &event.reason, &event.message);
         let text = format!(
             "\"Event occurred\" object={object:?} kind={of:?} type={kind:?} reason=\"{reason}\" message={message:?}"
         );
@@ -271,14 +272,12 @@ impl ControllerManager {
     /// owners.
     fn watch_custom_resource(&mut self, now: Time, change: &Change, out: &mut Out) {
         let of = |definition: &Object| {
+            let spec = definition.as_custom_resource_definition().spec();
             // The controllers wait for all informers, and one for a version that is not served would never be ready.
-            let served = definition.list("/spec/versions").iter().filter(|version| version["served"] == true);
-            let best =
-                served.max_by_key(|version| version["storage"] == true).filter(|_| is(definition, "Established"))?;
-            let text = |pointer: &str| definition.text(pointer).to_owned().into();
-            let version = best["name"].as_str()?.to_owned().into();
-            let names = [text("/spec/group"), version, text("/spec/names/plural"), text("/spec/names/kind")];
-            Some(Kind::named(names, definition.text("/spec/scope") != "Cluster"))
+            let served = spec.versions().iter().filter(|version| version.served());
+            let best = served.max_by_key(|version| version.storage()).filter(|_| is(definition, "Established"))?;
+            let names = [spec.group(), best.name(), spec.names().plural(), spec.names().kind()];
+            Some(Kind::named(names.map(|name| name.to_owned().into()), spec.scope() != "Cluster"))
         };
         let [old, new] = [&change.old, &change.new].map(|definition| definition.as_ref().and_then(of));
         if let Some(old) = old.filter(|old| new.as_ref() != Some(old)) {
@@ -419,7 +418,7 @@ impl ControllerManager {
 /// Whether a change of a lease does not matter to the garbage collector either.
 fn is_renewal(change: &Change) -> bool {
     let (Some(old), Some(new)) = (&change.old, &change.new) else { return false };
-    !new.is_terminating() && old["metadata"]["ownerReferences"] == new["metadata"]["ownerReferences"]
+    !new.is_terminating() && old.object_meta().owner_references() == new.object_meta().owner_references()
 }
 
 /// The service account of a controller. One without a name uses the manager's own user.

@@ -5,6 +5,7 @@ use crate::controller::{Call, Controller, Enqueued, Plan, View};
 use json::{Value, json};
 use kube_api::{Object, Verb};
 use kube_runtime::client::{Change, Key, kinds};
+use kube_types::{Typed, non_empty};
 use sim::Micros;
 use std::collections::BTreeMap;
 
@@ -74,8 +75,11 @@ fn sync(view: &mut View, name: &str) -> Plan {
 /// The message if the server of an aggregated API is unavailable. The namespace may contain objects of that API.
 fn discovery_failure(view: &View) -> Option<String> {
     let is_down =
-        |service: &&Object| crate::pods::condition(service, "Available").is_some_and(|one| one["status"] == "False");
-    let stale = |service: &Object| format!("{}/{}", service.text("/spec/group"), service.text("/spec/version"));
+        |service: &&Object| crate::pods::condition(service, "Available").is_some_and(|one| one.status() == "False");
+    let stale = |service: &Object| {
+        let spec = service.as_api_service().spec();
+        format!("{}/{}", spec.group(), spec.version())
+    };
     let failing: Vec<String> = view.client.cache(&kinds::API_SERVICES).all().filter(is_down).map(stale).collect();
     kube_api::discovery_failure(&failing)
         .map(|why| format!("Discovery failed for some groups, {} failing: {why}", failing.len()))
@@ -83,13 +87,13 @@ fn discovery_failure(view: &View) -> Option<String> {
 
 /// Reports the remaining objects in the namespace's status, as `RESOURCE.GROUP`.
 fn update_conditions(view: &View, namespace: &Object, remain: &[(String, Vec<&Object>)], plan: &mut Plan) {
-    let before = namespace.list("/status/conditions");
+    let before = namespace.as_namespace().status().conditions();
     let mut resources: Vec<String> =
         remain.iter().map(|(name, objects)| format!("{name} has {} resource instances", objects.len())).collect();
     resources.sort();
     let mut finalizers: BTreeMap<&str, usize> = BTreeMap::new();
     for object in remain.iter().flat_map(|(_, objects)| objects) {
-        for finalizer in object.list("/metadata/finalizers").iter().filter_map(Value::as_str) {
+        for finalizer in object.object_meta().finalizers() {
             *finalizers.entry(finalizer).or_default() += 1;
         }
     }
@@ -143,12 +147,12 @@ fn update_conditions(view: &View, namespace: &Object, remain: &[(String, Vec<&Ob
     ]
     .into_iter()
     .map(|(kind, status, reason, message)| {
-        let old = before.iter().find(|condition| condition["type"] == kind && condition["status"] == status);
-        let since = old.map_or_else(|| view.stamp().into(), |old| old["lastTransitionTime"].clone());
+        let old = before.iter().find(|condition| condition.r#type() == kind && condition.status() == status);
+        let since = old.map_or_else(|| view.stamp().into(), |old| Value::from(non_empty(old.last_transition_time())));
         json!({ "type": kind, "status": status, "lastTransitionTime": since, "reason": reason, "message": message })
     })
     .collect();
-    if before != conditions.as_slice() {
+    if before.as_slice() != conditions {
         let updated = namespace.edit(|namespace| namespace["status"]["conditions"] = conditions.into());
         plan.then_always(kinds::NAMESPACES.update_status(updated));
     }

@@ -6,6 +6,7 @@ use crate::pods;
 use json::{Value, json};
 use kube_api::{Object, Patch};
 use kube_runtime::client::{Change, EventSpec, key, kinds};
+use kube_types::{Condition, NodeCondition, NodeSpec, Taint, Typed};
 use sim::Micros;
 use sorted::SortedSet;
 
@@ -33,8 +34,8 @@ fn allocate_pod_cidr(view: &mut View, name: &str) -> Plan {
     let nodes = view.client.cache(&kinds::NODES);
     let Some(node) = nodes.get("", name) else { return plan };
     let mut patch = json!({});
-    if let Some(count) = view.ranges.count.filter(|_| node.text("/spec/podCIDR").is_empty()) {
-        let taken: SortedSet<&str> = nodes.all().map(|node| node.text("/spec/podCIDR")).collect();
+    if let Some(count) = view.ranges.count.filter(|_| node.as_node().spec().pod_cidr().is_empty()) {
+        let taken: SortedSet<&str> = nodes.all().map(|node| node.as_node().spec().pod_cidr()).collect();
         match (0..count).map(|number| view.ranges.nth(number)).find(|range| !taken.contains(range.as_str())) {
             Some(range) => patch["spec"] = json!({ "podCIDR": range, "podCIDRs": [range] }),
             None => {
@@ -64,11 +65,11 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
 }
 
 /// The fields of a node that determine its taints.
-fn taint_inputs(node: &Object) -> ([Option<&Value>; 5], Option<&Value>) {
-    let status = |kind| pods::condition(node, kind).map(|condition| &condition["status"]);
+fn taint_inputs(node: &Object) -> ([Option<&str>; 5], NodeSpec<'_>) {
+    let status = |kind| pods::condition(node, kind).map(Condition::status);
     (
         ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure", "NetworkUnavailable"].map(status),
-        node.pointer("/spec"),
+        node.as_node().spec(),
     )
 }
 
@@ -93,17 +94,17 @@ fn monitor_node_health(view: &mut View) -> Plan {
             plan.events.push(node_event(node.name(), node.uid(), "RegisteredNode", message));
         }
         let lease = view.client.cache(&kinds::LEASES).get("kube-node-lease", node.name());
-        let beat = pods::condition(node, "Ready").filter(|ready| ready["status"] != "Unknown");
+        let beat = pods::condition(node, "Ready").filter(|ready| ready.status() != "Unknown");
         let heartbeat = format!(
             "{} {}",
-            lease.map_or("", |lease| lease.text("/spec/renewTime")),
-            beat.and_then(|ready| ready["lastHeartbeatTime"].as_str()).unwrap_or_default()
+            lease.and_then(|lease| lease.as_lease().spec().renew_time()).unwrap_or_default(),
+            beat.map_or("", |ready| NodeCondition::of(ready.json()).last_heartbeat_time())
         );
         let memory = view.memory.entry(node.name().into()).or_insert_with(|| Memory { at: now, ..Default::default() });
         if memory.text != heartbeat {
             (memory.text, memory.at) = (heartbeat, now);
         }
-        let is_known = pods::condition(node, "Ready").is_some_and(|ready| ready["status"] != "Unknown");
+        let is_known = pods::condition(node, "Ready").is_some_and(|ready| ready.status() != "Unknown");
         if memory.at + view.monitoring.grace <= now && is_known {
             mark_unreachable(view, node, &mut plan);
         }
@@ -124,8 +125,7 @@ fn mark_unreachable(view: &View, node: &Object, plan: &mut Plan) {
     let updated = node.edit(|node| {
         let conditions = node.pointer_mut("/status/conditions").and_then(Value::as_array_mut);
         for condition in conditions.into_iter().flatten() {
-            if ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"].iter().any(|kind| condition["type"] == *kind)
-            {
+            if ["Ready", "MemoryPressure", "DiskPressure", "PIDPressure"].contains(&Condition::of(condition).r#type()) {
                 condition["status"] = "Unknown".into();
                 condition["lastTransitionTime"] = now.as_str().into();
                 condition["reason"] = "NodeStatusUnknown".into();
@@ -141,7 +141,9 @@ fn mark_unreachable(view: &View, node: &Object, plan: &mut Plan) {
     for pod in view.client.cache(&kinds::PODS).on_node(node.name()).filter(|pod| pods::is_ready(pod)) {
         let updated = pod.edit(|pod| {
             let conditions = pod.pointer_mut("/status/conditions").and_then(Value::as_array_mut);
-            for condition in conditions.into_iter().flatten().filter(|condition| condition["type"] == "Ready") {
+            for condition in
+                conditions.into_iter().flatten().filter(|condition| Condition::of(condition).r#type() == "Ready")
+            {
                 condition["status"] = "False".into();
                 condition["lastTransitionTime"] = now.as_str().into();
             }
@@ -154,7 +156,7 @@ fn mark_unreachable(view: &View, node: &Object, plan: &mut Plan) {
 }
 
 /// Whether this controller manages a taint.
-fn is_ours(taint: &Value) -> bool {
+fn is_ours(taint: Taint) -> bool {
     const OURS: [&str; 7] = [
         "not-ready",
         "unreachable",
@@ -164,7 +166,7 @@ fn is_ours(taint: &Value) -> bool {
         "pid-pressure",
         "network-unavailable",
     ];
-    let name = taint["key"].as_str().and_then(|key| key.strip_prefix("node.kubernetes.io/"));
+    let name = taint.key().strip_prefix("node.kubernetes.io/");
     name.is_some_and(|name| OURS.contains(&name))
 }
 
@@ -175,7 +177,7 @@ pub(super) fn set_taints(node: &Object, taints: Vec<Value>) -> kube_api::Request
 
 /// The name of the taint of a node that is not ready.
 pub(super) fn failure(node: &Object) -> Option<&'static str> {
-    match pods::condition(node, "Ready").and_then(|ready| ready["status"].as_str()) {
+    match pods::condition(node, "Ready").map(Condition::status) {
         Some("True") => None,
         Some("Unknown") => Some("unreachable"),
         _ => Some("not-ready"),
@@ -186,8 +188,6 @@ pub(super) fn failure(node: &Object) -> Option<&'static str> {
 fn sync_taints(view: &mut View, name: &str) -> Plan {
     let mut plan = Plan::default();
     let Some(node) = view.client.cache(&kinds::NODES).get("", name) else { return plan };
-    let status =
-        |kind: &str| pods::condition(node, kind).and_then(|condition| condition["status"].as_str()).unwrap_or_default();
     let ready = failure(node);
     let mut wanted: Vec<&str> = ready.into_iter().collect();
     for (kind, name) in [
@@ -196,29 +196,25 @@ fn sync_taints(view: &mut View, name: &str) -> Plan {
         ("PIDPressure", "pid-pressure"),
         ("NetworkUnavailable", "network-unavailable"),
     ] {
-        if status(kind) == "True" {
+        if pods::is(node, kind) {
             wanted.push(name);
         }
     }
-    if node.flag("/spec/unschedulable") {
+    if node.as_node().spec().unschedulable() {
         wanted.push("unschedulable");
     }
     let key = |name: &str| format!("node.kubernetes.io/{name}");
-    let old = node.list("/spec/taints");
-    let is_no_execute = |taint: &Value| taint["effect"] == "NoExecute";
-    let mut taints: Vec<Value> = old
-        .iter()
-        .filter(|taint| {
-            !is_ours(taint) || is_no_execute(taint) || wanted.iter().any(|name| taint["key"] == key(name).as_str())
-        })
-        .cloned()
-        .collect();
+    let old = node.as_node().spec().taints();
+    let is_no_execute = |taint: Taint| taint.effect() == "NoExecute";
+    let mut taints = old.filtered(|taint| {
+        !is_ours(taint) || is_no_execute(taint) || wanted.iter().any(|name| taint.key() == key(name).as_str())
+    });
     for name in &wanted {
-        if !taints.iter().any(|taint| taint["key"] == key(name).as_str() && !is_no_execute(taint)) {
+        if !taints.iter().map(Taint::of).any(|taint| taint.key() == key(name).as_str() && !is_no_execute(taint)) {
             taints.push(json!({ "key": key(name), "effect": "NoSchedule", "timeAdded": view.stamp() }));
         }
     }
-    if taints.as_slice() != old {
+    if taints != old.as_slice() {
         plan.then(set_taints(node, taints));
     }
     plan

@@ -6,6 +6,7 @@ use crate::{eviction, pods};
 use json::json;
 use kube_api::Object;
 use kube_runtime::client::kinds;
+use kube_types::Typed;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -30,7 +31,7 @@ fn sync(view: &mut View, _: &str) -> Plan {
     view.memory.retain(|name, _| nodes.get("", name).is_none());
     let mut done: Vec<&Object> = Vec::new();
     for pod in &all {
-        let node = pod.text("/spec/nodeName");
+        let node = pod.as_pod().spec().node_name();
         if pod.is_terminating() && (node.is_empty() || nodes.get("", node).is_some_and(is_out_of_service)) {
             // No kubelet sets the phase, and a Job only releases pods that have ended.
             if !pods::is_done(pod) {
@@ -52,7 +53,7 @@ fn sync(view: &mut View, _: &str) -> Plan {
         }
     }
     if done.len() > KEPT {
-        done.sort_by_key(|pod| pod.text("/metadata/creationTimestamp").to_owned());
+        done.sort_by_key(|pod| pod.object_meta().creation_timestamp().to_owned());
         done.iter().take(done.len() - KEPT).for_each(|pod| remove(pod, &mut plan));
     }
     plan
@@ -60,7 +61,7 @@ fn sync(view: &mut View, _: &str) -> Plan {
 
 /// Whether no kubelet will end the pods of a node: it is not ready, and has the taint of a node that was shut down.
 fn is_out_of_service(node: &Object) -> bool {
-    !pods::is_ready(node) && node.list("/spec/taints").iter().any(|taint| taint["key"] == OUT_OF_SERVICE)
+    !pods::is_ready(node) && node.as_node().spec().taints().iter().any(|taint| taint.key() == OUT_OF_SERVICE)
 }
 
 fn remove(pod: &Object, plan: &mut Plan) {

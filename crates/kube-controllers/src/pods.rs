@@ -4,8 +4,25 @@ use crate::controller::View;
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::Kind;
-pub(super) use kube_runtime::client::pods::{condition, is, is_active, is_done};
+pub(super) use kube_runtime::client::pods::{is, is_active, is_done};
+use kube_types::{Condition, ContainerStatus, PodTemplateSpec, ReplicaSetSpec, Typed};
 use sim::Micros;
+
+/// A condition of any object, with the fields that the conditions of all kinds have.
+pub(super) fn condition<'a>(object: &'a Object, kind: &str) -> Option<Condition<'a>> {
+    kube_runtime::client::pods::condition(object, kind).map(Condition::of)
+}
+
+/// The spec of any workload. Where the other kinds have a field of a ReplicaSet, it has the same name.
+pub(super) fn workload_spec(workload: &Object) -> ReplicaSetSpec<'_> {
+    workload.as_replica_set().spec()
+}
+
+/// The statuses of the containers, followed by those of the init containers.
+pub(super) fn container_statuses(pod: &Object) -> impl Iterator<Item = ContainerStatus<'_>> {
+    let status = pod.as_pod().status();
+    status.container_statuses().iter().chain(status.init_container_statuses())
+}
 
 /// Whether the pod can receive requests.
 pub(super) fn is_ready(pod: &Object) -> bool {
@@ -14,10 +31,7 @@ pub(super) fn is_ready(pod: &Object) -> bool {
 
 /// When the pod became ready; empty if it is not.
 pub(super) fn ready_since(pod: &Object) -> &str {
-    condition(pod, "Ready")
-        .filter(|ready| ready["status"] == "True")
-        .and_then(|ready| ready["lastTransitionTime"].as_str())
-        .unwrap_or_default()
+    condition(pod, "Ready").filter(|ready| ready.status() == "True").map_or("", Condition::last_transition_time)
 }
 
 /// Whether the pod has been ready for `min_ready_seconds`. `Err` contains the remaining time if it is ready.
@@ -40,11 +54,17 @@ pub(super) fn owner(kind: &Kind, object: &Object) -> Value {
 /// A pod from a template, controlled by `object`.
 pub(super) fn from_template(template: &Value, kind: &Kind, object: &Object) -> Value {
     let mut metadata = json!({ "generateName": format!("{}-", object.name()), "namespace": object.namespace() });
-    for field in ["labels", "annotations", "finalizers"] {
-        if let Some(value) = template.pointer(&format!("/metadata/{field}")) {
+    let template = PodTemplateSpec::of(template);
+    let own = template.metadata();
+    for (field, value) in [
+        ("labels", own.labels().json()),
+        ("annotations", own.annotations().json()),
+        ("finalizers", own.finalizers().json()),
+    ] {
+        if !value.is_null() {
             metadata[field] = value.clone();
         }
     }
     metadata["ownerReferences"] = json!([owner(kind, object)]);
-    json!({ "kind": "Pod", "apiVersion": "v1", "metadata": metadata, "spec": template["spec"] })
+    json!({ "kind": "Pod", "apiVersion": "v1", "metadata": metadata, "spec": template.spec() })
 }

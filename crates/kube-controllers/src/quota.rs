@@ -6,14 +6,16 @@ use json::{Value, json};
 use kube_api::quota::{Measure, covers};
 use kube_api::{Object, quantity};
 use kube_runtime::client::{Change, key, kinds, split};
+use kube_types::{ResourceQuotaSpec, ResourceQuotaStatus, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
     Controller { account: "resourcequota-controller", workers: 5, seeds: &[], enqueue, sync };
 
 /// The fields of a quota that matter.
-fn relevant_fields(quota: &Object) -> [Option<&Value>; 2] {
-    ["/spec", "/status"].map(|pointer| quota.pointer(pointer))
+fn relevant_fields(quota: &Object) -> (ResourceQuotaSpec<'_>, ResourceQuotaStatus<'_>) {
+    let quota = quota.as_resource_quota();
+    (quota.spec(), quota.status())
 }
 
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
@@ -28,9 +30,10 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let counts = match (&change.old, &change.new) {
         (Some(old), Some(new)) if *kind == kinds::PODS => !pods::is_done(old) && pods::is_done(new),
         // A claim can grow, and a Service can get node ports.
-        (Some(old), Some(new)) if [kinds::CLAIMS, kinds::SERVICES].contains(kind) => {
-            old.pointer("/spec") != new.pointer("/spec")
+        (Some(old), Some(new)) if *kind == kinds::CLAIMS => {
+            old.as_persistent_volume_claim().spec() != new.as_persistent_volume_claim().spec()
         }
+        (Some(old), Some(new)) if *kind == kinds::SERVICES => old.as_service().spec() != new.as_service().spec(),
         (Some(_), Some(_)) => false,
         _ => kind.namespaced,
     };
@@ -55,14 +58,14 @@ fn sync(view: &mut View, place: &str) -> Plan {
     let mut plan = Plan::default();
     let (namespace, name) = split(place);
     let Some(quota) = view.client.cache(&kinds::QUOTAS).get(namespace, name) else { return plan };
-    let hard = quota.pointer("/spec/hard").cloned().unwrap_or_else(|| json!({}));
+    let hard = quota.as_resource_quota().spec().hard().as_map().map_or_else(|| json!({}), |hard| json!(hard));
     let mut counts = json!({});
     for (name, _) in hard.as_object().into_iter().flatten() {
         counts[name] = used(view, quota, name).into();
     }
     let milli = |amount: &Value| amount.as_str().and_then(quantity::milli);
-    let old = quota.map("/status/used");
-    let is_same = quota.pointer("/status/hard") == Some(&hard)
+    let old = quota.as_resource_quota().status().used().as_map();
+    let is_same = *quota.as_resource_quota().status().hard().json() == hard
         && counts.as_object().is_some_and(|counts| {
             old.is_some_and(|old| {
                 old.len() == counts.len()

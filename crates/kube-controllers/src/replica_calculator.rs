@@ -3,6 +3,7 @@
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::{milli, units};
+use kube_types::{MetricSpec, MetricTarget, Typed};
 
 /// `--horizontal-pod-autoscaler-tolerance` in percent: a smaller deviation from the target does not change the scale.
 const TOLERANCE: i64 = 10;
@@ -26,43 +27,54 @@ fn amount(resource: &str, value: &Value) -> i64 {
     if resource == "cpu" { milli(value) } else { units(value) }
 }
 
+/// The resource and the target of a metric of type `Resource` or `ContainerResource`.
+pub(super) fn resource_of(metric: MetricSpec<'_>) -> (&str, MetricTarget<'_>) {
+    match metric.r#type() {
+        "Resource" => (metric.resource().name(), metric.resource().target()),
+        _ => (metric.container_resource().name(), metric.container_resource().target()),
+    }
+}
+
 /// Computes the result for a metric of type `Resource` or `ContainerResource`, from the target's pods and their
 /// `PodMetrics`.
 ///
 /// # Errors
 /// The reason why there is no result.
-pub(super) fn propose(metric: &Value, current: i64, pods: &[&Object], measured: &[Value]) -> Result<Proposal, String> {
-    let is_whole = metric["type"] == "Resource";
+pub(super) fn propose(
+    metric: MetricSpec,
+    current: i64,
+    pods: &[&Object],
+    measured: &[Value],
+) -> Result<Proposal, String> {
+    let is_whole = metric.r#type() == "Resource";
     let field = if is_whole { "resource" } else { "containerResource" };
-    let (about, target) = (&metric[field], &metric[field]["target"]);
-    let resource = about["name"].as_str().unwrap_or_default();
-    let concerns = |container: &&Value| is_whole || container["name"] == about["container"];
-    let wants_share = !target["averageUtilization"].is_null();
+    let (resource, target) = resource_of(metric);
+    let only = metric.container_resource().container();
+    let wants_share = target.average_utilization().is_some();
     let (mut loads, mut missing, mut unready) = (Vec::new(), Vec::new(), Vec::new());
     for pod in pods {
-        if !pod.text("/metadata/deletionTimestamp").is_empty() || pod.text("/status/phase") == "Failed" {
+        if pod.is_terminating() || pod.as_pod().status().phase() == "Failed" {
             continue;
         }
         let mut requested = 0;
-        for container in pod.list("/spec/containers").iter().filter(concerns) {
-            let request = container["resources"]["requests"].get(resource);
+        for container in
+            pod.as_pod().spec().containers().iter().filter(|container| is_whole || container.name() == only)
+        {
+            let request = container.resources().requests().get(resource);
             if request.is_none() && wants_share {
-                let name = container["name"].as_str().unwrap_or_default();
+                let name = container.name();
                 return Err(format!("missing request for {resource} in container {name} of Pod {}", pod.name()));
             }
             requested += request.map_or(0, |request| amount(resource, request));
         }
-        let found = measured.iter().find(|metrics| metrics["metadata"]["name"] == pod.name());
+        let found = measured.iter().find(|metrics| metrics.object_meta().name() == pod.name());
         let used = found.and_then(|metrics| metrics["containers"].as_array()).map(|containers| {
-            let all = containers.iter().filter(concerns);
+            let all = containers.iter().filter(|metrics| is_whole || metrics["name"] == only);
             all.map(|container| amount(resource, &container["usage"][resource])).sum()
         });
-        let ready = pod
-            .list("/status/conditions")
-            .iter()
-            .any(|condition| condition["type"] == "Ready" && condition["status"] == "True");
+        let ready = crate::pods::is_ready(pod);
         match used {
-            _ if pod.text("/status/phase") == "Pending" || (resource == "cpu" && !ready) => unready.push(requested),
+            _ if pod.as_pod().status().phase() == "Pending" || (resource == "cpu" && !ready) => unready.push(requested),
             None => missing.push(requested),
             Some(used) => loads.push(Load { used, requested }),
         }
@@ -76,9 +88,9 @@ pub(super) fn propose(metric: &Value, current: i64, pods: &[&Object], measured: 
         return Err(format!("unable to get metrics for resource {resource}: {why}"));
     }
     // The target usage of a pod.
-    let each = |requested: i64| match target["averageUtilization"].as_i64() {
+    let each = |requested: i64| match target.average_utilization() {
         Some(percent) => requested * percent / 100,
-        None => amount(resource, &target["averageValue"]),
+        None => amount(resource, target.average_value()),
     };
     // The usage in percent of the target.
     let ratio = |loads: &[Load]| {
@@ -96,9 +108,9 @@ pub(super) fn propose(metric: &Value, current: i64, pods: &[&Object], measured: 
     if wants_share {
         now["averageUtilization"] = (used.saturating_mul(100) / requested.max(1)).into();
     }
-    let mut status = json!({ "type": metric["type"], field: { "name": resource, "current": now } });
+    let mut status = json!({ "type": metric.r#type(), field: { "name": resource, "current": now } });
     if !is_whole {
-        status[field]["container"] = about["container"].clone();
+        status[field]["container"] = only.into();
     }
     // For pods without metrics, assumes the usage that leads to the smaller change.
     let is_up = first > 100;
@@ -143,7 +155,7 @@ mod tests {
         let measured: Vec<Value> = used.iter().enumerate().map(measured).collect();
         let target = json!({ "type": "Utilization", "averageUtilization": 50 });
         let metric = json!({ "type": "Resource", "resource": { "name": "cpu", "target": target } });
-        propose(&metric, current, &pods, &measured)
+        propose(MetricSpec::of(&metric), current, &pods, &measured)
     }
 
     #[test]

@@ -6,6 +6,7 @@ use calendar::rfc3339;
 use json::{Map, Value, json};
 use kube_api::{Object, Patch};
 use kube_runtime::client::{Change, EventSpec, Kind, kinds, matches, selects, split};
+use kube_types::{OwnerReference, Typed};
 use sim::Micros;
 use sorted::SortedMap;
 
@@ -49,7 +50,7 @@ pub(super) fn enqueue_owners(view: &View, change: &Change, kind: &Kind, enqueued
         return;
     };
     let cache = view.client.cache(kind);
-    let would = |set: &&Object| fits(set, pod.map("/metadata/labels"));
+    let would = |set: &&Object| fits(set, pod.label_map());
     for set in cache.in_namespace(pod.namespace()).filter(would) {
         enqueued.push((kube_runtime::client::key(set), Micros::ZERO));
     }
@@ -57,7 +58,7 @@ pub(super) fn enqueue_owners(view: &View, change: &Change, kind: &Kind, enqueued
 
 /// Whether labels match the selector of a ReplicaSet or ReplicationController.
 pub(super) fn fits(set: &Object, labels: Option<&Map>) -> bool {
-    let selector = set.pointer("/spec/selector").unwrap_or(&Value::Null);
+    let selector = pods::workload_spec(set).selector().json();
     if set.kind() == "ReplicationController" { matches(selector, labels) } else { selects(selector, labels) }
 }
 
@@ -67,19 +68,22 @@ pub(super) fn claim_pods<'a>(view: &'a View, kind: &Kind, set: &'a Object, plan:
     let cache = view.client.cache(&kinds::PODS);
     let mut claimed = Vec::new();
     let mut calls = Vec::new();
-    for pod in cache.owned_by(set.uid()).filter(|pod| pod.controller().is_some_and(|owner| owner["uid"] == set.uid())) {
-        if fits(set, pod.map("/metadata/labels")) {
+    for pod in cache
+        .owned_by(set.uid())
+        .filter(|pod| pod.controller().is_some_and(|owner| OwnerReference::of(owner).uid() == set.uid()))
+    {
+        if fits(set, pod.label_map()) {
             claimed.push(pod);
         } else if !set.is_terminating() {
-            let others = pod.list("/metadata/ownerReferences").iter().filter(|owner| owner["uid"] != set.uid());
-            calls.push(own(pod, others.cloned().collect(), None));
+            let others = pod.object_meta().owner_references().filtered(|owner| owner.uid() != set.uid());
+            calls.push(own(pod, others, None));
         }
     }
     if !set.is_terminating() {
         // A Job only counts pods with this finalizer.
         let finalizer = (*kind == kinds::JOBS).then_some(job::FINALIZER);
         for pod in matching_orphans(view, set) {
-            let others = pod.list("/metadata/ownerReferences").iter().cloned();
+            let others = pod.object_meta().owner_references().as_slice().iter().cloned();
             calls.push(own(pod, others.chain([pods::owner(kind, set)]).collect(), finalizer));
             claimed.push(pod);
         }
@@ -90,16 +94,16 @@ pub(super) fn claim_pods<'a>(view: &'a View, kind: &Kind, set: &'a Object, plan:
 
 /// Matching pods without a controller.
 fn matching_orphans<'a>(view: &'a View, set: &'a Object) -> impl Iterator<Item = &'a Object> {
-    let fits = |pod: &&Object| pods::is_active(pod) && fits(set, pod.map("/metadata/labels"));
+    let fits = |pod: &&Object| pods::is_active(pod) && fits(set, pod.label_map());
     view.client.cache(&kinds::PODS).free_in(set.namespace()).filter(fits)
 }
 
 /// Changes the owners of a pod, and adds a finalizer if it does not have it.
 fn own(pod: &Object, owners: Vec<Value>, finalizer: Option<&str>) -> Call {
     let mut patch = json!({ "metadata": { "ownerReferences": owners, "uid": pod.uid() } });
-    let known = pod.list("/metadata/finalizers");
-    if let Some(finalizer) = finalizer.filter(|finalizer| !known.iter().any(|known| known == *finalizer)) {
-        let finalizers: Vec<Value> = known.iter().cloned().chain([Value::from(finalizer)]).collect();
+    let known = pod.object_meta().finalizers();
+    if let Some(finalizer) = finalizer.filter(|finalizer| !known.contains(finalizer)) {
+        let finalizers: Vec<&str> = known.iter().chain([finalizer]).collect();
         patch["metadata"]["finalizers"] = finalizers.into();
     }
     Call::new(kinds::PODS.patch(Patch::Merge, pod.namespace(), pod.name(), patch))
@@ -111,7 +115,7 @@ fn sync(view: &mut View, key: &str, kind: &Kind) -> Plan {
     let Some(set) = view.client.cache(kind).get(namespace, name) else { return plan };
     let view = &*view;
     let counts = Counts::of(view, kind, set, &mut plan);
-    let wanted = set.number("/spec/replicas").unwrap_or(1).max(0) as usize;
+    let wanted = pods::workload_spec(set).replicas().unwrap_or(1).max(0) as usize;
     if !set.is_terminating() {
         manage_replicas(view, kind, set, counts.active, wanted, &mut plan);
     }
@@ -119,7 +123,7 @@ fn sync(view: &mut View, key: &str, kind: &Kind) -> Plan {
     if let Some(requeue_after) = requeue_after {
         plan.requeue_after(requeue_after);
     }
-    let is_same = set.pointer("/status") == Some(&status);
+    let is_same = *set.as_replica_set().status().json() == status;
     if !is_same {
         plan.then_always(kind.update_status(set.with("status", status)));
     }
@@ -142,8 +146,8 @@ impl Counts {
     /// Counts the set's pods, including those that it adopts.
     fn of(view: &View, kind: &Kind, set: &Object, plan: &mut Plan) -> Self {
         let tallies = view.client.cache(&kinds::PODS).tally(set.uid());
-        let min_ready = set.number("/spec/minReadySeconds").unwrap_or(0);
-        let labels = set.pointer("/spec/template/metadata/labels").unwrap_or(&Value::Null);
+        let min_ready = pods::workload_spec(set).min_ready_seconds();
+        let labels = pods::workload_spec(set).template().metadata().labels().json();
         let all_fit = tallies.iter().all(|tally| fits(set, tally.labels.as_object()));
         let mut counts = Self::default();
         let takes_some = !set.is_terminating() && matching_orphans(view, set).next().is_some();
@@ -162,7 +166,7 @@ impl Counts {
         counts.terminating = claimed.iter().filter(|pod| pod.is_terminating() && !pods::is_done(pod)).count();
         for pod in claimed.into_iter().filter(|pod| pods::is_active(pod)) {
             counts.active += 1;
-            counts.labeled += usize::from(matches(labels, pod.map("/metadata/labels")));
+            counts.labeled += usize::from(matches(labels, pod.label_map()));
             counts.ready += usize::from(pods::is_ready(pod));
             match pods::availability(view, pod, min_ready) {
                 Ok(()) => counts.available += 1,
@@ -179,7 +183,7 @@ impl Counts {
 fn manage_replicas(view: &View, kind: &Kind, set: &Object, active: usize, wanted: usize, plan: &mut Plan) {
     let voice = if *kind == kinds::REPLICA_SETS { "replicaset-controller" } else { "replication-controller" };
     if active < wanted {
-        let pod = pods::from_template(set.pointer("/spec/template").unwrap_or(&Value::Null), kind, set);
+        let pod = pods::from_template(pods::workload_spec(set).template().json(), kind, set);
         let call = Call::new(kinds::PODS.create(pod)).with_events(
             EventSpec::normal(set, voice, "SuccessfulCreate", "Created pod: {name}"),
             EventSpec::warning(set, voice, "FailedCreate", "Error creating: {error}"),
@@ -203,15 +207,15 @@ fn manage_replicas(view: &View, kind: &Kind, set: &Object, active: usize, wanted
 /// owner, and younger ones (`ActivePodsWithRanks`).
 fn pods_to_delete<'a>(view: &View, set: &Object, active: &[&'a Object], count: usize) -> Vec<&'a Object> {
     let mut kin: SortedMap<&str, i64> = SortedMap::new();
-    let owner = set.controller().and_then(|owner| owner["uid"].as_str());
+    let owner = set.controller().map(|owner| OwnerReference::of(owner).uid());
     let sets = view.client.cache(&kinds::REPLICA_SETS);
     let related = owner.map(|uid| sets.owned_by(uid).map(Object::uid).collect()).unwrap_or_else(|| vec![set.uid()]);
     for uid in related {
         for pod in view.client.cache(&kinds::PODS).owned_by(uid).filter(|pod| pods::is_active(pod)) {
-            *kin.entry(pod.text("/spec/nodeName")).or_default() += 1;
+            *kin.entry(pod.as_pod().spec().node_name()).or_default() += 1;
         }
     }
-    let phase = |pod: &Object| match pod.text("/status/phase") {
+    let phase = |pod: &Object| match pod.as_pod().status().phase() {
         "Pending" => 0,
         "Unknown" => 1,
         _ => 2,
@@ -222,11 +226,7 @@ fn pods_to_delete<'a>(view: &View, set: &Object, active: &[&'a Object], count: u
             .unwrap_or(0)
     };
     let restarts = |pod: &Object| {
-        pod.list("/status/containerStatuses")
-            .iter()
-            .filter_map(|status| status["restartCount"].as_i64())
-            .max()
-            .unwrap_or(0)
+        pod.as_pod().status().container_statuses().iter().map(|status| status.restart_count()).max().unwrap_or(0)
     };
     let age = |stamp: &str| {
         let seconds = rfc3339::parse(stamp).unwrap_or(0);
@@ -236,7 +236,7 @@ fn pods_to_delete<'a>(view: &View, set: &Object, active: &[&'a Object], count: u
     };
     let mut ranked: Vec<&Object> = active.to_vec();
     ranked.sort_by_cached_key(|pod| {
-        let node = pod.text("/spec/nodeName");
+        let node = pod.as_pod().spec().node_name();
         (
             !node.is_empty(),
             phase(pod),
@@ -245,7 +245,7 @@ fn pods_to_delete<'a>(view: &View, set: &Object, active: &[&'a Object], count: u
             -kin.get(node).copied().unwrap_or(0),
             if pods::is_ready(pod) { age(pods::ready_since(pod)) } else { 0 },
             -restarts(pod),
-            age(pod.text("/metadata/creationTimestamp")),
+            age(pod.object_meta().creation_timestamp()),
             pod.uid().to_owned(),
         )
     });
@@ -267,7 +267,7 @@ fn status(view: &View, set: &Object, counts: &Counts, wanted: usize) -> Value {
     if set.kind() == "ReplicaSet" {
         status["terminatingReplicas"] = counts.terminating.into();
     }
-    status["observedGeneration"] = set.number("/metadata/generation").unwrap_or(0).into();
+    status["observedGeneration"] = set.object_meta().generation().into();
     if let Some(condition) = failure(view, set, counts.active, wanted) {
         status["conditions"] = json!([condition]);
     }
@@ -282,7 +282,7 @@ fn failure(view: &View, set: &Object, active: usize, wanted: usize) -> Option<Va
         return None;
     }
     if let Some(first) = pods::condition(set, "ReplicaFailure") {
-        return Some(first.clone());
+        return Some(first.json().clone());
     }
     let reason = if active < wanted { "FailedCreate" } else { "FailedDelete" };
     Some(json!({ "type": "ReplicaFailure", "status": "True", "lastTransitionTime": view.stamp(), "reason": reason,

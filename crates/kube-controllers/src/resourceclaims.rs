@@ -3,10 +3,11 @@
 
 use crate::controller::{Call, Controller, Enqueued, Plan, View, controller_key};
 use crate::pods;
-use json::{Value, json};
+use json::json;
 use kube_api::Patch;
 use kube_runtime::client::devices::{FINALIZER, claim_name, claim_names, is_protected};
 use kube_runtime::client::{Change, EventSpec, Key, join, key, kinds};
+use kube_types::{OwnerReference, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller = Controller {
@@ -28,7 +29,7 @@ const ENTRY: &str = "resource.kubernetes.io/pod-claim-name";
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let (kind, Some(object)) = (view.client.kind(change.kind), change.object()) else { return };
     let of_claim = |name: &str| (Key::from(format!("/{}", join(object.namespace(), name))), Micros::ZERO);
-    if *kind == kinds::PODS && !object.list("/spec/resourceClaims").is_empty() {
+    if *kind == kinds::PODS && !object.as_pod().spec().resource_claims().is_empty() {
         enqueued.push((key(object), Micros::ZERO));
         enqueued.extend(claim_names(object).map(of_claim));
     } else if *kind == kinds::RESOURCE_CLAIMS {
@@ -37,7 +38,7 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     } else if *kind == kinds::RESOURCE_CLAIM_TEMPLATES {
         let pods = view.client.cache(&kinds::PODS).in_namespace(object.namespace());
         enqueued.extend(
-            pods.filter(|pod| !pod.list("/spec/resourceClaims").is_empty()).map(|pod| (key(pod), Micros::ZERO)),
+            pods.filter(|pod| !pod.as_pod().spec().resource_claims().is_empty()).map(|pod| (key(pod), Micros::ZERO)),
         );
     }
 }
@@ -49,12 +50,12 @@ fn sync_pod(view: &View, place: &str) -> Plan {
     };
     let claims = view.client.cache(&kinds::RESOURCE_CLAIMS);
     let mut statuses = Vec::new();
-    for entry in pod.list("/spec/resourceClaims") {
-        let (Some(name), Some(template)) = (entry["name"].as_str(), entry["resourceClaimTemplateName"].as_str()) else {
+    for entry in pod.as_pod().spec().resource_claims() {
+        let (name, Some(template)) = (entry.name(), entry.resource_claim_template_name()) else {
             continue;
         };
         if let Some(claim) = claims.owned_by(pod.uid()).find(|claim| claim.annotation(ENTRY) == Some(name)) {
-            if claim_name(pod, entry) != Some(claim.name()) {
+            if claim_name(pod, entry.json()) != Some(claim.name()) {
                 statuses.push(json!({ "name": name, "resourceClaimName": claim.name() }));
             }
             continue;
@@ -67,13 +68,13 @@ fn sync_pod(view: &View, place: &str) -> Plan {
             plan.events.push(failed(&format!("resource claim template {template:?}: {why}")));
             continue;
         };
-        let mut metadata = template["spec"]["metadata"].clone();
+        let mut metadata = template.as_resource_claim_template().spec().metadata().json().clone();
         metadata["generateName"] = format!("{}-{name}-", pod.name()).into();
         metadata["namespace"] = pod.namespace().into();
         metadata["annotations"][ENTRY] = name.into();
         metadata["ownerReferences"] = json!([pods::owner(&kinds::PODS, pod)]);
         let claim = json!({ "kind": "ResourceClaim", "apiVersion": "resource.k8s.io/v1", "metadata": metadata,
-            "spec": template["spec"]["spec"] });
+            "spec": template.as_resource_claim_template().spec().spec() });
         plan.step(vec![Call { failed: Some(failed("{error}")), ..Call::new(kinds::RESOURCE_CLAIMS.create(claim)) }]);
     }
     if !statuses.is_empty() {
@@ -88,19 +89,17 @@ fn sync_pod(view: &View, place: &str) -> Plan {
 fn sync_claim(view: &View, place: &str) -> Plan {
     let mut plan = Plan::default();
     let Some(claim) = view.client.cache(&kinds::RESOURCE_CLAIMS).by_key(place) else { return plan };
-    let pod_of = |reference: &Value| {
-        let pod = view.client.cache(&kinds::PODS).get(claim.namespace(), reference["name"].as_str()?)?;
-        (reference["uid"] == pod.uid()).then_some(pod)
+    let pod_of = |name: &str, uid: &str| {
+        view.client.cache(&kinds::PODS).get(claim.namespace(), name).filter(|pod| pod.uid() == uid)
     };
-    let stays =
-        |consumer: &&Value| consumer["resource"] != "pods" || pod_of(consumer).is_some_and(|pod| !pods::is_done(pod));
-    let before = claim.list("/status/reservedFor");
-    let consumers: Vec<Value> = before.iter().filter(stays).cloned().collect();
+    let before = claim.as_resource_claim().status().reserved_for();
+    let consumers = before.filtered(|consumer| {
+        consumer.resource() != "pods" || pod_of(consumer.name(), consumer.uid()).is_some_and(|pod| !pods::is_done(pod))
+    });
     let (has_fewer, is_unused) = (consumers.len() < before.len(), consumers.is_empty());
     if is_unused && is_protected(claim) && (has_fewer || claim.is_terminating()) {
         plan.then(kinds::RESOURCE_CLAIMS.update_status(claim.with("status", json!({}))));
-        let others: Vec<Value> =
-            claim.list("/metadata/finalizers").iter().filter(|one| **one != FINALIZER).cloned().collect();
+        let others = claim.object_meta().finalizers().filtered(|one| one != FINALIZER);
         let patch = json!({ "metadata": { "finalizers": others } });
         plan.then(kinds::RESOURCE_CLAIMS.patch(Patch::Merge, claim.namespace(), claim.name(), patch));
     } else if has_fewer {
@@ -109,7 +108,8 @@ fn sync_claim(view: &View, place: &str) -> Plan {
         );
     }
     // The claim of a pod that has ended is deleted before the pod.
-    let owner = claim.controller().and_then(pod_of).filter(|_| claim.annotation(ENTRY).is_some());
+    let owner = claim.controller().map(OwnerReference::of).filter(|_| claim.annotation(ENTRY).is_some());
+    let owner = owner.and_then(|owner| pod_of(owner.name(), owner.uid()));
     if is_unused && owner.is_some_and(pods::is_done) && !claim.is_terminating() {
         plan.then(kinds::RESOURCE_CLAIMS.delete(claim));
     }

@@ -3,9 +3,10 @@
 
 use crate::controller::{Controller, Enqueued, Plan, View};
 use crate::pods;
-use json::{Value, json};
+use json::json;
 use kube_api::Object;
 use kube_runtime::client::{Change, key, kinds};
+use kube_types::Typed;
 use sim::Micros;
 use std::net::Ipv4Addr;
 
@@ -26,7 +27,7 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
 
 /// Whether a range contains an address.
 fn contains(range: &Object, address: Ipv4Addr) -> bool {
-    range.list("/spec/cidrs").iter().filter_map(Value::as_str).any(|cidr| {
+    range.as_service_cidr().spec().cidrs().iter().any(|cidr| {
         let (first, bits) = cidr.split_once('/').unwrap_or((cidr, "32"));
         let mask = u32::MAX.checked_shl(32 - bits.parse::<u32>().unwrap_or(32).min(32)).unwrap_or(0);
         first.parse::<Ipv4Addr>().is_ok_and(|first| u32::from(first) & mask == u32::from(address) & mask)
@@ -36,8 +37,11 @@ fn contains(range: &Object, address: Ipv4Addr) -> bool {
 /// Whether a Service uses an address that is in no other range.
 fn is_used(view: &View, range: &Object) -> bool {
     let others = || view.client.cache(&kinds::SERVICE_CIDRS).all().filter(|other| other.name() != range.name());
-    let addresses =
-        view.client.cache(&kinds::SERVICES).all().filter_map(|service| service.text("/spec/clusterIP").parse().ok());
+    let addresses = view
+        .client
+        .cache(&kinds::SERVICES)
+        .all()
+        .filter_map(|service| service.as_service().spec().cluster_ip().parse().ok());
     let mut own = addresses.filter(|address| contains(range, *address));
     own.any(|address| !others().any(|other| !other.is_terminating() && contains(other, address)))
 }
@@ -45,7 +49,7 @@ fn is_used(view: &View, range: &Object) -> bool {
 fn sync(view: &mut View, place: &str) -> Plan {
     let mut plan = Plan::default();
     let Some(range) = view.client.cache(&kinds::SERVICE_CIDRS).by_key(place) else { return plan };
-    let mut finalizers = range.list("/metadata/finalizers").to_vec();
+    let mut finalizers = range.object_meta().finalizers().to_vec();
     let has = finalizers.iter().any(|finalizer| finalizer == FINALIZER);
     let (status, reason, message) = match range.is_terminating() {
         false if !has => {
@@ -68,7 +72,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
             ("False", "OrphanIPAddress", why)
         }
     };
-    if pods::condition(range, "Ready").is_none_or(|ready| ready["status"] != status) {
+    if pods::condition(range, "Ready").is_none_or(|ready| ready.status() != status) {
         let ready = json!({ "type": "Ready", "status": status, "lastTransitionTime": view.stamp(), "reason": reason,
             "message": message });
         plan.then(

@@ -4,6 +4,7 @@ use crate::controller::{Enqueued, View};
 use json::{Map, Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Change, Key, Kind, key, kinds, matches};
+use kube_types::{ContainerPort, Typed, non_empty};
 use sim::Micros;
 
 /// A port of a Service, resolved for a pod.
@@ -15,7 +16,7 @@ pub(super) struct Port {
 }
 
 pub(super) fn has_selector(service: &Object) -> bool {
-    service.map("/spec/selector").is_some_and(|selector| !selector.is_empty())
+    !service.as_service().spec().selector().is_empty()
 }
 
 /// Whether all containers have ended and will not restart.
@@ -25,12 +26,12 @@ pub(super) fn has_terminated(pod: &Object) -> bool {
 
 /// The pods that a Service selects.
 pub(super) fn pods<'a>(view: &'a View, service: &'a Object) -> impl Iterator<Item = &'a Object> {
-    let fits = |pod: &&Object| selects(service, pod.map("/metadata/labels"));
+    let fits = |pod: &&Object| selects(service, pod.label_map());
     view.client.cache(&kinds::PODS).in_namespace(service.namespace()).filter(fits)
 }
 
 fn selects(service: &Object, labels: Option<&Map>) -> bool {
-    has_selector(service) && matches(service.pointer("/spec/selector").unwrap_or(&Value::Null), labels)
+    has_selector(service) && matches(service.as_service().spec().selector().json(), labels)
 }
 
 /// The reference to a pod in an endpoint.
@@ -40,31 +41,31 @@ pub(super) fn target(pod: &Object) -> Value {
 
 /// The ports of a Service on a pod. Returns `None` if the pod has none of them.
 pub(super) fn ports(service: &Object, pod: &Object) -> Option<Vec<Port>> {
-    let wanted = service.list("/spec/ports");
+    let wanted = service.as_service().spec().ports();
     let mut ports = Vec::new();
     for port in wanted {
-        let protocol = port["protocol"].as_str().unwrap_or("TCP");
-        let number = match &port["targetPort"] {
+        let protocol = non_empty(port.protocol()).unwrap_or("TCP");
+        let number = match port.target_port() {
             Value::Number(number) => number.as_i64(),
             Value::String(name) => named(pod, name, protocol),
-            _ => port["port"].as_i64(),
+            _ => Some(port.port()),
         };
         // The pod does not define this named port.
         let Some(number) = number else { continue };
         ports.push(Port {
-            name: port["name"].as_str().unwrap_or_default().to_owned(),
+            name: port.name().to_owned(),
             number,
             protocol: protocol.to_owned(),
-            app_protocol: port["appProtocol"].as_str().map(str::to_owned),
+            app_protocol: port.app_protocol().map(str::to_owned),
         });
     }
     (wanted.is_empty() || !ports.is_empty()).then_some(ports)
 }
 
 fn named(pod: &Object, name: &str, protocol: &str) -> Option<i64> {
-    let ports = pod.list("/spec/containers").iter().filter_map(|container| container["ports"].as_array()).flatten();
-    let is_it = |port: &&Value| port["name"] == name && port["protocol"].as_str().unwrap_or("TCP") == protocol;
-    ports.into_iter().find(is_it)?["containerPort"].as_i64()
+    let mut ports = pod.as_pod().spec().containers().iter().flat_map(|container| container.ports());
+    let is_it = |port: &ContainerPort| port.name() == name && non_empty(port.protocol()).unwrap_or("TCP") == protocol;
+    ports.find(is_it).map(ContainerPort::container_port)
 }
 
 /// Enqueues the Services that a change affects: the changed Service, or those that select the pod before or after the
@@ -83,8 +84,7 @@ pub(super) fn enqueue(view: &View, change: &Change, written: &Kind, enqueued: &m
             return;
         }
         for service in services {
-            let of =
-                |pod: &Option<Object>| pod.as_ref().is_some_and(|pod| selects(service, pod.map("/metadata/labels")));
+            let of = |pod: &Option<Object>| pod.as_ref().is_some_and(|pod| selects(service, pod.label_map()));
             if of(&change.old) || of(&change.new) {
                 enqueued.push((key(service), Micros::ZERO));
             }
@@ -100,14 +100,14 @@ pub(super) fn enqueue(view: &View, change: &Change, written: &Kind, enqueued: &m
 }
 
 /// The fields of a pod that affect endpoints.
-fn endpoint_state(pod: &Object) -> ([Option<&Value>; 3], [bool; 3]) {
-    let parts = ["/status/podIP", "/metadata/labels", "/spec/nodeName"].map(|pointer| pod.pointer(pointer));
-    (parts, [super::pods::is_ready(pod), pod.is_terminating(), has_terminated(pod)])
+fn endpoint_state(pod: &Object) -> ([&str; 2], Option<&Map>, [bool; 3]) {
+    let place = [pod.as_pod().status().pod_ip(), pod.as_pod().spec().node_name()];
+    (place, pod.label_map(), [super::pods::is_ready(pod), pod.is_terminating(), has_terminated(pod)])
 }
 
 /// The time of the latest change that affects the endpoints: the creation of the Service or the readiness of a pod.
 pub(super) fn trigger_time(view: &View, service: &Key) -> Option<String> {
     let service = view.client.cache(&kinds::SERVICES).by_key(service)?;
     let ready = pods(view, service).map(|pod| super::pods::ready_since(pod).to_owned());
-    ready.chain([service.text("/metadata/creationTimestamp").to_owned()]).max()
+    ready.chain([service.object_meta().creation_timestamp().to_owned()]).max()
 }

@@ -7,6 +7,7 @@ use base64::engine::general_purpose::STANDARD;
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::{key, kinds};
+use kube_types::{RbacSubject, Typed};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller = Controller {
@@ -33,8 +34,10 @@ const SELF_NODE_CLIENT: &str = "system:certificates.k8s.io:certificatesigningreq
 fn sync(view: &mut View, name: &str) -> Plan {
     let mut plan = Plan::default();
     let Some(request) = view.client.cache(&kinds::SIGNING_REQUESTS).get("", name) else { return plan };
-    let has = |kind: &str| request.list("/status/conditions").iter().any(|condition| condition["type"] == kind);
-    let signer = request.text("/spec/signerName");
+    let (spec, status) =
+        (request.as_certificate_signing_request().spec(), request.as_certificate_signing_request().status());
+    let has = |kind: &str| status.conditions().iter().any(|condition| condition.r#type() == kind);
+    let signer = spec.signer_name();
     if ![KUBELETS, CLIENTS, SERVERS].contains(&signer) || has("Denied") || has("Failed") {
         return plan;
     }
@@ -43,7 +46,7 @@ fn sync(view: &mut View, name: &str) -> Plan {
         if signer != KUBELETS {
             return plan;
         }
-        let own = request.text("/spec/username") == wanted["subject"];
+        let own = spec.username() == wanted["subject"];
         let role = if own { SELF_NODE_CLIENT } else { NODE_CLIENT };
         if is_of_node(&wanted) && has_role(view, request, role) {
             let what = if own { "self kubelet client" } else { "kubelet client" };
@@ -72,11 +75,11 @@ fn sync(view: &mut View, name: &str) -> Plan {
         plan.then(kinds::SIGNING_REQUESTS.update_status(request.edit(fail)));
         return plan;
     }
-    if let Some(issuer) = view.trust.signer.as_ref().filter(|_| request.text("/status/certificate").is_empty()) {
+    if let Some(issuer) = view.trust.signer.as_ref().filter(|_| status.certificate().is_empty()) {
         let key = wanted["key"].as_str().unwrap_or(request.uid());
         // The signer allows for clocks that are five minutes behind, and signs for at most a year.
         let (now, year) = (view.clock().seconds(view.now), 365 * 86_400);
-        let lifetime = request.number("/spec/expirationSeconds").map_or(year, |seconds| seconds.min(year));
+        let lifetime = spec.expiration_seconds().map_or(year, |seconds| seconds.min(year));
         let validity = json!({ "from": now - 300, "until": now + lifetime });
         let usage = if signer == SERVERS { "Server" } else { "Client" };
         let extensions = json!({ "signer": issuer.key, "usages": [usage] });
@@ -93,7 +96,7 @@ fn sync(view: &mut View, name: &str) -> Plan {
 
 /// Why the signer for clients cannot issue a certificate for the requested usages (`validAPIServerClientUsages`).
 fn wrong_usage(request: &Object) -> Option<String> {
-    let usages: Vec<&str> = request.list("/spec/usages").iter().filter_map(Value::as_str).collect();
+    let usages: Vec<&str> = request.as_certificate_signing_request().spec().usages().iter().collect();
     let known = ["digital signature", "key encipherment", "client auth"];
     match usages.iter().find(|usage| !known.contains(usage)) {
         Some(usage) => Some(format!("invalid usage for client certificate: {usage}")),
@@ -105,7 +108,7 @@ fn wrong_usage(request: &Object) -> Option<String> {
 /// The subject and groups in a request. Requests of kubelets are JSON in this simulation, while those of users have the
 /// format of `openssl req`.
 fn requested_subject(request: &Object) -> Option<Value> {
-    let pem = STANDARD.decode(request.text("/spec/request")).ok()?;
+    let pem = STANDARD.decode(request.as_certificate_signing_request().spec().request()).ok()?;
     let body: String = std::str::from_utf8(&pem).ok()?.lines().filter(|line| !line.starts_with("-----")).collect();
     let body = STANDARD.decode(body).ok()?;
     json::from_slice(&body).ok().or_else(|| {
@@ -140,10 +143,13 @@ fn is_of_node(wanted: &Value) -> bool {
 
 /// Whether one of the requester's groups is bound to a role.
 fn has_role(view: &View, request: &Object, role: &str) -> bool {
-    let groups = request.list("/spec/groups");
-    let is_in = |subject: &Value| subject["kind"] == "Group" && groups.contains(&subject["name"]);
+    let groups = request.as_certificate_signing_request().spec().groups();
+    let is_in = |subject: RbacSubject| subject.kind() == "Group" && groups.contains(subject.name());
     let mut bindings = view.client.cache(&kinds::CLUSTER_ROLE_BINDINGS).all();
-    bindings.any(|binding| binding.text("/roleRef/name") == role && binding.list("/subjects").iter().any(is_in))
+    bindings.any(|binding| {
+        binding.as_cluster_role_binding().role_ref().name() == role
+            && binding.as_cluster_role_binding().subjects().iter().any(is_in)
+    })
 }
 
 #[cfg(test)]

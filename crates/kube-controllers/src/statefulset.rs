@@ -5,6 +5,7 @@ use crate::{history, pods, replicaset};
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Change, EventSpec, key, kinds, split};
+use kube_types::{OwnerReference, Typed, Volume, non_empty};
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller =
@@ -47,16 +48,16 @@ fn sync(view: &mut View, place: &str) -> Plan {
     }
     let history = history::sync(view, &kinds::STATEFUL_SETS, set, &mut plan);
     let update = history.current;
-    let current = match set.text("/status/currentRevision") {
+    let current = match set.as_stateful_set().status().current_revision() {
         "" => update.clone(),
         current => current.to_owned(),
     };
     let claimed = replicaset::claim_pods(view, &kinds::STATEFUL_SETS, set, &mut plan);
     let mut all: Vec<(i64, &Object)> = claimed.into_iter().filter_map(|pod| Some((ordinal(set, pod)?, pod))).collect();
     all.sort_by_key(|(number, _)| *number);
-    let first = set.number("/spec/ordinals/start").unwrap_or(0);
-    let wanted = set.number("/spec/replicas").unwrap_or(1).max(0);
-    let min_ready = set.number("/spec/minReadySeconds").unwrap_or(0);
+    let spec = set.as_stateful_set().spec();
+    let (first, wanted) = (spec.ordinals().start(), spec.replicas().unwrap_or(1).max(0));
+    let min_ready = spec.min_ready_seconds();
     let is_available = |pod: &Object| pods::availability(view, pod, min_ready).is_ok() && !pod.is_terminating();
     for (_, pod) in &all {
         if let Err(Some(wait)) = pods::availability(view, pod, min_ready) {
@@ -92,8 +93,9 @@ fn manage_pods(
     is_available: &dyn Fn(&Object) -> bool,
     plan: &mut Plan,
 ) {
-    let in_order = set.text("/spec/podManagementPolicy") != "Parallel";
-    let partition = set.number("/spec/updateStrategy/rollingUpdate/partition").unwrap_or(0);
+    let spec = set.as_stateful_set().spec();
+    let in_order = spec.pod_management_policy() != "Parallel";
+    let partition = spec.update_strategy().rolling_update().partition().unwrap_or(0);
     let mut calls = Vec::new();
     let find = |number: i64| all.binary_search_by_key(&number, |(ordinal, _)| *ordinal).ok().map(|at| all[at]);
     for number in first..first + wanted {
@@ -109,7 +111,7 @@ fn manage_pods(
                 }
             }
             Some((_, pod)) if pods::is_done(pod) && !pod.is_terminating() => {
-                let reason = if pod.text("/status/phase") == "Failed" {
+                let reason = if pod.as_pod().status().phase() == "Failed" {
                     "RecreatingFailedPod"
                 } else {
                     "RecreatingTerminatedPod"
@@ -118,7 +120,7 @@ fn manage_pods(
                     "StatefulSet {}/{} is recreating {} Pod {}",
                     set.namespace(),
                     set.name(),
-                    pod.text("/status/phase"),
+                    pod.as_pod().status().phase(),
                     pod.name()
                 );
                 plan.events.push(EventSpec::warning(set, VOICE, reason, message));
@@ -148,7 +150,7 @@ fn manage_pods(
     } else {
         plan.step(extra.iter().filter(|pod| !pod.is_terminating()).map(|pod| delete(set, pod)).collect());
     }
-    if set.text("/spec/updateStrategy/type") == "OnDelete" {
+    if spec.update_strategy().r#type() == "OnDelete" {
         return;
     }
     // Outdated pods are replaced from the highest ordinal down, each after the previous one is available.
@@ -175,32 +177,28 @@ fn delete(set: &Object, pod: &Object) -> Call {
 /// The pod template of a revision.
 fn template(view: &View, set: &Object, revision: &str, update: &str) -> Value {
     let kept = view.client.cache(&kinds::REVISIONS).get(set.namespace(), revision).filter(|_| revision != update);
-    let template = kept.and_then(|kept| kept.pointer("/data/spec/template")).or(set.pointer("/spec/template"));
-    template.cloned().unwrap_or_default()
+    let kept = kept.and_then(|kept| kept.as_controller_revision().data().as_stateful_set().spec().template().if_set());
+    kept.unwrap_or(set.as_stateful_set().spec().template()).json().clone()
 }
 
 /// Handles the claims of removed pods and of a deleted set (`persistentVolumeClaimRetentionPolicy`).
 fn manage_claims(view: &View, set: &Object, all: &[(i64, &Object)], (first, wanted): (i64, i64), plan: &mut Plan) {
-    let deletes = |when: &str| set.text(&format!("/spec/persistentVolumeClaimRetentionPolicy/{when}")) == "Delete";
-    let (with_set, with_pod) = (deletes("whenDeleted"), deletes("whenScaled"));
-    let names: Vec<String> = set
-        .list("/spec/volumeClaimTemplates")
-        .iter()
-        .map(|volume_claim_template| {
-            format!("{}-{}-", volume_claim_template["metadata"]["name"].as_str().unwrap_or_default(), set.name())
-        })
-        .collect();
+    let spec = set.as_stateful_set().spec();
+    let policy = spec.persistent_volume_claim_retention_policy();
+    let (with_set, with_pod) = (policy.when_deleted() == "Delete", policy.when_scaled() == "Delete");
+    let templates = spec.volume_claim_templates().iter();
+    let names: Vec<String> = templates.map(|claim| format!("{}-{}-", claim.metadata().name(), set.name())).collect();
     let mut calls = Vec::new();
     for claim in view.client.cache(&kinds::CLAIMS).in_namespace(set.namespace()).filter(|claim| !claim.is_terminating())
     {
         let number = names.iter().find_map(|name| claim.name().strip_prefix(name.as_str())?.parse::<i64>().ok());
         let Some(number) = number else { continue };
         let is_left = !(first..first + wanted).contains(&number) && !all.iter().any(|(ordinal, _)| *ordinal == number);
-        let mut owners = claim.list("/metadata/ownerReferences").to_vec();
-        let is_owned = owners.iter().any(|owner| owner["uid"] == set.uid());
-        owners.retain(|owner| owner["uid"] != set.uid());
+        let before = claim.object_meta().owner_references();
+        let mut owners = before.filtered(|owner| owner.uid() != set.uid());
+        let is_owned = owners.len() < before.len();
         // Other owners stay, and a claim can have only one controller (`updateClaimOwnerRefForSetAndPod`).
-        let should_own = with_set && !owners.iter().any(|owner| owner["controller"] == true);
+        let should_own = with_set && !owners.iter().any(|owner| OwnerReference::of(owner).controller() == Some(true));
         if with_pod && is_left {
             calls.push(Call::new(kinds::CLAIMS.delete(claim)));
         } else if should_own != is_owned {
@@ -227,18 +225,15 @@ fn create(set: &Object, number: i64, revision: &str, template: &Value) -> Call {
         pod["metadata"]["labels"][label] = value.into();
     }
     pod["spec"]["hostname"] = name.as_str().into();
-    if !set.text("/spec/serviceName").is_empty() {
-        pod["spec"]["subdomain"] = set.text("/spec/serviceName").into();
+    let spec = set.as_stateful_set().spec();
+    if let Some(service) = non_empty(spec.service_name()) {
+        pod["spec"]["subdomain"] = service.into();
     }
-    let templates = set
-        .list("/spec/volumeClaimTemplates")
-        .iter()
-        .filter_map(|volume_claim_template| volume_claim_template["metadata"]["name"].as_str());
-    for claim in templates {
+    for claim in spec.volume_claim_templates().iter().filter_map(|claim| non_empty(claim.metadata().name())) {
         let volume = json!({ "name": claim, "persistentVolumeClaim": { "claimName": format!("{claim}-{name}") } });
         match pod["spec"]["volumes"].as_array_mut() {
             Some(volumes) => {
-                volumes.retain(|other| other["name"] != claim);
+                volumes.retain(|other| Volume::of(other).name() != claim);
                 volumes.push(volume);
             }
             None => pod["spec"]["volumes"] = json!([volume]),
@@ -254,14 +249,14 @@ fn create(set: &Object, number: i64, revision: &str, template: &Value) -> Call {
 /// Creates the claims of a pod before the pod itself. Existing claims are kept.
 fn claims(set: &Object, number: i64, plan: &mut Plan) {
     let mut calls = Vec::new();
-    for template in set.list("/spec/volumeClaimTemplates") {
-        let mut claim = template.clone();
-        let name = format!("{}-{}-{number}", claim["metadata"]["name"].as_str().unwrap_or_default(), set.name());
+    for template in set.as_stateful_set().spec().volume_claim_templates() {
+        let mut claim = template.json().clone();
+        let name = format!("{}-{}-{number}", claim.object_meta().name(), set.name());
         claim["kind"] = "PersistentVolumeClaim".into();
         claim["apiVersion"] = "v1".into();
         claim["metadata"]["name"] = name.as_str().into();
         claim["metadata"]["namespace"] = set.namespace().into();
-        if let Some(labels) = set.map("/spec/selector/matchLabels") {
+        if let Some(labels) = set.as_stateful_set().spec().selector().match_labels().as_map() {
             for (label, value) in labels {
                 claim["metadata"]["labels"][label] = value.clone();
             }
@@ -284,7 +279,7 @@ fn update_status(set: &Object, counts: Counts, (current, update): (&str, &str), 
     // When all pods have the new template, its revision becomes the current one.
     let is_rolled_out = counts.updated == wanted && counts.ready == wanted && counts.replicas == wanted;
     let (current, has_current) = if is_rolled_out { (update, counts.updated) } else { (current, counts.current) };
-    let mut status = json!({ "observedGeneration": set.number("/metadata/generation").unwrap_or(0),
+    let mut status = json!({ "observedGeneration": set.object_meta().generation(),
         "replicas": counts.replicas });
     for (field, count) in
         [("readyReplicas", counts.ready), ("currentReplicas", has_current), ("updatedReplicas", counts.updated)]
@@ -297,7 +292,7 @@ fn update_status(set: &Object, counts: Counts, (current, update): (&str, &str), 
     status["updateRevision"] = update.into();
     status["collisionCount"] = 0.into();
     status["availableReplicas"] = counts.available.into();
-    let is_same = set.pointer("/status").is_some_and(|old: &Value| *old == status);
+    let is_same = *set.as_stateful_set().status().json() == status;
     if !is_same {
         plan.then_always(kinds::STATEFUL_SETS.update_status(set.edit(|set| set["status"] = status)));
     }

@@ -7,6 +7,7 @@ use base64::engine::general_purpose::{STANDARD, URL_SAFE_NO_PAD};
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::{Change, key, kinds, split};
+use kube_types::Typed;
 use sha2::{Digest, Sha256};
 use sim::Micros;
 
@@ -19,10 +20,11 @@ const UID: &str = "kubernetes.io/service-account.uid";
 fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     let Some(object) = change.object() else { return };
     let kind = view.client.kind(change.kind);
-    if *kind == kinds::SECRETS && object.text("/type") == KIND {
+    if *kind == kinds::SECRETS && object.as_secret().r#type() == KIND {
         enqueued.push((key(object), Micros::ZERO));
     } else if *kind == kinds::SERVICE_ACCOUNTS {
-        let is_its = |secret: &&Object| secret.text("/type") == KIND && secret.annotation(NAME) == Some(object.name());
+        let is_its =
+            |secret: &&Object| secret.as_secret().r#type() == KIND && secret.annotation(NAME) == Some(object.name());
         let secrets = view.client.cache(&kinds::SECRETS).in_namespace(object.namespace());
         enqueued.extend(secrets.filter(is_its).map(|secret| (key(secret), Micros::ZERO)));
     }
@@ -39,7 +41,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
         plan.then(kinds::SECRETS.delete(secret));
         return plan;
     };
-    let has = |field: &str| secret.map("/data").is_some_and(|data| data.contains_key(field));
+    let has = |field: &str| secret.as_secret().data().get(field).is_some();
     if has("token") && has("ca.crt") && has("namespace") && secret.annotation(UID).is_some() {
         return plan;
     }
@@ -48,7 +50,7 @@ fn sync(view: &mut View, place: &str) -> Plan {
     plan.then(kinds::SECRETS.update(secret.edit(|secret| {
         secret["metadata"]["annotations"][UID] = account.uid().into();
         for (field, text) in [("ca.crt", root_ca), ("namespace", namespace), ("token", &token)] {
-            if secret["data"][field].is_null() {
+            if !has(field) {
                 secret["data"][field] = STANDARD.encode(text).into();
             }
         }

@@ -3,6 +3,7 @@
 use crate::controller::{Controller, Plan, View};
 use crate::pods;
 use kube_runtime::client::{key, kinds, split};
+use kube_types::Typed;
 use sim::Micros;
 
 pub(super) static CONTROLLER: Controller = Controller {
@@ -11,7 +12,7 @@ pub(super) static CONTROLLER: Controller = Controller {
     seeds: &[],
     enqueue: |view, change, enqueued| {
         let is_job = *view.client.kind(change.kind) == kinds::JOBS;
-        let asks = |job: &&kube_api::Object| is_job && job.number("/spec/ttlSecondsAfterFinished").is_some();
+        let asks = |job: &&kube_api::Object| is_job && job.as_job().spec().ttl_seconds_after_finished().is_some();
         enqueued.extend(change.new.as_ref().filter(asks).map(|job| (key(job), Micros::ZERO)));
     },
     sync,
@@ -25,9 +26,9 @@ fn sync(view: &mut View, place: &str) -> Plan {
     };
     let done = ["Complete", "Failed"]
         .iter()
-        .find_map(|kind| pods::condition(job, kind).filter(|condition| condition["status"] == "True"));
-    let (Some(done), Some(seconds)) = (done, job.number("/spec/ttlSecondsAfterFinished")) else { return plan };
-    match view.remaining(done["lastTransitionTime"].as_str().unwrap_or_default(), seconds) {
+        .find_map(|kind| pods::condition(job, kind).filter(|condition| condition.status() == "True"));
+    let (Some(done), Some(seconds)) = (done, job.as_job().spec().ttl_seconds_after_finished()) else { return plan };
+    match view.remaining(done.last_transition_time(), seconds) {
         Some(wait) => plan.requeue_after(wait),
         None => {
             let mut request = kinds::JOBS.delete(job);

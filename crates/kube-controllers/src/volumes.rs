@@ -7,6 +7,7 @@ use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::volumes::{capacity, claims, class, ephemeral_claim, fits, is_for, is_free, taken};
 use kube_runtime::client::{Change, EventSpec, Key, key, kinds, split, units};
+use kube_types::Typed;
 use sim::Micros;
 
 pub(super) static BINDER: Controller =
@@ -35,7 +36,7 @@ pub(super) static EPHEMERAL: Controller = Controller {
     seeds: &[],
     enqueue: |view, change, enqueued| {
         let kind = view.client.kind(change.kind);
-        let is_ephemeral = |pod: &&Object| pod.list("/spec/volumes").iter().any(|one| one["ephemeral"].is_object());
+        let is_ephemeral = |pod: &&Object| pod.as_pod().spec().volumes().iter().any(|one| one.ephemeral().is_set());
         let new = change.new.as_ref().filter(|_| change.old.is_none() && *kind == kinds::PODS);
         enqueued.extend(new.filter(is_ephemeral).map(|pod| (key(pod), Micros::ZERO)));
         // A claim is created again if it is deleted before its pod.
@@ -48,16 +49,16 @@ pub(super) static EPHEMERAL: Controller = Controller {
         let Some(pod) = view.client.cache(&kinds::PODS).by_key(place).filter(|pod| !pod.is_terminating()) else {
             return plan;
         };
-        for volume in pod.list("/spec/volumes") {
-            let Some(name) = ephemeral_claim(pod, volume) else { continue };
-            let template = &volume["ephemeral"]["volumeClaimTemplate"];
-            let mut metadata = template["metadata"].as_object().cloned().unwrap_or_default();
+        for volume in pod.as_pod().spec().volumes() {
+            let Some(name) = ephemeral_claim(pod, volume.json()) else { continue };
+            let template = volume.ephemeral().volume_claim_template();
+            let mut metadata = template.metadata().json().as_object().cloned().unwrap_or_default();
             if view.client.cache(&kinds::CLAIMS).get(pod.namespace(), &name).is_none() {
                 metadata.insert("name", name.into());
                 metadata.insert("namespace", pod.namespace().into());
                 metadata.insert("ownerReferences", json!([pods::owner(&kinds::PODS, pod)]));
                 let claim = json!({ "kind": "PersistentVolumeClaim", "apiVersion": "v1", "metadata": metadata,
-                    "spec": template["spec"] });
+                    "spec": template.spec() });
                 plan.then(kinds::CLAIMS.create(claim));
             }
         }
@@ -86,9 +87,11 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
         enqueued.extend(left.map(|volume| (Key::from(format!("/{}", volume.name())), Micros::ZERO)));
     } else if *kind == kinds::VOLUMES {
         enqueued.push((Key::from(format!("/{}", object.name())), Micros::ZERO));
-        let waiting = view.client.cache(&kinds::CLAIMS).all().filter(|claim| match claim.text("/spec/volumeName") {
-            "" => true,
-            name => name == object.name() && (change.new.is_none() || !is_taken_by(object, claim)),
+        let waiting = view.client.cache(&kinds::CLAIMS).all().filter(|claim| {
+            match claim.as_persistent_volume_claim().spec().volume_name() {
+                "" => true,
+                name => name == object.name() && (change.new.is_none() || !is_taken_by(object, claim)),
+            }
         });
         enqueued.extend(waiting.map(|claim| (key(claim), Micros::ZERO)));
     }
@@ -103,20 +106,25 @@ fn sync(view: &mut View, place: &str) -> Plan {
 
 /// Whether a volume is bound to a claim, and not only reserved for its name.
 fn is_taken_by(volume: &Object, claim: &Object) -> bool {
-    volume.text("/spec/claimRef/uid") == claim.uid()
+    volume.as_persistent_volume().spec().claim_ref().uid() == claim.uid()
 }
 
 fn is_bound_elsewhere(claim: &Object, volume: &Object) -> bool {
-    !["", volume.name()].contains(&claim.text("/spec/volumeName"))
+    !["", volume.name()].contains(&claim.as_persistent_volume_claim().spec().volume_name())
+}
+
+/// The size that a claim requests, in bytes.
+fn requested(claim: &Object) -> i64 {
+    claim.as_persistent_volume_claim().spec().resources().requests().get("storage").map_or(0, units)
 }
 
 fn sync_claim(view: &mut View, place: &str) -> Plan {
     let mut plan = Plan::default();
     let (namespace, name) = split(place);
     let Some(claim) = view.client.cache(&kinds::CLAIMS).get(namespace, name) else { return plan };
-    let bound = claim.text("/spec/volumeName");
+    let bound = claim.as_persistent_volume_claim().spec().volume_name();
     if !bound.is_empty() && claim.annotation(BOUND).is_some() {
-        let phase = claim.text("/status/phase");
+        let phase = claim.as_persistent_volume_claim().status().phase();
         match view.client.cache(&kinds::VOLUMES).get("", bound) {
             None if phase == "Bound" => {
                 let message = "Bound claim has lost its PersistentVolume. Data on the volume is lost!";
@@ -134,10 +142,7 @@ fn sync_claim(view: &mut View, place: &str) -> Plan {
             Some(volume) if phase != "Bound" && is_for(volume, claim) => {
                 plan.then(kinds::CLAIMS.update_status(with_binding(claim, volume)));
             }
-            Some(volume)
-                if units(claim.pointer("/spec/resources/requests/storage").unwrap_or(&Value::Null))
-                    > capacity(volume) =>
-            {
+            Some(volume) if requested(claim) > capacity(volume) => {
                 let message = "Ignoring the PVC: didn't find a plugin capable of expanding the volume; waiting for an \
                     external controller to process this PVC.";
                 plan.events.push(EventSpec::normal(claim, "volume_expand", "ExternalExpanding", message));
@@ -162,19 +167,22 @@ fn sync_claim(view: &mut View, place: &str) -> Plan {
     let classes = view.client.cache(&kinds::STORAGE_CLASSES);
     let known = classes.get("", class(claim));
     // The first pod that uses the claim determines the node.
-    let waits_for_consumer = known.is_some_and(|known| known.text("/volumeBindingMode") == "WaitForFirstConsumer");
+    let waits_for_consumer =
+        known.is_some_and(|known| known.as_storage_class().volume_binding_mode() == Some("WaitForFirstConsumer"));
     let Some(volume) = reserved.or_else(|| if bound.is_empty() && !waits_for_consumer { smallest() } else { None })
     else {
         plan.events.push(unbound_event(claim, known, waits_for_consumer));
         // A default class that is created later also applies to claims without a class (`assignDefaultStorageClass`).
         let default = classes.all().find(|class| class.annotation(DEFAULT) == Some("true"));
-        if let Some(default) = default.filter(|_| claim.pointer("/spec/storageClassName").is_none()) {
+        if let Some(default) =
+            default.filter(|_| claim.as_persistent_volume_claim().spec().storage_class_name().is_none())
+        {
             plan.then(
                 kinds::CLAIMS.update(claim.edit(|claim| claim["spec"]["storageClassName"] = default.name().into())),
             );
         }
         // Assigns the claim to its provisioner (`setClaimProvisioner`).
-        let provisioner = known.map_or("", |known| known.text("/provisioner"));
+        let provisioner = known.map_or("", |known| known.as_storage_class().provisioner());
         let has_node = !waits_for_consumer || claim.annotation(SELECTED_NODE).is_some();
         if has_node && !provisioner.is_empty() && claim.annotation(PROVISIONERS[0]) != Some(provisioner) {
             plan.then(kinds::CLAIMS.update(claim.edit(|claim| {
@@ -202,9 +210,7 @@ fn mismatch(claim: &Object, volume: &Object) -> Option<EventSpec> {
     }
     let why = match () {
         () if fits(claim, volume) => return None,
-        () if units(claim.pointer("/spec/resources/requests/storage").unwrap_or(&Value::Null)) > capacity(volume) => {
-            "requested PV is too small"
-        }
+        () if requested(claim) > capacity(volume) => "requested PV is too small",
         () if class(claim) != class(volume) => "storageClassName does not match",
         () => "incompatible accessMode",
     };
@@ -226,7 +232,7 @@ fn unbound_event(claim: &Object, known: Option<&Object>, waits_for_consumer: boo
             }
         };
     };
-    let provisioner = known.text("/provisioner");
+    let provisioner = known.as_storage_class().provisioner();
     if waits_for_consumer && claim.annotation(SELECTED_NODE).is_none() {
         let message = "waiting for first consumer to be created before binding";
         EventSpec::normal(claim, VOICE, "WaitForFirstConsumer", message)
@@ -266,26 +272,23 @@ fn bind(claim: &Object, volume: &Object, now: &str, plan: &mut Plan) {
 }
 
 fn with_binding(claim: &Object, volume: &Object) -> Object {
-    claim.edit(|claim| {
-        claim["status"] = json!({ "phase": "Bound", "accessModes": volume["spec"]["accessModes"],
-            "capacity": volume["spec"]["capacity"] });
-    })
+    let spec = volume.as_persistent_volume().spec();
+    claim.with("status", json!({ "phase": "Bound", "accessModes": spec.access_modes(), "capacity": spec.capacity() }))
 }
 
 /// Sets the phase of a volume by its claim.
 fn sync_volume(view: &mut View, name: &str) -> Plan {
     let mut plan = Plan::default();
     let Some(volume) = view.client.cache(&kinds::VOLUMES).get("", name) else { return plan };
-    let claimed = volume.pointer("/spec/claimRef").filter(|reference| !reference.is_null());
+    let claimed = volume.as_persistent_volume().spec().claim_ref().if_set();
     let phase = match claimed {
         None => "Available",
         Some(reference) => {
-            let text = |field: &str| reference[field].as_str().unwrap_or_default();
-            let claim = view.client.cache(&kinds::CLAIMS).get(text("namespace"), text("name"));
+            let claim = view.client.cache(&kinds::CLAIMS).get(reference.namespace(), reference.name());
             match claim {
-                _ if text("uid").is_empty() => "Available",
-                Some(claim) if claim.uid() == text("uid") && !is_bound_elsewhere(claim, volume) => "Bound",
-                Some(claim) if claim.uid() == text("uid") && !is_disposable(volume) => {
+                _ if reference.uid().is_empty() => "Available",
+                Some(claim) if claim.uid() == reference.uid() && !is_bound_elsewhere(claim, volume) => "Bound",
+                Some(claim) if claim.uid() == reference.uid() && !is_disposable(volume) => {
                     plan.then(kinds::VOLUMES.update(unbound(volume)));
                     return plan;
                 }
@@ -294,10 +297,10 @@ fn sync_volume(view: &mut View, name: &str) -> Plan {
         }
     };
     // A volume that is still marked as bound is protected from deletion, so it is released first.
-    if volume.text("/status/phase") != phase {
+    if volume.as_persistent_volume().status().phase() != phase {
         plan.then(kinds::VOLUMES.update_status(with_phase(volume, phase, &view.stamp())));
     } else if phase == "Released"
-        && volume.text("/spec/persistentVolumeReclaimPolicy") == "Delete"
+        && volume.as_persistent_volume().spec().persistent_volume_reclaim_policy() == "Delete"
         && !volume.is_terminating()
     {
         plan.then(kinds::VOLUMES.delete(volume));
@@ -308,7 +311,7 @@ fn sync_volume(view: &mut View, name: &str) -> Plan {
 /// Whether a volume was provisioned for its claim, and is deleted if the claim does not need it.
 fn is_disposable(volume: &Object) -> bool {
     volume.annotation("pv.kubernetes.io/provisioned-by").is_some()
-        && volume.text("/spec/persistentVolumeReclaimPolicy") == "Delete"
+        && volume.as_persistent_volume().spec().persistent_volume_reclaim_policy() == "Delete"
 }
 
 /// A volume whose claim has got another one. A reservation that a user has made stays (`unbindVolume`).
@@ -352,7 +355,7 @@ fn unprotect(view: &mut View, place: &str, is_claim: bool) -> Plan {
     let kind = if is_claim { kinds::CLAIMS } else { kinds::VOLUMES };
     let Some(object) = view.client.cache(&kind).by_key(place) else { return plan };
     let finalizer = finalizer(is_claim);
-    let has = object.list("/metadata/finalizers").iter().any(|one| one == finalizer);
+    let has = object.object_meta().finalizers().contains(finalizer);
     if !object.is_terminating() {
         if !has {
             plan.then(kind.update(object.edit(|object| match object["metadata"]["finalizers"].as_array_mut() {
@@ -364,11 +367,13 @@ fn unprotect(view: &mut View, place: &str, is_claim: bool) -> Plan {
     }
     // A pod without a node does not count, because it cannot be scheduled while the claim is being deleted.
     let uses = |pod: &Object| {
-        !pods::is_done(pod) && !pod.text("/spec/nodeName").is_empty() && claims(pod).any(|claim| claim == object.name())
+        !pods::is_done(pod)
+            && !pod.as_pod().spec().node_name().is_empty()
+            && claims(pod).any(|claim| claim == object.name())
     };
     let is_used = match is_claim {
         true => view.client.cache(&kinds::PODS).in_namespace(object.namespace()).any(uses),
-        false => object.text("/status/phase") == "Bound",
+        false => object.as_persistent_volume().status().phase() == "Bound",
     };
     if has && !is_used {
         plan.then(kind.update(object.edit(|object| {

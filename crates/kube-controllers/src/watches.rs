@@ -1,8 +1,8 @@
 //! The kinds that the controller manager watches.
 
-use json::Value;
 use kube_api::served;
 use kube_runtime::client::{Change, Client, Kind, kinds};
+use kube_types::{OwnerReference, Typed};
 
 /// The kinds that the controllers use.
 const WATCHED: &[Kind] = &[
@@ -67,15 +67,15 @@ pub(super) fn needed_for(client: &Client, change: &Change, release: &str) -> Vec
     // It may also have been deleted while there was no leader.
     let is_successor = *kind == kinds::LEASES
         && object.name() == "kube-controller-manager"
-        && object.number("/spec/leaseTransitions") > Some(0);
-    let is_unwatched = |owner: &Value| client.kinds().all(|(kind, _)| owner["kind"] != kind.kind.as_ref());
-    if leaves || is_successor || object.list("/metadata/ownerReferences").iter().any(is_unwatched) {
+        && object.as_lease().spec().lease_transitions() > Some(0);
+    let is_unwatched = |owner: OwnerReference| client.kinds().all(|(kind, _)| owner.kind() != kind.kind.as_ref());
+    if leaves || is_successor || object.object_meta().owner_references().iter().any(is_unwatched) {
         served(release)
             .iter()
             .filter(|resource| !resource.is_namespaced() && resource.can("watch"))
             .map(Kind::of)
             .collect()
-    } else if *kind == kinds::VOLUMES && object["spec"]["csi"].is_object() {
+    } else if *kind == kinds::VOLUMES && object.as_persistent_volume().spec().csi().is_set() {
         vec![kinds::ATTACHMENTS, kinds::CSI_DRIVERS]
     } else {
         Vec::new()

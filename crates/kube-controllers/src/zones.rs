@@ -4,9 +4,10 @@
 
 use crate::controller::{Call, Controller, Enqueued, Memory, Plan, View};
 use crate::nodes::{failure, set_taints};
-use json::{Value, json};
+use json::json;
 use kube_api::Object;
 use kube_runtime::client::{Change, Key, kinds};
+use kube_types::{Taint, Typed};
 use sim::Micros;
 use std::collections::BTreeMap;
 
@@ -35,13 +36,13 @@ fn zone(node: &Object) -> Key {
 
 /// Which taint of a node that is not ready exists with this effect.
 fn taint(node: &Object, effect: &str) -> Option<&'static str> {
-    ["unreachable", "not-ready"].into_iter().find(|name| node.list("/spec/taints").iter().any(is(name, effect)))
+    ["unreachable", "not-ready"].into_iter().find(|name| node.as_node().spec().taints().iter().any(is(name, effect)))
 }
 
-fn is<'a>(name: &'a str, effect: &'a str) -> impl Fn(&Value) -> bool + 'a {
+fn is<'a>(name: &'a str, effect: &'a str) -> impl Fn(Taint) -> bool + 'a {
     move |taint| {
-        let key = taint["key"].as_str().and_then(|key| key.strip_prefix("node.kubernetes.io/"));
-        key == Some(name) && taint["effect"] == effect
+        let key = taint.key().strip_prefix("node.kubernetes.io/");
+        key == Some(name) && taint.effect() == effect
     }
 }
 
@@ -70,8 +71,8 @@ fn sync(view: &mut View, _: &str) -> Plan {
         if old == new || old.is_none() && (taint(node, "NoSchedule") != new || !may_evict(view, node, &mut plan)) {
             continue;
         }
-        let ours = |taint: &Value| ["unreachable", "not-ready"].iter().any(|name| is(name, "NoExecute")(taint));
-        let mut taints: Vec<Value> = node.list("/spec/taints").iter().filter(|one| !ours(one)).cloned().collect();
+        let ours = |taint: Taint| ["unreachable", "not-ready"].iter().any(|name| is(name, "NoExecute")(taint));
+        let mut taints = node.as_node().spec().taints().filtered(|one| !ours(one));
         taints.extend(new.map(|name| {
             json!({ "key": format!("node.kubernetes.io/{name}"), "effect": "NoExecute", "timeAdded": view.stamp() })
         }));

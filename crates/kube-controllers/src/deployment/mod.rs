@@ -8,9 +8,9 @@ mod status;
 pub(super) use sets::{encoded_hash, scaled_value};
 
 use crate::controller::{Controller, Enqueued, Plan, View, controller_key};
-use json::Value;
 use kube_api::Object;
 use kube_runtime::client::{Change, key, kinds, selects, split};
+use kube_types::Typed;
 use sets::Sets;
 use sim::Micros;
 
@@ -28,9 +28,8 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
     } else if *kind == kinds::REPLICA_SETS {
         enqueued.extend(controller_key(object, "Deployment").map(|key| (key, Micros::ZERO)));
         if object.controller().is_none() && !object.is_terminating() {
-            let labels = object.map("/metadata/labels");
-            let fits =
-                |deployment: &&Object| selects(deployment.pointer("/spec/selector").unwrap_or(&Value::Null), labels);
+            let labels = object.label_map();
+            let fits = |deployment: &&Object| selects(deployment.as_deployment().spec().selector().json(), labels);
             let deployments = view.client.cache(&kinds::DEPLOYMENTS).in_namespace(object.namespace());
             enqueued.extend(deployments.filter(fits).map(|deployment| (key(deployment), Micros::ZERO)));
         }
@@ -40,7 +39,8 @@ fn enqueue(view: &View, change: &Change, enqueued: &mut Enqueued) {
             controller_key(object, "ReplicaSet").and_then(|key| view.client.cache(&kinds::REPLICA_SETS).by_key(&key));
         if let Some(key) = set.and_then(|set| controller_key(set, "Deployment")) {
             let deployment = view.client.cache(&kinds::DEPLOYMENTS).by_key(&key);
-            if deployment.is_some_and(|deployment| deployment.text("/spec/strategy/type") == "Recreate") {
+            if deployment.is_some_and(|deployment| deployment.as_deployment().spec().strategy().r#type() == "Recreate")
+            {
                 enqueued.push((key, Micros::ZERO));
             }
         }
@@ -65,13 +65,13 @@ fn sync(view: &mut View, key: &str) -> Plan {
         plan.then(kinds::DEPLOYMENTS.update_status(status::with_condition(deployment, condition)));
         return plan;
     }
-    if deployment.flag("/spec/paused") || scale::is_due(deployment, &sets) {
+    if deployment.as_deployment().spec().paused() || scale::is_due(deployment, &sets) {
         scale::scale(deployment, &mut sets);
         sets.write(deployment, &mut plan);
         status::update(view, deployment, &sets, None, &mut plan);
         return plan;
     }
-    if deployment.text("/spec/strategy/type") == "Recreate" {
+    if deployment.as_deployment().spec().strategy().r#type() == "Recreate" {
         rollout::rollout_recreate(view, deployment, &mut sets, &mut plan);
     } else {
         rollout::rollout_rolling(view, deployment, &mut sets, &mut plan);

@@ -6,6 +6,7 @@ use crate::controller::{Plan, View};
 use crate::pods;
 use kube_api::Object;
 use kube_runtime::client::kinds;
+use kube_types::Typed;
 
 /// Rolls out step by step, within `maxSurge` and `maxUnavailable`.
 pub(super) fn rollout_rolling(view: &View, deployment: &Object, sets: &mut Sets, plan: &mut Plan) {
@@ -89,14 +90,14 @@ fn scale_down(deployment: &Object, sets: &mut Sets) -> bool {
 
 /// Deletes the oldest ReplicaSets beyond the history limit.
 fn cleanup_deployment(deployment: &Object, sets: &Sets, plan: &mut Plan) {
-    let limit = deployment.number("/spec/revisionHistoryLimit").unwrap_or(10).max(0) as usize;
+    let limit = deployment.as_deployment().spec().revision_history_limit().unwrap_or(10).max(0) as usize;
     let mut alive: Vec<&Set> = sets.old.iter().filter(|set| !set.object.is_terminating()).collect();
     let excess = alive.len().saturating_sub(limit);
     alive.sort_by_key(|set| set.revision());
     for set in alive.into_iter().take(excess) {
-        let observed = set.object.number("/status/observedGeneration").unwrap_or(0);
-        let is_settled = set.object.number("/metadata/generation").unwrap_or(0) <= observed;
-        if set.replicas == 0 && set.object.number("/status/replicas").unwrap_or(0) == 0 && is_settled {
+        let observed = set.status().observed_generation();
+        let is_settled = set.object.object_meta().generation() <= observed;
+        if set.replicas == 0 && set.status().replicas() == 0 && is_settled {
             plan.then(kinds::REPLICA_SETS.delete(&set.object));
         }
     }

@@ -3,6 +3,7 @@
 
 use super::sets::{Set, Sets, is_rolling, max_surge, replicas};
 use kube_api::Object;
+use kube_types::Typed;
 
 /// Whether a ReplicaSet was last scaled for another number of replicas.
 pub(super) fn is_due(deployment: &Object, sets: &Sets) -> bool {
@@ -22,7 +23,7 @@ pub(super) fn scale(deployment: &Object, sets: &mut Sets) {
         return;
     }
     let is_saturated = sets.new.as_ref().is_some_and(|new| {
-        new.object.number("/spec/replicas") == Some(wanted)
+        new.object.as_replica_set().spec().replicas() == Some(wanted)
             && new.desired() == Some(wanted)
             && new.available() == wanted
     });

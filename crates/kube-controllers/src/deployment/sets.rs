@@ -7,6 +7,7 @@ use crate::pods;
 use json::{Value, json};
 use kube_api::{Object, Patch};
 use kube_runtime::client::{EventSpec, kinds, selects};
+use kube_types::{PodTemplateSpec, ReplicaSetStatus, Typed};
 
 pub(super) const REVISION: &str = "deployment.kubernetes.io/revision";
 const HISTORY: &str = "deployment.kubernetes.io/revision-history";
@@ -29,16 +30,16 @@ pub(super) struct Set {
 
 impl Set {
     fn new(object: &Object) -> Self {
-        let replicas = object.number("/spec/replicas").unwrap_or(0);
+        let replicas = object.as_replica_set().spec().replicas().unwrap_or(0);
         Self { object: object.clone(), replicas, annotations: Vec::new(), copied: Vec::new(), min_ready: None }
     }
 
-    fn count(&self, field: &str) -> i64 {
-        self.object.number(&format!("/status/{field}")).unwrap_or(0)
+    pub(super) fn status(&self) -> ReplicaSetStatus<'_> {
+        self.object.as_replica_set().status()
     }
 
     pub(super) fn available(&self) -> i64 {
-        self.count("availableReplicas")
+        self.status().available_replicas()
     }
 
     pub(super) fn revision(&self) -> i64 {
@@ -56,7 +57,7 @@ impl Set {
     }
 
     fn created(&self) -> (String, String) {
-        (self.object.text("/metadata/creationTimestamp").to_owned(), self.object.name().to_owned())
+        (self.object.object_meta().creation_timestamp().to_owned(), self.object.name().to_owned())
     }
 }
 
@@ -74,8 +75,8 @@ impl Sets {
     /// The Deployment's ReplicaSets. Matching ones without a controller are adopted.
     pub(super) fn of(view: &View, deployment: &Object, plan: &mut Plan) -> Self {
         let cache = view.client.cache(&kinds::REPLICA_SETS);
-        let selector = deployment.pointer("/spec/selector").unwrap_or(&Value::Null);
-        let fits = |set: &&Object| selects(selector, set.map("/metadata/labels"));
+        let selector = deployment.as_deployment().spec().selector().json();
+        let fits = |set: &&Object| selects(selector, set.label_map());
         let owned = cache.owned_by(deployment.uid());
         let mut sets: Vec<Set> = owned.filter(fits).map(Set::new).collect();
         if !deployment.is_terminating() {
@@ -90,8 +91,9 @@ impl Sets {
             plan.step(calls);
         }
         sets.sort_by_cached_key(Set::created);
-        let template = template(deployment.pointer("/spec/template"));
-        let of_now = sets.iter().position(|set| self::template(set.object.pointer("/spec/template")) == template);
+        let template = template(deployment.as_deployment().spec().template());
+        let of_now =
+            sets.iter().position(|set| self::template(set.object.as_replica_set().spec().template()) == template);
         let new = of_now.map(|index| sets.remove(index));
         Self { old: sets, new }
     }
@@ -110,8 +112,8 @@ impl Sets {
     }
 
     /// The total of a field in their statuses.
-    pub(super) fn sum(&self, field: &str) -> i64 {
-        self.all().map(|set| set.count(field)).sum()
+    pub(super) fn sum<'a>(&'a self, field: fn(ReplicaSetStatus<'a>) -> i64) -> i64 {
+        self.all().map(|set| field(set.status())).sum()
     }
 
     /// Sets the revision of the new ReplicaSet and copies the Deployment's annotations and `minReadySeconds`
@@ -132,7 +134,7 @@ impl Sets {
             .filter(|(key, value)| new.object.annotation(key) != value.as_str())
             .map(|(key, value)| (key.to_string(), value.clone()))
             .collect();
-        let min_ready = |object: &Object| object.number("/spec/minReadySeconds").unwrap_or(0);
+        let min_ready = |object: &Object| pods::workload_spec(object).min_ready_seconds();
         new.min_ready = Some(min_ready(deployment)).filter(|seconds| *seconds != min_ready(&new.object));
     }
 
@@ -140,7 +142,7 @@ impl Sets {
     pub(super) fn write(&self, deployment: &Object, plan: &mut Plan) {
         let (wanted, surge) = (replicas(deployment), max_surge(deployment));
         for set in self.all() {
-            let before = set.object.number("/spec/replicas").unwrap_or(0);
+            let before = set.object.as_replica_set().spec().replicas().unwrap_or(0);
             let mut annotations = set.annotations.clone();
             let is_scaled = before != set.replicas;
             let is_stale = set.desired() != Some(wanted) || set.maximum() != Some(wanted + surge);
@@ -181,12 +183,12 @@ fn scaled(deployment: &Object, name: &str, before: i64, now: i64) -> EventSpec {
 fn copied(deployment: &Object) -> impl Iterator<Item = (&json::Key, &Value)> {
     let own = [REVISION, HISTORY, DESIRED, MAXIMUM, "deprecated.deployment.rollback.to"];
     let skipped = move |key: &str| key == "kubectl.kubernetes.io/last-applied-configuration" || own.contains(&key);
-    deployment.map("/metadata/annotations").into_iter().flatten().filter(move |(key, _)| !skipped(key))
+    deployment.object_meta().annotations().as_map().into_iter().flatten().filter(move |(key, _)| !skipped(key))
 }
 
 /// A template without the hash label.
-fn template(template: Option<&Value>) -> Value {
-    let mut template = template.cloned().unwrap_or_default();
+fn template(template: PodTemplateSpec) -> Value {
+    let mut template = template.json().clone();
     if let Some(labels) = template.pointer_mut("/metadata/labels").and_then(Value::as_object_mut) {
         labels.remove(HASH);
     }
@@ -195,12 +197,12 @@ fn template(template: Option<&Value>) -> Value {
 
 /// The request that creates the ReplicaSet for the current template, with its name.
 pub(super) fn create(deployment: &Object, sets: &Sets) -> (Call, String, i64) {
-    let mut template = deployment.pointer("/spec/template").cloned().unwrap_or_default();
-    let collisions = deployment.number("/status/collisionCount").unwrap_or(0);
+    let mut template = deployment.as_deployment().spec().template().json().clone();
+    let collisions = deployment.as_deployment().status().collision_count().unwrap_or(0);
     let hash = encoded_hash(&format!("{}{collisions}", sorted(&template)));
     let name = format!("{}-{hash}", deployment.name());
     template["metadata"]["labels"][HASH] = hash.as_str().into();
-    let mut selector = deployment.pointer("/spec/selector").cloned().unwrap_or_default();
+    let mut selector = deployment.as_deployment().spec().selector().json().clone();
     selector["matchLabels"][HASH] = hash.as_str().into();
     let (wanted, surge) = (replicas(deployment), max_surge(deployment));
     let count = match is_rolling(deployment) {
@@ -215,11 +217,11 @@ pub(super) fn create(deployment: &Object, sets: &Sets) -> (Call, String, i64) {
     }
     let mut set = json!({
         "kind": "ReplicaSet", "apiVersion": "apps/v1",
-        "metadata": { "name": name, "namespace": deployment.namespace(), "labels": template["metadata"]["labels"],
+        "metadata": { "name": name, "namespace": deployment.namespace(), "labels": template.object_meta().labels(),
             "annotations": annotations, "ownerReferences": [pods::owner(&kinds::DEPLOYMENTS, deployment)] },
         "spec": { "replicas": count, "selector": selector, "template": template },
     });
-    if let Some(seconds) = deployment.number("/spec/minReadySeconds").filter(|seconds| *seconds > 0) {
+    if let seconds @ 1.. = deployment.as_deployment().spec().min_ready_seconds() {
         set["spec"]["minReadySeconds"] = seconds.into();
     }
     let mut call = Call::new(kinds::REPLICA_SETS.create(set));
@@ -251,11 +253,11 @@ pub(in super::super) fn encoded_hash(text: &str) -> String {
 }
 
 pub(super) fn replicas(deployment: &Object) -> i64 {
-    deployment.number("/spec/replicas").unwrap_or(1)
+    deployment.as_deployment().spec().replicas().unwrap_or(1)
 }
 
 pub(super) fn is_rolling(deployment: &Object) -> bool {
-    deployment.text("/spec/strategy/type") != "Recreate"
+    deployment.as_deployment().spec().strategy().r#type() != "Recreate"
 }
 
 /// The number of pods that can exist above the desired number.
@@ -274,16 +276,16 @@ pub(super) fn max_unavailable(deployment: &Object) -> i64 {
 /// Both limits as numbers. The surge is rounded up, the other one down, and they cannot both be zero
 /// (`ResolveFenceposts`).
 fn resolve_fenceposts(deployment: &Object) -> (i64, i64) {
-    let at = |field: &str| deployment.pointer(&format!("/spec/strategy/rollingUpdate/{field}"));
+    let limits = deployment.as_deployment().spec().strategy().rolling_update();
     let wanted = replicas(deployment);
-    let surge = scaled_value(at("maxSurge"), wanted, true).unwrap_or(0);
-    let unavailable = scaled_value(at("maxUnavailable"), wanted, false).unwrap_or(0);
+    let surge = scaled_value(limits.max_surge(), wanted, true).unwrap_or(0);
+    let unavailable = scaled_value(limits.max_unavailable(), wanted, false).unwrap_or(0);
     if surge == 0 && unavailable == 0 { (0, 1) } else { (surge, unavailable) }
 }
 
 /// A number, or a percentage of `of` (`intstr.GetScaledValueFromIntOrPercent`).
-pub(in super::super) fn scaled_value(value: Option<&Value>, of: i64, round_up: bool) -> Option<i64> {
-    match value? {
+pub(in super::super) fn scaled_value(value: &Value, of: i64, round_up: bool) -> Option<i64> {
+    match value {
         Value::Number(number) => number.as_i64(),
         Value::String(text) => {
             let percent: i64 = text.strip_suffix('%')?.parse().ok()?;

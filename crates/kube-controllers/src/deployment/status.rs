@@ -6,6 +6,7 @@ use crate::pods::condition;
 use json::{Value, json};
 use kube_api::Object;
 use kube_runtime::client::kinds;
+use kube_types::{DeploymentCondition, DeploymentStatus, ReplicaSetStatus, Typed, non_empty};
 use sim::Micros;
 
 /// The value that disables the deadline.
@@ -19,13 +20,14 @@ fn new_condition(view: &View, kind: &str, status: &str, reason: &str, message: S
 
 /// Sets a condition if it has changed. The transition time only changes with the condition's status.
 fn set(conditions: &mut Vec<Value>, mut condition: Value) {
-    if let Some(index) = conditions.iter().position(|one| one["type"] == condition["type"]) {
-        let old = &conditions[index];
-        if old["status"] == condition["status"] {
-            if old["reason"] == condition["reason"] {
+    let new = DeploymentCondition::of(&condition);
+    if let Some(index) = conditions.iter().position(|one| DeploymentCondition::of(one).r#type() == new.r#type()) {
+        let old = DeploymentCondition::of(&conditions[index]);
+        if old.status() == new.status() {
+            if old.reason() == new.reason() {
                 return;
             }
-            condition["lastTransitionTime"] = old["lastTransitionTime"].clone();
+            condition["lastTransitionTime"] = Value::from(non_empty(old.last_transition_time()));
         }
         conditions.remove(index);
     }
@@ -33,15 +35,15 @@ fn set(conditions: &mut Vec<Value>, mut condition: Value) {
 }
 
 fn deadline(deployment: &Object) -> Option<i64> {
-    deployment.number("/spec/progressDeadlineSeconds").filter(|seconds| *seconds < NEVER)
+    deployment.as_deployment().spec().progress_deadline_seconds().filter(|seconds| *seconds < NEVER)
 }
 
 /// The condition to set when a Deployment was paused or resumed.
 pub(super) fn paused(view: &View, deployment: &Object) -> Option<Value> {
     deadline(deployment)?;
     let progressing = condition(deployment, "Progressing");
-    let reason = progressing.and_then(|condition| condition["reason"].as_str()).unwrap_or_default();
-    let is_paused = deployment.flag("/spec/paused");
+    let reason = progressing.map_or("", |condition| condition.reason());
+    let is_paused = deployment.as_deployment().spec().paused();
     let (reason, message) = match (reason, is_paused) {
         ("ProgressDeadlineExceeded", _) => return None,
         ("DeploymentPaused", false) => ("DeploymentResumed", "Deployment is resumed"),
@@ -53,7 +55,7 @@ pub(super) fn paused(view: &View, deployment: &Object) -> Option<Value> {
 
 /// The deployment with a condition set.
 pub(super) fn with_condition(deployment: &Object, condition: Value) -> Object {
-    let mut conditions = deployment.list("/status/conditions").to_vec();
+    let mut conditions = deployment.as_deployment().status().conditions().to_vec();
     set(&mut conditions, condition);
     deployment.edit(|deployment| deployment["status"]["conditions"] = conditions.into())
 }
@@ -70,13 +72,13 @@ pub(super) fn created(view: &View, deployment: &Object, name: &str, revision: i6
 }
 
 fn counts(deployment: &Object, sets: &Sets) -> Value {
-    let available = sets.sum("availableReplicas");
-    let updated = sets.new.as_ref().map_or(0, |new| new.object.number("/status/replicas").unwrap_or(0));
-    let mut status = json!({ "observedGeneration": deployment.number("/metadata/generation").unwrap_or(0) });
+    let available = sets.sum(ReplicaSetStatus::available_replicas);
+    let updated = sets.new.as_ref().map_or(0, |new| new.status().replicas());
+    let mut status = json!({ "observedGeneration": deployment.object_meta().generation() });
     for (field, count) in [
-        ("replicas", sets.sum("replicas")),
+        ("replicas", sets.sum(ReplicaSetStatus::replicas)),
         ("updatedReplicas", updated),
-        ("readyReplicas", sets.sum("readyReplicas")),
+        ("readyReplicas", sets.sum(ReplicaSetStatus::ready_replicas)),
         ("availableReplicas", available),
         ("unavailableReplicas", (sets.replicas() - available).max(0)),
     ] {
@@ -84,41 +86,39 @@ fn counts(deployment: &Object, sets: &Sets) -> Value {
             status[field] = count.into();
         }
     }
-    status["terminatingReplicas"] = sets.sum("terminatingReplicas").into();
-    if let Some(count) = deployment.number("/status/collisionCount") {
+    status["terminatingReplicas"] = sets.sum(|status| status.terminating_replicas().unwrap_or(0)).into();
+    if let Some(count) = deployment.as_deployment().status().collision_count() {
         status["collisionCount"] = count.into();
     }
     status
 }
 
-fn at(status: &Value, field: &str) -> i64 {
-    status[field].as_i64().unwrap_or(0)
-}
-
-fn is_complete(deployment: &Object, status: &Value) -> bool {
+fn is_complete(deployment: &Object, status: DeploymentStatus) -> bool {
     let wanted = replicas(deployment);
-    ["updatedReplicas", "replicas", "availableReplicas"].iter().all(|field| at(status, field) == wanted)
+    [status.updated_replicas(), status.replicas(), status.available_replicas()] == [wanted; 3]
 }
 
 /// Whether the rollout is complete.
 pub(super) fn is_complete_now(deployment: &Object) -> bool {
-    deployment.pointer("/status").is_some_and(|status| is_complete(deployment, status))
-        && deployment.number("/status/observedGeneration") >= deployment.number("/metadata/generation")
+    let status = deployment.as_deployment().status();
+    is_complete(deployment, status) && status.observed_generation() >= deployment.object_meta().generation()
 }
 
-fn is_progress(before: &Value, now: &Value) -> bool {
-    let behind = |status: &Value| at(status, "replicas") - at(status, "updatedReplicas");
-    let more = |field: &str| at(now, field) > at(before, field);
-    more("updatedReplicas") || behind(now) < behind(before) || more("readyReplicas") || more("availableReplicas")
+fn is_progress(before: DeploymentStatus, now: DeploymentStatus) -> bool {
+    let behind = |status: DeploymentStatus| status.replicas() - status.updated_replicas();
+    now.updated_replicas() > before.updated_replicas()
+        || behind(now) < behind(before)
+        || now.ready_replicas() > before.ready_replicas()
+        || now.available_replicas() > before.available_replicas()
 }
 
 /// Updates the status if it has changed.
 pub(super) fn update(view: &View, deployment: &Object, sets: &Sets, name: Option<&str>, plan: &mut Plan) {
-    let nothing = Value::Null;
-    let before = deployment.pointer("/status").unwrap_or(&nothing);
+    let before = deployment.as_deployment().status();
     let mut status = counts(deployment, sets);
-    let mut conditions = deployment.list("/status/conditions").to_vec();
-    let is_available = at(&status, "availableReplicas") >= replicas(deployment) - max_unavailable(deployment);
+    let mut conditions = deployment.as_deployment().status().conditions().to_vec();
+    let counted = DeploymentStatus::of(&status);
+    let is_available = counted.available_replicas() >= replicas(deployment) - max_unavailable(deployment);
     set(
         &mut conditions,
         match is_available {
@@ -138,14 +138,14 @@ pub(super) fn update(view: &View, deployment: &Object, sets: &Sets, name: Option
             ),
         },
     );
-    progress(view, deployment, sets, name, before, &status, &mut conditions, plan);
+    progress(view, deployment, sets, name, before, counted, &mut conditions, plan);
     failure(view, sets, &mut conditions);
     if !conditions.is_empty() {
         status["conditions"] = conditions.into();
     }
     let revision = sets.new.as_ref().map(|new| new_revision(sets, new.revision()).to_string());
     let is_numbered = revision.as_deref().is_none_or(|revision| deployment.annotation(REVISION) == Some(revision));
-    if *before != status || !is_numbered {
+    if *before.json() != status || !is_numbered {
         plan.then(kinds::DEPLOYMENTS.update_status(deployment.edit(|deployment| {
             deployment["status"] = status;
             if let Some(revision) = revision {
@@ -165,27 +165,27 @@ fn progress(
     deployment: &Object,
     sets: &Sets,
     name: Option<&str>,
-    before: &Value,
-    status: &Value,
+    before: DeploymentStatus,
+    status: DeploymentStatus,
     conditions: &mut Vec<Value>,
     plan: &mut Plan,
 ) {
-    let current = conditions.iter().position(|condition| condition["type"] == "Progressing");
+    let current = conditions.iter().position(|condition| DeploymentCondition::of(condition).r#type() == "Progressing");
     let Some(seconds) = deadline(deployment) else {
-        conditions.retain(|condition| condition["type"] != "Progressing");
+        conditions.retain(|condition| DeploymentCondition::of(condition).r#type() != "Progressing");
         return;
     };
-    let reason = current.map_or("", |index| conditions[index]["reason"].as_str().unwrap_or_default()).to_owned();
-    let is_rolled_out = at(status, "replicas") == at(status, "updatedReplicas") && reason == "NewReplicaSetAvailable";
-    if is_rolled_out || deployment.flag("/spec/paused") {
+    let progressing = current.map(|index| DeploymentCondition::of(&conditions[index]));
+    let reason = progressing.map_or("", DeploymentCondition::reason).to_owned();
+    let is_rolled_out = status.replicas() == status.updated_replicas() && reason == "NewReplicaSetAvailable";
+    if is_rolled_out || deployment.as_deployment().spec().paused() {
         return;
     }
     let name = match name.or(sets.new.as_ref().map(|new| new.object.name())) {
         Some(name) => format!("ReplicaSet \"{name}\""),
         None => format!("Deployment \"{}\"", deployment.name()),
     };
-    let updated = current.and_then(|index| conditions[index]["lastUpdateTime"].as_str()).unwrap_or_default().to_owned();
-    let remaining = view.remaining(&updated, seconds);
+    let remaining = progressing.and_then(|condition| view.remaining(condition.last_update_time(), seconds));
     if is_complete(deployment, status) {
         let message = format!("{name} has successfully progressed.");
         set(conditions, new_condition(view, "Progressing", "True", "NewReplicaSetAvailable", message));
@@ -194,8 +194,9 @@ fn progress(
         let mut condition = new_condition(view, "Progressing", "True", "ReplicaSetUpdated", message);
         if let Some(index) = current {
             let old = conditions.remove(index);
-            if old["status"] == "True" {
-                condition["lastTransitionTime"] = old["lastTransitionTime"].clone();
+            let old = DeploymentCondition::of(&old);
+            if old.status() == "True" {
+                condition["lastTransitionTime"] = Value::from(non_empty(old.last_transition_time()));
             }
         }
         conditions.push(condition);
@@ -215,10 +216,9 @@ fn failure(view: &View, sets: &Sets, conditions: &mut Vec<Value>) {
     let failed = sets.new.iter().chain(&sets.old).find_map(|set| condition(&set.object, "ReplicaFailure"));
     match failed {
         Some(failed) => {
-            let text = |field: &str| failed[field].as_str().unwrap_or_default();
-            let message = text("message").to_owned();
-            set(conditions, new_condition(view, "ReplicaFailure", text("status"), text("reason"), message));
+            let message = failed.message().to_owned();
+            set(conditions, new_condition(view, "ReplicaFailure", failed.status(), failed.reason(), message));
         }
-        None => conditions.retain(|condition| condition["type"] != "ReplicaFailure"),
+        None => conditions.retain(|condition| DeploymentCondition::of(condition).r#type() != "ReplicaFailure"),
     }
 }
