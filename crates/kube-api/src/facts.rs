@@ -3,7 +3,8 @@
 
 use crate::Build;
 
-const FACTS: &str = include_str!("facts.txt");
+/// The text of the tables.
+pub static FACTS: &str = include_str!("facts.txt");
 
 /// The release from which the tables were generated: `1.36`.
 pub fn minor_release() -> &'static str {
@@ -20,11 +21,6 @@ pub const BUILD: Build =
 /// The rows of the resources.
 pub fn resources() -> impl Iterator<Item = &'static str> {
     FACTS.lines().filter_map(|line| line.strip_prefix('/'))
-}
-
-/// The lines of the types.
-pub fn types() -> impl Iterator<Item = &'static str> {
-    FACTS.lines().filter(|line| !line.starts_with(['#', '/']))
 }
 
 #[cfg(test)]

@@ -2,6 +2,7 @@
 //! `k8s.io/apimachinery/pkg/runtime/serializer/json`).
 
 mod decoder;
+mod notation;
 mod openapi;
 mod prune;
 mod rules;
@@ -16,10 +17,11 @@ use crate::path::Path;
 use crate::{Reason, Resource, Status};
 use decoder::Decoder;
 
+pub use notation::{Field, Type, Types};
 pub use openapi::document;
 pub use prune::prune;
 pub use rules::{check, check_lists};
-pub use types::{Field, List, Place, Rules, Type, Types, is_cluster_scoped, key_of, merged, types};
+pub use types::{List, Place, Rules, is_cluster_scoped, key_of, merged, types};
 pub use validations::check_rules;
 pub use words::describe;
 

@@ -1,5 +1,5 @@
-//! Reads the types in `facts.txt` and `go.txt`. The build script of `kube-types` includes this file, so it uses only
-//! the standard library.
+//! Reads the types in `facts.txt` and `go.txt`. The build script of `kube-types` and tidy include this file, so it
+//! uses only the standard library.
 
 /// Types by name: `Deployment`, or `events.Event` if several groups have a type of that name.
 #[derive(Debug)]
