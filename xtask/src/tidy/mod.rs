@@ -7,6 +7,7 @@ use crate::schedule::Tally;
 use crate::sh;
 
 mod documents;
+mod fields;
 mod files;
 mod flags;
 mod floors;
@@ -24,7 +25,7 @@ struct Rule {
     check: fn() -> Result<Vec<String>, String>,
 }
 
-const RULES: [Rule; 18] = [
+const RULES: [Rule; 19] = [
     Rule { claim: "a crate uses only crates on lower floors", check: floors::lower_floors_only },
     Rule { claim: "a module of the site uses only modules below it", check: site_floors::lower_modules_only },
     Rule { claim: "only the modules for the browser use its interfaces", check: floors::browser_only_on_top },
@@ -44,6 +45,7 @@ const RULES: [Rule; 18] = [
     },
     Rule { claim: "no npm package is required by a tag such as `latest`", check: locks::no_tags },
     Rule { claim: "the tables of the Kubernetes API are unchanged output of codegen", check: crate::codegen::fresh },
+    Rule { claim: "the scheduler and the controllers write only fields that the API has", check: fields::exist },
     Rule { claim: "notes, labs and docs are written in plain words", check: wording::plain },
     Rule { claim: "no stylesheet uses :has()", check: styles::no_parent_selector },
 ];
