@@ -7,8 +7,8 @@ use shell::{FsError, Process, path};
 
 use crate::functions::is_like;
 use crate::{repository, values, version};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::failure::Failure;
 
 /// The maximum depth of nested charts.
 const DEEPEST: usize = 8;
@@ -40,7 +40,7 @@ impl Chart {
         let text = |name: &str| files.iter().find(|(path, _)| path == name).map(|(_, content)| yaml::text(content));
         let read = |name: &str| {
             let content = files.iter().find(|(path, _)| path == name).map_or(&[][..], |(_, content)| content);
-            let text = cmd_kubectl::encoding::yaml_text(content);
+            let text = kube_client::encoding::yaml_text(content);
             values::parse(&text.map_err(|why| format!("error converting YAML to JSON: {why}"))?)
         };
         let parsed = |name: &str| match read(name) {

@@ -1,8 +1,8 @@
 //! `helm create`: creates a new chart.
 
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 
 static FLAGS: [Flag; 1] = [Flag::text("starter", "chart to begin with instead").unsupported().short('p')];
 

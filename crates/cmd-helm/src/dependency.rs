@@ -6,9 +6,9 @@ use sha2::{Digest, Sha256};
 
 use crate::chart::{Chart, directory, unpacked};
 use crate::{Table, repository, values, version};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 
 static FLAGS: [Flag; 2] = [
     Flag::switch("skip-refresh", "do not fetch the indexes of repositories first").inert(),

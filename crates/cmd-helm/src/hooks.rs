@@ -5,7 +5,7 @@ use json::{Value, json};
 
 use crate::objects::{Owner, listed};
 use crate::release::{Release, objects};
-use cmd_kubectl::failure::Failure;
+use kube_client::failure::Failure;
 
 /// Whether a hook runs at an event.
 pub fn is_for(hook: &Value, event: &str) -> bool {

@@ -10,10 +10,10 @@ use crate::subcharts::fill_in;
 use crate::values::{with_floats, with_whole_numbers};
 use crate::{dependency, hooks, manage, repository, spelling, values};
 use calendar::rfc3339;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::Body;
-use cmd_kubectl::cmdline::{Command, Flag, Kind};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::client::Body;
+use kube_client::cmdline::{Command, Flag, Kind};
+use kube_client::failure::Failure;
 
 /// The version of Kubernetes and the API groups that Helm assumes without a cluster.
 const KUBERNETES: &str = "v1.34.0";

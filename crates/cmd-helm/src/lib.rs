@@ -1,4 +1,4 @@
-//! `helm` 3.19: charts, releases and repositories. `kustomize` is in the same module.
+//! `helm` 3.19: charts, releases and repositories.
 
 #![forbid(unsafe_code)]
 
@@ -19,7 +19,6 @@ mod schema;
 mod scope;
 mod show;
 mod spelling;
-mod standalone;
 mod subcharts;
 mod template;
 #[cfg(test)]
@@ -32,10 +31,10 @@ use std::rc::Rc;
 use json::Value;
 use shell::{Candidate, LocalBoxFuture, Process};
 
-use cmd_kubectl::GLOBAL_FLAGS;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Found, find};
-use cmd_kubectl::failure::Failure;
+use kube_client::GLOBAL_FLAGS;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Found, find};
+use kube_client::failure::Failure;
 use program::Environment;
 use program::Tool;
 
@@ -87,7 +86,7 @@ Common actions for Helm:
 - helm list:      list releases of charts
 ";
 
-/// Runs `helm` or `kustomize`.
+/// Runs `helm`.
 fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
         let stdout = process.stdout.clone();
@@ -101,14 +100,11 @@ fn run(process: Process, environment: Rc<Environment>) -> LocalBoxFuture<'static
 pub const PARTIAL: &str = "kubarium/partial";
 
 /// The tools of this crate.
-pub static TOOLS: &[Tool] = &[
-    Tool::new(&["helm"], run).completing(|words, _| complete(words)).on_nodes(),
-    Tool::instant(&["kustomize"], standalone::run).on_nodes(),
-];
+pub static TOOLS: &[Tool] = &[Tool::new(&["helm"], run).completing(|words, _| complete(words)).on_nodes()];
 
 /// Completes a command line.
 fn complete(words: &[String]) -> Vec<Candidate> {
-    cmd_kubectl::complete_of(&ROOT, words)
+    kube_client::complete(&ROOT, words)
 }
 
 async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
@@ -161,7 +157,7 @@ fn help(found: &Found) -> String {
     let mut flags: Vec<_> = command.flags.iter().copied().flatten().collect();
     flags.sort_by_key(|flag| flag.name);
     if !flags.is_empty() {
-        let shown = |flag: &&cmd_kubectl::cmdline::Flag| {
+        let shown = |flag: &&kube_client::cmdline::Flag| {
             let short = flag.short.map_or("    ".to_owned(), |short| format!("-{short}, "));
             format!("  {short}--{:<28} {}\n", flag.name, flag.usage)
         };

@@ -8,10 +8,10 @@ use crate::objects::Owner;
 use crate::release::{Release, Store};
 use crate::values::to_yaml;
 use crate::{Table, hooks, spelling};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::Body;
-use cmd_kubectl::cmdline::{Command, Flag, Kind};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::client::Body;
+use kube_client::cmdline::{Command, Flag, Kind};
+use kube_client::failure::Failure;
 
 const OUTPUT: Flag = Flag::text("output", "table, json or yaml").default("table").short('o');
 const REVISION: Flag = Flag::int("revision", "0", "revision of the release; the last one unless you name one");

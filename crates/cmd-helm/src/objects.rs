@@ -4,10 +4,10 @@ use std::rc::Rc;
 
 use json::{Value, json};
 
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::{Body, Resource};
-use cmd_kubectl::failure::Failure;
-use cmd_kubectl::merge;
+use kube_client::cli::Cli;
+use kube_client::client::{Body, Resource};
+use kube_client::failure::Failure;
+use kube_client::merge;
 
 const MANAGED: &str = "app.kubernetes.io/managed-by";
 const NAME: &str = "meta.helm.sh/release-name";
@@ -198,7 +198,7 @@ impl Owner<'_> {
             }
             let before =
                 old.iter().find(|one| self.is_same(one, object)).map_or_else(|| json!({}), |one| self.marked(one));
-            let is_built_in = cmd_kubectl::is_built_in(&resource);
+            let is_built_in = resource.merges_by_key();
             let patch = merge::three_way(&before, &wanted, &live, is_built_in);
             if patch != json!({}) {
                 let kind =

@@ -3,8 +3,8 @@
 use json::Value;
 
 use crate::objects::Owner;
-use cmd_kubectl::client::query;
-use cmd_kubectl::failure::Failure;
+use kube_client::client::query;
+use kube_client::failure::Failure;
 
 /// The polling interval in microseconds.
 const LOOK: u64 = 500_000;

@@ -11,9 +11,9 @@ use crate::chart::Chart;
 use crate::render::documents;
 use crate::subcharts::fill_in;
 use crate::values::with_whole_numbers;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::{Body, Client, query};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::client::{Body, Client, query};
+use kube_client::failure::Failure;
 
 /// A revision of a release in its stored form.
 #[derive(Clone, Debug)]

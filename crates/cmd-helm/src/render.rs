@@ -8,8 +8,8 @@ use crate::chart::Chart;
 use crate::functions::{Host, Query};
 use crate::template::{self, Engine};
 use crate::{schema, scope, spelling};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::failure::Failure;
 
 /// How often a chart is rendered again with new answers to `lookup`.
 const ROUNDS: usize = 12;

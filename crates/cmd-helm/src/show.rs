@@ -4,9 +4,9 @@ use crate::chart::{Chart, directory, load};
 use crate::install::{local, missing};
 use crate::render::{Place, Rendered, checked_values, render};
 use crate::{COMMIT, GO, VERSION, dependency, repository, values};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 
 static LINT_FLAGS: [Flag; 5] = [
     Flag::text("kube-version", "release that the cluster is said to have"),

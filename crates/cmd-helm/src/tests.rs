@@ -1,7 +1,7 @@
-//! Command lines of Helm and kustomize against a server that only stores objects.
+//! Command lines of Helm against a server that only stores objects.
 
 fn run(script: &str) -> (String, String, Option<i32>, Vec<String>) {
-    cmd_kubectl::testing::run(script, &[program::package!(super::TOOLS)])
+    kube_client::testing::run(script, &[program::package!(super::TOOLS)])
 }
 
 #[track_caller]
@@ -39,14 +39,4 @@ fn errors_have_helms_messages() {
         "Error: template: kite/templates/x.yaml:1:10: executing \"kite/templates/x.yaml\" at <.Values.a.b>: nil pointer \
          evaluating interface {}.b\n\nUse --debug flag to render out invalid YAML\n",
     );
-}
-
-#[test]
-fn kustomize_builds_and_edits() {
-    let files = "printf 'apiVersion: v1\\nkind: ConfigMap\\nmetadata:\\n  name: a\\n' > a.yaml; kustomize create --resources a.yaml; ";
-    check(
-        &format!("{files}kustomize edit set namespace sea; kustomize edit set nameprefix x-; kustomize build"),
-        "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: x-a\n  namespace: sea\n",
-    );
-    check(&format!("{files}kustomize edit add resource b.yaml"), "Error: b.yaml has no match\n");
 }

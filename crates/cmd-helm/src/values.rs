@@ -2,10 +2,10 @@
 
 use json::{Value, json};
 
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::Flag;
-use cmd_kubectl::encoding::yaml_text;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::Flag;
+use kube_client::encoding::yaml_text;
+use kube_client::failure::Failure;
 
 pub static FLAGS: [Flag; 6] = [
     Flag::list("values", "files with values; the last one wins").short('f'),

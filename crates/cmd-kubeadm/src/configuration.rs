@@ -3,9 +3,9 @@
 
 use json::Value;
 
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::failure::Failure;
 use go_compat::quote;
+use kube_client::cli::Cli;
+use kube_client::failure::Failure;
 
 /// The API version of current files.
 pub const CURRENT: &str = "kubeadm.k8s.io/v1beta4";

@@ -3,11 +3,11 @@
 use std::rc::Rc;
 
 use crate::kubeconfig::ADMIN;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::{Client, user_agent};
-use cmd_kubectl::cmdline::{Flag, Flags};
-use cmd_kubectl::failure::Failure;
-use cmd_kubectl::kubeconfig::{KubeConfig, Session};
+use kube_client::cli::Cli;
+use kube_client::client::{Client, user_agent};
+use kube_client::cmdline::{Flag, Flags};
+use kube_client::failure::Failure;
+use kube_client::kubeconfig::{KubeConfig, Session};
 
 /// The flag for the kubeconfig file, for commands that need a running cluster.
 pub static KUBECONFIG: [Flag; 1] =
@@ -64,7 +64,7 @@ pub fn with(cli: &Cli, session: Session) -> Result<Rc<Client>, Failure> {
 /// # Errors
 /// The server rejects the request.
 pub async fn put(client: &Client, path: &str, object: &json::Value) -> Result<(), Failure> {
-    use cmd_kubectl::client::Body;
+    use kube_client::client::Body;
     let name = object["metadata"]["name"].as_str().unwrap_or_default();
     let mut tries = 0;
     loop {

@@ -11,9 +11,9 @@ use crate::connection::put;
 use crate::init::{BINDINGS, BOOTSTRAPPERS, ROLES};
 use crate::pki::DIR;
 use crate::token::{Token, generate};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::Client;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::client::Client;
+use kube_client::failure::Failure;
 
 const SECRETS: &str = "/api/v1/namespaces/kube-system/secrets";
 const NAME: &str = "kubeadm-certs";

@@ -8,9 +8,9 @@ use etcd_api::rpc::{Request, Response};
 use shell::{Either, race};
 
 use crate::pki::DIR;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::Client;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::client::Client;
+use kube_client::failure::Failure;
 use program::http::Url;
 use program::transport::{Call, CallError, Endpoint, Tls};
 

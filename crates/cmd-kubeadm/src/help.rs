@@ -1,7 +1,7 @@
 //! Help texts in cobra's layout.
 
 use crate::GLOBAL_FLAGS;
-use cmd_kubectl::cmdline::{Command, Flag, Found, Kind};
+use kube_client::cmdline::{Command, Flag, Found, Kind};
 
 pub const BANNER: &str =
     "kubeadm sets up a cluster of Kubernetes on machines that have a kubelet and a container runtime.

@@ -33,9 +33,9 @@ use std::rc::Rc;
 
 use shell::{Candidate, LocalBoxFuture, Process};
 
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag, Found, find};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag, Found, find};
+use kube_client::failure::Failure;
 use program::Environment;
 use program::Tool;
 
@@ -148,5 +148,5 @@ fn invalid(cli: &Cli, words: impl std::fmt::Display) -> Failure {
 
 /// Completes a command line.
 fn complete(words: &[String]) -> Vec<Candidate> {
-    cmd_kubectl::complete_of(&ROOT, words)
+    kube_client::complete(&ROOT, words)
 }

@@ -1,9 +1,9 @@
 //! The preflight checks (`cmd/kubeadm/app/preflight/checks.go`).
 
 use crate::registration::Registration;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::Flag;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::Flag;
+use kube_client::failure::Failure;
 use program::transport::{CallError, Endpoint, Tls};
 use shell::{Either, race};
 

@@ -5,8 +5,8 @@ use json::{Value, json};
 
 use crate::configuration::{arguments, texts};
 use crate::preflight::Check;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::Flag;
+use kube_client::cli::Cli;
+use kube_client::cmdline::Flag;
 
 pub static FLAGS: [Flag; 1] = [Flag::text("cri-socket", "the socket of the container runtime; detected if not set")];
 

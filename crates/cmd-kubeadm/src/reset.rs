@@ -2,9 +2,9 @@
 
 use crate::connection::{KUBECONFIG, client};
 use crate::etcd::Etcd;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 use program::Node;
 
 static FLAGS: [Flag; 2] = [

@@ -7,7 +7,7 @@ use machine_api::Certificate;
 use shell::{Os, Vfs};
 
 use crate::{VERSION, pki};
-use cmd_kubectl::testing::{Server, Wire};
+use kube_client::testing::{Server, Wire};
 use net::Response;
 use program::Environment;
 use program::Node;

@@ -6,9 +6,9 @@ use crate::configuration::File;
 use crate::connection::client;
 use crate::pki::AUTHORITIES;
 use crate::{kubeconfig, signer};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag, Kind};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag, Kind};
+use kube_client::failure::Failure;
 
 static FLAGS: [Flag; 5] = [
     Flag::text("client-name", "the name of the user; the common name of its certificate"),

@@ -110,7 +110,7 @@ pub async fn record_after(cli: &Cli, info: &Info, changed: Value, manager: &str)
 /// # Errors
 /// The server's error.
 pub async fn update(cli: &Cli, info: &Info, modified: &Value, manager: &str) -> Result<Option<Value>, Failure> {
-    let keyed = super::commands::merges_by_key(&info.resource);
+    let keyed = info.resource.merges_by_key();
     let mut modified = modified.clone();
     record(cli, &mut modified);
     let difference = merge::three_way(&info.object, &modified, &info.object, keyed);

@@ -38,8 +38,10 @@ pub async fn run(process: Process, transport: Rc<dyn Transport>, extras: Lazy<&'
             0
         }
         Ok(flags) => {
-            let cli =
-                Cli::new(process.clone(), transport, flags, &CONVERT, "kubectl convert".into()).with_extras(extras);
+            let cli = crate::extras::provide(
+                Cli::new(process.clone(), transport, flags, &CONVERT, "kubectl convert".into()),
+                extras,
+            );
             crate::conclude(&process, convert(&cli).await)
         }
     };

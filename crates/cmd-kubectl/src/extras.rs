@@ -11,7 +11,7 @@ use crate::commands;
 use crate::failure::Failure;
 use crate::kustomize::{self, Leave};
 
-/// The entry points. Other code of kubectl calls them through `Cli::extras` only.
+/// The entry points. Other code of kubectl calls them through `load` only.
 pub struct Extras {
     pub(crate) copy: Run,
     pub(crate) debug: Run,
@@ -39,9 +39,21 @@ pub static EXTRAS: Extras = Extras {
     kustomize: kustomize::build,
 };
 
+/// Lets the commands of this call load them.
+pub(crate) fn provide(mut cli: Cli, extras: Lazy<&'static Extras>) -> Cli {
+    cli.context = Box::new(extras);
+    cli
+}
+
+/// Waits until they are loaded.
+pub(crate) async fn load(cli: &Cli) -> Result<&'static Extras, Failure> {
+    let extras = cli.context.downcast_ref::<Lazy<&'static Extras>>();
+    Ok(cli.process.load(*extras.ok_or_else(|| Failure::plain("only kubectl can do this"))?).await)
+}
+
 /// Runs one of their commands, once they are loaded.
 pub(crate) fn run(cli: Rc<Cli>, command: fn(&Extras) -> Run) -> RunFuture {
-    Box::pin(async move { command(cli.extras().await?)(cli).await })
+    Box::pin(async move { command(load(&cli).await?)(cli).await })
 }
 
 /// How a build of kubectl gets its [`EXTRAS`].

@@ -1,95 +1,47 @@
-//! `kubectl`. Each subcommand has its own file. It only accesses the cluster through the HTTP API.
+//! `kubectl` and `kustomize`. Each subcommand has its own file. kubectl only accesses the cluster through the HTTP API.
 
 #![forbid(unsafe_code)]
 
-pub mod age;
-mod arguments;
+mod age;
 mod builder;
 mod change;
-pub mod cli;
-pub mod client;
-pub mod cmdline;
+mod cmdline;
 mod commands;
 mod convert;
-mod credentials;
-pub mod encoding;
 pub mod extras;
-pub mod failure;
 mod generate;
-pub mod kubeconfig;
-mod kuberc;
-pub mod kustomize;
+mod kustomize;
 mod manifest;
-pub mod merge;
-pub mod print;
-pub mod testing;
+mod print;
 #[cfg(test)]
 mod tests;
 
 use std::rc::Rc;
 
 use kube_api::quantity;
-use shell::{Candidate, Lazy, LocalBoxFuture, Process};
+use kube_client::{BUILD, GLOBAL_FLAGS, VERSION, cli, client, encoding, failure, kubeconfig, kuberc, merge};
+use shell::{Lazy, LocalBoxFuture, Process};
 
 use cli::Cli;
-use cmdline::{Command, Flag, Kind, find};
+use cmdline::find;
 use extras::{Extras, Linked, Loader};
 use failure::Failure;
 use program::Tool;
 use program::transport::Transport;
 
-pub use commands::{ROOT, is_built_in};
+pub use commands::ROOT;
 
-/// The simulated release.
-pub const VERSION: &str = program::versions::KUBECTL;
-/// The origin of [`VERSION`].
-const BUILD: kube_api::Build = kube_api::Build {
-    commit: "bb826b1d48562f110659e64e8ec444327433db95",
-    date: "2026-09-29T20:03:31Z",
-    go: "go1.27.1",
-};
-
-/// The flags of all commands (`genericclioptions.ConfigFlags`, and those of klog).
-pub static GLOBAL_FLAGS: [Flag; 29] = [
-    Flag::text("as", "user or service account to impersonate"),
-    Flag::array("as-group", "group to impersonate; can be repeated"),
-    Flag::text("as-uid", "UID to impersonate"),
-    Flag::array("as-user-extra", "extra user fields to impersonate"),
-    Flag::text("cache-dir", "cache directory").default("/root/.kube/cache").inert(),
-    Flag::text("certificate-authority", "certificate file of the certificate authority"),
-    Flag::text("client-certificate", "certificate file that identifies this client"),
-    Flag::text("client-key", "key file that belongs to the client's certificate"),
-    Flag::text("cluster", "cluster of the kubeconfig file to use"),
-    Flag::text("context", "context of the kubeconfig file to use"),
-    Flag::switch("disable-compression", "ask for answers that are not compressed").inert(),
-    Flag::switch("insecure-skip-tls-verify", "do not check the server's certificate"),
-    Flag::text("kubeconfig", "kubeconfig file to use"),
-    Flag::text("kuberc", "kuberc file with preferences"),
-    Flag::new("log-flush-frequency", Kind::Duration, "5s", "how often logs are written out").inert(),
-    Flag::switch("match-server-version", "require the server to have this program's version").inert(),
-    Flag::text("namespace", "namespace to use").short('n'),
-    Flag::text("password", "password for basic authentication"),
-    Flag::text("profile", "what to profile").default("none"),
-    Flag::text("profile-output", "file for the profile").default("profile.pprof").unsupported(),
-    Flag::text("request-timeout", "timeout of a single request; 0 means no timeout").default("0"),
-    Flag::text("server", "address of the API server").short('s'),
-    Flag::text("tls-server-name", "name to expect in the server's certificate"),
-    Flag::text("token", "bearer token that identifies this client"),
-    Flag::text("user", "user of the kubeconfig file to use"),
-    Flag::text("username", "user name for basic authentication"),
-    Flag::int("v", "0", "log level").short('v'),
-    Flag::list("vmodule", "log levels of single source files, as PATTERN=LEVEL").inert(),
-    Flag::switch("warnings-as-errors", "exit with status 1 after a warning from the server"),
-];
-
-/// The tools of this crate.
+/// kubectl and its plugin.
 pub static TOOLS: &[Tool] = &tools::<Linked>();
+
+/// `kustomize`, which has its own table because its code is not downloaded with that of kubectl.
+pub static KUSTOMIZE: &[Tool] = &[Tool::instant(&["kustomize"], kustomize::standalone::run).on_nodes()];
 
 /// Like [`TOOLS`], for a build that loads some of their code later.
 pub const fn tools<L: Loader>() -> [Tool; 2] {
     [
         Tool::new(&["kubectl"], |process, environment| run(process, environment.transport.clone(), L::EXTRAS))
-            .completing(|words, _| complete(words))
+            .completing(|words, _| kube_client::complete(&ROOT, words))
             .on_nodes()
             .also_in_containers(),
         Tool::new(&["kubectl-convert"], |process, environment| {
@@ -110,25 +62,8 @@ fn run(process: Process, transport: Rc<dyn Transport>, extras: Lazy<&'static Ext
     })
 }
 
-/// Completes the words of a command line.
-fn complete(words: &[String]) -> Vec<Candidate> {
-    complete_of(&ROOT, words)
-}
-
-/// Completes the words of a command line for a program with these commands.
-pub fn complete_of(root: &'static Command, words: &[String]) -> Vec<Candidate> {
-    let Some((last, before)) = words.split_last() else { return Vec::new() };
-    let found = find(root, before.get(1..).unwrap_or_default());
-    let is_flag = last.starts_with('-');
-    let names = if is_flag { found.complete_flag(last) } else { found.complete_command(last) };
-    if names.is_empty() && !is_flag {
-        return arguments::complete(&found, before, last);
-    }
-    names.into_iter().map(|it| Candidate { text: it.text, help: it.help.to_owned(), complete: it.complete }).collect()
-}
-
 async fn run_command(process: Rc<Process>, transport: Rc<dyn Transport>, extras: Lazy<&'static Extras>) -> i32 {
-    let words = match kuberc::applied(&process) {
+    let words = match kuberc::applied(&ROOT, &process) {
         Ok(words) => words,
         Err(failure) => return conclude(&process, Err(failure)),
     };
@@ -159,7 +94,7 @@ async fn run_command(process: Rc<Process>, transport: Rc<dyn Transport>, extras:
     }
     process.eprint(flags.warnings());
     let Some(run) = command.run else { return unrunnable(&process, &found) };
-    let cli = Rc::new(Cli::new(process.clone(), transport, flags, command, path).with_extras(extras));
+    let cli = Rc::new(extras::provide(Cli::new(process.clone(), transport, flags, command, path), extras));
     let result = run(cli.clone()).await;
     let code = conclude(&process, result);
     match cli.warnings() {

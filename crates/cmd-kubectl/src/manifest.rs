@@ -84,7 +84,8 @@ async fn documents(cli: &Cli, is_checked: bool, failures: &mut Vec<Failure>) -> 
         if !files.is_empty() {
             return Err(Failure::plain("only one of -f or -k can be specified"));
         }
-        let objects = (cli.extras().await?.kustomize)(&cli.process, built, crate::kustomize::Leave::default())?;
+        let objects =
+            (crate::extras::load(cli).await?.kustomize)(&cli.process, built, crate::kustomize::Leave::default())?;
         let source = built.to_owned();
         return Ok(objects.into_iter().map(|object| Document { object, source: source.clone() }).collect());
     }

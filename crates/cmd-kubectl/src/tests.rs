@@ -2,7 +2,7 @@
 
 /// Runs a script with kubectl.
 fn run(script: &str) -> (String, String, Option<i32>, Vec<String>) {
-    crate::testing::run(script, &[])
+    kube_client::testing::run(script, &[program::package!(crate::TOOLS), program::package!(crate::KUSTOMIZE)])
 }
 
 #[track_caller]
@@ -237,4 +237,15 @@ fn kuberc_defines_aliases_and_default_options() {
     check(&format!("{file}kubectl create cm c; kubectl get cm c"), "configmap/c created\nconfigmap/c\n", "");
     let unknown = "error: unknown command \"nginx\" for \"kubectl\"\n";
     check(&format!("{file}KUBERC=off kubectl nginx web"), "", unknown);
+}
+
+#[test]
+fn kustomize_builds_and_edits() {
+    let files = "printf 'apiVersion: v1\\nkind: ConfigMap\\nmetadata:\\n  name: a\\n' > a.yaml; kustomize create --resources a.yaml; ";
+    check(
+        &format!("{files}kustomize edit set namespace sea; kustomize edit set nameprefix x-; kustomize build"),
+        "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: x-a\n  namespace: sea\n",
+        "",
+    );
+    check(&format!("{files}kustomize edit add resource b.yaml"), "", "Error: b.yaml has no match\n");
 }

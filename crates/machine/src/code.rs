@@ -33,6 +33,7 @@ impl Code {
         packages: &[
             package!(cmd_etcd::TOOLS),
             package!(cmd_helm::TOOLS),
+            package!(cmd_kubectl::KUSTOMIZE),
             package!(cmd_kubeadm::TOOLS),
             package!(cmd_kubectl::TOOLS),
             package!(cmd_linux::TOOLS),

@@ -22,6 +22,7 @@ pub const CODE: Code = Code {
     packages: &[
         package!(cmd_etcd::TOOLS, Lazy::new(etcd::get)),
         package!(cmd_helm::TOOLS, Lazy::new(|| Some(web::get()?.0))),
+        package!(cmd_kubectl::KUSTOMIZE, Lazy::new(|| Some(web::get()?.3))),
         package!(cmd_kubeadm::TOOLS, Lazy::new(|| Some(kubeadm::get()?.0))),
         package!(cmd_kubectl::TOOLS, Lazy::new(kubectl::get)),
         package!(cmd_linux::TOOLS, Lazy::new(linux::get)),
@@ -66,7 +67,7 @@ part!(kubectl: Tools = &const { cmd_kubectl::tools::<Kubectl>() });
 part!(extras: &'static Extras = &cmd_kubectl::extras::EXTRAS);
 part!(kubeadm: (Tools, Tools) = (cmd_kubeadm::TOOLS, cmd_openssl::TOOLS));
 part!(linux: Tools = cmd_linux::TOOLS);
-part!(web: (Tools, Serve, Tools) = (cmd_helm::TOOLS, internet::answer, cmd_minikube::TOOLS));
+part!(web: (Tools, Serve, Tools, Tools) = (cmd_helm::TOOLS, internet::answer, cmd_minikube::TOOLS, cmd_kubectl::KUSTOMIZE));
 part!(containers: &'static ContainerCode = &machine::CONTAINERS);
 
 struct Kubectl;

@@ -1,7 +1,7 @@
 //! The parts of the project in which mutants are made.
 
 /// Each part with its folder.
-pub const PARTS: [(&str, &str); 7] = [
+pub const PARTS: [(&str, &str); 8] = [
     ("raft", "lib/raft/src/"),
     ("etcd", "crates/etcd/src/"),
     ("apiserver", "crates/kube-apiserver/src/"),
@@ -9,6 +9,7 @@ pub const PARTS: [(&str, &str); 7] = [
     ("scheduler", "crates/kube-scheduler/src/"),
     ("shell", "crates/shell/src/"),
     ("kubectl", "crates/cmd-kubectl/src/"),
+    ("client", "crates/kube-client/src/"),
 ];
 
 /// The part that a source file belongs to, by its path from the project's root.

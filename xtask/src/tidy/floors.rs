@@ -15,7 +15,7 @@ enum May {
 /// The crates in `lib/`, which know nothing of Kubarium.
 const LIBRARIES: May = May::Only(&["calendar", "editor", "getopt", "json", "shared-bytes", "sorted", "tar"]);
 /// The cluster reaches the machines through `machine-api` and `container-api`, because they are in another wasm module.
-const CLUSTER: May = May::Except(&["cmd-", "images", "internet", "machine", "program", "shell"]);
+const CLUSTER: May = May::Except(&["cmd-", "images", "internet", "kube-client", "machine", "program", "shell"]);
 /// Programs are clients of the cluster.
 const PROGRAMS: May =
     May::Except(&["kube-apiserver", "kube-controllers", "kube-node", "kube-runtime", "kube-scheduler"]);
@@ -34,9 +34,9 @@ const FLOORS: &[&[(&[&str], May)]] = &[
     &[(&["kube-runtime"], CLUSTER), (&["program"], PROGRAMS)],
     &[
         (&["kube-apiserver", "kube-controllers", "kube-node", "kube-scheduler", "ledger", "why"], CLUSTER),
-        (&["cmd-etcd", "cmd-kubectl", "cmd-linux", "cmd-openssl", "images"], PROGRAMS),
+        (&["cmd-etcd", "cmd-linux", "cmd-openssl", "images", "kube-client"], PROGRAMS),
     ],
-    &[(&["cmd-helm", "cmd-kubeadm", "cmd-minikube"], PROGRAMS)],
+    &[(&["cmd-helm", "cmd-kubeadm", "cmd-kubectl", "cmd-minikube"], PROGRAMS)],
     &[(&["internet"], PROGRAMS)],
     &[(&["machine"], PROGRAMS)],
     &[(&["kube-cluster"], CLUSTER)],
@@ -179,6 +179,8 @@ mod tests {
         check("kubarium-world", &["kubarium-machine"], &[], 1);
         check("kubarium-kube-cluster", &["kubarium-cmd-kubectl"], &[], 1);
         check("kubarium-cmd-helm", &["kubarium-kube-api", "kubarium-kube-runtime"], &[], 1);
+        check("kubarium-cmd-helm", &["kubarium-kube-client", "kubarium-cmd-kubectl"], &[], 1);
+        check("kubarium-world", &["kubarium-kube-client"], &[], 1);
         check("kubarium-cli", &["kubarium-kube-wire"], &[], 0);
         check("kubarium-world", &["kubarium-kube-wire"], &[], 1);
         check("kubarium-new", &[], &[], 1);

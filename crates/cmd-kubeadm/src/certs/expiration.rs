@@ -5,9 +5,9 @@ use crate::connection::KUBECONFIG;
 use crate::pki::{AUTHORITIES, CERTIFICATES, Paper, USERS};
 use crate::table::{short, table};
 use calendar::Moment;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::Command;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::Command;
+use kube_client::failure::Failure;
 
 pub static CHECK_EXPIRATION: Command = Command::leaf(
     "check-expiration",

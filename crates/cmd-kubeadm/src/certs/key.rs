@@ -1,6 +1,6 @@
 //! `kubeadm certs certificate-key`.
 
-use cmd_kubectl::cmdline::Command;
+use kube_client::cmdline::Command;
 
 pub static CERTIFICATE_KEY: Command =
     Command::leaf("certificate-key", "[flags]", "Generate certificate keys", &[], |cli| {

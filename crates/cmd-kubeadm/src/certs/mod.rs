@@ -8,10 +8,10 @@ mod requests;
 use crate::configuration::File;
 use crate::kubeconfig;
 use crate::pki::{AUTHORITIES, Paper};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
 use json::Value;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 use machine_api::Certificate;
 
 pub static CERTS: Command = Command::group(

@@ -5,10 +5,10 @@ use crate::connection::KUBECONFIG;
 use crate::kubeconfig;
 use crate::pki::{AUTHORITIES, CERTIFICATES, Paper, Place, USERS};
 use crate::signer;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
 use json::Value;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 
 const FLAGS: &[&[Flag]] = &[&CONFIG, &KUBECONFIG];
 

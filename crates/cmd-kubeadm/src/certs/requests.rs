@@ -4,9 +4,9 @@
 use crate::init::Settings;
 use crate::kubeconfig;
 use crate::pki::{CERTIFICATES, DIR, Paper, Place, USERS};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag, Kind};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag, Kind};
+use kube_client::failure::Failure;
 
 static FLAGS: [Flag; 3] = [
     Flag::new("cert-dir", Kind::Text, DIR, "the directory for the keys and requests of the servers"),

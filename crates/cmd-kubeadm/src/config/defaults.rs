@@ -2,9 +2,9 @@
 
 use crate::VERSION;
 use crate::configuration::Cluster;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::Command;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::cmdline::Command;
+use kube_client::failure::Failure;
 
 pub static PRINT: Command = Command::group("print", "", "Print configuration", &[&INIT, &JOIN]);
 

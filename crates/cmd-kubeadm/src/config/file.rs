@@ -1,10 +1,10 @@
 //! `kubeadm config validate` and `migrate`: check a configuration file, and convert it to the current version.
 
 use crate::configuration::{CURRENT, Cluster, DEPRECATED, File, arguments, merge};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
 use json::{Value, json};
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 
 static FILE: [Flag; 1] = [Flag::text("config", "path of a configuration file for kubeadm")];
 static FILES: [Flag; 2] = [

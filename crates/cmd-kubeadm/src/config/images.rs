@@ -1,11 +1,11 @@
 //! `kubeadm config images`.
 
 use crate::images::{REPOSITORY, images, version};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
 use go_compat::go_json::{Order, pretty};
 use json::json;
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 
 static FLAGS: [Flag; 2] = [
     Flag::text("image-repository", "registry to pull the control plane's images from").default(REPOSITORY),

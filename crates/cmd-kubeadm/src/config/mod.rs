@@ -4,7 +4,7 @@ mod defaults;
 mod file;
 mod images;
 
-use cmd_kubectl::cmdline::Command;
+use kube_client::cmdline::Command;
 
 pub static CONFIG: Command = Command::group(
     "config",

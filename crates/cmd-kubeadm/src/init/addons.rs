@@ -7,7 +7,7 @@ use super::Init;
 use super::files::address;
 use crate::configuration::merge;
 use crate::connection::put;
-use cmd_kubectl::failure::Failure;
+use kube_client::failure::Failure;
 
 /// The kinds of these objects, and the paths under which they are created.
 const KINDS: [(&str, &str, &str); 9] = [

@@ -6,7 +6,7 @@ use crate::identity;
 use crate::pki::{self, AUTHORITIES, CERTIFICATES, DIR, Paper, USERS};
 use crate::registration::{self, Registration};
 use crate::signer;
-use cmd_kubectl::failure::Failure;
+use kube_client::failure::Failure;
 use machine_api::Certificate;
 
 /// The kubeconfig file of the node's kubelet.

@@ -7,7 +7,7 @@ use kube_api::kubeadm::MANIFESTS;
 use super::Init;
 use crate::configuration::arguments;
 use crate::images::{ETCD, REPOSITORY};
-use cmd_kubectl::failure::Failure;
+use kube_client::failure::Failure;
 
 /// The manifest directory of the kubelet.
 pub const DIR: &str = "/etc/kubernetes/manifests";

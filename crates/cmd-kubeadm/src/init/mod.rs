@@ -17,11 +17,11 @@ use crate::kubeconfig::ADMIN;
 use crate::pki::Place;
 use crate::registration::{self, Registration};
 use crate::{preflight, token};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::Client;
-use cmd_kubectl::cmdline::{Command, Flag, RunFuture};
-use cmd_kubectl::failure::Failure;
-use cmd_kubectl::kubeconfig::KubeConfig;
+use kube_client::cli::Cli;
+use kube_client::client::Client;
+use kube_client::cmdline::{Command, Flag, RunFuture};
+use kube_client::failure::Failure;
+use kube_client::kubeconfig::KubeConfig;
 use program::Node;
 use program::transport::LocalBoxFuture;
 pub(super) use settings::Settings;
@@ -54,7 +54,7 @@ static CERTIFICATE_KEY: [Flag; 3] = [
 static TOKEN_TTL: [Flag; 2] = [
     Flag::new(
         "token-ttl",
-        cmd_kubectl::cmdline::Kind::Duration,
+        kube_client::cmdline::Kind::Duration,
         "24h0m0s",
         "how long the token is good; 0 is for ever",
     ),
@@ -316,7 +316,7 @@ async fn show_join_command(init: &Init) -> Result<(), Failure> {
         init.say("[dryrun] Finished dry-running successfully. Above are the resources that would be created");
         return Ok(());
     }
-    let mut flags = cmd_kubectl::cmdline::Flags::of(crate::connection::KUBECONFIG.iter().collect());
+    let mut flags = kube_client::cmdline::Flags::of(crate::connection::KUBECONFIG.iter().collect());
     flags.parse(&[format!("--kubeconfig={ADMIN}")]).map_err(Failure::plain)?;
     let config = KubeConfig::load(&init.cli.process, &flags)?;
     let shown = if init.cli.flags.bool("skip-token-print") { "<value withheld>" } else { &init.settings.token };

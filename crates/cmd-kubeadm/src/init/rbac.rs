@@ -9,7 +9,7 @@ use crate::connection::put;
 use crate::kubeconfig;
 use crate::pki::AUTHORITIES;
 use crate::token::Token;
-use cmd_kubectl::failure::Failure;
+use kube_client::failure::Failure;
 
 pub(super) const CLUSTER_BINDINGS: &str = "/apis/rbac.authorization.k8s.io/v1/clusterrolebindings";
 

@@ -4,9 +4,9 @@ use crate::configuration::{File, texts};
 use crate::images::version;
 use crate::pki::Paper;
 use crate::{invalid, token};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::failure::Failure;
 use json::Value;
+use kube_client::cli::Cli;
+use kube_client::failure::Failure;
 use machine_api::Certificate;
 use program::Node;
 

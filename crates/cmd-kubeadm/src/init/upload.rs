@@ -7,8 +7,8 @@ use super::{Init, Settings};
 use crate::configuration::{Cluster, merge};
 use crate::connection::put;
 use crate::copycerts;
-use cmd_kubectl::client::Body;
-use cmd_kubectl::failure::Failure;
+use kube_client::client::Body;
+use kube_client::failure::Failure;
 
 /// The path of kubeadm's ConfigMaps.
 pub const CONFIG_MAPS: &str = "/api/v1/namespaces/kube-system/configmaps";

@@ -2,8 +2,8 @@
 
 use super::Init;
 use crate::connection::{of_file, put};
-use cmd_kubectl::failure::Failure;
 use go_compat::format_duration;
+use kube_client::failure::Failure;
 use net::Bytes;
 use net::HttpRequest;
 use program::http::{Url, exchange};

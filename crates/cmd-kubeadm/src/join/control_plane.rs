@@ -11,9 +11,9 @@ use crate::init::{Init, Settings, files, manifests, upload, wait};
 use crate::kubeconfig::ADMIN;
 use crate::pki::DIR;
 use crate::preflight;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::Client;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::client::Client;
+use kube_client::failure::Failure;
 use program::Node;
 
 /// How often a new etcd member is polled until it responds, and the interval in microseconds.

@@ -8,11 +8,11 @@ use super::secret::{GROUP, Token, USAGES, generate};
 use crate::connection::{KUBECONFIG, client};
 use crate::invalid;
 use crate::kubeconfig::{body, decode};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::Body;
-use cmd_kubectl::cmdline::{Command, Flag, Flags, Kind};
-use cmd_kubectl::failure::Failure;
-use cmd_kubectl::kubeconfig::KubeConfig;
+use kube_client::cli::Cli;
+use kube_client::client::Body;
+use kube_client::cmdline::{Command, Flag, Flags, Kind};
+use kube_client::failure::Failure;
+use kube_client::kubeconfig::KubeConfig;
 
 static FLAGS: [Flag; 6] = [
     Flag::text(

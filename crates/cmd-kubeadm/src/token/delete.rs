@@ -4,10 +4,10 @@ use super::SECRETS;
 use super::secret::{Token, is_id};
 
 use crate::connection::{KUBECONFIG, client};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::Body;
-use cmd_kubectl::cmdline::Command;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::client::Body;
+use kube_client::cmdline::Command;
+use kube_client::failure::Failure;
 
 pub static DELETE: Command =
     Command::leaf("delete", "[token-value] ...", "Delete bootstrap tokens on the server", &[&KUBECONFIG], |cli| {

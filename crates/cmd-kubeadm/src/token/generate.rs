@@ -1,7 +1,7 @@
 //! `kubeadm token generate`.
 
 use super::secret::generate;
-use cmd_kubectl::cmdline::Command;
+use kube_client::cmdline::Command;
 
 pub static GENERATE: Command = Command::leaf(
     "generate",

@@ -6,10 +6,10 @@ use super::SECRETS;
 use super::secret::Token;
 use crate::connection::{KUBECONFIG, client};
 use crate::table::{short, table};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
 use go_compat::go_json::{Order, pretty};
+use kube_client::cli::Cli;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 
 static FLAGS: [Flag; 1] = [Flag::text("output", "output format: text, json or yaml").short('o').default("text")];
 

@@ -6,7 +6,7 @@ mod generate;
 mod list;
 mod secret;
 
-use cmd_kubectl::cmdline::Command;
+use kube_client::cmdline::Command;
 
 pub use create::{hash_of_content, join_command};
 pub use secret::{Token, generate};

@@ -13,9 +13,9 @@ use crate::images::{REPOSITORY, version};
 use crate::init::files::{KUBELET_CONFIG, KUBELET_CONFIG_PATH};
 use crate::init::{Init, Settings, manifests};
 use crate::preflight;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::{Body, Client};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::client::{Body, Client};
+use kube_client::failure::Failure;
 
 /// The timeout for the restart of a component and the polling interval, in microseconds.
 const PATIENCE: u64 = 300_000_000;

@@ -7,8 +7,8 @@ use super::read_configuration;
 use crate::connection::client;
 use crate::images::version;
 use crate::init::{Init, Settings, manifests};
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::failure::Failure;
 
 /// The maximum size of a difference in bytes.
 const LIMIT: usize = 1 << 20;

@@ -12,10 +12,10 @@ use json::Value;
 
 use crate::connection::KUBECONFIG;
 use crate::preflight::IGNORE;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::client::Client;
-use cmd_kubectl::cmdline::{Command, Flag};
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::client::Client;
+use kube_client::cmdline::{Command, Flag};
+use kube_client::failure::Failure;
 
 const CONFIGURATION: &str = "/api/v1/namespaces/kube-system/configmaps/kubeadm-config";
 

@@ -7,8 +7,8 @@ use super::read_configuration;
 use crate::connection::of_file;
 use crate::init::manifests;
 use crate::kubeconfig::ADMIN;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::failure::Failure;
 
 /// The credentials on a node without the administrator's file.
 const KUBELET: &str = "/etc/kubernetes/kubelet.conf";

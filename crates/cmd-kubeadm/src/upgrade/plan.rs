@@ -5,8 +5,8 @@ use super::{check_health, cluster_version, read_configuration};
 use crate::connection::client;
 use crate::images::{COREDNS, ETCD};
 use crate::table::table;
-use cmd_kubectl::cli::Cli;
-use cmd_kubectl::failure::Failure;
+use kube_client::cli::Cli;
+use kube_client::failure::Failure;
 
 const LINE: &str = "_____________________________________________________________________\n";
 

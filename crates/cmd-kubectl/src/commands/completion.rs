@@ -2,9 +2,9 @@
 //! and `__complete`, which these scripts call. The console of this site has its own completion, so the scripts change
 //! nothing there.
 
+use crate::ROOT;
 use crate::cli::Cli;
 use crate::cmdline::Command;
-use crate::complete;
 use crate::failure::Failure;
 
 pub static COMPLETION: Command = Command::leaf(
@@ -88,7 +88,10 @@ pub fn completion(cli: &Cli) -> Result<(), Failure> {
 pub fn candidates(cli: &Cli) -> Result<(), Failure> {
     let words: Vec<String> = std::iter::once("kubectl".to_owned()).chain(cli.args().iter().cloned()).collect();
     // Only the console completes the names of objects.
-    for candidate in complete(&words).iter().filter(|candidate| machine_api::Named::read(&candidate.text).is_none()) {
+    for candidate in kube_client::complete(&ROOT, &words)
+        .iter()
+        .filter(|candidate| machine_api::Named::read(&candidate.text).is_none())
+    {
         cli.println(format_args!("{}\t{}", candidate.text, candidate.help));
     }
     cli.println(":4");

@@ -8,7 +8,6 @@ use crate::cli::Cli;
 use crate::client::Body;
 use crate::cmdline::{Command, Flag};
 use crate::commands::apply::last_applied::last_applied;
-use crate::commands::merges_by_key;
 use crate::failure::Failure;
 use crate::generate::{FILES, LAST_APPLIED, PRINT, RECORD, annotate, applied};
 use crate::manifest;
@@ -237,7 +236,7 @@ async fn save(cli: &Cli, infos: &mut [Info], documents: &[Value]) -> Result<Resu
                     annotate(&mut modified, LAST_APPLIED, &text);
                 }
                 if cli.flags.bool("output-patch") {
-                    let keyed = merges_by_key(&info.resource);
+                    let keyed = info.resource.merges_by_key();
                     let difference = merge::three_way(&info.object, &modified, &info.object, keyed);
                     cli.println(format_args!("Patch: {}", go_json::compact(&difference)));
                 }

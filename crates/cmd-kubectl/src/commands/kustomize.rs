@@ -41,7 +41,7 @@ pub async fn kustomize(cli: &Cli) -> Result<(), Failure> {
         }
     };
     let leave = Leave { anywhere, helm: cli.flags.bool("enable-helm") };
-    let objects = (cli.extras().await?.kustomize)(&cli.process, directory, leave)?;
+    let objects = (crate::extras::load(cli).await?.kustomize)(&cli.process, directory, leave)?;
     let text = objects.iter().map(yaml::write).collect::<Vec<_>>().join("---\n");
     match cli.flags.text("output") {
         "" => cli.print(text),

@@ -44,8 +44,6 @@ mod wait;
 
 use crate::cmdline::Command;
 
-pub(super) use apply::built_in as merges_by_key;
-pub use apply::built_in as is_built_in;
 pub(super) use create::amounts;
 pub(super) use misc::help_text;
 

@@ -3,7 +3,6 @@
 use crate::change::{JSON, MERGE, STRATEGIC, chosen, patch, record_after};
 use crate::cli::Cli;
 use crate::cmdline::{Command, Flag};
-use crate::commands::merges_by_key;
 use crate::failure::Failure;
 use crate::generate::{DRY_RUN, DryRun, FILES, PRINT, RECORD};
 use crate::merge;
@@ -68,7 +67,7 @@ async fn run(cli: &Cli) -> Result<(), Failure> {
         };
         let manager = "kubectl-patch";
         let done = match dry.is_sent() {
-            false if kind == STRATEGIC && !merges_by_key(&info.resource) => Err(Failure::plain(format!(
+            false if kind == STRATEGIC && !info.resource.merges_by_key() => Err(Failure::plain(format!(
                 "strategic merge patch is not supported for {} locally, try --type merge",
                 info.resource.gvk()
             ))),

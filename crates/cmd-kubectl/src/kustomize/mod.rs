@@ -11,6 +11,7 @@ mod order;
 mod patch;
 mod references;
 mod replace;
+pub mod standalone;
 mod transform;
 
 use std::cell::Cell;

@@ -306,17 +306,17 @@ impl One<'_> {
     fn difference(&self, wanted: &Value, live: &Value) -> Value {
         let remembered = live["metadata"]["annotations"][LAST_APPLIED].as_str();
         let original = remembered.and_then(|text| json::from_str(text).ok()).unwrap_or_default();
-        merge::three_way(&original, wanted, live, built_in(self.resource))
+        merge::three_way(&original, wanted, live, self.resource.merges_by_key())
     }
 
     /// The content type and text of a patch.
     fn patch(&self, patch: &Value) -> (&'static str, String) {
-        let kind = if built_in(self.resource) { STRATEGIC } else { MERGE };
+        let kind = if self.resource.merges_by_key() { STRATEGIC } else { MERGE };
         (kind, go_compat::go_json::compact(patch))
     }
 
     async fn patched(&self, path: &str, current: Value, patch: &Value) -> Result<Value, Failure> {
-        let keyed = built_in(self.resource);
+        let keyed = self.resource.merges_by_key();
         if !self.dry.is_sent() {
             return match keyed {
                 true => merge::strategic(current, patch).map_err(Failure::plain),
@@ -340,15 +340,6 @@ impl One<'_> {
             }
         }
     }
-}
-
-/// Whether the lists of a resource are merged by keys, which does not apply to custom resources.
-pub fn built_in(resource: &Resource) -> bool {
-    let own = ["", "apps", "batch", "autoscaling", "policy"];
-    own.contains(&resource.group.as_str())
-        || resource.group.ends_with(".k8s.io")
-            && resource.group != "apiextensions.k8s.io"
-            && resource.group != "apiregistration.k8s.io"
 }
 
 /// The managers of an object after the fields of client-side apply are transferred to `manager`; `None` if there are none

@@ -1,6 +1,6 @@
-//! Completes the arguments of commands. The names of objects come from the cluster ([`machine_api::Named`]).
+//! Completes commands, flags and arguments. The names of objects come from the cluster ([`machine_api::Named`]).
 
-use crate::cmdline::Found;
+use crate::cmdline::{Command, Found, find};
 use machine_api::Named;
 use shell::Candidate;
 
@@ -17,8 +17,20 @@ const FORMATS: [&str; 9] = [
     "custom-columns-file=",
 ];
 
+/// Completes the words of a command line for a program with these commands.
+pub fn complete(root: &'static Command, words: &[String]) -> Vec<Candidate> {
+    let Some((last, before)) = words.split_last() else { return Vec::new() };
+    let found = find(root, before.get(1..).unwrap_or_default());
+    let is_flag = last.starts_with('-');
+    let names = if is_flag { found.complete_flag(last) } else { found.complete_command(last) };
+    if names.is_empty() && !is_flag {
+        return argument(&found, before, last);
+    }
+    names.into_iter().map(|it| Candidate { text: it.text, help: it.help.to_owned(), complete: it.complete }).collect()
+}
+
 /// The completions of a word after the words before it.
-pub fn complete(found: &Found, before: &[String], word: &str) -> Vec<Candidate> {
+fn argument(found: &Found, before: &[String], word: &str) -> Vec<Candidate> {
     let named = |kind: &str, namespace: &str, lead: &str, begin: &str| {
         vec![Candidate { text: Named { kind, namespace, lead, begin }.text(), help: String::new(), complete: true }]
     };

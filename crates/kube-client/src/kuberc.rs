@@ -3,26 +3,25 @@
 use json::Value;
 use shell::Process;
 
-use crate::ROOT;
 use crate::cli::klog;
-use crate::cmdline::find;
+use crate::cmdline::{Command, find};
 use crate::failure::Failure;
 
 /// The command line after the preferences are applied.
 ///
 /// # Errors
 /// The requested file cannot be read.
-pub fn applied(process: &Process) -> Result<Vec<String>, Failure> {
+pub fn applied(root: &'static Command, process: &Process) -> Result<Vec<String>, Failure> {
     let mut words = process.args.get(1..).unwrap_or_default().to_vec();
-    let Some(preferences) = preferences(process, &words)? else { return Ok(words) };
+    let Some(preferences) = preferences(root, process, &words)? else { return Ok(words) };
     let list = |value: &Value| value.as_array().cloned().unwrap_or_default();
-    let found = find(&ROOT, &words);
+    let found = find(root, &words);
     if found.chain.len() > 1 {
         // Upstream compares only names. The path identifies a single command.
         let path = found.path();
         let fits = |default: &&Value| path.strip_prefix("kubectl ") == default["command"].as_str();
         for default in list(&preferences["defaults"]).iter().filter(fits) {
-            set(&mut words, &list(&default["options"]));
+            set(root, &mut words, &list(&default["options"]));
         }
         return Ok(words);
     }
@@ -37,13 +36,13 @@ pub fn applied(process: &Process) -> Result<Vec<String>, Failure> {
     let command: Vec<String> = command.chain(texts("prependArgs")).collect();
     words.splice(at..=at, command);
     words.extend(texts("appendArgs"));
-    set(&mut words, &list(&alias["options"]));
+    set(root, &mut words, &list(&alias["options"]));
     Ok(words)
 }
 
 /// Prepends flags that the command line does not contain.
-fn set(words: &mut Vec<String>, options: &[Value]) {
-    let given = find(&ROOT, words).flags();
+fn set(root: &'static Command, words: &mut Vec<String>, options: &[Value]) {
+    let given = find(root, words).flags();
     let text = |option: &Value, field: &str| option[field].as_str().unwrap_or_default().to_owned();
     let missing = |option: &&Value| !given.as_ref().is_ok_and(|flags| flags.changed(&text(option, "name")));
     let flags = options.iter().filter(missing).map(|o| format!("--{}={}", text(o, "name"), text(o, "default")));
@@ -99,10 +98,10 @@ fn is_known(one: &&Value) -> bool {
     one["kind"] == "Preference" && matches!(version, Some("v1alpha1" | "v1beta1" | "v1"))
 }
 
-fn preferences(process: &Process, words: &[String]) -> Result<Option<Value>, Failure> {
+fn preferences(root: &'static Command, process: &Process, words: &[String]) -> Result<Option<Value>, Failure> {
     let Some((file, all)) = read(process, words)? else { return Ok(None) };
     if all.iter().all(Value::is_null) {
-        let verbosity = find(&ROOT, words).flags().map_or(0, |flags| flags.int("v"));
+        let verbosity = find(root, words).flags().map_or(0, |flags| flags.int("v"));
         if verbosity >= 5 {
             process.eprint(format!("{} marshal.go:99] kuberc: no preferences found in {file}\n", klog(process, 'I')));
         }

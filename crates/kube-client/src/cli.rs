@@ -1,17 +1,17 @@
-//! One call of kubectl: its arguments and environment, and the state that commands share.
+//! One call of a client: its arguments and environment, and the state that commands share.
 
 use calendar::Moment;
+use std::any::Any;
 use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 
-use shell::{Lazy, Process};
+use shell::Process;
 
 use crate::GLOBAL_FLAGS;
 use crate::client::{Client, Discovery};
 use crate::cmdline::{Command, Flags};
-use crate::extras::Extras;
+use crate::dry_run::DryRun;
 use crate::failure::Failure;
-use crate::generate::DryRun;
 use crate::kubeconfig::{KubeConfig, Session};
 use program::Node;
 use program::transport::Transport;
@@ -37,7 +37,7 @@ const GATES: [(&str, bool); 10] = [
     ("InOrderInformersBatchProcess", true),
 ];
 
-/// A running kubectl.
+/// A running kubectl, Helm or kubeadm.
 pub struct Cli {
     pub process: Rc<Process>,
     pub transport: Rc<dyn Transport>,
@@ -45,13 +45,14 @@ pub struct Cli {
     pub command: &'static Command,
     /// `kubectl create secret`
     pub path: String,
-    /// The node on which kubectl runs, for commands that use it.
+    /// The node on which the program runs, for commands that use it.
     pub node: Option<Rc<dyn Node>>,
     /// The dry-run mode, once it was parsed.
-    pub dry: OnceCell<DryRun>,
+    pub(crate) dry: OnceCell<DryRun>,
     /// Whether an object was printed as YAML.
     pub has_printed: Cell<bool>,
-    extras: Option<Lazy<&'static Extras>>,
+    /// What else a program passes to its commands.
+    pub context: Box<dyn Any>,
     client: RefCell<Option<Rc<Client>>>,
     discovery: OnceCell<Rc<Discovery>>,
 }
@@ -74,22 +75,12 @@ impl Cli {
             command,
             path,
             node: None,
-            extras: None,
+            context: Box::new(()),
             dry,
             has_printed: Cell::new(false),
             client,
             discovery,
         }
-    }
-
-    pub(crate) fn with_extras(self, extras: Lazy<&'static Extras>) -> Self {
-        Self { extras: Some(extras), ..self }
-    }
-
-    /// Waits for the code that is loaded separately. Fails in other programs than kubectl.
-    pub(crate) async fn extras(&self) -> Result<&'static Extras, Failure> {
-        let extras = self.extras.ok_or_else(|| Failure::plain("only kubectl can do this"))?;
-        Ok(self.process.load(extras).await)
     }
 
     pub fn print(&self, text: impl AsRef<[u8]>) {

@@ -38,6 +38,15 @@ pub struct Resource {
 }
 
 impl Resource {
+    /// Whether its lists are merged by keys, which does not apply to custom resources.
+    pub fn merges_by_key(&self) -> bool {
+        let own = ["", "apps", "batch", "autoscaling", "policy"];
+        own.contains(&self.group.as_str())
+            || self.group.ends_with(".k8s.io")
+                && self.group != "apiextensions.k8s.io"
+                && self.group != "apiregistration.k8s.io"
+    }
+
     /// `apps/v1` or `v1`
     pub fn api_version(&self) -> String {
         if self.group.is_empty() { self.version.clone() } else { format!("{}/{}", self.group, self.version) }

@@ -1,7 +1,7 @@
 //! The encodings that Go's readers of YAML and of env files refuse.
 
 /// Whether a file begins with the byte order mark of UTF-16.
-pub(crate) fn is_utf_16(bytes: &[u8]) -> bool {
+pub fn is_utf_16(bytes: &[u8]) -> bool {
     matches!(bytes, [0xff, 0xfe, ..] | [0xfe, 0xff, ..])
 }
 
@@ -24,7 +24,7 @@ pub fn yaml_text(bytes: &[u8]) -> Result<String, String> {
 }
 
 /// A line of an env file that is not UTF-8.
-pub(crate) struct InvalidLine {
+pub struct InvalidLine {
     pub number: usize,
     pub text: String,
     /// Its bytes, as Go prints them.
@@ -32,7 +32,7 @@ pub(crate) struct InvalidLine {
 }
 
 /// The lines of an env file, without comments and empty ones.
-pub(crate) fn env_lines(content: &[u8]) -> Result<Vec<&str>, InvalidLine> {
+pub fn env_lines(content: &[u8]) -> Result<Vec<&str>, InvalidLine> {
     let content = content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(content);
     let mut lines = Vec::new();
     for (at, line) in content.split(|byte| *byte == b'\n').enumerate() {

@@ -3,7 +3,7 @@
 use json::{Value, json};
 use shell::Process;
 
-use cmd_kubectl::kustomize::{self, Leave};
+use crate::kustomize::{self, Leave};
 use shell::options::{self, Spec, Style};
 
 const BUILD: Spec = Spec::new("-o --output PATH, --load-restrictor RULE, --enable-helm")
@@ -40,7 +40,8 @@ Available Commands:
   version   Prints the kustomize version
 ";
 
-pub(super) fn run(process: &Process) -> i32 {
+/// Runs the program.
+pub fn run(process: &Process) -> i32 {
     let words = process.args.get(1..).unwrap_or_default();
     let result = match words.split_first().map(|(first, rest)| (first.as_str(), rest)) {
         Some(("build", rest)) => build(process, rest),

@@ -119,12 +119,12 @@ impl CallStream for Once {
     }
 }
 
-/// Runs a script with kubectl and other tools. Returns the standard output, the standard error, the exit code, and the requests to the
+/// Runs a script with these tools. Returns the standard output, the standard error, the exit code, and the requests to the
 /// server.
-pub fn run(script: &str, others: &[program::Package]) -> (String, String, Option<i32>, Vec<String>) {
+pub fn run(script: &str, packages: &[program::Package]) -> (String, String, Option<i32>, Vec<String>) {
     let server = Rc::new(Server::default());
     let os = Os::new(Vfs::new(1 << 20), 1);
-    for package in [program::package!(super::TOOLS)].iter().chain(others) {
+    for package in packages {
         install(&os, *package, environment(Wire(server.clone())));
     }
     let config = "current-context: a\ncontexts:\n- {name: a, context: {cluster: c, user: u}}\nclusters:\n- {name: c, \

@@ -1,0 +1,30 @@
+//! What kubectl, Helm and kubeadm share to reach the API server: flags, kubeconfig, credentials, discovery, requests and
+//! their errors (`k8s.io/client-go`, `k8s.io/cli-runtime`).
+
+#![forbid(unsafe_code)]
+
+pub mod cli;
+pub mod client;
+pub mod cmdline;
+mod completion;
+mod credentials;
+mod dry_run;
+pub mod encoding;
+pub mod failure;
+pub mod kubeconfig;
+pub mod kuberc;
+pub mod merge;
+pub mod testing;
+
+pub use cmdline::GLOBAL_FLAGS;
+pub use completion::complete;
+pub use dry_run::DryRun;
+
+/// The simulated release of kubectl and its libraries.
+pub const VERSION: &str = program::versions::KUBECTL;
+/// The origin of [`VERSION`].
+pub const BUILD: kube_api::Build = kube_api::Build {
+    commit: "bb826b1d48562f110659e64e8ec444327433db95",
+    date: "2026-09-29T20:03:31Z",
+    go: "go1.27.1",
+};
