@@ -20,7 +20,6 @@ mod scope;
 mod show;
 mod spelling;
 mod subcharts;
-mod template;
 #[cfg(test)]
 mod tests;
 mod values;

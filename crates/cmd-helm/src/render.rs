@@ -5,9 +5,9 @@ use std::cell::Cell;
 use json::{Value, json};
 
 use crate::chart::Chart;
-use crate::functions::{Host, Query};
-use crate::template::{self, Engine};
+use crate::functions::{self, Host, Query, VALUES};
 use crate::{schema, scope, spelling};
+use go_template::{Error, NO_VALUE};
 use kube_client::cli::Cli;
 use kube_client::failure::Failure;
 
@@ -173,15 +173,21 @@ async fn outputs(
 }
 
 fn run(host: &Host, chart: &Chart, values: &Value, place: &Place) -> Result<Vec<(String, String)>, String> {
-    use template::value::{Shape, Value};
-    let (engine, mut files) = (Engine::new(host), scope::files(chart, values, place));
+    use go_template::value::{Shape, Value};
+    let (engine, mut files) = (functions::engine(host), scope::files(chart, values, place));
     // Subcharts come first, so that the definitions of their parent replace theirs.
     files.sort_by_cached_key(|file| std::cmp::Reverse((file.path.matches('/').count(), file.path.clone())));
-    files.iter().try_for_each(|file| engine.add(&file.path, &file.text))?;
+    let parsed = files.iter().try_for_each(|file| engine.parse(&file.path, &file.text));
+    parsed.map_err(|error| format!("parse error at ({}): {}", error.place, error.why))?;
     let output = |file: scope::File| {
-        let own = Value::map(Shape::Values, [("Name", file.path.as_str().into()), ("BasePath", file.base.into())]);
+        let own =
+            Value::map(Shape::Named(&VALUES), [("Name", file.path.as_str().into()), ("BasePath", file.base.into())]);
         file.scope.dict().into_iter().for_each(|scope| engine.set(scope, "Template".into(), own.clone()));
-        engine.render(&file.path, &file.scope).map(|text| (file.path, text))
+        match functions::include(&engine, &file.path, &file.scope) {
+            Ok(text) => Ok((file.path, text.replace(NO_VALUE, ""))),
+            Err(Error::Failed(why)) => Err(why),
+            Err(Error::Refused(place, why)) => Err(format!("execution error at ({place}): {why}")),
+        }
     };
     let result =
         files.into_iter().filter(|file| !shell::path::file_name(&file.path).starts_with('_')).map(output).collect();

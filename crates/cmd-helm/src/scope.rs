@@ -3,14 +3,19 @@
 use json::{Value as Json, json};
 
 use crate::chart::Chart;
+use crate::functions::{API_VERSIONS, FILES, KUBE_VERSION, VALUES};
 use crate::render::Place;
-use crate::template::value::{Of, Shape, Struct, Value};
+use go_template::value::{Of, Shape, Type, Value};
 
 /// The fields of Go's structs that hold a string, by their names in `Chart.yaml`.
 const OF_CHART: &str = "name home version description icon apiVersion condition tags appVersion kubeVersion type";
 const OF_DEPENDENCY: &str = "name version repository condition alias";
 /// Files of a chart that `.Files` lacks.
 const SPECIAL: [&str; 4] = ["Chart.yaml", "Chart.lock", "values.yaml", "values.schema.json"];
+
+static CAPABILITIES: Type = Type::new("*chartutil.Capabilities", &[]);
+/// A part of `Chart.yaml`.
+static METADATA: Type = Type { json: Some(record_as_json), ..Type::new("chart.Metadata", &[]) };
 
 /// A template file with its path, the directory of its chart's templates, and the scope that these share.
 pub struct File {
@@ -24,12 +29,10 @@ pub struct File {
 pub fn files(chart: &Chart, values: &Json, place: &Place) -> Vec<File> {
     let [major, minor, _] = crate::version::numbers(&place.kubernetes).unwrap_or_default();
     let version = [("Version", place.kubernetes.clone()), ("Major", major.to_string()), ("Minor", minor.to_string())];
-    let helm =
-        json!({"Version": crate::VERSION, "GitCommit": crate::COMMIT, "GitTreeState": "clean", "GoVersion": crate::GO});
     let capabilities = [
-        ("KubeVersion", Value::map(Shape::Struct(Struct::KubeVersion), version.map(|(key, text)| (key, text.into())))),
-        ("APIVersions", Value::list_of(Of::Versions, place.versions.iter().map(String::as_str))),
-        ("HelmVersion", Value::from(&helm)),
+        ("KubeVersion", Value::map(Shape::Struct(&KUBE_VERSION), version.map(|(key, text)| (key, text.into())))),
+        ("APIVersions", Value::list_of(Of::Named(&API_VERSIONS), place.versions.iter().map(String::as_str))),
+        ("HelmVersion", build_info()),
     ];
     let release = [
         ("Name", place.name.into()),
@@ -40,12 +43,18 @@ pub fn files(chart: &Chart, values: &Json, place: &Place) -> Vec<File> {
         ("IsUpgrade", Value::Bool(place.is_upgrade)),
     ];
     let shared = [
-        ("Capabilities", Value::map(Shape::Struct(Struct::Capabilities), capabilities)),
+        ("Capabilities", Value::map(Shape::Struct(&CAPABILITIES), capabilities)),
         ("Release", Value::map(Shape::Any, release)),
     ];
     let mut all = Vec::new();
     collect(chart, chart.name(), &values.into(), &shared, &mut all);
     all
+}
+
+/// The version of Helm.
+pub fn build_info() -> Value {
+    let (version, commit, go) = (crate::VERSION, crate::COMMIT, crate::GO);
+    Value::from(&json!({"Version": version, "GitCommit": commit, "GitTreeState": "clean", "GoVersion": go}))
 }
 
 /// Adds the templates of a chart, and returns its scope. A subchart shares its values with its parent.
@@ -60,12 +69,18 @@ fn collect(chart: &Chart, path: &str, values: &Value, shared: &[(&str, Value)], 
         |path: &str| !path.starts_with("templates/") && !path.starts_with("charts/") && !SPECIAL.contains(&path);
     let files = chart.files.iter().filter(|(path, _)| is_file(path));
     let own = [
-        ("Values", Value::Map(values, Shape::Values)),
+        ("Values", Value::Map(values, Shape::Named(&VALUES))),
         ("Chart", metadata(&chart.metadata, !path.contains('/'))),
-        ("Files", Value::map(Shape::Files, files.map(|(path, bytes)| (path.as_str(), Value::Bytes(bytes[..].into()))))),
+        (
+            "Files",
+            Value::map(
+                Shape::Bytes(&FILES),
+                files.map(|(path, bytes)| (path.as_str(), Value::Bytes(bytes[..].into()))),
+            ),
+        ),
         ("Subcharts", Value::map(Shape::Any, subcharts)),
     ];
-    let scope = Value::map(Shape::Values, own.into_iter().chain(shared.iter().cloned()));
+    let scope = Value::map(Shape::Named(&VALUES), own.into_iter().chain(shared.iter().cloned()));
     let is_used = |name: &str| chart.text("type") != "library" || shell::path::file_name(name).starts_with('_');
     for (name, text) in chart.below("templates/").filter(|(name, _)| is_used(name)) {
         all.push(File {
@@ -86,7 +101,20 @@ fn record(json: &Json, texts: &str, more: Vec<(&str, Value)>) -> Value {
         _ => tag[..1].to_uppercase() + &tag[1..],
     };
     let texts = texts.split(' ').map(|tag| (field(tag), json[tag].as_str().unwrap_or_default().into()));
-    Value::map(Shape::Struct(Struct::Metadata), texts.chain(more.into_iter().map(|(name, one)| (name.to_owned(), one))))
+    Value::map(Shape::Struct(&METADATA), texts.chain(more.into_iter().map(|(name, one)| (name.to_owned(), one))))
+}
+
+/// The fields of a [`record`] that are set, by their names in `Chart.yaml`.
+fn record_as_json(record: &Value) -> Json {
+    let Value::Map(fields, _) = record else { return Json::Null };
+    let tag = |name: &str| match name {
+        "APIVersion" => "apiVersion".to_owned(),
+        "URL" => "url".to_owned(),
+        "IsRoot" => name.to_owned(),
+        _ => name[..1].to_lowercase() + &name[1..],
+    };
+    let set = fields.entries().into_iter().filter(|(key, value)| value.is_true() || &**key == "IsRoot");
+    Json::Object(set.map(|(key, value)| (tag(&key), value.to_json())).collect())
 }
 
 fn metadata(json: &Json, is_root: bool) -> Value {

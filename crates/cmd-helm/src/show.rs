@@ -3,7 +3,8 @@
 use crate::chart::{Chart, directory, load};
 use crate::install::{local, missing};
 use crate::render::{Place, Rendered, checked_values, render};
-use crate::{COMMIT, GO, VERSION, dependency, repository, values};
+use crate::{COMMIT, GO, VERSION, dependency, repository, scope, values};
+use go_template::{MissingKey, Template};
 use kube_client::cli::Cli;
 use kube_client::cmdline::{Command, Flag};
 use kube_client::failure::Failure;
@@ -95,11 +96,15 @@ pub static VERSION_COMMAND: Command = Command::leaf(
     |cli| {
         Box::pin(async move {
             match (cli.flags.bool("short"), cli.flags.text("template")) {
-                (true, _) => cli.println(format_args!("{VERSION}+g{}", &COMMIT[..7])),
+                (true, "") => cli.println(format_args!("{VERSION}+g{}", &COMMIT[..7])),
                 (_, "") => cli.println(format_args!(
                     "version.BuildInfo{{Version:\"{VERSION}\", GitCommit:\"{COMMIT}\", GitTreeState:\"clean\", GoVersion:\"{GO}\"}}"
                 )),
-                (_, template) => cli.print(template.replace("{{.Version}}", VERSION).replace("{{ .Version }}", VERSION)),
+                (_, template) => {
+                    let template = Template::parse("_", template, &[]).map_err(Failure::plain)?;
+                    let text = template.execute(&scope::build_info(), MissingKey::Error);
+                    cli.print(text.map_err(|failure| Failure::plain(failure.why))?);
+                }
             }
             Ok(())
         })

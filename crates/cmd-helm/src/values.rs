@@ -102,12 +102,7 @@ pub fn with_floats(value: Value) -> Value {
 
 /// Go writes a whole `float64` without a fraction.
 pub fn with_whole_numbers(value: &Value) -> Value {
-    with_numbers(value.clone(), |one| one.as_i64().map_or_else(|| number(one.as_f64().unwrap_or(0.0)), Value::from))
-}
-
-/// A `float64` as Go writes it.
-pub fn number(number: f64) -> Value {
-    if number.fract() == 0.0 && number.abs() < 9e18 { (number as i64).into() } else { number.into() }
+    with_numbers(value.clone(), |number| go_template::value::Value::from(number).to_json())
 }
 
 /// Formats a value as YAML, without a line break at the end.

@@ -1,5 +1,5 @@
 //! Functions of Go's standard library whose results are visible in the output of programs: quoting, parsing,
-//! formatting, tables and templates.
+//! formatting, tables and JSONPath.
 //!
 //! Learners compare the output with that of the real tools, so an error of `strconv.ParseInt` and the digits of a
 //! `time.Duration` must match exactly.
@@ -15,7 +15,6 @@ mod number;
 mod quote;
 mod scan;
 pub mod tabwriter;
-pub mod template;
 
 pub use calendar::duration::{format as format_duration, parse as parse_duration};
 pub use csv::read_record;

@@ -27,7 +27,7 @@ const FLOORS: &[&[(&[&str], May)]] = &[
         LIBRARIES,
     )],
     &[(&["certificate", "go-compat", "protocol", "raft", "sim", "yaml"], LIBRARIES)],
-    &[(&["etcd-api"], May::Any)],
+    &[(&["etcd-api"], May::Any), (&["go-template"], May::Only(&["go-compat", "json", "sorted"]))],
     &[(&["net"], May::Only(&["etcd-api", "shared-bytes", "sim"]))],
     &[(&["etcd", "kube-api", "lesson"], May::Any), (&["shell"], LIBRARIES), (&["cobra"], May::Only(&["go-compat"]))],
     &[(&["container-api", "machine-api"], CLUSTER), (&["tutorial"], May::Only(&["lesson", "protocol"]))],

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use super::numbers::whole;
 use super::{Call, Function, Outcome, as_text, function, ok};
-use crate::template::value::{Dict, Of, Shape, Value};
-use crate::template::{Engine, ITEM};
+use go_template::value::{Dict, Of, Shape, Value};
+use go_template::{Engine, ITEM};
 
 const NIL: &str = "runtime error: invalid memory address or nil pointer dereference";
 
@@ -176,7 +176,7 @@ fn copy(engine: &Engine, value: &Value, depth: usize) -> Outcome {
             Value::list_of(*of, all?)
         }
         // Nothing can change a struct or the files.
-        Value::Map(map, shape @ (Shape::Any | Shape::Values)) => {
+        Value::Map(map, shape @ (Shape::Any | Shape::Named(_))) => {
             engine.budget.spend(2 * ITEM)?;
             let entry = |(key, one)| copy(engine, &one, depth + 1).map(|one| (key, one));
             Value::map(*shape, map.entries().into_iter().map(entry).collect::<Result<Vec<_>, _>>()?)

@@ -7,10 +7,12 @@ use sha1::Sha1;
 use sha2::{Digest, Sha256, Sha512};
 
 use super::collections::texts;
-use super::{Call, Function, Outcome, as_text, function, ok};
-use crate::template::value::{Shape, Struct, Value};
+use super::{Call, Function, Host, Outcome, as_text, function, ok};
+use go_template::value::{Shape, Type, Value};
 
 const ALPHANUMERIC: &[u8] = b"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789";
+
+static CERTIFICATE: Type = Type::new("sprig.certificate", &[]);
 
 pub static ALL: &[Function] = &[
     function("sha1sum", "s", |c| ok(format!("{:x}", Sha1::digest(c.bytes(0))))),
@@ -30,15 +32,17 @@ pub static ALL: &[Function] = &[
     function("randAscii", "i", |c| ok(random(c, c.size(0), &(b' '..=b'~').collect::<Vec<_>>())?)),
     function("randBytes", "i", |c| {
         c.allow(c.size(0))?;
-        ok(STANDARD.encode((0..c.size(0)).map(|_| c.engine.host.random() as u8).collect::<Vec<_>>()))
+        ok(STANDARD.encode((0..c.size(0)).map(|_| Host::of(c.engine).random() as u8).collect::<Vec<_>>()))
     }),
     function("shuffle", "s", |c| {
         let mut letters: Vec<char> = c.text(0).chars().collect();
-        (1..letters.len()).rev().for_each(|at| letters.swap(at, (c.engine.host.random() % (at as u64 + 1)) as usize));
+        (1..letters.len())
+            .rev()
+            .for_each(|at| letters.swap(at, (Host::of(c.engine).random() % (at as u64 + 1)) as usize));
         ok(letters.into_iter().collect::<String>())
     }),
     function("uuidv4", "", |c| {
-        let text = format!("{:016x}{:016x}", c.engine.host.random(), c.engine.host.random());
+        let text = format!("{:016x}{:016x}", Host::of(c.engine).random(), Host::of(c.engine).random());
         ok(format!("{}-{}-4{}-a{}-{}", &text[..8], &text[8..12], &text[13..16], &text[17..20], &text[20..]))
     }),
     function("bcrypt", "s", |c| ok(bcrypt(c)?)),
@@ -46,8 +50,8 @@ pub static ALL: &[Function] = &[
         user if user.contains(':') => ok(format!("invalid username: {user}")),
         user => ok(format!("{user}:{}", bcrypt(c)?)),
     }),
-    function("encryptAES decryptAES", "ss", |c| c.unsupported()),
-    function("derivePassword", "assss", |c| c.unsupported()),
+    function("encryptAES decryptAES", "ss", super::unsupported),
+    function("derivePassword", "assss", super::unsupported),
     function("genPrivateKey", "s", |c| match &*c.text(0) {
         "" | "rsa" | "dsa" | "ecdsa" | "ed25519" => ok(Certificate { key: new_key(c), ..Default::default() }.short().1),
         other => ok(format!("Unknown type {other}")),
@@ -69,19 +73,21 @@ pub static ALL: &[Function] = &[
 
 fn random(call: &Call, count: usize, letters: &[u8]) -> Result<String, String> {
     call.allow(count)?;
-    Ok((0..count).map(|_| char::from(letters[(call.engine.host.random() % letters.len() as u64) as usize])).collect())
+    Ok((0..count)
+        .map(|_| char::from(letters[(Host::of(call.engine).random() % letters.len() as u64) as usize]))
+        .collect())
 }
 
 fn bcrypt(call: &Call) -> Result<String, String> {
     let notice = "Kubarium's Helm does not compute bcrypt: the hash has the right form, but fits no password.";
-    call.engine.host.notice(notice.to_owned());
+    Host::of(call.engine).notice(notice.to_owned());
     Ok(format!("$2a$10${}", random(call, 53, ALPHANUMERIC)?))
 }
 
 fn new_key(call: &Call) -> String {
     let notice = "Certificates and keys that a chart generates work only in Kubarium: they hold names and dates, but no cryptography.";
-    call.engine.host.notice(notice.to_owned());
-    format!("helm-{:016x}", call.engine.host.random())
+    Host::of(call.engine).notice(notice.to_owned());
+    format!("helm-{:016x}", Host::of(call.engine).random())
 }
 
 fn hosts(call: &Call) -> Vec<String> {
@@ -89,7 +95,7 @@ fn hosts(call: &Call) -> Vec<String> {
 }
 
 fn pair(certificate: Value, key: Value) -> Value {
-    Value::map(Shape::Struct(Struct::Certificate), [("Cert", certificate), ("Key", key)])
+    Value::map(Shape::Struct(&CERTIFICATE), [("Cert", certificate), ("Key", key)])
 }
 
 /// Makes a certificate. `days`, `authority` and `key` are the positions of these arguments.
@@ -104,7 +110,7 @@ fn issue(call: &Call, hosts: Vec<String>, days: usize, authority: Option<usize>,
     };
     let own = new_key(call);
     let id = key.map_or(Some(own), |at| key_of(call.bytes(at))).ok_or("parsing private key: no PEM data in input")?;
-    let from = call.engine.host.now / 1_000_000;
+    let from = Host::of(call.engine).now / 1_000_000;
     let validity = Some(Validity { from, until: from + call.int(days).clamp(-100_000, 100_000) * calendar::DAY });
     let (certificate, made) = Certificate { subject, issuer, hosts, key: id, validity, ..Default::default() }.short();
     call.engine.budget.spend(certificate.len())?;

@@ -6,8 +6,8 @@ use go_compat::go_json::{self, Order};
 use json::{Value as Json, json};
 
 use super::{Call, Function, Outcome, function, ok};
-use crate::template::value::Value;
 use crate::values::{parse, to_yaml, with_floats};
+use go_template::value::Value;
 
 const BASE32: &[u8; 32] = b"ABCDEFGHIJKLMNOPQRSTUVWXYZ234567";
 
@@ -28,7 +28,7 @@ pub static ALL: &[Function] = &[
     function("fromYaml fromYamlArray", "s", |c| decoded(c, parse(&c.text(0)))),
     function("fromJson fromJsonArray", "s", |c| decoded(c, from_json(c))),
     function("mustFromJson", "s", |c| ok(&from_json(c)?)),
-    function("fromToml", "s", |c| c.unsupported()),
+    function("fromToml", "s", super::unsupported),
     function("b64enc", "s", |c| ok(STANDARD.encode(c.bytes(0)))),
     function("b64dec", "s", |c| {
         let text = c.text(0).replace(['\r', '\n'], "");
@@ -151,7 +151,7 @@ fn toml_table(table: &Json, path: &str, depth: usize, out: &mut String) {
         let name = format!("{path}{}", toml_key(key));
         let head = if value.is_array() { format!("[[{name}]]") } else { format!("[{name}]") };
         for one in value.as_array().map_or(std::slice::from_ref(value), Vec::as_slice) {
-            if out.len() > crate::template::LONGEST {
+            if out.len() > go_template::LONGEST {
                 return;
             }
             let gap = if !out.is_empty() && (depth == 0 || value.is_array()) { "\n" } else { "" };

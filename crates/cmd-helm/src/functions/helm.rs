@@ -2,28 +2,42 @@
 
 use std::rc::Rc;
 
-use base64::Engine;
+use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use json::Value as Json;
 
-use super::{Call, Function, Outcome, function, is_like, ok};
-use crate::template::Error;
-use crate::template::value::{Of, Shape, Value};
+use super::{Call, Function, Host, Outcome, as_text, function, is_like, ok, on_missing_method};
 use crate::values::to_yaml;
 use crate::version::{self, Version};
+use go_template::value::{Of, Shape, Type, Value};
+use go_template::{Engine, Error, ITEM, NO_VALUE};
 
 const INVALID: &str = "invalid semantic version";
 
+/// `.Values`, and the scope of a template.
+pub static VALUES: Type = Type::new("chartutil.Values", OF_VALUES);
+/// `.Files`
+pub static FILES: Type = Type::new("engine.files", OF_FILES);
+/// `.Capabilities.APIVersions`
+pub static API_VERSIONS: Type = Type::new("chartutil.VersionSet", OF_API_VERSIONS);
+/// `.Capabilities.KubeVersion`
+pub static KUBE_VERSION: Type = Type { string: Some(git_version), ..Type::new("chartutil.KubeVersion", OF_KUBERNETES) };
+static VERSION: Type = Type {
+    string: Some(|version| version.opaque().map_or_else(String::new, Version::to_string)),
+    on_missing_method,
+    ..Type::new("*semver.Version", OF_VERSION)
+};
+
 pub static ALL: &[Function] = &[
-    function("include", "sa", |c| ok(c.engine.include(&c.text(0), &c.any(1))?)),
-    function("tpl", "sa", |c| ok(c.engine.tpl(&c.text(0), &c.any(1))?)),
+    function("include", "sa", |c| ok(include(c.engine, &c.text(0), &c.any(1))?)),
+    function("tpl", "sa", tpl),
     function("fail", "s", refuse),
     function("required", "sa", |c| match c.any(1) {
         value if value.is_nil() || value.is_string() && !value.is_true() => refuse(c),
         value => Ok(value),
     }),
     function("lookup", "ssss", |c| {
-        let (host, query) = (c.engine.host, [0, 1, 2, 3].map(|at| c.text(at).into_owned()));
+        let (host, query) = (Host::of(c.engine), [0, 1, 2, 3].map(|at| c.text(at).into_owned()));
         let Some(answer) = host.answers.get(&query) else {
             c.engine.budget.spend(1 << 14)?;
             host.questions.borrow_mut().insert(query);
@@ -35,7 +49,7 @@ pub static ALL: &[Function] = &[
     }),
     // Helm resolves names only with `--enable-dns`.
     function("getHostByName", "s", |_| ok("")),
-    function("semver", "s", |c| Ok(Value::Version(Rc::new(Version::parse(&c.text(0)).ok_or(INVALID)?)))),
+    function("semver", "s", |c| ok(Version::parse(&c.text(0)).ok_or(INVALID)?)),
     function("semverCompare", "ss", |c| {
         let (range, text) = (c.text(0), c.text(1));
         version::fits("0", &range).ok_or_else(|| format!("improper constraint: {range}"))?;
@@ -43,7 +57,7 @@ pub static ALL: &[Function] = &[
     }),
 ];
 
-pub static OF_FILES: &[Function] = &[
+static OF_FILES: &[Function] = &[
     function("Get", "s", |c| Ok(Value::string(&file(c)))),
     function("GetBytes", "s", |c| Ok(Value::Bytes(file(c)))),
     function("Lines", "s", |c| {
@@ -54,7 +68,7 @@ pub static OF_FILES: &[Function] = &[
     function("Glob", "s", |c| {
         let (fits, all) = (is_like(&c.text(1)), c.map(0).entries());
         c.engine.budget.spend((all.len() + 8).saturating_mul(64 + c.bytes(1).len()))?;
-        Ok(Value::map(Shape::Files, all.into_iter().filter(|(path, _)| fits(path))))
+        Ok(Value::map(Shape::Bytes(&FILES), all.into_iter().filter(|(path, _)| fits(path))))
     }),
     function("AsConfig AsSecrets", "", |c| {
         c.engine.budget.walk(&c.any(0))?;
@@ -68,7 +82,7 @@ pub static OF_FILES: &[Function] = &[
     }),
 ];
 
-pub static OF_VALUES: &[Function] = &[
+static OF_VALUES: &[Function] = &[
     function("AsMap", "", |c| Ok(Value::Map(c.map(0), Shape::Any))),
     function("YAML", "", |c| {
         c.engine.budget.walk(&c.any(0))?;
@@ -77,7 +91,7 @@ pub static OF_VALUES: &[Function] = &[
     function("Table PathValue", "s", |c| {
         let path = c.text(1);
         match (c.name, path.split('.').try_fold(c.any(0), |here, key| here.dict()?.get(key))) {
-            ("Table", Some(Value::Map(map, _))) => Ok(Value::Map(map, Shape::Values)),
+            ("Table", Some(Value::Map(map, _))) => Ok(Value::Map(map, Shape::Named(&VALUES))),
             ("Table", _) => Err(format!("{} is not a table", go_compat::quote(&path)).into()),
             (_, None | Some(Value::Map(..))) => Err(format!("{} is not a value", go_compat::quote(&path)).into()),
             (_, Some(value)) => Ok(value),
@@ -85,19 +99,18 @@ pub static OF_VALUES: &[Function] = &[
     }),
 ];
 
-pub static OF_KUBERNETES: &[Function] =
-    &[function("GitVersion String", "", |c| Ok(c.map(0).get("Version").unwrap_or_default()))];
+static OF_KUBERNETES: &[Function] = &[function("GitVersion String", "", |c| ok(git_version(&c.any(0))))];
 
-pub static OF_API_VERSIONS: &[Function] = &[function("Has", "s", |c| {
+static OF_API_VERSIONS: &[Function] = &[function("Has", "s", |c| {
     let wanted = c.any(1);
     ok(matches!(c.any(0), Value::List(all, _) if all.0.contains(&wanted)))
 })];
 
-pub static OF_VERSION: &[Function] = &[
+static OF_VERSION: &[Function] = &[
     function("Major Minor Patch Prerelease Metadata Original String IncMajor IncMinor IncPatch", "", |c| {
         let own = version_at(c, 0)?;
         let [major, minor, patch] = own.numbers;
-        let next = |numbers| Value::Version(Rc::new(Version { numbers, ..Version::default() }));
+        let next = |numbers| Value::from(Version { numbers, ..Version::default() });
         Ok(match c.name {
             "Major" => Value::Int64(major as i64),
             "Minor" => Value::Int64(minor as i64),
@@ -112,7 +125,7 @@ pub static OF_VERSION: &[Function] = &[
         })
     }),
     function("Compare LessThan GreaterThan Equal", "a", |c| {
-        let order = version_at(c, 0)?.order(&*version_at(c, 1)?);
+        let order = version_at(c, 0)?.order(version_at(c, 1)?);
         Ok(match c.name {
             "LessThan" => order.is_lt().into(),
             "GreaterThan" => order.is_gt().into(),
@@ -122,11 +135,53 @@ pub static OF_VERSION: &[Function] = &[
     }),
 ];
 
-fn version_at(call: &Call, at: usize) -> Result<Rc<Version>, String> {
-    match call.any(at) {
-        Value::Version(version) => Ok(version),
-        other => Err(format!("wrong type for value; expected *semver.Version; got {}", other.type_name())),
+/// The output of a named template.
+///
+/// # Errors
+/// There is no such template, or one of its actions fails.
+pub fn include(engine: &Engine, name: &str, dot: &Value) -> Result<String, Error> {
+    if !engine.has(name) {
+        return Err(
+            format!("template: no template {} associated with template \"gotpl\"", go_compat::quote(name)).into()
+        );
     }
+    if engine.is_too_deep() {
+        return Err(
+            format!("rendering template has a nested reference name: {name}: unable to execute template").into()
+        );
+    }
+    let mut out = String::new();
+    engine.execute(name, dot, &mut out).map(|()| out)
+}
+
+/// The output of a text, whose definitions are forgotten afterwards.
+fn tpl(call: &Call) -> Outcome {
+    let (engine, text) = (call.engine, call.text(0));
+    engine.budget.spend(text.matches("{{").count().saturating_mul(8 * ITEM))?;
+    let quoted = || go_compat::quote(&text[..text.floor_char_boundary(2_000)]);
+    match engine.scoped(|| engine.parse("gotpl", &text).map(|()| include(engine, "gotpl", &call.any(1)))) {
+        Err(why) => Err(format!("cannot parse template {}: {why}", quoted()).into()),
+        Ok(Err(Error::Failed(why))) => {
+            Err(format!("error during tpl function execution for {}: {why}", quoted()).into())
+        }
+        Ok(output) => ok(output?.replace(NO_VALUE, "")),
+    }
+}
+
+impl From<Version> for Value {
+    fn from(version: Version) -> Self {
+        Self::Opaque(Rc::new(version), &VERSION)
+    }
+}
+
+fn version_at<'a>(call: &'a Call, at: usize) -> Result<&'a Version, String> {
+    let wrong = || format!("wrong type for value; expected *semver.Version; got {}", call.any(at).type_name());
+    call.arguments.get(at).and_then(Value::opaque).ok_or_else(wrong)
+}
+
+fn git_version(version: &Value) -> String {
+    let Value::Map(fields, _) = version else { return String::new() };
+    fields.get("Version").iter().map(as_text).collect()
 }
 
 fn file(call: &Call) -> Rc<[u8]> {
@@ -134,5 +189,9 @@ fn file(call: &Call) -> Rc<[u8]> {
 }
 
 fn refuse(call: &Call) -> Outcome {
-    if call.engine.host.is_lenient { ok("") } else { Err(Error::Refused(String::new(), call.text(0).into_owned())) }
+    if Host::of(call.engine).is_lenient {
+        ok("")
+    } else {
+        Err(Error::Refused(String::new(), call.text(0).into_owned()))
+    }
 }

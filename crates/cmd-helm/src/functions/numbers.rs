@@ -1,9 +1,9 @@
 //! Arithmetic and conversions (Sprig: numeric.go).
 
-use super::{Call, Function, Outcome, as_text, function, ok};
-use crate::template::ITEM;
-use crate::template::format::print;
-use crate::template::value::{Of, Value};
+use super::{Call, Function, Host, Outcome, as_text, function, ok};
+use go_template::ITEM;
+use go_template::format::print;
+use go_template::value::{Of, Value};
 
 pub static ALL: &[Function] = &[
     function("int", "a", |c| Ok(Value::Int(whole(&c.any(0))))),
@@ -43,7 +43,7 @@ pub static ALL: &[Function] = &[
         ok(if scaled.fract() >= from { scaled.ceil() } else { scaled.floor() } / factor)
     }),
     function("randInt", "ii", |c| match c.int(1).checked_sub(c.int(0)).filter(|span| *span > 0) {
-        Some(span) => Ok(Value::Int(c.int(0) + (c.engine.host.random() % span.unsigned_abs()) as i64)),
+        Some(span) => Ok(Value::Int(c.int(0) + (Host::of(c.engine).random() % span.unsigned_abs()) as i64)),
         None => Err("invalid argument to Intn".into()),
     }),
     function("until", "i", |c| Ok(Value::list_of(Of::Ints, steps(c, 0, c.int(0), c.int(0).signum())?))),

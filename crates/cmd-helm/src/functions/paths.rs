@@ -1,7 +1,7 @@
 //! Paths, patterns for paths, and URLs (Go: `path`, `net/url`).
 
 use super::{Call, Function, Outcome, as_text, function, ok};
-use crate::template::value::{Shape, Value};
+use go_template::value::{Shape, Value};
 
 pub static ALL: &[Function] = &[
     function("base osBase", "s", |c| {

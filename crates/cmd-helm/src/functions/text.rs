@@ -2,10 +2,10 @@
 
 use regex_lite::{NoExpand, Regex};
 
-use super::{Call, Function, Outcome, as_text, function, ok};
-use crate::template::ITEM;
-use crate::template::format::shown;
-use crate::template::value::{Of, Shape, Value};
+use super::{Call, Function, Host, Outcome, as_text, function, ok};
+use go_template::ITEM;
+use go_template::format::shown;
+use go_template::value::{Of, Shape, Value};
 
 pub static ALL: &[Function] = &[
     function("hello", "", |_| ok("Hello!")),
@@ -13,12 +13,6 @@ pub static ALL: &[Function] = &[
     function("quote", "d*", |c| each(c, |one| one.bytes().map_or_else(|| go_compat::quote(&shown(one)), quoted))),
     function("squote", "d*", |c| each(c, |one| format!("'{}'", shown(one)))),
     function("cat", "d*", |c| each(c, shown)),
-    function("lower", "s", |c| ok(c.text(0).to_lowercase())),
-    function("upper", "s", |c| ok(c.text(0).to_uppercase())),
-    function("title", "s", |c| {
-        let is_boundary = |c: char| c.is_whitespace() || c.is_ascii() && !c.is_alphanumeric() && c != '_';
-        ok(at_words(&c.text(0), is_boundary, |first| first.to_uppercase().collect()))
-    }),
     function("untitle", "s", |c| ok(at_words(&c.text(0), char::is_whitespace, |first| first.to_lowercase().collect()))),
     function("swapcase", "s", |c| {
         let swap = |c: char| if c.is_uppercase() { c.to_lowercase().to_string() } else { c.to_uppercase().to_string() };
@@ -244,7 +238,7 @@ fn expression(call: &Call) -> Result<Regex, String> {
     call.engine.budget.spend((call.bytes(1).len() + ITEM).saturating_mul(pattern.len() / 4 + 1))?;
     if pattern.contains("\\p") || pattern.contains("\\P") {
         let notice = "Kubarium's Helm has no Unicode classes such as \\pL in regular expressions: they never match.";
-        call.engine.host.notice(notice.to_owned());
+        Host::of(call.engine).notice(notice.to_owned());
     }
     crate::pattern::compile(&pattern).map_err(|why| format!("error parsing regexp: {why}: `{pattern}`"))
 }

@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use calendar::{DAY, Moment, Zone};
 
-use super::{Call, Function, Outcome, function, ok};
-use crate::template::value::Value;
+use super::{Call, Function, Host, Outcome, function, ok, on_missing_method};
+use go_template::value::{Type, Value};
 
 const SECOND: i64 = 1_000_000_000;
 const MONTHS: &str = "January February March April May June July August September October November December";
@@ -16,7 +16,7 @@ const PARTS: &str =
 
 /// A moment in a time zone.
 #[derive(Clone, PartialEq)]
-pub struct Time {
+struct Time {
     /// Since 1970.
     seconds: i64,
     nanos: i64,
@@ -57,7 +57,9 @@ pub static ALL: &[Function] = &[
         let nanos = match c.any(0) {
             Value::Text(text) => go_compat::parse_duration(&text).unwrap_or(0),
             Value::Int64(nanos) => nanos,
-            Value::Time(time) => now(c).seconds.saturating_sub(time.seconds).saturating_mul(SECOND),
+            Value::Opaque(_, own) if *own == TIME => {
+                now(c).seconds.saturating_sub(time(c, 0).seconds).saturating_mul(SECOND)
+            }
             _ => 0,
         };
         let units = [(365 * DAY, "y"), (30 * DAY, "mo"), (DAY, "d"), (3_600, "h"), (60, "m"), (1, "s")];
@@ -67,7 +69,14 @@ pub static ALL: &[Function] = &[
     }),
 ];
 
-pub static METHODS: &[Function] = &[
+static TIME: Type = Type {
+    string: Some(|time| formatted(time, "2006-01-02 15:04:05.999999999 -0700 MST")),
+    json: Some(|time| formatted(time, "2006-01-02T15:04:05.999999999Z07:00").into()),
+    on_missing_method,
+    ..Type::new("time.Time", METHODS)
+};
+
+static METHODS: &[Function] = &[
     function("Format", "s", |c| ok(time(c, 0).format(&c.text(1)))),
     function("UTC Local", "", |c| ok(time(c, 0).within("UTC"))),
     function("Unix", "", |c| Ok(Value::Int64(time(c, 0).seconds))),
@@ -88,27 +97,29 @@ pub static METHODS: &[Function] = &[
 
 impl From<Time> for Value {
     fn from(time: Time) -> Self {
-        Self::Time(Rc::new(time))
+        Self::Opaque(Rc::new(time), &TIME)
     }
 }
 
+fn formatted(time: &Value, layout: &str) -> String {
+    time.opaque::<Time>().map_or_else(String::new, |time| time.format(layout))
+}
+
 fn now(call: &Call) -> Time {
-    let micros = call.engine.host.now;
+    let micros = Host::of(call.engine).now;
     Time { nanos: micros.rem_euclid(1_000_000) * 1_000, ..Time::at(micros.div_euclid(1_000_000)) }
 }
 
 /// An argument as a time. Sprig takes a whole number as seconds, and anything else as now.
 fn time(call: &Call, at: usize) -> Time {
-    match call.any(at) {
-        Value::Time(time) => (*time).clone(),
-        other => other.integer().map_or_else(|| now(call), Time::at),
-    }
+    let value = call.any(at);
+    value.opaque().cloned().or_else(|| value.integer().map(Time::at)).unwrap_or_else(|| now(call))
 }
 
 fn zone(call: &Call, at: usize) -> String {
     let name = call.text(at).into_owned();
     if name.contains('/') && Zone::find(&name).is_none() {
-        call.engine.host.notice(format!("Kubarium does not know the time zone {name}: Helm uses UTC instead."));
+        Host::of(call.engine).notice(format!("Kubarium does not know the time zone {name}: Helm uses UTC instead."));
     }
     name
 }
@@ -157,7 +168,7 @@ impl Time {
     }
 
     /// Formats it like Go's reference time, `Mon Jan 2 15:04:05 MST 2006`, in the layout.
-    pub fn format(&self, layout: &str) -> String {
+    fn format(&self, layout: &str) -> String {
         let at = self.moment();
         let name = |all: &str, index: u8| all.split(' ').nth(index.into()).unwrap_or_default().to_owned();
         let part = |(part, is_known): (&str, bool)| match part {

@@ -3,8 +3,10 @@
 mod columns;
 mod kyaml;
 mod table;
+mod template;
 
-use go_compat::{go_json, jsonpath, template};
+use go_compat::{go_json, jsonpath};
+use go_template::Template;
 use json::{Value, json as object};
 
 use crate::cli::Cli;
@@ -13,7 +15,6 @@ use crate::failure::Failure;
 use columns::Columns;
 use go_json::Order;
 use jsonpath::JsonPath;
-use template::Template;
 
 pub use table::{TableWriter, table};
 
@@ -64,7 +65,7 @@ impl Format {
         };
         let human = cli.command.name == "get" || cli.command.name == "events";
         Ok(match kind {
-            "" if !template.is_empty() => Self::Template(Template::parse(template).map_err(Failure::plain)?),
+            "" if !template.is_empty() => Self::Template(template::parse(template)?),
             "" => Self::Human { wide: false },
             "wide" if human => Self::Human { wide: true },
             "json" => Self::Json,
@@ -76,10 +77,8 @@ impl Format {
             "jsonpath-file" => {
                 Self::JsonPath(JsonPath::parse(file(needed("")?)?.trim_end_matches('\n')).map_err(Failure::plain)?)
             }
-            "go-template" | "template" => Self::Template(Template::parse(needed("")?).map_err(Failure::plain)?),
-            "go-template-file" | "templatefile" => {
-                Self::Template(Template::parse(&file(needed("")?)?).map_err(Failure::plain)?)
-            }
+            "go-template" | "template" => Self::Template(template::parse(needed("")?)?),
+            "go-template-file" | "templatefile" => Self::Template(template::parse(&file(needed("")?)?)?),
             "custom-columns" if human => Self::Columns(Columns::parse(argument.unwrap_or_default())?),
             "custom-columns-file" if human => Self::Columns(Columns::of_file(&file(needed("")?)?)?),
             _ => {
@@ -118,9 +117,7 @@ impl Format {
             Self::JsonPathList(path) => {
                 go_json::pretty(&Value::Array(path.find(value).map_err(Failure::plain)?), Order::Sorted, 4) + "\n"
             }
-            Self::Template(template) => {
-                template.print(value, is_strict, &|words| cli.print(words)).map_err(Failure::plain)?
-            }
+            Self::Template(template) => template::execute(cli, template, value, is_strict)?,
             Self::Columns(columns) => {
                 let mut rows = Vec::new();
                 if !cli.flags.bool("no-headers") {

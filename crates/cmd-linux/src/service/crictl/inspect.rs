@@ -1,7 +1,7 @@
 //! `crictl inspect` and `crictl info`: the details that containerd adds to a status
 //! (`internal/cri/server/container_status.go`, `status.go`).
 
-use go_compat::template::Template;
+use go_template::{Function, LETTER_CASE, MissingKey, Template, function, ok};
 use json::{Value, json};
 use machine_api::node::{Container, Image, Task};
 use program::Services;
@@ -23,12 +23,22 @@ pub(super) fn formatted(line: &Options, document: &Value) -> Result<String, Stri
         "json" => Ok(document.to_pretty_text() + "\n"),
         "yaml" => Ok(yaml::write(document)),
         "go-template" => {
-            let template = Template::parse(line.value("--template").unwrap_or_default());
-            let text = template.and_then(|template| template.print(document, true, &|_| {}));
+            let text = execute(line.value("--template").unwrap_or_default(), document);
             text.map(|text| text + "\n").map_err(|why| format!("FATA[0000] execute template: {why}\n"))
         }
         other => Err(format!("FATA[0000] unsupported output format {other:?}\n")),
     }
+}
+
+/// The output of `--template` (`cmd/crictl/templates.go`).
+fn execute(text: &str, document: &Value) -> Result<String, String> {
+    static JSON: &[Function] =
+        &[function("json", "d", |c| ok(go_compat::go_json::compact(&c.any(0).to_json()) + "\n"))];
+    let template = Template::parse("tmplExecuteRawJSON", text, &[JSON, LETTER_CASE])
+        .map_err(|why| format!("failed to generate go-template: {why}"))?;
+    template
+        .execute(&document.into(), MissingKey::Error)
+        .map_err(|failure| format!("failed to template data: {}", failure.why))
 }
 
 pub(super) async fn inspect<T: Object>(

@@ -41,7 +41,7 @@ fn split(name: &str) -> (&str, &str) {
     name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/')).unwrap_or(("<none>", "<none>"))
 }
 
-pub(super) async fn list(engine: &Engine, process: &Process, options: Options) {
+pub(super) async fn list(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let (shows_all, wanted) = (options.has("-a --all"), options.operands.first());
     let mut images = engine.state.borrow().images.clone();
     images.sort_by_key(|image| std::cmp::Reverse(image.created));
@@ -67,13 +67,14 @@ pub(super) async fn list(engine: &Engine, process: &Process, options: Options) {
         rows.iter().map(|row| cell(row, "ID") + "\n").collect()
     } else if let Some(format) = options.value("--format") {
         let format = format.trim_start_matches("table ");
-        rows.iter().map(|row| formatted(format, row) + "\n").collect()
+        formatted("images", format, &rows)?
     } else {
         let head = ["REPOSITORY", "TAG", "IMAGE ID", "CREATED", "SIZE"].map(str::to_owned).to_vec();
         let cells = |row: &Value| ["Repository", "Tag", "ID", "Created", "Size"].map(|name| cell(row, name)).to_vec();
         table(&std::iter::once(head).chain(rows.iter().map(cells)).collect::<Vec<_>>())
     };
     process.print(text).await;
+    Ok(())
 }
 
 pub(super) async fn tree(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
@@ -228,7 +229,7 @@ pub(super) async fn inspect(engine: &Engine, process: &Process, options: Options
         });
     }
     let text = match options.value("-f --format") {
-        Some(format) => found.iter().map(|object| formatted(format, object) + "\n").collect(),
+        Some(format) => formatted("inspect", format, &found)?,
         None => Value::from(found).to_pretty_text().replace("  ", "     ") + "\n",
     };
     process.print(text).await;

@@ -4,6 +4,7 @@ mod archive;
 mod build;
 mod config;
 mod engine;
+mod format;
 mod image;
 mod images;
 mod line;
@@ -17,6 +18,7 @@ pub(super) use config::config_of;
 use super::ContainerEnvironment;
 use crate::podman::{Podman, Published};
 use engine::Engine;
+use format::formatted;
 use program::transport::LocalBoxFuture;
 use shell::options::Options;
 use shell::{Files, Process, Progress};
@@ -133,7 +135,7 @@ async fn perform(engine: &Engine, process: &Process) -> Result<i32, Failure> {
     let options = || line::parse(process, command, args);
     match command {
         "build" | "buildx" => build::build(engine, process, options()?).await?,
-        "images" => images::list(engine, process, options()?).await,
+        "images" => images::list(engine, process, options()?).await?,
         "tree" => images::tree(engine, process, options()?).await?,
         "history" => images::history(engine, process, options()?).await?,
         "pull" => registries::pull(engine, process, options()?).await?,
@@ -147,7 +149,7 @@ async fn perform(engine: &Engine, process: &Process) -> Result<i32, Failure> {
         "logout" => registries::logout(process, args).await?,
         "run" => return run::run(engine, process, options()?, true).await,
         "create" => return run::run(engine, process, options()?, false).await,
-        "ps" => run::list(engine, process, options()?).await,
+        "ps" => run::list(engine, process, options()?).await?,
         "exec" => return run::exec(engine, process, options()?).await,
         "logs" => run::logs(engine, process, options()?).await?,
         "start" | "stop" | "restart" | "kill" | "rm" | "wait" => {
@@ -181,29 +183,6 @@ fn table(rows: &[Vec<String>]) -> String {
         cells.collect::<String>().trim_end().to_owned() + "\n"
     };
     rows.iter().map(line).collect()
-}
-
-/// Formats an object with a template from `--format`: `{{.Names}}`, `{{.Config.Cmd}}`, `{{json .Ports}}`. `\t` and `\n`
-/// are replaced.
-fn formatted(format: &str, object: &json::Value) -> String {
-    let (mut done, mut rest) = (String::new(), format);
-    while let Some((before, (inside, after))) =
-        rest.split_once("{{").and_then(|(before, rest)| Some((before, rest.split_once("}}")?)))
-    {
-        done.push_str(before);
-        let (path, is_json) = match inside.trim().strip_prefix("json ") {
-            Some(path) => (path.trim(), true),
-            None => (inside.trim(), false),
-        };
-        let place = path.split('.').filter(|name| !name.is_empty()).map(|name| format!("/{name}")).collect::<String>();
-        match object.pointer(&place) {
-            Some(json::Value::String(text)) if !is_json => done.push_str(text),
-            Some(value) => done.push_str(&value.to_string()),
-            None => done.push_str("<no value>"),
-        }
-        rest = after;
-    }
-    (done + rest).replace("\\t", "\t").replace("\\n", "\n")
 }
 
 /// The first operand of a command that requires one.

@@ -317,7 +317,7 @@ pub(super) async fn logs(engine: &Engine, process: &Process, options: Options) -
     }
 }
 
-pub(super) async fn list(engine: &Engine, process: &Process, options: Options) {
+pub(super) async fn list(engine: &Engine, process: &Process, options: Options) -> Result<(), Failure> {
     let now = engine.now();
     let mut rows = Vec::new();
     for record in engine.state.borrow().records.iter().rev() {
@@ -343,7 +343,7 @@ pub(super) async fn list(engine: &Engine, process: &Process, options: Options) {
     let text: String = if options.has("-q --quiet") {
         rows.iter().map(|row| cell(row, "ID") + "\n").collect()
     } else if let Some(format) = options.value("--format") {
-        rows.iter().map(|row| formatted(format.trim_start_matches("table "), row) + "\n").collect()
+        formatted("ps", format.trim_start_matches("table "), &rows)?
     } else {
         let head =
             ["CONTAINER ID", "IMAGE", "COMMAND", "CREATED", "STATUS", "PORTS", "NAMES"].map(str::to_owned).to_vec();
@@ -353,6 +353,7 @@ pub(super) async fn list(engine: &Engine, process: &Process, options: Options) {
         table(&std::iter::once(head).chain(rows.iter().map(cells)).collect::<Vec<_>>())
     };
     process.print(text).await;
+    Ok(())
 }
 
 /// `start`, `stop`, `restart`, `kill`, `rm` and `wait`.

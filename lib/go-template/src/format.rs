@@ -1,7 +1,7 @@
 //! Formats values like Go's package `fmt`. They must have passed [`super::Budget::walk`].
 
 use super::LONGEST;
-use super::value::{Shape, Struct, Value};
+use super::value::Value;
 
 /// The flags and sizes between `%` and the verb.
 #[derive(Clone, Copy, Default)]
@@ -97,6 +97,9 @@ fn write(out: &mut String, value: &Value, verb: char, form: Form) {
     if out.len() > LONGEST {
         return;
     }
+    if let Some(text) = value.named().and_then(|own| own.string).filter(|_| verb != 'T') {
+        return write(out, &text(value).into(), verb, form);
+    }
     let item = |out: &mut String, value: &Value| match value {
         Value::Nil => out.push_str("<nil>"),
         _ => write(out, value, verb, form),
@@ -109,11 +112,6 @@ fn write(out: &mut String, value: &Value, verb: char, form: Form) {
         (Value::Float(number), _) => float(*number, verb, form),
         (Value::Bytes(bytes), 'v' | 'd') => {
             Some(format!("[{}]", bytes.iter().map(u8::to_string).collect::<Vec<_>>().join(" ")))
-        }
-        (Value::Time(time), _) => string(time.format("2006-01-02 15:04:05.999999999 -0700 MST").as_bytes(), verb, form),
-        (Value::Version(version), _) => string(version.to_string().as_bytes(), verb, form),
-        (Value::Map(map, Shape::Struct(Struct::KubeVersion)), _) => {
-            return item(out, &map.get("Version").unwrap_or_default());
         }
         (Value::List(items, _), _) => {
             out.push('[');

@@ -8,22 +8,15 @@ use go_compat::quote;
 use super::format::shown;
 use super::tree::{Base, Block, Command, Node, Pipeline, Span, Term, Tree};
 use super::value::{Shape, Value};
-use super::{DEEPEST, Engine, Error, ITEM};
-use crate::functions::{self, Call, Function};
+use super::{Call, DEEPEST, Engine, Error, Function, ITEM, MissingKey};
 
-/// What Go prints for nil, and Helm removes from the finished text.
+/// What Go prints for nil.
 pub const NO_VALUE: &str = "<no value>";
 /// How many levels of nesting parentheses or the call of a template count as, for the stack that they take.
 const CALL: usize = 4;
 
 /// Appends the output of a template.
 pub fn run(engine: &Engine, tree: &Tree, dot: &Value, out: &mut String) -> Result<(), Error> {
-    if engine.depth.get() >= DEEPEST {
-        let name = &tree.name;
-        return Err(
-            format!("rendering template has a nested reference name: {name}: unable to execute template").into()
-        );
-    }
     let mut machine = Machine { engine, tree, variables: vec![("$", dot.clone())], out };
     machine.nested(CALL, |machine| machine.nodes(&tree.nodes, dot)).map(|_| ())
 }
@@ -111,12 +104,15 @@ impl<'a> Machine<'a> {
     }
 
     fn template(&mut self, name: &str, argument: &'a Pipeline, dot: &Value) -> Result<(), Error> {
-        let Some(tree) = self.engine.find(name) else {
+        let failed = |why: String| {
             let text = self.tree.source.text[argument.span.text.clone()].trim_end();
-            let (place, own, name) = (self.place(&argument.span), quote(&self.tree.name), quote(name));
-            let why = format!("executing {own} at <{{{{template {text}}}}}>: template {name} not defined");
-            return Err(format!("template: {place}: {why}").into());
+            let (place, own) = (self.place(&argument.span), quote(&self.tree.name));
+            format!("template: {place}: executing {own} at <{{{{template {text}}}}}>: {why}")
         };
+        let tree = self.engine.find(name).ok_or_else(|| failed(format!("template {} not defined", quote(name))))?;
+        if self.engine.is_too_deep() {
+            self.engine.budget.refuse("exceeded maximum template depth (100000)").map_err(failed)?;
+        }
         let dot = self.pipeline(argument, dot)?.unwrap_or_default();
         run(self.engine, &tree, &dot, self.out)
     }
@@ -207,7 +203,7 @@ impl<'a> Machine<'a> {
     ) -> Result<Option<Value>, Error> {
         self.engine.budget.spend(ITEM / 4 + term.fields.len()).map_err(|why| self.error(&term.span, why))?;
         let has_arguments = !arguments.is_empty() || piped.is_some();
-        let site = |name, function, receiver| Site { name, function, receiver, own: &term.span, whole };
+        let site = |name: &'a str, function, receiver| Site { name, function, receiver, own: &term.span, whole };
         let start = match &term.base {
             Base::Function(name, function) if term.fields.is_empty() => {
                 return self.call(site(name, function, None), arguments, dot, piped);
@@ -225,30 +221,37 @@ impl<'a> Machine<'a> {
             }
             Base::Group(pipeline) => self.nested(CALL, |machine| machine.pipeline(pipeline, dot))?,
         };
-        let Some(mut here) = start.filter(|value| !value.is_nil()) else { return Ok(None) };
+        let mut found = start.filter(|value| !value.is_nil());
         for (at, name) in term.fields.iter().enumerate() {
             let is_last = at + 1 == term.fields.len();
-            here = match functions::method(&here, name) {
+            let here = match found {
+                Some(here) => here,
+                None if self.engine.missing_key != MissingKey::Error => return Ok(None),
+                None => return Err(self.error(&term.span, format!("nil data; no entry for key {}", quote(name)))),
+            };
+            found = match here.method(name) {
                 Some(method) if is_last => return self.call(site(name, method, Some(here)), arguments, dot, piped),
-                Some(method) => self.call(site(name, method, Some(here)), &[], dot, None)?.unwrap_or_default(),
+                Some(method) => self.call(site(name, method, Some(here)), &[], dot, None)?,
                 None => self.field(&here, name, is_last && has_arguments).map_err(|why| self.error(&term.span, why))?,
             };
         }
-        Ok(Some(here))
+        Ok(found)
     }
 
-    fn field(&self, of: &Value, name: &str, has_arguments: bool) -> Result<Value, String> {
+    fn field(&self, of: &Value, name: &str, has_arguments: bool) -> Result<Option<Value>, String> {
         let unknown = |type_name: &str| format!("can't evaluate field {name} in type {type_name}");
         match of {
             Value::Nil => Err(format!("nil pointer evaluating interface {{}}.{name}")),
             Value::Map(..) if has_arguments => Err(format!("{name} is not a method but has arguments")),
-            Value::Map(map, Shape::Struct(_)) => map.get(name).ok_or_else(|| unknown("interface {}")),
-            Value::Map(map, Shape::Texts) => Ok(map.get(name).unwrap_or_else(|| "".into())),
-            Value::Map(map, _) => Ok(map.get(name).unwrap_or_default()),
-            Value::Time(_) | Value::Version(_) => {
-                let of = of.type_name();
-                self.engine.host.notice(format!("Kubarium's Helm has only some methods of {of}: {name} fails."));
-                Err(unknown(of))
+            Value::Map(map, Shape::Struct(_)) => map.get(name).map(Some).ok_or_else(|| unknown("interface {}")),
+            Value::Map(map, shape) => match (map.get(name), self.engine.missing_key) {
+                (None, MissingKey::Zero) => Ok(Some(if *shape == Shape::Texts { "".into() } else { Value::Nil })),
+                (None, MissingKey::Error) => Err(format!("map has no entry for key {}", quote(name))),
+                (found, _) => Ok(found),
+            },
+            Value::Opaque(_, own) => {
+                (own.on_missing_method)(self.engine, own, name);
+                Err(unknown(own.name))
             }
             _ => Err(unknown("interface {}")),
         }
@@ -260,10 +263,11 @@ impl<'a> Machine<'a> {
             .check_count(name, terms.len() + usize::from(piped.is_some()))
             .map_err(|why| self.error(site.own, why))?;
         let mut arguments: Vec<Value> = site.receiver.into_iter().collect();
-        let mut last = site.own;
+        let (mut last, mut lacks_value) = (site.own, matches!(piped, Some(None)));
         for (at, term) in terms.iter().enumerate() {
             last = &term.span;
             let value = self.term(term, last, &[], dot, None)?;
+            lacks_value |= value.is_none();
             let literal = matches!(term.base, Base::Literal(_)).then(|| &self.tree.source.text[last.text.clone()]);
             let value = function.accept(at, value, literal).map_err(|why| self.error(last, why))?;
             // `and` and `or` stop at the first argument that decides.
@@ -275,7 +279,7 @@ impl<'a> Machine<'a> {
         if let Some(value) = piped {
             arguments.push(function.accept(terms.len(), value, None).map_err(|why| self.error(last, why))?);
         }
-        match function.call(&Call { engine: self.engine, name, arguments }) {
+        match function.call(&Call { engine: self.engine, name, arguments, lacks_value }) {
             Ok(value) => Ok(Some(value)),
             Err(Error::Failed(why)) => Err(self.error(site.whole, format!("error calling {name}: {why}"))),
             Err(Error::Refused(_, why)) => Err(Error::Refused(self.place(site.whole), why)),

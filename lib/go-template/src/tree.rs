@@ -3,10 +3,10 @@
 use std::ops::Range;
 use std::rc::Rc;
 
+use super::Function;
 use super::value::Value;
-use crate::functions::Function;
 
-/// A file, or the argument of `tpl`.
+/// A text with its name.
 pub struct Source {
     pub name: String,
     pub text: String,
@@ -90,6 +90,6 @@ pub enum Base {
     Dot,
     Variable(String),
     Literal(Value),
-    Function(&'static str, &'static Function),
+    Function(Box<str>, &'static Function),
     Group(Pipeline),
 }

@@ -1,15 +1,15 @@
 //! The values of templates, with Go's types.
 
+use std::any::Any;
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
-use base64::Engine;
+use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use json::Value as Json;
 
-use crate::functions::Time;
-use crate::version::Version;
+use crate::{Engine, Function};
 
 /// A value. Copies of a map share its entries.
 #[derive(Clone, Default, PartialEq)]
@@ -19,9 +19,8 @@ pub enum Value {
     Bool(bool),
     /// A number in a template.
     Int(i64),
-    /// A number from `--set`, or the result of arithmetic.
+    /// A whole number from JSON, or the result of arithmetic.
     Int64(i64),
-    /// Any number from a file.
     Float(f64),
     Text(Rc<str>),
     /// A string that is not UTF-8.
@@ -30,8 +29,8 @@ pub enum Value {
     Bytes(Rc<[u8]>),
     List(Rc<Items>, Of),
     Map(Rc<Dict>, Shape),
-    Time(Rc<Time>),
-    Version(Rc<Version>),
+    /// A struct that only has methods, such as `time.Time`.
+    Opaque(Rc<dyn Opaque>, &'static Type),
 }
 
 /// The type of a list's items.
@@ -42,8 +41,8 @@ pub enum Of {
     Nothing,
     Texts,
     Ints,
-    /// `.Capabilities.APIVersions`
-    Versions,
+    /// The list has a type of its own.
+    Named(&'static Type),
 }
 
 /// The Go type that a map stands for.
@@ -51,21 +50,59 @@ pub enum Of {
 pub enum Shape {
     Any,
     Texts,
-    /// `.Values`, and the scope of a template.
-    Values,
-    Files,
+    /// A type that is defined as `map[string]any`.
+    Named(&'static Type),
+    /// A type that is defined as `map[string][]byte`.
+    Bytes(&'static Type),
     /// The fields of a struct.
-    Struct(Struct),
+    Struct(&'static Type),
 }
 
-/// The structs that templates get.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Struct {
-    /// A part of `Chart.yaml`.
-    Metadata,
-    Capabilities,
-    KubeVersion,
-    Certificate,
+/// A type that a program defines.
+pub struct Type {
+    /// `%T`, which begins with `*` for a pointer.
+    pub name: &'static str,
+    /// They get the value as their first argument.
+    pub methods: &'static [Function],
+    /// `fmt.Stringer`, which the type of a [`Value::Opaque`] must have.
+    pub string: Option<fn(&Value) -> String>,
+    /// `json.Marshaler`
+    pub json: Option<fn(&Value) -> Json>,
+    /// Learns the name of a method that a [`Value::Opaque`] lacks, because the real type may have it.
+    pub on_missing_method: fn(&Engine, &Type, &str),
+}
+
+impl Type {
+    /// A type that is formatted like the one that it is defined as.
+    pub const fn new(name: &'static str, methods: &'static [Function]) -> Self {
+        Self { name, methods, string: None, json: None, on_missing_method: |_, _, _| {} }
+    }
+}
+
+impl PartialEq for Type {
+    fn eq(&self, other: &Self) -> bool {
+        self.name == other.name
+    }
+}
+
+impl Eq for Type {}
+
+/// The content of a struct without exported fields.
+pub trait Opaque: Any {
+    /// Whether `other` has the same type and content.
+    fn equals(&self, other: &dyn Any) -> bool;
+}
+
+impl<T: Any + PartialEq> Opaque for T {
+    fn equals(&self, other: &dyn Any) -> bool {
+        other.downcast_ref() == Some(self)
+    }
+}
+
+impl PartialEq for dyn Opaque {
+    fn eq(&self, other: &Self) -> bool {
+        self.equals(other)
+    }
 }
 
 /// The items of a list.
@@ -108,6 +145,7 @@ impl Drop for Dict {
 }
 
 impl Dict {
+    /// The value of a key.
     pub fn get(&self, key: &str) -> Option<Value> {
         self.0.borrow().get(key).cloned()
     }
@@ -119,17 +157,22 @@ impl Dict {
 }
 
 impl Value {
+    /// `[]any`
     pub fn list(items: impl IntoIterator<Item = Self>) -> Self {
         Self::list_of(Of::Any, items)
     }
 
+    /// A list whose items have this type.
     pub fn list_of<T: Into<Self>>(of: Of, items: impl IntoIterator<Item = T>) -> Self {
         Self::List(Rc::new(Items(items.into_iter().map(Into::into).collect())), of)
     }
 
+    /// A map or a struct.
     pub fn map<K: Into<Rc<str>>>(shape: Shape, entries: impl IntoIterator<Item = (K, Self)>) -> Self {
-        let entries = entries.into_iter().map(|(key, value)| (key.into(), value));
-        Self::Map(Rc::new(Dict(RefCell::new(entries.collect()))), shape)
+        // `collect` would sort the entries first, which takes much code.
+        let mut all = BTreeMap::new();
+        all.extend(entries.into_iter().map(|(key, value)| (key.into(), value)));
+        Self::Map(Rc::new(Dict(RefCell::new(all))), shape)
     }
 
     /// A string with these bytes.
@@ -146,10 +189,12 @@ impl Value {
         }
     }
 
+    /// Whether it is a `string`, which `[]byte` is not.
     pub fn is_string(&self) -> bool {
         matches!(self, Self::Text(_) | Self::Binary(_))
     }
 
+    /// Whether it is nil, or no value at all.
     pub fn is_nil(&self) -> bool {
         matches!(self, Self::Nil)
     }
@@ -168,6 +213,25 @@ impl Value {
         }
     }
 
+    /// The content of a [`Self::Opaque`], if it is a `T`.
+    pub fn opaque<T: Any>(&self) -> Option<&T> {
+        let Self::Opaque(content, _) = self else { return None };
+        (&**content as &dyn Any).downcast_ref()
+    }
+
+    /// Its type, if the program has defined that.
+    pub(crate) fn named(&self) -> Option<&'static Type> {
+        match self {
+            Self::List(_, Of::Named(own)) | Self::Opaque(_, own) => Some(own),
+            Self::Map(_, Shape::Named(own) | Shape::Bytes(own) | Shape::Struct(own)) => Some(own),
+            _ => None,
+        }
+    }
+
+    pub(crate) fn method(&self, name: &str) -> Option<&'static Function> {
+        self.named()?.methods.iter().find(|method| method.names().any(|own| own == name))
+    }
+
     /// Whether `if` takes it as true.
     pub fn is_true(&self) -> bool {
         match self {
@@ -179,7 +243,7 @@ impl Value {
             Self::Binary(bytes) | Self::Bytes(bytes) => !bytes.is_empty(),
             Self::List(items, _) => !items.0.is_empty(),
             Self::Map(map, _) => !map.0.borrow().is_empty(),
-            Self::Time(_) | Self::Version(_) => true,
+            Self::Opaque(..) => true,
         }
     }
 
@@ -188,8 +252,8 @@ impl Value {
         match self {
             Self::Nil => "invalid",
             Self::Bytes(_) | Self::List(..) => "slice",
-            Self::Version(_) | Self::Map(_, Shape::Struct(Struct::Capabilities)) => "ptr",
-            Self::Time(_) | Self::Map(_, Shape::Struct(_)) => "struct",
+            _ if self.type_name().starts_with('*') => "ptr",
+            Self::Opaque(..) | Self::Map(_, Shape::Struct(_)) => "struct",
             Self::Map(..) => "map",
             _ => self.type_name(),
         }
@@ -208,44 +272,31 @@ impl Value {
             Self::List(_, Of::Any | Of::Nothing) => "[]interface {}",
             Self::List(_, Of::Texts) => "[]string",
             Self::List(_, Of::Ints) => "[]int",
-            Self::List(_, Of::Versions) => "chartutil.VersionSet",
             Self::Map(_, Shape::Any) => "map[string]interface {}",
             Self::Map(_, Shape::Texts) => "map[string]string",
-            Self::Map(_, Shape::Values) => "chartutil.Values",
-            Self::Map(_, Shape::Files) => "engine.files",
-            Self::Map(_, Shape::Struct(Struct::Metadata)) => "chart.Metadata",
-            Self::Map(_, Shape::Struct(Struct::Capabilities)) => "*chartutil.Capabilities",
-            Self::Map(_, Shape::Struct(Struct::KubeVersion)) => "chartutil.KubeVersion",
-            Self::Map(_, Shape::Struct(Struct::Certificate)) => "sprig.certificate",
-            Self::Time(_) => "time.Time",
-            Self::Version(_) => "*semver.Version",
+            Self::List(_, Of::Named(own))
+            | Self::Map(_, Shape::Named(own) | Shape::Bytes(own) | Shape::Struct(own))
+            | Self::Opaque(_, own) => own.name,
         }
     }
 
     /// The value as `encoding/json` writes it. It must have passed [`super::Budget::walk`].
     pub fn to_json(&self) -> Json {
+        if let Some(json) = self.named().and_then(|own| own.json) {
+            return json(self);
+        }
         match self {
             Self::Nil | Self::List(_, Of::Nothing) => Json::Null,
             Self::Bool(is_set) => (*is_set).into(),
             Self::Int(number) | Self::Int64(number) => (*number).into(),
-            Self::Float(number) => crate::values::number(*number),
+            Self::Float(number) if number.fract() == 0.0 && number.abs() < 9e18 => (*number as i64).into(),
+            Self::Float(number) => (*number).into(),
             Self::Text(text) => (&**text).into(),
             Self::Binary(bytes) => String::from_utf8_lossy(bytes).into_owned().into(),
             Self::Bytes(bytes) => STANDARD.encode(bytes).into(),
             Self::List(items, _) => items.0.iter().map(Self::to_json).collect(),
-            Self::Map(map, Shape::Struct(Struct::Metadata)) => {
-                let tag = |name: &str| match name {
-                    "APIVersion" => "apiVersion".to_owned(),
-                    "URL" => "url".to_owned(),
-                    "IsRoot" => name.to_owned(),
-                    _ => name[..1].to_lowercase() + &name[1..],
-                };
-                let set = map.entries().into_iter().filter(|(key, value)| value.is_true() || &**key == "IsRoot");
-                Json::Object(set.map(|(key, value)| (tag(&key), value.to_json())).collect())
-            }
             Self::Map(map, _) => Json::Object(map.0.borrow().iter().map(|(key, one)| (key, one.to_json())).collect()),
-            Self::Time(time) => time.format("2006-01-02T15:04:05.999999999Z07:00").into(),
-            Self::Version(version) => version.to_string().into(),
+            Self::Opaque(..) => crate::format::shown(self).into(),
         }
     }
 }

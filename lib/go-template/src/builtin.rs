@@ -2,9 +2,9 @@
 
 use std::cmp::Ordering;
 
-use super::{Call, Function, Outcome, function, ok};
-use crate::template::format::{print, printf, shown};
-use crate::template::value::{Shape, Value};
+use super::format::{print, printf, shown};
+use super::value::{Shape, Value};
+use super::{Call, Function, NO_VALUE, Outcome, function, ok};
 
 pub static ALL: &[Function] = &[
     // The evaluator returns an earlier argument if that decides.
@@ -15,13 +15,14 @@ pub static ALL: &[Function] = &[
         Value::Nil => Err("index of untyped nil".into()),
         first => c.from(1).iter().try_fold(first, |of, key| index(&of, key)),
     }),
+    function("slice", "aa*", slice),
     function("call", "aa*", |c| Err(format!("non-function of type {}", c.any(0).type_name()).into())),
     function("print", "d*", |c| ok(print(c.from(0)))),
     function("println", "d*", |c| ok(c.from(0).iter().map(shown).collect::<Vec<_>>().join(" ") + "\n")),
     function("printf", "sd*", |c| ok(printf(&c.text(0), c.from(1)))),
-    function("html", "d*", |c| ok(print(c.from(0)).chars().map(for_html).collect::<String>())),
-    function("js", "d*", |c| ok(print(c.from(0)).chars().map(for_script).collect::<String>())),
-    function("urlquery", "d*", |c| ok(program::http::escape_query(&print(c.from(0))))),
+    function("html", "d*", |c| escaped(c, for_html)),
+    function("js", "d*", |c| escaped(c, for_script)),
+    function("urlquery", "d*", |c| escaped(c, for_query)),
     function("eq", "aa*", |c| {
         if c.from(1).is_empty() {
             return Err("missing argument for comparison".into());
@@ -40,24 +41,73 @@ pub static ALL: &[Function] = &[
     function("ge", "aa", |c| ok(order(c)?.is_ge())),
 ];
 
+/// `strings.ToLower`, `ToUpper` and `Title`, under the names that many programs give them.
+pub static LETTER_CASE: &[Function] = &[
+    function("lower", "s", |c| ok(c.text(0).to_lowercase())),
+    function("upper", "s", |c| ok(c.text(0).to_uppercase())),
+    function("title", "s", |c| {
+        let is_boundary = |c: char| c.is_whitespace() || c.is_ascii() && !c.is_alphanumeric() && c != '_';
+        let (mut text, mut previous) = (String::new(), ' ');
+        for letter in c.text(0).chars() {
+            if is_boundary(previous) {
+                text.extend(letter.to_uppercase())
+            } else {
+                text.push(letter)
+            }
+            previous = letter;
+        }
+        ok(text)
+    }),
+];
+
 fn length(call: &Call) -> Outcome {
     let value = call.any(0);
     let length = match (&value, value.dict(), value.bytes()) {
         (Value::List(items, _), ..) => items.0.len(),
         (_, Some(map), _) => map.0.borrow().len(),
         (.., Some(bytes)) => bytes.len(),
+        (Value::Nil, ..) if call.lacks_value => return Err("reflect: call of reflect.Value.Type on zero Value".into()),
         (Value::Nil, ..) => return Err("len of nil pointer".into()),
         _ => return Err(format!("len of type {}", value.type_name()).into()),
     };
     Ok(Value::Int(length as i64))
 }
 
-fn index(of: &Value, key: &Value) -> Outcome {
-    let position = |length: usize| match key.integer() {
-        Some(at) if at == length as i64 => Err("reflect: slice index out of range".to_owned()),
-        Some(at) => usize::try_from(at).ok().filter(|at| *at < length).ok_or(format!("index out of range: {at}")),
+/// An index up to and including `length` (`indexArg`).
+fn bound(key: &Value, length: usize) -> Result<usize, String> {
+    match key.integer() {
+        Some(at) => usize::try_from(at).ok().filter(|at| *at <= length).ok_or(format!("index out of range: {at}")),
         None if key.is_nil() => Err("cannot index slice/array with nil".to_owned()),
         None => Err(format!("cannot index slice/array with type {}", key.type_name())),
+    }
+}
+
+fn slice(call: &Call) -> Outcome {
+    let (of, indexes) = (call.any(0), call.from(1));
+    let range = |length: usize| {
+        let mut bounds = [0, length, length];
+        for (at, index) in bounds.iter_mut().zip(indexes) {
+            *at = bound(index, length)?;
+        }
+        match bounds {
+            [low, high, _] | [_, low, high] if low > high => Err(format!("invalid slice index: {low} > {high}")),
+            [low, high, _] => Ok(low..high),
+        }
+    };
+    match (&of, of.bytes()) {
+        (Value::Nil, _) => Err("slice of untyped nil".into()),
+        _ if indexes.len() > 3 => Err(format!("too many slice indexes: {}", indexes.len()).into()),
+        (Value::List(items, of), _) => Ok(Value::list_of(*of, items.0[range(items.0.len())?].to_vec())),
+        (_, Some(_)) if indexes.len() == 3 => Err("cannot 3-index slice a string".into()),
+        (_, Some(bytes)) => Ok(Value::string(&bytes[range(bytes.len())?])),
+        _ => Err(format!("can't slice item of type {}", of.type_name()).into()),
+    }
+}
+
+fn index(of: &Value, key: &Value) -> Outcome {
+    let position = |length: usize| match bound(key, length)? {
+        at if at == length => Err("reflect: slice index out of range".to_owned()),
+        at => Ok(at),
     };
     match (of, of.dict(), of.bytes()) {
         (Value::List(items, _), ..) => Ok(items.0[position(items.0.len())?].clone()),
@@ -95,7 +145,8 @@ fn is_equal(call: &Call, one: &Value, other: &Value) -> Result<bool, String> {
     match (one, other, compare(call, one, other)?) {
         (.., Some(order)) => Ok(order.is_eq()),
         (Value::Nil, ..) | (_, Value::Nil, _) => Ok(one.is_nil() && other.is_nil()),
-        (Value::Bool(_), Value::Bool(_), _) | (Value::Time(_), Value::Time(_), _) => Ok(one == other),
+        (Value::Bool(_), Value::Bool(_), _) => Ok(one.is_true() == other.is_true()),
+        (Value::Opaque(own, _), Value::Opaque(theirs, _), _) if one.kind() == "struct" => Ok(own == theirs),
         _ if is_basic(one) || is_basic(other) => Err(incompatible(one, other)),
         _ => Err(format!("non-comparable type {}", other.type_name())),
     }
@@ -106,6 +157,20 @@ fn order(call: &Call) -> Result<Ordering, String> {
     let is_mixed = is_basic(&one) && is_basic(&other) && one.kind() != other.kind();
     let why = || if is_mixed { incompatible(&one, &other) } else { "invalid type for comparison".to_owned() };
     compare(call, &one, &other)?.ok_or_else(why)
+}
+
+/// The arguments as one text (`evalArgs`), with each character escaped.
+fn escaped(call: &Call, escape: fn(char) -> String) -> Outcome {
+    let printable = |value: &Value| if value.is_nil() { NO_VALUE.into() } else { value.clone() };
+    ok(print(&call.from(0).iter().map(printable).collect::<Vec<_>>()).chars().map(escape).collect::<String>())
+}
+
+fn for_query(character: char) -> String {
+    match character {
+        ' ' => "+".into(),
+        '-' | '_' | '.' | '~' | '0'..='9' | 'A'..='Z' | 'a'..='z' => character.into(),
+        _ => character.to_string().bytes().map(|byte| format!("%{byte:02X}")).collect(),
+    }
 }
 
 fn for_html(character: char) -> String {

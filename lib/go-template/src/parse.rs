@@ -1,25 +1,23 @@
 //! Parses templates (`text/template/parse`: lex.go, parse.go).
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use go_compat::quote;
 
+use super::SyntaxError;
+use super::function::Functions;
 use super::tree::{Base, Block, Command, Node, Pipeline, Source, Span, Term, Tree};
 use super::value::Value;
-use crate::functions::Function;
 
 /// The deepest nesting of blocks and parentheses. Each `else if` is a level.
 const DEEPEST: usize = 120;
 const BLANKS: [char; 4] = [' ', '\t', '\r', '\n'];
 
-type Functions = BTreeMap<&'static str, &'static Function>;
-
 /// The templates that a file defines, and the file itself as the last one.
 ///
 /// # Errors
-/// The line of a syntax error, and Go's message.
-pub fn file(source: &Rc<Source>, functions: &Functions) -> Result<Vec<Tree>, (usize, String)> {
+/// The first mistake.
+pub fn file(source: &Rc<Source>, functions: &Functions) -> Result<Vec<Rc<Tree>>, SyntaxError> {
     let (text, variables) = (source.text.as_str(), vec!["$".to_owned()]);
     let mut parser = Parser { source, text, at: 0, functions, variables, depth: 0, loops: 0, trees: Vec::new() };
     let parsed = parser.nodes().and_then(|(nodes, end)| match end {
@@ -27,8 +25,9 @@ pub fn file(source: &Rc<Source>, functions: &Functions) -> Result<Vec<Tree>, (us
         End::Block => Err("unexpected {{end}}".to_owned()),
         End::Else => Err("unexpected {{else}}".to_owned()),
     });
-    let nodes = parsed.map_err(|why| (source.position(parser.at).0, why))?;
-    parser.trees.push(Tree { name: source.name.clone(), source: source.clone(), nodes });
+    let nodes = parsed
+        .map_err(|why| SyntaxError { place: format!("{}:{}", source.name, source.position(parser.at).0), why })?;
+    parser.trees.push(Rc::new(Tree { name: source.name.clone(), source: source.clone(), nodes }));
     Ok(parser.trees)
 }
 
@@ -51,7 +50,7 @@ struct Parser<'a> {
     depth: usize,
     /// The number of enclosing ranges.
     loops: usize,
-    trees: Vec<Tree>,
+    trees: Vec<Rc<Tree>>,
 }
 
 impl<'a> Parser<'a> {
@@ -201,7 +200,7 @@ impl<'a> Parser<'a> {
         if !tree.is_empty() && self.trees.iter().any(|other| other.name == tree.name && !other.is_empty()) {
             return Err(format!("template: multiple definition of template {}", quote(&tree.name)));
         }
-        self.trees.push(tree);
+        self.trees.push(Rc::new(tree));
         Ok(())
     }
 
@@ -363,8 +362,8 @@ impl<'a> Parser<'a> {
             Some(c) if c.is_alphabetic() || c == '_' => match self.name()? {
                 word @ ("true" | "false") => Base::Literal(Value::Bool(word == "true")),
                 "nil" => Base::Literal(Value::Nil),
-                word => match self.functions.get_key_value(word) {
-                    Some((name, function)) => Base::Function(name, function),
+                word => match self.functions.get(word) {
+                    Some(function) => Base::Function(word.into(), function),
                     None => return Err(format!("function {} not defined", quote(word))),
                 },
             },

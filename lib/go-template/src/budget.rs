@@ -1,4 +1,4 @@
-//! Bounds the time and the memory of one rendering. The real Helm has no such limit, but it does not share a browser tab.
+//! Bounds the time and the memory of one rendering. Go has no such limit, but it does not share a browser tab.
 
 use std::cell::Cell;
 
@@ -10,7 +10,7 @@ pub const LONGEST: usize = 16 << 20;
 pub const ITEM: usize = 32;
 /// The deepest nesting of values, and of blocks and templates together.
 pub const DEEPEST: usize = 200;
-/// Large published charts need less than a third of this.
+/// Large Helm charts need less than a third of this.
 const TOTAL: usize = 160 << 20;
 
 /// The work that is left.
@@ -20,7 +20,7 @@ pub struct Budget {
 }
 
 impl Budget {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         Self { left: Cell::new(TOTAL), is_exceeded: Cell::new(false) }
     }
 
@@ -29,11 +29,12 @@ impl Budget {
         self.is_exceeded.get()
     }
 
-    fn refuse(&self, why: &str) -> Result<(), String> {
+    pub(crate) fn refuse(&self, why: &str) -> Result<(), String> {
         self.is_exceeded.set(true);
         Err(why.to_owned())
     }
 
+    /// Pays for work.
     pub fn spend(&self, cost: usize) -> Result<(), String> {
         let Some(left) = self.left.get().checked_sub(cost) else {
             return self.refuse("the templates take too much time or memory");
