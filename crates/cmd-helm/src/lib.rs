@@ -19,6 +19,7 @@ mod schema;
 mod scope;
 mod show;
 mod spelling;
+mod strvals;
 mod subcharts;
 #[cfg(test)]
 mod tests;

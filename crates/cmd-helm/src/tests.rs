@@ -32,6 +32,11 @@ fn errors_have_helms_messages() {
         "Error: Chart.yaml file is missing\n",
     );
     check("helm install x nothing/there", "Error: INSTALLATION FAILED: repo nothing not found\n");
+    // Helm 4 takes this for the end of the text.
+    check(
+        "helm create kite > /dev/null; helm template kite --set 'a[0=1'",
+        "Error: failed parsing --set data: error parsing index: EOF\n",
+    );
     check("helm frob", "Error: unknown command \"frob\" for \"helm\"\nRun 'helm --help' for usage.\n");
     let broken = "helm create kite > /dev/null; echo '{{ .Values.a.b }}' > kite/templates/x.yaml; helm template kite";
     check(
@@ -39,4 +44,10 @@ fn errors_have_helms_messages() {
         "Error: template: kite/templates/x.yaml:1:10: executing \"kite/templates/x.yaml\" at <.Values.a.b>: nil pointer \
          evaluating interface {}.b\n\nUse --debug flag to render out invalid YAML\n",
     );
+}
+
+#[test]
+fn the_version_is_formatted_with_a_template() {
+    check("helm version --short --template '{{.GitTreeState}} {{slice .Version 0 2}}'", "clean v3");
+    check("helm version --template '{{.V'", "Error: template: _:1: unclosed action\n");
 }
