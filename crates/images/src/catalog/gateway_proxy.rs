@@ -197,9 +197,10 @@ fn answer(
     let is_mirrored = |mirror: &&Value| (chance >> 4) % 100 < mirror["percent"].as_u64().unwrap_or(100);
     let mirrors =
         list(rule, "mirrors").filter(is_mirrored).filter_map(|mirror| pick(mirror["addresses"].as_array()?)).collect();
-    let request = hit.changed(request, &host, (from, port), &mut headers);
+    let filters: Vec<&Value> = [rule].into_iter().chain(backend).flat_map(|owner| list(owner, "filters")).collect();
+    let request = hit.changed(request, &filters, &host, (from, port), &mut headers);
     headers.push(("Server".to_owned(), "nginx".to_owned()));
-    let changes = || list(rule, "filters").map(|filter| &filter["responseHeaderModifier"]);
+    let changes = || filters.iter().map(|filter| &filter["responseHeaderModifier"]);
     let replaced = changes().flat_map(|changes| list(changes, "set")).map(|header| &header["name"]);
     let removed = replaced.chain(changes().flat_map(|changes| list(changes, "remove"))).filter_map(Value::as_str);
     let removed: Vec<String> = removed.chain(["server"]).map(str::to_lowercase).collect();
@@ -249,36 +250,36 @@ impl Hit<'_> {
     fn changed(
         &self,
         request: &HttpRequest,
+        filters: &[&Value],
         host: &str,
         (from, port): (&str, u16),
         headers: &mut Vec<(String, String)>,
     ) -> HttpRequest {
         let mut request = request.clone();
         let scheme = if request.header(SECURED).is_some() { "https" } else { "http" };
-        let mut set = |name: &str, value: Option<&str>| {
-            request.headers.retain(|(known, _)| !known.eq_ignore_ascii_case(name));
-            request.headers.extend(value.map(|value| (name.to_owned(), value.to_owned())));
-        };
-        set(SECURED, None);
-        set("X-Forwarded-For", Some(from));
-        set("X-Real-IP", Some(from));
-        set("X-Forwarded-Proto", Some(scheme));
-        set("X-Forwarded-Host", Some(host));
-        set("X-Forwarded-Port", Some(&port.to_string()));
+        set(&mut request, SECURED, None);
+        set(&mut request, "X-Forwarded-For", Some(from));
+        set(&mut request, "X-Real-IP", Some(from));
+        set(&mut request, "X-Forwarded-Proto", Some(scheme));
+        set(&mut request, "X-Forwarded-Host", Some(host));
+        set(&mut request, "X-Forwarded-Port", Some(&port.to_string()));
         let mut target = None;
-        for filter in list(self.rule, "filters") {
+        for filter in filters {
             let rewrite = &filter["urlRewrite"];
             if rewrite.is_object() {
                 if let Some(host) = rewrite["hostname"].as_str() {
-                    set("host", Some(host));
+                    set(&mut request, "host", Some(host));
                 }
                 target = Some(&rewrite["path"]);
             }
             let changes = &filter["requestHeaderModifier"];
-            for header in list(changes, "set").chain(list(changes, "add")) {
-                set(text(header, "name"), header["value"].as_str());
+            for header in list(changes, "set") {
+                set(&mut request, text(header, "name"), header["value"].as_str());
             }
-            list(changes, "remove").filter_map(Value::as_str).for_each(|name| set(name, None));
+            for header in list(changes, "add") {
+                add(&mut request, text(header, "name"), text(header, "value"));
+            }
+            list(changes, "remove").filter_map(Value::as_str).for_each(|name| set(&mut request, name, None));
             let changes = &filter["responseHeaderModifier"];
             let added = list(changes, "set").chain(list(changes, "add"));
             headers.extend(added.map(|header| (text(header, "name").to_owned(), text(header, "value").to_owned())));
@@ -288,6 +289,19 @@ impl Hit<'_> {
         }
         request
     }
+}
+
+/// Replaces or removes all values of a header.
+fn set(request: &mut HttpRequest, name: &str, value: Option<&str>) {
+    request.headers.retain(|(known, _)| !known.eq_ignore_ascii_case(name));
+    request.headers.extend(value.map(|value| (name.to_owned(), value.to_owned())));
+}
+
+/// Appends a value to those that a header has (`HTTPHeaderFilter.add`).
+fn add(request: &mut HttpRequest, name: &str, value: &str) {
+    let known = request.headers.iter().filter(|(known, _)| known.eq_ignore_ascii_case(name));
+    let values = known.map(|(_, value)| value.as_str()).chain([value]).collect::<Vec<_>>().join(",");
+    set(request, name, Some(&values));
 }
 
 #[cfg(test)]
@@ -350,5 +364,28 @@ mod tests {
         let redirect =
             json!({ "type": "RequestRedirect", "requestRedirect": { "scheme": "https", "statusCode": 301 } });
         assert_eq!(ask(&rule(redirect), "a.example", "/old", None), "301 https://a.example/old");
+    }
+
+    #[test]
+    fn header_modifiers_of_a_rule_and_its_backend_add_set_and_remove() {
+        let filters = |changes: Value| json!([{ "requestHeaderModifier": changes }]);
+        let team = |value: &str| json!([{ "name": "team", "value": value }]);
+        for (sent, of_rule, of_backend, expected) in [
+            (&[][..], json!({ "add": team("blue") }), json!({}), Some("blue")),
+            (&["red"], json!({ "add": team("blue") }), json!({}), Some("red,blue")),
+            (&["red", "tan"], json!({}), json!({ "add": team("blue") }), Some("red,tan,blue")),
+            (&["red", "tan"], json!({ "set": team("blue") }), json!({}), Some("blue")),
+            (&["red", "tan"], json!({ "remove": ["TEAM"] }), json!({}), None),
+        ] {
+            let backend = json!({ "weight": 1, "addresses": ["web:80"], "filters": filters(of_backend) });
+            let rule = json!({ "filters": filters(of_rule), "backends": [backend] });
+            let config = json!({ "listeners": [{ "port": 80, "routes": [{ "rules": [rule] }] }] });
+            let headers = sent.iter().map(|value| ("Team".to_owned(), (*value).to_owned())).collect();
+            let request = HttpRequest { target: "/".into(), headers, ..HttpRequest::default() };
+            let Outcome::Pass(pass) = answer(&config, &request, ("10.0.0.1", 80), 0, Default::default()) else {
+                panic!("the request does not reach the backend");
+            };
+            assert_eq!(pass.request.header("team"), expected, "{config}");
+        }
     }
 }
