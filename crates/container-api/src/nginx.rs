@@ -122,6 +122,20 @@ pub fn parse(files: &Files, path: &str) -> Result<Directive, String> {
     Ok(root)
 }
 
+/// The names of the directives in a text, which can be any part of a configuration and can have mistakes.
+pub fn directive_names(text: &str) -> Vec<String> {
+    let files = &Files { read: &|_| None, list: &|_| Vec::new() };
+    let mut reader = Reader { text: text.as_bytes(), at: 0, line: 1, path: "", files, included: 0 };
+    let (mut names, mut is_first) = (Vec::new(), true);
+    while let Some((word, is_word)) = reader.word() {
+        if is_word && is_first {
+            names.push(String::from_utf8_lossy(&word).into_owned());
+        }
+        is_first = !is_word;
+    }
+    names
+}
+
 fn missing(path: &str) -> String {
     format!("open() \"{path}\" failed (2: No such file or directory)")
 }

@@ -41,10 +41,8 @@ pub(crate) fn of_config_map(object: &Value) -> Vec<String> {
             found.extend(INGRESS_NGINX.notice(key, value, &|| format!("the setting {key} of ingress-nginx")));
         }
         let text = value.as_str().filter(|text| text.contains("location ") || text.contains("server {"));
-        let lines = text.unwrap_or_default().lines().filter_map(|line| line.split('#').next());
-        let directives =
-            lines.flat_map(|line| line.split([';', '{', '}'])).filter_map(|it| it.split_whitespace().next());
-        let ignored = directives.filter(|name| NGINX.names.split(' ').any(|known| known == *name));
+        let directives = text.into_iter().flat_map(container_api::nginx::directive_names);
+        let ignored = directives.filter(|name| NGINX.names.split(' ').any(|known| known == name));
         found
             .extend(ignored.map(|name| format!("Kubarium does not simulate the directive {name}: {}.", NGINX.instead)));
     }
@@ -66,7 +64,7 @@ mod tests {
 
     #[test]
     fn an_ignored_directive_gives_a_notice() {
-        let file = "server { # expires 1h;\n location / { auth_basic on; } }";
+        let file = "server { # expires 1h;\n location / { add_header A 'b; expires 1 #'; auth_basic on; } }";
         let found = of_config_map(&json!({ "data": { "default.conf": file, "note": "expires today" } }));
         assert!(matches!(&found[..], [one] if one.contains("auth_basic")), "{found:?}");
     }
