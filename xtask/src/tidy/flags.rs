@@ -2,8 +2,8 @@
 
 use crate::sh;
 
-/// The crates whose flags another crate reads as well.
-const SHARED: &str = "cmd-kubectl";
+/// The crates that read the flags of other crates as well.
+const SHARED: [&str; 2] = ["cmd-kubectl", "kube-client"];
 
 pub fn read() -> Result<Vec<String>, String> {
     let mut crates: Vec<(String, String)> = Vec::new();
@@ -20,11 +20,11 @@ pub fn read() -> Result<Vec<String>, String> {
             None => crates.push((name.to_owned(), code.to_owned())),
         }
     }
-    let shared = crates.iter().find(|(name, _)| name == SHARED).map_or("", |(_, code)| code);
     let offences = crates.iter().flat_map(|(name, code)| {
-        let readers = if name == SHARED { "" } else { shared };
+        let shared = crates.iter().filter(|(other, _)| other != name && SHARED.contains(&other.as_str()));
+        let readers: String = shared.map(|(_, code)| code.as_str()).collect();
         let advice = "read it, or mark it as `unsupported` or `inert`";
-        unread(code, readers)
+        unread(code, &readers)
             .into_iter()
             .map(move |flag| format!("crates/{name}: nothing reads the flag {flag}; {advice}"))
     });

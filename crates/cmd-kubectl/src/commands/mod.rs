@@ -101,7 +101,7 @@ pub static ROOT: Command = Command::group(
         &completion::COMPLETE,
     ],
 )
-.persistent(&crate::GLOBAL_FLAGS)
+.persistent(&kube_client::GLOBAL_FLAGS)
 .long(
     "kubectl talks to the control plane of a Kubernetes cluster.\n\n Find more information at: \
      https://kubernetes.io/docs/reference/kubectl/",
