@@ -1,7 +1,7 @@
-//! Command lines of Helm and kustomize against a server that only stores objects.
+//! Command lines of Helm against a server that only stores objects.
 
 fn run(script: &str) -> (String, String, Option<i32>, Vec<String>) {
-    cmd_kubectl::testing::run(script, &[program::package!(super::TOOLS)])
+    kube_client::testing::run(script, &[program::package!(super::TOOLS)])
 }
 
 #[track_caller]
@@ -32,6 +32,11 @@ fn errors_have_helms_messages() {
         "Error: Chart.yaml file is missing\n",
     );
     check("helm install x nothing/there", "Error: INSTALLATION FAILED: repo nothing not found\n");
+    // Helm 4 takes this for the end of the text.
+    check(
+        "helm create kite > /dev/null; helm template kite --set 'a[0=1'",
+        "Error: failed parsing --set data: error parsing index: EOF\n",
+    );
     check("helm frob", "Error: unknown command \"frob\" for \"helm\"\nRun 'helm --help' for usage.\n");
     let broken = "helm create kite > /dev/null; echo '{{ .Values.a.b }}' > kite/templates/x.yaml; helm template kite";
     check(
@@ -42,11 +47,7 @@ fn errors_have_helms_messages() {
 }
 
 #[test]
-fn kustomize_builds_and_edits() {
-    let files = "printf 'apiVersion: v1\\nkind: ConfigMap\\nmetadata:\\n  name: a\\n' > a.yaml; kustomize create --resources a.yaml; ";
-    check(
-        &format!("{files}kustomize edit set namespace sea; kustomize edit set nameprefix x-; kustomize build"),
-        "apiVersion: v1\nkind: ConfigMap\nmetadata:\n  name: x-a\n  namespace: sea\n",
-    );
-    check(&format!("{files}kustomize edit add resource b.yaml"), "Error: b.yaml has no match\n");
+fn the_version_is_formatted_with_a_template() {
+    check("helm version --short --template '{{.GitTreeState}} {{slice .Version 0 2}}'", "clean v3");
+    check("helm version --template '{{.V'", "Error: template: _:1: unclosed action\n");
 }

@@ -44,8 +44,6 @@ mod wait;
 
 use crate::cmdline::Command;
 
-pub(super) use apply::built_in as merges_by_key;
-pub use apply::built_in as is_built_in;
 pub(super) use create::amounts;
 pub(super) use misc::help_text;
 
@@ -103,7 +101,7 @@ pub static ROOT: Command = Command::group(
         &completion::COMPLETE,
     ],
 )
-.persistent(&crate::GLOBAL_FLAGS)
+.persistent(&kube_client::GLOBAL_FLAGS)
 .long(
     "kubectl talks to the control plane of a Kubernetes cluster.\n\n Find more information at: \
      https://kubernetes.io/docs/reference/kubectl/",
