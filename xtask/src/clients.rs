@@ -3,6 +3,7 @@
 use crate::installer::{CONDA, PIP};
 use crate::schedule::{Outcome, Tally};
 use crate::{postbuild, sh, test};
+use std::path::PathBuf;
 use std::process::Command;
 
 /// The packages of conda-forge with the clients. `kubernetes-server` has a program that is built on client-go.
@@ -25,12 +26,17 @@ const SCRIPTS: [(&str, &str, bool); 10] = [
     ("etcdctl", "--members=3", false),
 ];
 
+/// Installs the current clients and servers, and returns their prefix.
+pub fn install() -> Result<PathBuf, String> {
+    CONDA.install("clients", &PACKAGES)
+}
+
 pub fn step() -> Result<Outcome, String> {
     if let Some(skipped) = CONDA.missing().or_else(|| PIP.missing()) {
         return Ok(skipped);
     }
     let scripts = sh::root().join("tests/clients");
-    let (current, older) = (CONDA.install("clients", &PACKAGES)?, CONDA.install("clients-older", &OLDER_PACKAGES)?);
+    let (current, older) = (install()?, CONDA.install("clients-older", &OLDER_PACKAGES)?);
     let requirements = postbuild::read(&scripts.join("requirements.txt"))?;
     let python = PIP.install("clients-python", &requirements.lines().collect::<Vec<_>>())?;
     let (program, usual) = (test::program("kubarium")?, std::env::var_os("PATH").unwrap_or_default());

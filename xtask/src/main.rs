@@ -34,6 +34,7 @@ mod processor;
 mod raft_scenarios;
 mod real_etcd;
 mod release;
+mod replay;
 mod rest;
 mod schedule;
 mod scope;
@@ -82,6 +83,8 @@ usage: cargo xtask COMMAND
                                          three nodes, an hour of them, 1,000 pods on 100 nodes, and as many as asked
   labs [NAME...]                         prove the labs: unsolved at first, solved by their own solutions
   conformance DIR [--answers OUT]        replay a folder of recorded cases
+  replay --throwaway | --kubeconfig FILE | --endpoints URL [--programs DIR] [--jobs N] [--at-least PERCENT] [NAME...]
+                                         score the transcripts on real servers; CHANGES AND DELETES data in yours
   raft-scenarios DIR                     run the scenarios in a clone of etcd's Raft library against lib/raft
   fuzz [--runs N] [--from SEED] [TARGET...]
                                          damaged inputs for everything that reads what comes from outside
@@ -111,6 +114,7 @@ fn main() -> ExitCode {
         "bench" => bench::main(rest),
         "labs" => labs::main(rest),
         "conformance" => conformance::main(rest),
+        "replay" => replay::main(rest),
         "raft-scenarios" => raft_scenarios::main(rest),
         "chaos" => chaos::main(rest),
         "fuzz" => fuzz::main(rest),

@@ -1,0 +1,101 @@
+//! Runs lines in the simulated shell, in real time and with real clients.
+#![expect(clippy::disallowed_types, reason = "real servers follow the wall clock")]
+
+use std::rc::Rc;
+use std::time::{Duration, Instant, UNIX_EPOCH};
+use std::{fs, thread};
+
+use serde::{Deserialize, Serialize};
+use shell::{JobHandle, Os, Progress, Reader, Session, SessionHandle, Vfs};
+use world::HOME;
+
+use super::Result;
+use super::bridge::Bridge;
+use super::mirror::Mirror;
+use crate::transcript::{self, LINE_LIMIT};
+
+/// The real programs that a transcript can start.
+const CLIENTS: [&str; 3] = ["kubectl", "etcdctl", "curl"];
+/// Those that only the scripts can start.
+const SERVERS: [&str; 5] = ["etcd", "kubeadm", "kube-apiserver", "kube-controller-manager", "kube-scheduler"];
+/// The time limit for a function of a script, in microseconds.
+const SCRIPT_LIMIT: u64 = 3 * LINE_LIMIT;
+
+/// What happens in one sandbox.
+#[derive(Serialize, Deserialize)]
+pub struct Plan {
+    /// Defines the functions `before` and `after`.
+    pub script: String,
+    /// The commands of each section.
+    pub sections: Vec<Vec<String>>,
+}
+
+impl Plan {
+    /// Returns the output of each command.
+    pub fn run(&self) -> Result<Vec<Vec<String>>> {
+        // The script has a machine of its own, so that a transcript cannot kill its servers.
+        let (stage, session) = (Console::new(&[&CLIENTS[..], &SERVERS].concat())?, Session::new(HOME).into_handle());
+        if let Ok(kubeconfig) = fs::read_to_string("/etc/kubeconfig") {
+            stage.os.files().write("/etc/kubeconfig", kubeconfig)?;
+        }
+        let call = |script: &str| match stage.run(script, &session, SCRIPT_LIMIT) {
+            job if job.code() == Some(0) => Ok(()),
+            job => Err(format!("cannot prepare or clean up the cluster:\n{}", output(&job))),
+        };
+        call(&format!("{}\nbefore", self.script))?;
+        let console = Console::new(&CLIENTS)?;
+        let play = |lines: &Vec<String>| {
+            let session = Session::new(HOME).into_handle();
+            lines.iter().map(|line| output(&console.run(line, &session, LINE_LIMIT))).collect()
+        };
+        let outputs = self.sections.iter().map(play).collect();
+        drop(console);
+        call("after")?;
+        Ok(outputs)
+    }
+}
+
+fn output(job: &JobHandle) -> String {
+    transcript::output(&job.stdout(), &job.stderr(), job.code())
+}
+
+fn machine() -> Os {
+    Os::new(Vfs::new(256 << 20), 1)
+}
+
+/// The names of all programs that a transcript can start.
+pub fn programs() -> Vec<String> {
+    let tools = machine().files().list("/usr/bin").expect("the shell installs its tools there");
+    tools.into_iter().map(|(name, _)| name).chain(CLIENTS.map(str::to_owned)).collect()
+}
+
+struct Console {
+    os: Os,
+    /// The machine's time zero.
+    start: Instant,
+}
+
+impl Console {
+    fn new(programs: &[&'static str]) -> Result<Self> {
+        let (os, now) = (machine(), UNIX_EPOCH.elapsed()?);
+        os.set_epoch(now.as_secs().try_into()?);
+        let mirror = Rc::new(Mirror::new(os.files()));
+        mirror.synchronize()?;
+        for name in programs {
+            os.install(name, Rc::new(Bridge { name, mirror: mirror.clone() }))?;
+        }
+        Ok(Self { os, start: Instant::now() - Duration::new(0, now.subsec_nanos()) })
+    }
+
+    fn run(&self, line: &str, session: &SessionHandle, limit: u64) -> JobHandle {
+        let now = || self.start.elapsed().as_micros() as u64;
+        let (job, end) = (self.os.exec_script(line, session, Reader::null()), now() + limit);
+        while job.code().is_none() && now() < end {
+            if self.os.run(now(), 10_000) == Progress::Idle && job.code().is_none() {
+                let next = self.os.next_timer().map_or(end, |next| next.min(end));
+                thread::sleep(Duration::from_micros(next.saturating_sub(now())));
+            }
+        }
+        job
+    }
+}
