@@ -46,6 +46,8 @@ encryptionAlgorithm: ECDSA-P256" > kubeadm.yaml
   start kube-apiserver --etcd-servers=http://127.0.0.1:2379 --bind-address=127.0.0.1 --advertise-address=172.18.0.10 \
     --allow-privileged --authorization-mode=Node,RBAC --enable-admission-plugins=NodeRestriction --enable-bootstrap-token-auth \
     --client-ca-file=$PKI/ca.crt --tls-cert-file=$PKI/apiserver.crt --tls-private-key-file=$PKI/apiserver.key \
+    --requestheader-{client-ca-file=$PKI/front-proxy-ca.crt,allowed-names=front-proxy-client} \
+    --requestheader-{username-headers=X-Remote-User,group-headers=X-Remote-Group,extra-headers-prefix=X-Remote-Extra-} \
     --service-account-key-file=$PKI/sa.pub --service-account-signing-key-file=$PKI/sa.key \
     --service-account-issuer=https://kubernetes.default.svc.cluster.local --service-cluster-ip-range=10.96.0.0/12
   await curl -sSf --cacert $PKI/ca.crt https://127.0.0.1:6443/readyz

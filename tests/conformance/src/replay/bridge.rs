@@ -3,13 +3,16 @@
 use std::io::{self, Write};
 use std::os::fd::OwnedFd;
 use std::os::unix::net::UnixDatagram;
+use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
 use std::process::{Child, Command};
 use std::rc::Rc;
 use std::sync::mpsc::{self, Receiver};
 use std::{future, thread};
 
-use shell::{Either, LocalBoxFuture, Process, Program, race};
+use nix::sys::signal::kill;
+use nix::unistd::Pid;
+use shell::{Either, LocalBoxFuture, Process, Program, Signal, race};
 
 use super::Result;
 use super::mirror::Mirror;
@@ -17,6 +20,8 @@ use super::sandbox::PROGRAMS;
 
 /// The time between two looks at the real process, in microseconds.
 const POLL: u64 = 10_000;
+/// The signals that are passed on. Any other one kills the real process.
+const SIGNALS: [Signal; 2] = [Signal::Int, Signal::Term];
 
 /// A real program.
 #[derive(Clone)]
@@ -53,7 +58,7 @@ impl Bridge {
         let ([stdout, stderr, end], writes) = capture(folder.path())?;
         let mut command = Command::new(self.name);
         command.args(&process.args[1..]).current_dir(&process.cwd).envs(process.env.iter());
-        command.env("PATH", format!("{PROGRAMS}:/usr/bin")).envs([("KUBECACHEDIR", "/run/cache"), ("TMPDIR", "/run")]);
+        command.env("PATH", format!("{PROGRAMS}:/usr/bin"));
         // Go's garbage collector and idle threads would take much of the processor time of these short runs.
         command.envs([("GOGC", "off"), ("GOMEMLIMIT", "600MiB"), ("GOMAXPROCS", "1")]);
         command.stdin(stdin).stdout(OwnedFd::from(stdout)).stderr(OwnedFd::from(stderr));
@@ -66,12 +71,18 @@ impl Bridge {
                     return io::Result::Ok(status);
                 }
                 show(process, writes.try_iter()).await;
-                process.sleep(POLL).await;
+                if let Either::First(signal) = race(process.catch(&SIGNALS), process.sleep(POLL)).await {
+                    kill(Pid::from_raw(child.0.id().cast_signed()), Some(signal.number().try_into()?))?;
+                }
             }
         };
         let Either::First(status) = race(wait, self.feed(process, input)).await;
         self.mirror.synchronize()?;
-        Ok(status?.code().ok_or("a signal ended it")?)
+        let status = status?;
+        if let Some(signal) = SIGNALS.into_iter().find(|signal| status.signal() == Some(signal.number())) {
+            process.die_of(signal).await;
+        }
+        Ok(status.code().ok_or_else(|| status.to_string())?)
     }
 
     async fn feed(&self, process: &Process, mut input: io::PipeWriter) -> std::convert::Infallible {

@@ -77,7 +77,8 @@ fn existing(parser: &mut lexopt::Parser) -> Result<PathBuf> {
 fn output(command: &mut Command) -> Result<String> {
     let ran = command.output().map_err(|error| format!("{}: {error}", command.get_program().display()))?;
     if !ran.status.success() {
-        return Err(format!("{} ({})", String::from_utf8_lossy(&ran.stderr).trim(), ran.status).into());
+        let message = String::from_utf8_lossy(&ran.stderr);
+        return Err(format!("{} ({})", message.trim().trim_start_matches("error: "), ran.status).into());
     }
     Ok(String::from_utf8(ran.stdout)?)
 }
@@ -129,7 +130,7 @@ impl Replay<'_> {
                     if etcd.tls || etcd.members > 1 && *self.target != Target::Throwaway {
                         score.skip(Skip::Server);
                     } else {
-                        self.cluster(&[section], Rehearsal::of_etcd(etcd), etcd.members, &mut score)?;
+                        self.cluster(&[section], Rehearsal::of_etcd(etcd, self.target), etcd.members, &mut score)?;
                     }
                 }
             }

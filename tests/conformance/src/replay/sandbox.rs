@@ -22,8 +22,9 @@ pub const PROGRAMS: &str = "/programs";
 const SELF: &str = "/replay";
 /// The socket, in the sandbox's `/etc`.
 const SOCKET: &str = "server.sock";
-/// What the sandbox can read of the host. `kubectl diff` calls `diff`.
-const SHARED: [&str; 6] = ["/lib", "/lib64", "/usr/lib", "/usr/lib64", "/usr/bin/curl", "/usr/bin/diff"];
+/// What the sandbox can read of the host. `kubectl diff` calls `diff`, and `etcdctl lock` the last two.
+const SHARED: [&str; 8] =
+    ["/lib", "/lib64", "/usr/lib", "/usr/lib64", "/usr/bin/curl", "/usr/bin/diff", "/usr/bin/echo", "/usr/bin/false"];
 
 /// What all sandboxes of a run have in common.
 pub struct Sandbox {

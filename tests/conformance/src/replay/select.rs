@@ -32,7 +32,7 @@ impl Skip {
             Self::Program => "need another program",
             Self::Server => "need another server",
             Self::Operation => "need the simulation's controls",
-            Self::Release => "need another release of etcd",
+            Self::Release => "need another release of etcd, or one without history",
             Self::Invasive => "only run with --throwaway",
             Self::Silent => "expect no output",
         }
@@ -45,7 +45,7 @@ const RULES: [(Skip, &str); 6] = [
     // The real clients would start these, and the sandbox has no shell.
     (Skip::Program, r"EDITOR=|EXTERNAL_DIFF=|#!/|etcdctl .*(lock|watch) .* -- "),
     (Skip::Server, r"(curl [^|;]*|(-f|-k|-s|--server|--endpoints|kustomize)[ =]\S?)https?://\w"),
-    (Skip::Node, r"\b(worker\d|controlplane)\b"),
+    (Skip::Node, r"\b(worker\d|controlplane)\b|\bps -|\bdate [^|;]*-d \d{4}-"),
     // These make a server connect to other addresses, or give a pod access to its node.
     (Skip::Invasive, r"clientConfig|APIService|/proxy\b|host(Path|PID|IPC|Network)|privileged|debug no|\bmembers?\b"),
     // The scripts could not undo these.
@@ -77,13 +77,16 @@ pub struct Rehearsal {
 impl Rehearsal {
     /// A control plane without nodes and add-ons.
     pub fn without_nodes() -> Self {
-        let remove = "kubectl delete nodes --all; kubectl -n kube-system delete deploy,ds,svc,pods --all --force";
+        // The pods of the deleted nodes are collected after a minute.
+        let remove = "kubectl -n kube-system delete deploy,ds,svc --all; kubectl delete nodes --all; sleep 90";
         Self::new(simulated::kubernetes(), Kind::Kubernetes, remove)
     }
 
     /// An etcd cluster, which can have another release than the section asks for.
-    pub fn of_etcd(etcd: Etcd) -> Self {
-        Self::new(simulated::etcd(etcd), Kind::Etcd, "")
+    pub fn of_etcd(etcd: Etcd, target: &Target) -> Self {
+        // The revision of a given etcd cannot be reset.
+        let history = "etcdctl put a 1; etcdctl del a; etcdctl compact 3";
+        Self::new(simulated::etcd(etcd), Kind::Etcd, if *target == Target::Throwaway { "" } else { history })
     }
 
     fn new(mut world: World, kind: Kind, script: &str) -> Self {
@@ -137,6 +140,7 @@ mod tests {
         for (text, expected) in [
             ("$ kubectl create cm a\nconfigmap/a created\n", None),
             ("$ kubectl delete cm a > /dev/null; kubectl get nodes -o name | wc -l\n3\n", Some(Skip::Node)),
+            ("$ kubectl create ns b > /dev/null; sleep 1; kubectl -n b get sa -o name\nserviceaccount/default\n", None),
             ("$ systemctl stop kubelet\n", Some(Skip::Program)),
             ("$ kubectl get cm a -o name\nconfigmap/a\n", None),
         ] {
