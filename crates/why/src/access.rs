@@ -1,9 +1,77 @@
 //! Requests that RBAC has denied, as a program's log reports them.
 
-use crate::case::{Case, Fault};
-use crate::words::{between, describe, listed, text, texts, title, within};
-use json::Value;
+use crate::case::Case;
+use crate::fields::field;
+use crate::logs::between;
+use crate::verdict::{Fault, Verdict};
 use kube_api::Object;
+use kube_types::{List, Typed};
+
+/// A request of a ServiceAccount that the API server has denied.
+#[derive(Clone)]
+pub struct Denial {
+    pub user: String,
+    /// The namespace of the account.
+    home: String,
+    pub account: String,
+    pub verb: String,
+    pub resource: String,
+    pub group: String,
+    /// Empty for the whole cluster.
+    pub namespace: String,
+}
+
+/// About a [`Denial`].
+pub enum Cause {
+    Denied,
+    NoBinding,
+    NoRole { binding: Object },
+    Insufficient { role: Object, verbs: Vec<String> },
+}
+
+impl Denial {
+    fn parse(line: &str) -> Option<Self> {
+        // Structured logs escape the quotes.
+        let line = line.replace("\\\"", "\"");
+        let user = between(&line, "User \"", "\"")?;
+        let (home, account) = user.strip_prefix("system:serviceaccount:")?.split_once(':')?;
+        Some(Self {
+            user: user.into(),
+            home: home.into(),
+            account: account.into(),
+            verb: between(&line, "\" cannot ", " ")?.into(),
+            resource: between(&line, " resource \"", "\"")?.into(),
+            group: between(&line, "API group \"", "\"")?.into(),
+            namespace: between(&line, "in the namespace \"", "\"").unwrap_or_default().into(),
+        })
+    }
+
+    /// Whether the account is among the subjects of a binding.
+    fn is_bound_by(&self, binding: &Object) -> bool {
+        let Self { user, home, account, .. } = self;
+        binding.as_role_binding().subjects().iter().any(|subject| {
+            let of = Some(subject.namespace()).filter(|of| !of.is_empty()).unwrap_or(binding.namespace());
+            match subject.name() {
+                name if subject.kind() == "ServiceAccount" => name == account && of == home,
+                name => [user, "system:serviceaccounts", &format!("system:serviceaccounts:{home}")].contains(&name),
+            }
+        })
+    }
+
+    /// What a role allows on the resource.
+    fn verbs(&self, role: &Object) -> Vec<String> {
+        let has = |all: List<&str>, wanted| all.contains("*") || all.contains(wanted);
+        let rules = role.as_role().rules().iter();
+        let rules = rules.filter(|rule| has(rule.api_groups(), &self.group) && has(rule.resources(), &self.resource));
+        rules.flat_map(|rule| rule.verbs()).map(str::to_owned).collect()
+    }
+}
+
+/// The Role or ClusterRole of a binding, if it exists.
+pub fn role_of(case: &Case, binding: &Object) -> Option<Object> {
+    let role = binding.as_role_binding().role_ref();
+    case.get(role.kind(), binding.namespace(), role.name())
+}
 
 /// Whether a line has the API server's message for a missing permission.
 pub fn is_denial(line: &str) -> bool {
@@ -12,75 +80,40 @@ pub fn is_denial(line: &str) -> bool {
 
 /// Explains the denial in a line of a log, if the permission is still missing.
 pub fn denial(case: &mut Case, pod: &Object, line: &str) -> Fault {
-    // Structured logs escape the quotes.
-    let line = line.replace("\\\"", "\"");
-    let user = between(&line, "User \"", "\"")?;
-    let (home, account) = user.strip_prefix("system:serviceaccount:")?.split_once(':')?;
-    let (verb, resource) = (between(&line, "\" cannot ", " ")?, between(&line, " resource \"", "\"")?);
-    let group = between(&line, "API group \"", "\"")?;
-    let namespace = between(&line, "in the namespace \"", "\"").unwrap_or_default();
-    let names_it = |binding: &Object| {
-        binding.list("/subjects").iter().any(|subject| {
-            let of = Some(text(subject, "/namespace")).filter(|of| !of.is_empty()).unwrap_or(binding.namespace());
-            match text(subject, "/name") {
-                name if subject["kind"] == "ServiceAccount" => name == account && of == home,
-                name => [user, "system:serviceaccounts", &format!("system:serviceaccounts:{home}")].contains(&name),
-            }
-        })
-    };
+    let denial = Denial::parse(line)?;
+    let (namespace, names_it) = (denial.namespace.as_str(), |binding: &Object| denial.is_bound_by(binding));
     let mut bindings = case.select("ClusterRoleBinding", "", &names_it);
     if !namespace.is_empty() {
         bindings.extend(case.select("RoleBinding", namespace, &names_it));
     }
-    let role_of = |binding: &Object| case.get(binding.text("/roleRef/kind"), namespace, binding.text("/roleRef/name"));
-    let has = |rule: &Value, field, wanted| texts(rule, field).iter().any(|one| *one == "*" || *one == wanted);
-    let verbs = |role: &Object| -> Vec<String> {
-        let rules = role
-            .list("/rules")
-            .iter()
-            .filter(|rule| has(rule, "/apiGroups", group) && has(rule, "/resources", resource));
-        rules.flat_map(|rule| texts(rule, "/verbs")).map(str::to_owned).collect()
-    };
-    let roles: Vec<(&Object, Option<Object>)> = bindings.iter().map(|binding| (binding, role_of(binding))).collect();
-    if roles.iter().filter_map(|(_, role)| role.as_ref()).flat_map(verbs).any(|one| one == "*" || one == verb) {
+    let roles: Vec<_> = bindings.iter().map(|binding| (binding, role_of(case, binding))).collect();
+    let allows = |role: &Object| denial.verbs(role).iter().any(|verb| verb == "*" || *verb == denial.verb);
+    if roles.iter().any(|(_, role)| role.as_ref().is_some_and(allows)) {
         return None;
     }
-    let (scope, option) = match namespace {
-        "" => ("the whole cluster".to_owned(), " -A".to_owned()),
-        _ => (format!("the namespace {namespace}"), within(namespace)),
-    };
-    let shown = format!("kubectl auth can-i {verb} {resource}{option} --as {user}");
-    case.show(&format!("Its ServiceAccount {account} may not {verb} {resource} in {scope}."), &shown);
-    let is_own = |binding: &Object| !binding.name().starts_with("system:") || binding.name().contains(account);
+    case.about(&denial, Cause::Denied);
+    let is_own = |binding: &Object| !binding.name().starts_with("system:") || binding.name().contains(&denial.account);
     let own = roles.iter().filter(|(binding, _)| is_own(binding));
-    match own.max_by_key(|(_, role)| role.as_ref().map_or(1, |role| 2 * verbs(role).len())) {
+    match own.max_by_key(|(_, role)| role.as_ref().map_or(1, |role| 2 * denial.verbs(role).len())) {
         None => {
-            let shown = format!("kubectl get rolebindings,clusterrolebindings{} -o wide", within(namespace));
-            case.show(&format!("No binding gives it a role in {scope}."), &shown);
+            case.about(&denial, Cause::NoBinding);
             let applied = |binding: &Object| ["", namespace].contains(&binding.namespace()) && names_it(binding);
-            if !["RoleBinding", "ClusterRoleBinding"].iter().any(|kind| case.blame_loss(kind, &["/subjects"], &applied))
-            {
-                case.blame_template(pod, "/spec/serviceAccountName");
+            let subjects = field!(RoleBinding.subjects);
+            if !["RoleBinding", "ClusterRoleBinding"].iter().any(|kind| case.blame_loss(kind, &[subjects], &applied)) {
+                case.blame_template(pod, field!(Pod.spec.service_account_name));
             }
         }
-        Some((binding, None)) => {
-            let (kind, name) = (binding.text("/roleRef/kind"), binding.text("/roleRef/name"));
-            case.show(
-                &format!("{} refers to the {kind} {name}, which does not exist.", title(binding)),
-                &describe(binding),
-            );
-            if !case.blame_deletion(kind, namespace, name) {
-                case.blame(binding, "/roleRef");
+        Some(&(binding, None)) => {
+            let role = binding.as_role_binding().role_ref();
+            case.about(&denial, Cause::NoRole { binding: binding.clone() });
+            if !case.blame_deletion(role.kind(), namespace, role.name()) {
+                case.blame(binding, field!(RoleBinding.role_ref));
             }
         }
         Some((_, Some(role))) => {
-            let allowed = match verbs(role).as_slice() {
-                [] => format!("has no rule for {resource} in the API group \"{group}\""),
-                verbs => format!("only allows {} on {resource}", listed(verbs)),
-            };
-            case.show(&format!("It is bound to {}, which {allowed}.", title(role)), &describe(role));
-            case.blame(role, "/rules");
+            case.about(&denial, Cause::Insufficient { role: role.clone(), verbs: denial.verbs(role) });
+            case.blame(role, field!(Role.rules));
         }
     }
-    Some(format!("Why may the ServiceAccount {account} not {verb} {resource}?"))
+    Some(Verdict::Denied { account: denial.account, verb: denial.verb, resource: denial.resource })
 }

@@ -1,13 +1,24 @@
 //! HorizontalPodAutoscalers that have no metrics, or cannot add pods.
 
-use crate::case::{Case, Fault};
-use crate::others::conditions;
-use crate::words::{between, count, describe, kubectl, title};
+use crate::case::Case;
+use crate::fields::{SPEC, condition, conditions, field, template};
+use crate::logs::between;
+use crate::others;
+use crate::verdict::{Fault, State};
 use kube_api::Object;
-use kube_runtime::client::pods::condition;
+use kube_types::Typed;
+
+/// About an autoscaler.
+pub enum Cause {
+    NoMetricsServer,
+    NeedsRequest { workload: Object },
+    NoRange,
+    AtMaximum,
+    MemoryMetric,
+}
 
 pub fn autoscaler(case: &mut Case, autoscaler: &Object) -> Fault {
-    conditions(case, autoscaler, autoscaler.list("/status/conditions")).or_else(|| at_limit(case, autoscaler))
+    others::unmet(case, autoscaler, conditions(autoscaler)).or_else(|| at_limit(case, autoscaler))
 }
 
 /// Follows the message of the condition `ScalingActive`.
@@ -16,38 +27,33 @@ pub fn no_metrics(case: &mut Case, autoscaler: &Object, message: &str) {
         return missing_request(case, autoscaler, message).unwrap_or_else(|| case.give_up());
     }
     match case.get("APIService", "", "v1beta1.metrics.k8s.io") {
-        Some(api) => drop(conditions(case, &api, api.list("/status/conditions"))),
-        None => case.show("The cluster has no metrics server.", "kubectl top pods"),
+        Some(api) => drop(others::unmet(case, &api, conditions(&api))),
+        None => case.about(autoscaler, Cause::NoMetricsServer),
     }
 }
 
 fn missing_request(case: &mut Case, autoscaler: &Object, message: &str) -> Option<()> {
-    let target = |field| autoscaler.text(&format!("/spec/scaleTargetRef/{field}"));
-    let workload = case.get(target("kind"), autoscaler.namespace(), target("name"))?;
+    let target = autoscaler.as_horizontal_pod_autoscaler().spec().scale_target_ref();
+    let workload = case.get(target.kind(), autoscaler.namespace(), target.name())?;
     let name = between(message, "in container ", " ")?;
-    let index = workload.list("/spec/template/spec/containers").iter().position(|one| one["name"] == name)?;
-    case.show("A utilization is a percentage of the request, so the container has to have one.", &describe(&workload));
-    case.blame(&workload, &format!("/spec/template/spec/containers/{index}/resources"));
+    let index = template(&workload).spec().containers().iter().position(|one| one.name() == name)?;
+    case.about(autoscaler, Cause::NeedsRequest { workload: workload.clone() });
+    let containers = field!(Deployment.spec.template.spec.containers);
+    case.blame(&workload, &format!("{containers}/{index}{}", field!(Container.resources)));
     Some(())
 }
 
 fn at_limit(case: &mut Case, autoscaler: &Object) -> Fault {
-    let (title, shown, most) = (title(autoscaler), kubectl("get", autoscaler), autoscaler.number("/spec/maxReplicas")?);
-    if autoscaler.number("/spec/minReplicas") == Some(most) {
-        case.show(&format!("Both the minimum and the maximum of {title} are {}.", count(most, "pod")), &shown);
+    let spec = autoscaler.as_horizontal_pod_autoscaler().spec();
+    if spec.min_replicas() == Some(spec.max_replicas()) {
+        case.about(autoscaler, Cause::NoRange);
     } else {
-        condition(autoscaler, "ScalingLimited").filter(|limited| limited["reason"] == "TooManyReplicas")?;
-        case.show(
-            &format!("{title} is at its maximum of {}, and a metric is still above its target.", count(most, "pod")),
-            &shown,
-        );
-        if condition(autoscaler, "ScalingActive")
-            .is_some_and(|it| crate::words::text(it, "/message").contains("memory"))
-        {
-            let sentence = "That metric is memory. Further pods do not lower what each pod needs when it is idle.";
-            case.show(sentence, &describe(autoscaler));
+        condition(autoscaler, "ScalingLimited").filter(|limited| limited.reason() == "TooManyReplicas")?;
+        case.about(autoscaler, Cause::AtMaximum);
+        if condition(autoscaler, "ScalingActive").is_some_and(|active| active.message().contains("memory")) {
+            case.about(autoscaler, Cause::MemoryMetric);
         }
     }
-    case.blame(autoscaler, "/spec");
-    Some(format!("Why can {title} not add pods?"))
+    case.blame(autoscaler, SPEC);
+    State::AtLimit.of(autoscaler)
 }

@@ -1,26 +1,71 @@
 //! An answer in the making.
 
 use crate::Scene;
+use crate::actions::Action;
+use crate::verdict::{Fault, Verdict};
 use kube_api::{Object, Resource};
-use protocol::{Step, Subject, Why};
+use net::Peer;
+use protocol::{Step, Subject};
 use sorted::SortedMap;
 use std::cell::{OnceCell, RefCell};
 use std::rc::Rc;
 
-/// The most steps of an answer.
-const STEPS_MAX: usize = 24;
 /// The most causes that are examined for a question, including those that turn out to be fine.
 const VISITS_MAX: usize = 2_000;
 
-/// The question that a rule has answered, if it has found a fault.
-pub type Fault = Option<String>;
+/// A link in a chain of causes. Each module of rules has an enum `Cause`, for which `wording` implements this. With one
+/// enum for all, the wasm module for etcd would contain the sentences about Kubernetes.
+pub trait Link {
+    /// Its sentence, and the command that shows the same.
+    fn step(&self) -> Step;
+}
 
-/// The steps so far, and what has been read for them.
+/// What the rules have found, from the symptom to the first cause.
+pub struct Answer {
+    pub subject: Subject,
+    pub verdict: Verdict,
+    pub chain: Vec<Box<dyn Link>>,
+}
+
+/// Something that is only explained once.
+#[derive(PartialEq)]
+pub enum Visit {
+    Etcd,
+    Api,
+    Process(String),
+    Unit {
+        node: String,
+        name: String,
+    },
+    Object {
+        uid: String,
+    },
+    /// A server, and the uid of the pod or controller that needs it.
+    Peer {
+        host: String,
+        port: Option<u16>,
+        uid: String,
+    },
+    /// A position in the journal. One write can change several fields.
+    Deed(usize, Rc<Action>),
+}
+
+impl Visit {
+    pub fn of(object: &Object) -> Self {
+        Self::Object { uid: object.uid().into() }
+    }
+
+    pub fn peer(peer: &Peer, uid: &str) -> Self {
+        Self::Peer { host: peer.host.clone(), port: peer.port, uid: uid.into() }
+    }
+}
+
+/// The causes so far, and what has been read for them.
 pub struct Case<'a> {
     pub scene: &'a dyn Scene,
-    steps: Vec<Step>,
-    /// The causes that the steps explain or are about to explain. Causes can form a cycle.
-    seen: Vec<String>,
+    chain: Vec<Box<dyn Link>>,
+    /// What the chain explains or is about to explain. Causes can form a cycle.
+    seen: Vec<Visit>,
     visits: usize,
     pub(crate) resources: OnceCell<Vec<Resource>>,
     /// Objects by the prefix of their keys.
@@ -31,7 +76,7 @@ impl<'a> Case<'a> {
     pub fn new(scene: &'a dyn Scene) -> Self {
         Self {
             scene,
-            steps: Vec::new(),
+            chain: Vec::new(),
             seen: Vec::new(),
             visits: 0,
             resources: OnceCell::new(),
@@ -39,67 +84,60 @@ impl<'a> Case<'a> {
         }
     }
 
-    /// Adds a sentence that no command shows.
-    pub fn say(&mut self, text: &str) {
-        self.add(text, None, None);
+    /// Adds a cause to the chain.
+    pub fn add(&mut self, cause: impl Link + 'static) {
+        self.chain.push(Box::new(cause));
     }
 
-    /// Adds a sentence with the command that shows the same.
-    pub fn show(&mut self, text: &str, command: &str) {
-        self.add(text, Some(command), None);
+    /// Adds a cause together with the object or component that it is about.
+    pub fn about<S: Clone, C>(&mut self, subject: &S, cause: C)
+    where
+        (S, C): Link + 'static,
+    {
+        self.add((subject.clone(), cause));
     }
 
-    /// Adds a step. Its text gets a capital letter if it begins with an article, because names keep their spelling.
-    pub fn add(&mut self, text: &str, command: Option<&str>, input: Option<u64>) {
-        let text = text.strip_prefix("the ").map_or_else(|| text.to_owned(), |rest| format!("The {rest}"));
-        if self.steps.iter().all(|step| step.text != text) {
-            self.steps.push(Step { text, command: command.map(str::to_owned), input });
-        }
-    }
-
-    /// Ends a chain whose next cause no rule finds.
-    pub fn give_up(&mut self) {
-        self.say("Kubarium does not know the cause of this.");
-    }
-
-    /// Whether a cause is still to be explained. From now on, it is not.
-    pub fn enter(&mut self, cause: String) -> bool {
+    /// Whether something is still to be explained. From now on, it is not.
+    pub fn enter(&mut self, visit: Visit) -> bool {
         self.visits += 1;
-        let is_new = self.visits < VISITS_MAX && !self.seen.contains(&cause);
-        self.seen.extend(is_new.then_some(cause));
+        let is_new = self.visits < VISITS_MAX && !self.seen.contains(&visit);
+        self.seen.extend(is_new.then_some(visit));
         is_new
     }
 
-    /// Follows a suspicion, and takes its steps back unless it finds a fault.
-    pub fn suspect(&mut self, rule: &mut dyn FnMut(&mut Self) -> Fault) -> Fault {
-        let (steps, seen) = (self.steps.len(), self.seen.len());
-        let fault = rule(self);
-        if fault.is_none() {
-            self.steps.truncate(steps);
+    /// Follows a suspicion, and takes its causes back unless the rule confirms it.
+    pub fn confirm(&mut self, rule: &mut dyn FnMut(&mut Self) -> bool) -> bool {
+        let (links, seen) = (self.chain.len(), self.seen.len());
+        let is_confirmed = rule(self);
+        if !is_confirmed {
+            self.chain.truncate(links);
             self.seen.truncate(seen);
         }
+        is_confirmed
+    }
+
+    /// Like [`Case::confirm`], for a rule with a verdict.
+    pub fn suspect(&mut self, rule: &mut dyn FnMut(&mut Self) -> Fault) -> Fault {
+        let mut fault = None;
+        self.confirm(&mut |case| {
+            fault = rule(case);
+            fault.is_some()
+        });
         fault
     }
 
-    /// The number of steps so far.
+    /// The number of causes so far.
     pub fn length(&self) -> usize {
-        self.steps.len()
+        self.chain.len()
     }
 
-    /// Moves this many steps from the beginning to the end.
-    pub fn put_last(&mut self, steps: usize) {
-        self.steps.rotate_left(steps);
+    /// Moves this many causes from the beginning to the end.
+    pub fn put_last(&mut self, links: usize) {
+        self.chain.rotate_left(links);
     }
 
-    /// Whether an answer has any step yet.
-    pub fn has_steps(&self) -> bool {
-        !self.steps.is_empty()
-    }
-
-    /// Takes the steps as an answer. Later answers do not repeat its causes.
-    pub fn close(&mut self, subject: Subject, question: String) -> Why {
-        let mut steps = std::mem::take(&mut self.steps);
-        steps.truncate(STEPS_MAX);
-        Why { subject, question, steps }
+    /// Takes the chain as an answer. Later answers do not repeat its causes.
+    pub fn close(&mut self, subject: Subject, verdict: Verdict) -> Answer {
+        Answer { subject, verdict, chain: std::mem::take(&mut self.chain) }
     }
 }

@@ -1,21 +1,19 @@
 //! The part of the journal for what programs change in etcd, and for the settings with which units start.
 
+use crate::actions::Action;
 use crate::case::Case;
 use crate::journal::{By, Deed, What};
-use crate::words::{listed, short};
 use etcd::Bytes;
-use etcd::rpc::{Permission, PermissionType, Request, Response};
+use etcd::rpc::{Permission, Request, Response};
 use etcd::store::KeyRange;
 use machine_api::by_hand::{OwnUnit, Phase};
 
 /// The most changes, the most calls that wait for their response, and the most units.
 const KEPT_MAX: usize = 128;
-/// The most characters of a key or a setting.
-const TEXT_MAX: usize = 100;
 /// For this many microseconds after a restart, a unit still counts as failing.
 const SETTLING: u64 = 6_000_000;
 
-/// What a change is about.
+/// What a change is about. A later change with the same topic replaces it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Topic {
     Written(Bytes),
@@ -36,12 +34,32 @@ pub(crate) enum Topic {
     Unit(String, String),
 }
 
+/// A change of etcd or of a unit. Keys and their ends are as in a request.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum Change {
+    Put(Bytes),
+    Delete { key: Bytes, end: Bytes },
+    Compact { revision: i64 },
+    AddMember { peer_urls: Vec<String>, is_learner: bool },
+    RemoveMember(u64),
+    Authentication { is_on: bool },
+    AddUser(String),
+    DeleteUser(String),
+    Password { user: String },
+    GrantRole { user: String, role: String },
+    RevokeRole { user: String, role: String },
+    DeleteRole(String),
+    Permit { role: String, permission: Permission },
+    Revoke { role: String, key: Bytes, end: Bytes },
+    Settings { node: String, unit: String, added: Vec<String>, removed: Vec<String> },
+}
+
 /// The latest changes, the oldest first.
 #[derive(Clone, Debug, Default)]
 pub struct Changes {
     pub(crate) deeds: Vec<Deed>,
     /// The calls that wait for their response, each with its id and its command.
-    calls: Vec<(u64, u64, Topic, String)>,
+    calls: Vec<(u64, u64, Change)>,
     units: Vec<Runs>,
 }
 
@@ -57,8 +75,8 @@ struct Runs {
 }
 
 impl Deed {
-    pub(crate) fn change(&self) -> Option<(&Topic, &str)> {
-        if let What::Change { topic, words } = &self.what { Some((topic, words)) } else { None }
+    pub(crate) fn change(&self) -> Option<(&Topic, &Change)> {
+        if let What::Change { topic, change } = &self.what { Some((topic, change)) } else { None }
     }
 
     fn is_about(&self, test: &dyn Fn(&Topic) -> bool) -> bool {
@@ -72,22 +90,23 @@ impl Changes {
         if self.units.is_empty() && matches!(request, Request::Put(_) | Request::DeleteRange(_)) {
             return;
         }
-        self.calls.extend(describe(request).map(|(topic, words)| (call, command, topic, words)));
+        self.calls.extend(Change::of(request).map(|change| (call, command, change)));
         self.calls.drain(..self.calls.len().saturating_sub(KEPT_MAX));
     }
 
     /// Notes that such a call has succeeded.
     pub fn response(&mut self, at: u64, call: u64, response: &Response) {
         let Some(index) = self.calls.iter().position(|(id, ..)| *id == call) else { return };
-        let (_, command, topic, words) = self.calls.remove(index);
+        let (_, command, change) = self.calls.remove(index);
         if !matches!(response, Response::DeleteRange(deletion) if deletion.deleted == 0) {
-            self.add(at, By::Command(command), topic, words);
+            self.add(at, By::Command(command), change);
         }
     }
 
-    fn add(&mut self, at: u64, by: By, topic: Topic, words: String) {
+    fn add(&mut self, at: u64, by: By, change: Change) {
+        let topic = change.topic();
         self.deeds.retain(|deed| topic == Topic::Members || !deed.is_about(&|other| *other == topic));
-        self.deeds.push(Deed { at, by, what: What::Change { topic, words } });
+        self.deeds.push(Deed { at, by, what: What::Change { topic, change } });
         if self.deeds.len() > KEPT_MAX {
             // A command with several changes in a row is a client at work, and gives way first.
             let busy = self
@@ -109,9 +128,12 @@ impl Changes {
             } else {
                 let topic = Topic::Unit(node.to_owned(), unit.name.clone());
                 self.deeds.retain(|deed| !deed.is_about(&|other| *other == topic));
+                let (added, removed) =
+                    (without(&unit.settings, &latest.settings), without(&latest.settings, &unit.settings));
                 // Going back to the earlier settings explains no failure.
-                if let Some(how) = difference(&latest.settings, &unit.settings).filter(|_| earlier != unit.settings) {
-                    self.add(at, By::Program, topic, format!("restarted {} {how}", unit.name));
+                if earlier != unit.settings && added.len() + removed.len() > 0 {
+                    let change = Change::Settings { node: node.to_owned(), unit: unit.name.clone(), added, removed };
+                    self.add(at, By::Program, change);
                     runs.earlier = latest.settings;
                 }
             }
@@ -133,99 +155,69 @@ impl Changes {
 }
 
 impl Case<'_> {
-    /// Names the latest change whose topic passes a test. Returns whether there is one.
-    pub(crate) fn blame_change(&mut self, test: &dyn Fn(&Topic) -> bool, shown: Option<&str>) -> bool {
+    /// Names the latest change whose topic passes a test.
+    pub(crate) fn blame_change(&mut self, test: &dyn Fn(&Topic) -> bool) {
         let found = self.scene.journal().changes.deeds.iter().enumerate().rfind(|(_, deed)| deed.is_about(test));
-        let Some((deed, (_, words))) = found.and_then(|found| Some((found, found.1.change()?))) else { return false };
-        self.attribute(deed, words, shown);
-        true
+        if let Some((deed, (_, change))) = found.and_then(|found| Some((found, found.1.change()?))) {
+            self.attribute(deed, Action::Changed(change.clone()), None);
+        }
     }
 
-    /// Names the latest write or deletion of a key. Returns whether there is one.
-    pub(crate) fn blame_key(&mut self, key: &[u8], shown: Option<&str>) -> bool {
+    /// Names the latest write or deletion of a key.
+    pub(crate) fn blame_key(&mut self, key: &[u8]) {
         let covers = |topic: &Topic| match topic {
             Topic::Written(written) => **written == *key,
             Topic::Deleted(range) => range.contains(key),
             _ => false,
         };
-        self.blame_change(&covers, shown)
+        self.blame_change(&covers);
     }
 }
 
-fn difference(old: &[String], new: &[String]) -> Option<String> {
-    let only = |all: &[String], others: &[String]| {
-        let own = all.iter().filter(|one| !others.contains(one));
-        listed(&own.map(|one| format!("`{}`", short(one, TEXT_MAX))).collect::<Vec<_>>())
-    };
-    Some(match (only(new, old).as_str(), only(old, new).as_str()) {
-        ("", "") => return None,
-        ("", removed) => format!("without {removed}"),
-        (added, "") => format!("with {added}"),
-        (added, removed) => format!("with {added} instead of {removed}"),
-    })
+fn without(all: &[String], others: &[String]) -> Vec<String> {
+    all.iter().filter(|one| !others.contains(one)).cloned().collect()
 }
 
-/// `the key a`, `the keys that begin with a`
-fn keys(key: &[u8], end: &[u8]) -> String {
-    let [first, last] = [key, end].map(|key| short(&String::from_utf8_lossy(key), TEXT_MAX));
-    match (key.split_last(), end.split_last()) {
-        (_, None) => format!("the key {first}"),
-        (None | Some((0, [])), Some((0, []))) => "all keys".to_owned(),
-        (_, Some((0, []))) => format!("the keys from {first} on"),
-        (Some((low, start)), Some((high, same))) if start == same && low.checked_add(1) == Some(*high) => {
-            format!("the keys that begin with {first}")
-        }
-        _ => format!("the keys from {first} to {last}"),
+impl Change {
+    fn of(request: &Request) -> Option<Self> {
+        Some(match request {
+            Request::Put(it) => Self::Put(it.key.clone()),
+            Request::DeleteRange(it) => Self::Delete { key: it.key.clone(), end: it.range_end.clone() },
+            Request::Compact(it) => Self::Compact { revision: it.revision },
+            Request::MemberAdd(it) => Self::AddMember { peer_urls: it.peer_urls.clone(), is_learner: it.is_learner },
+            Request::MemberRemove(it) => Self::RemoveMember(it.id),
+            Request::AuthEnable(_) => Self::Authentication { is_on: true },
+            Request::AuthDisable(_) => Self::Authentication { is_on: false },
+            Request::UserAdd(it) => Self::AddUser(it.name.clone()),
+            Request::UserDelete(it) => Self::DeleteUser(it.name.clone()),
+            Request::UserChangePassword(it) => Self::Password { user: it.name.clone() },
+            Request::UserGrantRole(it) => Self::GrantRole { user: it.user.clone(), role: it.role.clone() },
+            Request::UserRevokeRole(it) => Self::RevokeRole { user: it.name.clone(), role: it.role.clone() },
+            Request::RoleDelete(it) => Self::DeleteRole(it.role.clone()),
+            Request::RoleGrantPermission(it) => Self::Permit { role: it.name.clone(), permission: it.perm.clone() },
+            Request::RoleRevokePermission(it) => {
+                Self::Revoke { role: it.role.clone(), key: it.key.clone(), end: it.range_end.clone() }
+            }
+            _ => return None,
+        })
     }
-}
 
-/// `read the key a`
-pub(crate) fn permitted(permission: &Permission) -> String {
-    let verb = match permission.perm_type {
-        PermissionType::Read => "read",
-        PermissionType::Write => "write",
-        PermissionType::ReadWrite => "read and write",
-    };
-    format!("{verb} {}", keys(&permission.key, &permission.range_end))
-}
-
-fn describe(request: &Request) -> Option<(Topic, String)> {
-    let grant = |user: &str, role: &str| Topic::Grant { user: user.to_owned(), role: role.to_owned() };
-    Some(match request {
-        Request::Put(it) => (Topic::Written(it.key.clone()), format!("wrote {}", keys(&it.key, &[]))),
-        Request::DeleteRange(it) => {
-            (Topic::Deleted(KeyRange::new(&it.key, &it.range_end)), format!("deleted {}", keys(&it.key, &it.range_end)))
+    fn topic(&self) -> Topic {
+        match self {
+            Self::Put(key) => Topic::Written(key.clone()),
+            Self::Delete { key, end } => Topic::Deleted(KeyRange::new(key, end)),
+            Self::Compact { .. } => Topic::History,
+            Self::AddMember { .. } | Self::RemoveMember(_) => Topic::Members,
+            Self::Authentication { .. } => Topic::Authentication,
+            Self::AddUser(user) | Self::DeleteUser(user) | Self::Password { user } => Topic::Login(user.clone()),
+            Self::GrantRole { user, role } | Self::RevokeRole { user, role } => {
+                Topic::Grant { user: user.clone(), role: role.clone() }
+            }
+            Self::DeleteRole(role) => Topic::DeletedRole(role.clone()),
+            Self::Permit { role, .. } | Self::Revoke { role, .. } => Topic::Permissions(role.clone()),
+            Self::Settings { node, unit, .. } => Topic::Unit(node.clone(), unit.clone()),
         }
-        Request::Compact(it) => (Topic::History, format!("compacted the history up to revision {}", it.revision)),
-        Request::MemberAdd(it) => {
-            let kind = if it.is_learner { "learner" } else { "member" };
-            (Topic::Members, format!("added a {kind} with the peer URL {}", listed(&it.peer_urls)))
-        }
-        Request::MemberRemove(it) => (Topic::Members, format!("removed the member {:x}", it.id)),
-        Request::AuthEnable(_) => (Topic::Authentication, "turned authentication on".to_owned()),
-        Request::AuthDisable(_) => (Topic::Authentication, "turned authentication off".to_owned()),
-        Request::UserAdd(it) => (Topic::Login(it.name.clone()), format!("added the user {}", it.name)),
-        Request::UserDelete(it) => (Topic::Login(it.name.clone()), format!("deleted the user {}", it.name)),
-        Request::UserChangePassword(it) => {
-            (Topic::Login(it.name.clone()), format!("changed the password of {}", it.name))
-        }
-        Request::UserGrantRole(it) => {
-            (grant(&it.user, &it.role), format!("gave the role {} to the user {}", it.role, it.user))
-        }
-        Request::UserRevokeRole(it) => {
-            (grant(&it.name, &it.role), format!("took the role {} from the user {}", it.role, it.name))
-        }
-        Request::RoleDelete(it) => (Topic::DeletedRole(it.role.clone()), format!("deleted the role {}", it.role)),
-        Request::RoleGrantPermission(it) => (
-            Topic::Permissions(it.name.clone()),
-            format!("granted the role {} permission to {}", it.name, permitted(&it.perm)),
-        ),
-        Request::RoleRevokePermission(it) => (
-            Topic::Permissions(it.role.clone()),
-            format!("took {} from the role {}", keys(&it.key, &it.range_end), it.role),
-        ),
-        _ => return None,
-    })
+    }
 }
 
 #[cfg(test)]
@@ -235,17 +227,10 @@ mod tests {
     #[test]
     fn a_busy_client_does_not_push_out_other_changes() {
         let mut changes = Changes::default();
-        changes.add(0, By::Command(1), Topic::History, String::new());
+        changes.add(0, By::Command(1), Change::Compact { revision: 1 });
         for at in 0..2 * KEPT_MAX as u64 {
-            changes.add(at, By::Command(2), Topic::Written(at.to_string().into()), String::new());
+            changes.add(at, By::Command(2), Change::Put(at.to_string().into()));
         }
         assert!(changes.deeds.len() == KEPT_MAX && changes.has(&Topic::History));
-    }
-
-    #[test]
-    fn a_range_is_named_as_it_was_typed() {
-        assert_eq!(keys(b"/a/", b"/a0"), "the keys that begin with /a/");
-        assert_eq!(keys(b"a", b"c"), "the keys from a to c");
-        assert_eq!(keys(b"\0", b"\0"), "all keys");
     }
 }

@@ -1,11 +1,25 @@
 //! Units that run `etcdctl`: why etcd refuses them, according to their variables and the end of their log.
 
-use crate::case::{Case, Fault};
-use crate::changes::{Topic, permitted};
+use crate::case::Case;
+use crate::changes::Topic;
 use crate::members;
-use crate::words::{listed, quote};
-use etcd::rpc::{Status, errors};
+use etcd::Bytes;
+use etcd::rpc::{Permission, Status, errors};
 use machine_api::by_hand::OwnUnit;
+
+/// What stands in the way of a client.
+pub enum Cause {
+    Compacted,
+    WrongPassword { user: String },
+    NoUser { user: String },
+    NoRole { user: String },
+    Role { user: String, role: String, permissions: Vec<Permission> },
+    Value { key: String, value: Option<Bytes> },
+    PreviousValue { key: String, value: Bytes, revision: i64 },
+    Lock { name: String, key: String },
+    Lease { id: i64, seconds: i64 },
+    NoLease { key: String },
+}
 
 /// Whether a unit has variables for `etcdctl`.
 pub fn is_client(unit: &OwnUnit) -> bool {
@@ -16,38 +30,35 @@ fn variable<'a>(unit: &'a OwnUnit, start: &str) -> Option<&'a str> {
     unit.settings.iter().rev().find_map(|setting| setting.strip_prefix(start))
 }
 
-/// Explains the failure of a client, if its cause is in etcd.
-pub fn refusal(case: &mut Case, unit: &OwnUnit) -> Fault {
-    let last = unit.log.last().filter(|_| is_client(unit))?;
+/// Explains the failure of a client, and returns whether its cause is in etcd.
+pub fn refusal(case: &mut Case, unit: &OwnUnit) -> bool {
+    let Some(last) = unit.log.last().filter(|_| is_client(unit)) else { return false };
     let error = unit.log.iter().rfind(|line| line.starts_with("Error"));
     let is = |status: Status| error.is_some_and(|line| line.contains(&status.message));
     let user = || variable(unit, "ETCDCTL_USER=")?.split(':').next();
     if !members::has_quorum(case) || is(errors::no_space()) {
-        return members::etcd(case);
+        members::etcd(case).is_some()
     } else if is(errors::auth_failed()) {
-        login(case, user()?)?;
+        user().and_then(|user| login(case, user)).is_some()
     } else if is(errors::permission_denied()) {
-        permissions(case, user()?)?;
+        user().and_then(|user| permissions(case, user)).is_some()
     } else if is(errors::compacted()) {
-        case.say("It asks for a revision from before the last compaction, and etcd no longer has that.");
-        case.blame_change(&|topic| *topic == Topic::History, None);
+        case.add(Cause::Compacted);
+        case.blame_change(&|topic| *topic == Topic::History);
+        true
     } else {
-        let key = last
-            .split_whitespace()
-            .find(|word| word.starts_with('/'))
-            .filter(|_| error.is_none_or(|it| it.contains("canceled")))?;
-        value(case, key).or_else(|| lock(case, key))?;
+        let key = last.split_whitespace().find(|word| word.starts_with('/'));
+        error.is_none_or(|it| it.contains("canceled"))
+            && key.and_then(|key| value(case, key).or_else(|| lock(case, key))).is_some()
     }
-    Some(String::new())
 }
 
 fn login(case: &mut Case, user: &str) -> Option<()> {
-    let sentence = match case.scene.etcd()?.auth.user_roles(user) {
-        Ok(_) => format!("the user {user} exists, so the unit has sent another password than etcd has."),
-        Err(_) => format!("It logs in as {user}, and etcd has no such user."),
-    };
-    case.show(&sentence, "etcdctl user list");
-    case.blame_change(&|topic| *topic == Topic::Login(user.to_owned()), None);
+    case.add(match case.scene.etcd()?.auth.user_roles(user) {
+        Ok(_) => Cause::WrongPassword { user: user.into() },
+        Err(_) => Cause::NoUser { user: user.into() },
+    });
+    case.blame_change(&|topic| *topic == Topic::Login(user.to_owned()));
     Some(())
 }
 
@@ -55,12 +66,10 @@ fn permissions(case: &mut Case, user: &str) -> Option<()> {
     let (auth, changes) = (case.scene.etcd()?.auth, &case.scene.journal().changes);
     let roles = auth.user_roles(user).ok()?;
     if roles.is_empty() {
-        case.show(&format!("Its user {user} has no role."), &format!("etcdctl user get {user}"));
+        case.add(Cause::NoRole { user: user.into() });
     }
     for role in &roles {
-        let all: Vec<String> = auth.role_permissions(role).ok()?.iter().map(permitted).collect();
-        let may = if all.is_empty() { "has no permissions".to_owned() } else { format!("may only {}", listed(&all)) };
-        case.show(&format!("Its user {user} has the role {role}, which {may}."), &format!("etcdctl role get {role}"));
+        case.add(Cause::Role { user: user.into(), role: role.clone(), permissions: auth.role_permissions(role).ok()? });
     }
     let matters = |topic: &Topic| match topic {
         Topic::Grant { user: of, .. } | Topic::Login(of) => of == user,
@@ -68,41 +77,31 @@ fn permissions(case: &mut Case, user: &str) -> Option<()> {
         Topic::DeletedRole(role) => changes.has(&Topic::Grant { user: user.to_owned(), role: role.clone() }),
         _ => false,
     };
-    case.blame_change(&matters, None);
+    case.blame_change(&matters);
     Some(())
 }
 
 /// The last change of a key that the log names.
 fn value(case: &mut Case, key: &str) -> Option<()> {
     let (versions, _) = case.scene.store()?.history(key.as_bytes(), 2);
-    let (latest, shown) = (versions.first()?, |bytes: &[u8]| quote(&String::from_utf8_lossy(bytes)));
-    let state = if latest.tombstone {
-        "does not exist".to_owned()
-    } else {
-        format!("has the value {}", shown(&latest.kv.value))
-    };
-    case.show(&format!("the key {key} {state}."), &format!("etcdctl get {key}"));
+    let latest = versions.first()?;
+    case.add(Cause::Value { key: key.into(), value: (!latest.tombstone).then(|| latest.kv.value.clone()) });
     if let Some(earlier) = versions.get(1).filter(|earlier| !earlier.tombstone) {
-        let command = format!("etcdctl get {key} --rev {}", latest.kv.mod_revision - 1);
-        case.show(&format!("Its previous value was {}.", shown(&earlier.kv.value)), &command);
+        let revision = latest.kv.mod_revision - 1;
+        case.add(Cause::PreviousValue { key: key.into(), value: earlier.kv.value.clone(), revision });
     }
-    case.blame_key(key.as_bytes(), None);
+    case.blame_key(key.as_bytes());
     Some(())
 }
 
 /// The holder of a lock that the log names (etcd: client/v3/concurrency/mutex.go).
 fn lock(case: &mut Case, name: &str) -> Option<()> {
     let holder = case.stored(&format!("{name}/")).into_iter().min_by_key(|kv| kv.create_revision)?;
-    let key = String::from_utf8_lossy(&holder.key);
-    let sentence = format!("the oldest key under the name of a lock holds it. For {name}, that is {key}.");
-    case.show(&sentence, &format!("etcdctl get --prefix {name}/ --sort-by CREATE"));
-    match case.scene.etcd()?.lessor.time_to_live(case.scene.now(), holder.lease, false) {
-        Some(lease) => {
-            let sentence = format!("Its lease only expires {} seconds after its last renewal.", lease.granted_ttl);
-            case.show(&sentence, &format!("etcdctl lease timetolive {:x}", holder.lease));
-        }
-        None => case.show("It has no lease, so it stays until you delete it.", &format!("etcdctl get {key} -w fields")),
-    }
-    case.blame_key(&holder.key, None);
+    case.add(Cause::Lock { name: name.into(), key: holder.key.to_lossy() });
+    case.add(match case.scene.etcd()?.lessor.time_to_live(case.scene.now(), holder.lease, false) {
+        Some(lease) => Cause::Lease { id: holder.lease, seconds: lease.granted_ttl },
+        None => Cause::NoLease { key: holder.key.to_lossy() },
+    });
+    case.blame_key(&holder.key);
     Some(())
 }

@@ -1,50 +1,136 @@
 //! The containers of a pod: why one does not start, keeps ending, or is not ready.
 
-use crate::case::{Case, Fault};
-use crate::words::{between, clock, count, describe, items, listed, plain, quote, short, text, texts, within};
-use crate::{access, logs, requests, routes, storage};
+use crate::actions::at;
+use crate::case::Case;
+use crate::fields::field;
+use crate::logs::{Log, Source};
+use crate::verdict::{Fault, State};
+use crate::{access, logs, peers, pods, requests, routes};
 use container_api::Missing;
 use json::Value;
 use kube_api::Object;
+use kube_types::{ContainerStateTerminated, ContainerStatus, Event, Typed};
 
 /// For this many seconds after a restart, a container that runs still counts as restarting.
 const SETTLING: u64 = 120;
 
 /// A container of a pod.
-pub struct Container<'a> {
-    pub pod: &'a Object,
-    pub name: &'a str,
-    pub spec: &'a Value,
-    status: &'a Value,
+#[derive(Clone)]
+pub struct Container {
+    pub pod: Object,
+    spec: Value,
+    status: Value,
     /// The JSON pointer of its specification in the pod.
-    pub pointer: String,
+    pointer: String,
     /// Whether it has to end before the next one starts.
-    is_init: bool,
+    pub is_init: bool,
 }
 
-impl Container<'_> {
-    fn title(&self) -> String {
-        format!("the {}container {} of the pod {}", if self.is_init { "init " } else { "" }, self.name, self.pod.name())
+/// About a [`Container`].
+pub enum Cause {
+    NoImage(Pull),
+    Refused,
+    Ended(End),
+    MemoryLimit(Value),
+    RuntimeError(String),
+    NeedsProcess,
+    InitRunning,
+    Unready(Probe),
+    AwaitsProbe(Probe),
+    ProbeFails { probe: Probe, times: i64, since: u64, result: String },
+    Complains { line: String, source: Source },
+    LogsToFile { file: String, source: Source },
+}
+
+/// Why an image is not pulled.
+pub enum Pull {
+    InvalidName,
+    Never,
+    Missing(Missing),
+    /// Only the kubelet's message tells.
+    Other,
+}
+
+/// How a container has ended.
+pub enum End {
+    OutOfMemory,
+    StartError,
+    Probe(Probe),
+    Success,
+    Code(i64),
+}
+
+/// One of the probes of a container.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Probe {
+    Liveness,
+    Readiness,
+    Startup,
+}
+
+impl Probe {
+    /// As in the kubelet's events.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Liveness => "Liveness",
+            Self::Readiness => "Readiness",
+            Self::Startup => "Startup",
+        }
+    }
+
+    fn pointer(self) -> String {
+        match self {
+            Self::Liveness => field!(Container.liveness_probe).into(),
+            Self::Readiness => field!(Container.readiness_probe).into(),
+            Self::Startup => field!(Container.startup_probe).into(),
+        }
+    }
+}
+
+impl Container {
+    pub fn spec(&self) -> kube_types::Container<'_> {
+        kube_types::Container::of(&self.spec)
+    }
+
+    pub fn status(&self) -> ContainerStatus<'_> {
+        ContainerStatus::of(&self.status)
+    }
+
+    /// A probe, and the number or name of its port if it has one.
+    pub fn probe(&self, probe: Probe) -> (kube_types::Probe<'_>, Option<Value>) {
+        let probe = kube_types::Probe::of(at(&self.spec, &probe.pointer()));
+        let port = [probe.http_get().port(), probe.tcp_socket().port()].into_iter().find(|port| !port.is_null());
+        (probe, port.cloned().or_else(|| Some(probe.grpc().if_set()?.port().into())))
+    }
+
+    fn command_line(&self) -> Vec<&str> {
+        self.spec().command().iter().chain(self.spec().args()).collect()
+    }
+
+    fn log(&self, case: &Case, has_ended: bool) -> Option<Log> {
+        logs::of_pod(case, &self.pod, self.spec().name(), has_ended)
     }
 
     fn blame(&self, case: &mut Case, field: &str) {
-        case.blame_pod(self.pod, &format!("{}{field}", self.pointer));
+        case.blame_pod(&self.pod, &format!("{}{field}", self.pointer));
     }
 }
 
 /// The containers in the order in which they start.
-fn of(pod: &Object) -> Vec<Container<'_>> {
-    let mut all = Vec::new();
-    for (list, statuses) in [("initContainers", "initContainerStatuses"), ("containers", "containerStatuses")] {
-        for (index, spec) in pod.list(&format!("/spec/{list}")).iter().enumerate() {
-            let status = pod.list(&format!("/status/{statuses}")).iter().find(|status| status["name"] == spec["name"]);
+fn of(pod: &Object) -> Vec<Container> {
+    let (spec, status, mut all) = (pod.as_pod().spec(), pod.as_pod().status(), Vec::new());
+    for (pointer, specs, statuses, is_init) in [
+        (field!(Pod.spec.init_containers), spec.init_containers(), status.init_container_statuses(), true),
+        (field!(Pod.spec.containers), spec.containers(), status.container_statuses(), false),
+    ] {
+        for (index, spec) in specs.iter().enumerate() {
+            let status = statuses.iter().find(|status| status.name() == spec.name());
             all.push(Container {
-                pod,
-                name: text(spec, "/name"),
-                spec,
-                status: status.unwrap_or(&Value::Null),
-                pointer: format!("/spec/{list}/{index}"),
-                is_init: list == "initContainers" && spec["restartPolicy"] != "Always",
+                pod: pod.clone(),
+                spec: spec.json().clone(),
+                status: status.map_or(Value::Null, |status| status.json().clone()),
+                pointer: format!("{pointer}/{index}"),
+                is_init: is_init && spec.restart_policy() != Some("Always"),
             });
         }
     }
@@ -57,184 +143,91 @@ pub fn all(case: &mut Case, pod: &Object) -> Fault {
 }
 
 fn one(case: &mut Case, container: &Container) -> Fault {
-    let (pod, status) = (container.pod, container.status);
-    let (ended, last) = (&status["state"]["terminated"], &status["lastState"]["terminated"]);
-    let is_running = status["state"]["running"].is_object();
-    let question = |state: &str| Some(format!("Why {}?", state.replace("POD", &format!("the pod {}", pod.name()))));
-    let may_end = container.is_init || pod.text("/spec/restartPolicy") != "Always";
-    match text(status, "/state/waiting/reason") {
-        _ if ended["exitCode"] == 0 && may_end => None,
-        _ if ended.is_object() => {
-            end(case, container, ended);
-            question(if pod.text("/spec/restartPolicy") == "Never" {
-                "has POD failed"
-            } else {
-                "does POD keep restarting"
-            })
+    let (pod, status) = (&container.pod, container.status());
+    let (state, last, policy) =
+        (status.state(), status.last_state().terminated(), pod.as_pod().spec().restart_policy());
+    let is_running = state.running().is_set();
+    if let Some(ended) = state.terminated().if_set() {
+        if ended.exit_code() == 0 && (container.is_init || policy != "Always") {
+            return None;
         }
-        reason if reason == "CrashLoopBackOff" || is_running && case.is_recent(text(last, "/finishedAt"), SETTLING) => {
-            end(case, container, last);
-            question(if status["restartCount"] == 1 && is_running {
-                "did POD restart"
-            } else {
-                "does POD keep restarting"
-            })
-        }
-        _ if is_running && (container.is_init || status["ready"] != true) => {
-            unready(case, container);
-            question("is POD not ready")
-        }
-        _ if is_running => {
-            crate::peers::unreachable(case, pod).or_else(|| case.suspect(&mut |case| complains(case, container)))
-        }
-        reason => {
-            match reason {
-                "ErrImagePull" | "ImagePullBackOff" | "InvalidImageName" | "ErrImageNeverPull" => {
-                    image(case, container)
-                }
-                "" | "ContainerCreating" | "PodInitializing" => creating(case, pod),
-                _ => refused(case, container, reason),
-            }
-            question("does POD not start")
-        }
-    }
-}
-
-fn image(case: &mut Case, container: &Container) {
-    let image = text(container.spec, "/image");
-    // Only the node knows what the descriptions of images say.
-    let found = match text(container.status, "/state/waiting/message") {
-        message if message.ends_with(": not found") => Err(Missing::Tag),
-        message if message.contains("pull access denied") => Err(Missing::Repository),
-        _ => container_api::look_up(image),
-    };
-    let cause = match (text(container.status, "/state/waiting/reason"), found) {
-        ("InvalidImageName", _) => "this is not a valid name".to_owned(),
-        ("ErrImageNeverPull", _) => "the node does not have it, and imagePullPolicy is Never".to_owned(),
-        (_, Err(Missing::Registry(host))) => format!("the registry {host} cannot be reached"),
-        (_, Err(Missing::Repository)) => "the registry has no such repository, or does not let you read it".to_owned(),
-        (_, Err(Missing::Tag)) => "the repository has no such tag".to_owned(),
-        (_, Ok(())) => quote(text(container.status, "/state/waiting/message")),
-    };
-    let sentence = format!("The kubelet cannot get the image {image} for the pod {}: {cause}.", container.pod.name());
-    case.show(&sentence, &describe(container.pod));
-    container.blame(case, "/image");
-}
-
-/// A pod whose sandbox or volumes are not ready.
-fn creating(case: &mut Case, pod: &Object) {
-    let Some(event) = case.warning(pod, &|event| event.text("/reason") != "FailedScheduling") else {
-        let sentence = format!("the kubelet is still starting the pod {}, and has reported no error.", pod.name());
-        return case.show(&sentence, &describe(pod));
-    };
-    let message = event.text("/message");
-    case.show(&format!("the kubelet cannot prepare the pod {}: {}", pod.name(), quote(message)), &describe(pod));
-    let is_of_node = |path: &str| {
-        if message.contains("network for sandbox") {
-            path.contains("/cni/")
-        } else {
-            message.contains("sandbox: open") && path.contains("kubelet")
-        }
-    };
-    if !case.blame_files(pod.text("/spec/nodeName"), &is_of_node)
-        && !missing(case, pod, message)
-        && storage::claims_of(case, pod).is_none()
+        end(case, container, ended);
+        if policy == "Never" { State::Failed } else { State::Restarting }.of(pod)
+    } else if state.waiting().reason() == "CrashLoopBackOff"
+        || is_running && case.is_recent(last.finished_at(), SETTLING)
     {
-        let is_mount = event.text("/reason").contains("Mount") || event.text("/reason").contains("Volume");
-        case.blame_pod(pod, if is_mount { "/spec/volumes" } else { "/spec" });
+        end(case, container, last);
+        if status.restart_count() == 1 && is_running { State::Restarted } else { State::Restarting }.of(pod)
+    } else if !is_running {
+        waiting(case, container);
+        State::NotStarting.of(pod)
+    } else if container.is_init || !status.ready() {
+        unready(case, container);
+        State::NotReady.of(pod)
+    } else {
+        peers::unreachable(case, pod).or_else(|| case.suspect(&mut |case| complains(case, container)))
     }
 }
 
-/// A container that the kubelet or the runtime does not create.
-fn refused(case: &mut Case, container: &Container, reason: &str) {
-    let message = text(container.status, "/state/waiting/message");
-    let sentence = format!("{} does not start ({reason}): {}", container.title(), quote(message));
-    case.show(&sentence, &describe(container.pod));
-    if !missing(case, container.pod, message) {
-        container.blame(case, "");
-    }
-}
-
-/// Follows a message about a ConfigMap or a Secret that does not exist or lacks a key. Returns whether it is one.
-fn missing(case: &mut Case, pod: &Object, message: &str) -> bool {
-    let namespace = pod.namespace();
-    for kind in ["ConfigMap", "Secret"] {
-        let word = kind.to_lowercase();
-        if let Some(name) = between(message, &format!("{word} \""), "\" not found") {
-            let shown = format!("kubectl get {word}s{}", within(namespace));
-            if case.exists(kind, namespace, name) {
-                case.show(&format!("the {kind} {name} exists by now, and the kubelet tries again soon."), &shown);
-                return true;
+/// A container that has not started.
+fn waiting(case: &mut Case, container: &Container) {
+    let waiting = container.status().state().waiting();
+    let pull = match waiting.reason() {
+        "InvalidImageName" => Pull::InvalidName,
+        "ErrImageNeverPull" => Pull::Never,
+        // Only the node knows what the descriptions of images say.
+        "ErrImagePull" | "ImagePullBackOff" => match waiting.message() {
+            message if message.ends_with(": not found") => Pull::Missing(Missing::Tag),
+            message if message.contains("pull access denied") => Pull::Missing(Missing::Repository),
+            _ => container_api::look_up(container.spec().image()).err().map_or(Pull::Other, Pull::Missing),
+        },
+        "" | "ContainerCreating" | "PodInitializing" => return pods::creating(case, &container.pod),
+        _ => {
+            case.about(container, Cause::Refused);
+            if !pods::missing_source(case, &container.pod, waiting.message()) {
+                container.blame(case, "");
             }
-            case.show(&format!("the namespace {namespace} has no {kind} {name}."), &shown);
-            if !case.blame_deletion(kind, namespace, name) {
-                case.blame_pod(pod, "/spec");
-            }
-            return true;
+            return;
         }
-        if let Some(source) =
-            between(message, &format!("in {kind} {namespace}/"), " ").and_then(|name| case.get(kind, namespace, name))
-        {
-            let keys: Vec<&str> =
-                source.map("/data").into_iter().flat_map(|data| data.keys()).map(|key| &**key).collect();
-            let keys = if keys.is_empty() { "no keys".to_owned() } else { format!("only {}", listed(&keys)) };
-            case.show(&format!("the {kind} {} has {keys}.", source.name()), &describe(&source));
-            let key = between(message, "find key ", " ").unwrap_or_default();
-            // The description of an edit would show the values of a Secret.
-            if kind == "Secret" || !case.blame_edit(&source, "/data", &|version| version["data"][key].is_null()) {
-                case.blame_pod(pod, "/spec");
-            }
-            return true;
-        }
-    }
-    false
+    };
+    case.about(container, Cause::NoImage(pull));
+    container.blame(case, field!(Container.image));
 }
 
 /// Explains the latest end of a container.
-fn end(case: &mut Case, container: &Container, end: &Value) {
-    let (pod, code) = (container.pod, end["exitCode"].as_i64().unwrap_or(0));
-    let restarts = match container.status["restartCount"].as_i64() {
-        None | Some(0) => String::new(),
-        Some(restarts) => format!(" It has been restarted {}.", count(restarts, "time")),
-    };
-    let tell =
-        |case: &mut Case, what: &str| case.show(&format!("{} {what}.{restarts}", container.title()), &describe(pod));
-    let is_killed = matches!(code, 0 | 137 | 143);
-    let probed = ["Liveness", "Startup"].into_iter().find_map(|kind| {
-        let event = failed_probe(case, container, kind)?;
-        (is_killed || event.text("/lastTimestamp") >= text(end, "/startedAt")).then_some((kind, event))
+fn end(case: &mut Case, container: &Container, end: ContainerStateTerminated) {
+    let is_killed = matches!(end.exit_code(), 0 | 137 | 143);
+    let probed = [Probe::Liveness, Probe::Startup].into_iter().find_map(|probe| {
+        let event = failed_probe(case, container, probe)?;
+        (is_killed || event.as_event().last_timestamp() >= end.started_at()).then_some((probe, event))
     });
-    if end["reason"] == "OOMKilled" {
-        tell(case, "was killed by the kernel, because it ran out of memory (OOMKilled)");
-        let limit = text(container.spec, "/resources/limits/memory");
-        if !limit.is_empty() {
-            case.show(&format!("Its program needs more than its memory limit of {limit}."), &describe(pod));
+    if end.reason() == "OOMKilled" {
+        case.about(container, Cause::Ended(End::OutOfMemory));
+        if let Some(limit) = container.spec().resources().limits().get("memory") {
+            case.about(container, Cause::MemoryLimit(limit.clone()));
         }
-        container.blame(case, "/resources");
+        container.blame(case, field!(Container.resources));
         blame_program(case, container);
-    } else if end["reason"] == "StartError" {
-        tell(case, "cannot start its program");
-        case.show(&format!("The runtime says: {}", quote(text(end, "/message"))), &describe(pod));
+    } else if end.reason() == "StartError" {
+        case.about(container, Cause::Ended(End::StartError));
+        case.about(container, Cause::RuntimeError(end.message().into()));
         container.blame(case, "");
-    } else if let Some((kind, event)) = probed {
-        tell(case, &format!("does not crash: the kubelet ends it, because its {} probe fails", kind.to_lowercase()));
-        probe(case, container, kind, &event);
-    } else if code == 0 {
-        tell(case, "ends without an error, but the restartPolicy Always starts it again");
-        case.say("A container only runs as long as its first process, so that process has to keep running.");
+    } else if let Some((probe, event)) = probed {
+        case.about(container, Cause::Ended(End::Probe(probe)));
+        probe_fails(case, container, probe, event.as_event());
+    } else if end.exit_code() == 0 {
+        case.about(container, Cause::Ended(End::Success));
+        case.about(container, Cause::NeedsProcess);
         container.blame(case, "");
     } else {
-        tell(case, &format!("exits with code {code}"));
-        let mut line = String::new();
-        if let Some(log) = logs::of_pod(case, pod, container.name, true) {
-            line = logs::complaint(&log.lines).or_else(|| log.lines.last().cloned()).unwrap_or_default();
-            let sentence = format!("Before that, it logs: {}", quote(&line));
-            case.show(
-                if line.is_empty() { "It logs nothing, so Kubarium does not know why." } else { &sentence },
-                &log.command,
-            );
-        }
-        if follow(case, container, &line).is_none() && !blame_settings(case, container, &line) {
+        case.about(container, Cause::Ended(End::Code(end.exit_code())));
+        let line = container.log(case, true).and_then(|mut log| {
+            let line = logs::complaint(&log.lines).or_else(|| log.lines.pop());
+            case.about(&log.source, line.clone().map_or(logs::Cause::Empty, logs::Cause::BeforeExit));
+            line
+        });
+        if !follow(case, container, line.as_deref()) && !line.is_some_and(|line| blame_settings(case, container, &line))
+        {
             container.blame(case, "");
         }
     }
@@ -242,138 +235,108 @@ fn end(case: &mut Case, container: &Container, end: &Value) {
 
 /// Names the edits that may have changed what the program of a container does.
 fn blame_program(case: &mut Case, container: &Container) {
-    for field in ["/args", "/env"] {
-        case.blame_template(container.pod, &format!("{}{field}", container.pointer));
+    for field in [field!(Container.args), field!(Container.env)] {
+        case.blame_template(&container.pod, &format!("{}{field}", container.pointer));
     }
 }
 
 /// Names such edits for the containers that mount a volume.
 pub fn blame_writers(case: &mut Case, pod: &Object, volume: &str) {
-    let mounts = |container: &&Container| items(container.spec, "/volumeMounts").iter().any(|it| it["name"] == volume);
+    let mounts = |container: &&Container| container.spec().volume_mounts().iter().any(|it| it.name() == volume);
     of(pod).iter().filter(mounts).for_each(|container| blame_program(case, container));
 }
 
 /// Names the edit of a ConfigMap whose file is in a line of a container's log. Returns whether there is one.
 fn blame_settings(case: &mut Case, container: &Container, line: &str) -> bool {
-    let pod = container.pod;
-    let mounts = container.spec["volumeMounts"].as_array().into_iter().flatten();
-    mounts.filter(|mount| line.contains(text(mount, "/mountPath"))).any(|mount| {
-        let volume = pod.list("/spec/volumes").iter().find(|volume| volume["name"] == mount["name"]);
+    let pod = &container.pod;
+    container.spec().volume_mounts().iter().filter(|mount| line.contains(mount.mount_path())).any(|mount| {
+        let volume = pod.as_pod().spec().volumes().iter().find(|volume| volume.name() == mount.name());
         let map =
-            volume.and_then(|volume| case.get("ConfigMap", pod.namespace(), volume["configMap"]["name"].as_str()?));
-        map.is_some_and(|map| case.blame_since(&map, "/data", &|version| version["data"] == map["data"]))
+            volume.and_then(|volume| case.get("ConfigMap", pod.namespace(), volume.config_map().if_set()?.name()));
+        map.is_some_and(|map| case.blame_value(&map, field!(ConfigMap.data)))
     })
 }
 
-/// The latest event about a failed probe of a kind such as `Liveness`.
-fn failed_probe(case: &Case, container: &Container, kind: &str) -> Option<Object> {
-    let is_it = |event: &Object| {
-        event.text("/message").starts_with(&format!("{kind} probe"))
-            && event.text("/involvedObject/fieldPath").ends_with(&format!("{{{}}}", container.name))
-    };
-    case.warning(container.pod, &is_it)
+/// The latest event about the failure of a probe.
+fn failed_probe(case: &Case, container: &Container, probe: Probe) -> Option<Object> {
+    case.warning(&container.pod, &|event| {
+        event.message().starts_with(&format!("{} probe", probe.name()))
+            && event.involved_object().field_path().ends_with(&format!("{{{}}}", container.spec().name()))
+    })
 }
 
-fn probe(case: &mut Case, container: &Container, kind: &str, event: &Object) {
-    let (pod, field) = (container.pod, format!("/{}Probe", kind.to_lowercase()));
-    let probe = container.spec.pointer(&field).unwrap_or(&Value::Null);
-    let port = ["httpGet", "tcpSocket", "grpc"].iter().map(|way| &probe[*way]["port"]).find(|port| !port.is_null());
-    let action = match port.map(plain) {
-        Some(port) if probe["httpGet"].is_object() => {
-            format!("requests {} on port {port}", text(probe, "/httpGet/path"))
-        }
-        Some(port) => format!("connects to port {port}"),
-        None => format!("runs `{}`", short(&texts(probe, "/exec/command").join(" "), 80)),
-    };
-    let message = event.text("/message");
-    let result = message.split_once(": ").map_or("", |(_, result)| result).trim();
-    let result = if result.is_empty() { ".".to_owned() } else { format!(": {}", quote(result)) };
-    let (times, since) = (event.number("/count").unwrap_or(1), case.time(event.text("/firstTimestamp")).unwrap_or(0));
-    let sentence =
-        format!("The probe {action}, and has failed {} since {}{result}", count(times, "time"), clock(since));
-    case.show(&sentence, &describe(pod));
+fn probe_fails(case: &mut Case, container: &Container, probe: Probe, event: Event) {
+    let (pod, (_, port)) = (&container.pod, container.probe(probe));
+    let result = event.message().split_once(": ").map_or("", |(_, result)| result).trim().to_owned();
+    let (times, since) = (event.count().max(1), case.time(event.first_timestamp()).unwrap_or(0));
+    case.about(container, Cause::ProbeFails { probe, times, since, result });
     let number =
-        port.and_then(|port| routes::number(pod, port)).filter(|_| container.status["state"]["running"].is_object());
-    if !number.is_some_and(|port| routes::closed(case, pod, port, false)) {
-        let log = logs::of_pod(case, pod, container.name, kind != "Readiness");
-        let line = log.as_ref().and_then(|log| log.lines.last().cloned()).unwrap_or_default();
-        if let Some(log) =
-            log.filter(|_| !line.is_empty() && !line.contains("kube-probe") && !line.contains("[notice]"))
-        {
-            case.show(&format!("The last line in its log is: {}", quote(&line)), &log.command);
-        }
-        if follow(case, container, &line).is_some() {
-            return;
-        }
+        port.and_then(|port| routes::number(pod, &port)).filter(|_| container.status().state().running().is_set());
+    let is_closed = number.is_some_and(|port| routes::closed(case, pod, port, false));
+    if is_closed || !follow_last_line(case, container, probe != Probe::Readiness, &["kube-probe", "[notice]"]) {
+        container.blame(case, &probe.pointer());
     }
-    container.blame(case, &field);
 }
 
 /// A container that runs, but is not ready.
 fn unready(case: &mut Case, container: &Container) {
-    let (pod, title) = (container.pod, container.title());
-    let kind = if container.status["started"] == false { "Startup" } else { "Readiness" };
+    let probe = if container.status().started() == Some(false) { Probe::Startup } else { Probe::Readiness };
     if container.is_init {
-        case.show(&format!("{title} is still running, and the other containers wait for its end."), &describe(pod));
-        let log = logs::of_pod(case, pod, container.name, false);
-        let line = log.as_ref().and_then(|log| log.lines.last().cloned()).unwrap_or_default();
-        if let Some(log) = log.filter(|_| !line.is_empty()) {
-            case.show(&format!("The last line in its log is: {}", quote(&line)), &log.command);
-        }
-        if follow(case, container, &line).is_none() {
+        case.about(container, Cause::InitRunning);
+        if !follow_last_line(case, container, false, &[]) {
             container.blame(case, "");
         }
-    } else if let Some(event) = failed_probe(case, container, kind) {
-        case.show(
-            &format!("{title} runs, but is not ready, because its {} probe fails.", kind.to_lowercase()),
-            &describe(pod),
-        );
-        probe(case, container, kind, &event);
+    } else if let Some(event) = failed_probe(case, container, probe) {
+        case.about(container, Cause::Unready(probe));
+        probe_fails(case, container, probe, event.as_event());
     } else {
-        case.show(
-            &format!("{title} has started, and waits for the first success of its {} probe.", kind.to_lowercase()),
-            &describe(pod),
-        );
+        case.about(container, Cause::AwaitsProbe(probe));
     }
 }
 
 /// A container that is ready, and whose log shows that a request of its program fails.
 fn complains(case: &mut Case, container: &Container) -> Fault {
-    let log = logs::of_pod(case, container.pod, container.name, false)?;
-    let line = log.lines.iter().rev().take(3).find(|line| access::is_denial(line) || requests::is_failure(line))?;
-    case.show(&format!("{} is ready, but logs: {}", container.title(), quote(line)), &log.command);
-    follow(case, container, line)?;
-    Some(format!("Why do requests of the pod {} fail?", container.pod.name()))
+    let Log { lines, source } = container.log(case, false)?;
+    let line = lines.iter().rev().take(3).find(|line| access::is_denial(line) || requests::is_failure(line))?;
+    case.about(container, Cause::Complains { line: line.clone(), source });
+    follow(case, container, Some(line)).then_some(State::RequestsFail)?.of(&container.pod)
+}
+
+/// Like [`follow`] for the last line of the log, which it quotes unless that contains `noise`.
+fn follow_last_line(case: &mut Case, container: &Container, has_ended: bool, noise: &[&str]) -> bool {
+    let line = container.log(case, has_ended).and_then(|mut log| {
+        let line = log.lines.pop()?;
+        if !noise.iter().any(|word| line.contains(word)) {
+            case.about(&log.source, logs::Cause::LastLine(line.clone()));
+        }
+        Some(line)
+    });
+    follow(case, container, line.as_deref())
 }
 
 /// Looks for the cause of a program's error outside of its pod: a missing permission, or a Service that it cannot reach.
-fn follow(case: &mut Case, container: &Container, line: &str) -> Fault {
-    case.suspect(&mut |case| access::denial(case, container.pod, line)).or_else(|| {
-        let spec = container.spec;
-        let mut words =
-            [texts(spec, "/command"), texts(spec, "/args"), texts(spec, "/readinessProbe/exec/command")].concat();
-        words.extend(items(spec, "/env").iter().map(|variable| text(variable, "/value")));
-        requests::dependency(case, container.pod, line, &words)
-            .or_else(|| crate::peers::unreachable(case, container.pod))
-    })
+/// Returns whether there is one.
+fn follow(case: &mut Case, container: &Container, line: Option<&str>) -> bool {
+    let (pod, spec, mut words) = (&container.pod, container.spec(), container.command_line());
+    words.extend(spec.readiness_probe().exec().command());
+    words.extend(spec.env().iter().map(|variable| variable.value()));
+    case.suspect(&mut |case| access::denial(case, pod, line?)).is_some()
+        || requests::dependency(case, pod, line, &words)
+        || peers::unreachable(case, pod).is_some()
 }
 
 /// Notes the containers that have logged nothing, if their command redirects its output.
 pub fn silent(case: &mut Case, pod: &Object) {
     for container in of(pod) {
-        let command = [texts(container.spec, "/command"), texts(container.spec, "/args")].concat().join(" ");
+        let command = container.command_line().join(" ");
         let file = command.split('>').skip(1).filter_map(|rest| rest.split_whitespace().next());
         let file = file
             .map(|file| file.trim_end_matches(';'))
             .find(|file| file.starts_with('/') && !file.starts_with("/dev/"));
         if let Some(file) = file
-            && let Some(log) = logs::of_pod(case, pod, container.name, false).filter(|log| log.lines.is_empty())
+            && let Some(log) = container.log(case, false).filter(|log| log.lines.is_empty())
         {
-            let name = container.name;
-            let sentence = format!(
-                "The log of the container {name} is empty: its command writes to {file}, and a log only has standard output and error."
-            );
-            case.show(&sentence, &log.command);
+            case.about(&container, Cause::LogsToFile { file: file.into(), source: log.source });
         }
     }
 }

@@ -1,17 +1,15 @@
 //! The debrief of a lab: the requests that failed and the changes that you made, according to the journal.
 
 use crate::Scene;
-use crate::blame::{at, change};
+use crate::actions::{Action, FileEdit, at, child};
 use crate::journal::{By, Deed, What};
 use crate::objects::parse;
-use crate::words::{clock, count, listed, short, title};
+use crate::wording::debrief as wording;
 use etcd::Bytes;
 use json::Value;
 use kube_api::Object;
-use protocol::{CommandView, Debrief, Fault, Finding};
+use protocol::{CommandView, Debrief};
 
-/// The most characters of a command.
-const COMMAND_MAX: usize = 120;
 /// The most outages that are told apart. Later failures are only counted.
 const OUTAGES_MAX: usize = 8;
 /// Failures belong to one outage if at most this many microseconds are between them.
@@ -25,13 +23,14 @@ pub struct Tally {
     outages: Vec<Outage>,
 }
 
+/// Requests that have failed close together.
 #[derive(Clone, Debug)]
-struct Outage {
-    from: u64,
-    until: u64,
-    failed: u64,
+pub struct Outage {
+    pub from: u64,
+    pub until: u64,
+    pub failed: u64,
     /// Why its first request failed.
-    reason: String,
+    pub reason: String,
 }
 
 impl Tally {
@@ -49,16 +48,21 @@ impl Tally {
 }
 
 /// The deeds of one command, or one press of a button.
-struct Act<'a> {
-    command: Option<&'a CommandView>,
+pub struct Act<'a> {
+    pub command: Option<&'a CommandView>,
     effects: Vec<Effect<'a>>,
+}
+
+/// Why an act was probably not needed.
+pub enum Needless {
+    Unrelated,
+    Undone,
 }
 
 /// A deed that made a difference.
 struct Effect<'a> {
     deed: &'a Deed,
-    /// In the past tense: "deleted the pod web".
-    words: Vec<String>,
+    actions: Vec<Action>,
     /// The object before and after, if the deed is about one and it existed.
     versions: [Option<Object>; 2],
 }
@@ -70,45 +74,35 @@ pub fn debrief(scene: &dyn Scene, traffic: Option<(&str, &Tally)>, lab: &str) ->
     let acts = acts(scene, &commands);
     let mut debrief = Debrief::default();
     if let Some((service, tally)) = traffic {
-        let failed = if tally.failed == 0 { "None".to_owned() } else { tally.failed.to_string() };
-        let sent = count(tally.sent, "request");
-        debrief.traffic = format!("Visitors sent {sent} to the Service {service}. {failed} of them failed.");
-        debrief.outages = tally.outages.iter().map(|outage| tell_outage(outage, &acts)).collect();
+        debrief.traffic = wording::traffic(service, tally);
+        debrief.outages =
+            tally.outages.iter().map(|outage| wording::outage(outage, last_before(outage, &acts))).collect();
     }
     let lab = lab.to_lowercase();
     for (index, act) in acts.iter().enumerate() {
         // Other programs, such as kubeadm, choose themselves what they change.
         let is_aimed = act.command.is_some_and(|command| command.text.split_whitespace().any(is_kubectl));
-        let remark = if !is_aimed {
+        let needless = if !is_aimed {
             None
         } else if act.effects.iter().all(|effect| !effect.is_named_in(&lab)) {
-            Some("Neither the task nor its solution mentions this.")
+            Some(Needless::Unrelated)
         } else if act.effects.iter().all(|effect| effect.is_undone_by(&acts[index + 1..])) {
             // Some tasks need a temporary change, such as a cordon.
             let verb = act.command.and_then(|command| verb(&command.text));
-            (!verb.is_some_and(|verb| has_word(&lab, verb))).then_some("A later command undid this.")
+            (!verb.is_some_and(|verb| has_word(&lab, verb))).then_some(Needless::Undone)
         } else {
             None
         };
-        let text = format!("At {}, you {}.", clock(act.at()), act.words());
-        match remark {
-            Some(remark) => debrief.needless.push(act.finding(format!("{text} {remark}"))),
-            None => debrief.changes.push(act.finding(text)),
-        }
+        let list = if needless.is_some() { &mut debrief.needless } else { &mut debrief.changes };
+        list.push(wording::act(act, needless));
     }
     debrief
 }
 
-fn tell_outage(outage: &Outage, acts: &[Act]) -> Finding {
-    let (from, until) = (clock(outage.from), clock(outage.until));
-    let time = if from == until { format!("At {from}") } else { format!("From {from} to {until}") };
-    let text = format!("{time}, {} failed. {}.", count(outage.failed, "request"), outage.reason);
+fn last_before<'a>(outage: &Outage, acts: &'a [Act<'a>]) -> Option<&'a Act<'a>> {
     // A command's deed is noted with its response, and one command can go on for a long time.
     let last_deed = |act: &&Act| act.effects.iter().map(|it| it.deed.at).filter(|at| *at <= outage.from).max();
-    match acts.iter().filter(|act| last_deed(act).is_some()).max_by_key(last_deed) {
-        Some(act) => act.finding(format!("{text} Your last change before that: you {}.", act.words())),
-        None => Finding { text: format!("{text} You had changed nothing before that."), command: None },
-    }
+    acts.iter().filter(|act| last_deed(act).is_some()).max_by_key(last_deed)
 }
 
 /// Groups the learner's deeds by command.
@@ -123,7 +117,7 @@ fn acts<'a>(scene: &'a dyn Scene, commands: &'a [CommandView]) -> Vec<Act<'a>> {
             continue;
         }
         let effect = Effect::of(deed);
-        if effect.words.is_empty() {
+        if effect.actions.is_empty() {
             continue;
         }
         let is_same = |act: &&mut Act| act.command.zip(command).is_some_and(|(one, other)| one.id == other.id);
@@ -136,56 +130,43 @@ fn acts<'a>(scene: &'a dyn Scene, commands: &'a [CommandView]) -> Vec<Act<'a>> {
 }
 
 impl Act<'_> {
-    fn at(&self) -> u64 {
+    pub fn at(&self) -> u64 {
         self.effects.first().map_or(0, |effect| effect.deed.at)
     }
 
-    fn words(&self) -> String {
-        let mut all: Vec<&String> = self.effects.iter().flat_map(|effect| &effect.words).collect();
-        all.dedup();
-        listed(&all)
+    pub fn actions(&self) -> impl Iterator<Item = &Action> {
+        self.effects.iter().flat_map(|effect| &effect.actions)
     }
-
-    fn finding(&self, text: String) -> Finding {
-        finding(text, self.command)
-    }
-}
-
-pub(crate) fn finding(text: String, command: Option<&CommandView>) -> Finding {
-    Finding { text, command: command.map(|command| short(&command.text, COMMAND_MAX)) }
 }
 
 impl<'a> Effect<'a> {
     fn of(deed: &'a Deed) -> Self {
         let read = |version: &Option<Bytes>| parse(version.as_ref()?).filter(|object| !object.is_terminating());
         let mut versions = [None, None];
-        let words = match &deed.what {
+        let actions = match &deed.what {
             What::Object { before, after, .. } => {
                 versions = [read(before), read(after)];
                 match &versions {
                     [None, None] => Vec::new(),
-                    [None, Some(new)] => vec![format!("created {}", title(new))],
-                    [Some(old), None] => vec![format!("deleted {}", title(old))],
+                    [None, Some(new)] => vec![Action::Created(new.into())],
+                    [Some(old), None] => vec![Action::Deleted(old.into())],
                     [Some(old), Some(new)] => {
-                        let tell = |field: &String| change(field, at(old, field), at(new, field), &title(new));
-                        differences(old, new).iter().map(tell).collect()
+                        differences(old, new).iter().map(|field| Action::edit(field, old, new)).collect()
                     }
                 }
             }
             What::File { node, path, before, after } => {
-                let verb = match (before, after) {
-                    (None, _) => "created",
-                    (_, None) => "removed",
-                    _ => "changed",
+                let edit = match (before, after) {
+                    (None, _) => FileEdit::Created,
+                    (_, None) => FileEdit::Removed,
+                    _ => FileEdit::Changed,
                 };
-                vec![format!("{verb} {path} on {node}")]
+                vec![Action::File { node: node.clone(), path: path.clone(), edit }]
             }
-            What::Fault { process, fault: Fault::Restart } => vec![format!("started {process}")],
-            What::Fault { process, fault: Fault::Stop | Fault::Kill } => vec![format!("stopped {process}")],
-            What::Fault { process, .. } => vec![format!("pressed a button of {process}")],
+            What::Fault { process, fault } => vec![Action::Pressed { process: process.clone(), fault: *fault }],
             What::Wipe { .. } | What::Change { .. } => Vec::new(),
         };
-        Self { deed, words, versions }
+        Self { deed, actions, versions }
     }
 
     fn key(&self) -> Option<&str> {
@@ -224,7 +205,7 @@ fn differences(old: &Value, new: &Value) -> Vec<String> {
         let maps = [at(old, parent), at(new, parent)].into_iter().filter_map(Value::as_object);
         let mut all: Vec<String> = Vec::new();
         for name in maps.flat_map(|map| map.keys()) {
-            let field = format!("{parent}/{}", name.replace('~', "~0").replace('/', "~1"));
+            let field = child(parent, name);
             if !all.contains(&field) && !field.ends_with("last-applied-configuration") {
                 all.push(field);
             }

@@ -1,9 +1,8 @@
 //! What the journal keeps for an incident. Its setup runs a script for each fault, and then another one with `why`.
 
 use crate::changes::Topic;
-use crate::debrief::finding;
 use crate::journal::Deed;
-use crate::{Journal, Scene};
+use crate::{Journal, Scene, wording};
 use protocol::{Cause, Postmortem, SideEffect, Why};
 
 /// The most causes that are kept.
@@ -44,12 +43,12 @@ impl Journal {
 pub fn postmortem(scene: &dyn Scene) -> Option<Postmortem> {
     let (staging, commands) = (scene.journal().incident.as_ref()?, scene.commands());
     let effect = |deed: &Deed| {
-        let (_, words) = deed.change().filter(|(topic, _)| !matches!(topic, Topic::Written(_) | Topic::Unit(..)))?;
+        let (_, change) = deed.change().filter(|(topic, _)| !matches!(topic, Topic::Written(_) | Topic::Unit(..)))?;
         // The calls of a unit belong to the command that once started it.
         let command =
             deed.command(&commands).filter(|command| deed.is_during(command) && command.text.contains("etcdctl"))?;
         // Only the goal knows which keys and users matter.
-        Some(SideEffect { finding: finding(format!("You {words}."), Some(command)), is_reckless: false })
+        Some(SideEffect { finding: wording::side_effects::of_etcd(change, command), is_reckless: false })
     };
     let side_effects = scene.journal().changes.deeds.iter().filter_map(effect).collect();
     Some(Postmortem { began: staging.ended?, causes: staging.causes.clone(), side_effects })

@@ -1,7 +1,7 @@
 //! What you and the setup of a lab have done to the world. The trace forgets a command within minutes, and etcd compacts
 //! old versions, but a cause can be much older than its symptom. Nothing in the world depends on the journal.
 
-use crate::changes::{Changes, Topic};
+use crate::changes::{Change, Changes, Topic};
 use crate::incident::Staging;
 use etcd::Bytes;
 use etcd::store::Store;
@@ -88,10 +88,10 @@ pub(crate) enum What {
     Wipe {
         member: String,
     },
-    /// One of the [`Changes`], with its words in the past tense.
+    /// One of the [`Changes`].
     Change {
         topic: Topic,
-        words: String,
+        change: Change,
     },
 }
 

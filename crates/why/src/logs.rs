@@ -1,8 +1,9 @@
 //! Reads logs from a node's container runtime, as `crictl` does, and finds the line that matters.
 
 use crate::case::Case;
-use crate::words::{on_node, within};
+use crate::fields::node_of;
 use kube_api::Object;
+use kube_types::Typed;
 use machine_api::node::{Container, Cri, Request, Response, Service};
 
 /// How far back an error is searched, in lines.
@@ -11,8 +12,43 @@ const TAIL: usize = 12;
 /// The end of a container's log.
 pub struct Log {
     pub lines: Vec<String>,
-    /// The command that prints it.
-    pub command: String,
+    pub source: Source,
+}
+
+/// Where you can read a log.
+#[derive(Clone)]
+pub enum Source {
+    /// The terminal in which you started the program.
+    Terminal,
+    Unit {
+        node: String,
+        name: String,
+    },
+    Runtime {
+        node: String,
+        id: String,
+    },
+    /// The API. The only container of a pod needs no name.
+    Pod {
+        pod: Object,
+        container: Option<String>,
+        is_previous: bool,
+    },
+}
+
+impl Source {
+    pub fn unit(node: &str, name: &str) -> Self {
+        Self::Unit { node: node.into(), name: name.into() }
+    }
+}
+
+/// A line from a [`Source`].
+pub enum Cause {
+    Error(String),
+    KubeletError(String),
+    LastLine(String),
+    BeforeExit(String),
+    Empty,
 }
 
 /// The containers of a node, the newest first.
@@ -34,8 +70,8 @@ pub fn lines(case: &Case, node: &str, id: &str) -> Vec<String> {
     lines
 }
 
-pub fn of_kubelet(case: &Case, node: &str) -> Vec<String> {
-    match case.scene.ask(node, &Request::Journal(Service::Kubelet)) {
+pub fn of_service(case: &Case, node: &str, service: Service) -> Vec<String> {
+    match case.scene.ask(node, &Request::Journal(service)) {
         Some(Response::Journal(lines)) => lines,
         _ => Vec::new(),
     }
@@ -43,20 +79,19 @@ pub fn of_kubelet(case: &Case, node: &str) -> Vec<String> {
 
 /// The log of the latest container with this name in a pod, or of the latest one that has ended.
 pub fn of_pod(case: &Case, pod: &Object, name: &str, has_ended: bool) -> Option<Log> {
-    let node = pod.text("/spec/nodeName");
+    let node = node_of(pod);
     let mut all = containers(case, node);
     all.retain(|container| container.pod.uid == pod.uid() && container.name == name);
     let index = all.iter().position(|container| !has_ended || container.exit.is_some())?;
     let id = &all[index].id;
-    let command = if crate::control_plane::has_api(case) && crate::nodes::has_kubelet(case, node) {
-        let is_alone = pod.list("/spec/containers").len() + pod.list("/spec/initContainers").len() == 1;
-        let container = if is_alone { String::new() } else { format!(" -c {name}") };
-        let previous = if index > 0 { " --previous" } else { "" };
-        format!("kubectl logs {}{}{container}{previous}", pod.name(), within(pod.namespace()))
+    let source = if crate::control_plane::has_api(case) && crate::nodes::has_kubelet(case, node) {
+        let spec = pod.as_pod().spec();
+        let is_alone = spec.containers().len() + spec.init_containers().len() == 1;
+        Source::Pod { pod: pod.clone(), container: (!is_alone).then(|| name.into()), is_previous: index > 0 }
     } else {
-        on_node(node, &format!("crictl logs {}", id.get(..13).unwrap_or(id)))
+        Source::Runtime { node: node.into(), id: id.clone() }
     };
-    Some(Log { lines: lines(case, node, id), command })
+    Some(Log { lines: lines(case, node, id), source })
 }
 
 /// The level of a line in klog's format, and the line without its header.
@@ -76,4 +111,9 @@ pub fn is_complaint(line: &str) -> bool {
 pub fn complaint(lines: &[String]) -> Option<String> {
     let line = lines.iter().rev().take(TAIL).find(|line| is_complaint(line))?;
     Some(klog(line).map_or(line.as_str(), |(_, message)| message).to_owned())
+}
+
+/// The part of a program's message between two texts, or else up to the end.
+pub fn between<'a>(text: &'a str, before: &str, after: &str) -> Option<&'a str> {
+    text.split_once(before)?.1.split(after).next()
 }

@@ -1,20 +1,59 @@
 //! etcd: members that are down, the quorum, and alarms.
 
-use crate::case::{Case, Fault};
+use crate::case::{Answer, Case, Visit};
 use crate::changes::Topic;
-use crate::processes::imposed;
+use crate::processes::{self, Component, Role, imposed};
 use crate::scene::Member;
-use crate::words::{count, quote};
-use etcd::rpc::AlarmType;
+use crate::units;
+use crate::verdict::{Fault, Verdict};
+use etcd::rpc::{AlarmType, KeyValue};
 use machine_api::by_hand::Phase;
-use protocol::Power;
+use protocol::{Fault as Press, Subject};
+
+/// What `etcdctl` needs to reach a cluster.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Etcdctl {
+    Plain,
+    /// The certificates that kubeadm has issued.
+    Kubeadm,
+}
+
+/// About the cluster that an [`Etcdctl`] reaches. Sizes are in kB.
+pub enum Cause {
+    NoServer,
+    Fine,
+    NoQuorum { voters: usize, working: usize, needed: usize },
+    NoLeader,
+    Degraded { voters: usize, working: usize, spare: usize },
+    NotStarted { members: usize },
+    Learner(String),
+    Removed(String),
+    Corrupt,
+    NoSpace,
+    Database { member: String, size: i64, quota: i64 },
+    StaleAlarm,
+    Fragmented { used: i64 },
+    History { live: i64, first: i64, last: i64 },
+    Full { live: i64 },
+    BusyKey(KeyValue),
+}
 
 /// Explains why the process of a member is gone.
-pub type Down = fn(&mut Case, &Member);
+pub type Down = fn(&mut Case, &Member, &Component);
+
+/// Whatever is wrong in a world with only etcd.
+pub fn overview(case: &mut Case) -> Answer {
+    let fault =
+        etcd(case).or_else(|| case.scene.units().iter().find_map(|(node, unit)| units::failed(case, node, unit)));
+    if fault.is_none() {
+        case.about(&Etcdctl::Plain, if case.scene.members().is_empty() { Cause::NoServer } else { Cause::Fine });
+    }
+    case.close(Subject::default(), fault.unwrap_or(Verdict::EtcdFine))
+}
 
 /// The faults of an etcd cluster whose members have no supervisor.
 pub fn etcd(case: &mut Case) -> Fault {
-    cluster(case, unsupervised, "etcdctl")
+    cluster(case, unsupervised, &Etcdctl::Plain)
 }
 
 /// The members that the cluster still has, and how many of them vote.
@@ -32,8 +71,7 @@ fn current(case: &Case) -> (Vec<Member>, usize) {
 
 /// The names of the servers that still have a unit, but whose removal has left an even number of members.
 fn removed(case: &Case, current: &[Member]) -> Vec<String> {
-    let is_wanted =
-        |member: &Member| current.len().is_multiple_of(2) && crate::units::of_member(case, member).is_some();
+    let is_wanted = |member: &Member| current.len().is_multiple_of(2) && units::of_member(case, member).is_some();
     let gone = case.scene.members().into_iter().filter(|member| current.iter().all(|one| one.name != member.name));
     gone.filter(|member| is_wanted(member) && !works(case, member)).map(|member| member.name).collect()
 }
@@ -45,128 +83,107 @@ fn works(case: &Case, member: &Member) -> bool {
 /// Whether the cluster has a leader that a majority can reach.
 pub fn has_quorum(case: &Case) -> bool {
     let (members, voters) = current(case);
-    let voting = || members.iter().filter(|member| works(case, member) && member.view.role != "learner");
-    voting().count() > voters / 2 && voting().any(|member| member.view.role == "leader")
+    let voting = || members.iter().filter(|member| works(case, member) && !member.is_learner());
+    voting().count() > voters / 2 && voting().any(|member| member.is_leader())
 }
 
-/// The faults of an etcd cluster. `etcdctl` is that command with the options that it needs here.
-pub fn cluster(case: &mut Case, down: Down, etcdctl: &str) -> Fault {
+/// The faults of an etcd cluster.
+pub fn cluster(case: &mut Case, down: Down, etcdctl: &Etcdctl) -> Fault {
     let (members, voters) = current(case);
     let is_slow = |member: &Member| case.scene.process(&member.name).is_some_and(|process| process.slow_disk);
     let broken: Vec<&Member> = members.iter().filter(|member| !works(case, member) || is_slow(member)).collect();
-    let working = members.iter().filter(|member| works(case, member) && member.view.role != "learner").count();
-    let (needed, health) = (voters / 2 + 1, format!("{etcdctl} endpoint health --cluster"));
-    let learners: Vec<&Member> = members.iter().filter(|member| member.view.role == "learner").collect();
+    let working = members.iter().filter(|member| works(case, member) && !member.is_learner()).count();
+    let needed = voters / 2 + 1;
+    let learners: Vec<&Member> = members.iter().filter(|member| member.is_learner()).collect();
     let removed = removed(case, &members);
-    let question = if members.is_empty() {
+    let verdict = if members.is_empty() {
         return None;
     } else if working < needed {
-        let text = format!("A write needs a quorum of {needed} of the {voters} members of etcd, but it has {working}.");
-        case.show(if voters == 1 { "The only member of etcd does not answer." } else { &text }, &health);
-        "Why does etcd not accept writes?"
+        case.about(etcdctl, Cause::NoQuorum { voters, working, needed });
+        Verdict::NoWrites
     } else if !has_quorum(case) {
-        case.show("etcd has enough members, but no leader yet. An election usually takes a second or two.", &health);
-        "Why does etcd not accept writes?"
+        case.about(etcdctl, Cause::NoLeader);
+        Verdict::NoWrites
     } else if let Some(member) = members.iter().find(|member| !member.view.alarms.is_empty()) {
         alarm(case, member, etcdctl);
-        "Why does etcd not accept writes?"
+        Verdict::NoWrites
     } else if !broken.is_empty() || working < voters || voters == 2 && !learners.is_empty() || !removed.is_empty() {
-        let spare = working - needed;
-        let margin = if spare == 0 { "no further one".to_owned() } else { format!("{spare} more") };
-        case.show(
-            &format!("etcd has a quorum with {working} of its {voters} members, and can lose {margin}."),
-            &health,
-        );
-        "Why is etcd degraded?"
+        case.about(etcdctl, Cause::Degraded { voters, working, spare: working - needed });
+        Verdict::Degraded
     } else {
         return None;
     };
-    if !case.enter("etcd".into()) {
-        return Some(question.into());
+    if !case.enter(Visit::Etcd) {
+        return Some(verdict);
     }
     let absent = voters.saturating_sub(members.len());
     if absent > 0 {
-        let text = format!("No server was started for {} in its list.", count(absent, "member"));
-        case.show(&text, &format!("{etcdctl} member list -w table"));
+        case.about(etcdctl, Cause::NotStarted { members: absent });
     }
-    for Member { name, .. } in &learners {
-        let text = format!("the member {name} is a learner, and has no vote until you promote it.");
-        case.show(&text, &format!("{etcdctl} member list -w table"));
-    }
-    for name in &removed {
-        let text = format!("the server {name} still has its unit, but is no longer a member.");
-        case.show(&text, &format!("{etcdctl} member list -w table"));
-    }
+    learners.iter().for_each(|learner| case.about(etcdctl, Cause::Learner(learner.name.clone())));
+    removed.iter().for_each(|name| case.about(etcdctl, Cause::Removed(name.clone())));
     if absent + learners.len() + removed.len() > 0 {
-        case.blame_change(&|topic| *topic == Topic::Members, None);
+        case.blame_change(&|topic| *topic == Topic::Members);
     }
     for member in broken {
-        let shown = format!("{etcdctl} --endpoints {} endpoint status", member.client_url);
-        if !imposed(case, &member.name, &format!("the member {}", member.name), &shown) {
-            down(case, member);
+        let component = Component::member(member, *etcdctl);
+        if !imposed(case, &component) {
+            down(case, member, &component);
         }
     }
-    Some(question.into())
+    Some(verdict)
 }
 
-fn unsupervised(case: &mut Case, member: &Member) {
-    let (name, title) = (&member.name, format!("the member {}", member.name));
-    if case.scene.process(name).is_some_and(|process| process.power != Power::Stopped) {
+fn unsupervised(case: &mut Case, member: &Member, component: &Component) {
+    if case.is_alive(component) {
         return;
     }
-    let shown = format!("etcdctl --endpoints {} endpoint status", member.client_url);
-    if let Some(unit) = crate::units::of_member(case, member).filter(|unit| unit.phase != Phase::Started) {
-        case.show(&format!("{title} is not running."), &shown);
-        crate::units::ended(case, &member.node, &unit);
-    } else if let Some(failure) = &member.view.failure {
-        case.show(&format!("{title} has ended with an error: {}", quote(failure)), &shown);
-        crate::units::of_program(case, "etcd", &member.node);
+    if let Some(unit) = units::of_member(case, member).filter(|unit| unit.phase != Phase::Started) {
+        case.about(component, processes::Cause::NotRunning);
+        units::ended(case, &member.node, &unit);
+    } else if let Some(error) = member.view.failure.clone() {
+        case.about(component, processes::Cause::Ended { error });
+        units::of_program(case, Role::Etcd, &member.node);
     } else {
-        case.show(&format!("{title} is not running."), &shown);
-        if !case.blame_fault(name, &title, &[protocol::Fault::Stop, protocol::Fault::Kill])
-            && !crate::units::of_program(case, "etcd", &member.node)
+        case.about(component, processes::Cause::NotRunning);
+        if !case.blame_fault(component, &[Press::Stop, Press::Kill])
+            && !units::of_program(case, Role::Etcd, &member.node)
         {
-            case.say("Kubarium has no record of what ended it.");
+            case.about(component, processes::Cause::NoRecordOfEnd);
         }
     }
-    case.blame_wipe(name, &member.data_dir);
+    case.blame_wipe(&member.name, &member.data_dir);
 }
 
-fn alarm(case: &mut Case, member: &Member, etcdctl: &str) {
-    let (view, list) = (&member.view, format!("{etcdctl} alarm list"));
+fn alarm(case: &mut Case, member: &Member, etcdctl: &Etcdctl) {
+    let view = &member.view;
     if view.alarms.iter().all(|alarm| alarm.alarm != AlarmType::NoSpace) {
-        return case.show("The alarm CORRUPT is raised: the data of the members differs.", &list);
+        return case.about(etcdctl, Cause::Corrupt);
     }
-    case.show("The alarm NOSPACE is raised. Until you disarm it, etcd only accepts reads and deletions.", &list);
+    case.about(etcdctl, Cause::NoSpace);
     let [size, used, quota] = [view.db_size, view.db_size_in_use, member.quota].map(|bytes| bytes / 1_000);
-    let status = format!("{etcdctl} endpoint status -w table");
-    case.show(&format!("The database of {} has {size} kB, and its quota is {quota} kB.", member.name), &status);
+    case.about(etcdctl, Cause::Database { member: member.name.clone(), size, quota });
     let live = case.stored("").iter().map(|kv| kv.key.len() + kv.value.len()).sum::<usize>() as i64 / 1_000;
-    let text = if size < quota / 2 {
-        "There is room again, but an alarm does not end by itself.".to_owned()
+    let cause = if size < quota / 2 {
+        Cause::StaleAlarm
     } else if used < size / 2 {
-        format!("Only {used} kB are in use. The file does not shrink until you defragment it.")
+        Cause::Fragmented { used }
     } else if live < used / 2 {
-        let first = view.compact_revision.max(1);
-        format!(
-            "The current keys need only {live} kB. The rest is history: the revisions {first} to {} are not compacted.",
-            view.revision
-        )
+        Cause::History { live, first: view.compact_revision.max(1), last: view.revision }
     } else {
-        format!("The current keys need {live} kB, so only deleting keys or a larger quota makes room.")
+        Cause::Full { live }
     };
-    case.show(&text, &format!("{etcdctl} endpoint status -w json"));
+    case.about(etcdctl, cause);
     let manifest = format!("{}/etcd.yaml", machine_api::MANIFESTS);
     let text = case.scene.journal().file(&member.node, &manifest).map(|text| String::from_utf8_lossy(text));
     if text.is_some_and(|text| text.contains("--quota-backend-bytes")) {
         case.blame_files(&member.node, &|path| path == manifest);
     }
-    let weight = |kv: &etcd::rpc::KeyValue| kv.version.saturating_mul(kv.value.len() as i64) / 1_000;
+    let weight = |kv: &KeyValue| kv.version.saturating_mul(kv.value.len() as i64) / 1_000;
     if let Some(kv) =
         case.stored("").into_iter().max_by_key(weight).filter(|kv| live < used / 2 && weight(kv) > used / 2)
     {
-        let (key, size) = (String::from_utf8_lossy(&kv.key), kv.value.len() / 1_000);
-        case.say(&format!("the key {key} has {size} kB, and has been written {}.", count(kv.version, "time")));
-        case.blame_key(&kv.key, None);
+        case.about(etcdctl, Cause::BusyKey(kv.clone()));
+        case.blame_key(&kv.key);
     }
 }

@@ -1,90 +1,116 @@
 //! Nodes: their conditions, the kubelet, the container runtime and the network plugin.
 
-use crate::case::{Case, Fault};
-use crate::processes::imposed;
-use crate::words::{clock, count, describe, on_node, quote, text, within};
-use crate::{control_plane, logs, others, pods};
+use crate::case::{Case, Visit};
+use crate::fields::{condition, conditions, field, node_of};
+use crate::logs::Source;
+use crate::processes::{API_SERVER, KUBELET, RUNTIME, Role, imposed};
+use crate::verdict::{Fault, State};
+use crate::{control_plane, logs, others, pods, processes, units};
+use json::Value;
 use kube_api::Object;
-use kube_runtime::client::pods::{condition, is, is_active};
-use kube_runtime::client::selects;
-use machine_api::node::{ActiveState, Request, Response, Service};
-use protocol::Fault as Press;
+use kube_runtime::client::pods::{is, is_active};
+use kube_types::{Condition, Taint, Typed};
+use machine_api::node::{ActiveState, Request, Response, Service, Status};
+use protocol::{Fault as Press, Power};
+
+/// Where the container runtime looks for the configuration of a network plugin.
+pub const NETWORK_FOLDER: &str = "/etc/cni/net.d";
+
+/// About a node.
+pub enum Cause {
+    Ready,
+    ExplainedAbove,
+    NoMachine,
+    /// Its kubelet no longer reports, and the controller has not noticed yet.
+    StillReady,
+    Silent {
+        since: u64,
+    },
+    ReportsNotReady {
+        message: String,
+    },
+    Pressure {
+        condition: String,
+        message: String,
+    },
+    DiskFull,
+    Cordoned,
+    Tainted(Value),
+    DrainBlocked {
+        pod: Object,
+    },
+    NoNetworkSettings,
+    NoNetworkPlugin,
+    NetworkPluginRuns {
+        pods: usize,
+    },
+}
 
 /// Whether a node's kubelet runs and can talk to others.
 pub fn has_kubelet(case: &Case, node: &str) -> bool {
-    case.scene.process(&format!("kubelet {node}")).is_some_and(|process| process.works())
+    case.works(&case.component(KUBELET, node))
+}
+
+/// Whether a Node has no kubelet at all, not even a stopped one.
+pub fn is_only_object(case: &Case, node: &Object) -> bool {
+    case.process(&case.component(KUBELET, node.name())).is_none()
 }
 
 pub fn node(case: &mut Case, node: &Object) -> Fault {
-    let name = node.name();
-    if is(node, "Ready") && has_kubelet(case, name) {
+    let (name, is_ready) = (node.name(), is(node, "Ready"));
+    if is_ready && has_kubelet(case, name) {
         return ready(case, node);
     }
-    let question = Some(format!("Why is the node {name} not ready?"));
-    if !case.enter(format!("node {name}")) {
-        case.say(&format!("the node {name} does not work, for the reasons above."));
-        return question;
+    if !case.enter(Visit::of(node)) {
+        case.about(node, Cause::ExplainedAbove);
+        return State::NotReady.of(node);
     }
-    if case.scene.process(&format!("kubelet {name}")).is_none() {
-        let sentence =
-            format!("the node {name} is only an object: no machine has this name, so no kubelet reports for it.");
-        case.show(&sentence, &describe(node));
-        return question;
+    if is_only_object(case, node) {
+        case.about(node, Cause::NoMachine);
+        return State::NotReady.of(node);
     }
-    let (status, message) = condition(node, "Ready").map_or(("", ""), |of| (text(of, "/status"), text(of, "/message")));
-    let since = condition(node, "Ready").and_then(|of| case.time(text(of, "/lastTransitionTime"))).unwrap_or(0);
-    let sentence = match status {
-        "True" => format!("the node {name} still counts as ready, but its kubelet no longer reports."),
-        "False" => format!("the kubelet of {name} reports that the node is not ready: {}", quote(message)),
-        _ => {
-            format!("the node {name} has been NotReady since {}, because its kubelet no longer reports.", clock(since))
-        }
+    let readiness = condition(node, "Ready");
+    let report = readiness.filter(|it| it.status() == "False").map(Condition::message);
+    let cause = match report {
+        Some(message) => Cause::ReportsNotReady { message: message.into() },
+        None if is_ready => Cause::StillReady,
+        None => Cause::Silent { since: readiness.and_then(|it| case.time(it.last_transition_time())).unwrap_or(0) },
     };
-    case.show(&sentence, &describe(node));
-    let is_known = kubelet(case, name).is_some()
+    case.about(node, cause);
+    let is_known = kubelet(case, name)
         || runtime(case, name)
-        || status == "False" && message.contains("NetworkPluginNotReady") && network(case, name)
+        || report.is_some_and(|message| message.contains("NetworkPluginNotReady")) && network(case, node)
         || control_plane::api(case).is_some()
-        || status != "False" && complaint(case, name, Service::Kubelet);
+        || report.is_none() && complaint(case, name, Service::Kubelet);
     if !is_known {
         case.give_up();
     }
-    if status == "True" { Some(format!("Why is the node {name} about to fail?")) } else { question }
+    if is_ready { State::AboutToFail } else { State::NotReady }.of(node)
 }
 
 /// A node that is ready can still refuse pods.
 fn ready(case: &mut Case, node: &Object) -> Fault {
-    let name = node.name();
-    let is_pressure = |of: &&json::Value| of["status"] == "True" && of["type"] != "Ready";
-    if let Some(pressure) = node.list("/status/conditions").iter().find(is_pressure) {
-        let (kind, message) = (text(pressure, "/type"), text(pressure, "/message"));
-        case.show(&format!("the node {name} has the condition {kind}: {}", quote(message)), &describe(node));
-        if kind == "DiskPressure" {
-            case.show("Its disk is nearly full, so the kubelet evicts pods.", &on_node(name, "df -h /"));
+    let (name, spec) = (node.name(), node.as_node().spec());
+    if let Some(pressure) = conditions(node).iter().find(|it| it.status() == "True" && it.r#type() != "Ready") {
+        case.about(node, Cause::Pressure { condition: pressure.r#type().into(), message: pressure.message().into() });
+        if pressure.r#type() == "DiskPressure" {
+            case.about(node, Cause::DiskFull);
         }
-        return Some(format!("Why does the node {name} refuse new pods?"));
+        return State::UnderPressure.of(node);
     }
     if runtime(case, name) {
-        return Some(format!("Why does the node {name} not start containers?"));
+        return State::NoRuntime.of(node);
     }
-    case.show(&format!("Kubarium finds no fault: the node {name} is ready."), &describe(node));
-    if node.flag("/spec/unschedulable") {
+    case.about(node, Cause::Ready);
+    if spec.unschedulable() {
         cordoned(case, node);
     }
-    node.list("/spec/taints").iter().filter(|taint| !is_automatic(taint)).for_each(|taint| tainted(case, node, taint));
-    let here = case.select("Pod", "", &|pod| pod.text("/spec/nodeName") == name && is_active(pod));
+    spec.taints().iter().filter(|taint| !is_automatic(*taint)).for_each(|taint| tainted(case, node, taint));
+    let here = case.select("Pod", "", &|pod| node_of(pod) == name && is_active(pod));
     for budget in case.list("PodDisruptionBudget", "").iter() {
-        let covers = |pod: &&Object| {
-            pod.namespace() == budget.namespace() && selects(&budget["spec"]["selector"], pod.map("/metadata/labels"))
-        };
-        if let Some(pod) = here.iter().find(covers) {
+        if let Some(pod) = here.iter().find(|pod| others::covers(budget, pod)) {
             case.suspect(&mut |case| {
-                let shown =
-                    format!("kubectl get pods{} --field-selector spec.nodeName={name}", within(pod.namespace()));
-                case.show(
-                    &format!("A drain would not finish, because it cannot evict the pod {}.", pod.name()),
-                    &shown,
-                );
+                case.about(node, Cause::DrainBlocked { pod: pod.clone() });
                 others::budget(case, budget)
             });
         }
@@ -93,86 +119,76 @@ fn ready(case: &mut Case, node: &Object) -> Fault {
 }
 
 /// Whether a controller sets a taint to reflect the node's state.
-pub fn is_automatic(taint: &json::Value) -> bool {
-    text(taint, "/key").starts_with("node.kubernetes.io/")
+pub fn is_automatic(taint: Taint) -> bool {
+    taint.key().starts_with("node.kubernetes.io/")
+}
+
+pub fn has_taint(node: &Object, taint: Taint) -> bool {
+    node.as_node().spec().taints().iter().any(|one| one == taint)
 }
 
 pub fn cordoned(case: &mut Case, node: &Object) {
-    case.show(&format!("the node {} is cordoned, so it gets no new pods.", node.name()), "kubectl get nodes");
-    case.blame(node, "/spec/unschedulable");
+    case.about(node, Cause::Cordoned);
+    case.blame(node, field!(Node.spec.unschedulable));
 }
 
-/// `key=value:Effect`
-pub fn taint_text(taint: &json::Value) -> String {
-    let value = text(taint, "/value");
-    format!("{}{}{value}:{}", text(taint, "/key"), if value.is_empty() { "" } else { "=" }, text(taint, "/effect"))
+pub fn tainted(case: &mut Case, node: &Object, taint: Taint) {
+    case.about(node, Cause::Tainted(taint.json().clone()));
+    case.blame_since(node, field!(Node.spec.taints), &|version| has_taint(version, taint));
 }
 
-pub fn tainted(case: &mut Case, node: &Object, taint: &json::Value) {
-    let sentence = format!(
-        "the node {} has the taint {}, which keeps pods without a toleration away.",
-        node.name(),
-        taint_text(taint)
-    );
-    case.show(&sentence, &describe(node));
-    case.blame_since(node, "/spec/taints", &|version| version.list("/spec/taints").contains(taint));
-}
-
-/// Explains why a node's kubelet does not work, if it does not.
-pub fn kubelet(case: &mut Case, node: &str) -> Fault {
+/// Explains why a node's kubelet does not work, and returns whether that is so.
+pub fn kubelet(case: &mut Case, node: &str) -> bool {
     if has_kubelet(case, node) {
-        return None;
+        return false;
     }
-    let machine = format!("machine {node}");
-    if case.scene.process(&machine).is_some_and(|process| process.power == protocol::Power::Stopped) {
-        case.show(&format!("the machine {node} has no power, so nothing runs on it."), &format!("ssh {node}"));
-        case.blame_fault(&machine, &format!("the machine {node}"), &[Press::Stop]);
+    let machine = &case.component(Role::Machine, node);
+    if case.process(machine).is_some_and(|process| process.power == Power::Stopped) {
+        case.about(machine, processes::Cause::NoPower);
+        case.blame_fault(machine, &[Press::Stop]);
     } else {
-        service(case, node, Service::Kubelet, &format!("kubelet {node}"));
+        service(case, node, Service::Kubelet);
     }
-    Some(format!("Why is the kubelet of {node} down?"))
+    true
 }
 
 fn runtime(case: &mut Case, node: &str) -> bool {
-    let name = format!("container runtime {node}");
-    let is_down = case.scene.process(&name).is_some_and(|process| !process.works());
+    let is_down = case.process(&case.component(RUNTIME, node)).is_some_and(|process| !process.works());
     if is_down {
-        service(case, node, Service::Containerd, &name);
+        service(case, node, Service::Containerd);
     }
     is_down
 }
 
-fn unit(service: Service) -> &'static str {
-    service.unit().trim_end_matches(".service")
+fn role(service: Service) -> Role {
+    match service {
+        Service::Kubelet => KUBELET,
+        Service::Containerd => RUNTIME,
+    }
 }
 
 /// Explains why a service of systemd does not work.
-fn service(case: &mut Case, node: &str, service: Service, process: &str) {
-    let title = format!("the {} of {node}", if service == Service::Kubelet { "kubelet" } else { "container runtime" });
-    let shown = on_node(node, &format!("systemctl status {}", unit(service)));
-    if !case.enter(format!("process {process}")) {
-        return case.say(&format!("{title} is down, for the reasons above."));
+fn service(case: &mut Case, node: &str, service: Service) {
+    let component = &case.component(role(service), node);
+    if !case.enter(Visit::Process(component.process.clone())) {
+        return case.about(component, processes::Cause::ExplainedAbove);
     }
-    if imposed(case, process, &title, &shown) || crate::units::down(case, unit(service), node, (process, &title)) {
+    if imposed(case, component) || units::down(case, component) {
         return;
     }
     let is_known = match case.scene.ask(node, &Request::Status(service)) {
-        Some(Response::Status(status)) if status.state == ActiveState::Activating && status.code == 137 => {
-            case.show(&format!("{title} was killed. systemd starts it again in a few seconds."), &shown);
-            case.blame_fault(process, &title, &[Press::Kill]);
+        Some(Response::Status(Status { state: ActiveState::Activating, code: 137, .. })) => {
+            case.about(component, processes::Cause::Killed);
+            case.blame_fault(component, &[Press::Kill]);
             true
         }
-        Some(Response::Status(status)) if status.state == ActiveState::Activating => {
-            case.show(
-                &format!("{title} exits with code {}, and systemd starts it again and again.", status.code),
-                &shown,
-            );
+        Some(Response::Status(Status { state: ActiveState::Activating, code, .. })) => {
+            case.about(component, processes::Cause::KeepsExiting { code });
             complaint(case, node, service) | (service == Service::Kubelet && runtime(case, node))
         }
         _ => {
-            case.show(&format!("{title} is stopped, and systemd does not start it by itself."), &shown);
-            case.blame_fault(process, &title, &[Press::Stop])
-                | case.blame_files(node, &|path| path.contains(service.unit()))
+            case.about(component, processes::Cause::Stopped);
+            case.blame_fault(component, &[Press::Stop]) | case.blame_files(node, &|path| path.contains(service.unit()))
         }
     };
     if !is_known {
@@ -182,40 +198,31 @@ fn service(case: &mut Case, node: &str, service: Service, process: &str) {
 
 /// Quotes the last error of a service, and names the changes in its files. Returns whether there are any of either.
 fn complaint(case: &mut Case, node: &str, service: Service) -> bool {
-    let error = match case.scene.ask(node, &Request::Journal(service)) {
-        Some(Response::Journal(lines)) => logs::complaint(&lines).unwrap_or_default(),
-        _ => String::new(),
+    let name = role(service).name();
+    let Some(error) = logs::complaint(&logs::of_service(case, node, service)) else {
+        return case.blame_files(node, &|path| path.contains(name));
     };
-    if !error.is_empty() {
-        let shown = on_node(node, &format!("journalctl -u {}", unit(service)));
-        case.show(&format!("Its log says: {}", quote(&error)), &shown);
+    case.about(&Source::unit(node, name), logs::Cause::Error(error.clone()));
+    let matters =
+        |path: &str| path.contains(name) || error.contains(path) || path == "/etc/hosts" && error.contains("lookup");
+    if !case.blame_files(node, &matters) {
+        control_plane::server(case, API_SERVER, &error);
     }
-    let matters = |path: &str| {
-        path.contains(unit(service)) || error.contains(path) || path == "/etc/hosts" && error.contains("lookup")
-    };
-    case.blame_files(node, &matters)
-        || control_plane::server(case, control_plane::API_SERVER, &error)
-        || !error.is_empty()
+    true
 }
 
 /// Explains why a node has no network plugin.
-fn network(case: &mut Case, node: &str) -> bool {
-    const FOLDER: &str = "/etc/cni/net.d";
-    let sentence = format!("The container runtime finds no valid configuration of a network plugin in {FOLDER}.");
-    case.show(&sentence, &on_node(node, &format!("ls {FOLDER}")));
-    case.blame_files(node, &|path| path.starts_with(FOLDER));
-    let installs = |pod: &Object| {
-        pod.text("/spec/nodeName") == node
-            && pod.list("/spec/volumes").iter().any(|volume| text(volume, "/hostPath/path").starts_with(FOLDER))
-    };
-    let plugins = case.select("Pod", "", &installs);
+fn network(case: &mut Case, node: &Object) -> bool {
+    case.about(node, Cause::NoNetworkSettings);
+    case.blame_files(node.name(), &|path| path.starts_with(NETWORK_FOLDER));
+    let plugins = case.select("Pod", "", &|pod| {
+        node_of(pod) == node.name()
+            && pod.as_pod().spec().volumes().iter().any(|volume| volume.host_path().path().starts_with(NETWORK_FOLDER))
+    });
     if plugins.is_empty() {
-        case.show("No pod of a network plugin runs on this node to write one.", "kubectl get daemonsets -A");
+        case.about(node, Cause::NoNetworkPlugin);
     } else if pods::worst(case, &plugins).is_none() {
-        case.say(&format!(
-            "The node has {} of a network plugin, so this should end soon.",
-            count(plugins.len(), "pod")
-        ));
+        case.about(node, Cause::NetworkPluginRuns { pods: plugins.len() });
     }
     true
 }

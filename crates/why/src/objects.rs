@@ -1,16 +1,36 @@
 //! Reads objects and their events from etcd's memory, so the API server does not have to run.
 
 use crate::case::Case;
-use crate::words::text;
+use crate::fields::controller;
 use etcd::Bytes;
 use etcd::rpc::KeyValue;
 use etcd::store::{KeyRange, RangeOptions};
 use kube_api::{Object, Resource, Scope, built_in, find, kinds};
 use kube_runtime::Clock;
+use kube_types::{Event, Typed};
 use std::rc::Rc;
 
 /// The longest chain of owners.
 const OWNERS_MAX: usize = 4;
+
+/// An object by its kind and name. It does not have to exist.
+#[derive(PartialEq)]
+pub struct Named {
+    pub kind: String,
+    pub name: String,
+}
+
+impl Named {
+    pub fn new(kind: &str, name: &str) -> Self {
+        Self { kind: kind.into(), name: name.into() }
+    }
+}
+
+impl From<&Object> for Named {
+    fn from(object: &Object) -> Self {
+        Self::new(object.kind(), object.name())
+    }
+}
 
 /// Parses a stored object; `None` if it is encrypted or was written by hand.
 pub fn parse(stored: &[u8]) -> Option<Object> {
@@ -19,18 +39,17 @@ pub fn parse(stored: &[u8]) -> Option<Object> {
 
 /// The resource that a CustomResourceDefinition defines.
 fn custom(definition: &Object) -> Resource {
-    let name = |field: &str| text(&definition["spec"]["names"], field).to_owned();
-    let group = definition.text("/spec/group").to_owned();
-    let short_names = crate::words::texts(definition, "/spec/names/shortNames");
+    let spec = definition.as_custom_resource_definition().spec();
+    let names = spec.names();
     Resource {
-        prefix: format!("/registry/{group}/{}", name("/plural")),
-        group: group.into(),
-        version: definition.text("/spec/versions/0/name").to_owned().into(),
-        plural: name("/plural").into(),
-        singular: name("/singular"),
-        kind: name("/kind").into(),
-        short_names: short_names.into_iter().map(|name| name.to_owned().into()).collect(),
-        scope: if definition.text("/spec/scope") == "Cluster" { Scope::Cluster } else { Scope::Namespaced },
+        prefix: format!("/registry/{}/{}", spec.group(), names.plural()),
+        group: spec.group().to_owned().into(),
+        version: spec.versions().first().map_or("", |version| version.name()).to_owned().into(),
+        plural: names.plural().to_owned().into(),
+        singular: names.singular().to_owned(),
+        kind: names.kind().to_owned().into(),
+        short_names: names.short_names().iter().map(|name| name.to_owned().into()).collect(),
+        scope: if spec.scope() == "Cluster" { Scope::Cluster } else { Scope::Namespaced },
         verbs: Vec::new(),
         categories: Vec::new(),
         custom: true,
@@ -101,14 +120,14 @@ impl Case<'_> {
 
     /// The objects of a kind that an object controls.
     pub fn owned(&self, owner: &Object, kind: &str) -> Vec<Object> {
-        self.select(kind, owner.namespace(), &|one| one.controller().is_some_and(|of| of["uid"] == owner.uid()))
+        self.select(kind, owner.namespace(), &|one| controller(one).is_some_and(|of| of.uid() == owner.uid()))
     }
 
     /// The controller of an object, the controller of that one, and so on.
     pub fn owners(&self, object: &Object) -> Vec<Object> {
         let owner = |object: &Object| {
-            let reference = object.controller().filter(|reference| reference["kind"] != "Node")?;
-            self.get(text(reference, "/kind"), object.namespace(), text(reference, "/name"))
+            let reference = controller(object).filter(|reference| reference.kind() != "Node")?;
+            self.get(reference.kind(), object.namespace(), reference.name())
         };
         std::iter::successors(owner(object), owner).take(OWNERS_MAX).collect()
     }
@@ -119,13 +138,13 @@ impl Case<'_> {
     }
 
     /// The latest warning about an object that passes a test.
-    pub fn warning(&self, object: &Object, test: &dyn Fn(&Object) -> bool) -> Option<Object> {
+    pub fn warning(&self, object: &Object, test: &dyn Fn(Event) -> bool) -> Option<Object> {
         let namespace = if object.namespace().is_empty() { "default" } else { object.namespace() };
         let mut events = self.stored(&format!("/registry/events/{namespace}/{}.", object.name()));
         events.sort_by_key(|event| -event.mod_revision);
         let is_it =
-            |event: &Object| event.text("/type") == "Warning" && event.text("/involvedObject/uid") == object.uid();
-        events.iter().filter_map(|event| parse(&event.value)).find(|event| is_it(event) && test(event))
+            |event: Event| event.r#type() == "Warning" && event.involved_object().uid() == object.uid() && test(event);
+        events.iter().filter_map(|event| parse(&event.value)).find(|event| is_it(event.as_event()))
     }
 
     /// The world time of a timestamp.

@@ -1,13 +1,15 @@
 //! Selects the rule for an object, and has the rules for all remaining kinds: deletion, conditions and origin.
 
-use crate::case::{Case, Fault};
-use crate::objects::parse;
-use crate::words::{clock, count, describe, kubectl, listed, noun, plain, quote, text, texts, title, within, yaml};
+use crate::case::{Answer, Case};
+use crate::fields::{SPEC, conditions, field, labels};
+use crate::objects::{Named, parse};
+use crate::processes::CONTROLLER_MANAGER;
+use crate::verdict::{BadQuestion, Fault, State, Verdict};
 use crate::{autoscalers, control_plane, ingresses, nodes, overview, pods, services, storage, workloads};
-use json::Value;
 use kube_api::Object;
 use kube_runtime::client::selects;
-use protocol::{Subject, Why};
+use kube_types::{Condition, List, Typed};
+use protocol::Subject;
 
 /// The types of conditions that should be true, for all kinds that use them.
 const GOOD: [&str; 10] = [
@@ -23,18 +25,45 @@ const GOOD: [&str; 10] = [
     "Synced",
 ];
 
+/// About an object of any kind.
+pub enum Cause {
+    Fine,
+    ReportsNoFault,
+    LastWarning(String),
+    Owners(Vec<Object>),
+    Terminating { since: u64 },
+    NotEmpty(Vec<Object>),
+    Finalizer(String),
+    ClaimInUse { pod: Object },
+    VolumeInUse,
+    UnknownFinalizer,
+    Unmet { condition: String, message: String },
+    NoEviction,
+}
+
+/// Why an object, or its current state, cannot be read.
+pub enum ReadCause {
+    NoEtcd,
+    Outdated,
+    Encrypted,
+    Absent { object: Named, namespace: String, plural: String },
+    NoRecordOfDeletion,
+    Similar(Vec<Object>),
+}
+
 /// Answers the question about an object.
-pub fn subject(case: &mut Case, subject: &Subject) -> Result<Why, String> {
+pub fn subject<'a>(case: &mut Case, subject: &'a Subject) -> Result<Answer, BadQuestion<'a>> {
     let (name, has_store) = (&subject.name, case.scene.store().is_some());
     let resource = case.resource(&subject.kind).map(|resource| (resource.kind.to_string(), resource.is_namespaced()));
     let Some((kind, is_namespaced)) = resource.or_else(|| (!has_store).then(|| (subject.kind.clone(), true))) else {
-        return Err(format!("the cluster has no kind \"{}\"", subject.kind));
+        return Err(BadQuestion::UnknownKind(&subject.kind));
     };
     let namespace = if is_namespaced { subject.namespace.as_str() } else { "" };
-    let question = match case.get(&kind, namespace, name) {
+    let verdict = |state| Verdict::Object(Named::new(&kind, name), state);
+    let verdict = match case.get(&kind, namespace, name) {
         _ if !has_store => {
             unreadable(case);
-            format!("What about the {} {name}?", noun(&kind))
+            verdict(State::Unreadable)
         }
         Some(found) => {
             // This is often intended, so the overview of a cluster does not count it as a fault.
@@ -47,31 +76,26 @@ pub fn subject(case: &mut Case, subject: &Subject) -> Result<Why, String> {
                 .or_else(|| object(case, &found))
                 .or_else(|| origin(case, &found));
             case.suspect(&mut |case| {
-                case.say("This is the last stored state. It does not change, and kubectl cannot show it, until the API server answers.");
+                case.add(ReadCause::Outdated);
                 control_plane::api(case)
             });
-            fault
-                .filter(|question| !question.is_empty())
-                .unwrap_or_else(|| format!("Is anything wrong with {}?", title(&found)))
+            fault.unwrap_or(Verdict::Object(Named::from(&found), State::Fine))
         }
         None if case.exists(&kind, namespace, name) => {
-            case.say("It exists, but Kubarium cannot read it, because it is encrypted or damaged in etcd.");
-            format!("Is anything wrong with the {} {name}?", noun(&kind))
+            case.add(ReadCause::Encrypted);
+            verdict(State::Fine)
         }
         None => {
             absent(case, &kind, namespace, name);
-            format!("Why is there no {} {name}?", noun(&kind))
+            verdict(State::Absent)
         }
     };
-    Ok(case.close(
-        Subject { kind: subject.kind.clone(), namespace: subject.namespace.clone(), name: name.clone() },
-        question,
-    ))
+    Ok(case.close(subject.clone(), verdict))
 }
 
 /// Explains why no object can be read.
 pub fn unreadable(case: &mut Case) {
-    case.say("Kubarium cannot read any object, because no member of etcd is running.");
+    case.add(ReadCause::NoEtcd);
     control_plane::etcd(case);
 }
 
@@ -90,155 +114,134 @@ pub fn object(case: &mut Case, object: &Object) -> Fault {
         "HorizontalPodAutoscaler" => autoscalers::autoscaler(case, object),
         "Namespace" => overview::namespace(case, object),
         kind if is_built_in && workloads::KINDS.contains(&kind) => workloads::workload(case, object),
-        _ => conditions(case, object, object.list("/status/conditions")),
+        _ => unmet(case, object, conditions(object)),
     };
-    if fault.is_none() && !case.has_steps() {
-        let sentence =
-            format!("{} reports no fault in its status. Kubarium does not know what it should do.", title(object));
-        let plain = format!("Kubarium finds no fault in {}.", title(object));
-        case.show(if is_built_in { &plain } else { &sentence }, &describe(object));
-        if let Some(event) = case.warning(object, &|_| true) {
-            case.show(&format!("Its last warning is: {}", quote(event.text("/message"))), &describe(object));
-        }
+    if fault.is_none() && case.length() == 0 {
+        case.about(object, if is_built_in { Cause::Fine } else { Cause::ReportsNoFault });
+        last_warning(case, object);
     }
     fault
 }
 
+/// Quotes the latest warning about an object. Returns whether there is one.
+pub fn last_warning(case: &mut Case, object: &Object) -> bool {
+    let Some(event) = case.warning(object, &|_| true) else { return false };
+    case.about(object, Cause::LastWarning(event.as_event().message().into()));
+    true
+}
+
 /// Says where an object comes from.
-fn origin(case: &mut Case, object: &Object) -> Option<String> {
+fn origin(case: &mut Case, object: &Object) -> Option<Verdict> {
     let (owners, state) = (case.owners(object), case.length());
     if !owners.is_empty() {
-        let titles: Vec<String> = owners.iter().map(title).collect();
-        case.show(&format!("It belongs to {}.", titles.join(", which belongs to ")), &describe(object));
+        case.about(object, Cause::Owners(owners.clone()));
     }
     if owners.first().is_some_and(|owner| case.blame_replacement(object, owner)) {
         case.put_last(state);
-        return Some(format!("Why does {} exist?", title(object)));
+        return State::Replacement.of(object);
     }
     case.blame_since(owners.last().unwrap_or(object), "", &|_| true);
     None
 }
 
+/// Says that an object does not exist, and names its deletion. Returns whether the journal has that.
+pub fn deleted(case: &mut Case, kind: &str, namespace: &str, name: &str) -> bool {
+    let plural = case.resource(kind).map_or(kind, |resource| &resource.plural).to_owned();
+    case.add(ReadCause::Absent { object: Named::new(kind, name), namespace: namespace.into(), plural });
+    case.blame_deletion(kind, namespace, name)
+}
+
 fn absent(case: &mut Case, kind: &str, namespace: &str, name: &str) {
-    let plural = case.resource(kind).map(|resource| resource.plural.to_string()).unwrap_or_default();
-    let scope = if namespace.is_empty() { "the cluster".to_owned() } else { format!("the namespace {namespace}") };
-    case.show(&format!("{scope} has no {} {name}.", noun(kind)), &format!("kubectl get {plural}{}", within(namespace)));
-    let is_deleted = case.blame_deletion(kind, namespace, name)
+    let is_deleted = deleted(case, kind, namespace, name)
         || !namespace.is_empty()
             && !case.exists("Namespace", "", namespace)
             && case.blame_deletion("Namespace", "", namespace);
-    if is_deleted || kind == "Node" && nodes::is_machine(case, name) && nodes::kubelet(case, name).is_some() {
+    if is_deleted || kind == "Node" && nodes::is_machine(case, name) && nodes::kubelet(case, name) {
         return;
     }
     let is_similar = |one: &Object| one.name() == name || one.namespace() == namespace && one.name().starts_with(name);
     let similar = case.select(kind, "", &is_similar);
-    let similar: Vec<String> = similar.iter().map(|one| format!("{}{}", one.name(), within(one.namespace()))).collect();
-    match similar.as_slice() {
-        [] => case.say("Kubarium has no record of a command that deleted it."),
-        _ => case.say(&format!("Similar names are {}.", listed(&similar))),
-    }
+    case.add(if similar.is_empty() { ReadCause::NoRecordOfDeletion } else { ReadCause::Similar(similar) });
 }
 
 /// An object that is being deleted.
 pub fn terminating(case: &mut Case, object: &Object) -> Fault {
-    let title = title(object);
-    let grace = object.number("/metadata/deletionGracePeriodSeconds").unwrap_or(0).unsigned_abs();
-    let since = case
-        .time(object.text("/metadata/deletionTimestamp"))
-        .unwrap_or(0)
-        .saturating_sub(grace.saturating_mul(1_000_000));
-    case.show(&format!("{title} was deleted at {}, but still exists.", clock(since)), &kubectl("get", object));
-    case.blame_since(object, "/metadata", &Object::is_terminating);
+    let grace = object.object_meta().deletion_grace_period_seconds().unwrap_or(0).unsigned_abs();
+    let deadline = object.object_meta().deletion_timestamp().and_then(|stamp| case.time(stamp)).unwrap_or(0);
+    case.about(object, Cause::Terminating { since: deadline.saturating_sub(grace.saturating_mul(1_000_000)) });
+    case.blame_since(object, field!(Pod.metadata), &Object::is_terminating);
     finalizers(case, object);
     if object.kind() == "Namespace" {
         let prefixes = case.resources().iter().filter(|resource| resource.is_namespaced());
         let stored = prefixes.flat_map(|resource| case.stored(&format!("{}/{}/", resource.prefix, object.name())));
         let mut left: Vec<Object> =
             stored.filter_map(|kv| parse(&kv.value)).filter(|one| one.kind() != "Event").collect();
-        left.sort_by_key(|one| one.list("/metadata/finalizers").is_empty());
-        let titles: Vec<String> = left.iter().map(crate::words::title).collect();
+        left.sort_by_key(|one| one.object_meta().finalizers().is_empty());
         if !left.is_empty() {
-            case.show(
-                &format!("A namespace is only removed when it is empty, and it still has {}.", listed(&titles)),
-                &describe(object),
-            );
+            case.about(object, Cause::NotEmpty(left.clone()));
         }
         match left.first() {
             Some(one) if one.is_terminating() && one.kind() == "Pod" => drop(pods::pod(case, one)),
             Some(one) if one.is_terminating() => finalizers(case, one),
-            _ => drop(control_plane::leader(case, control_plane::CONTROLLER_MANAGER)),
+            _ => drop(control_plane::leader(case, CONTROLLER_MANAGER)),
         }
     }
-    Some(format!("Why does {title} not go away?"))
+    State::Terminating.of(object)
 }
 
 fn finalizers(case: &mut Case, object: &Object) {
-    for finalizer in texts(object, "/metadata/finalizers") {
-        let sentence =
-            format!("{} has the finalizer {finalizer}, and stays until a controller removes that.", title(object));
-        case.show(&sentence, &yaml(object));
+    for finalizer in object.object_meta().finalizers() {
+        case.about(object, Cause::Finalizer(finalizer.into()));
         let uses = |pod: &Object| kube_runtime::client::volumes::claims(pod).any(|claim| claim == object.name());
         match finalizer {
             "kubernetes.io/pvc-protection" => {
                 if let Some(pod) = case.select("Pod", object.namespace(), &uses).first() {
-                    case.show(&format!("It protects the claim while {} uses it.", title(pod)), &describe(object));
+                    case.about(object, Cause::ClaimInUse { pod: pod.clone() });
                 }
             }
-            "kubernetes.io/pv-protection" => {
-                let claim = object.text("/spec/claimRef/name");
-                case.show(
-                    &format!("It protects the volume while the claim {claim} is bound to it."),
-                    &describe(object),
-                );
-            }
+            "kubernetes.io/pv-protection" => case.about(object, Cause::VolumeInUse),
             _ if finalizer.contains("kubernetes.io/") || !finalizer.contains('/') => {}
             _ => {
-                case.say("No controller of Kubernetes itself knows this finalizer, and no other one has removed it.");
-                case.blame_since(object, "/metadata/finalizers", &|version| {
-                    texts(version, "/metadata/finalizers").contains(&finalizer)
-                });
+                case.about(object, Cause::UnknownFinalizer);
+                let has_it = |version: &Object| version.object_meta().finalizers().contains(finalizer);
+                case.blame_since(object, field!(Pod.metadata.finalizers), &has_it);
             }
         }
     }
 }
 
 /// The first of these conditions of an object that should be true and is not.
-pub fn conditions(case: &mut Case, object: &Object, all: &[Value]) -> Fault {
-    let unmet =
-        all.iter().find(|condition| GOOD.contains(&text(condition, "/type")) && condition["status"] != "True")?;
-    let (kind, message) = (text(unmet, "/type"), text(unmet, "/message"));
-    let message = if message.is_empty() { text(unmet, "/reason") } else { message };
-    case.show(&format!("the condition {kind} of {} is not true: {}", title(object), quote(message)), &describe(object));
-    let server = || case.get("Service", object.text("/spec/service/namespace"), object.text("/spec/service/name"));
-    if let Some(service) = server().filter(|_| object.kind() == "APIService") {
+pub fn unmet<'a>(case: &mut Case, object: &Object, all: List<'a, Condition<'a>>) -> Fault {
+    let unmet = all.iter().find(|condition| GOOD.contains(&condition.r#type()) && condition.status() != "True")?;
+    let message = if unmet.message().is_empty() { unmet.reason() } else { unmet.message() };
+    case.about(object, Cause::Unmet { condition: unmet.r#type().into(), message: message.into() });
+    let server = (object.kind() == "APIService").then(|| object.as_api_service().spec().service());
+    if let Some(service) = server.and_then(|it| case.get("Service", it.namespace(), it.name())) {
         case.suspect(&mut |case| services::service(case, &service));
-    } else if object.kind() == "HorizontalPodAutoscaler" && kind == "ScalingActive" {
+    } else if object.kind() == "HorizontalPodAutoscaler" && unmet.r#type() == "ScalingActive" {
         autoscalers::no_metrics(case, object, message);
     } else {
-        case.blame_since(object, "/spec", &|version| version["spec"] == object["spec"]);
+        case.blame_value(object, SPEC);
     }
-    Some(format!("Why does {} not work?", title(object)))
+    State::NotWorking.of(object)
+}
+
+/// Whether a PodDisruptionBudget counts a pod.
+pub fn covers(budget: &Object, pod: &Object) -> bool {
+    pod.namespace() == budget.namespace()
+        && selects(budget.as_pod_disruption_budget().spec().selector().json(), labels(pod))
 }
 
 /// A PodDisruptionBudget that allows no eviction.
 pub fn budget(case: &mut Case, budget: &Object) -> Fault {
-    let number = |field: &str| budget.number(&format!("/status/{field}")).unwrap_or(0);
-    if number("disruptionsAllowed") > 0 || number("expectedPods") == 0 {
+    let status = budget.as_pod_disruption_budget().status();
+    if status.disruptions_allowed() > 0 || status.expected_pods() == 0 {
         return None;
     }
-    let field = if budget["spec"]["minAvailable"].is_null() { "maxUnavailable" } else { "minAvailable" };
-    let sentence = format!(
-        "{} allows no eviction: with {field} {}, it needs {}, and has {}.",
-        title(budget),
-        plain(&budget["spec"][field]),
-        count(number("desiredHealthy"), "ready pod"),
-        number("currentHealthy")
-    );
-    case.show(&sentence, &kubectl("get", budget));
-    let covered = case
-        .select("Pod", budget.namespace(), &|pod| selects(&budget["spec"]["selector"], pod.map("/metadata/labels")));
-    if number("currentHealthy") == number("expectedPods") || pods::worst(case, &covered).is_none() {
-        case.blame(budget, "/spec");
+    case.about(budget, Cause::NoEviction);
+    let covered = case.select("Pod", budget.namespace(), &|pod| covers(budget, pod));
+    if status.current_healthy() == status.expected_pods() || pods::worst(case, &covered).is_none() {
+        case.blame(budget, SPEC);
     }
-    Some(format!("Why does {} block evictions?", title(budget)))
+    State::BlocksEvictions.of(budget)
 }

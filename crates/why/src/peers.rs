@@ -1,44 +1,35 @@
 //! The servers that a stand-in or a described image depends on.
 
-use crate::case::{Case, Fault};
-use crate::requests;
-use crate::words::within;
+use crate::case::{Case, Visit};
+use crate::fields::{controller, field, is_alias, node_of};
+use crate::verdict::{Fault, Verdict};
+use crate::{pods, requests};
 use kube_api::Object;
 use machine_api::node::{Request, Response};
 use net::Peer;
 
 /// Explains why a pod cannot connect to one of its peers, if it cannot.
 pub fn unreachable(case: &mut Case, pod: &Object) -> Fault {
-    let Response::Peers(mut peers) = case.scene.ask(pod.text("/spec/nodeName"), &Request::Peers)? else { return None };
+    let Response::Peers(mut peers) = case.scene.ask(node_of(pod), &Request::Peers)? else { return None };
     peers.retain(|(uid, peer)| uid == pod.uid() && !container_api::is_loopback(&peer.host));
     // Replicas have the same peers.
-    let owner = pod.controller().and_then(|owner| owner["uid"].as_str()).unwrap_or(pod.uid());
-    peers.iter().find_map(|(_, peer)| {
-        case.suspect(&mut |case| case.enter(format!("peer {peer} of {owner}")).then(|| one(case, pod, peer))?)
-    })
+    let owner = controller(pod).map_or(pod.uid(), |owner| owner.uid());
+    let (_, peer) = peers
+        .into_iter()
+        .find(|(_, peer)| case.confirm(&mut |case| case.enter(Visit::peer(peer, owner)) && fails(case, pod, peer)))?;
+    Some(Verdict::PeerUnreachable { pod: pod.into(), peer })
 }
 
-fn one(case: &mut Case, pod: &Object, peer: &Peer) -> Fault {
-    let (name, namespace) = (pod.name(), pod.namespace());
-    let sentence = format!("the pod {name} needs {peer}, which {} names, and cannot connect to it.", peer.source);
-    case.show(&sentence, &format!("kubectl logs {name}{}", within(namespace)));
-    match requests::find_service(case, &peer.host, namespace) {
-        Some(service) if service.text("/spec/type") == "ExternalName" => return None,
-        Some(service) => requests::connect(case, &service, (peer.port?, true), Some(pod))?,
-        None => {
-            let (home, service) = requests::service_name(&peer.host, namespace)?;
-            let mut was_deleted = false;
-            // This only asks: the rule below names the deletion.
-            case.suspect(&mut |case| {
-                was_deleted = case.blame_deletion("Service", home, service);
-                None
-            });
-            let fault = requests::unknown(case, &peer.host, namespace)?;
-            if !was_deleted {
-                case.blame_pod(pod, "/spec/containers");
-            }
-            fault
-        }
-    };
-    Some(format!("Why can the pod {name} not reach {peer}?"))
+fn fails(case: &mut Case, pod: &Object, peer: &Peer) -> bool {
+    case.about(pod, pods::Cause::PeerUnreachable(peer.clone()));
+    if let Some(service) = requests::find_service(case, &peer.host, pod.namespace()) {
+        return !is_alias(&service)
+            && peer.port.is_some_and(|port| requests::refused(case, &service, (port, true), Some(pod)));
+    }
+    let Some((namespace, name)) = requests::service_name(&peer.host, pod.namespace()) else { return false };
+    let is_unknown = requests::unknown(case, &peer.host, pod.namespace());
+    if is_unknown && case.deletion("Service", namespace, name).is_none() {
+        case.blame_pod(pod, field!(Pod.spec.containers));
+    }
+    is_unknown
 }

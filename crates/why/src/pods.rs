@@ -1,59 +1,81 @@
-//! Pods: their node, their deletion and their eviction.
+//! Pods: their node, their preparation, their deletion and their eviction.
 
-use crate::case::{Case, Fault};
-use crate::words::{between, describe, kubectl, quote, text, title};
-use crate::{containers, control_plane, nodes, others, scheduling};
+use crate::case::{Case, Visit};
+use crate::fields::{SPEC, field, node_of, phase};
+use crate::logs::between;
+use crate::objects::Named;
+use crate::verdict::{Fault, State};
+use crate::{containers, control_plane, nodes, others, scheduling, storage};
+use json::Value;
 use kube_api::Object;
-use kube_runtime::client::pods::{condition, is};
+use kube_runtime::client::pods::is;
+use kube_types::Typed;
 use machine_api::node::{Request, Response};
+use net::Peer;
+
+/// About a pod.
+pub enum Cause {
+    Ready,
+    Completed,
+    Memory {
+        bytes: u64,
+    },
+    ExplainedAbove,
+    GracePeriod,
+    NoNode,
+    Unattended,
+    Failed,
+    Evicted,
+    VolumeFull {
+        limit: Value,
+    },
+    NotReady,
+    Starting,
+    Unprepared {
+        message: String,
+    },
+    /// The kubelet has reported a ConfigMap or a Secret as missing, which exists by now.
+    SourceExists(Named),
+    SourceLacksKey(Object),
+    PeerUnreachable(Peer),
+}
 
 /// Examines the pod that is most likely to have a fault.
 pub fn worst(case: &mut Case, pods: &[Object]) -> Fault {
-    let rank = |pod: &&Object| {
-        let is_waiting = !is(pod, "Ready") && pod.text("/status/phase") != "Succeeded";
-        let is_unattended = !nodes::has_kubelet(case, pod.text("/spec/nodeName"));
+    let worst = pods.iter().max_by_key(|pod| {
+        let is_unattended = !nodes::has_kubelet(case, node_of(pod));
         let restarts = kube_api::pods::summary(pod).last_restart;
-        (
-            is_waiting && !pod.is_terminating(),
-            is_unattended,
-            restarts,
-            pod.text("/metadata/creationTimestamp").to_owned(),
-        )
-    };
-    let worst = pods.iter().max_by_key(rank)?;
+        (is_waiting(pod) && !pod.is_terminating(), is_unattended, restarts, pod.object_meta().creation_timestamp())
+    })?;
     case.suspect(&mut |case| pod(case, worst))
 }
 
+fn is_waiting(pod: &Object) -> bool {
+    !is(pod, "Ready") && phase(pod) != "Succeeded"
+}
+
 pub fn pod(case: &mut Case, pod: &Object) -> Fault {
-    let (name, node) = (pod.name(), pod.text("/spec/nodeName"));
-    if !case.enter(format!("pod {}", pod.uid())) {
-        let is_fine = is(pod, "Ready") || pod.text("/status/phase") == "Succeeded";
-        return (!is_fine).then(|| {
-            case.say(&format!("the pod {name} is not ready, for the reasons above."));
-            format!("Why is the pod {name} not ready?")
-        });
+    if !case.enter(Visit::of(pod)) {
+        return State::NotReady.of(pod).filter(|_| is_waiting(pod)).inspect(|_| case.about(pod, Cause::ExplainedAbove));
     }
-    let program = pod.label("component").filter(|_| pod.label("tier") == Some("control-plane"));
-    if let Some(question) = program.and_then(|program| control_plane::component(case, program, node)) {
-        return Some(question);
+    if let Some(verdict) = control_plane::role(pod).and_then(|role| control_plane::component(case, role, node_of(pod)))
+    {
+        return Some(verdict);
     }
     if pod.is_terminating() {
-        let question = others::terminating(case, pod);
-        if pod.list("/metadata/finalizers").is_empty() && unattended(case, pod).is_none() {
-            let seconds = pod.number("/metadata/deletionGracePeriodSeconds").unwrap_or(0);
-            let sentence =
-                format!("Its containers have up to {seconds} seconds to end after SIGTERM, and are then killed.");
-            case.show(&sentence, &describe(pod));
+        let fault = others::terminating(case, pod);
+        if pod.object_meta().finalizers().is_empty() && unattended(case, pod).is_none() {
+            case.about(pod, Cause::GracePeriod);
         }
-        return question;
+        return fault;
     }
-    match pod.text("/status/phase") {
+    match phase(pod) {
         "Succeeded" => {
-            case.show(&format!("Kubarium finds no fault: the pod {name} has completed."), &kubectl("get", pod));
+            case.about(pod, Cause::Completed);
             return None;
         }
-        "Failed" if !pod.text("/status/reason").is_empty() => return rejected(case, pod),
-        _ if node.is_empty() => return scheduling::pending(case, pod),
+        "Failed" if !pod.as_pod().status().reason().is_empty() => return rejected(case, pod),
+        _ if node_of(pod).is_empty() => return scheduling::pending(case, pod),
         _ => {}
     }
     let fault = unattended(case, pod).or_else(|| containers::all(case, pod)).or_else(|| unready(case, pod));
@@ -65,50 +87,96 @@ pub fn pod(case: &mut Case, pod: &Object) -> Fault {
 
 /// Explains why no kubelet looks after a pod, if none does.
 fn unattended(case: &mut Case, pod: &Object) -> Fault {
-    let (name, host) = (pod.name(), pod.text("/spec/nodeName"));
-    let shown = kubectl("get", pod) + " -o wide";
+    let (host, on_host) = (node_of(pod), pod.as_pod().spec().host_network());
     match case.get("Node", "", host) {
         None if host.is_empty() => return None,
         None => {
-            case.show(&format!("the pod {name} is assigned to the node {host}, which does not exist."), &shown);
+            case.about(pod, Cause::NoNode);
             if !case.blame_deletion("Node", "", host) {
-                case.blame_pod(pod, "/spec/nodeName");
+                case.blame_pod(pod, field!(Pod.spec.node_name));
             }
         }
-        Some(node) if nodes::has_kubelet(case, host) && (is(&node, "Ready") || pod.flag("/spec/hostNetwork")) => {
-            return None;
-        }
+        Some(node) if nodes::has_kubelet(case, host) && (is(&node, "Ready") || on_host) => return None,
         Some(node) => {
-            case.show(&format!("the pod {name} is on {host}, which cannot look after its pods."), &shown);
+            case.about(pod, Cause::Unattended);
             nodes::node(case, &node);
         }
     }
-    Some(format!("Why is the pod {name} {}?", if is(pod, "Ready") { "unattended" } else { "not ready" }))
+    if is(pod, "Ready") { State::Unattended } else { State::NotReady }.of(pod)
 }
 
 /// A pod that its kubelet has evicted or refused.
 fn rejected(case: &mut Case, pod: &Object) -> Fault {
-    let (name, reason, message) = (pod.name(), pod.text("/status/reason"), pod.text("/status/message"));
+    let (spec, status) = (pod.as_pod().spec(), pod.as_pod().status());
+    let (reason, message) = (status.reason(), status.message());
     if reason != "Evicted" {
-        case.show(&format!("the pod {name} has failed with the reason {reason}: {}", quote(message)), &describe(pod));
-        let field = if reason == "DeadlineExceeded" { "/spec/activeDeadlineSeconds" } else { "/spec" };
-        case.blame_pod(pod, field);
-        return Some(format!("Why has the pod {name} failed?"));
+        case.about(pod, Cause::Failed);
+        let deadline = field!(Pod.spec.active_deadline_seconds);
+        case.blame_pod(pod, if reason == "DeadlineExceeded" { deadline } else { SPEC });
+        return State::Failed.of(pod);
     }
-    case.show(&format!("the kubelet has evicted the pod {name}: {}", quote(message)), &describe(pod));
-    let volume = between(message, "EmptyDir volume \"", "\"");
-    if let Some(index) = pod.list("/spec/volumes").iter().position(|one| one["name"].as_str() == volume) {
-        let limit = text(&pod["spec"]["volumes"][index], "/emptyDir/sizeLimit");
-        let sentence = format!("Its program writes more to that volume than the sizeLimit of {limit} allows.");
-        case.show(&sentence, &describe(pod));
-        case.blame_pod(pod, &format!("/spec/volumes/{index}"));
-        containers::blame_writers(case, pod, volume.unwrap_or_default());
+    case.about(pod, Cause::Evicted);
+    let full = between(message, "EmptyDir volume \"", "\"");
+    if let Some((index, volume)) = spec.volumes().iter().enumerate().find(|(_, one)| Some(one.name()) == full) {
+        case.about(pod, Cause::VolumeFull { limit: volume.empty_dir().size_limit().clone() });
+        case.blame_pod(pod, &format!("{}/{index}", field!(Pod.spec.volumes)));
+        containers::blame_writers(case, pod, volume.name());
     } else if message.contains("ephemeral local storage") || message.contains("local ephemeral storage") {
-        case.blame_pod(pod, "/spec/containers");
-    } else if let Some(node) = case.get("Node", "", pod.text("/spec/nodeName")) {
+        case.blame_pod(pod, field!(Pod.spec.containers));
+    } else if let Some(node) = case.get("Node", "", spec.node_name()) {
         case.suspect(&mut |case| nodes::node(case, &node));
     }
-    Some(format!("Why was the pod {name} evicted?"))
+    State::Evicted.of(pod)
+}
+
+/// A pod whose sandbox or volumes are not ready.
+pub fn creating(case: &mut Case, pod: &Object) {
+    let Some(event) = case.warning(pod, &|event| event.reason() != "FailedScheduling") else {
+        return case.about(pod, Cause::Starting);
+    };
+    let (reason, message) = (event.as_event().reason(), event.as_event().message());
+    case.about(pod, Cause::Unprepared { message: message.into() });
+    let is_of_node = |path: &str| {
+        if message.contains("network for sandbox") {
+            path.contains("/cni/")
+        } else {
+            message.contains("sandbox: open") && path.contains("kubelet")
+        }
+    };
+    if !case.blame_files(node_of(pod), &is_of_node)
+        && !missing_source(case, pod, message)
+        && !storage::claims_of(case, pod)
+    {
+        let volumes = field!(Pod.spec.volumes);
+        case.blame_pod(pod, if reason.contains("Mount") || reason.contains("Volume") { volumes } else { SPEC });
+    }
+}
+
+/// Follows a message about a ConfigMap or a Secret that does not exist or lacks a key. Returns whether it is one.
+pub fn missing_source(case: &mut Case, pod: &Object, message: &str) -> bool {
+    let namespace = pod.namespace();
+    for kind in ["ConfigMap", "Secret"] {
+        if let Some(name) = between(message, &format!("{} \"", kind.to_lowercase()), "\" not found") {
+            if case.exists(kind, namespace, name) {
+                case.about(pod, Cause::SourceExists(Named::new(kind, name)));
+            } else if !others::deleted(case, kind, namespace, name) {
+                case.blame_pod(pod, SPEC);
+            }
+            return true;
+        }
+        let name = between(message, &format!("in {kind} {namespace}/"), " ");
+        if let Some(source) = name.and_then(|name| case.get(kind, namespace, name)) {
+            case.about(pod, Cause::SourceLacksKey(source.clone()));
+            let key = between(message, "find key ", " ");
+            let lacks_it = |version: &Object| key.and_then(|key| version.as_config_map().data().get(key)).is_none();
+            // The description of an edit would show the values of a Secret.
+            if kind == "Secret" || !case.blame_edit(&source, field!(ConfigMap.data), &lacks_it) {
+                case.blame_pod(pod, SPEC);
+            }
+            return true;
+        }
+    }
+    false
 }
 
 /// A pod that is not ready although its containers are.
@@ -116,30 +184,23 @@ fn unready(case: &mut Case, pod: &Object) -> Fault {
     if is(pod, "Ready") {
         return None;
     }
-    let message = condition(pod, "Ready").map_or("", |ready| text(ready, "/message"));
-    case.show(
-        &format!("{} is not ready. {}", title(pod), if message.is_empty() { String::new() } else { quote(message) }),
-        &describe(pod),
-    );
-    if pod.list("/spec/readinessGates").is_empty() {
+    case.about(pod, Cause::NotReady);
+    if pod.as_pod().spec().readiness_gates().is_empty() {
         case.give_up();
     } else {
-        case.blame_pod(pod, "/spec/readinessGates");
+        case.blame_pod(pod, field!(Pod.spec.readiness_gates));
     }
-    Some(format!("Why is the pod {} not ready?", pod.name()))
+    State::NotReady.of(pod)
 }
 
 /// What there is to know about a pod without a fault.
 fn fine(case: &mut Case, pod: &Object) {
-    let node = pod.text("/spec/nodeName");
-    let sentence = format!("Kubarium finds no fault: {} is ready on {node}.", title(pod));
-    case.show(&sentence, &(kubectl("get", pod) + " -o wide"));
-    let Some(Response::Stats(usage)) = case.scene.ask(node, &Request::Stats) else { return };
-    let is_own =
-        |id: &str| pod.list("/status/containerStatuses").iter().any(|of| text(of, "/containerID").ends_with(id));
-    let memory: u64 = usage.iter().filter(|usage| is_own(&usage.id)).map(|usage| usage.memory).sum();
-    if memory >= 1 << 20 {
-        case.show(&format!("It uses {}Mi of memory.", memory >> 20), &crate::words::on_node(node, "crictl stats"));
+    case.about(pod, Cause::Ready);
+    let Some(Response::Stats(usage)) = case.scene.ask(node_of(pod), &Request::Stats) else { return };
+    let is_own = |id: &str| pod.as_pod().status().container_statuses().iter().any(|of| of.container_id().ends_with(id));
+    let bytes: u64 = usage.iter().filter(|usage| is_own(&usage.id)).map(|usage| usage.memory).sum();
+    if bytes >= 1 << 20 {
+        case.about(pod, Cause::Memory { bytes });
     }
     containers::silent(case, pod);
 }

@@ -1,118 +1,119 @@
-//! NetworkPolicies. The nodes decide whether a connection is blocked, and these rules put the policies into words.
+//! NetworkPolicies. The nodes decide whether a connection is blocked, and these rules find the policies behind that.
 
-use crate::case::{Case, Fault};
-use crate::routes::route;
-use crate::words::{describe, items, kubectl, plain, text, texts, title};
-use json::Value;
-use kube_api::{Object, selector};
+use crate::case::Case;
+use crate::fields::{SPEC, node_of, pod_ip};
+use crate::routes;
+use kube_api::Object;
 use kube_runtime::network_policy::{Traffic, isolates};
+use kube_types::{List, NetworkPolicyPeer, NetworkPolicyPort, Typed};
 
 /// The most policies that are described.
 const POLICIES_MAX: usize = 3;
 
-/// The policies that isolate a pod for `Ingress` or `Egress`.
-pub fn isolating(case: &Case, pod: &Object, direction: &str) -> Vec<Object> {
-    case.select("NetworkPolicy", pod.namespace(), &|policy| isolates(policy, pod, direction))
+/// Why a connection is blocked.
+pub enum Cause {
+    /// The policies are in `namespace`.
+    Dropped {
+        client: Object,
+        server: Object,
+        port: u16,
+        is_udp: bool,
+        namespace: String,
+    },
+    DroppedFromNode {
+        node: Object,
+        server: Object,
+    },
+    Allows(Object, Direction),
+    PeerLabels(Object),
+    PortOfPod {
+        port: u16,
+        asked: u16,
+    },
+}
+
+/// A policy type.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Direction {
+    Ingress,
+    Egress,
+}
+
+/// A rule for either direction.
+pub struct Rule<'a> {
+    pub peers: List<'a, NetworkPolicyPeer<'a>>,
+    pub ports: List<'a, NetworkPolicyPort<'a>>,
+}
+
+impl Direction {
+    pub const BOTH: [Self; 2] = [Self::Ingress, Self::Egress];
+
+    /// As in the API.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Ingress => "Ingress",
+            Self::Egress => "Egress",
+        }
+    }
+
+    pub fn rules(self, policy: &Object) -> Vec<Rule<'_>> {
+        let spec = policy.as_network_policy().spec();
+        match self {
+            Self::Ingress => spec.ingress().iter().map(|it| Rule { peers: it.from(), ports: it.ports() }).collect(),
+            Self::Egress => spec.egress().iter().map(|it| Rule { peers: it.to(), ports: it.ports() }).collect(),
+        }
+    }
+
+    /// The pod whose policies count, and the other end of the connection.
+    fn ends<'a>(self, client: &'a Object, server: &'a Object) -> (&'a Object, &'a Object) {
+        if self == Self::Ingress { (server, client) } else { (client, server) }
+    }
 }
 
 /// The direction in which policies block a connection between two pods.
-pub fn blocked(case: &Case, client: &Object, server: &Object, port: u16, is_udp: bool) -> Option<&'static str> {
-    let (source, to) = (client.text("/status/podIP"), server.text("/status/podIP"));
-    // No node knows a pod that does not exist yet.
-    if source.is_empty() {
-        let ends = [("Egress", client, server, to), ("Ingress", server, client, source)];
-        return ends.into_iter().find_map(|(direction, own, peer, address)| {
-            let namespace = case.get("Namespace", "", peer.namespace());
-            let (peer, namespace, receiver) = (Some(peer), namespace.as_ref(), Some(server));
-            let traffic = Traffic { direction, address, peer, namespace, receiver, port, udp: is_udp };
-            (!traffic.is_allowed(own, case.list("NetworkPolicy", own.namespace()).iter())).then_some(direction)
-        });
-    }
-    let on = |pod: &Object| route(case, pod.text("/spec/nodeName"), source, (to, port), is_udp);
-    if on(client).blocks_egress { Some("Egress") } else { on(server).blocks_ingress.then_some("Ingress") }
+pub fn blocked(case: &Case, client: &Object, server: &Object, port: u16, is_udp: bool) -> Option<Direction> {
+    [Direction::Egress, Direction::Ingress].into_iter().find(|direction| {
+        let (own, peer) = direction.ends(client, server);
+        if !pod_ip(client).is_empty() {
+            let route = routes::route(case, node_of(own), pod_ip(client), (pod_ip(server), port), is_udp);
+            return if *direction == Direction::Egress { route.blocks_egress } else { route.blocks_ingress };
+        }
+        // No node knows a pod that does not exist yet.
+        let (address, namespace) = (pod_ip(peer), case.get("Namespace", "", peer.namespace()));
+        let (peer, namespace, receiver) = (Some(peer), namespace.as_ref(), Some(server));
+        let traffic = Traffic { direction: direction.name(), address, peer, namespace, receiver, port, udp: is_udp };
+        !traffic.is_allowed(own, case.list("NetworkPolicy", own.namespace()).iter())
+    })
 }
 
-/// Explains why policies block a connection between two pods, if they do. `asked` is the port of the Service.
-pub fn connection(case: &mut Case, client: &Object, server: &Object, (asked, port): (u16, u16), is_udp: bool) -> Fault {
-    let direction = blocked(case, client, server, port, is_udp)?;
-    let (own, peer) = if direction == "Ingress" { (server, client) } else { (client, server) };
-    let policies = isolating(case, own, direction);
-    let protocol = if is_udp { "UDP port" } else { "port" };
-    let sentence = format!(
-        "The network plugin drops connections from the pod {} to {protocol} {port} of the pod {}, because no policy allows them.",
-        client.name(),
-        server.name()
-    );
-    case.show(&sentence, &format!("kubectl get networkpolicies{}", crate::words::within(own.namespace())));
-    explain(case, &policies, direction);
-    let rules = || policies.iter().flat_map(|policy| policy.list(&format!("/spec/{}", direction.to_lowercase())));
-    if rules().any(|rule| rule["from"].is_array() || rule["to"].is_array()) {
-        let mut labels = peer["metadata"]["labels"].clone();
-        if let Some(labels) = labels.as_object_mut() {
-            labels.retain(|name, _| !name.ends_with("-hash"));
-        }
-        let labels = selector::show_labels(&labels);
-        let sentence = format!("{} is in the namespace {} and has the labels {labels}.", title(peer), peer.namespace());
-        case.show(&sentence, &(kubectl("get", peer) + " --show-labels"));
+/// Explains why policies block a connection between two pods, and returns whether they do. `asked` is the port of the
+/// Service.
+pub fn connection(case: &mut Case, client: &Object, server: &Object, (asked, port): (u16, u16), is_udp: bool) -> bool {
+    let Some(direction) = blocked(case, client, server, port, is_udp) else { return false };
+    let (own, peer) = direction.ends(client, server);
+    let namespace = own.namespace().to_owned();
+    case.add(Cause::Dropped { client: client.clone(), server: server.clone(), port, is_udp, namespace });
+    let policies = explain(case, own, direction);
+    let any_rule = |test: &dyn Fn(&Rule) -> bool| policies.iter().any(|it| direction.rules(it).iter().any(test));
+    if any_rule(&|rule| !rule.peers.is_empty()) {
+        case.add(Cause::PeerLabels(peer.clone()));
     }
-    if asked != port && rules().flat_map(|rule| items(rule, "/ports")).any(|one| one["port"] == asked) {
-        case.say(&format!("A policy sees the port of the pod, {port}, and not the port of the Service, {asked}."));
+    if asked != port && any_rule(&|rule| rule.ports.iter().any(|one| *one.port() == asked)) {
+        case.add(Cause::PortOfPod { port, asked });
     }
-    policies.iter().take(POLICIES_MAX).for_each(|policy| case.blame(policy, "/spec"));
-    Some(String::new())
+    policies.iter().take(POLICIES_MAX).for_each(|policy| case.blame(policy, SPEC));
+    true
 }
 
 /// Explains that policies block the connections from a node to a pod on another one.
 pub fn from_node(case: &mut Case, node: &Object, server: &Object) {
-    let policies = isolating(case, server, "Ingress");
-    let sentence = format!(
-        "The network plugin drops connections from {} to {}, because no policy allows them.",
-        title(node),
-        title(server)
-    );
-    case.show(&sentence, &format!("kubectl get networkpolicies{}", crate::words::within(server.namespace())));
-    explain(case, &policies, "Ingress");
-    policies.iter().take(POLICIES_MAX).for_each(|policy| case.blame(policy, "/spec"));
+    case.add(Cause::DroppedFromNode { node: node.clone(), server: server.clone() });
+    explain(case, server, Direction::Ingress).iter().take(POLICIES_MAX).for_each(|policy| case.blame(policy, SPEC));
 }
 
-/// Says what these policies allow.
-pub fn explain(case: &mut Case, policies: &[Object], direction: &str) {
-    let (way, peers) = if direction == "Ingress" { ("incoming", "from") } else { ("outgoing", "to") };
-    for policy in policies.iter().take(POLICIES_MAX) {
-        let rules = policy.list(&format!("/spec/{}", direction.to_lowercase()));
-        let rules: Vec<String> = rules.iter().map(|one| rule(one, peers, policy.namespace())).collect();
-        let allowed = match rules.as_slice() {
-            [] => format!("isolates the pod and allows no {way} connections"),
-            rules => format!("only allows connections {}", rules.join(", and ")),
-        };
-        case.show(&format!("{} {allowed}.", title(policy)), &describe(policy));
-    }
-}
-
-fn rule(rule: &Value, peers: &str, namespace: &str) -> String {
-    let all: Vec<String> = items(rule, &format!("/{peers}")).iter().map(|one| peer(one, namespace)).collect();
-    let port = |one: &Value| {
-        let range = if one["endPort"].is_null() { String::new() } else { format!("-{}", one["endPort"]) };
-        let number = if one["port"].is_null() { "any".to_owned() } else { plain(&one["port"]) };
-        format!("{number}{range}/{}", text(one, "/protocol"))
-    };
-    let ports: Vec<String> = items(rule, "/ports").iter().map(port).collect();
-    let ports = if ports.is_empty() { String::new() } else { format!(" on port {}", ports.join(" or ")) };
-    format!("{peers} {}{ports}", if all.is_empty() { "anywhere".to_owned() } else { all.join(" or ") })
-}
-
-fn peer(peer: &Value, namespace: &str) -> String {
-    if peer["ipBlock"].is_object() {
-        let except = texts(peer, "/ipBlock/except").join(", ");
-        return format!("{}{}{except}", text(peer, "/ipBlock/cidr"), if except.is_empty() { "" } else { " except " });
-    }
-    let some = |plural: &str, labels: &Value| match labels.as_object().is_none_or(|labels| labels.is_empty()) {
-        true => format!("all {plural}"),
-        false => format!("{plural} with {}", selector::show(labels)),
-    };
-    let namespaces = match &peer["namespaceSelector"] {
-        Value::Null => format!("the namespace {namespace}"),
-        labels => some("namespaces", labels),
-    };
-    format!("{} in {namespaces}", some("pods", &peer["podSelector"]))
+/// Says what the policies that isolate a pod allow, and returns them.
+pub fn explain(case: &mut Case, pod: &Object, direction: Direction) -> Vec<Object> {
+    let policies = case.select("NetworkPolicy", pod.namespace(), &|policy| isolates(policy, pod, direction.name()));
+    policies.iter().take(POLICIES_MAX).for_each(|policy| case.add(Cause::Allows(policy.clone(), direction)));
+    policies
 }

@@ -1,27 +1,131 @@
-//! Faults that are imposed on a process from outside.
+//! The components of a cluster, and the faults that are imposed on their processes from outside.
 
 use crate::case::Case;
-use protocol::{Fault, Power};
+use crate::members::Etcdctl;
+use crate::{Member, Process};
+use protocol::{Fault, Nodes, Power, Program};
 
-/// Explains why a process that is alive does not work, and returns whether that is so. `shown` shows its silence.
-pub fn imposed(case: &mut Case, name: &str, title: &str, shown: &str) -> bool {
-    let Some(process) = case.scene.process(name).filter(|process| process.power != Power::Stopped) else {
+/// What a component is.
+#[derive(Clone, Copy, PartialEq)]
+pub enum Role {
+    Program(Program),
+    Etcd,
+    Machine,
+    Balancer,
+}
+
+pub const API_SERVER: Role = Role::Program(Program::ApiServer);
+pub const CONTROLLER_MANAGER: Role = Role::Program(Program::ControllerManager);
+pub const SCHEDULER: Role = Role::Program(Program::Scheduler);
+pub const KUBELET: Role = Role::Program(Program::Kubelet);
+pub const KUBE_PROXY: Role = Role::Program(Program::KubeProxy);
+pub const RUNTIME: Role = Role::Program(Program::Runtime);
+
+impl Role {
+    /// For a program, this is the name of its executable, and of its unit or container.
+    pub fn name(self) -> &'static str {
+        match self {
+            Self::Program(program) => program.command(),
+            Self::Etcd => "etcd",
+            Self::Machine => "machine",
+            Self::Balancer => "load balancer",
+        }
+    }
+}
+
+/// A component on a node, whether it runs or not.
+#[derive(Clone, PartialEq)]
+pub struct Component {
+    pub role: Role,
+    pub node: String,
+    /// Its name in the scene and in the journal.
+    pub process: String,
+    /// Whether the cluster has one control plane node.
+    pub is_single: bool,
+    /// For etcd as a member, and not as a static pod: how a client reaches it.
+    pub endpoint: Option<(Etcdctl, String)>,
+}
+
+impl Component {
+    pub fn member(member: &Member, etcdctl: Etcdctl) -> Self {
+        let endpoint = Some((etcdctl, member.client_url.clone()));
+        Self { role: Role::Etcd, node: member.node.clone(), process: member.name.clone(), is_single: false, endpoint }
+    }
+}
+
+impl Case<'_> {
+    pub fn layout(&self) -> Nodes {
+        self.scene.nodes().unwrap_or(Nodes::FEW)
+    }
+
+    pub fn component(&self, role: Role, node: &str) -> Component {
+        let layout = self.layout();
+        let process = match role {
+            API_SERVER | CONTROLLER_MANAGER | SCHEDULER => layout.process(role.name(), node),
+            Role::Program(program) => program.on(node).to_string(),
+            Role::Etcd => node.to_owned(),
+            Role::Machine => format!("{} {node}", role.name()),
+            Role::Balancer => role.name().to_owned(),
+        };
+        Component { role, node: node.to_owned(), process, is_single: layout.control_planes == 1, endpoint: None }
+    }
+
+    /// The process of a component; `None` if the world has no such component.
+    pub fn process(&self, component: &Component) -> Option<Process> {
+        self.scene.process(&component.process)
+    }
+
+    /// Whether a component runs and can talk to others.
+    pub fn works(&self, component: &Component) -> bool {
+        self.process(component).is_some_and(Process::works)
+    }
+
+    /// Whether the process of a component exists, even if it does nothing.
+    pub fn is_alive(&self, component: &Component) -> bool {
+        self.process(component).is_some_and(|process| process.power != Power::Stopped)
+    }
+}
+
+/// About a [`Component`] of any role.
+pub enum Cause {
+    Paused,
+    CutOff,
+    CutOutgoing,
+    CutIncoming,
+    StoppedClock,
+    SlowDisk,
+    NoPower,
+    NotRunning,
+    Ended { error: String },
+    NoRecordOfEnd,
+    ExplainedAbove,
+    // Under systemd.
+    Killed,
+    KeepsExiting { code: i32 },
+    Stopped,
+    // Started by hand.
+    NotServing,
+    EndedWithoutUnit,
+    NotStarted,
+    Unregistered,
+    NoKubeconfig,
+}
+
+/// Explains why a process that is alive does not work, and returns whether that is so.
+pub fn imposed(case: &mut Case, component: &Component) -> bool {
+    let Some(process) = case.process(component).filter(|process| process.power != Power::Stopped) else {
         return false;
     };
-    let (state, faults): (&str, &[Fault]) = match (process.cut_outgoing, process.cut_incoming) {
-        _ if process.power == Power::Paused => ("is paused: its process exists, but does nothing", &[Fault::Pause]),
-        (true, true) => {
-            ("runs, but is cut off from the network", &[Fault::CutOff, Fault::CutIncoming, Fault::CutOutgoing])
-        }
-        (true, false) => ("runs, but nothing that it sends arrives", &[Fault::CutOutgoing]),
-        (false, true) => ("runs, but nothing arrives at it", &[Fault::CutIncoming]),
-        _ if process.stopped_clock => {
-            ("runs, but its clock has stopped, so none of its timers fires", &[Fault::StopClock])
-        }
-        _ if process.slow_disk => ("needs more than a second for each write to its disk", &[Fault::SlowDisk]),
+    let (cause, faults): (Cause, &[Fault]) = match (process.cut_outgoing, process.cut_incoming) {
+        _ if process.power == Power::Paused => (Cause::Paused, &[Fault::Pause]),
+        (true, true) => (Cause::CutOff, &[Fault::CutOff, Fault::CutIncoming, Fault::CutOutgoing]),
+        (true, false) => (Cause::CutOutgoing, &[Fault::CutOutgoing]),
+        (false, true) => (Cause::CutIncoming, &[Fault::CutIncoming]),
+        _ if process.stopped_clock => (Cause::StoppedClock, &[Fault::StopClock]),
+        _ if process.slow_disk => (Cause::SlowDisk, &[Fault::SlowDisk]),
         _ => return false,
     };
-    case.show(&format!("{title} {state}."), shown);
-    case.blame_fault(name, title, faults);
+    case.about(component, cause);
+    case.blame_fault(component, faults);
     true
 }

@@ -1,15 +1,18 @@
 //! Requests: from a host name to a Service, a pod or an Ingress, and on to the rules for these.
 
-use crate::case::{Case, Fault};
+use crate::case::{Answer, Case};
+use crate::fields::{field, is_alias, is_headless, node_ip, pod_ip, ports, template};
+use crate::logs::between;
 use crate::names::DOMAIN;
-use crate::words::{between, describe, items, kubectl, listed, on_node, title, within};
-use crate::{control_plane, ingresses, names, pods, policies, routes, services, workloads};
-use json::Value;
+use crate::verdict::{BadQuestion, Verdict};
+use crate::{control_plane, ingresses, names, others, pods, policies, routes, services, workloads};
+use json::json;
 use kube_api::Object;
 use kube_runtime::client::pods::is_active;
+use kube_types::{ServicePort, Typed};
 use machine_api::why::Lookup;
 use net::Url;
-use protocol::{Subject, Why};
+use protocol::Subject;
 
 /// What programs log when they cannot resolve a name, each with the text before and after the name.
 const UNKNOWN: [(&str, &str); 6] = [
@@ -23,44 +26,60 @@ const UNKNOWN: [(&str, &str); 6] = [
 /// The most hosts that are examined for a container.
 const HOSTS_MAX: usize = 4;
 
-pub fn url(case: &mut Case, text: &str, namespace: &str, from: Option<&Subject>) -> Result<Why, String> {
-    let url = Url::parse(text, "http").ok_or_else(|| format!("{text} is not a valid URL"))?;
-    let fails = format!("Why does a request to {text} fail?");
+/// On the way from a host to the object that has it.
+pub enum Cause {
+    NotSent,
+    AssumedPod { workload: Object, pod: String },
+    SecondFault,
+    PodAddress { host: String, pod: Object },
+    UnknownAddress(String),
+    Firewall { node: String, port: u16 },
+    NoNodePort(u16),
+    OtherPorts { node: String },
+    OwnDnsRule { host: String },
+    Outside { host: String },
+    NoService { host: String, namespace: String, name: String },
+    OtherNamespace { service: Object },
+    Dependency { pod: Object, host: String, port: u16 },
+}
+
+/// Answers the question about a request.
+pub fn url<'a>(
+    case: &mut Case,
+    text: &'a str,
+    namespace: &str,
+    from: Option<&'a Subject>,
+) -> Result<Answer, BadQuestion<'a>> {
+    let url = Url::parse(text, "http").ok_or(BadQuestion::InvalidUrl(text))?;
     if case.scene.store().is_none() {
-        crate::others::unreadable(case);
-        return Ok(case.close(Subject::default(), fails));
+        others::unreadable(case);
+    } else {
+        let client = from.map(|from| client(case, from)).transpose()?;
+        if !fails(case, &url, namespace, client.as_ref()) {
+            case.add(Cause::NotSent);
+            return Ok(case.close(Subject::default(), Verdict::RequestArrives { url: text.into() }));
+        }
     }
-    let client = from.map(|from| client(case, from)).transpose()?;
-    let fault = request(case, &url, namespace, client.as_ref());
-    if fault.is_none() {
-        case.say("Kubarium does not send the request, so it does not know what the program answers.");
-    }
-    Ok(case.close(Subject::default(), fault.map_or_else(|| format!("Does a request to {text} arrive?"), |_| fails)))
+    Ok(case.close(Subject::default(), Verdict::RequestFails { url: text.into() }))
 }
 
 /// The pod that sends a request. A workload without a running pod gets one from its template, so that its own fault does
 /// not hide those on the way.
-fn client(case: &mut Case, from: &Subject) -> Result<Object, String> {
-    let Subject { kind, namespace, name } = from;
-    let object =
-        case.get(kind, namespace, name).ok_or_else(|| format!("the namespace {namespace} has no {kind} {name}"))?;
+fn client<'a>(case: &mut Case, from: &'a Subject) -> Result<Object, BadQuestion<'a>> {
+    let object = case.get(&from.kind, &from.namespace, &from.name).ok_or(BadQuestion::UnknownClient(from))?;
     let all = if object.kind() == "Pod" { vec![object.clone()] } else { workloads::pods_of(case, &object) };
-    if let Some(pod) = all.into_iter().find(|pod| is_active(pod) && !pod.text("/status/podIP").is_empty()) {
+    if let Some(pod) = all.into_iter().find(|pod| is_active(pod) && !pod_ip(pod).is_empty()) {
         return Ok(pod);
     }
-    let template = object.pointer("/spec/template");
-    let template =
-        template.ok_or_else(|| format!("{kind}/{name} has no pod with an address; try: why {kind}/{name}"))?;
-    let pod = format!("{name}-…");
-    let sentence = format!(
-        "{} has no pod with an address. The following is about a new pod {pod}, and assumes that NetworkPolicies are enforced.",
-        title(&object)
-    );
-    case.show(&sentence, &kubectl("get", &object));
-    let (labels, spec, namespace) =
-        (template["metadata"]["labels"].clone(), template["spec"].clone(), namespace.clone());
-    Ok(json::json!({"kind": "Pod", "metadata": {"name": pod, "namespace": namespace, "labels": labels}, "spec": spec})
-        .into())
+    let template = template(&object).if_set().ok_or(BadQuestion::ClientWithoutPod(from))?;
+    let pod = format!("{}-…", from.name);
+    let metadata = json!({"name": pod, "namespace": from.namespace, "labels": template.metadata().labels()});
+    case.add(Cause::AssumedPod { workload: object.clone(), pod });
+    Ok(json!({"kind": "Pod", "metadata": metadata, "spec": template.spec()}).into())
+}
+
+fn is_address(host: &str) -> bool {
+    kube_runtime::netfilter::number(host).is_some()
 }
 
 /// The namespace and name of the Service that a host name stands for in a namespace.
@@ -76,160 +95,131 @@ pub fn service_name<'a>(host: &'a str, namespace: &'a str) -> Option<(&'a str, &
 
 /// The Service with this name or address.
 pub fn find_service(case: &Case, host: &str, namespace: &str) -> Option<Object> {
-    if kube_runtime::netfilter::number(host).is_none() {
+    if !is_address(host) {
         return service_name(host, namespace).and_then(|(namespace, name)| case.get("Service", namespace, name));
     }
     let has_it = |service: &Object| {
-        service.text("/spec/clusterIP") == host || service.text("/status/loadBalancer/ingress/0/ip") == host
+        let external = service.as_service().status().load_balancer().ingress().first();
+        service.as_service().spec().cluster_ip() == host || external.is_some_and(|it| it.ip() == host)
     };
     case.select("Service", "", &has_it).pop()
 }
 
-fn request(case: &mut Case, url: &Url, namespace: &str, client: Option<&Object>) -> Fault {
+/// Follows a request, and returns whether it fails.
+fn fails(case: &mut Case, url: &Url, namespace: &str, client: Option<&Object>) -> bool {
     let host = if url.host == "localhost" { "127.0.0.1" } else { url.host.as_str() };
-    let is_address = kube_runtime::netfilter::number(host).is_some();
+    let is_local = host == "127.0.0.1";
     if let Some(service) = find_service(case, host, namespace) {
-        if service.text("/spec/type") == "ExternalName" {
-            return services::service(case, &service);
+        if is_alias(&service) {
+            return services::service(case, &service).is_some();
         }
-        let unresolved =
-            (!is_address).then(|| case.suspect(&mut |case| names::resolve(case, &service, client))).flatten();
-        let fault = case.suspect(&mut |case| {
-            if unresolved.is_some() {
-                case.say("There is a second fault: a request to the address of the Service would also fail.");
+        let is_unresolved = !is_address(host) && names::unresolved(case, &service, client);
+        let is_refused = case.confirm(&mut |case| {
+            if is_unresolved {
+                case.add(Cause::SecondFault);
             }
-            connect(case, &service, (url.port, false), client)
+            refused(case, &service, (url.port, false), client)
         });
-        let fault = fault.or(unresolved);
-        if fault.is_none() {
-            services::fine(case, &service, port_of(&service, url.port).unwrap_or(&Value::Null));
+        if !is_unresolved && !is_refused {
+            services::fine(case, &service, port_of(&service, url.port));
         }
-        return fault;
+        return is_unresolved || is_refused;
     }
-    let is_node = |node: &Object| node.list("/status/addresses").iter().any(|address| address["address"] == host);
-    let own = || case.get("Node", "", "controlplane").filter(|_| host == "127.0.0.1" && client.is_none());
+    let is_node = |node: &Object| node.as_node().status().addresses().iter().any(|one| one.address() == host);
+    let own = || case.get("Node", "", "controlplane").filter(|_| is_local && client.is_none());
     if let Some(node) = case.select("Node", "", &is_node).pop().or_else(own) {
         return node_port(case, &node, url.port, client);
     }
-    let server = case.select("Pod", "", &|pod| pod.text("/status/podIP") == host && is_active(pod)).pop();
-    if let Some(server) = server.or_else(|| client.filter(|_| host == "127.0.0.1").cloned()) {
-        case.show(&format!("{host} is the address of {}.", title(&server)), &(kubectl("get", &server) + " -o wide"));
-        let ports = (url.port, url.port);
-        let blocked = client
-            .filter(|_| host != "127.0.0.1")
-            .and_then(|client| policies::connection(case, client, &server, ports, false));
-        return blocked.or_else(|| {
-            routes::closed(case, &server, url.port, false)
-                .then(|| pods::worst(case, std::slice::from_ref(&server)).unwrap_or_default())
-        });
+    let server = case.select("Pod", "", &|pod| pod_ip(pod) == host && is_active(pod)).pop();
+    if let Some(server) = server.or_else(|| client.filter(|_| is_local).cloned()) {
+        case.add(Cause::PodAddress { host: host.into(), pod: server.clone() });
+        if !is_local && client.is_some_and(|pod| policies::connection(case, pod, &server, (url.port, url.port), false))
+        {
+            return true;
+        }
+        let is_closed = routes::closed(case, &server, url.port, false);
+        if is_closed {
+            pods::worst(case, &[server]);
+        }
+        return is_closed;
     }
-    if is_address {
-        case.show(
-            &format!("No Service, pod or node has the address {host}."),
-            "kubectl get services,pods,nodes -A -o wide",
-        );
-        return Some(String::new());
+    if is_address(host) {
+        case.add(Cause::UnknownAddress(host.into()));
+        return true;
     }
     if let Some(object) = ingresses::for_host(case, host) {
-        case.show(&format!("{} has a rule for the host {host}.", title(&object)), &describe(&object));
-        return ingresses::route(case, &object, Some(&url.target()));
+        case.about(&object, ingresses::Cause::HasHost(host.into()));
+        return ingresses::route(case, &object, Some(&url.target())).is_some();
     }
     unknown(case, host, namespace)
 }
 
-fn port_of(service: &Object, number: u16) -> Option<&Value> {
-    service.list("/spec/ports").iter().find(|port| port["port"] == number)
+pub fn port_of(service: &Object, number: u16) -> Option<ServicePort<'_>> {
+    ports(service).iter().find(|port| port.port() == i64::from(number))
 }
 
-/// Explains why connections to a port of a Service fail, if they do. The flag says whether its name is used.
-pub fn connect(case: &mut Case, service: &Object, (number, by_name): (u16, bool), client: Option<&Object>) -> Fault {
-    let unresolved = by_name.then(|| case.suspect(&mut |case| names::resolve(case, service, client))).flatten();
-    if unresolved.is_some() {
-        return unresolved;
+/// Explains why connections to a port of a Service fail, and returns whether they do.
+pub fn refused(case: &mut Case, service: &Object, (number, by_name): (u16, bool), client: Option<&Object>) -> bool {
+    if by_name && names::unresolved(case, service, client) {
+        return true;
     }
-    let ports = service.list("/spec/ports");
-    match port_of(service, number) {
-        Some(port) => services::reach(case, service, port, client),
-        // The clients of a headless Service connect to its pods, on any port.
-        None if service.text("/spec/clusterIP") == "None" => services::reach(case, service, ports.first()?, client),
-        None => {
-            let numbers: Vec<String> = ports.iter().map(|port| port["port"].to_string()).collect();
-            let is_target = ports.iter().any(|port| port["targetPort"] == number);
-            let hint = if is_target {
-                format!(" {number} is its targetPort, which only the pods have.")
-            } else {
-                String::new()
-            };
-            case.show(
-                &format!("{} has no port {number}, only {}.{hint}", title(service), listed(&numbers)),
-                &describe(service),
-            );
-            if !client.is_some_and(|pod| case.blame_mention(pod, &format!("{}:{number}", service.name()))) {
-                case.blame(service, "/spec/ports");
-            }
-            Some(String::new())
-        }
+    let port = port_of(service, number);
+    // The clients of a headless Service connect to its pods, on any port.
+    if port.is_some() || is_headless(service) {
+        return port.or(ports(service).first()).is_some_and(|port| services::unreachable(case, service, port, client));
     }
+    let is_target = ports(service).iter().any(|port| *port.target_port() == number);
+    case.about(service, services::Cause::NoPort { number, is_target });
+    if !client.is_some_and(|pod| case.blame_mention(pod, &format!("{}:{number}", service.name()))) {
+        case.blame(service, field!(Service.spec.ports));
+    }
+    true
 }
 
-fn node_port(case: &mut Case, node: &Object, number: u16, client: Option<&Object>) -> Fault {
-    let name = node.name();
-    let all = case.list("Service", "");
-    let found =
-        all.iter().find_map(|one| Some((one, one.list("/spec/ports").iter().find(|port| port["nodePort"] == number)?)));
-    let Some((service, port)) = found else {
-        let address = node.text("/status/addresses/0/address");
-        let source = client.map_or("172.18.0.10", |pod| pod.text("/status/podIP"));
-        if routes::route(case, name, source, (address, number), false).is_filtered {
-            case.show(
-                &format!("A rule in the firewall of {name} blocks port {number}."),
-                &on_node(name, "iptables -S INPUT"),
-            );
-            case.blame_files(name, &|path| path == machine_api::firewall::PATH);
-            return Some(String::new());
+/// Follows a request to a port of a node, and returns whether it fails.
+fn node_port(case: &mut Case, node: &Object, number: u16, client: Option<&Object>) -> bool {
+    let (name, all) = (node.name(), case.list("Service", ""));
+    let is_it = |port: &ServicePort| number != 0 && port.node_port() == i64::from(number);
+    if let Some((service, port)) = all.iter().find_map(|one| Some((one, ports(one).iter().find(is_it)?))) {
+        case.about(service, services::Cause::NodePort(number));
+        let fails =
+            services::unreachable(case, service, port, client) || services::drops(case, service, port, name).is_some();
+        if !fails {
+            services::fine(case, service, Some(port));
         }
-        case.show(&format!("No Service has the nodePort {number}."), "kubectl get services -A");
-        let has_it = |service: &Object| service.list("/spec/ports").iter().any(|port| port["nodePort"] == number);
-        if case.blame_loss("Service", &["/spec/type", "/spec/ports"], &has_it) {
-            return Some(String::new());
-        }
-        case.show("Kubarium does not examine the other ports of a node.", &on_node(name, "ss -ltnp"));
-        return if number == 6_443 { control_plane::api(case) } else { (number >= 30_000).then(String::new) };
-    };
-    case.show(&format!("{number} is a nodePort of {}.", title(service)), &kubectl("get", service));
-    let fault = services::reach(case, service, port, client).or_else(|| services::drops(case, service, port, name));
-    if fault.is_none() {
-        services::fine(case, service, port);
+        return fails;
     }
-    fault
+    if routes::route(case, name, client.map_or("172.18.0.10", pod_ip), (node_ip(node), number), false).is_filtered {
+        case.add(Cause::Firewall { node: name.into(), port: number });
+        case.blame_files(name, &|path| path == machine_api::firewall::PATH);
+        return true;
+    }
+    case.add(Cause::NoNodePort(number));
+    let has_it = |service: &Object| ports(service).iter().any(|port| is_it(&port));
+    if case.blame_loss("Service", &[field!(Service.spec.r#type), field!(Service.spec.ports)], &has_it) {
+        return true;
+    }
+    case.add(Cause::OtherPorts { node: name.into() });
+    if number == 6_443 { control_plane::api(case).is_some() } else { number >= 30_000 }
 }
 
-/// A name that belongs to no Service.
-pub fn unknown(case: &mut Case, host: &str, namespace: &str) -> Fault {
+/// Explains a name that belongs to no Service. Returns whether it certainly does not resolve.
+pub fn unknown(case: &mut Case, host: &str, namespace: &str) -> bool {
     if let Some(Lookup::Addresses(_) | Lookup::Forwarded(_)) = names::look_up(case, host) {
-        let shown = "kubectl get configmap coredns -n kube-system -o yaml";
-        case.show(&format!("CoreDNS has its own rule for {host}. Kubarium does not follow such names."), shown);
-        return None;
+        case.add(Cause::OwnDnsRule { host: host.into() });
+        return false;
     }
     let named = service_name(host, namespace).filter(|(namespace, _)| case.exists("Namespace", "", namespace));
     let Some((namespace, name)) = named else {
-        case.say(&format!(
-            "{host} is not the name of a Service. Kubarium does not examine hosts outside of the cluster."
-        ));
-        return None;
+        case.add(Cause::Outside { host: host.into() });
+        return false;
     };
-    let sentence =
-        format!("The name {host} does not resolve, because the namespace {namespace} has no Service {name}.");
-    case.show(&sentence, &format!("kubectl get services{}", within(namespace)));
-    if let Some(other) = case.select("Service", "", &|service| service.name() == name).first() {
-        let there = other.namespace();
-        case.show(
-            &format!("the namespace {there} has one. From other namespaces, its name is {name}.{there}."),
-            "kubectl get services -A",
-        );
+    case.add(Cause::NoService { host: host.into(), namespace: namespace.into(), name: name.into() });
+    if let Some(service) = case.list("Service", "").iter().find(|service| service.name() == name).cloned() {
+        case.add(Cause::OtherNamespace { service });
     }
     case.blame_deletion("Service", namespace, name);
-    Some(String::new())
+    true
 }
 
 /// Whether a line of a log reports a failed connection.
@@ -255,35 +245,30 @@ fn hosts(text: &str, is_about_host: bool) -> Vec<(&str, Option<u16>)> {
     (0..words.len()).filter_map(host).collect()
 }
 
-/// Explains why a pod cannot reach a Service that a line of its log or its `settings` name, if it cannot.
-pub fn dependency(case: &mut Case, pod: &Object, line: &str, settings: &[&str]) -> Fault {
+/// Explains why a pod cannot reach a Service that a line of its log or its `settings` name. Returns whether that is so.
+pub fn dependency(case: &mut Case, pod: &Object, line: Option<&str>, settings: &[&str]) -> bool {
     let namespace = pod.namespace();
-    let logged = if is_failure(line) { hosts(line, true) } else { Vec::new() };
-    let named = logged.into_iter().chain(settings.iter().flat_map(|setting| hosts(setting, false)));
-    let is_own = |service: &Object| {
-        service.map("/spec/selector").is_some()
-            && kube_api::selector::matches(&service["spec"]["selector"], pod.map("/metadata/labels"))
-    };
-    let found = named
-        .filter_map(|(host, port)| Some((find_service(case, host, namespace).filter(|it| !is_own(it))?, host, port)));
-    let found: Vec<_> = found.take(HOSTS_MAX).collect();
-    let fault = found.iter().find_map(|(service, host, port)| {
-        let first = items(service, "/spec/ports").first().and_then(|port| u16::try_from(port["port"].as_u64()?).ok());
-        let (port, by_name) = (port.or(first)?, kube_runtime::netfilter::number(host).is_none());
-        case.suspect(&mut |case| {
-            let shown = format!("kubectl exec {}{} -- nc -zv -w 2 {host} {port}", pod.name(), within(namespace));
-            case.show(&format!("The container uses {host}:{port}, and cannot connect to it."), &shown);
-            connect(case, service, (port, by_name), Some(pod))
-        })
-    });
-    fault.or_else(|| {
-        let host = UNKNOWN.iter().find_map(|(before, after)| between(line, before, after))?.split(':').next()?;
-        let fault = find_service(case, host, namespace)
-            .is_none()
-            .then(|| case.suspect(&mut |case| unknown(case, host, namespace)))??;
+    let mut named = line.filter(|line| is_failure(line)).map_or_else(Vec::new, |line| hosts(line, true));
+    named.extend(settings.iter().flat_map(|setting| hosts(setting, false)));
+    let other = |host| find_service(case, host, namespace).filter(|service| !services::selects(service, pod));
+    let found = named.into_iter().filter_map(|(host, port)| Some((other(host)?, host, port)));
+    for (service, host, port) in found.take(HOSTS_MAX).collect::<Vec<_>>() {
+        let Some(port) = port.or_else(|| u16::try_from(ports(&service).first()?.port()).ok()) else { continue };
+        let is_refused = case.confirm(&mut |case| {
+            case.add(Cause::Dependency { pod: pod.clone(), host: host.into(), port });
+            refused(case, &service, (port, !is_address(host)), Some(pod))
+        });
+        if is_refused {
+            return true;
+        }
+    }
+    let host = UNKNOWN.iter().find_map(|(before, after)| between(line?, before, after)?.split(':').next());
+    let Some(host) = host.filter(|host| find_service(case, host, namespace).is_none()) else { return false };
+    let is_unknown = case.confirm(&mut |case| unknown(case, host, namespace));
+    if is_unknown {
         case.blame_mention(pod, host);
-        Some(fault)
-    })
+    }
+    is_unknown
 }
 
 #[cfg(test)]

@@ -1,12 +1,30 @@
 //! The way of a connection through the nodes: the rules of kube-proxy, and the ports that programs have opened.
 
-use crate::case::{Case, Fault};
-use crate::words::{items, listed, on_node, within};
-use crate::{control_plane, pods, processes};
+use crate::case::Case;
+use crate::fields::{field, node_ip, node_of, pod_ip};
+use crate::processes::{Component, KUBE_PROXY, imposed};
+use crate::services::Endpoint;
+use crate::{control_plane, pods, processes, units};
 use json::Value;
 use kube_api::Object;
+use kube_types::Typed;
 use machine_api::node::{Request, Response};
 use machine_api::why::{Connection, Route};
+use protocol::Fault as Press;
+
+/// What a node does with a connection.
+pub enum Cause {
+    Closed { pod: Object, port: u16, open: Vec<u16>, is_local: bool },
+    Rules { node: String, service: Object, flaw: Flaw },
+    ProxyRuns(Component),
+}
+
+/// What is wrong with a node's rules for a Service.
+pub enum Flaw {
+    Stale { address: String },
+    LocalOnly,
+    Missing { port: u16 },
+}
 
 /// What a node would do with a connection.
 pub fn route(case: &Case, node: &str, source: &str, (to, port): (&str, u16), is_udp: bool) -> Route {
@@ -20,84 +38,72 @@ pub fn route(case: &Case, node: &str, source: &str, (to, port): (&str, u16), is_
 /// The number of a pod's port that is given by its number or its name.
 pub fn number(pod: &Object, port: &Value) -> Option<u16> {
     let named = || {
-        let mut ports = pod.list("/spec/containers").iter().flat_map(|container| items(container, "/ports"));
-        ports.find(|one| one["name"] == *port)?["containerPort"].as_u64()
+        let mut ports = pod.as_pod().spec().containers().iter().flat_map(|container| container.ports());
+        Some(ports.find(|one| *port == one.name())?.container_port())
     };
-    u16::try_from(port.as_u64().or_else(named)?).ok()
+    u16::try_from(port.as_i64().or_else(named)?).ok()
 }
 
 /// Says that nothing in a pod listens on a port, and returns whether that is so.
 pub fn closed(case: &mut Case, pod: &Object, port: u16, is_udp: bool) -> bool {
-    let (name, address) = (pod.name(), pod.text("/status/podIP"));
-    let route = route(case, pod.text("/spec/nodeName"), address, (address, port), is_udp);
+    let route = route(case, node_of(pod), pod_ip(pod), (pod_ip(pod), port), is_udp);
     // On the node's network, programs outside of containers listen, too.
-    if route.listens || pod.flag("/spec/hostNetwork") {
+    if route.listens || pod.as_pod().spec().host_network() {
         return false;
     }
-    let open: Vec<String> = route.ports.iter().map(u16::to_string).collect();
-    let sentence = match open.as_slice() {
-        _ if route.local_ports.contains(&port) => {
-            format!(
-                "The program in the pod {name} listens on port {port} of 127.0.0.1 only, which nothing outside the pod can reach."
-            )
-        }
-        [] => format!("No program in the pod {name} listens on port {port}, or on any other."),
-        open => format!("No program in the pod {name} listens on port {port}. It listens on {}.", listed(open)),
-    };
-    let shown = format!("kubectl debug {name}{} -it --image=busybox -- netstat -ltn", within(pod.namespace()));
-    case.show(&sentence, &shown);
+    case.add(Cause::Closed { pod: pod.clone(), port, open: route.ports, is_local: route.local_ports.contains(&port) });
     true
 }
 
-/// Explains why the rules of a node do not lead from a Service to one of its endpoints, if they do not.
-pub fn rules(case: &mut Case, node: &Object, service: &Object, port: &Value, endpoints: &[&str]) -> Fault {
-    let (name, address) = (node.name(), service.text("/spec/clusterIP"));
-    let number = u16::try_from(port["port"].as_u64()?).ok()?;
-    let translated =
-        route(case, name, node.text("/status/addresses/0/address"), (address, number), port["protocol"] == "UDP")
-            .translated;
-    let shown = on_node(name, &format!("iptables-save | grep {}/{}", service.namespace(), service.name()));
-    match translated {
-        Some((to, _)) if endpoints.contains(&to.as_str()) => return None,
-        Some((to, _)) => case.show(
-            &format!("The rules on {name} still send its requests to {to}, which is no longer an endpoint."),
-            &shown,
-        ),
-        None if service.text("/spec/internalTrafficPolicy") == "Local" => {
-            case.show(&format!("Its internalTrafficPolicy is Local, and {name} has none of its pods."), &shown);
-            case.blame(service, "/spec/internalTrafficPolicy");
-            return Some(String::new());
-        }
-        None => case
-            .show(&format!("the node {name} has no rule that leads from {address}:{number} to an endpoint."), &shown),
+/// Explains why the rules of a node lead from a Service to none of its endpoints, and returns whether that is so.
+pub fn stale(
+    case: &mut Case,
+    node: &Object,
+    service: &Object,
+    (port, is_udp): (u16, bool),
+    ready: &[Endpoint],
+) -> bool {
+    let spec = service.as_service().spec();
+    let flaw = match route(case, node.name(), node_ip(node), (spec.cluster_ip(), port), is_udp).translated {
+        Some((address, _)) if ready.iter().any(|endpoint| endpoint.address == address) => return false,
+        Some((address, _)) => Flaw::Stale { address },
+        None if spec.internal_traffic_policy() == Some("Local") => Flaw::LocalOnly,
+        None => Flaw::Missing { port },
+    };
+    let is_intended = matches!(flaw, Flaw::LocalOnly);
+    case.add(Cause::Rules { node: node.name().into(), service: service.clone(), flaw });
+    if is_intended {
+        case.blame(service, field!(Service.spec.internal_traffic_policy));
+    } else {
+        proxy(case, node.name());
     }
-    proxy(case, name);
-    Some(String::new())
+    true
 }
 
 /// Explains why a node's kube-proxy does not update its rules.
 fn proxy(case: &mut Case, node: &str) {
-    let (process, title) = (format!("kube-proxy {node}"), format!("the kube-proxy of {node}"));
-    let shown = "kubectl get pods -n kube-system -l k8s-app=kube-proxy -o wide";
-    if processes::imposed(case, &process, &title, shown) {
+    let proxy = case.component(KUBE_PROXY, node);
+    if imposed(case, &proxy) {
         return;
     }
-    if case.scene.process(&process).is_some_and(|process| process.works()) {
+    if case.works(&proxy) {
         if control_plane::api(case).is_none() {
-            case.show("kube-proxy runs there, and updates the rules within a second. If this lasts, Kubarium does not know why.", shown);
+            case.add(Cause::ProxyRuns(proxy));
         }
         return;
     }
-    case.show(&format!("kube-proxy writes these rules, but it is not running on {node}."), shown);
-    if crate::units::down(case, "kube-proxy", node, (&process, &title)) {
+    case.about(&proxy, processes::Cause::NotRunning);
+    if units::down(case, &proxy) {
         return;
     }
-    let is_it = |pod: &Object| pod.label("k8s-app") == Some("kube-proxy") && pod.text("/spec/nodeName") == node;
-    let own = case.select("Pod", "kube-system", &is_it);
-    let is_known = case.blame_fault(&process, &title, &[protocol::Fault::Stop, protocol::Fault::Kill])
+    let own =
+        case.select("Pod", "kube-system", &|pod| pod.label("k8s-app") == Some("kube-proxy") && node_of(pod) == node);
+    let is_known = case.blame_fault(&proxy, &[Press::Stop, Press::Kill])
         || pods::worst(case, &own).is_some()
         || match case.get("DaemonSet", "kube-system", "kube-proxy") {
-            Some(set) => case.blame_since(&set, "/spec/template", &|version| version["spec"] == set["spec"]),
+            Some(set) => case.blame_since(&set, field!(DaemonSet.spec.template), &|version| {
+                version.as_daemon_set().spec() == set.as_daemon_set().spec()
+            }),
             None => case.blame_deletion("DaemonSet", "kube-system", "kube-proxy"),
         };
     if !is_known {

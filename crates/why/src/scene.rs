@@ -77,3 +77,13 @@ pub struct Member {
     /// The limit of its database in bytes.
     pub quota: i64,
 }
+
+impl Member {
+    pub(crate) fn is_learner(&self) -> bool {
+        self.view.role == "learner"
+    }
+
+    pub(crate) fn is_leader(&self) -> bool {
+        self.view.role == "leader"
+    }
+}

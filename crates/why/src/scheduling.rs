@@ -1,97 +1,122 @@
 //! Pods without a node. The scheduler's message says which filters failed, and the rules find the nodes and the fields.
 
-use crate::case::{Case, Fault};
-use crate::words::{describe, kubectl, listed, plain, quote, text, yaml};
+use crate::case::Case;
+use crate::fields::{condition, field, labels, node_of};
+use crate::processes::SCHEDULER;
+use crate::verdict::{Fault, State};
 use crate::{control_plane, nodes, storage};
 use json::Value;
 use kube_api::{Object, quantity, selector};
-use kube_runtime::client::pods::{condition, is_done};
+use kube_runtime::client::pods::is_done;
+use kube_types::{Condition, Container, Entries, List, NodeSelectorTerm, PodSpec, Taint, Toleration, Typed};
 
 /// The most nodes whose taints are explained.
 const NODES_MAX: usize = 3;
 
+/// About a pod without a node. Amounts are in thousandths.
+pub enum Cause {
+    Gated,
+    Unseen,
+    OtherScheduler,
+    SchedulerWorks,
+    NoNode {
+        reasons: String,
+    },
+    ControlPlane {
+        nodes: Vec<Object>,
+    },
+    /// `node` has the most room.
+    Insufficient {
+        resource: String,
+        wanted: i128,
+        node: Object,
+        room: Room,
+    },
+    SelectorMatchesNone,
+    SelectorLimits,
+    NodeAffinity,
+    PodAntiAffinity,
+    PodAffinity,
+    TopologySpread,
+    ClaimInUse,
+    HostPort,
+}
+
+/// What a node has of a resource.
+pub enum Room {
+    /// No node would be large enough, even without other pods.
+    Total(i128),
+    Free(i128),
+}
+
 pub fn pending(case: &mut Case, pod: &Object) -> Fault {
-    let name = pod.name();
-    let message = condition(pod, "PodScheduled").map_or("", |scheduled| text(scheduled, "/message"));
-    let scheduler = pod.text("/spec/schedulerName");
-    let gates: Vec<&str> = pod.list("/spec/schedulingGates").iter().map(|gate| text(gate, "/name")).collect();
-    if !gates.is_empty() {
-        case.show(
-            &format!("the scheduler ignores the pod {name} while it has the scheduling gate {}.", listed(&gates)),
-            &yaml(pod),
-        );
-        case.blame_pod(pod, "/spec/schedulingGates");
+    let (spec, message) = (pod.as_pod().spec(), condition(pod, "PodScheduled").map_or("", Condition::message));
+    if !spec.scheduling_gates().is_empty() {
+        case.about(pod, Cause::Gated);
+        case.blame_pod(pod, field!(Pod.spec.scheduling_gates));
     } else if message.is_empty() {
-        case.show(&format!("the pod {name} has no node, and no scheduler has looked at it."), &describe(pod));
-        if scheduler != "default-scheduler" {
-            case.show(
-                &format!("It asks for the scheduler {scheduler}, so the default scheduler ignores it."),
-                &yaml(pod),
-            );
-            case.blame_pod(pod, "/spec/schedulerName");
-        } else if control_plane::leader(case, control_plane::SCHEDULER).is_none() {
-            case.say("The scheduler works, so the pod should get a node in a moment.");
+        case.about(pod, Cause::Unseen);
+        if spec.scheduler_name() != "default-scheduler" {
+            case.about(pod, Cause::OtherScheduler);
+            case.blame_pod(pod, field!(Pod.spec.scheduler_name));
+        } else if control_plane::leader(case, SCHEDULER).is_none() {
+            case.about(pod, Cause::SchedulerWorks);
         }
     } else {
         // The rest is about preemption.
         let reasons = message.split(". ").next().unwrap_or(message);
-        case.show(&format!("the scheduler finds no node for the pod {name}: {}", quote(reasons)), &describe(pod));
+        case.about(pod, Cause::NoNode { reasons: reasons.into() });
         filters(case, pod, reasons);
     }
-    Some(format!("Why is the pod {name} pending?"))
+    State::Pending.of(pod)
 }
 
 /// Whether a toleration matches a taint (`ToleratesTaint`).
-fn tolerates(toleration: &Value, taint: &Value) -> bool {
-    let fits = |field| text(toleration, field).is_empty() || text(toleration, field) == text(taint, field);
-    fits("/effect")
-        && fits("/key")
-        && (toleration["operator"] == "Exists" || text(toleration, "/value") == text(taint, "/value"))
+fn tolerates(toleration: Toleration, taint: Taint) -> bool {
+    ["", taint.effect()].contains(&toleration.effect())
+        && ["", taint.key()].contains(&toleration.key())
+        && (toleration.operator() == "Exists" || toleration.value() == taint.value())
 }
 
 /// The first taint of a node that keeps a pod with this specification away.
-pub fn repelling<'a>(spec: &Value, node: &'a Object) -> Option<&'a Value> {
-    let is_tolerated =
-        |taint: &Value| crate::words::items(spec, "/tolerations").iter().any(|one| tolerates(one, taint));
-    node.list("/spec/taints").iter().find(|taint| taint["effect"] != "PreferNoSchedule" && !is_tolerated(taint))
+pub fn repelling<'a>(spec: PodSpec, node: &'a Object) -> Option<Taint<'a>> {
+    let is_tolerated = |taint| spec.tolerations().iter().any(|one| tolerates(one, taint));
+    node.as_node().spec().taints().iter().find(|taint| taint.effect() != "PreferNoSchedule" && !is_tolerated(*taint))
 }
 
 fn filters(case: &mut Case, pod: &Object, reasons: &str) {
-    if reasons.to_lowercase().contains("persistentvolume") && storage::claims_of(case, pod).is_some() {
+    if reasons.to_lowercase().contains("persistentvolume") && storage::claims_of(case, pod) {
         return;
     }
     let all = case.list("Node", "");
-    let repelled = all.iter().filter_map(|node| Some((node, repelling(&pod["spec"], node)?)));
-    let (usual, unusual): (Vec<_>, Vec<_>) =
-        repelled.partition(|(_, taint)| taint["key"] == "node-role.kubernetes.io/control-plane");
-    let open: Vec<&Object> = all.iter().filter(|node| repelling(&pod["spec"], node).is_none()).collect();
-    for (node, taint) in unusual.iter().take(NODES_MAX) {
-        if node.flag("/spec/unschedulable") {
+    let (mut open, mut reserved, mut tainted) = (Vec::new(), Vec::new(), Vec::new());
+    for node in all.iter() {
+        match repelling(pod.as_pod().spec(), node) {
+            None => open.push(node),
+            Some(taint) if taint.key() == "node-role.kubernetes.io/control-plane" => reserved.push(node.clone()),
+            Some(taint) => tainted.push((node, taint)),
+        }
+    }
+    for &(node, taint) in tainted.iter().take(NODES_MAX) {
+        if node.as_node().spec().unschedulable() {
             nodes::cordoned(case, node);
         } else if !nodes::is_automatic(taint) || case.suspect(&mut |case| nodes::node(case, node)).is_none() {
             nodes::tainted(case, node, taint);
         }
     }
     if open.is_empty() {
-        if let Some((node, _)) = usual.first() {
-            let names: Vec<&str> = usual.iter().map(|(node, _)| node.name()).collect();
-            case.show(
-                &format!("A taint reserves {} for the control plane, as kubeadm intends.", listed(&names)),
-                &describe(node),
-            );
+        if !reserved.is_empty() {
+            case.about(pod, Cause::ControlPlane { nodes: reserved });
         }
         return;
     }
-    let mut is_known = !unusual.is_empty();
+    let mut is_known = !tainted.is_empty();
     for reason in reasons.split(", ") {
         if let Some((_, resource)) = reason.split_once("Insufficient ") {
             insufficient(case, pod, &open, resource.trim_end_matches('.'));
         } else if reason.contains("node affinity/selector") {
             unmatched(case, pod, &open);
-        } else if let Some((field, rule)) = constraint(reason) {
-            case.show(rule, &yaml(pod));
-            case.blame_pod(pod, field);
-        } else if !(reason.contains("volume") && storage::claims_of(case, pod).is_some()) {
+        } else if !(constraint(case, pod, reason) || reason.contains("volume") && storage::claims_of(case, pod)) {
             continue;
         }
         is_known = true;
@@ -101,77 +126,64 @@ fn filters(case: &mut Case, pod: &Object, reasons: &str) {
     }
 }
 
-/// The field of the pod behind a reason of the scheduler, and what it demands.
-fn constraint(reason: &str) -> Option<(&'static str, &'static str)> {
+/// Explains a reason of the scheduler that stands for one field of the pod. Returns whether it is one.
+fn constraint(case: &mut Case, pod: &Object, reason: &str) -> bool {
     let all = [
-        (
-            "match pod anti-affinity",
-            "/spec/affinity",
-            "Its podAntiAffinity rules out the nodes near certain other pods.",
-        ),
-        ("match pod affinity", "/spec/affinity", "Its podAffinity requires a node near certain other pods."),
-        (
-            "topology spread",
-            "/spec/topologySpreadConstraints",
-            "Its topologySpreadConstraints rule out the remaining nodes.",
-        ),
-        ("ReadWriteOncePod", "/spec/volumes", "Its claim is ReadWriteOncePod, and another pod uses it."),
-        ("free ports", "/spec/containers", "It asks for a hostPort, which only one pod on each node can have."),
+        ("match pod anti-affinity", field!(Pod.spec.affinity), Cause::PodAntiAffinity),
+        ("match pod affinity", field!(Pod.spec.affinity), Cause::PodAffinity),
+        ("topology spread", field!(Pod.spec.topology_spread_constraints), Cause::TopologySpread),
+        ("ReadWriteOncePod", field!(Pod.spec.volumes), Cause::ClaimInUse),
+        ("free ports", field!(Pod.spec.containers), Cause::HostPort),
     ];
-    all.into_iter().find(|(words, ..)| reason.contains(words)).map(|(_, field, rule)| (field, rule))
+    let Some((_, field, cause)) = all.into_iter().find(|(words, ..)| reason.contains(words)) else { return false };
+    case.about(pod, cause);
+    case.blame_pod(pod, field);
+    true
 }
 
-fn request(container: &Value, resource: &str) -> i128 {
-    i128::from(quantity::milli_of(&container["resources"]["requests"][resource]))
+fn amount<'a>(all: Entries<'a, &'a Value>, resource: &str) -> i128 {
+    all.get(resource).map_or(0, quantity::milli_of).into()
 }
 
 /// What a pod reserves on its node, in thousandths.
 fn requests(pod: &Object, resource: &str) -> i128 {
-    let init = pod.list("/spec/initContainers").iter().map(|one| request(one, resource)).max().unwrap_or(0);
-    let containers = pod.list("/spec/containers").iter().map(|one| request(one, resource)).sum();
-    init.max(containers).max(request(&pod["spec"], resource))
+    let (spec, request) = (pod.as_pod().spec(), |one: Container| amount(one.resources().requests(), resource));
+    let init = spec.init_containers().iter().map(request).max().unwrap_or(0);
+    init.max(spec.containers().iter().map(request).sum()).max(amount(spec.resources().requests(), resource))
 }
 
 fn insufficient(case: &mut Case, pod: &Object, open: &[&Object], resource: &str) {
     let pods = case.list("Pod", "");
-    let total = |node: &Object| i128::from(quantity::milli_of(&node["status"]["allocatable"][resource]));
+    let total = |node: &Object| amount(node.as_node().status().allocatable(), resource);
     let free = |node: &Object| {
-        let there = pods.iter().filter(|pod| pod.text("/spec/nodeName") == node.name() && !is_done(pod));
+        let there = pods.iter().filter(|pod| node_of(pod) == node.name() && !is_done(pod));
         total(node) - there.map(|pod| requests(pod, resource)).sum::<i128>()
     };
-    let Some((node, free)) = open.iter().map(|node| (node, free(node))).max_by_key(|(_, free)| *free) else { return };
-    let (name, wanted) = (node.name(), requests(pod, resource));
-    let amount = |milli| quantity::show(resource, milli);
-    let room = if open.iter().all(|node| total(node) < wanted) {
-        format!("more than a whole node has: {name} has {}", amount(total(node)))
-    } else {
-        format!("but the requests of other pods leave at most {}, on {name}", amount(free.max(0)))
-    };
-    let sentence =
-        format!("The pod requests {resource}={}, {room}. The scheduler counts requests, not usage.", amount(wanted));
-    case.show(&sentence, &describe(node));
-    let largest = pod.list("/spec/containers").iter().enumerate().max_by_key(|(_, one)| request(one, resource));
-    case.blame_pod(pod, &format!("/spec/containers/{}/resources", largest.map_or(0, |(index, _)| index)));
+    let Some((node, free)) = open.iter().map(|node| (*node, free(node))).max_by_key(|(_, free)| *free) else { return };
+    let wanted = requests(pod, resource);
+    let room =
+        if open.iter().all(|node| total(node) < wanted) { Room::Total(total(node)) } else { Room::Free(free.max(0)) };
+    case.about(pod, Cause::Insufficient { resource: resource.into(), wanted, node: node.clone(), room });
+    let containers = pod.as_pod().spec().containers().iter().enumerate();
+    let largest =
+        containers.max_by_key(|(_, one)| amount(one.resources().requests(), resource)).map_or(0, |(at, _)| at);
+    case.blame_pod(pod, &format!("{}/{largest}{}", field!(Pod.spec.containers), field!(Container.resources)));
+}
+
+/// The terms of a pod's nodeAffinity, of which a node has to match one.
+pub fn required_terms(spec: PodSpec<'_>) -> List<'_, NodeSelectorTerm<'_>> {
+    spec.affinity().node_affinity().required_during_scheduling_ignored_during_execution().node_selector_terms()
 }
 
 fn unmatched(case: &mut Case, pod: &Object, open: &[&Object]) {
-    let (wanted, shown) = (&pod["spec"]["nodeSelector"], "kubectl get nodes --show-labels");
-    if open.iter().all(|node| !selector::matches(wanted, node.map("/metadata/labels"))) {
-        let labels = selector::show_labels(wanted);
-        case.show(&format!("Its nodeSelector requires {labels}, which no node that accepts the pod has."), shown);
-        return case.blame_pod(pod, "/spec/nodeSelector");
+    let spec = pod.as_pod().spec();
+    if open.iter().all(|node| !selector::matches(spec.node_selector().json(), labels(node))) {
+        case.about(pod, Cause::SelectorMatchesNone);
+        case.blame_pod(pod, field!(Pod.spec.node_selector));
+    } else if required_terms(spec).is_empty() {
+        case.about(pod, Cause::SelectorLimits);
+    } else {
+        case.about(pod, Cause::NodeAffinity);
+        case.blame_pod(pod, field!(Pod.spec.affinity));
     }
-    let terms =
-        pod.list("/spec/affinity/nodeAffinity/requiredDuringSchedulingIgnoredDuringExecution/nodeSelectorTerms");
-    if terms.is_empty() {
-        return case
-            .show(&format!("Its nodeSelector only allows nodes with {}.", selector::show_labels(wanted)), shown);
-    }
-    let term = |term: &Value| if term["matchExpressions"].is_null() { plain(term) } else { selector::show(term) };
-    let terms: Vec<String> = terms.iter().map(term).collect();
-    case.show(
-        &format!("Its nodeAffinity only allows nodes with {}.", terms.join(" or ")),
-        &(kubectl("get", pod) + " -o yaml"),
-    );
-    case.blame_pod(pod, "/spec/affinity");
 }

@@ -1,11 +1,15 @@
 //! Services: selector, endpoints, ports, and what stands between a client and the pods.
 
-use crate::case::{Case, Fault};
-use crate::words::{count, describe, items, kubectl, listed, plain, text, title, within};
-use crate::{control_plane, names, pods, policies, routes, workloads};
+use crate::case::{Case, Visit};
+use crate::fields::{field, is_alias, is_headless, labels, node_ip, node_of, ports, selector_of, template};
+use crate::policies::Direction;
+use crate::processes::CONTROLLER_MANAGER;
+use crate::verdict::{Fault, State};
+use crate::{control_plane, names, nodes, peers, pods, policies, routes, workloads};
 use json::Value;
 use kube_api::{Object, selector};
 use kube_runtime::client::pods::{is, is_active};
+use kube_types::{PodTemplateSpec, ServicePort, Typed};
 
 /// The most endpoints and the most clients that are examined.
 const EXAMINED_MAX: usize = 20;
@@ -17,185 +21,208 @@ pub struct Endpoint {
     pub pod: Option<Object>,
 }
 
-/// The ready endpoints for a port of a Service, as kube-proxy sees them.
-pub fn endpoints(case: &Case, service: &Object, port: &Value) -> Vec<Endpoint> {
+/// About a Service.
+pub enum Cause {
+    Fine {
+        endpoints: usize,
+    },
+    Alias,
+    DependsOnAnother,
+    NoExternalIp,
+    Endpoints(usize),
+    NoEndpoints,
+    ExplainedAbove,
+    LocalOnly {
+        node: String,
+    },
+    /// The workloads of its endpoints, and after them the pods without one.
+    Selects(Vec<Object>),
+    LeavesOut {
+        pods: usize,
+    },
+    NeighborsBlocked,
+    NoPort {
+        number: u16,
+        is_target: bool,
+    },
+    NodePort(u16),
+    TargetPort {
+        port: i64,
+        target: Value,
+    },
+    NoNamedPort {
+        pod: Object,
+    },
+    Stray {
+        serving: Object,
+        stray: Object,
+    },
+    NoSelector,
+    MatchesReady {
+        pod: Object,
+    },
+    ControllerWorks,
+    MatchesUnready {
+        pods: usize,
+    },
+    MatchesNone,
+    ClosestMatch(Object),
+    SecondFault,
+}
+
+/// The ready endpoints for a port of a Service, as kube-proxy sees them. The name of an only port can be empty.
+pub fn endpoints(case: &Case, service: &Object, port_name: &str) -> Vec<Endpoint> {
     let namespace = service.namespace();
     let slices = case
         .select("EndpointSlice", namespace, &|slice| slice.label("kubernetes.io/service-name") == Some(service.name()));
     let mut all = Vec::new();
-    for slice in &slices {
-        let target = slice.list("/ports").iter().find(|one| text(one, "/name") == text(port, "/name"));
-        let Some(port) = target.and_then(|target| u16::try_from(target["port"].as_u64()?).ok()) else { continue };
-        for endpoint in slice.list("/endpoints").iter().filter(|endpoint| endpoint["conditions"]["ready"] != false) {
-            let is_examined = all.len() < EXAMINED_MAX && endpoint["targetRef"].is_object();
-            let pod = is_examined.then(|| case.get("Pod", namespace, text(endpoint, "/targetRef/name"))).flatten();
-            all.push(Endpoint { address: text(endpoint, "/addresses/0").to_owned(), port, pod });
+    for slice in slices.iter().map(|slice| slice.as_endpoint_slice()) {
+        let target = slice.ports().iter().find(|one| one.name().unwrap_or("") == port_name);
+        let Some(port) = target.and_then(|target| u16::try_from(target.port()?).ok()) else { continue };
+        for endpoint in slice.endpoints().iter().filter(|endpoint| endpoint.conditions().ready() != Some(false)) {
+            let examined = endpoint.target_ref().if_set().filter(|_| all.len() < EXAMINED_MAX);
+            let pod = examined.and_then(|pod| case.get("Pod", namespace, pod.name()));
+            all.extend(endpoint.addresses().first().map(|address| Endpoint { address: address.into(), port, pod }));
         }
     }
     all
 }
 
-fn slices_command(service: &Object) -> String {
-    format!(
-        "kubectl get endpointslices{} -l kubernetes.io/service-name={}",
-        within(service.namespace()),
-        service.name()
-    )
-}
-
 /// The faults of a Service for any client in the cluster.
 pub fn service(case: &mut Case, service: &Object) -> Fault {
-    let title = title(service);
-    if service.text("/spec/type") == "ExternalName" {
-        let sentence = format!(
-            "{title} is only an alias in DNS for {}. Kubarium does not examine that name.",
-            service.text("/spec/externalName")
-        );
-        case.show(&sentence, &kubectl("get", service));
+    if is_alias(service) {
+        case.about(service, Cause::Alias);
         return None;
     }
-    let ports = service.list("/spec/ports");
-    if ports.iter().find_map(|port| reach(case, service, port, None)).is_some() {
-        return Some(format!("Why do requests to {title} fail?"));
+    if ports(service).iter().any(|port| unreachable(case, service, port, None)) {
+        return State::Unreachable.of(service);
     }
-    if case.suspect(&mut |case| names::resolve(case, service, None)).is_some() {
-        return Some(format!("Why do requests to the name of {title} fail?"));
+    if names::unresolved(case, service, None) {
+        return State::UnreachableByName.of(service);
     }
     let broken = case.suspect(&mut |case| {
-        case.show(&format!("{title} leads to its pods, but they depend on another Service."), &slices_command(service));
+        case.about(service, Cause::DependsOnAnother);
         let server = selected(case, service).into_iter().find(|pod| is(pod, "Ready"))?;
-        crate::peers::unreachable(case, &server)
+        peers::unreachable(case, &server)
     });
     if broken.is_some() {
         return broken;
     }
-    if service.text("/spec/type") == "LoadBalancer" && service.list("/status/loadBalancer/ingress").is_empty() {
-        let sentence = format!(
-            "{title} works inside the cluster, but no controller for load balancers, such as MetalLB, has given it an address."
-        );
-        case.show(&sentence, &kubectl("get", service));
-        return Some(format!("Why is the external IP of {title} pending?"));
+    let view = service.as_service();
+    if view.spec().r#type() == "LoadBalancer" && view.status().load_balancer().ingress().is_empty() {
+        case.about(service, Cause::NoExternalIp);
+        return State::NoExternalIp.of(service);
     }
-    fine(case, service, ports.first().unwrap_or(&Value::Null));
+    fine(case, service, ports(service).first());
     None
 }
 
 /// Explains why policies block the requests of the console and of "Send traffic", if they do.
 pub fn blocked_for_console(case: &mut Case, service: &Object) -> Fault {
-    let (port, node) = (service.list("/spec/ports").first()?, case.get("Node", "", "controlplane")?);
-    let (source, is_udp) = (node.text("/status/addresses/0/address"), port["protocol"] == "UDP");
-    let ready = endpoints(case, service, port);
+    let (port, node) = (ports(service).first()?, case.get("Node", "", "controlplane")?);
+    let (ready, is_udp) = (endpoints(case, service, port.name()), port.protocol() == "UDP");
     let server = ready.iter().find_map(|Endpoint { address, port, pod }| {
         let pod = pod.as_ref()?;
-        routes::route(case, pod.text("/spec/nodeName"), source, (address, *port), is_udp).blocks_ingress.then_some(pod)
+        routes::route(case, node_of(pod), node_ip(&node), (address, *port), is_udp).blocks_ingress.then_some(pod)
     })?;
-    case.show(&format!("{} has {}.", title(service), count(ready.len(), "ready endpoint")), &slices_command(service));
+    case.about(service, Cause::Endpoints(ready.len()));
     policies::from_node(case, &node, server);
-    Some(format!("Why do requests from the console to {} fail?", title(service)))
+    State::UnreachableFromConsole.of(service)
 }
 
 /// Explains why a node drops the requests to a node port, if its traffic policy says so.
-pub fn drops(case: &mut Case, service: &Object, port: &Value, node: &str) -> Fault {
-    let is_here = |one: &Endpoint| one.pod.as_ref().is_none_or(|pod| pod.text("/spec/nodeName") == node);
-    if service.text("/spec/externalTrafficPolicy") != "Local" || endpoints(case, service, port).iter().any(is_here) {
+pub fn drops(case: &mut Case, service: &Object, port: ServicePort, node: &str) -> Fault {
+    let is_here = |one: &Endpoint| one.pod.as_ref().is_none_or(|pod| node_of(pod) == node);
+    let is_local = service.as_service().spec().external_traffic_policy() == "Local";
+    if !is_local || endpoints(case, service, port.name()).iter().any(is_here) {
         return None;
     }
-    let sentence = format!(
-        "Its externalTrafficPolicy is Local, and {node} has none of its pods, so it drops requests from outside."
-    );
-    case.show(&sentence, &describe(service));
-    case.blame(service, "/spec/externalTrafficPolicy");
-    Some(format!("Why do requests to {} fail on some nodes?", title(service)))
+    case.about(service, Cause::LocalOnly { node: node.into() });
+    case.blame(service, field!(Service.spec.external_traffic_policy));
+    State::UnreachableOnSomeNodes.of(service)
 }
 
 /// The same for any node without a taint. A load balancer would avoid such a node.
 pub fn dropped_somewhere(case: &mut Case, service: &Object) -> Fault {
-    let port = service.list("/spec/ports").first().filter(|_| service.text("/spec/type") == "NodePort")?;
-    let nodes = case.select("Node", "", &|node| node.list("/spec/taints").is_empty());
+    let port = ports(service).first().filter(|_| service.as_service().spec().r#type() == "NodePort")?;
+    let nodes = case.select("Node", "", &|node| node.as_node().spec().taints().is_empty());
     nodes.iter().find_map(|node| drops(case, service, port, node.name()))
 }
 
-/// What there is to know about a port that works.
-pub fn fine(case: &mut Case, service: &Object, port: &Value) {
-    let ready = endpoints(case, service, port);
-    let sentence =
-        format!("Kubarium finds no fault: {} leads to {}.", title(service), count(ready.len(), "ready endpoint"));
-    case.show(&sentence, &slices_command(service));
-    let mut owners: Vec<String> =
-        ready.iter().filter_map(|one| one.pod.as_ref()).map(|pod| title(&case.workload(pod))).collect();
-    owners.sort();
-    owners.dedup();
-    let labels = selector::show_labels(&service["spec"]["selector"]);
-    let shown = format!("kubectl get pods{} -l {labels} --show-labels", within(service.namespace()));
+/// What there is to know about a port that works. A headless Service needs no port.
+pub fn fine(case: &mut Case, service: &Object, port: Option<ServicePort>) {
+    let ready = endpoints(case, service, port.map_or("", ServicePort::name));
+    case.about(service, Cause::Fine { endpoints: ready.len() });
+    let mut owners: Vec<Object> = Vec::new();
+    for owner in ready.iter().filter_map(|one| one.pod.as_ref()).map(|pod| case.workload(pod)) {
+        if let Err(at) = owners.binary_search_by_key(&rank(&owner), rank) {
+            owners.insert(at, owner);
+        }
+    }
     if !owners.is_empty() {
-        let spread = if owners.len() > 1 { " Requests are spread over all of them." } else { "" };
-        case.show(
-            &format!("Its selector {labels} matches the pods of {}.{spread}", listed(&owners))
-                .replace("the pods of the pod", "the pod"),
-            &shown,
-        );
+        case.about(service, Cause::Selects(owners));
     }
     let waiting = selected(case, service).into_iter().filter(|pod| !is(pod, "Ready")).collect::<Vec<_>>();
     case.suspect(&mut |case| {
-        case.show(
-            &format!("It leaves out {} that it matches, for not being ready.", count(waiting.len(), "pod")),
-            &shown,
-        );
+        case.about(service, Cause::LeavesOut { pods: waiting.len() });
         pods::worst(case, &waiting)
     });
     if let Some(server) = ready.iter().find_map(|one| one.pod.as_ref()) {
-        policies::explain(case, &policies::isolating(case, server, "Ingress"), "Ingress");
+        policies::explain(case, server, Direction::Ingress);
     }
+}
+
+fn rank(owner: &Object) -> (bool, &str, &str) {
+    (owner.kind() == "Pod", owner.kind(), owner.name())
+}
+
+fn has_selector(service: &Object) -> bool {
+    !service.as_service().spec().selector().is_empty()
+}
+
+/// Whether a Service has a selector that matches a pod.
+pub fn selects(service: &Object, pod: &Object) -> bool {
+    has_selector(service) && selector::matches(selector_of(service), labels(pod))
 }
 
 fn selected(case: &Case, service: &Object) -> Vec<Object> {
-    let wanted = &service["spec"]["selector"];
-    let has_selector = wanted.as_object().is_some_and(|pairs| !pairs.is_empty());
-    case.select("Pod", service.namespace(), &|pod| {
-        has_selector && is_active(pod) && selector::matches(wanted, pod.map("/metadata/labels"))
-    })
+    case.select("Pod", service.namespace(), &|pod| is_active(pod) && selects(service, pod))
 }
 
-/// Explains why connections to a port of a Service fail, if they do: those of a client, or else those of any pod.
-pub fn reach(case: &mut Case, service: &Object, port: &Value, client: Option<&Object>) -> Fault {
-    let ready = endpoints(case, service, port);
+/// Explains why connections to a port of a Service fail, and returns whether they do: those of a client, or else those
+/// of any pod.
+pub fn unreachable(case: &mut Case, service: &Object, port: ServicePort, client: Option<&Object>) -> bool {
+    let ready = endpoints(case, service, port.name());
     if ready.is_empty() {
-        case.show(&format!("{} has no ready endpoints.", title(service)), &slices_command(service));
-        if case.enter(format!("service {}", service.uid())) {
+        case.about(service, Cause::NoEndpoints);
+        if case.enter(Visit::of(service)) {
             no_endpoints(case, service, port);
         } else {
-            case.say("The reasons are above.");
+            case.about(service, Cause::ExplainedAbove);
         }
-        return Some(String::new());
+        return true;
     }
-    let (is_udp, asked) = (port["protocol"] == "UDP", port["port"].as_u64().unwrap_or(0) as u16);
+    let (is_udp, asked) = (port.protocol() == "UDP", port.port() as u16);
     let servers: Vec<(&Object, u16)> = ready.iter().filter_map(|one| Some((one.pod.as_ref()?, one.port))).collect();
-    let mut nodes = case.select("Node", "", &|node| client.is_none_or(|pod| pod.text("/spec/nodeName") == node.name()));
+    let mut nodes = case.select("Node", "", &|node| client.is_none_or(|pod| node_of(pod) == node.name()));
     // A Node without a machine has no rules, and no client that needs them.
-    nodes.retain(|node| case.scene.process(&format!("kubelet {}", node.name())).is_some());
-    let addresses: Vec<&str> = ready.iter().map(|endpoint| endpoint.address.as_str()).collect();
-    let has_rules = service.text("/spec/clusterIP") != "None" && port["protocol"] != "SCTP";
-    case.suspect(&mut |case| {
-        case.show(
-            &format!("{} has {}.", title(service), count(ready.len(), "ready endpoint")),
-            &slices_command(service),
-        );
-        let stale =
-            nodes.iter().filter(|_| has_rules).find_map(|node| routes::rules(case, node, service, port, &addresses));
-        stale.or_else(|| servers.iter().find_map(|(pod, _)| wrong_port(case, service, port, pod))).or_else(|| {
-            match client {
-                Some(client) => {
-                    let mut servers = servers.iter();
-                    servers.find_map(|(pod, port)| policies::connection(case, client, pod, (asked, *port), is_udp))
-                }
-                None => {
-                    let (server, port) = *servers.first()?;
-                    let client = blocked_neighbor(case, service, server, port, is_udp)?;
-                    case.say(&format!("No other pod in the namespace {} can connect to it.", service.namespace()));
-                    policies::connection(case, &client, server, (asked, port), is_udp)
-                }
-            }
-        })
+    nodes.retain(|node| !nodes::is_only_object(case, node));
+    let has_rules = !is_headless(service) && port.protocol() != "SCTP";
+    let is_blocked = |case: &mut Case| match client {
+        Some(client) => {
+            servers.iter().any(|(pod, port)| policies::connection(case, client, pod, (asked, *port), is_udp))
+        }
+        None => servers.first().is_some_and(|&(server, port)| {
+            let Some(client) = blocked_neighbor(case, service, server, port, is_udp) else { return false };
+            case.about(service, Cause::NeighborsBlocked);
+            policies::connection(case, &client, server, (asked, port), is_udp)
+        }),
+    };
+    case.confirm(&mut |case| {
+        case.about(service, Cause::Endpoints(ready.len()));
+        has_rules && nodes.iter().any(|node| routes::stale(case, node, service, (asked, is_udp), &ready))
+            || servers.iter().any(|(pod, _)| wrong_port(case, service, port, pod))
+            || is_blocked(case)
     })
 }
 
@@ -205,9 +232,7 @@ fn blocked_neighbor(case: &Case, service: &Object, server: &Object, port: u16, i
         return None;
     }
     let is_client = |pod: &Object| {
-        is(pod, "Ready")
-            && !pod.flag("/spec/hostNetwork")
-            && !selector::matches(&service["spec"]["selector"], pod.map("/metadata/labels"))
+        is(pod, "Ready") && !pod.as_pod().spec().host_network() && !selector::matches(selector_of(service), labels(pod))
     };
     let mut clients = case.select("Pod", service.namespace(), &is_client);
     clients.dedup_by(|one, other| one.controller().is_some() && one.controller() == other.controller());
@@ -216,95 +241,77 @@ fn blocked_neighbor(case: &Case, service: &Object, server: &Object, port: u16, i
     clients.pop().filter(|_| are_blocked)
 }
 
-/// Explains that a Service leads to a port that a pod has not opened, if it does.
-fn wrong_port(case: &mut Case, service: &Object, port: &Value, pod: &Object) -> Fault {
-    let target = &port["targetPort"];
-    case.suspect(&mut |case| {
-        let sentence = format!("Its port {} leads to the targetPort {} of the pods.", port["port"], plain(target));
-        case.show(&sentence, &describe(service));
-        match routes::number(pod, target) {
-            Some(number) if !routes::closed(case, pod, number, port["protocol"] == "UDP") => return None,
+/// Explains that a Service leads to a port that a pod has not opened, and returns whether it does.
+fn wrong_port(case: &mut Case, service: &Object, port: ServicePort, pod: &Object) -> bool {
+    case.confirm(&mut |case| {
+        case.about(service, Cause::TargetPort { port: port.port(), target: port.target_port().clone() });
+        match routes::number(pod, port.target_port()) {
+            Some(number) if !routes::closed(case, pod, number, port.protocol() == "UDP") => return false,
             Some(_) => {}
-            None => case.show(&format!("No container of {} has a port with this name.", title(pod)), &describe(pod)),
+            None => case.about(service, Cause::NoNamedPort { pod: pod.clone() }),
         }
         if !stray(case, service, port, pod) && !case.blame_mention(pod, "127.0.0.1") {
-            case.blame(service, "/spec/ports");
+            case.blame(service, field!(Service.spec.ports));
         }
-        Some(String::new())
+        true
     })
 }
 
 /// Says that a pod does not belong to the workload that serves a port. Returns whether that is so.
-fn stray(case: &mut Case, service: &Object, port: &Value, pod: &Object) -> bool {
-    let own = case.workload(pod);
-    let serving = endpoints(case, service, port).into_iter().find_map(|Endpoint { address, port: number, pod }| {
+fn stray(case: &mut Case, service: &Object, port: ServicePort, pod: &Object) -> bool {
+    let (own, is_udp) = (case.workload(pod), port.protocol() == "UDP");
+    let serving = endpoints(case, service, port.name()).into_iter().find_map(|Endpoint { address, port, pod }| {
         let pod = pod?;
-        let route =
-            routes::route(case, pod.text("/spec/nodeName"), &address, (&address, number), port["protocol"] == "UDP");
+        let route = routes::route(case, node_of(&pod), &address, (&address, port), is_udp);
         Some(case.workload(&pod)).filter(|other| route.listens && other.uid() != own.uid())
     });
     let Some(serving) = serving else { return false };
-    let labels = selector::show_labels(&service["spec"]["selector"]);
-    let sentence = format!(
-        "The selector {labels} matches both {} and {}, so only some requests fail.",
-        title(&serving),
-        title(&own)
-    );
-    case.show(&sentence, &format!("kubectl get pods{} -l {labels}", within(service.namespace())));
-    if !case
-        .blame_edit(service, "/spec/selector", &|version| version["spec"]["selector"] == service["spec"]["selector"])
-    {
-        case.blame(&own, if own.kind() == "Pod" { "/metadata/labels" } else { "/spec/template/metadata/labels" });
+    case.about(service, Cause::Stray { serving, stray: own.clone() });
+    if !case.blame_edit(service, field!(Service.spec.selector), &|it| selector_of(it) == selector_of(service)) {
+        let (of_pod, of_workload) = (field!(Pod.metadata.labels), field!(Deployment.spec.template.metadata.labels));
+        case.blame(&own, if own.kind() == "Pod" { of_pod } else { of_workload });
     }
     true
 }
 
-fn no_endpoints(case: &mut Case, service: &Object, port: &Value) {
-    let (wanted, namespace) = (&service["spec"]["selector"], service.namespace());
-    if wanted.as_object().is_none_or(|pairs| pairs.is_empty()) {
-        case.show("It has no selector, so no controller adds endpoints to it.", &describe(service));
-        return case.blame(service, "/spec/selector");
-    }
-    let (matching, labels) = (selected(case, service), selector::show_labels(wanted));
-    let shown = format!("kubectl get pods{} -l {labels}", within(namespace));
-    if let Some(pod) = matching.iter().find(|pod| is(pod, "Ready")) {
-        case.show(&format!("Its selector {labels} matches {}, which is ready.", title(pod)), &shown);
-        if wrong_port(case, service, port, pod)
-            .or_else(|| control_plane::leader(case, control_plane::CONTROLLER_MANAGER))
-            .is_none()
-        {
-            case.say("The controller manager works, so the pod should be an endpoint in a moment.");
+fn no_endpoints(case: &mut Case, service: &Object, port: ServicePort) {
+    let matching = selected(case, service);
+    if !has_selector(service) {
+        case.about(service, Cause::NoSelector);
+        case.blame(service, field!(Service.spec.selector));
+    } else if let Some(pod) = matching.iter().find(|pod| is(pod, "Ready")) {
+        case.about(service, Cause::MatchesReady { pod: pod.clone() });
+        if !wrong_port(case, service, port, pod) && control_plane::leader(case, CONTROLLER_MANAGER).is_none() {
+            case.about(service, Cause::ControllerWorks);
         }
-        return;
-    }
-    if !matching.is_empty() {
-        case.show(
-            &format!("Its selector {labels} matches {}, but none is ready.", count(matching.len(), "pod")),
-            &shown,
-        );
+    } else if !matching.is_empty() {
+        case.about(service, Cause::MatchesUnready { pods: matching.len() });
         pods::worst(case, &matching);
-        return;
+    } else {
+        no_match(case, service, port);
     }
-    case.show(&format!("Its selector {labels} matches no pod in the namespace {namespace}."), &shown);
-    let Some((meant, has)) = meant(case, service, port) else {
-        if !["Deployment", "Pod"].iter().any(|kind| case.blame_deletion(kind, namespace, service.name())) {
-            case.blame(service, "/spec/selector");
+}
+
+fn no_match(case: &mut Case, service: &Object, port: ServicePort) {
+    case.about(service, Cause::MatchesNone);
+    let Some(meant) = meant(case, service, port) else {
+        if !["Deployment", "Pod"].iter().any(|kind| case.blame_deletion(kind, service.namespace(), service.name())) {
+            case.blame(service, field!(Service.spec.selector));
         }
         return;
     };
-    if !selector::matches(wanted, has.as_object()) {
-        let sentence =
-            format!("The closest match is {}, with the pod labels {}.", title(&meant), selector::show_labels(&has));
-        case.show(&sentence, &describe(&meant));
-        case.blame(service, "/spec/selector");
+    if !selector::matches(selector_of(service), pod_of(&meant).metadata().labels().as_map()) {
+        case.about(service, Cause::ClosestMatch(meant.clone()));
+        case.blame(service, field!(Service.spec.selector));
     }
     // Further faults would only show once the selector is right.
+    if workloads::scaled_to_zero(case, &meant) {
+        return;
+    }
     let own = if meant.kind() == "Pod" { vec![meant.clone()] } else { workloads::pods_of(case, &meant) };
-    if meant.number("/spec/replicas") == Some(0) {
-        workloads::scaled_to_zero(case, &meant);
-    } else if let Some(pod) = own.iter().find(|pod| is(pod, "Ready")) {
-        case.suspect(&mut |case| {
-            case.say("The Service has a second fault.");
+    if let Some(pod) = own.iter().find(|pod| is(pod, "Ready")) {
+        case.confirm(&mut |case| {
+            case.about(service, Cause::SecondFault);
             wrong_port(case, service, port, pod)
         });
     } else if meant.kind() != "Pod" {
@@ -312,20 +319,24 @@ fn no_endpoints(case: &mut Case, service: &Object, port: &Value) {
     }
 }
 
-/// The workload or pod that a Service most likely should select, with the labels of its pods.
-fn meant(case: &Case, service: &Object, port: &Value) -> Option<(Object, Value)> {
-    let wanted = service.map("/spec/selector")?;
+/// The metadata and the specification of a pod, or of the pods of a workload.
+pub fn pod_of(object: &Object) -> PodTemplateSpec<'_> {
+    if object.kind() == "Pod" { PodTemplateSpec::of(object) } else { template(object) }
+}
+
+/// The workload or pod that a Service most likely should select.
+fn meant(case: &Case, service: &Object, port: ServicePort) -> Option<Object> {
+    let (wanted, target) = (service.as_service().spec().selector(), port.target_port());
     let kinds = ["Deployment", "StatefulSet", "DaemonSet", "Pod"];
     let all = kinds.iter().flat_map(|kind| case.select(kind, service.namespace(), &|one| one.controller().is_none()));
-    let scored = all.map(|one| {
-        let pod = if one.kind() == "Pod" { &*one } else { &one["spec"]["template"] };
-        let labels = pod["metadata"]["labels"].clone();
-        let equal = wanted.iter().filter(|(name, value)| labels[&***name] == **value).count();
-        let is_named = one.name() == service.name() || wanted.values().any(|value| *value == one.name());
-        let mut ports = items(pod, "/spec/containers").iter().flat_map(|container| items(container, "/ports"));
-        let has_port = ports.any(|one| one["containerPort"] == port["targetPort"] || one["name"] == port["targetPort"]);
-        let is_match = equal == wanted.len();
-        (8 * usize::from(is_match) + 2 * equal + 2 * usize::from(is_named) + usize::from(has_port), one.clone(), labels)
-    });
-    scored.filter(|(score, ..)| *score > 0).max_by_key(|(score, ..)| *score).map(|(_, one, labels)| (one, labels))
+    let score = |one: &Object| {
+        let pod = pod_of(one);
+        let equal = wanted.iter().filter(|(name, value)| pod.metadata().labels().get(name) == Some(value)).count();
+        let is_named = one.name() == service.name() || wanted.iter().any(|(_, value)| value == one.name());
+        let mut ports = pod.spec().containers().iter().flat_map(|container| container.ports());
+        let has_port = ports.any(|one| *target == one.container_port() || *target == one.name());
+        let is_match = equal == wanted.iter().count();
+        8 * usize::from(is_match) + 2 * equal + 2 * usize::from(is_named) + usize::from(has_port)
+    };
+    all.max_by_key(score).filter(|one| score(one) > 0)
 }

@@ -1,16 +1,61 @@
 //! Deployments, ReplicaSets, StatefulSets, DaemonSets, Jobs and CronJobs: the pods that are missing or have a fault.
 
-use crate::case::{Case, Fault};
-use crate::words::{between, count, describe, kubectl, listed, quote, text, title, within};
-use crate::{control_plane, nodes, pods, scheduling};
+use crate::actions::child;
+use crate::case::{Case, Visit};
+use crate::fields::{SPEC, condition, field, labels, node_of, phase, replicas, template};
+use crate::logs::between;
+use crate::processes::CONTROLLER_MANAGER;
+use crate::verdict::{Fault, State};
+use crate::{containers, control_plane, nodes, others, pods, scheduling};
+use json::{Value, json};
 use kube_api::{Object, selector};
-use kube_runtime::client::pods::{condition, is, is_active};
+use kube_runtime::client::pods::{is, is_active};
+use kube_types::Typed;
 
 /// The kinds that these rules explain, owners first.
 pub const KINDS: [&str; 7] =
     ["Deployment", "StatefulSet", "DaemonSet", "CronJob", "Job", "ReplicaSet", "ReplicationController"];
 /// For this many seconds after its start, a failed pod counts although it has been replaced.
 const REPLACED: u64 = 300;
+/// The label of a namespace with its Pod Security Standard.
+pub const ENFORCE: &str = "pod-security.kubernetes.io/enforce";
+
+/// About a workload.
+pub enum Cause {
+    Fine { ready: i64, wanted: i64 },
+    Pods { ready: i64, wanted: i64 },
+    Rollout { old: usize },
+    PodsFine,
+    ReplacedPod,
+    LeavesOut { nodes: Vec<Object>, reason: Exclusion },
+    ScaledToZero,
+    Partition(i64),
+    Paused,
+    NoController,
+    Rejected { message: String },
+    Suspended,
+    Failed { message: String },
+    Incomplete,
+    Scheduled,
+    Running,
+    Completed,
+}
+
+/// Why a DaemonSet has no pod on a node.
+#[derive(PartialEq)]
+pub enum Exclusion {
+    Taint(Value),
+    NodeSelector,
+    NodeAffinity,
+}
+
+/// About the object because of which the API server rejects a pod.
+pub enum AdmissionCause {
+    QuotaNeedsResources,
+    QuotaExceeded,
+    PodSecurity,
+    LimitRange,
+}
 
 /// The objects that create the pods of a workload, the current one first.
 fn makers(case: &Case, workload: &Object) -> Vec<Object> {
@@ -33,8 +78,7 @@ pub fn pods_of(case: &Case, workload: &Object) -> Vec<Object> {
 }
 
 pub fn workload(case: &mut Case, workload: &Object) -> Fault {
-    let title = title(workload);
-    if !case.enter(format!("workload {}", workload.uid())) {
+    if !case.enter(Visit::of(workload)) {
         return None;
     }
     if matches!(workload.kind(), "Job" | "CronJob") {
@@ -43,71 +87,55 @@ pub fn workload(case: &mut Case, workload: &Object) -> Fault {
     let makers = makers(case, workload);
     let all = pods_of(case, workload);
     let current = makers.first().map(|maker| case.owned(maker, "Pod")).unwrap_or_default();
-    let wanted = workload.number("/spec/replicas").or(workload.number("/status/desiredNumberScheduled")).unwrap_or(0);
+    let wanted = replicas(workload).unwrap_or(workload.as_daemon_set().status().desired_number_scheduled());
     let ready = all.iter().filter(|pod| is_active(pod) && is(pod, "Ready")).count() as i64;
     let old = all.iter().filter(|pod| is_active(pod) && !current.contains(pod)).count();
-    let state = format!("{title} has {ready} of {} ready", count(wanted, "pod"));
-    let rollout = format!("the rollout of {title} has not finished: it still has {}.", count(old, "old pod"));
-    let (headline, shown) = (if old > 0 { rollout } else { format!("{state}.") }, kubectl("get", workload));
-    let cause = case.suspect(&mut |case| {
-        case.show(&headline, &shown);
-        let counts = |pod: &&Object| {
-            pod.text("/status/phase") != "Failed" || case.is_recent(pod.text("/status/startTime"), REPLACED)
-        };
-        let (failed, others): (Vec<Object>, Vec<Object>) = current
-            .iter()
-            .filter(counts)
-            .filter(|pod| !pod.is_terminating())
-            .cloned()
-            .partition(|pod| pod.text("/status/phase") == "Failed");
+    let own = if old > 0 { Some(State::RolloutStuck) } else { (ready < wanted).then_some(State::NotReady) };
+    let fault = case.suspect(&mut |case| {
+        case.about(workload, if old > 0 { Cause::Rollout { old } } else { Cause::Pods { ready, wanted } });
+        let (mut failed, others): (Vec<Object>, Vec<Object>) =
+            current.iter().filter(|pod| !pod.is_terminating()).cloned().partition(|pod| phase(pod) == "Failed");
+        failed.retain(|pod| pod.as_pod().status().start_time().is_some_and(|time| case.is_recent(time, REPLACED)));
         let created = others.len() as i64;
-        let is_short = makers.first().is_none_or(|maker| created < maker.number("/spec/replicas").unwrap_or(wanted));
-        let is_unseen = workload.number("/status/observedGeneration") < workload.number("/metadata/generation");
-        (is_short || is_unseen)
+        let is_short = makers.first().is_none_or(|maker| created < replicas(maker).unwrap_or(wanted));
+        let is_unseen = workload.as_deployment().status().observed_generation() < workload.object_meta().generation();
+        let deeper = (is_short || is_unseen)
             .then(|| missing(case, workload, makers.first()))
             .flatten()
             .or_else(|| pods::worst(case, &failed))
             .or_else(|| pods::worst(case, &others))
-            .or_else(|| held(case, workload))
-            .or_else(|| (ready < wanted || old > 0).then(|| pods::worst(case, &all).unwrap_or_else(|| pending(case))))
-    });
-    match cause {
-        Some(_) if old > 0 => Some(format!("Why does the rollout of {title} not finish?")),
-        Some(_) if ready < wanted => Some(format!("Why is {title} not ready?")),
-        Some(question) => Some(question),
-        None => {
-            fine(case, workload, &state, &all);
-            None
+            .or_else(|| held(case, workload));
+        let Some(own) = own else { return deeper };
+        if deeper.is_none() && pods::worst(case, &all).is_none() {
+            case.about(workload, Cause::PodsFine);
         }
+        own.of(workload)
+    });
+    if fault.is_none() {
+        fine(case, workload, Cause::Fine { ready, wanted }, &all);
     }
+    fault
 }
 
-fn pending(case: &mut Case) -> String {
-    case.say("Kubarium finds no fault in its pods. If this lasts for more than a moment, it does not know the cause.");
-    String::new()
-}
-
-fn fine(case: &mut Case, workload: &Object, state: &str, all: &[Object]) {
-    if workload.number("/spec/replicas") == Some(0) {
-        return scaled_to_zero(case, workload);
+fn fine(case: &mut Case, workload: &Object, summary: Cause, all: &[Object]) {
+    if scaled_to_zero(case, workload) {
+        return;
     }
-    case.show(&format!("Kubarium finds no fault: {state}."), &kubectl("get", workload));
+    case.about(workload, summary);
     if let Some(pod) = all.first() {
-        crate::containers::silent(case, pod);
+        containers::silent(case, pod);
     }
     if workload.kind() != "DaemonSet" {
         return;
     }
-    let spec = &workload["spec"]["template"]["spec"];
-    let left_out = case.select("Node", "", &|node| all.iter().all(|pod| pod.text("/spec/nodeName") != node.name()));
-    let mut reasons: Vec<(String, Vec<&Object>)> = Vec::new();
-    for node in &left_out {
-        let reason = match scheduling::repelling(spec, node).filter(|taint| !nodes::is_automatic(taint)) {
-            Some(taint) => format!("its pods do not tolerate the taint {}", nodes::taint_text(taint)),
-            None if !selector::matches(&spec["nodeSelector"], node.map("/metadata/labels")) => {
-                format!("its nodeSelector requires {}", selector::show_labels(&spec["nodeSelector"]))
-            }
-            None if spec["affinity"]["nodeAffinity"].is_object() => "of its nodeAffinity".to_owned(),
+    let spec = template(workload).spec();
+    let mut reasons: Vec<(Exclusion, Vec<Object>)> = Vec::new();
+    for node in case.select("Node", "", &|node| all.iter().all(|pod| node_of(pod) != node.name())) {
+        let reason = match scheduling::repelling(spec, &node).filter(|taint| !nodes::is_automatic(*taint)) {
+            // The time at which a node got the taint makes no difference.
+            Some(it) => Exclusion::Taint(json!({"key": it.key(), "value": it.value(), "effect": it.effect()})),
+            None if !selector::matches(spec.node_selector().json(), labels(&node)) => Exclusion::NodeSelector,
+            None if spec.affinity().node_affinity().is_set() => Exclusion::NodeAffinity,
             None => continue,
         };
         match reasons.iter_mut().find(|(known, _)| *known == reason) {
@@ -116,57 +144,57 @@ fn fine(case: &mut Case, workload: &Object, state: &str, all: &[Object]) {
         }
     }
     for (reason, nodes) in reasons {
-        let names: Vec<&str> = nodes.iter().map(|node| node.name()).collect();
-        case.show(&format!("It has no pod on {}, because {reason}.", listed(&names)), &describe(nodes[0]));
+        case.about(workload, Cause::LeavesOut { nodes, reason });
     }
 }
 
-pub fn scaled_to_zero(case: &mut Case, workload: &Object) {
-    case.show(&format!("{} has no pods, because it is scaled to 0.", title(workload)), &kubectl("get", workload));
-    case.blame(workload, "/spec/replicas");
+/// Explains that a workload is scaled to 0, and returns whether that is so.
+pub fn scaled_to_zero(case: &mut Case, workload: &Object) -> bool {
+    let is_zero = replicas(workload) == Some(0);
+    if is_zero {
+        case.about(workload, Cause::ScaledToZero);
+        case.blame(workload, field!(Deployment.spec.replicas));
+    }
+    is_zero
 }
 
 /// A workload that does not roll out its template.
 fn held(case: &mut Case, workload: &Object) -> Fault {
-    const PARTITION: &str = "/spec/updateStrategy/rollingUpdate/partition";
-    if let Some(partition) = workload.number(PARTITION).filter(|partition| *partition > 0)
-        && workload.number("/status/updatedReplicas") < workload.number("/status/replicas")
+    let set = workload.as_stateful_set();
+    if let Some(partition @ 1..) = set.spec().update_strategy().rolling_update().partition()
+        && set.status().updated_replicas() < set.status().replicas()
     {
-        let sentence = format!("Its partition is {partition}, so the pods with a lower ordinal keep the old revision.");
-        case.show(&sentence, &describe(workload));
-        case.blame(workload, PARTITION);
-        return Some(format!("Why is {} not updated?", title(workload)));
+        case.about(workload, Cause::Partition(partition));
+        case.blame(workload, field!(StatefulSet.spec.update_strategy.rolling_update.partition));
+    } else if workload.as_deployment().spec().paused() {
+        case.about(workload, Cause::Paused);
+        case.blame(workload, field!(Deployment.spec.paused));
+    } else {
+        return None;
     }
-    workload.flag("/spec/paused").then(|| {
-        case.show("It is paused, so changes to its template are not rolled out.", &describe(workload));
-        case.blame(workload, "/spec/paused");
-        format!("Why is {} not updated?", title(workload))
-    })
+    State::NotUpdated.of(workload)
 }
 
 /// Explains why pods are not created.
 fn missing(case: &mut Case, workload: &Object, maker: Option<&Object>) -> Fault {
     let stalled = case.suspect(&mut |case| {
-        case.show(
-            "Its controller does not act on it. That controller is part of the controller manager.",
-            &describe(workload),
-        );
-        control_plane::leader(case, control_plane::CONTROLLER_MANAGER)
+        case.about(workload, Cause::NoController);
+        control_plane::leader(case, CONTROLLER_MANAGER)
     });
     if stalled.is_some() {
         return stalled;
     }
     let maker = maker?;
-    let event = case.warning(maker, &|event| event.text("/reason") == "FailedCreate");
+    let event = case.warning(maker, &|event| event.reason() == "FailedCreate");
     let message = match (condition(maker, "ReplicaFailure"), &event) {
-        (Some(failure), _) => text(failure, "/message"),
-        (None, Some(event)) if maker.kind() != "ReplicaSet" => event.text("/message"),
+        (Some(failure), _) => failure.message(),
+        (None, Some(event)) if maker.kind() != "ReplicaSet" => event.as_event().message(),
         _ => return None,
     };
     let reason = message.split_once("is forbidden: ").map_or(message, |(_, reason)| reason);
-    case.show(&format!("The API server rejects the pods of {}: {}", title(maker), quote(reason)), &describe(maker));
+    case.about(maker, Cause::Rejected { message: reason.into() });
     rejection(case, workload, reason);
-    Some(format!("Why does {} get no pods?", title(workload)))
+    State::NoPods.of(workload)
 }
 
 /// Finds the object behind the message of an admission plugin.
@@ -174,68 +202,56 @@ fn rejection(case: &mut Case, workload: &Object, message: &str) {
     let namespace = workload.namespace();
     let named = |kind, before, after| between(message, before, after).and_then(|name| case.get(kind, namespace, name));
     if let Some(quota) = named("ResourceQuota", "failed quota: ", ":") {
-        let sentence = format!(
-            "{} counts these resources, so each container has to declare them. The template does not, and no LimitRange adds them.",
-            title(&quota)
-        );
-        case.show(&sentence, &describe(&quota));
-        case.blame(&quota, "/spec/hard");
+        case.about(&quota, AdmissionCause::QuotaNeedsResources);
+        case.blame(&quota, field!(ResourceQuota.spec.hard));
     } else if let Some(quota) = named("ResourceQuota", "exceeded quota: ", ",") {
-        case.show(&format!("{} has no room for another pod of this size.", title(&quota)), &describe(&quota));
-        case.blame(&quota, "/spec/hard");
+        case.about(&quota, AdmissionCause::QuotaExceeded);
+        case.blame(&quota, field!(ResourceQuota.spec.hard));
     } else if let Some(policy) = named("ValidatingAdmissionPolicy", "ValidatingAdmissionPolicy '", "'") {
-        case.blame(&policy, "/spec");
+        case.blame(&policy, SPEC);
     } else if let Some(namespace) = case.get("Namespace", "", namespace).filter(|_| message.contains("PodSecurity")) {
-        let level = namespace.label("pod-security.kubernetes.io/enforce").unwrap_or_default();
-        let sentence = format!("A label of {} enforces the Pod Security Standard {level}.", title(&namespace));
-        case.show(&sentence, &(kubectl("get", &namespace) + " --show-labels"));
-        case.blame(&namespace, "/metadata/labels/pod-security.kubernetes.io~1enforce");
+        case.about(&namespace, AdmissionCause::PodSecurity);
+        case.blame(&namespace, &child(field!(Namespace.metadata.labels), ENFORCE));
     } else if let Some(name) = between(message, "serviceaccount \"", "\"") {
-        let shown = format!("kubectl get serviceaccounts{}", within(namespace));
-        case.show(&format!("the namespace {namespace} has no ServiceAccount {name}."), &shown);
-        if !case.blame_deletion("ServiceAccount", namespace, name) {
-            case.blame(workload, "/spec/template/spec/serviceAccountName");
+        if !others::deleted(case, "ServiceAccount", namespace, name) {
+            case.blame(workload, field!(Deployment.spec.template.spec.service_account_name));
         }
     } else if let Some(range) = case.list("LimitRange", namespace).first().filter(|_| message.contains(" usage per ")) {
-        case.show(&format!("{} sets this bound.", title(range)), &describe(range));
-        case.blame(range, "/spec");
+        case.about(range, AdmissionCause::LimitRange);
+        case.blame(range, SPEC);
     } else {
-        case.blame(workload, "/spec/template");
+        case.blame(workload, field!(Deployment.spec.template));
     }
 }
 
+/// A Job or a CronJob.
 fn job(case: &mut Case, job: &Object) -> Fault {
-    let title = title(job);
-    if job.flag("/spec/suspend") {
-        case.show(&format!("{title} is suspended."), &describe(job));
-        case.blame(job, "/spec/suspend");
-        return Some(format!("Why does {title} not run?"));
+    if job.as_job().spec().suspend() == Some(true) {
+        case.about(job, Cause::Suspended);
+        case.blame(job, field!(Job.spec.suspend));
+        return State::Suspended.of(job);
     }
-    let fault = if job.kind() == "CronJob" {
+    let (fault, otherwise) = if job.kind() == "CronJob" {
         let latest = makers(case, job).into_iter().next();
-        latest.and_then(|latest| case.suspect(&mut |case| workload(case, &latest)))
+        (latest.and_then(|latest| case.suspect(&mut |case| workload(case, &latest))), Cause::Scheduled)
     } else if is(job, "Complete") {
-        None
-    } else if let Some(failed) = condition(job, "Failed").filter(|failed| failed["status"] == "True") {
-        case.show(&format!("{title} has failed: {}", quote(text(failed, "/message"))), &describe(job));
+        (None, Cause::Completed)
+    } else if let Some(failed) = condition(job, "Failed").filter(|failed| failed.status() == "True") {
+        case.about(job, Cause::Failed { message: failed.message().into() });
         if pods::worst(case, &pods_of(case, job)).is_none() {
-            case.blame(job, "/spec");
+            case.blame(job, SPEC);
         }
-        Some(format!("Why has {title} failed?"))
+        return State::Failed.of(job);
     } else {
         let all = pods_of(case, job);
-        case.suspect(&mut |case| {
-            case.show(&format!("{title} has not completed."), &kubectl("get", job));
+        let deeper = case.suspect(&mut |case| {
+            case.about(job, Cause::Incomplete);
             if all.is_empty() { missing(case, job, Some(job)) } else { pods::worst(case, &all) }
-        })
-        .map(|_| format!("Why does {title} not complete?"))
+        });
+        (deeper.and(State::Incomplete.of(job)), Cause::Running)
     };
     if fault.is_none() {
-        let state = match job.kind() {
-            "CronJob" => format!("runs on the schedule {}", job.text("/spec/schedule")),
-            _ => if is(job, "Complete") { "has completed" } else { "is running" }.to_owned(),
-        };
-        case.show(&format!("Kubarium finds no fault: {title} {state}."), &kubectl("get", job));
+        case.about(job, otherwise);
     }
     fault
 }

@@ -176,3 +176,11 @@ fn asking_does_not_change_the_course_of_the_world() {
         course("true")
     );
 }
+
+#[test]
+fn a_pod_with_the_labels_of_a_second_scheduler_is_no_static_pod() {
+    let mut page = open();
+    page.run("kubectl run second --image=nginx --labels=component=scheduler,tier=control-plane");
+    page.wait(20 * SECOND);
+    check(&mut page, "why pod/second", "finds no fault|the pod second is ready");
+}

@@ -1,27 +1,17 @@
 //! Small pieces of sentences and commands.
 
+use crate::objects::Named;
 use json::Value;
 use kube_api::Object;
+use protocol::CommandView;
+use std::fmt;
 
 /// The most characters of a quoted message.
 const QUOTE_MAX: usize = 300;
+/// The most characters of a command.
+const COMMAND_MAX: usize = 120;
 /// The most items that a sentence lists.
 const LISTED_MAX: usize = 4;
-
-/// The string at a JSON pointer; empty if there is none.
-pub fn text<'a>(value: &'a Value, pointer: &str) -> &'a str {
-    value.pointer(pointer).and_then(Value::as_str).unwrap_or_default()
-}
-
-/// The list at a JSON pointer; empty if there is none.
-pub fn items<'a>(value: &'a Value, pointer: &str) -> &'a [Value] {
-    value.pointer(pointer).and_then(Value::as_array).map_or(&[], Vec::as_slice)
-}
-
-/// The strings in a list.
-pub fn texts<'a>(value: &'a Value, pointer: &str) -> Vec<&'a str> {
-    items(value, pointer).iter().filter_map(Value::as_str).collect()
-}
 
 /// A value as you would type it.
 pub fn plain(value: &Value) -> String {
@@ -39,6 +29,11 @@ pub fn short(text: &str, most: usize) -> String {
 /// A message of a program, for the end of a sentence.
 pub fn quote(message: &str) -> String {
     format!("“{}”", short(message, QUOTE_MAX))
+}
+
+/// The beginning of one of your commands.
+pub fn typed(command: &CommandView) -> String {
+    short(&command.text, COMMAND_MAX)
 }
 
 /// `a, b and c`
@@ -74,8 +69,28 @@ pub fn noun(kind: &str) -> String {
 }
 
 /// `the Deployment web`
+impl fmt::Display for Named {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        write!(out, "the {} {}", noun(&self.kind), self.name)
+    }
+}
+
 pub fn title(object: &Object) -> String {
-    format!("the {} {}", noun(object.kind()), object.name())
+    Named::from(object).to_string()
+}
+
+pub fn titles(all: &[Object]) -> Vec<String> {
+    all.iter().map(title).collect()
+}
+
+/// `web and shop`
+pub fn names(all: &[Object]) -> String {
+    listed(&all.iter().map(Object::name).collect::<Vec<_>>())
+}
+
+/// Where a permission applies.
+pub fn scope(namespace: &str) -> String {
+    if namespace.is_empty() { "the whole cluster".to_owned() } else { format!("the namespace {namespace}") }
 }
 
 /// The option of `kubectl` for a namespace, with a leading blank.
@@ -99,18 +114,17 @@ pub fn describe(object: &Object) -> String {
     kubectl("describe", object)
 }
 
+pub fn get(object: &Object) -> String {
+    kubectl("get", object)
+}
+
 pub fn yaml(object: &Object) -> String {
-    kubectl("get", object) + " -o yaml"
+    get(object) + " -o yaml"
 }
 
 /// A command on a node. The console is on `controlplane`.
 pub fn on_node(node: &str, command: &str) -> String {
     if node == "controlplane" { command.to_owned() } else { format!("ssh {node} {command}") }
-}
-
-/// The text between two others, or else up to the end.
-pub fn between<'a>(text: &'a str, before: &str, after: &str) -> Option<&'a str> {
-    text.split_once(before)?.1.split(after).next()
 }
 
 #[cfg(test)]

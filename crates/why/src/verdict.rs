@@ -1,0 +1,110 @@
+//! What a rule concludes. The page shows it as the question that the chain of causes answers.
+
+use crate::objects::Named;
+use crate::processes::{Component, Role};
+use kube_api::Object;
+use net::Peer;
+use protocol::Subject;
+
+/// The verdict of a rule, if it has found a fault.
+pub type Fault = Option<Verdict>;
+
+/// The symptom that a chain explains, or that there is none.
+pub enum Verdict {
+    Object(Named, State),
+    PeerUnreachable {
+        pod: Named,
+        peer: Peer,
+    },
+    Denied {
+        account: String,
+        verb: String,
+        resource: String,
+    },
+    RequestFails {
+        url: String,
+    },
+    RequestArrives {
+        url: String,
+    },
+    Down(Component),
+    Idle(Component),
+    Unready(Component),
+    NotStarted(Role),
+    Unregistered {
+        node: String,
+    },
+    UnitFails(String),
+    UnitEnds(String),
+    UnitFine(String),
+    NoWrites,
+    Degraded,
+    EtcdFine,
+    NoApi,
+    NoConnection,
+    NoDns,
+    ClusterFine,
+    /// There are more faults than answers.
+    More,
+}
+
+/// The symptom of an object.
+#[derive(Clone, Copy)]
+pub enum State {
+    // Any kind.
+    Fine,
+    Unreadable,
+    Absent,
+    Terminating,
+    NotReady,
+    NotWorking,
+    Failed,
+    // Pods.
+    Replacement,
+    Pending,
+    Unattended,
+    Evicted,
+    NotStarting,
+    Restarted,
+    Restarting,
+    RequestsFail,
+    // Nodes.
+    AboutToFail,
+    UnderPressure,
+    NoRuntime,
+    // Workloads, their autoscalers and their budgets.
+    RolloutStuck,
+    NotUpdated,
+    NoPods,
+    Suspended,
+    Incomplete,
+    AtLimit,
+    BlocksEvictions,
+    // Services and routes.
+    Unreachable,
+    UnreachableByName,
+    UnreachableFromConsole,
+    UnreachableOnSomeNodes,
+    NoExternalIp,
+    NotRouting,
+    // Claims and volumes.
+    Unbound,
+    Unusable,
+}
+
+impl State {
+    /// The fault of an object in this state.
+    pub fn of(self, object: &Object) -> Fault {
+        Some(Verdict::Object(object.into(), self))
+    }
+}
+
+/// Why a question has no answer.
+pub enum BadQuestion<'a> {
+    NoKubernetes,
+    UnknownKind(&'a str),
+    UnknownUnit(String),
+    InvalidUrl(&'a str),
+    UnknownClient(&'a Subject),
+    ClientWithoutPod(&'a Subject),
+}

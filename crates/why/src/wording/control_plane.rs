@@ -1,0 +1,60 @@
+//! The static pods of the control plane, and the API.
+
+use super::processes::status;
+use super::words::{count, describe, on_node, quote, yaml};
+use super::{say, show};
+use crate::case::Link;
+use crate::control_plane::{ApiCause, Cause, manifest};
+use crate::processes::Component;
+use kube_api::kubeadm::kubeconfig::ADMIN;
+use machine_api::MANIFESTS;
+use protocol::Step;
+
+impl Link for (Component, Cause) {
+    fn step(&self) -> Step {
+        let (it, cause) = self;
+        match cause {
+            Cause::NoManifest => show(
+                format!("{it} is not running, because its manifest {} is missing.", manifest(it.role)),
+                on_node(&it.node, &format!("ls {MANIFESTS}")),
+            ),
+            Cause::Exited { code, restarts } => {
+                let after =
+                    if *restarts == 0 { String::new() } else { format!(", after {}", count(restarts, "restart")) };
+                show(format!("{it} is not running: its container has exited with code {code}{after}."), status(it))
+            }
+            Cause::Starting => show(format!("{it} has just started, and does not serve yet."), status(it)),
+            Cause::NeedsKubelet { has_manifest: true } => say("Only the kubelet can start it again."),
+            Cause::NeedsKubelet { has_manifest: false } => {
+                say("Even with the manifest, only the kubelet can start it.")
+            }
+            Cause::BackOff => say("The kubelet starts it again after a back-off. Kubarium does not know why it ended."),
+            Cause::NoLease => {
+                show(format!("{it} runs, but has never held its lease."), "kubectl get leases -n kube-system")
+            }
+            Cause::StaleLease(lease) => show(
+                format!("{it} runs, but its lease is not being renewed, and only the holder of the lease works."),
+                yaml(lease),
+            ),
+            Cause::ProbeFails { pod, message } => {
+                show(format!("{it} runs, but the kubelet reports: {}", quote(message)), describe(pod))
+            }
+        }
+    }
+}
+
+impl Link for ApiCause {
+    fn step(&self) -> Step {
+        match self {
+            Self::ExplainedAbove => say("The API server does not answer, for the reasons above."),
+            Self::NeedsEtcd => show(
+                "The API server keeps all objects in etcd, and cannot work without it.",
+                "kubectl get --raw /readyz?verbose",
+            ),
+            Self::NoConnection { error } => show(
+                format!("The API server runs, but a client with admin.conf cannot connect to it: {}", quote(error)),
+                format!("kubectl --kubeconfig {ADMIN} get nodes"),
+            ),
+        }
+    }
+}

@@ -1,0 +1,88 @@
+//! etcd's quorum and alarms.
+
+use super::words::count;
+use super::{say, show};
+use crate::case::Link;
+use crate::members::{Cause, Etcdctl};
+use protocol::Step;
+use std::fmt;
+
+const HEALTH: &str = "endpoint health --cluster";
+const MEMBERS: &str = "member list -w table";
+const OVERVIEW: &str = "endpoint status --cluster -w table";
+const SIZES: &str = "endpoint status -w json";
+
+impl fmt::Display for Etcdctl {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        const PKI: &str = "/etc/kubernetes/pki/etcd";
+        match self {
+            Self::Plain => write!(out, "etcdctl"),
+            Self::Kubeadm => {
+                write!(out, "etcdctl --cacert {PKI}/ca.crt --cert {PKI}/server.crt --key {PKI}/server.key")
+            }
+        }
+    }
+}
+
+impl Link for (Etcdctl, Cause) {
+    fn step(&self) -> Step {
+        let (etcdctl, cause) = self;
+        let (text, arguments) = match cause {
+            Cause::NoServer => ("No etcd server has been started yet.".into(), OVERVIEW),
+            Cause::Fine => (
+                "Kubarium finds no fault: all members run, they have a leader, and there is no alarm.".into(),
+                OVERVIEW,
+            ),
+            Cause::NoQuorum { voters: 1, .. } => ("The only member of etcd does not answer.".into(), HEALTH),
+            Cause::NoQuorum { voters, working, needed } => (
+                format!("A write needs a quorum of {needed} of the {voters} members of etcd, but it has {working}."),
+                HEALTH,
+            ),
+            Cause::NoLeader => (
+                "etcd has enough members, but no leader yet. An election usually takes a second or two.".into(),
+                HEALTH,
+            ),
+            Cause::Degraded { voters, working, spare } => {
+                let margin = if *spare == 0 { "no further one".to_owned() } else { format!("{spare} more") };
+                (format!("etcd has a quorum with {working} of its {voters} members, and can lose {margin}."), HEALTH)
+            }
+            Cause::NotStarted { members } => {
+                (format!("No server was started for {} in its list.", count(members, "member")), MEMBERS)
+            }
+            Cause::Learner(name) => {
+                (format!("The member {name} is a learner, and has no vote until you promote it."), MEMBERS)
+            }
+            Cause::Removed(name) => {
+                (format!("The server {name} still has its unit, but is no longer a member."), MEMBERS)
+            }
+            Cause::Corrupt => ("The alarm CORRUPT is raised: the data of the members differs.".into(), "alarm list"),
+            Cause::NoSpace => (
+                "The alarm NOSPACE is raised. Until you disarm it, etcd only accepts reads and deletions.".into(),
+                "alarm list",
+            ),
+            Cause::Database { member, size, quota } => (
+                format!("The database of {member} has {size} kB, and its quota is {quota} kB."),
+                "endpoint status -w table",
+            ),
+            Cause::StaleAlarm => ("There is room again, but an alarm does not end by itself.".into(), SIZES),
+            Cause::Fragmented { used } => {
+                (format!("Only {used} kB are in use. The file does not shrink until you defragment it."), SIZES)
+            }
+            Cause::History { live, first, last } => (
+                format!(
+                    "The current keys need only {live} kB. \
+                     The rest is history: the revisions {first} to {last} are not compacted."
+                ),
+                SIZES,
+            ),
+            Cause::Full { live } => {
+                (format!("The current keys need {live} kB, so only deleting keys or a larger quota makes room."), SIZES)
+            }
+            Cause::BusyKey(kv) => {
+                let (key, size, times) = (kv.key.to_lossy(), kv.value.len() / 1_000, count(kv.version, "time"));
+                return say(format!("The key {key} has {size} kB, and has been written {times}."));
+            }
+        };
+        show(text, format!("{etcdctl} {arguments}"))
+    }
+}

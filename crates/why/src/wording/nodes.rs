@@ -1,0 +1,64 @@
+//! Nodes.
+
+use super::words::{clock, count, describe, on_node, quote, title, within};
+use super::{say, show};
+use crate::case::Link;
+use crate::nodes::{Cause, NETWORK_FOLDER};
+use json::Value;
+use kube_api::Object;
+use kube_types::Taint;
+use protocol::Step;
+
+impl Link for (Object, Cause) {
+    fn step(&self) -> Step {
+        let (node, cause) = self;
+        let (it, name) = (title(node), node.name());
+        let text = match cause {
+            Cause::Ready => format!("Kubarium finds no fault: {it} is ready."),
+            Cause::ExplainedAbove => return say(format!("{it} does not work, for the reasons above.")),
+            Cause::NoMachine => {
+                format!("{it} is only an object: no machine has this name, so no kubelet reports for it.")
+            }
+            Cause::StillReady => format!("{it} still counts as ready, but its kubelet no longer reports."),
+            Cause::Silent { since } => {
+                format!("{it} has been NotReady since {}, because its kubelet no longer reports.", clock(*since))
+            }
+            Cause::ReportsNotReady { message } => {
+                format!("The kubelet of {name} reports that the node is not ready: {}", quote(message))
+            }
+            Cause::Pressure { condition, message } => format!("{it} has the condition {condition}: {}", quote(message)),
+            Cause::DiskFull => {
+                return show("Its disk is nearly full, so the kubelet evicts pods.", on_node(name, "df -h /"));
+            }
+            Cause::Cordoned => return show(format!("{it} is cordoned, so it gets no new pods."), "kubectl get nodes"),
+            Cause::Tainted(one) => format!("{it} has {}, which keeps pods without a toleration away.", taint(one)),
+            Cause::DrainBlocked { pod } => {
+                let pods = format!("kubectl get pods{} --field-selector spec.nodeName={name}", within(pod.namespace()));
+                return show(format!("A drain would not finish, because it cannot evict {}.", title(pod)), pods);
+            }
+            Cause::NoNetworkSettings => {
+                let text = format!(
+                    "The container runtime finds no valid configuration of a network plugin in {NETWORK_FOLDER}."
+                );
+                return show(text, on_node(name, &format!("ls {NETWORK_FOLDER}")));
+            }
+            Cause::NoNetworkPlugin => {
+                return show("No pod of a network plugin runs on this node to write one.", "kubectl get daemonsets -A");
+            }
+            Cause::NetworkPluginRuns { pods } => {
+                return say(format!(
+                    "The node has {} of a network plugin, so this should end soon.",
+                    count(pods, "pod")
+                ));
+            }
+        };
+        show(text, describe(node))
+    }
+}
+
+/// `the taint key=value:Effect`
+pub fn taint(taint: &Value) -> String {
+    let taint = Taint::of(taint);
+    let sign = if taint.value().is_empty() { "" } else { "=" };
+    format!("the taint {}{sign}{}:{}", taint.key(), taint.value(), taint.effect())
+}

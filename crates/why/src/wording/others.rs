@@ -1,0 +1,87 @@
+//! Objects of any kind.
+
+use super::words::{clock, count, describe, get, listed, noun, plain, quote, title, titles, within, yaml};
+use super::{say, show};
+use crate::case::Link;
+use crate::objects::Named;
+use crate::others::{Cause, ReadCause};
+use json::Value;
+use kube_api::Object;
+use kube_types::Typed;
+use protocol::Step;
+
+impl Link for (Object, Cause) {
+    fn step(&self) -> Step {
+        let (object, cause) = self;
+        let it = title(object);
+        let text = match cause {
+            Cause::Fine => format!("Kubarium finds no fault in {it}."),
+            Cause::ReportsNoFault => {
+                format!("{it} reports no fault in its status. Kubarium does not know what it should do.")
+            }
+            Cause::LastWarning(message) => format!("Its last warning is: {}", quote(message)),
+            Cause::Owners(owners) => format!("It belongs to {}.", titles(owners).join(", which belongs to ")),
+            Cause::Terminating { since } => {
+                return show(format!("{it} was deleted at {}, but still exists.", clock(*since)), get(object));
+            }
+            Cause::NotEmpty(left) => {
+                format!("A namespace is only removed when it is empty, and it still has {}.", listed(&titles(left)))
+            }
+            Cause::Finalizer(name) => {
+                let text = format!("{it} has the finalizer {name}, and stays until a controller removes that.");
+                return show(text, yaml(object));
+            }
+            Cause::ClaimInUse { pod } => format!("It protects the claim while {} uses it.", title(pod)),
+            Cause::VolumeInUse => {
+                let claim = object.as_persistent_volume().spec().claim_ref().name();
+                format!("It protects the volume while the claim {claim} is bound to it.")
+            }
+            Cause::UnknownFinalizer => {
+                return say(
+                    "No controller of Kubernetes itself knows this finalizer, and no other one has removed it.",
+                );
+            }
+            Cause::Unmet { condition, message } => {
+                format!("The condition {condition} of {it} is not true: {}", quote(message))
+            }
+            Cause::NoEviction => {
+                let budget = object.as_pod_disruption_budget();
+                let bound = match budget.spec().min_available() {
+                    Value::Null => format!("maxUnavailable {}", plain(budget.spec().max_unavailable())),
+                    least => format!("minAvailable {}", plain(least)),
+                };
+                let (needs, has) =
+                    (count(budget.status().desired_healthy(), "ready pod"), budget.status().current_healthy());
+                let text = format!("{it} allows no eviction: with {bound}, it needs {needs}, and has {has}.");
+                return show(text, get(object));
+            }
+        };
+        show(text, describe(object))
+    }
+}
+
+impl Link for ReadCause {
+    fn step(&self) -> Step {
+        match self {
+            Self::NoEtcd => say("Kubarium cannot read any object, because no member of etcd is running."),
+            Self::Outdated => say("This is the last stored state. \
+                 It does not change, and kubectl cannot show it, until the API server answers."),
+            Self::Encrypted => {
+                say("It exists, but Kubarium cannot read it, because it is encrypted or damaged in etcd.")
+            }
+            Self::Absent { object: Named { kind, name }, namespace, plural } => {
+                let scope = if namespace.is_empty() { "The cluster" } else { &format!("The namespace {namespace}") };
+                show(
+                    format!("{scope} has no {} {name}.", noun(kind)),
+                    format!("kubectl get {plural}{}", within(namespace)),
+                )
+            }
+            Self::NoRecordOfDeletion => say("Kubarium has no record of a command that deleted it."),
+            Self::Similar(all) => {
+                let all: Vec<String> =
+                    all.iter().map(|it| format!("{}{}", it.name(), within(it.namespace()))).collect();
+                say(format!("Similar names are {}.", listed(&all)))
+            }
+        }
+    }
+}

@@ -1,0 +1,58 @@
+//! Pods.
+
+use super::words::{describe, get, listed, on_node, plain, quote, title, within};
+use super::{say, show};
+use crate::case::Link;
+use crate::fields::{condition, node_of};
+use crate::pods::Cause;
+use kube_api::Object;
+use kube_types::{Condition, Typed};
+use protocol::Step;
+
+impl Link for (Object, Cause) {
+    fn step(&self) -> Step {
+        let (pod, cause) = self;
+        let (it, node, status, wide) = (title(pod), node_of(pod), pod.as_pod().status(), get(pod) + " -o wide");
+        let text = match cause {
+            Cause::Ready => return show(format!("Kubarium finds no fault: {it} is ready on {node}."), wide),
+            Cause::Completed => return show(format!("Kubarium finds no fault: {it} has completed."), get(pod)),
+            Cause::Memory { bytes } => {
+                return show(format!("It uses {}Mi of memory.", bytes >> 20), on_node(node, "crictl stats"));
+            }
+            Cause::ExplainedAbove => return say(format!("{it} is not ready, for the reasons above.")),
+            Cause::GracePeriod => {
+                let seconds = pod.object_meta().deletion_grace_period_seconds().unwrap_or(0);
+                format!("Its containers have up to {seconds} seconds to end after SIGTERM, and are then killed.")
+            }
+            Cause::NoNode => return show(format!("{it} is assigned to the node {node}, which does not exist."), wide),
+            Cause::Unattended => return show(format!("{it} is on {node}, which cannot look after its pods."), wide),
+            Cause::Failed => {
+                format!("{it} has failed with the reason {}: {}", status.reason(), quote(status.message()))
+            }
+            Cause::Evicted => format!("The kubelet has evicted {it}: {}", quote(status.message())),
+            Cause::VolumeFull { limit } => {
+                format!("Its program writes more to that volume than the sizeLimit of {} allows.", plain(limit))
+            }
+            Cause::NotReady => {
+                let message = condition(pod, "Ready").map(Condition::message).filter(|message| !message.is_empty());
+                format!("{it} is not ready. {}", message.map_or_else(String::new, quote))
+            }
+            Cause::Starting => format!("The kubelet is still starting {it}, and has reported no error."),
+            Cause::Unprepared { message } => format!("The kubelet cannot prepare {it}: {}", quote(message)),
+            Cause::SourceExists(source) => {
+                let list = format!("kubectl get {}s{}", source.kind.to_lowercase(), within(pod.namespace()));
+                return show(format!("{source} exists by now, and the kubelet tries again soon."), list);
+            }
+            Cause::SourceLacksKey(source) => {
+                let keys: Vec<&str> = source.as_config_map().data().iter().map(|(key, _)| key).collect();
+                let keys = if keys.is_empty() { "no keys".to_owned() } else { format!("only {}", listed(&keys)) };
+                return show(format!("{} has {keys}.", title(source)), describe(source));
+            }
+            Cause::PeerUnreachable(peer) => {
+                let log = format!("kubectl logs {}{}", pod.name(), within(pod.namespace()));
+                return show(format!("{it} needs {peer}, which {} names, and cannot connect to it.", peer.source), log);
+            }
+        };
+        show(text, describe(pod))
+    }
+}

@@ -1,0 +1,47 @@
+//! Closed ports, and the rules of kube-proxy.
+
+use super::processes::status;
+use super::show;
+use super::words::{listed, on_node, title, within};
+use crate::case::Link;
+use crate::routes::{Cause, Flaw};
+use kube_types::Typed;
+use protocol::Step;
+
+impl Link for Cause {
+    fn step(&self) -> Step {
+        match self {
+            Self::Closed { pod, port, open, is_local } => {
+                let (it, open) = (title(pod), open.iter().map(u16::to_string).collect::<Vec<_>>());
+                let text = match open.as_slice() {
+                    _ if *is_local => format!(
+                        "The program in {it} listens on port {port} of 127.0.0.1 only, \
+                         which nothing outside the pod can reach."
+                    ),
+                    [] => format!("No program in {it} listens on port {port}, or on any other."),
+                    open => format!("No program in {it} listens on port {port}. It listens on {}.", listed(open)),
+                };
+                let option = within(pod.namespace());
+                show(text, format!("kubectl debug {}{option} -it --image=busybox -- netstat -ltn", pod.name()))
+            }
+            Self::Rules { node, service, flaw } => {
+                let text = match flaw {
+                    Flaw::Stale { address } => format!(
+                        "The rules on {node} still send its requests to {address}, which is no longer an endpoint."
+                    ),
+                    Flaw::LocalOnly => format!("Its internalTrafficPolicy is Local, and {node} has none of its pods."),
+                    Flaw::Missing { port } => {
+                        let address = service.as_service().spec().cluster_ip();
+                        format!("The node {node} has no rule that leads from {address}:{port} to an endpoint.")
+                    }
+                };
+                show(text, on_node(node, &format!("iptables-save | grep {}/{}", service.namespace(), service.name())))
+            }
+            Self::ProxyRuns(proxy) => show(
+                "kube-proxy runs there, and updates the rules within a second. \
+                 If this lasts, Kubarium does not know why.",
+                status(proxy),
+            ),
+        }
+    }
+}

@@ -1,0 +1,97 @@
+//! Services.
+
+use super::words::{count, describe, get, listed, plain, title, titles, within};
+use super::{say, show};
+use crate::case::Link;
+use crate::fields::{ports, selector_of};
+use crate::services::{Cause, pod_of};
+use kube_api::Object;
+use kube_api::selector::show_labels;
+use kube_types::Typed;
+use protocol::Step;
+
+impl Link for (Object, Cause) {
+    fn step(&self) -> Step {
+        let (service, cause) = self;
+        let (it, namespace, labels) = (title(service), service.namespace(), show_labels(selector_of(service)));
+        let (option, details) = (within(namespace), describe(service));
+        let slices = format!("kubectl get endpointslices{option} -l kubernetes.io/service-name={}", service.name());
+        let selected = format!("kubectl get pods{option} -l {labels}");
+        match cause {
+            Cause::Fine { endpoints } => {
+                show(format!("Kubarium finds no fault: {it} leads to {}.", count(endpoints, "ready endpoint")), slices)
+            }
+            Cause::Alias => {
+                let name = service.as_service().spec().external_name();
+                let text = format!("{it} is only an alias in DNS for {name}. Kubarium does not examine that name.");
+                show(text, get(service))
+            }
+            Cause::DependsOnAnother => {
+                show(format!("{it} leads to its pods, but they depend on another Service."), slices)
+            }
+            Cause::NoExternalIp => show(
+                format!(
+                    "{it} works inside the cluster, \
+                     but no controller for load balancers, such as MetalLB, has given it an address."
+                ),
+                get(service),
+            ),
+            Cause::Endpoints(ready) => show(format!("{it} has {}.", count(ready, "ready endpoint")), slices),
+            Cause::NoEndpoints => show(format!("{it} has no ready endpoints."), slices),
+            Cause::ExplainedAbove => say("The reasons are above."),
+            Cause::LocalOnly { node } => show(
+                format!(
+                    "Its externalTrafficPolicy is Local, and {node} has none of its pods, \
+                     so it drops requests from outside."
+                ),
+                details,
+            ),
+            Cause::Selects(owners) => {
+                let of = if owners.iter().all(|owner| owner.kind() == "Pod") { "" } else { "the pods of " };
+                let spread = if owners.len() > 1 { " Requests are spread over all of them." } else { "" };
+                let text = format!("Its selector {labels} matches {of}{}.{spread}", listed(&titles(owners)));
+                show(text, selected + " --show-labels")
+            }
+            Cause::LeavesOut { pods } => show(
+                format!("It leaves out {} that it matches, for not being ready.", count(pods, "pod")),
+                selected + " --show-labels",
+            ),
+            Cause::NeighborsBlocked => say(format!("No other pod in the namespace {namespace} can connect to it.")),
+            Cause::NoPort { number, is_target } => {
+                let numbers: Vec<String> = ports(service).iter().map(|port| port.port().to_string()).collect();
+                let hint =
+                    if *is_target { &format!(" {number} is its targetPort, which only the pods have.") } else { "" };
+                show(format!("{it} has no port {number}, only {}.{hint}", listed(&numbers)), details)
+            }
+            Cause::NodePort(number) => show(format!("{number} is a nodePort of {it}."), get(service)),
+            Cause::TargetPort { port, target } => {
+                show(format!("Its port {port} leads to the targetPort {} of the pods.", plain(target)), details)
+            }
+            Cause::NoNamedPort { pod } => {
+                show(format!("No container of {} has a port with this name.", title(pod)), describe(pod))
+            }
+            Cause::Stray { serving, stray } => {
+                let both = format!("{} and {}", title(serving), title(stray));
+                show(format!("The selector {labels} matches both {both}, so only some requests fail."), selected)
+            }
+            Cause::NoSelector => show("It has no selector, so no controller adds endpoints to it.", details),
+            Cause::MatchesReady { pod } => {
+                show(format!("Its selector {labels} matches {}, which is ready.", title(pod)), selected)
+            }
+            Cause::ControllerWorks => {
+                say("The controller manager works, so the pod should be an endpoint in a moment.")
+            }
+            Cause::MatchesUnready { pods } => {
+                show(format!("Its selector {labels} matches {}, but none is ready.", count(pods, "pod")), selected)
+            }
+            Cause::MatchesNone => {
+                show(format!("Its selector {labels} matches no pod in the namespace {namespace}."), selected)
+            }
+            Cause::ClosestMatch(meant) => {
+                let labels = show_labels(pod_of(meant).metadata().labels().json());
+                show(format!("The closest match is {}, with the pod labels {labels}.", title(meant)), describe(meant))
+            }
+            Cause::SecondFault => say("The Service has a second fault."),
+        }
+    }
+}

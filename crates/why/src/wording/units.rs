@@ -1,0 +1,44 @@
+//! Units of your own.
+
+use super::words::on_node;
+use super::{say, show};
+use crate::case::Link;
+use crate::units::{Cause, NeverStarted};
+use machine_api::by_hand::{OwnUnit, Phase};
+use protocol::Step;
+
+impl Link for (OwnUnit, Cause) {
+    fn step(&self) -> Step {
+        let (OwnUnit { name, path, program, phase, .. }, cause) = self;
+        let systemctl = |node, verb| on_node(node, &format!("systemctl {verb} {name}"));
+        match cause {
+            Cause::Runs { node } => show(format!("Kubarium finds no fault: {name} runs."), systemctl(node, "status")),
+            Cause::Ended { node, is_only_machine } => {
+                let state = match phase {
+                    Phase::Failed { code, restarts: true } => {
+                        format!("has ended with code {code}, and systemd starts it again")
+                    }
+                    Phase::Failed { code, .. } => {
+                        format!("has ended with code {code}, and systemd does not start it again")
+                    }
+                    _ => "is stopped, and systemd does not start it by itself".to_owned(),
+                };
+                let place = if *is_only_machine { String::new() } else { format!(" on {node}") };
+                show(format!("The unit {name}{place} runs {program}. It {state}."), systemctl(node, "status"))
+            }
+            Cause::CommandLine { node } => show(
+                format!(
+                    "Its command line is in {path}. A change there counts after systemctl daemon-reload and a restart."
+                ),
+                systemctl(node, "cat"),
+            ),
+            Cause::ExplainedAbove => say(format!("The unit {name} is down, for the reasons above.")),
+        }
+    }
+}
+
+impl Link for NeverStarted {
+    fn step(&self) -> Step {
+        say(format!("You have not started {} on any machine.", self.0.name()))
+    }
+}

@@ -1,0 +1,89 @@
+//! The question above a chain, and the errors in place of one.
+
+use super::words::noun;
+use crate::objects::Named;
+use crate::verdict::{BadQuestion, State, Verdict};
+use protocol::Subject;
+
+pub fn question(verdict: &Verdict) -> String {
+    match verdict {
+        Verdict::Object(object, state) => of_object(object, *state),
+        Verdict::PeerUnreachable { pod, peer } => format!("Why can {pod} not reach {peer}?"),
+        Verdict::Denied { account, verb, resource } => {
+            format!("Why may the ServiceAccount {account} not {verb} {resource}?")
+        }
+        Verdict::RequestFails { url } => format!("Why does a request to {url} fail?"),
+        Verdict::RequestArrives { url } => format!("Does a request to {url} arrive?"),
+        Verdict::Down(component) => format!("Why is {component} down?"),
+        Verdict::Idle(component) => format!("Why does {component} do nothing?"),
+        Verdict::Unready(component) => format!("Why is {component} not ready?"),
+        Verdict::NotStarted(role) => format!("Why does {} not run?", role.name()),
+        Verdict::Unregistered { node } => format!("Why is {node} not a node?"),
+        Verdict::UnitFails(unit) => format!("Why does {unit} fail?"),
+        Verdict::UnitEnds(unit) => format!("Why does {unit} not keep running?"),
+        Verdict::UnitFine(unit) => format!("Is anything wrong with {unit}?"),
+        Verdict::NoWrites => "Why does etcd not accept writes?".into(),
+        Verdict::Degraded => "Why is etcd degraded?".into(),
+        Verdict::EtcdFine => "Is anything wrong with etcd?".into(),
+        Verdict::NoApi => "Why does the API server not answer?".into(),
+        Verdict::NoConnection => "Why can clients not connect to the API server?".into(),
+        Verdict::NoDns => "Why do names not resolve in the cluster?".into(),
+        Verdict::ClusterFine => "Is anything wrong in the cluster?".into(),
+        Verdict::More => "Is anything else wrong?".into(),
+    }
+}
+
+fn of_object(object: &Named, state: State) -> String {
+    match state {
+        State::Fine => format!("Is anything wrong with {object}?"),
+        State::Unreadable => format!("What about {object}?"),
+        State::Absent => format!("Why is there no {} {}?", noun(&object.kind), object.name),
+        State::Terminating => format!("Why does {object} not go away?"),
+        State::NotReady => format!("Why is {object} not ready?"),
+        State::NotWorking => format!("Why does {object} not work?"),
+        State::Failed => format!("Why has {object} failed?"),
+        State::Replacement => format!("Why does {object} exist?"),
+        State::Pending => format!("Why is {object} pending?"),
+        State::Unattended => format!("Why is {object} unattended?"),
+        State::Evicted => format!("Why was {object} evicted?"),
+        State::NotStarting => format!("Why does {object} not start?"),
+        State::Restarted => format!("Why did {object} restart?"),
+        State::Restarting => format!("Why does {object} keep restarting?"),
+        State::RequestsFail => format!("Why do requests of {object} fail?"),
+        State::AboutToFail => format!("Why is {object} about to fail?"),
+        State::UnderPressure => format!("Why does {object} refuse new pods?"),
+        State::NoRuntime => format!("Why does {object} not start containers?"),
+        State::RolloutStuck => format!("Why does the rollout of {object} not finish?"),
+        State::NotUpdated => format!("Why is {object} not updated?"),
+        State::NoPods => format!("Why does {object} get no pods?"),
+        State::Suspended => format!("Why does {object} not run?"),
+        State::Incomplete => format!("Why does {object} not complete?"),
+        State::AtLimit => format!("Why can {object} not add pods?"),
+        State::BlocksEvictions => format!("Why does {object} block evictions?"),
+        State::Unreachable => format!("Why do requests to {object} fail?"),
+        State::UnreachableByName => format!("Why do requests to the name of {object} fail?"),
+        State::UnreachableFromConsole => format!("Why do requests from the console to {object} fail?"),
+        State::UnreachableOnSomeNodes => format!("Why do requests to {object} fail on some nodes?"),
+        State::NoExternalIp => format!("Why is the external IP of {object} pending?"),
+        State::NotRouting => format!("Why do requests through {object} fail?"),
+        State::Unbound => format!("Why is {object} not bound?"),
+        State::Unusable => format!("Why can no claim use {object}?"),
+    }
+}
+
+impl From<BadQuestion<'_>> for String {
+    fn from(error: BadQuestion) -> Self {
+        match error {
+            BadQuestion::NoKubernetes => "this cluster has no Kubernetes; without arguments, why examines etcd".into(),
+            BadQuestion::UnknownKind(kind) => format!("the cluster has no kind \"{kind}\""),
+            BadQuestion::UnknownUnit(name) => format!("no unit of your own with the name {name} has been started"),
+            BadQuestion::InvalidUrl(text) => format!("{text} is not a valid URL"),
+            BadQuestion::UnknownClient(Subject { kind, namespace, name }) => {
+                format!("the namespace {namespace} has no {kind} {name}")
+            }
+            BadQuestion::ClientWithoutPod(Subject { kind, name, .. }) => {
+                format!("{kind}/{name} has no pod with an address; try: why {kind}/{name}")
+            }
+        }
+    }
+}

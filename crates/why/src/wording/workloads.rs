@@ -1,0 +1,85 @@
+//! Workloads, and the admission of their pods.
+
+use super::nodes::taint;
+use super::words::{count, describe, get, names, quote, title};
+use super::{say, show};
+use crate::case::Link;
+use crate::fields::template;
+use crate::workloads::{AdmissionCause, Cause, ENFORCE, Exclusion};
+use kube_api::Object;
+use kube_api::selector::show_labels;
+use kube_types::Typed;
+use protocol::Step;
+
+impl Link for (Object, Cause) {
+    fn step(&self) -> Step {
+        let (workload, cause) = self;
+        let (it, row, details) = (title(workload), get(workload), describe(workload));
+        match cause {
+            Cause::Fine { ready, wanted } => {
+                show(format!("Kubarium finds no fault: {it} has {ready} of {} ready.", count(wanted, "pod")), row)
+            }
+            Cause::Pods { ready, wanted } => show(format!("{it} has {ready} of {} ready.", count(wanted, "pod")), row),
+            Cause::Rollout { old } => {
+                show(format!("The rollout of {it} has not finished: it still has {}.", count(old, "old pod")), row)
+            }
+            Cause::PodsFine => say("Kubarium finds no fault in its pods. \
+                 If this lasts for more than a moment, it does not know the cause."),
+            Cause::ReplacedPod => show(
+                "A ReplicaSet keeps comparing its pods with spec.replicas. It was one short, so it created this pod.",
+                details,
+            ),
+            Cause::LeavesOut { nodes, reason } => {
+                let wanted = template(workload).spec().node_selector().json();
+                let reason = match reason {
+                    Exclusion::Taint(one) => format!("its pods do not tolerate {}", taint(one)),
+                    Exclusion::NodeSelector => format!("its nodeSelector requires {}", show_labels(wanted)),
+                    Exclusion::NodeAffinity => "of its nodeAffinity".into(),
+                };
+                show(format!("It has no pod on {}, because {reason}.", names(nodes)), describe(&nodes[0]))
+            }
+            Cause::ScaledToZero => show(format!("{it} has no pods, because it is scaled to 0."), row),
+            Cause::Partition(partition) => show(
+                format!("Its partition is {partition}, so the pods with a lower ordinal keep the old revision."),
+                details,
+            ),
+            Cause::Paused => show("It is paused, so changes to its template are not rolled out.", details),
+            Cause::NoController => {
+                show("Its controller does not act on it. That controller is part of the controller manager.", details)
+            }
+            Cause::Rejected { message } => {
+                show(format!("The API server rejects the pods of {it}: {}", quote(message)), details)
+            }
+            Cause::Suspended => show(format!("{it} is suspended."), details),
+            Cause::Failed { message } => show(format!("{it} has failed: {}", quote(message)), details),
+            Cause::Incomplete => show(format!("{it} has not completed."), row),
+            Cause::Scheduled => {
+                let schedule = workload.as_cron_job().spec().schedule();
+                show(format!("Kubarium finds no fault: {it} runs on the schedule {schedule}."), row)
+            }
+            Cause::Running => show(format!("Kubarium finds no fault: {it} is running."), row),
+            Cause::Completed => show(format!("Kubarium finds no fault: {it} has completed."), row),
+        }
+    }
+}
+
+impl Link for (Object, AdmissionCause) {
+    fn step(&self) -> Step {
+        let (object, cause) = self;
+        let it = title(object);
+        let text = match cause {
+            AdmissionCause::QuotaNeedsResources => format!(
+                "{it} counts these resources, so each container has to declare them. \
+                 The template does not, and no LimitRange adds them."
+            ),
+            AdmissionCause::QuotaExceeded => format!("{it} has no room for another pod of this size."),
+            AdmissionCause::LimitRange => format!("{it} sets this bound."),
+            AdmissionCause::PodSecurity => {
+                let level = object.label(ENFORCE).unwrap_or_default();
+                let text = format!("A label of {it} enforces the Pod Security Standard {level}.");
+                return show(text, get(object) + " --show-labels");
+            }
+        };
+        show(text, describe(object))
+    }
+}
