@@ -123,6 +123,10 @@ async fn run_line(process: Rc<Process>, environment: &Environment) -> i32 {
             return conclude(&process, Err(Failure::plain(why)));
         }
     };
+    // It comes with the flags that Helm shares with kubectl.
+    if flags.changed("warnings-as-errors") {
+        shell::options::skipped(&process, "--warnings-as-errors");
+    }
     let Some(run) = command.run.filter(|_| !flags.wants_help() && !wants_help) else {
         return match found.word().filter(|_| !flags.wants_help() && !wants_help) {
             Some(word) => unknown(&process, &found, word),

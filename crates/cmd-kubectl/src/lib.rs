@@ -69,7 +69,7 @@ pub static GLOBAL_FLAGS: [Flag; 29] = [
     Flag::switch("match-server-version", "require the server to have this program's version").inert(),
     Flag::text("namespace", "namespace to use").short('n'),
     Flag::text("password", "password for basic authentication"),
-    Flag::text("profile", "what to profile").default("none"),
+    Flag::text("profile", "what to profile").default("none").unsupported(),
     Flag::text("profile-output", "file for the profile").default("profile.pprof").unsupported(),
     Flag::text("request-timeout", "timeout of a single request; 0 means no timeout").default("0"),
     Flag::text("server", "address of the API server").short('s'),

@@ -190,9 +190,12 @@ impl Flags {
         deprecated.map(|flag| format!("Flag --{} has been deprecated, {}\n", flag.name, flag.deprecated)).collect()
     }
 
-    /// The names of the given flags that the program does not carry out.
+    /// The names of the given flags that the program does not carry out. One with its default asks for nothing.
     pub fn unsupported(&self) -> impl Iterator<Item = &'static str> {
-        self.given.iter().filter(|(flag, _)| flag.is_unsupported).map(|(flag, _)| flag.name)
+        self.given
+            .iter()
+            .filter(|(flag, value)| flag.is_unsupported && value != flag.default)
+            .map(|(flag, _)| flag.name)
     }
 
     /// Whether `--help` or `-h` was given.

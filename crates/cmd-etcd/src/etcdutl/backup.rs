@@ -35,6 +35,9 @@ async fn run(invocation: Invocation) -> Result<(), Exit> {
     let flags = &invocation.flags;
     let (from, to) = (flags.text("data-dir"), flags.text("backup-dir"));
     let process = &invocation.process;
+    if !flags.bool("with-v3") {
+        shell::options::ignored(process, "--with-v3");
+    }
     let snapshots = datadir::snap_dir(from);
     if let Err(error) = process.fs().list(&process.path(&snapshots)) {
         let fields = [("error", json_quote(&file_error("open", &snapshots, error)))];

@@ -10,7 +10,7 @@ use crate::failure::Failure;
 use crate::generate::{FILES, PRINT};
 use crate::print::report;
 
-static FLAGS: [Flag; 1] = [Flag::switch("force", "update requests that were already approved or denied")];
+static FLAGS: [Flag; 1] = [Flag::switch("force", "update requests that were already approved or denied").inert()];
 
 pub static CERTIFICATE: Command =
     Command::group("certificate", "SUBCOMMAND", "Approve or deny certificate signing requests", &[&APPROVE, &DENY]);

@@ -18,7 +18,7 @@ static DUMP_FLAGS: [Flag; 8] = [
     Flag::list("namespaces", "these namespaces"),
     Flag::text("output", "json or yaml").short('o').default("json"),
     Flag::text("output-directory", "directory to write to; - is standard output"),
-    Flag::new("pod-running-timeout", Kind::Duration, "20s", "how long to wait for a pod that runs"),
+    Flag::new("pod-running-timeout", Kind::Duration, "20s", "how long to wait for a pod that runs").unsupported(),
     Flag::switch("allow-missing-template-keys", "ignore missing fields in templates").default("true"),
     Flag::switch("show-managed-fields", "keep managedFields in the output"),
     Flag::text("template", "template or template file for -o go-template"),

@@ -13,7 +13,8 @@ use crate::print::report;
 static FLAGS: [Flag; 7] = [
     Flag::text("cascade", "with --force: deletion of dependents: background, orphan or foreground")
         .default("background")
-        .bare("background"),
+        .bare("background")
+        .unsupported(),
     Flag::switch("force", "delete and recreate the object"),
     Flag::int("grace-period", "-1", "with --force: grace period in seconds"),
     Flag::text("raw", "address on the server to send the file to, as it is"),

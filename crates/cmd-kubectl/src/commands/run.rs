@@ -23,7 +23,7 @@ static FLAGS: [Flag; 24] = [
     Flag::switch("expose", "create a Service for the pod; requires --port"),
     Flag::text("field-manager", "name of the manager that owns the fields").default("kubectl-run"),
     Flag::switch("force", "with --rm: delete at once"),
-    Flag::int("grace-period", "-1", "with --rm: seconds the pod may take to end"),
+    Flag::int("grace-period", "-1", "with --rm: seconds the pod may take to end").unsupported(),
     Flag::text("image", "image of the container"),
     Flag::text("image-pull-policy", "when the image is pulled: Always, IfNotPresent or Never"),
     Flag::text("labels", "labels of the pod as KEY=value pairs").short('l'),

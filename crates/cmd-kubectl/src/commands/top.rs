@@ -27,7 +27,7 @@ pub static TOP: Command =
     Command::group("top", "[flags]", "Show CPU and memory usage", &[&NODE, &POD]).suggest_for(&["stats"]);
 
 static NODE: Command =
-    Command::leaf("node", "[NAME | -l label]", "Show CPU and memory usage of nodes", &[&COMMON, &OF_PODS], |cli| {
+    Command::leaf("node", "[NAME | -l label]", "Show CPU and memory usage of nodes", &[&COMMON], |cli| {
         Box::pin(async move { nodes(&cli).await })
     })
     .aliases(&["nodes", "no"]);

@@ -22,12 +22,13 @@ static FLAGS: [Flag; 16] = [
     Flag::switch("all", "with --prune: every object of the allowed kinds"),
     Flag::text("cascade", "with --prune: deletion of dependents: background, orphan or foreground")
         .default("background")
-        .bare("background"),
+        .bare("background")
+        .unsupported(),
     Flag::text("field-manager", "name of the manager that owns the fields"),
     Flag::switch("force", "delete and recreate objects that cannot be updated"),
     Flag::switch("force-conflicts", "with --server-side: take fields over from others"),
     Flag::int("grace-period", "-1", "with --force: grace period in seconds"),
-    Flag::switch("overwrite", "resolve conflicts in favour of the file").default("true"),
+    Flag::switch("overwrite", "resolve conflicts in favour of the file").default("true").unsupported(),
     Flag::switch("prune", "delete objects that were applied before and are no longer in the files"),
     Flag::array("prune-allowlist", "with --prune: kinds to look at, as GROUP/VERSION/KIND"),
     Flag::text("selector", "label selector").short('l'),

@@ -14,7 +14,7 @@ use go_compat::go_json::Order;
 static FLAGS: [Flag; 8] = [
     Flag::switch("allow-missing-template-keys", "ignore missing fields in templates").default("true"),
     Flag::switch("flatten", "put the content of files in their place"),
-    Flag::switch("merge", "show all files as one").bare("true").default("true"),
+    Flag::switch("merge", "show all files as one").bare("true").default("true").unsupported(),
     Flag::switch("minify", "only what the current context needs"),
     Flag::text("output", "output format").short('o').default("yaml"),
     Flag::switch("raw", "show secrets too"),

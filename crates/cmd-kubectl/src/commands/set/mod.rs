@@ -23,9 +23,10 @@ pub static SET: Command = Command::group(
 )
 .long("Change single features of existing objects.");
 
-static COMMON: [Flag; 5] = [
+static CONTAINERS: [Flag; 1] =
+    [Flag::text("containers", "containers to change; * is all of them").short('c').default("*")];
+static COMMON: [Flag; 4] = [
     Flag::switch("all", "all objects of the type in the namespace"),
-    Flag::text("containers", "containers to change; * is all of them").short('c').default("*"),
     Flag::text("field-manager", "name of the manager that owns the fields"),
     Flag::switch("local", "change the files' objects without contacting the server"),
     Flag::text("selector", "label selector").short('l'),
