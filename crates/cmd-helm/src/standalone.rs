@@ -46,7 +46,8 @@ pub(super) fn run(process: &Process) -> i32 {
         Some(("build", rest)) => build(process, rest),
         Some(("create", rest)) => create(process, rest),
         Some(("edit", rest)) => edit(process, rest),
-        Some(("version", _)) => {
+        Some(("version", rest)) => {
+            rest.iter().for_each(|word| options::skipped(process, word));
             process.stdout.put(format!("{VERSION}\n"));
             Ok(())
         }
@@ -147,11 +148,11 @@ fn image(text: &str) -> Value {
 }
 
 fn edit(process: &Process, words: &[String]) -> Result<(), String> {
+    let options = options::parse(process, &EDIT, words).map_err(|why| why.to_string())?;
     let name = FILES.into_iter().find(|name| process.fs().exists(&process.path(name)));
     let name = name.ok_or_else(|| "Missing kustomization file 'kustomization.yaml'.\n".to_owned())?;
     let text = process.fs().read(&process.path(name)).map_err(|why| format!("open {name}: {why}"))?;
     let mut file = yaml::documents(&String::from_utf8_lossy(&text))?.into_iter().next().unwrap_or_else(|| json!({}));
-    let options = options::parse(process, &EDIT, words).map_err(|why| why.to_string())?;
     let Some((action, [what, rest @ ..])) = options.operands.split_first() else {
         options::unknown(process, &format!("edit {}", options.operands.join(" ")));
         return Err("specify what to edit: add, set or remove, and a field".to_owned());

@@ -127,7 +127,10 @@ impl Tool<'_> {
             }
             "enc" | "base64" => self.encode(&options).await,
             "dgst" | "sha256" => self.digest(&options).await,
-            other => Err(format!("Invalid command '{other}'; type \"help\" for a list.")),
+            other => {
+                shell::options::unknown(self.process, other);
+                Err(format!("Invalid command '{other}'; type \"help\" for a list."))
+            }
         }
     }
 

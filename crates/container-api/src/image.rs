@@ -33,7 +33,7 @@ impl Base {
     }
 }
 
-fn is_in(list: &str, name: &str) -> bool {
+pub(crate) fn is_in(list: &str, name: &str) -> bool {
     list.split_ascii_whitespace().any(|known| known == name)
 }
 

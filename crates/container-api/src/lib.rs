@@ -11,6 +11,7 @@ mod image;
 mod log;
 pub mod nginx;
 mod nginx_directives;
+mod options;
 mod packet;
 mod registry;
 mod stand_in;
@@ -23,6 +24,7 @@ pub use health::Health;
 pub use image::{Base, BuiltIn, Command, Image, Rest, base_name, find, flag, images, rest, short};
 pub use log::{HTTPD_RELEASE, error_line, first_lines, watch_failure};
 pub use net::dns::{Answer, Query, QueryKind, Record, ServiceRecord};
+pub use options::ignored_options;
 pub use packet::{
     CERTIFICATE, DESTINATION, Packet, PacketAnswer, PacketRequest, Reply, SECURED, TLS_ALERT, TLS_VERSIONS,
 };

@@ -78,6 +78,9 @@ struct Connected {
 
 impl Program for Connected {
     fn run(&self, process: Process) -> LocalBoxFuture<'static, i32> {
+        if let Some(notice) = container_api::ignored_options(self.net.image(), &process.args, process.pid() == 1) {
+            process.notice(notice);
+        }
         (self.run)(process, self.net.clone())
     }
 }

@@ -178,7 +178,12 @@ impl Program {
             let flag = match word.strip_prefix("--") {
                 Some(flag) => flag,
                 None if word == "-v" => "v",
-                None if word.is_empty() || word.starts_with('-') => continue,
+                None if word.is_empty() || word.starts_with('-') => match word.chars().nth(1) {
+                    Some(letter) if !is_etcd && !"hv".contains(letter) => {
+                        return Err(format!("unknown shorthand flag: '{letter}' in {word}"));
+                    }
+                    _ => continue,
+                },
                 None if is_etcd => return Err(format!("{word:?} is not a valid flag")),
                 None if self.name == "kubelet" => return Err(format!("unknown command {word}")),
                 None => return Err(format!("{:?} does not take any arguments, got [{word:?}]", self.name)),
@@ -261,6 +266,7 @@ mod tests {
         check("kube-scheduler --leader-elect --bind-address=127.0.0.1", Ok(()));
         check("kube-scheduler --kubeconfig /etc/kubernetes/scheduler.conf", Ok(()));
         check("kube-scheduler --leader-elekt=true", Err("unknown flag: --leader-elekt"));
+        check("kube-scheduler -v=2 -leader-elect", Err("unknown shorthand flag: 'l' in -leader-elect"));
         check("kube-scheduler --kubeconfig", Err("flag needs an argument: --kubeconfig"));
         let parse = "strconv.ParseBool: parsing \"ja\": invalid syntax";
         let bad = format!("invalid argument \"ja\" for \"--leader-elect\" flag: {parse}");

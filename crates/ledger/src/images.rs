@@ -34,6 +34,17 @@ pub(crate) fn of_image(reference: &str) -> Option<String> {
     Some(format!("Kubarium does not simulate the server of the image {name}: {}.", gap.instead))
 }
 
+/// The notice for the options of a server that rests. One that runs gives it itself.
+pub(crate) fn of_arguments(container: &Value) -> Option<String> {
+    let list = |field: &str| -> Vec<String> {
+        container[field].as_array().into_iter().flatten().filter_map(Value::as_str).map(str::to_owned).collect()
+    };
+    let image = container["image"].as_str()?;
+    let words = container_api::Command { image, command: &list("command"), args: &list("args"), env: &[] }.words();
+    container_api::rest(image, &words, false)?;
+    container_api::ignored_options(image, &words, true)
+}
+
 pub(crate) fn of_config_map(object: &Value) -> Vec<String> {
     let mut found = Vec::new();
     for (key, value) in object["data"].as_object().into_iter().flatten() {

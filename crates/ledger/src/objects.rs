@@ -63,6 +63,7 @@ fn walk(name: &str, value: &Value, found: &mut Vec<String>) {
     }
     if name == "Container" {
         found.extend(value["image"].as_str().and_then(images::of_image));
+        found.extend(images::of_arguments(value));
         found.extend(cases::of_container(value));
     }
     for field in known.fields.iter().filter(|field| !fields::is_common(field.name())) {

@@ -4,14 +4,26 @@
 use crate::{containers::ContainerCode, guests::MachinesHandle};
 use machine_api::HOME;
 use program::transport::LocalBoxFuture;
+use shell::options::{self, Options, Spec};
 use shell::{
     Account, Child, Either, Files, Os, Process, Program, Reader, Session, Signal, SpawnError, Stdio, User, path, race,
 };
 use std::rc::Rc;
 
-/// The options with a value, which differ between `ssh` and `scp`.
-const SSH_VALUES: &str = "BbcDEeFIiJLlmOoPpQRSWw";
-const SCP_VALUES: &str = "cDFiJloPSX";
+/// All options of both programs. Those for keys, ciphers and host checks make no difference, because every login passes.
+const SSH: Spec = Spec::new("-n, -l X, -D X, -L X, -R X, -W X")
+    .inert("-2, -4, -A, -a, -C, -K, -k, -q, -T, -t, -x, -c X, -e X, -i X, -m X, -o X")
+    .unsupported(
+        "-1, -6, -f, -G, -g, -M, -N, -s, -V, -v, -X, -Y, -y, -B X, -b X, -E X, -F X, -I X, -J X, -O X, -P X, \
+         -p X, -Q X, -S X, -w X",
+    )
+    .until_operand();
+const SCP: Spec = Spec::new("-q, -r")
+    .inert("-2, -3, -4, -A, -B, -C, -O, -p, -R, -s, -T, -c X, -i X, -o X")
+    .unsupported("-1, -6, -d, -f, -t, -v, -D X, -F X, -J X, -l X, -P X, -S X, -X X")
+    .until_operand();
+const SSH_USAGE: &str = "usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-l login_name] [-o option] [-p port]\n           destination [command [argument ...]]\n";
+const SCP_USAGE: &str = "usage: scp [-346ABCOpqRrsTv] [-i identity_file] [-o ssh_option] [-P port] source ... target\n";
 
 /// Installs both programs on a machine.
 pub(crate) fn install(os: &Os, reach: &MachinesHandle, code: shell::Lazy<&'static ContainerCode>) {
@@ -49,28 +61,13 @@ pub(crate) fn run(RemoteCall { process, reach, copies }: RemoteCall) -> LocalBox
     Box::pin(async move { ssh(process, &reach).await })
 }
 
-/// Returns the letters of the leading options, the value of `-l`, and the remaining words.
-fn options<'a>(words: &'a [String], with_value: &str) -> (String, Option<&'a str>, &'a [String]) {
-    let (mut letters, mut user, mut at) = (String::new(), None, 0);
-    while let Some(given) = words.get(at).and_then(|word| word.strip_prefix('-')).filter(|given| !given.is_empty()) {
-        at += 1;
-        if given == "-" {
-            break;
-        }
-        for (index, letter) in given.char_indices() {
-            letters.push(letter);
-            if with_value.contains(letter) {
-                // The value is the rest of the word, or the next word.
-                let rest = &given[index + 1..];
-                if letter == 'l' {
-                    user = if rest.is_empty() { words.get(at).map(String::as_str) } else { Some(rest) };
-                }
-                at += usize::from(rest.is_empty());
-                break;
-            }
-        }
-    }
-    (letters, user, words.get(at..).unwrap_or_default())
+/// Parses the leading options. Prints the error of BSD's `getopt`, which has no long options, and the usage.
+fn parse(process: &Process, spec: &Spec, words: &[String], usage: &str) -> Option<Options> {
+    let report = |error: options::Error| {
+        let why = if error.is_unknown { "unknown option" } else { "option requires an argument" };
+        process.eprint(format!("{}: {why} -- {:.1}\n{usage}", options::name(process), &error.option[1..]));
+    };
+    options::parse(process, spec, words).map_err(report).ok()
 }
 
 /// The host of a destination without the user.
@@ -135,19 +132,19 @@ impl Drop for Remote {
 }
 
 async fn ssh(process: Process, reach: &MachinesHandle) -> i32 {
-    let (mut letters, user, rest) = options(process.args.get(1..).unwrap_or_default(), SSH_VALUES);
-    let Some((destination, rest)) = rest.split_first() else {
-        process.eprint("usage: ssh [-46AaCfGgKkMNnqsTtVvXxYy] [-i identity_file] [-l login_name] [-o option] [-p port]\n           destination [command [argument ...]]\n");
+    let Some(first) = parse(&process, &SSH, &process.args[1..], SSH_USAGE) else { return 255 };
+    let Some((destination, rest)) = first.operands.split_first() else {
+        process.eprint(SSH_USAGE);
         return 255;
     };
     // Options can also follow the destination.
-    let (more, later_user, command) = options(rest, SSH_VALUES);
-    letters.push_str(&more);
-    if letters.contains(['D', 'L', 'R', 'W']) {
+    let Some(later) = parse(&process, &SSH, rest, SSH_USAGE) else { return 255 };
+    let (has, command) = (|names: &str| first.has(names) || later.has(names), &later.operands);
+    if has("-D -L -R -W") {
         process.notice("Kubarium's ssh forwards no ports: it ignores -D, -L, -R and -W; connect to the node's address, or use kubectl port-forward.");
     }
     let Some(os) = reached(&process, reach, destination).await else { return 255 };
-    let Some(account) = account(&process, &os, destination, user.or(later_user)) else { return 255 };
+    let Some(account) = account(&process, &os, destination, first.value('l').or(later.value('l'))) else { return 255 };
     let mut args = vec!["bash".to_owned()];
     let at_terminal = process.stdin_is_terminal();
     if !command.is_empty() {
@@ -155,7 +152,7 @@ async fn ssh(process: Process, reach: &MachinesHandle) -> i32 {
     } else if !at_terminal {
         process.eprint("Pseudo-terminal will not be allocated because stdin is not a terminal.\n");
     }
-    let stdin = if letters.contains('n') { Reader::null() } else { process.stdin.clone() };
+    let stdin = if has("-n") { Reader::null() } else { process.stdin.clone() };
     match run_on(&process, &os, args, &session_of(&account.name, &account.home), account.user, stdin).await {
         Ok(code) => {
             if command.is_empty() && at_terminal {
@@ -214,9 +211,9 @@ async fn place(process: &Process, reach: &MachinesHandle, word: &str) -> Option<
 }
 
 async fn scp(process: Process, reach: &MachinesHandle) -> i32 {
-    let (letters, _, words) = options(process.args.get(1..).unwrap_or_default(), SCP_VALUES);
-    let Some((target, sources)) = words.split_last().filter(|(_, sources)| !sources.is_empty()) else {
-        process.eprint("usage: scp [-346ABCOpqRrsTv] [-i identity_file] [-o ssh_option] [-P port] source ... target\n");
+    let Some(options) = parse(&process, &SCP, &process.args[1..], SCP_USAGE) else { return 1 };
+    let Some((target, sources)) = options.operands.split_last().filter(|(_, sources)| !sources.is_empty()) else {
+        process.eprint(SCP_USAGE);
         return 1;
     };
     let Some(to) = place(&process, reach, target).await else { return 255 };
@@ -234,7 +231,7 @@ async fn scp(process: Process, reach: &MachinesHandle) -> i32 {
         let Some(from) = place(&process, reach, source).await else { return 255 };
         let name = path::file_name(&from.path);
         let target = if into_directory { path::join(&to.path, name) } else { to.path.clone() };
-        if let Err(why) = copy(&process, &from, &Place { files: to.files.clone(), path: target }, &letters) {
+        if let Err(why) = copy(&process, &from, &Place { files: to.files.clone(), path: target }, &options) {
             process.eprint(format!("scp: {why}\n"));
             code = 1;
         }
@@ -242,24 +239,24 @@ async fn scp(process: Process, reach: &MachinesHandle) -> i32 {
     code
 }
 
-fn copy(process: &Process, from: &Place, to: &Place, letters: &str) -> Result<(), String> {
+fn copy(process: &Process, from: &Place, to: &Place, options: &Options) -> Result<(), String> {
     let describe = |path: &str, why: shell::FsError| format!("{path}: {why}");
     if from.files.is_dir(&from.path) {
-        if !letters.contains('r') {
+        if !options.has('r') {
             return Err(format!("{}: not a regular file", from.path));
         }
         to.files.mkdir_all(&to.path).map_err(|why| describe(&to.path, why))?;
         let inside = from.files.list(&from.path).map_err(|why| describe(&from.path, why))?;
         let below =
             |place: &Place, name: &str| Place { files: place.files.clone(), path: path::join(&place.path, name) };
-        return inside.iter().try_for_each(|(name, _)| copy(process, &below(from, name), &below(to, name), letters));
+        return inside.iter().try_for_each(|(name, _)| copy(process, &below(from, name), &below(to, name), options));
     }
     let content = from.files.read(&from.path).map_err(|why| describe(&from.path, why))?;
     let mode = from.files.metadata(&from.path).map_or(0o644, |about| about.mode);
     let size = content.len();
     to.files.write(&to.path, content.to_vec()).map_err(|why| describe(&to.path, why))?;
     let _ = to.files.with(|files| files.chmod(&to.path, mode));
-    if process.stdout_is_terminal() && !letters.contains('q') {
+    if process.stdout_is_terminal() && !options.has('q') {
         let name = path::file_name(&from.path);
         process.stdout.put(format!("{name:<40} 100% {size:>8}     1.0MB/s   00:00\n"));
     }

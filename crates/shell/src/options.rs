@@ -11,13 +11,30 @@ use crate::os::process::Process;
 pub fn parse(process: &Process, spec: &Spec, words: &[String]) -> Result<Options, Error> {
     let parsed = spec.parse(words);
     match &parsed {
-        Ok(options) => {
-            options.unsupported().filter_map(|option| option.names().last()).for_each(|option| ignored(process, option))
-        }
+        Ok(options) => report_unsupported(process, options),
         Err(error) if error.is_unknown && error.option != "--help" => unknown(process, &error.option),
         Err(_) => {}
     }
     parsed
+}
+
+/// Parses the arguments of a tool whose real version has more options than its `Spec` lists. It goes on after any other
+/// option, with a notice.
+pub fn lenient(process: &Process, spec: &Spec) -> Options {
+    let (options, errors) = spec.parse_leniently(process.args.get(1..).unwrap_or_default());
+    report_unsupported(process, &options);
+    errors.iter().for_each(|error| skipped(process, &error.option));
+    options
+}
+
+fn report_unsupported(process: &Process, options: &Options) {
+    options.unsupported().filter_map(|option| option.names().last()).for_each(|option| ignored(process, option));
+}
+
+/// Gives the notice for an option that a program passes over, and that the real one may or may not have.
+pub fn skipped(process: &Process, option: &str) {
+    let name = name(process);
+    process.notice(format!("Kubarium's {name} ignores {option}, which the real one applies or rejects."));
 }
 
 /// Gives the notice for an option that a program accepts and does not carry out.

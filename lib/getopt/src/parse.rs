@@ -11,18 +11,18 @@ impl Spec {
     /// # Errors
     /// For the first option that is unknown or lacks its value.
     pub fn parse(&self, words: &[String]) -> Result<Options, Error> {
-        let mut parser = Parser { spec: self, rest: words.iter().peekable(), options: Options::default() };
-        while parser.options.operands.len() < self.operands
-            && let Some(word) = parser.rest.next()
-        {
-            match word.as_str() {
-                "--" => break,
-                word if word == "-" || !word.starts_with('-') => parser.options.operands.push(word.to_owned()),
-                word => parser.word(word)?,
-            }
-        }
-        parser.options.operands.extend(parser.rest.cloned());
+        let mut parser = Parser::new(self, words, None);
+        parser.all()?;
         Ok(parser.options)
+    }
+
+    /// Parses the words after the tool's name, and skips the options that are unknown or lack their value. Also returns
+    /// these. An unknown option is taken to have no value in the next word.
+    pub fn parse_leniently(&self, words: &[String]) -> (Options, Vec<Error>) {
+        let mut parser = Parser::new(self, words, Some(Vec::new()));
+        // Only the last word can lack a value.
+        let last = parser.all().err();
+        (parser.options, parser.skipped.into_iter().flatten().chain(last).collect())
     }
 }
 
@@ -30,9 +30,36 @@ struct Parser<'a> {
     spec: &'a Spec,
     rest: Peekable<Iter<'a, String>>,
     options: Options,
+    /// The unknown options so far; `None` if the first one ends the parse.
+    skipped: Option<Vec<Error>>,
 }
 
-impl Parser<'_> {
+impl<'a> Parser<'a> {
+    fn new(spec: &'a Spec, words: &'a [String], skipped: Option<Vec<Error>>) -> Self {
+        Self { spec, rest: words.iter().peekable(), options: Options::default(), skipped }
+    }
+
+    fn all(&mut self) -> Result<(), Error> {
+        while self.options.operands.len() < self.spec.operands
+            && let Some(word) = self.rest.next()
+        {
+            match word.as_str() {
+                "--" => break,
+                word if word == "-" || !word.starts_with('-') => self.options.operands.push(word.to_owned()),
+                word => self.word(word)?,
+            }
+        }
+        self.options.operands.extend(self.rest.by_ref().cloned());
+        Ok(())
+    }
+
+    fn unknown(&mut self, option: &str) -> Result<(), Error> {
+        let error = self.error(option, true);
+        let Some(skipped) = &mut self.skipped else { return Err(error) };
+        skipped.push(error);
+        Ok(())
+    }
+
     fn word(&mut self, word: &str) -> Result<(), Error> {
         let (name, value) = word.split_once('=').map_or((word, None), |(name, value)| (name, Some(value)));
         let style = self.spec.style;
@@ -42,8 +69,8 @@ impl Parser<'_> {
             return self.add(option, name, value);
         }
         match style {
-            Style::Gnu if word.starts_with("--") => Err(self.error(word, true)),
-            _ if word.starts_with("--") => Err(self.error(name, true)),
+            Style::Gnu if word.starts_with("--") => self.unknown(word),
+            _ if word.starts_with("--") => self.unknown(name),
             Style::OneDash => self.letters(word).map_err(|_| self.error(name, true)),
             _ => self.letters(word),
         }
@@ -64,7 +91,10 @@ impl Parser<'_> {
     fn letters(&mut self, word: &str) -> Result<(), Error> {
         for (at, letter) in word.char_indices().skip(1) {
             let (name, tail) = (format!("-{letter}"), &word[at + letter.len_utf8()..]);
-            let option = self.spec.find(&name).ok_or_else(|| self.error(&name, true))?;
+            let Some(option) = self.spec.find(&name) else {
+                self.unknown(&name)?;
+                continue;
+            };
             match tail.strip_prefix('=').filter(|_| self.spec.style != Style::Gnu) {
                 Some(value) => return self.add(option, &name, Some(value)),
                 None if option.has_value() => {

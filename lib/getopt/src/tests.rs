@@ -56,3 +56,10 @@ fn go_has_no_abbreviations_but_equals_signs() {
     let options = parse(SPEC.style(Style::OneDash), "-lines 3 -ar").unwrap();
     assert!(options.number('n') == Some(3) && options.has('a') && options.has('r'));
 }
+
+#[test]
+fn a_lenient_parse_goes_on_after_an_unknown_option() {
+    let (options, skipped) = SPEC.parse_leniently(&["-za", "--no", "x", "-n"].map(str::to_owned));
+    assert!(options.has('a') && options.operands == ["x"]);
+    assert_eq!(skipped.iter().map(|error| &*error.option).collect::<Vec<_>>(), ["-z", "--no", "-n"]);
+}

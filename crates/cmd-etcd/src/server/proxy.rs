@@ -49,6 +49,9 @@ async fn start(process: &Process, transport: &Rc<dyn Transport>) -> Result<i32, 
             Some((name, value)) => (name, value.to_owned()),
             None => (name, rest.next().cloned().unwrap_or_default()),
         };
+        if !["advertise-client-url", "cacert", "cert", "endpoints", "key", "listen-addr"].contains(&name) {
+            shell::options::skipped(process, word);
+        }
         values.insert(name.to_owned(), value);
     }
     let value = |name: &str| values.get(name).map(String::as_str).filter(|value| !value.is_empty());

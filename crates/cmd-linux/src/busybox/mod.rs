@@ -9,11 +9,6 @@ pub(crate) use wget::reason;
 /// The program in the file `nslookup` of BusyBox before version 1.29.
 pub const OLD_NSLOOKUP: &str = "nslookup-1.28";
 
-/// The value of a flag: the rest of the word, or the next word.
-fn value<'a>(rest: &'a str, words: &mut std::slice::Iter<'a, String>) -> &'a str {
-    if rest.is_empty() { words.next().map_or("", String::as_str) } else { rest }
-}
-
 /// Parses a number of seconds to microseconds.
 fn seconds(text: &str) -> Option<u64> {
     let (whole, fraction) = text.split_once('.').unwrap_or((text, ""));

@@ -4,6 +4,7 @@ use std::rc::Rc;
 
 use container_api::{Answer, QueryKind, Record};
 use shell::Process;
+use shell::options::{Spec, lenient, skipped};
 
 use program::resolver::{Found, Resolver, is_address, listed, resolve, text};
 use program::transport::Transport;
@@ -24,9 +25,23 @@ pub fn kind_of_option(word: &str) -> Option<QueryKind> {
     ["type", "query", "querytype"].iter().any(|known| known.starts_with(name)).then(|| QueryKind::parse(kind))?
 }
 
+/// The operands of `nslookup`. Gives a notice for each setting other than the type.
+pub fn nslookup_operands(process: &Process) -> Vec<String> {
+    let (settings, operands): (Vec<_>, _) = process.args[1..].iter().cloned().partition(|word| word.starts_with('-'));
+    settings.iter().filter(|word| kind_of_option(word).is_none()).for_each(|word| skipped(process, word));
+    operands
+}
+
+/// Gives a notice for each option of `dig` other than the common ones and those that this version reads.
+pub fn report_dig_options(process: &Process, read: &[&str]) {
+    let options = process.args[1..].iter().map(String::as_str).filter(|word| word.starts_with(['+', '-']));
+    let is_known = |word: &&str| ["+short", "-4", "-q", "-t", "-x"].contains(word) || read.contains(word);
+    options.filter(|word| !is_known(word)).for_each(|word| skipped(process, word));
+}
+
 /// `nslookup [-type=TYPE] NAME [SERVER]`
 pub(crate) async fn nslookup(process: Process, transport: Rc<dyn Transport>) -> i32 {
-    let operands: Vec<&String> = process.args[1..].iter().filter(|word| !word.starts_with('-')).collect();
+    let operands = nslookup_operands(&process);
     let Some(name) = operands.first() else {
         process.eprint("BusyBox v1.37.0 multi-call binary.\n\nUsage: nslookup HOST [DNS_SERVER]\n");
         return 1;
@@ -89,13 +104,15 @@ pub(crate) async fn nslookup(process: Process, transport: Rc<dyn Transport>) -> 
 
 /// `nslookup NAME [SERVER]` of BusyBox before version 1.29, which also resolves the addresses that it found.
 pub(crate) async fn old_nslookup(process: Process, transport: Rc<dyn Transport>) -> i32 {
-    let Some(name) = process.args.get(1) else {
+    let (settings, operands): (Vec<_>, _) = process.args[1..].iter().cloned().partition(|word| word.starts_with('-'));
+    settings.iter().for_each(|word| skipped(&process, word));
+    let Some(name) = operands.first() else {
         process.eprint("BusyBox v1.28.4 multi-call binary.\n\nUsage: nslookup [HOST] [SERVER]\n");
         return 1;
     };
     let files = process.fs();
     let mut resolver = Resolver::of(&files);
-    let server = process.args.get(2).cloned().unwrap_or_else(|| resolver.server.clone());
+    let server = operands.get(1).cloned().unwrap_or_else(|| resolver.server.clone());
     for (title, name) in [("Server:", &server), ("Name:", name)] {
         let found = match listed(&files, name).or_else(|| is_address(name).then(|| name.clone())) {
             Some(address) => Found::Addresses(name.clone(), vec![address]),
@@ -144,6 +161,7 @@ fn nslookup_text(name: &str, answer: &Answer) -> String {
 
 /// `dig [@SERVER] [+short] [+search] [-x] [-t TYPE] NAME [TYPE]`
 pub(crate) async fn dig(process: Process, transport: Rc<dyn Transport>) -> i32 {
+    report_dig_options(&process, &["+search"]);
     let arguments = &process.args[1..];
     let has = |wanted: &str| arguments.iter().any(|word| word == wanted);
     let mut resolver = Resolver::of(&process.fs());
@@ -192,7 +210,8 @@ pub(crate) async fn dig(process: Process, transport: Rc<dyn Transport>) -> i32 {
 
 /// `host NAME`
 pub(crate) async fn host(process: Process, transport: Rc<dyn Transport>) -> i32 {
-    let Some(name) = process.args.get(1) else {
+    let operands = lenient(&process, &Spec::new("").unsupported("-t TYPE, -W SECONDS")).operands;
+    let Some(name) = operands.first() else {
         process.eprint("Usage: host [-aCdilrTvVw] [-c class] [-N ndots] [-t type] hostname [server]\n");
         return 1;
     };
@@ -212,7 +231,8 @@ pub(crate) async fn host(process: Process, transport: Rc<dyn Transport>) -> i32 
 /// `getent hosts NAME`
 pub(crate) async fn getent(process: Process, transport: Rc<dyn Transport>) -> i32 {
     let files = process.fs();
-    match (process.args.get(1).map(String::as_str), process.args.get(2)) {
+    let operands = lenient(&process, &Spec::new("")).operands;
+    match (operands.first().map(String::as_str), operands.get(1)) {
         (Some("hosts" | "ahosts" | "ahostsv4"), Some(name)) => match resolve(&files, &*transport, name).await {
             Found::Addresses(full, addresses) => {
                 addresses.iter().for_each(|address| process.stdout.put(format!("{address:<15} {full}\n")));

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use shell::options::{Options, Spec, lenient};
 use shell::{Either, Process, race};
 
 use super::seconds;
@@ -13,53 +14,13 @@ const INPUT_MAX: usize = 1 << 20;
 /// A pause of the input after which a part of it is complete, in microseconds.
 const PAUSE: u64 = 50_000;
 
-#[derive(Default)]
-struct Options {
-    is_verbose: bool,
-    listens: bool,
-    /// Only checks whether the port is open (`-z`).
-    only_tries: bool,
-    /// Sends the input in parts (`-i`).
-    sends_parts: bool,
-    port: Option<u16>,
-    limit: Option<u64>,
-    operands: Vec<String>,
-}
-
-fn options(arguments: &[String]) -> Options {
-    let mut options = Options::default();
-    let mut rest = arguments.iter();
-    while let Some(word) = rest.next() {
-        let Some(letters) = word.strip_prefix('-').filter(|letters| !letters.is_empty()) else {
-            options.operands.push(word.clone());
-            continue;
-        };
-        for (at, letter) in letters.char_indices() {
-            match letter {
-                'v' => options.is_verbose = true,
-                'z' => options.only_tries = true,
-                'l' => options.listens = true,
-                'w' | 'p' | 'i' | 's' => {
-                    let value = super::value(&letters[at + 1..], &mut rest);
-                    match letter {
-                        'w' => options.limit = seconds(value),
-                        'p' => options.port = value.parse().ok(),
-                        'i' => options.sends_parts = true,
-                        _ => {}
-                    }
-                    break;
-                }
-                _ => {}
-            }
-        }
-    }
-    options
-}
+const OPTIONS: Spec =
+    Spec::new("-v, -z, -l, -w SECONDS, -p PORT, -i SECONDS").inert("-n, -4").unsupported("-s ADDRESS, -u, -k");
 
 /// `nc [-vz] [-w SECONDS] HOST PORT` and `nc -l [-p] PORT`.
 pub(crate) async fn run(process: Process, transport: Rc<dyn Transport>) -> i32 {
-    let options = options(&process.args[1..]);
-    if options.listens {
+    let options = lenient(&process, &OPTIONS);
+    if options.has('l') {
         return listen(&process, &*transport, &options).await;
     }
     let [host, port] = &options.operands[..] else {
@@ -79,12 +40,12 @@ pub(crate) async fn run(process: Process, transport: Rc<dyn Transport>) -> i32 {
             Ok(()) | Err(CallError::Tls(_)) => {}
             Err(error) => return Err(error),
         }
-        if options.is_verbose {
+        if options.has('v') {
             process.eprint(format!("{host} ({address}:{port}) open\n"));
         }
-        if options.only_tries { Ok(()) } else { converse(&process, &*transport, &to, options.sends_parts).await }
+        if options.has('z') { Ok(()) } else { converse(&process, &*transport, &to, options.has('i')).await }
     };
-    let ended = match options.limit {
+    let ended = match options.value('w').and_then(seconds) {
         Some(limit) => match race(Box::pin(talk), process.sleep(limit)).await {
             Either::First(ended) => ended,
             Either::Second(()) => Err(CallError::Disconnected),
@@ -152,7 +113,7 @@ async fn next_part(process: &Process, in_parts: bool) -> (Vec<u8>, bool) {
 
 /// Prints what the first client sends, and answers with standard input.
 async fn listen(process: &Process, transport: &dyn Transport, options: &Options) -> i32 {
-    let port = options.port.or_else(|| options.operands.last()?.parse().ok());
+    let port = options.value('p').and_then(|port| port.parse().ok()).or_else(|| options.operands.last()?.parse().ok());
     let Some(heard) = port.and_then(|port| transport.hear(port)) else {
         process.eprint("nc: bind: Permission denied\n");
         return 1;

@@ -3,6 +3,7 @@
 use std::rc::Rc;
 
 use net::HttpRequest;
+use shell::options::{Spec, lenient};
 use shell::{Either, Process, race};
 
 use super::seconds;
@@ -11,7 +12,6 @@ use program::resolver::{Found, resolve};
 use program::transport::{CallError, Endpoint, Tls, Transport};
 
 /// The options of the command line.
-#[derive(Default)]
 struct Options {
     quiet: bool,
     spider: bool,
@@ -23,59 +23,30 @@ struct Options {
     url: Option<String>,
 }
 
-fn options(arguments: &[String]) -> Options {
-    let mut options = Options::default();
-    let mut rest = arguments.iter();
-    while let Some(word) = rest.next() {
-        let Some(letters) = word.strip_prefix('-') else {
-            options.url = Some(word.clone());
-            continue;
-        };
-        if let Some(long) = letters.strip_prefix('-') {
-            let (name, value) = match long.split_once('=') {
-                Some((name, value)) => (name, value.to_owned()),
-                None if matches!(long, "header" | "post-data" | "timeout" | "output-document" | "tries") => {
-                    (long, rest.next().cloned().unwrap_or_default())
-                }
-                None => (long, String::new()),
-            };
-            match name {
-                "spider" => options.spider = true,
-                "quiet" => options.quiet = true,
-                "server-response" => options.shows_headers = true,
-                "timeout" => options.limit = seconds(&value),
-                "output-document" => options.output = Some(value),
-                "post-data" => options.body = Some(value),
-                "header" => {
-                    let header = value.split_once(':');
-                    options.headers.extend(header.map(|(name, value)| (name.to_owned(), value.trim().to_owned())));
-                }
-                _ => {}
-            }
-            continue;
-        }
-        for (index, letter) in letters.char_indices() {
-            match letter {
-                'q' => options.quiet = true,
-                'S' => options.shows_headers = true,
-                'O' | 'T' | 't' | 'Y' | 'U' | 'P' => {
-                    let value = super::value(&letters[index + 1..], &mut rest);
-                    match letter {
-                        'O' => options.output = Some(value.to_owned()),
-                        'T' => options.limit = seconds(value),
-                        _ => {}
-                    }
-                    break;
-                }
-                _ => {}
-            }
-        }
+const OPTIONS: Spec = Spec::new(
+    "-q --quiet, --spider, -S --server-response, -O --output-document FILE, -T --timeout SECONDS, \
+         --header LINE, --post-data TEXT",
+)
+.inert("-t --tries N, -Y PROXY, -n WHAT, --no-check-certificate")
+.unsupported("-U --user-agent NAME, -P --directory-prefix FOLDER");
+
+fn options(process: &Process) -> Options {
+    let given = lenient(process, &OPTIONS);
+    let headers = given.values("--header").filter_map(|line| line.split_once(':'));
+    Options {
+        quiet: given.has('q'),
+        spider: given.has("--spider"),
+        shows_headers: given.has('S'),
+        output: given.value('O').map(str::to_owned),
+        limit: given.value('T').and_then(seconds),
+        headers: headers.map(|(name, value)| (name.to_owned(), value.trim().to_owned())).collect(),
+        body: given.value("--post-data").map(str::to_owned),
+        url: given.operands.iter().rfind(|word| *word != "-").cloned(),
     }
-    options
 }
 
 pub(crate) async fn run(process: Process, transport: Rc<dyn Transport>) -> i32 {
-    let options = options(&process.args[1..]);
+    let options = options(&process);
     let Some(url) = options.url.as_deref().and_then(|url| Url::parse(url, "http")) else {
         process
             .eprint("BusyBox v1.37.0 multi-call binary.\n\nUsage: wget [-cqS] [--spider] [-O FILE] [-T SEC] URL...\n");

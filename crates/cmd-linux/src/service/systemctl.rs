@@ -63,6 +63,13 @@ impl Line {
 
 /// `reboot`, which is another name for `systemctl reboot`.
 pub async fn run_reboot(mut process: Process, node: Services) -> i32 {
+    const REBOOT: Spec = Spec::new("")
+        .inert("-f --force, --reboot, -d --no-wtmp, -n --no-sync, --no-wall")
+        .unsupported("--halt, -p --poweroff, -w --wtmp-only");
+    if let Err(why) = super::options(&process, &REBOOT) {
+        process.eprint(why);
+        return 1;
+    }
     process.args = ["systemctl", "reboot"].map(str::to_owned).to_vec();
     run(process, node).await
 }

@@ -93,6 +93,7 @@ pub async fn parser(process: &Process) -> i32 {
 
 /// `aa-status`
 pub fn status(process: &Process) -> i32 {
+    shell::options::lenient(process, &Spec::new(""));
     let loaded = loaded(process);
     let (count, names) = (loaded.len(), loaded.iter().map(|name| format!("   {name}\n")).collect::<String>());
     process.stdout.put(format!(

@@ -205,6 +205,7 @@ fn configured(process: &Process, command: &str, module: &str) -> Option<String> 
 pub fn modules(process: &Process) -> i32 {
     let loaded = text(process, MODULES);
     if process.args[0].ends_with("lsmod") {
+        shell::options::lenient(process, &Spec::new(""));
         process.stdout.put(format!("{:<20} {:>7}  Used by\n", "Module", "Size"));
         for line in loaded.lines() {
             let words: Vec<&str> = line.split(' ').collect();

@@ -8,10 +8,10 @@ use shell::{Either, Process, race};
 
 use super::hosts::listed;
 use super::text;
-use crate::busybox::names::kind_of_option;
+use crate::busybox::names::{kind_of_option, nslookup_operands, report_dig_options};
 use program::Environment;
 use program::transport::{Call, Endpoint, dialled};
-use shell::options::Spec;
+use shell::options::{Spec, lenient};
 use shell::read_options;
 
 const HOST: Spec = Spec::new("-t TYPE").inert("-W SECONDS, -4, -T, -R COUNT").unsupported("-a, -v, -d, -6, -N DOTS");
@@ -104,7 +104,8 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
 }
 
 fn getent(process: &Process) -> i32 {
-    let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
+    let operands = lenient(process, &Spec::new("")).operands;
+    let words: Vec<&str> = operands.iter().map(String::as_str).collect();
     let path = match words.first() {
         Some(&"passwd") => "/etc/passwd",
         Some(&"shadow") => "/etc/shadow",
@@ -143,9 +144,7 @@ fn typed(process: &Process, operands: Vec<String>, kind: Option<&str>) -> Option
 }
 
 async fn nslookup(process: &Process, found: &Rc<Environment>) -> i32 {
-    // Its options are settings such as `-type=SRV`, and it only warns about unknown ones.
-    let operands = process.args[1..].iter().filter(|word| !word.starts_with('-')).cloned().collect();
-    let Some(question) = typed(process, operands, None) else {
+    let Some(question) = typed(process, nslookup_operands(process), None) else {
         process.eprint("Usage: nslookup [-option] host [server]\n");
         return 1;
     };
@@ -209,6 +208,7 @@ async fn host(process: &Process, found: &Rc<Environment>) -> i32 {
 }
 
 async fn dig(process: &Process, found: &Rc<Environment>) -> i32 {
+    report_dig_options(process, &["+noall", "+answer"]);
     let (mut server, mut name, mut kind) = (None, None, None);
     let (mut is_short, mut only_answer) = (false, false);
     for word in &process.args[1..] {

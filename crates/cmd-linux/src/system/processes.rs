@@ -198,6 +198,7 @@ async fn rows(process: &Process, found: &Rc<Environment>) -> Vec<Row> {
 /// `service NAME VERB`, which calls `systemctl VERB NAME`.
 pub async fn service(process: &Process) -> i32 {
     let words: Vec<&str> = process.args[1..].iter().map(String::as_str).collect();
+    words.iter().skip(2).for_each(|word| shell::options::skipped(process, word));
     let line = match words[..] {
         ["--status-all"] => vec!["list-units", "--type=service", "--all"],
         [name, verb, ..] if !name.starts_with('-') => vec![verb, name],

@@ -4,7 +4,7 @@ use calendar::Moment;
 use shell::{Kind, Process, Reader, pipe};
 
 use super::text;
-use shell::options::Spec;
+use shell::options::{Spec, lenient};
 use shell::read_options;
 
 const FREE: Spec = Spec::new("-h --human, -b --bytes, -m --mebi --mega, -g --gibi --giga")
@@ -128,6 +128,12 @@ fn measure(process: &Process, name: &str, depth: u64, all: bool, show: &dyn Fn(&
 /// `mount`, `lsblk`, `lscpu`, `nproc`
 pub fn disks(process: &Process) -> i32 {
     let tool = shell::path::file_name(&process.args[0]).to_owned();
+    let inert = match tool.as_str() {
+        "nproc" => "--all",
+        "mount" => "-a, -l",
+        _ => "",
+    };
+    lenient(process, &Spec::new("").inert(inert));
     let (limit, _) = process.fs().with(|files| files.disk());
     match tool.as_str() {
         "nproc" => process.stdout.put(format!("{PROCESSORS}\n")),
@@ -180,6 +186,7 @@ fn since_start(process: &Process) -> String {
 /// `uptime`, `w`, `who`
 pub fn uptime(process: &Process) -> i32 {
     let tool = shell::path::file_name(&process.args[0]).to_owned();
+    let options = lenient(process, &Spec::new(if tool == "uptime" { "-p --pretty" } else { "" }));
     let began = process.wall_clock().saturating_sub_unsigned(process.now()).div_euclid(1_000_000);
     let user = process.var("USER").unwrap_or("root").to_owned();
     let began = Moment::of(began);
@@ -194,7 +201,7 @@ pub fn uptime(process: &Process) -> i32 {
             "{}USER     TTY      FROM             LOGIN@   IDLE   JCPU   PCPU WHAT\n{user:<8} pts/0    172.18.0.1       {login}    0.00s  0.01s  0.00s w\n",
             since_start(process)
         )),
-        _ if process.args.iter().any(|word| word == "-p" || word == "--pretty") => {
+        _ if options.has('p') => {
             process.stdout.put(format!("up {} minutes\n", process.now() / 60_000_000));
         }
         _ => process.stdout.put(since_start(process)),

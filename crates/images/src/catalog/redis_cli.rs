@@ -46,6 +46,7 @@ pub(super) async fn cli(process: Process, net: PodNet) -> i32 {
             "--raw" | "--no-raw" => client.for_people = word == "--no-raw",
             "--no-auth-warning" => warns = false,
             _ => {
+                shell::options::unknown(&process, word);
                 process.eprint(format!("Unrecognized option or bad number of args for: '{word}'\n"));
                 return 1;
             }

@@ -4,7 +4,7 @@ use super::files::install_own;
 use crate::ssh;
 use container_api::{Spec, Volume};
 use program::transport::LocalBoxFuture;
-use shell::{Os, Process, Program, Session};
+use shell::{Os, Process, Program, Session, options};
 use std::rc::Rc;
 
 /// The number of the capability CAP_SYS_CHROOT.
@@ -44,7 +44,8 @@ impl Program for Chroot {
 }
 
 async fn run(process: &Process, node: Option<Os>, roots: &[String]) -> Result<i32, (i32, String)> {
-    let mut words = process.args.iter().skip(1).skip_while(|word| word.starts_with("--"));
+    let operands = options::lenient(process, &options::Spec::new("").until_operand()).operands;
+    let mut words = operands.iter();
     let root = words.next().ok_or((125, "missing operand".to_owned()))?;
     let path = process.path(root);
     let refused = |why: &str| (125, format!("cannot change root directory to '{root}': {why}"));

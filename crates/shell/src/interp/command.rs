@@ -85,7 +85,7 @@ impl Shell {
             }
             (None, Some(Builtin::Shell(body))) => {
                 let _step = self.under(Step::Whole);
-                let ran = body(self, argv, io).await;
+                let ran = builtins::run(body, self, argv, io).await;
                 io.stdout().flush().await;
                 ran
             }

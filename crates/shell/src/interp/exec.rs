@@ -46,6 +46,7 @@ impl Shell {
     }
 
     fn set_status(&self, code: i32, all: Vec<i32>) {
+        self.session.borrow_mut().started.get_or_insert(self.kernel().now.get());
         let mut session = self.session.borrow_mut();
         session.status = code;
         session.pipe_status = all;

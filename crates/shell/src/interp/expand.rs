@@ -381,7 +381,7 @@ impl arith::Variables for &Shell {
 
     fn read(&self, name: &str, index: Option<&str>) -> Option<String> {
         let known = self.session.borrow().read(name, index);
-        if known.is_some() || index.is_some() { known } else { self.scalar(name) }
+        if known.is_some() && name != "SECONDS" || index.is_some() { known } else { self.scalar(name) }
     }
 
     fn write(&mut self, name: &str, index: Option<&str>, value: i64) -> Result<(), String> {

@@ -40,7 +40,12 @@ impl Shell {
             "-" => Some(session.options.letters()),
             "@" | "*" => (!session.positional.is_empty()).then(|| session.positional.join(" ")),
             "RANDOM" => Some((self.kernel().random() >> 49).to_string()),
-            "SECONDS" => Some((self.kernel().now.get().saturating_sub(session.started) / 1_000_000).to_string()),
+            // In `sh`, it is an ordinary variable once it has a value.
+            "SECONDS" if self.is_bash() || session.get(name).is_none() => {
+                let assigned: i64 = session.get(name).and_then(|text| text.parse().ok()).unwrap_or(0);
+                let passed = session.started.map_or(0, |started| self.kernel().now.get().saturating_sub(started));
+                Some(assigned.saturating_add_unsigned(passed / 1_000_000).to_string())
+            }
             "EPOCHSECONDS" => Some((self.process.wall_clock() / 1_000_000).to_string()),
             "EPOCHREALTIME" => {
                 let clock = self.process.wall_clock();

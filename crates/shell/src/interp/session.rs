@@ -37,8 +37,8 @@ pub struct Session {
     /// The variables that `local` has to restore, one frame for each running function.
     pub(crate) frames: Vec<SortedMap<String, Option<Var>>>,
     pub(crate) pid: u32,
-    /// The start of `$SECONDS`, in virtual microseconds.
-    pub(crate) started: u64,
+    /// The start of `$SECONDS`, in virtual microseconds; `None` from an assignment to it until that command ends.
+    pub(crate) started: Option<u64>,
     cwd: String,
 }
 
@@ -148,7 +148,7 @@ impl Session {
             history_start: 0,
             frames: Vec::new(),
             pid: 0,
-            started: 0,
+            started: Some(0),
             cwd: cwd.to_owned(),
         };
         session.set_env("PWD", cwd);

@@ -91,6 +91,9 @@ impl Session {
         let text = self.converted(name, text, append)?;
         let kept = if append { self.get(name).map_or(0, str::len) } else { 0 };
         self.fits(name, kept + text.len())?;
+        if name == "SECONDS" {
+            self.started = None;
+        }
         let var = self.var_mut(name)?;
         match &mut var.value {
             Value::Text(old) if append => old.push_str(&text),

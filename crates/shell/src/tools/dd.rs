@@ -1,13 +1,25 @@
-//! `dd` with `if of bs count skip seek conv=notrunc`.
+//! `dd` with `if of bs count skip seek status conv=notrunc`.
 
 use super::input::breathe;
 use crate::interp::redirect::{Open, open_reader, open_writer};
 use crate::io::Writer;
+use crate::options::{Spec, ignored};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
 /// The number of bytes to copy at a time, since a block can be larger than the available memory.
 const PIECE: usize = 65_536;
+
+/// The flags of `iflag` and `oflag` that make no difference here, and those that are not simulated.
+const FLAGS: [&str; 2] = [
+    "binary direct dsync fullblock noatime nocache noctty nonblock sync text",
+    "append count_bytes directory nofollow seek_bytes skip_bytes",
+];
+/// The same for `conv`, and for `status`.
+const CONVERSIONS: [&str; 2] =
+    ["fdatasync fsync noerror notrunc", "ascii block ebcdic excl ibm lcase nocreat sparse swab sync ucase unblock"];
+const LEVELS: [&str; 2] = ["none noxfer", "progress"];
 
 /// The destination.
 enum Target {
@@ -18,11 +30,18 @@ enum Target {
 
 pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
+        let operands = read_options!(process, Spec::new("").unsupported("--version"), 1).operands;
+        if let Err(why) = operands.iter().try_for_each(|operand| check(&process, operand)) {
+            process.eprint(format!("dd: {why}\nTry 'dd --help' for more information.\n"));
+            return 1;
+        }
+        let status = operands.iter().rev().find_map(|operand| operand.strip_prefix("status="));
         match copy(&process).await {
+            Ok(_) if status == Some("none") => 0,
             Ok((size, length)) => {
                 let (whole, part) = (length / size, u64::from(!length.is_multiple_of(size)));
-                process
-                    .eprint(format!("{whole}+{part} records in\n{whole}+{part} records out\n{length} bytes copied\n"));
+                let total = if status == Some("noxfer") { String::new() } else { format!("{length} bytes copied\n") };
+                process.eprint(format!("{whole}+{part} records in\n{whole}+{part} records out\n{total}"));
                 0
             }
             Err(why) => {
@@ -31,6 +50,31 @@ pub fn run(process: Process) -> LocalBoxFuture<'static, i32> {
             }
         }
     })
+}
+
+/// Checks an operand, and gives a notice if it is not simulated (coreutils: `scanargs` in src/dd.c).
+fn check(process: &Process, operand: &str) -> Result<(), String> {
+    let (key, values) = operand.split_once('=').unwrap_or(("", operand));
+    let (what, lists) = match key {
+        "if" | "of" | "bs" | "count" | "skip" | "seek" => return Ok(()),
+        "ibs" | "obs" | "cbs" | "iseek" | "oseek" => {
+            ignored(process, key);
+            return Ok(());
+        }
+        "conv" => ("conversion", CONVERSIONS),
+        "iflag" => ("input flag", FLAGS),
+        "oflag" => ("output flag", FLAGS),
+        "status" => ("status level", LEVELS),
+        _ => return Err(format!("unrecognized operand '{operand}'")),
+    };
+    for value in values.split(',') {
+        match lists.map(|list| list.split(' ').any(|known| known == value)) {
+            [true, _] => {}
+            [_, true] => ignored(process, &format!("{key}={value}")),
+            _ => return Err(format!("invalid {what}: '{value}'")),
+        }
+    }
+    Ok(())
 }
 
 /// Copies the data. Returns the block size and the number of bytes.

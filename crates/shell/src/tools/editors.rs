@@ -3,7 +3,7 @@
 
 use super::input;
 use crate::io::{Capture, Reader, Screen};
-use crate::options;
+use crate::options::{self, Spec};
 use crate::os::future::{Either, race};
 use crate::os::process::{Process, Signal};
 use crate::vfs::FsError;
@@ -157,7 +157,8 @@ pub(super) async fn vi(process: Process) -> i32 {
 }
 
 pub(super) async fn nano(process: Process) -> i32 {
-    let words = process.args[1..].iter();
+    let operands = options::lenient(&process, &Spec::new("").inert("-w --nowrap")).operands;
+    let words = operands.iter();
     let line = words.clone().rev().find_map(|word| word.strip_prefix('+')?.split(',').next()?.parse().ok());
     let name = words.clone().find(|word| !word.starts_with(['-', '+'])).map_or("", String::as_str);
     if process.fs().is_dir(&process.path(name)) && !name.is_empty() {
@@ -183,12 +184,16 @@ pub(super) async fn nano(process: Process) -> i32 {
 /// `less` and `more`. Without a terminal they are `cat`.
 pub(super) async fn page(process: Process) -> i32 {
     let name = options::name(&process).to_owned();
-    let (mut letters, mut begin, mut operands, mut code) = (String::new(), None, Vec::new(), 0);
-    for word in &process.args[1..] {
-        match word.chars().next() {
-            Some('-') if word.len() > 1 => letters.push_str(word),
-            Some('+') => begin = Some(word[1..].to_owned()),
-            _ => operands.push(word.clone()),
+    const OPTIONS: Spec = Spec::new(
+        "-N --LINE-NUMBERS, -S --chop-long-lines, -i --ignore-case, -I --IGNORE-CASE, -F --quit-if-one-screen",
+    );
+    let options = options::lenient(&process, &OPTIONS);
+    let letters: String = "NSiIF".chars().filter(|letter| options.has(*letter)).collect();
+    let (mut begin, mut operands, mut code) = (None, Vec::new(), 0);
+    for word in options.operands {
+        match word.strip_prefix('+') {
+            Some(command) => begin = Some(command.to_owned()),
+            None => operands.push(word),
         }
     }
     if operands.is_empty() && process.stdin_is_terminal() {

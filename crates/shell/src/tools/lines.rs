@@ -45,11 +45,12 @@ pub fn basename(process: Process) -> Running {
 
 pub fn dirname(process: Process) -> Running {
     Box::pin(async move {
-        if process.args.len() < 2 {
+        let names = read_options!(process, Spec::new("").unsupported("-z --zero, --version"), 1).operands;
+        if names.is_empty() {
             process.eprint("dirname: missing operand\nTry 'dirname --help' for more information.\n");
             return 1;
         }
-        for name in &process.args[1..] {
+        for name in &names {
             let trimmed = name.trim_end_matches('/');
             let dir = match trimmed.rfind('/') {
                 None if trimmed.is_empty() && !name.is_empty() => "/",
@@ -65,7 +66,9 @@ pub fn dirname(process: Process) -> Running {
 
 pub fn rev(process: Process) -> Running {
     Box::pin(async move {
-        let (lines, fine) = text(&process, &process.args[1..]).await;
+        const OPTIONS: Spec = Spec::new("").unsupported("-0 --zero, -V --version");
+        let options = read_options!(process, OPTIONS, 1);
+        let (lines, fine) = text(&process, &options.operands).await;
         for line in lines {
             process.print(format!("{}\n", line.chars().rev().collect::<String>())).await;
         }
@@ -75,7 +78,9 @@ pub fn rev(process: Process) -> Running {
 
 pub fn tac(process: Process) -> Running {
     Box::pin(async move {
-        let (lines, fine) = text(&process, &process.args[1..]).await;
+        const OPTIONS: Spec = Spec::new("").unsupported("-b --before, -r --regex, -s --separator TEXT, --version");
+        let options = read_options!(process, OPTIONS, 1);
+        let (lines, fine) = text(&process, &options.operands).await;
         for line in lines.iter().rev() {
             process.print(format!("{line}\n")).await;
         }

@@ -3,7 +3,7 @@
 
 use crate::interp::redirect::{Open, open_writer};
 use crate::io::Reader;
-use crate::options::Spec;
+use crate::options::{Spec, lenient};
 use crate::os::future::LocalBoxFuture;
 use crate::os::loader;
 use crate::os::process::{Process, Signal, SpawnError};
@@ -21,16 +21,19 @@ fn say(process: Process, text: String) -> Running {
 
 /// Prints the name in `/etc/hostname`, or with `-f` and `-i` the full name and the address in `/etc/hosts`.
 pub fn hostname(process: Process) -> Running {
+    let options =
+        lenient(&process, &Spec::new("-f --fqdn --long, -i --ip-address, -I --all-ip-addresses").inert("-s --short"));
+    options.operands.iter().for_each(|name| crate::options::skipped(&process, name));
     let name = setting(&process, "/etc/hostname", "localhost");
     let hosts = process.fs().read("/etc/hosts").map(|text| String::from_utf8_lossy(&text).into_owned());
     let hosts = hosts.unwrap_or_default();
     let mut rows = hosts.lines().map(|line| line.split_whitespace().collect::<Vec<_>>());
     // `-I` leaves out the loopback interface.
-    let counts = |row: &[&str]| process.args.get(1).is_none_or(|flag| flag != "-I") || !row[0].starts_with("127.");
+    let counts = |row: &[&str]| !options.has('I') || !row[0].starts_with("127.");
     let row = rows.find(|row| row.iter().skip(1).any(|known| *known == name) && counts(row)).unwrap_or_default();
-    let shown = match process.args.get(1).map(String::as_str) {
-        Some("-f" | "--fqdn") => row.get(1),
-        Some("-i" | "-I") => row.first(),
+    let shown = match options.last_of("fiI") {
+        Some('f') => row.get(1),
+        Some('i' | 'I') => row.first(),
         _ => None,
     };
     say(process, format!("{}\n", shown.copied().unwrap_or(&name)))
@@ -70,14 +73,17 @@ pub fn uname(process: Process) -> Running {
 }
 
 pub fn clear(process: Process) -> Running {
+    lenient(&process, &Spec::new(""));
     say(process, "\x1b[H\x1b[2J\x1b[3J".to_owned())
 }
 
 pub fn reset(process: Process) -> Running {
+    lenient(&process, &Spec::new(""));
     say(process, "\x1b[m\x1b[?25h\x1b[?1049l\x1b[H\x1b[2J\x1b[3J".to_owned())
 }
 
 pub fn ps(process: Process) -> Running {
+    lenient(&process, &Spec::new("-a, -f, -x").inert("-A, -e, -u, -w"));
     if process.kernel.is_busybox.get() {
         let users = super::owners::Names::users(&process);
         let mut text = String::from("PID   USER     TIME  COMMAND\n");
@@ -104,11 +110,14 @@ pub(super) fn program_of(line: &str) -> &str {
     path::file_name(line.split(' ').next().unwrap_or_default()).trim_end_matches(':')
 }
 
+/// The options of `which`, as a program and as a builtin.
+pub(crate) const WHICH: Spec = Spec::new("").unsupported("-a, -s");
+
 pub fn which(process: Process) -> Running {
     Box::pin(async move {
         let mut code = 0;
         let search = process.var("PATH").unwrap_or(loader::DEFAULT_PATH).to_owned();
-        for name in process.args.iter().skip(1).filter(|a| !a.starts_with('-')) {
+        for name in &lenient(&process, &WHICH).operands {
             match loader::which(&process.fs(), name, &search, &process.cwd) {
                 Ok(found) => process.print(format!("{found}\n")).await,
                 Err(_) => code = 1,
@@ -209,7 +218,7 @@ const NOHUP_OUT: &str = "nohup.out";
 /// Runs a command that survives the end of the terminal (coreutils: src/nohup.c).
 pub fn nohup(process: Process) -> Running {
     Box::pin(async move {
-        let argv = process.args[1..].to_vec();
+        let argv = read_options!(process, Spec::new("").unsupported("--version").until_operand(), 125).operands;
         if argv.is_empty() {
             process.eprint("nohup: missing operand\nTry 'nohup --help' for more information.\n");
             return 125;

@@ -64,6 +64,7 @@ use crate::os::process::Process;
 use std::rc::Rc;
 
 pub(crate) use echo::of_dash as echo_of_dash;
+pub(crate) use machine::WHICH;
 
 pub(crate) type Body = fn(Process) -> LocalBoxFuture<'static, i32>;
 

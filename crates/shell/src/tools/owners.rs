@@ -58,6 +58,7 @@ impl Names {
 
 pub fn whoami(process: Process) -> Running {
     Box::pin(async move {
+        read_options!(process, Spec::new("").unsupported("--version"), 1);
         let uid = process.user().uid;
         match Names::users(&process).of(uid) {
             Some(name) => process.stdout.put(format!("{name}\n")),

@@ -86,7 +86,8 @@ pub fn nice(process: Process) -> Running {
 /// `printenv [NAME …]`
 pub fn printenv(process: Process) -> Running {
     Box::pin(async move {
-        let names = &process.args[1..];
+        const OPTIONS: Spec = Spec::new("").unsupported("-0 --null, --version").until_operand();
+        let names = read_options!(process, OPTIONS, 2).operands;
         if names.is_empty() {
             let text: String = process.env.iter().map(|(name, value)| format!("{name}={value}\n")).collect();
             process.print(text).await;

@@ -92,7 +92,12 @@ pub fn run(mut process: Process) -> LocalBoxFuture<'static, i32> {
 
 pub fn yes(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let words = if process.args.len() > 1 { process.args[1..].join(" ") } else { "y".to_owned() };
+        // BusyBox's `yes` has no options.
+        let words = match process.kernel.is_busybox.get() {
+            true => process.args[1..].to_vec(),
+            false => read_options!(process, Spec::new("").unsupported("--version"), 1).operands,
+        };
+        let words = if words.is_empty() { "y".to_owned() } else { words.join(" ") };
         let chunk = format!("{words}\n").repeat((8192 / (words.len() + 1)).max(1));
         loop {
             if process.stdout.write_all(chunk.as_bytes()).await.is_err() {

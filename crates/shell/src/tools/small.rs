@@ -1,8 +1,9 @@
 //! Short tools.
 
-use crate::options::name;
+use crate::options::{Spec, name};
 use crate::os::future::LocalBoxFuture;
 use crate::os::process::Process;
+use crate::read_options;
 
 pub fn true_(_: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async { 0 })
@@ -32,12 +33,13 @@ pub fn duration(text: &str) -> Option<u64> {
 
 pub fn sleep(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        if process.args.len() < 2 {
+        let times = read_options!(process, Spec::new("").unsupported("--version"), 1).operands;
+        if times.is_empty() {
             process.eprint("sleep: missing operand\nTry 'sleep --help' for more information.\n");
             return 1;
         }
         let mut total = 0u64;
-        for arg in &process.args[1..] {
+        for arg in &times {
             let Some(micros) = duration(arg) else {
                 let text = format!(
                     "{}: invalid time interval '{arg}'\nTry 'sleep --help' for more information.\n",
@@ -55,6 +57,7 @@ pub fn sleep(process: Process) -> LocalBoxFuture<'static, i32> {
 
 pub fn pwd(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
+        read_options!(process, Spec::new("").inert("-L --logical").unsupported("-P --physical, --version"), 1);
         process.print(format!("{}\n", process.cwd)).await;
         0
     })

@@ -21,7 +21,7 @@ pub fn archive(entries: &[Entry]) -> Vec<u8> {
 
 fn run(process: Process) -> LocalBoxFuture<'static, i32> {
     Box::pin(async move {
-        let request = match Request::parse(&process.args[1..]) {
+        let request = match Request::parse(&process) {
             Ok(request) => request,
             Err(words) => return fail(&process, &words, true).await,
         };
@@ -65,9 +65,9 @@ struct Request {
 }
 
 impl Request {
-    fn parse(args: &[String]) -> Result<Request, String> {
+    fn parse(process: &Process) -> Result<Request, String> {
         let mut request = Request { mode: ' ', ..Request::default() };
-        let mut words = args.iter();
+        let mut words = process.args[1..].iter();
         let mut first = true;
         while let Some(word) = words.next() {
             let bundled = std::mem::take(&mut first) && !word.starts_with('-');
@@ -89,7 +89,10 @@ impl Request {
                     "touch" => 'm',
                     "no-same-owner" | "no-same-permissions" => 'o',
                     "preserve-permissions" | "same-permissions" => 'p',
-                    _ => return Err(format!("unrecognized option '{word}'")),
+                    _ => {
+                        crate::options::unknown(process, word);
+                        return Err(format!("unrecognized option '{word}'"));
+                    }
                 };
                 let value = value.map(str::to_owned);
                 let needs = matches!(letter, 'f' | 'C' | 's' | 'X');
@@ -99,7 +102,9 @@ impl Request {
                 let letters: Vec<char> = word.trim_start_matches('-').chars().collect();
                 for (at, letter) in letters.iter().enumerate() {
                     if !matches!(letter, 'f' | 'C') {
-                        request.set(*letter, None)?;
+                        request
+                            .set(*letter, None)
+                            .inspect_err(|_| crate::options::unknown(process, &format!("-{letter}")))?;
                         continue;
                     }
                     let rest: String = letters[at + 1..].iter().collect();

@@ -5,7 +5,7 @@ use world::{World, WorldSetup};
 
 const SECOND: u64 = 1_000_000;
 
-fn cluster() -> World {
+pub fn cluster() -> World {
     World::at_work(1, Nodes::default(), &machine::maker(), world::Kubernetes::kubeadm()).expect("a cluster")
 }
 
@@ -14,10 +14,10 @@ fn etcd() -> World {
 }
 
 /// What a script did.
-struct Outcome {
+pub struct Outcome {
     /// Standard output, followed by standard error.
-    text: String,
-    notices: String,
+    pub text: String,
+    pub notices: String,
     /// The cluster time that it took.
     micros: u64,
     /// The number of instants in which something happened.
@@ -25,7 +25,7 @@ struct Outcome {
 }
 
 #[track_caller]
-fn run(world: &mut World, script: &str) -> Outcome {
+pub fn run(world: &mut World, script: &str) -> Outcome {
     let (start, job, mut instants) = (world.now(), world.begin(script), 0);
     world.run_until(start);
     world.run_while(start + 120 * SECOND, &mut || {
@@ -60,20 +60,25 @@ fn arguments(tool: &str) -> &'static str {
     }
 }
 
+/// Installs the tools that you would have to download, and returns the paths of all tools.
+pub fn install_all_tools(world: &mut World) -> Vec<String> {
+    let listings = machine::Code::LINKED.packages.iter().flat_map(|package| package.listings);
+    let others = listings.filter(|listing| listing.directory.is_none()).flat_map(|listing| listing.names).copied();
+    for tool in others {
+        let image: String = shell::Os::executable_image(tool).iter().map(|byte| format!("\\x{byte:02x}")).collect();
+        run(world, &format!("printf '{image}' > /usr/bin/{tool}; chmod +x /usr/bin/{tool}"));
+    }
+    let installed = run(world, "find /usr/bin /usr/sbin /usr/local/bin -type f").text;
+    assert!(installed.lines().count() > 150, "{installed}");
+    installed.lines().map(str::to_owned).collect()
+}
+
 #[test]
 fn timeout_ends_every_tool_on_endless_input() {
     let mut world = cluster();
-    let installed = run(&mut world, "find /usr/bin /usr/sbin /usr/local/bin -type f -printf '%f\\n'").text;
-    let listings = machine::Code::LINKED.packages.iter().flat_map(|package| package.listings);
-    let others = listings.filter(|listing| listing.directory.is_none()).flat_map(|listing| listing.names).copied();
-    let others: Vec<&str> = others.collect();
-    for tool in &others {
-        let image: String = shell::Os::executable_image(tool).iter().map(|byte| format!("\\x{byte:02x}")).collect();
-        run(&mut world, &format!("printf '{image}' > /usr/bin/{tool}; chmod +x /usr/bin/{tool}"));
-    }
-    assert!(installed.lines().count() > 150, "{installed}");
+    let tools = install_all_tools(&mut world);
     run(&mut world, TIRE);
-    for tool in installed.lines().chain(others) {
+    for tool in tools.iter().map(|path| container_api::base_name(path)) {
         let script = format!("yes | timeout 1 '{tool}' {} &> /dev/null", arguments(tool));
         let micros = run(&mut world, &script).micros;
         assert!(micros < SECOND + SECOND / 10, "{script} takes {micros} microseconds");

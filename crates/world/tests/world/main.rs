@@ -19,6 +19,7 @@ mod lab;
 mod nodes;
 mod notices;
 mod objects;
+mod options;
 mod outside;
 mod plain_machines;
 mod programs;

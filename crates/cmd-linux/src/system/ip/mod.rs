@@ -57,6 +57,9 @@ pub async fn run(process: &Process, found: &Rc<Environment>) -> i32 {
     };
     let mut words: Vec<&str> = options.operands.iter().map(String::as_str).collect();
     let is_namespace = words.first().is_some_and(|object| object.len() > 2 && "netns".starts_with(object));
+    // The words after `netns exec` belong to another program.
+    let late = words.iter().take_while(|word| **word != "exec").filter(|word| word.starts_with('-'));
+    late.for_each(|word| options::skipped(process, word));
     if !is_namespace {
         words.retain(|word| !word.starts_with('-'));
     }

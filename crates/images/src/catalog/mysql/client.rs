@@ -71,7 +71,10 @@ fn read(process: &Process) -> Result<Options, String> {
             }
             "A" | "no-auto-rehash" | "r" | "raw" | "v" | "verbose" | "w" | "wait" | "f" | "force" | "ssl-mode"
             | "skip-ssl" => {}
-            _ => return Err(format!("unknown option '{word}'")),
+            _ => {
+                shell::options::unknown(process, word);
+                return Err(format!("unknown option '{word}'"));
+            }
         }
     }
     Ok(options)

@@ -5,7 +5,7 @@ use shell::options::{self, Options, Spec, Style};
 
 use super::Failure;
 
-const COMMANDS: [(&[&str], Spec); 16] = [
+const COMMANDS: [(&[&str], Spec); 18] = [
     (
         &["build", "buildx"],
         Spec::new("-t --tag NAME, -f --file FILE, --build-arg PAIR, --target STAGE, --label PAIR, --no-cache")
@@ -80,6 +80,8 @@ const COMMANDS: [(&[&str], Spec); 16] = [
         Spec::new("-a --all, -l --latest, --no-trunc, -q --quiet, --format TEMPLATE")
             .unsupported("-f --filter FILTER, -n --last N, --sort KEY, -s --size, --noheading, -p --pod"),
     ),
+    (&["logout"], Spec::new("").unsupported("-a --all, --authfile FILE, --compat-auth-file FILE")),
+    (&["version"], Spec::new("").unsupported("-f --format TEMPLATE")),
     (&["start"], Spec::new("-a --attach, --all, -i --interactive")),
     (
         &["stop", "restart", "kill", "rm", "wait"],

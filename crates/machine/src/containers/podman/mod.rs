@@ -138,13 +138,13 @@ async fn perform(engine: &Engine, process: &Process) -> Result<i32, Failure> {
         "history" => images::history(engine, process, options()?).await?,
         "pull" => registries::pull(engine, process, options()?).await?,
         "push" => registries::push(engine, process, options()?).await?,
-        "tag" => images::tag(engine, args)?,
+        "tag" => images::tag(engine, &options()?.operands)?,
         "rmi" => images::remove(engine, process, options()?).await?,
         "save" => archive::save(engine, process, options()?).await?,
         "load" => archive::load(engine, process, options()?).await?,
         "commit" => images::commit(engine, process, options()?).await?,
         "login" => registries::login(process, options()?).await?,
-        "logout" => registries::logout(process, args).await?,
+        "logout" => registries::logout(process, &options()?.operands).await?,
         "run" => return run::run(engine, process, options()?, true).await,
         "create" => return run::run(engine, process, options()?, false).await,
         "ps" => run::list(engine, process, options()?).await,
@@ -157,10 +157,15 @@ async fn perform(engine: &Engine, process: &Process) -> Result<i32, Failure> {
         "cp" => run::copy(engine, process, options()?)?,
         "export" => run::export(engine, process, options()?).await?,
         "inspect" => images::inspect(engine, process, options()?).await?,
-        "version" | "--version" | "-v" => process.print("podman version 5.4.2\n").await,
+        "version" | "--version" | "-v" => {
+            options()?;
+            process.print("podman version 5.4.2\n").await;
+        }
         "" | "help" | "--help" | "-h" => process.print(HELP).await,
         other => {
-            if LACKING.split(' ').any(|known| known == other) {
+            if other.starts_with('-') {
+                shell::options::unknown(process, other);
+            } else if LACKING.split(' ').any(|known| known == other) {
                 process.notice(format!("Kubarium's podman and docker have no command {other}, although the real ones do; podman --help lists the commands."));
             }
             return fail(

@@ -236,7 +236,7 @@ pub(super) async fn login(process: &Process, options: Options) -> Result<(), Fai
 }
 
 pub(super) async fn logout(process: &Process, args: &[String]) -> Result<(), Failure> {
-    let host = args.iter().find(|word| !word.starts_with('-')).map_or("docker.io", String::as_str);
+    let host = args.first().map_or("docker.io", String::as_str);
     let mut all = logins(process);
     if all.as_object_mut().is_none_or(|all| all.remove(host).is_none()) {
         return fail(125, format!("not logged into {host}"));

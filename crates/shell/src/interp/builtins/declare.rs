@@ -79,7 +79,7 @@ async fn run(shell: &Shell, args: Vec<String>, io: &Io, mut flags: Flags) -> Ran
                 'p' => flags.print = true,
                 'f' | 'F' => (flags.functions, flags.names) = (true, c == 'F'),
                 'g' => flags.global = true,
-                't' | '-' => {}
+                't' | 'I' | '-' => {}
                 _ => {
                     shell.complain(io, &format!("{command}: -{c}: invalid option"));
                     return Ok(2);

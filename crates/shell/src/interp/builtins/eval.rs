@@ -157,7 +157,7 @@ pub fn command<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a
                     return Ok(0);
                 }
                 match shell.builtin(&argv[0]) {
-                    Some(Builtin::Shell(body)) => body(shell, argv, io).await,
+                    Some(Builtin::Shell(body)) => super::run(body, shell, argv, io).await,
                     Some(Builtin::Tool(body)) => Ok(body(shell.as_process(argv, io)).await),
                     None => {
                         let env = shell.session.borrow().env();
@@ -173,7 +173,7 @@ pub fn builtin<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a
     Box::pin(async move {
         let argv = args[1..].to_vec();
         match argv.first().and_then(|name| shell.builtin(name)) {
-            Some(Builtin::Shell(body)) => body(shell, argv, io).await,
+            Some(Builtin::Shell(body)) => super::run(body, shell, argv, io).await,
             Some(Builtin::Tool(body)) => Ok(body(shell.as_process(argv, io)).await),
             None if argv.is_empty() => Ok(0),
             None => {
@@ -272,7 +272,7 @@ fn kind_word(sentence: &str) -> &'static str {
 pub fn which<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
     Box::pin(async move {
         let mut code = 0;
-        for name in args.iter().skip(1).filter(|a| !a.starts_with('-')) {
+        for name in &crate::options::lenient(&shell.as_process(args, io), &crate::tools::WHICH).operands {
             match shell.program_path(name) {
                 Some(path) => {
                     io.stdout().put(format!("{path}\n"));

@@ -12,6 +12,7 @@ pub(super) mod layout;
 mod printf;
 mod read;
 mod set;
+mod usage;
 
 use super::Ran;
 use super::io::Io;
@@ -90,6 +91,14 @@ pub fn find(name: &str) -> Option<Builtin> {
         return Some(Builtin::Shell(BUILTINS[at].1));
     }
     crate::tools::builtin(name).map(Builtin::Tool)
+}
+
+/// Runs a builtin, unless it has an invalid option.
+pub fn run<'a>(body: ShellBody, shell: &'a Shell, args: Vec<String>, io: &'a Io) -> LocalBoxFuture<'a, Ran> {
+    match usage::check(shell, &args, io) {
+        Some(code) => Box::pin(std::future::ready(Ok(code))),
+        None => body(shell, args, io),
+    }
 }
 
 /// The names of all builtins, for completion and `type`.

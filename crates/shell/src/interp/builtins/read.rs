@@ -4,7 +4,6 @@ use crate::grammar::is_name;
 use crate::interp::Ran;
 use crate::interp::io::Io;
 use crate::interp::shell::Shell;
-use crate::options::Spec;
 use crate::os::future::{Either, LocalBoxFuture, race};
 
 type Future<'a> = LocalBoxFuture<'a, Ran>;
@@ -51,6 +50,7 @@ fn options(args: &[String]) -> Result<Reading, String> {
                 }
                 'n' | 'N' => found.count = value.parse().ok(),
                 'd' => found.delimiter = Some(value.bytes().next().unwrap_or(0)),
+                'i' => {}
                 'u' => found.fd = value.parse().unwrap_or(0),
                 _ => return Err(format!("-{c}: invalid option")),
             }
@@ -195,9 +195,7 @@ fn store(shell: &Shell, options: &Reading, text: &str, io: &Io) -> Result<(), cr
 
 pub fn mapfile<'a>(shell: &'a Shell, args: Vec<String>, io: &'a Io) -> Future<'a> {
     Box::pin(async move {
-        const OPTIONS: Spec =
-            Spec::new("-t, -n VALUE, -O VALUE, -s VALUE, -d VALUE, -u VALUE, -C VALUE, -c VALUE").until_operand();
-        let options = match OPTIONS.parse(&args[1..]) {
+        let options = match super::usage::MAPFILE.parse(&args[1..]) {
             Ok(options) => options,
             Err(message) => {
                 shell.complain(io, &format!("{}: {message}", args[0]));

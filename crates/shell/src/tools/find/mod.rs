@@ -235,7 +235,10 @@ impl Parser<'_> {
             }
             "-execdir" | "-exec" | "-ok" => return self.command(&word),
             word if !word.starts_with('-') => return Err(format!("paths must precede expression: `{word}'")),
-            word if !VALUED.split(' ').any(|known| known == word) => return Err(format!("unknown predicate `{word}'")),
+            word if !VALUED.split(' ').any(|known| known == word) => {
+                crate::options::unknown(self.process, word);
+                return Err(format!("unknown predicate `{word}'"));
+            }
             _ => {}
         }
         let value = self.next().ok_or_else(|| format!("missing argument to `{word}'"))?.to_owned();

@@ -79,7 +79,9 @@ fn options(process: &Process) -> Asked {
                 "s" | "slurp" => options.slurp = true,
                 "S" | "sort-keys" => options.style.sort = true,
                 "e" | "exit-status" => options.exit_status = true,
-                "M" | "C" | "monochrome-output" | "color-output" | "unbuffered" | "seq" => {}
+                "M" | "monochrome-output" | "unbuffered" => {}
+                "C" | "color-output" => crate::options::ignored(process, "--color-output"),
+                "seq" => crate::options::ignored(process, "--seq"),
                 "tab" => options.style.indent = Some("\t".to_owned()),
                 "indent" => match rest.next().and_then(|n| n.parse::<usize>().ok()) {
                     Some(0) => options.style.indent = None,
@@ -109,7 +111,10 @@ fn options(process: &Process) -> Asked {
                 "h" | "help" => return Asked::Print(USAGE),
                 "V" | "version" => return Asked::Print("jq-1.6\n"),
                 _ => {
-                    return Asked::Fail("jq: Unknown arguments\nUse jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq\n".to_owned());
+                    crate::options::unknown(process, arg);
+                    return Asked::Fail(format!(
+                        "jq: Unknown option {arg}\nUse jq --help for help with command-line options,\nor see the jq manpage, or online docs  at https://stedolan.github.io/jq\n"
+                    ));
                 }
             }
         }
