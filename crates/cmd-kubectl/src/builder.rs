@@ -93,7 +93,8 @@ pub async fn targets(cli: &Cli, args: &[String], wanted: &Wanted) -> Result<Vec<
     let files = cli.flags.list("filename");
     if !files.is_empty() || !cli.flags.text("kustomize").is_empty() {
         if !args.is_empty() {
-            let words = "when paths, URLs, or stdin is provided as resource input, you may not specify resource arguments as well";
+            let words =
+                "when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well";
             return Err(Failure::plain(words));
         }
         let (infos, failures) = manifest::described(cli, &wanted.label_selector).await?;

@@ -61,7 +61,7 @@ pub(super) fn condition(cache: &Cache, service: &Object) -> Option<(bool, &'stat
     Some(if cache.get(&format!("/registry/services/specs/{namespace}/{name}")).is_none() {
         (false, "ServiceNotFound", format!("{about} is not present"))
     } else if find_backend(cache, namespace, name, "").is_none() {
-        (false, "MissingEndpoints", format!("endpoints for {about} have no addresses with port name \"https\""))
+        (false, "MissingEndpoints", format!("endpointslices for {about} have no addresses with port name \"https\""))
     } else {
         (true, "Passed", "all checks passed".to_owned())
     })

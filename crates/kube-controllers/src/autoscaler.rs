@@ -254,7 +254,7 @@ fn target<'a>(client: &'a Client, scaler: &Object) -> Result<(Kind, &'a Object),
     };
     let found = client.cache(&kind).get(scaler.namespace(), reference.name());
     let dotted = if group.is_empty() { String::new() } else { format!(".{group}") };
-    let missing = format!("{}/scale{dotted} {:?} not found", kind.plural, reference.name());
+    let missing = format!("{}{dotted} {:?} not found", kind.plural, reference.name());
     found.map(|object| (kind, object)).ok_or(missing)
 }
 

@@ -206,7 +206,7 @@ fn scope_expression(one: &Value, field: &str, faults: &mut Faults) {
             faults.required(&format!("{field}.values"), why);
         }
         ("Exists" | "DoesNotExist", 1..) => {
-            let why = "must be no value when `operator` is 'Exists' or 'DoesNotExist' for scope selector";
+            let why = "must be no value when `operator` is 'Exist' or 'DoesNotExist' for scope selector";
             faults.invalid(&format!("{field}.values"), one["values"].clone(), why);
         }
         ("In" | "NotIn" | "Exists" | "DoesNotExist", _) => {}

@@ -127,14 +127,9 @@ fn choose_container(pod: &Object, requested: &str) -> Result<String, Status> {
         return match regular.as_slice() {
             [one] if initial.is_empty() => Ok(one.clone()),
             _ => {
-                let init = if initial.is_empty() {
-                    String::new()
-                } else {
-                    format!(" or one of the init containers: [{}]", initial.join(" "))
-                };
                 let pod = pod.name();
-                let choice = regular.join(" ");
-                Err(bad(format!("a container name must be specified for pod {pod}, choose one of: [{choice}]{init}")))
+                let choice = [&initial[..], &regular[..]].concat().join(" ");
+                Err(bad(format!("a container name must be specified for pod {pod}, choose one of: [{choice}]")))
             }
         };
     }
